@@ -66,14 +66,14 @@ public sealed class FailingClusterTests
         using IProducer<Null, string> producer = new ProducerBuilder<Null, string>(new ProducerConfig { BootstrapServers = cluster.BootstrapServers }).Build();
         await producer.ProduceAsync("orders", new Message<Null, string> { Value = "first" });
         using IConsumer<Ignore, string> consumer = Consumer(cluster, "orders");
-        consumer.Consume(Patience.Step).Message.Value.ShouldBe("first");
+        consumer.Consume(Wait.Timeout).Message.Value.ShouldBe("first");
 
         int before = await cluster.LeaderOfAsync("orders");
         (await cluster.MoveLeaderAsync("orders")).ShouldNotBe(before);
         cluster.AnswerNext(ClientRequest.Fetch, "orders", KafkaError.NotLeader);
         await producer.ProduceAsync("orders", new Message<Null, string> { Value = "second" });
 
-        consumer.Consume(Patience.Step).Message.Value.ShouldBe("second");
+        consumer.Consume(Wait.Timeout).Message.Value.ShouldBe("second");
         consumer.Close();
     }
 
@@ -109,8 +109,8 @@ public sealed class FailingClusterTests
         cluster.AnswerNext(ClientRequest.Fetch, "orders", KafkaError.TopicAuthorizationFailed);
 
         using IConsumer<Ignore, string> consumer = Consumer(cluster, "orders");
-        Should.Throw<ConsumeException>(() => consumer.Consume(Patience.Step)).Error.Code.ShouldBe(ErrorCode.TopicAuthorizationFailed);
-        consumer.Consume(Patience.Step).Message.Value.ShouldBe("first");
+        Should.Throw<ConsumeException>(() => consumer.Consume(Wait.Timeout)).Error.Code.ShouldBe(ErrorCode.TopicAuthorizationFailed);
+        consumer.Consume(Wait.Timeout).Message.Value.ShouldBe("first");
         consumer.Close();
     }
 
@@ -185,7 +185,7 @@ public sealed class FailingClusterTests
     {
         using IConsumer<Ignore, string> consumer = Consumer(cluster, topic);
         List<string> read = [];
-        while (read.Count < count && consumer.Consume(Patience.Step) is { } result)
+        while (read.Count < count && consumer.Consume(Wait.Timeout) is { } result)
         {
             read.Add(result.Message.Value);
         }
@@ -197,7 +197,7 @@ public sealed class FailingClusterTests
     /// <summary>Until it succeeds: what was broken needs a moment.</summary>
     private static async Task AgainAsync(Func<Task> produce)
     {
-        using CancellationTokenSource patience = new(Patience.Step);
+        using CancellationTokenSource patience = new(Wait.Timeout);
         while (true)
         {
             try

@@ -111,7 +111,7 @@ public sealed class GroupCoordinatorTests
 
     private static async Task UntilAsync(Func<Task<bool>> condition)
     {
-        using CancellationTokenSource timeout = new(Patience.Step);
+        using CancellationTokenSource timeout = new(Wait.Timeout);
         using PeriodicTimer poll = new(TimeSpan.FromMilliseconds(20));
         while (!await condition())
         {

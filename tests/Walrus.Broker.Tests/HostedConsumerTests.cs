@@ -248,7 +248,7 @@ public sealed class HostedConsumerTests
 
         public void Add(Seen seen) => _seen.Add(seen);
 
-        public Task<Seen> NextAsync() => Task.Run(() => _seen.TryTake(out Seen? seen, Patience.Step) ? seen : throw new TimeoutException("No handler was called."));
+        public Task<Seen> NextAsync() => Task.Run(() => _seen.TryTake(out Seen? seen, Wait.Timeout) ? seen : throw new TimeoutException("No handler was called."));
     }
 
     private sealed class Billing(Work work, Scope scope) : IWalrusHandler

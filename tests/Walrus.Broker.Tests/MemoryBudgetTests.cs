@@ -68,7 +68,7 @@ public sealed class MemoryBudgetTests
                 consumer.Assign(Enumerable.Range(0, partitions).Select(partition => new TopicPartitionOffset(Topic, partition, 0)));
                 for (int read = 0; read < count; read++)
                 {
-                    consumer.Consume(Patience.Step).ShouldNotBeNull(node.Log);
+                    consumer.Consume(Wait.Timeout).ShouldNotBeNull(node.Log);
                 }
             },
             CancellationToken.None,

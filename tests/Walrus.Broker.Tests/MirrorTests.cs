@@ -21,7 +21,7 @@ public sealed class MirrorTests
         await using WalrusBroker other = await WalrusBroker.StartAsync();
         using IProducer<byte[], byte[]> mock = new ProducerBuilder<byte[], byte[]>(new Dictionary<string, string> { ["test.mock.num.brokers"] = "1" }).Build();
         using IAdminClient admin = new DependentAdminClientBuilder(mock.Handle).Build();
-        BrokerMetadata foreign = admin.GetMetadata(Topic, Patience.Step).Brokers.ShouldHaveSingleItem(); // Asking makes the topic, too.
+        BrokerMetadata foreign = admin.GetMetadata(Topic, Wait.Timeout).Brokers.ShouldHaveSingleItem(); // Asking makes the topic, too.
         string mockAddress = $"{foreign.Host}:{foreign.Port}";
 
         Fill(broker.Address);
@@ -32,7 +32,7 @@ public sealed class MirrorTests
 
         Read(other.Address).ShouldBe(before);
         using IConsumer<Ignore, Ignore> member = new ConsumerBuilder<Ignore, Ignore>(new ConsumerConfig { BootstrapServers = other.Address, GroupId = Group }).Build();
-        member.Committed([new TopicPartition(Topic, 0)], Patience.Step).ShouldHaveSingleItem().Offset.Value.ShouldBe(Position);
+        member.Committed([new TopicPartition(Topic, 0)], Wait.Timeout).ShouldHaveSingleItem().Offset.Value.ShouldBe(Position);
     }
 
     private static void Fill(string address)
@@ -49,7 +49,7 @@ public sealed class MirrorTests
             });
         }
 
-        producer.Flush(Patience.Step);
+        producer.Flush(Wait.Timeout);
         using IConsumer<Ignore, Ignore> member = new ConsumerBuilder<Ignore, Ignore>(new ConsumerConfig { BootstrapServers = address, GroupId = Group }).Build();
         member.Commit([new TopicPartitionOffset(Topic, 0, Position)]);
     }
@@ -59,7 +59,7 @@ public sealed class MirrorTests
         using IConsumer<byte[], byte[]> consumer = new ConsumerBuilder<byte[], byte[]>(new ConsumerConfig { BootstrapServers = address, GroupId = "reader", EnablePartitionEof = true }).Build();
         consumer.Assign(new TopicPartitionOffset(Topic, 0, Confluent.Kafka.Offset.Beginning));
         List<string> entries = [];
-        while (consumer.Consume(Patience.Step) is { IsPartitionEOF: false, Message: { } message } read)
+        while (consumer.Consume(Wait.Timeout) is { IsPartitionEOF: false, Message: { } message } read)
         {
             entries.Add($"{read.Offset} {message.Timestamp.UnixTimestampMs} {SomeEntry.Of(Of(message.Value), Of(message.Key), message.Headers.Select(static header => KeyValuePair.Create(header.Key, Of(header.GetValueBytes()))))}");
         }
@@ -75,7 +75,7 @@ public sealed class MirrorTests
         process.StandardInput.Close();
         Task<string> errors = process.StandardError.ReadToEndAsync();
         string output = await process.StandardOutput.ReadToEndAsync();
-        await process.WaitForExitAsync().WaitAsync(Patience.Step);
+        await process.WaitForExitAsync().WaitAsync(Wait.Timeout);
         process.ExitCode.ShouldBe(0, await errors);
         return output.Trim();
     }

@@ -37,7 +37,7 @@ public sealed class RestoreOddEntriesTests : IDisposable
 
         using IConsumer<Ignore, Ignore> consumer = new ConsumerBuilder<Ignore, Ignore>(new ConsumerConfig { BootstrapServers = second.Address, GroupId = "reader" }).Build();
         consumer.Assign(new TopicPartitionOffset(Topic, 0, Confluent.Kafka.Offset.Beginning));
-        times.Select(_ => consumer.Consume(Patience.Step).Message.Timestamp.UnixTimestampMs).ToArray().ShouldBe(times);
+        times.Select(_ => consumer.Consume(Wait.Timeout).Message.Timestamp.UnixTimestampMs).ToArray().ShouldBe(times);
         (await Should.ThrowAsync<ProduceException<Null, string>>(() => ProduceAsync(second.Address, times[0]))).Error.Code.ShouldBe(ErrorCode.InvalidTimestamp);
     }
 

@@ -20,7 +20,7 @@ public sealed class RestoredClusterClientsTests : IDisposable
         WalrusBrokerOptions place = new() { Port = FreePorts.Next() };
         WalrusBrokerOptions restored = new() { DataDirectory = _folder.File("restored") };
         await using WalrusClient client = new(new WalrusClientOptions { Address = $"127.0.0.1:{place.Port}" });
-        await using IAsyncEnumerator<LogEntry> reader = client.ReadAsync(Topic, ReadFrom.Start, new ReadOptions { Follow = true, RetryFor = Patience.Step }).GetAsyncEnumerator();
+        await using IAsyncEnumerator<LogEntry> reader = client.ReadAsync(Topic, ReadFrom.Start, new ReadOptions { Follow = true, RetryFor = Wait.Timeout }).GetAsyncEnumerator();
         using IConsumer<Ignore, string> consumer = new ConsumerBuilder<Ignore, string>(
             new ConsumerConfig { BootstrapServers = $"127.0.0.1:{place.Port}", GroupId = "reader", AutoOffsetReset = AutoOffsetReset.Earliest, EnablePartitionEof = true, ReconnectBackoffMaxMs = 200 }).Build();
         await using (WalrusBroker lost = await WalrusBroker.StartAsync(place))
@@ -33,7 +33,7 @@ public sealed class RestoredClusterClientsTests : IDisposable
             foreach (string text in new[] { "saved", "lost" })
             {
                 (await reader.MoveNextAsync()).ShouldBeTrue();
-                consumer.Consume(Patience.Step).Message.Value.ShouldBe(text);
+                consumer.Consume(Wait.Timeout).Message.Value.ShouldBe(text);
             }
 
             await using WalrusBroker next = await WalrusBroker.StartAsync(restored);
@@ -42,14 +42,14 @@ public sealed class RestoredClusterClientsTests : IDisposable
 
         await using WalrusBroker successor = await WalrusBroker.StartAsync(restored with { Port = place.Port });
 
-        await Should.ThrowAsync<UnknownTopicException>(() => reader.MoveNextAsync().AsTask().WaitAsync(Patience.Step));
+        await Should.ThrowAsync<UnknownTopicException>(() => reader.MoveNextAsync().AsTask().WaitAsync(Wait.Timeout));
         await using WalrusClient writer = new(new WalrusClientOptions { Address = successor.Address });
-        while (consumer.Consume(Patience.Step).ShouldNotBeNull() is not { IsPartitionEOF: true, Offset.Value: 1 })
+        while (consumer.Consume(Wait.Timeout).ShouldNotBeNull() is not { IsPartitionEOF: true, Offset.Value: 1 })
         {
             // The consumer finds out by the leader epoch that the log is shorter, and goes back to its end.
         }
 
         await writer.PutAsync(Topic, "new");
-        consumer.Consume(Patience.Step).Message.Value.ShouldBe("new");
+        consumer.Consume(Wait.Timeout).Message.Value.ShouldBe("new");
     }
 }

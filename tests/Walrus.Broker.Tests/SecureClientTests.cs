@@ -69,7 +69,7 @@ public sealed class SecureClientTests(SecureBroker broker) : IClassFixture<Secur
         byte[] value = new byte[SecureBroker.CrawlerBytesMax];
         await producer.ProduceAsync(_topic, new Message<Null, byte[]> { Value = value });
         await producer.ProduceAsync(_topic, new Message<Null, byte[]> { Value = value });
-        await told.Task.WaitAsync(Patience.Step);
+        await told.Task.WaitAsync(Wait.Timeout);
     }
 
     [Fact]
@@ -96,10 +96,10 @@ public sealed class SecureClientTests(SecureBroker broker) : IClassFixture<Secur
         ClientConfig walrus = At(security);
         using IProducer<Null, string> producer = new ProducerBuilder<Null, string>(walrus).Build();
         producer.Produce(_topic, new Message<Null, string> { Value = "two herrings" }, static report => report.Error.Code.ShouldBe(ErrorCode.NoError));
-        producer.Flush(Patience.Step).ShouldBe(0);
+        producer.Flush(Wait.Timeout).ShouldBe(0);
         using IConsumer<Ignore, string> consumer = new ConsumerBuilder<Ignore, string>(new ConsumerConfig(walrus) { GroupId = "billing", AutoOffsetReset = AutoOffsetReset.Earliest }).Build();
         consumer.Subscribe(_topic);
-        consumer.Consume(Patience.Step).Message.Value.ShouldBe("two herrings");
+        consumer.Consume(Wait.Timeout).Message.Value.ShouldBe("two herrings");
         consumer.Close();
     }
 

@@ -130,7 +130,7 @@ internal abstract class Speaker
             using IConsumer<byte[]?, byte[]?> consumer = new ConsumerBuilder<byte[]?, byte[]?>(new ConsumerConfig { BootstrapServers = address, GroupId = "readers" }).Build();
             consumer.Assign(new TopicPartitionOffset(topic, 0, 0));
             List<SomeEntry> read = [];
-            while (read.Count < count && consumer.Consume(Patience.Step) is { } result)
+            while (read.Count < count && consumer.Consume(Wait.Timeout) is { } result)
             {
                 read.Add(SomeEntry.Of(Memory(result.Message.Value), Memory(result.Message.Key), result.Message.Headers.Select(header => KeyValuePair.Create(header.Key, Memory(header.GetValueBytes())))));
             }

@@ -103,7 +103,7 @@ public sealed class TopicSettingsTests : IAsyncLifetime, IDisposable
         const string name = "__consumer_offsets";
         (await ErrorOfAsync(CreateAsync(name))).ShouldBe(ErrorCode.TopicException);
         await Should.ThrowAsync<ServerErrorException>(_client.RegisterAsync(name));
-        _admin.GetMetadata(name, Patience.Step).Topics.Single().Error.Code.ShouldBe(ErrorCode.UnknownTopicOrPart);
+        _admin.GetMetadata(name, Wait.Timeout).Topics.Single().Error.Code.ShouldBe(ErrorCode.UnknownTopicOrPart);
 
         using TempDirectory backup = new();
         await WalrusCli.RunAsync("backup", backup.Path, "--addr", _broker.Address);
@@ -140,7 +140,7 @@ public sealed class TopicSettingsTests : IAsyncLifetime, IDisposable
         (await _client.GetAsync("large"))!.Value.Length.ShouldBe(bytes);
         using IConsumer<Ignore, byte[]> consumer = NewConsumer();
         consumer.Assign(new TopicPartitionOffset("large", 0, 1));
-        consumer.Consume(Patience.Step).Message.Value.Length.ShouldBe(bytes);
+        consumer.Consume(Wait.Timeout).Message.Value.Length.ShouldBe(bytes);
         (await Should.ThrowAsync<KafkaException>(ProduceAsync("logs", 2_000_000))).Error.Code.ShouldBe(ErrorCode.MsgSizeTooLarge);
         await Should.ThrowAsync<WalrusException>(async () => await _client.PutAsync("logs", text[..2_000_000]));
     }
@@ -155,7 +155,7 @@ public sealed class TopicSettingsTests : IAsyncLifetime, IDisposable
             await ProduceAsync(topic, 1);
             using IConsumer<Ignore, byte[]> consumer = NewConsumer();
             consumer.Assign(new TopicPartitionOffset(topic, 0, 0));
-            epochs.Add(consumer.Consume(Patience.Step).LeaderEpoch);
+            epochs.Add(consumer.Consume(Wait.Timeout).LeaderEpoch);
             await _client.DeleteAsync(topic);
         }
 

@@ -33,7 +33,7 @@ internal static class WalrusCli
         process.StandardInput.Close();
         Task<string> errors = process.StandardError.ReadToEndAsync();
         string output = await process.StandardOutput.ReadToEndAsync();
-        await process.WaitForExitAsync().WaitAsync(Patience.Step);
+        await process.WaitForExitAsync().WaitAsync(Wait.Timeout);
         return (process.ExitCode, output, await errors);
     }
 }

@@ -58,7 +58,7 @@ internal sealed class Visitor : IAsyncDisposable
     {
         try
         {
-            await Page.WaitForFunctionAsync(function, new WaitForFunctionOptions { Timeout = (int)Patience.Step.TotalMilliseconds, Polling = WaitForFunctionPollingOption.Raf }, arguments);
+            await Page.WaitForFunctionAsync(function, new WaitForFunctionOptions { Timeout = (int)Wait.Timeout.TotalMilliseconds, Polling = WaitForFunctionPollingOption.Raf }, arguments);
         }
         catch (WaitTaskTimeoutException late)
         {

@@ -33,7 +33,7 @@ public sealed class DurableProducerTests : IDisposable
         await cluster.RestartAsync(1);
         await using DurableProducer next = await DurableProducer.OpenAsync(options);
         await next.PutAsync("orders", "three");
-        await next.FlushAsync().WaitAsync(Patience.Step);
+        await next.FlushAsync().WaitAsync(Wait.Timeout);
 
         (next.Waiting, next.Problem).ShouldBe((0, null));
         List<LogEntry> arrived = await ReadAsync(cluster, "orders");
@@ -73,7 +73,7 @@ public sealed class DurableProducerTests : IDisposable
             await producer.PutAsync("orders", new EntryData($"{number}") { Key = new[] { (byte)(number % 5) } });
         }
 
-        await producer.FlushAsync().WaitAsync(Patience.Step);
+        await producer.FlushAsync().WaitAsync(Wait.Timeout);
 
         List<(byte Key, int Partition)> places = [];
         for (int partition = 0; partition < 3; partition++)
@@ -130,8 +130,8 @@ public sealed class DurableProducerTests : IDisposable
         (Process first, _) = await NumberProcess.StartAsync(_folder.Path, "kafka", address, _folder.File("outbox"), $"{Count}");
         using IConsumer<Ignore, Ignore> consumer = new ConsumerBuilder<Ignore, Ignore>(new ConsumerConfig { BootstrapServers = address, GroupId = "readers", EnablePartitionEof = true }).Build();
         using IAdminClient admin = new DependentAdminClientBuilder(consumer.Handle).Build();
-        await UntilAsync(() => admin.GetMetadata(Patience.Step).Topics.Exists(static topic => topic.Topic == "numbers")); // The program makes it.
-        await UntilAsync(() => consumer.QueryWatermarkOffsets(new TopicPartition("numbers", 0), Patience.Step).High.Value > 0);
+        await UntilAsync(() => admin.GetMetadata(Wait.Timeout).Topics.Exists(static topic => topic.Topic == "numbers")); // The program makes it.
+        await UntilAsync(() => consumer.QueryWatermarkOffsets(new TopicPartition("numbers", 0), Wait.Timeout).High.Value > 0);
         await NumberProcess.KillAsync(first);
         await RunToEndAsync("kafka", address, Count);
 
@@ -140,7 +140,7 @@ public sealed class DurableProducerTests : IDisposable
         Dictionary<int, List<long>> read = Enumerable.Range(0, 4).ToDictionary(partition => partition, _ => new List<long>());
         for (int ends = 0; ends < 4;)
         {
-            ConsumeResult<Ignore, Ignore> result = consumer.Consume(Patience.Step);
+            ConsumeResult<Ignore, Ignore> result = consumer.Consume(Wait.Timeout);
             ends += result.IsPartitionEOF ? 1 : 0;
             if (!result.IsPartitionEOF)
             {
@@ -170,7 +170,7 @@ public sealed class DurableProducerTests : IDisposable
 
     private static async Task UntilAsync(Func<bool> isSo)
     {
-        using CancellationTokenSource patience = new(Patience.Step);
+        using CancellationTokenSource patience = new(Wait.Timeout);
         using PeriodicTimer look = new(TimeSpan.FromMilliseconds(10));
         while (!isSo())
         {
@@ -225,8 +225,8 @@ public sealed class DurableProducerTests : IDisposable
     {
         (Process program, string said) = await NumberProcess.StartAsync(_folder.Path, protocol, address, _folder.File("outbox"), $"{count}");
         said.ShouldBe("begins");
-        (await program.StandardOutput.ReadLineAsync().WaitAsync(Patience.Step)).ShouldBe("ends");
-        await program.WaitForExitAsync().WaitAsync(Patience.Step);
+        (await program.StandardOutput.ReadLineAsync().WaitAsync(Wait.Timeout)).ShouldBe("ends");
+        await program.WaitForExitAsync().WaitAsync(Wait.Timeout);
         program.Dispose();
     }
 }

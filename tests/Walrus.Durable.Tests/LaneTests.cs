@@ -16,7 +16,7 @@ public sealed class LaneTests
     public async Task Entries_ThatArriveFasterThanNotesAreWritten_AreGivenUpOnlyBehindTheirNote()
     {
         using TempDirectory folder = new();
-        using CancellationTokenSource stop = new(Patience.Step);
+        using CancellationTokenSource stop = new(Wait.Timeout);
         await using EntryStore store = await EntryStore.OpenAsync(new DurableProducerOptions { Directory = folder.Path }, stop.Token);
         await using InstantTarget target = new();
         LanePlace place = new(new TopicName("numbers"), 0);

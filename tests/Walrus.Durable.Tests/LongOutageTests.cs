@@ -45,7 +45,7 @@ public sealed class LongOutageTests : IDisposable
         await broker.ForgetAsync(Topic);
         await using DurableProducer next = await DurableProducer.OpenAsync(options);
         await next.PutAsync(Topic, "second");
-        await next.FlushAsync().WaitAsync(Patience.Step);
+        await next.FlushAsync().WaitAsync(Wait.Timeout);
 
         (await NumbersAsync(broker)).ShouldBe([0, 1]);
     }
@@ -60,7 +60,7 @@ public sealed class LongOutageTests : IDisposable
         await PutAsync(producer, Found + 300);
 
         target.Looked.SetResult();
-        await producer.FlushAsync().WaitAsync(Patience.Step);
+        await producer.FlushAsync().WaitAsync(Wait.Timeout);
 
         target.Sent.ShouldBe(Enumerable.Range(Found, 300).Select(static number => (long)number));
     }
@@ -82,7 +82,7 @@ public sealed class LongOutageTests : IDisposable
 
     private static async Task UntilAsync(Func<Task<bool>> isSo)
     {
-        using CancellationTokenSource patience = new(Patience.Step);
+        using CancellationTokenSource patience = new(Wait.Timeout);
         using PeriodicTimer look = new(TimeSpan.FromMilliseconds(10));
         while (!await isSo())
         {
@@ -101,7 +101,7 @@ public sealed class LongOutageTests : IDisposable
             ? await DurableKafka.OpenAsync(options, new ClientConfig { BootstrapServers = options.Address }, Short, CancellationToken.None)
             : await DurableProducer.OpenAsync(options);
         await PutAsync(producer, count / 2);
-        await producer.FlushAsync().WaitAsync(Patience.Step);
+        await producer.FlushAsync().WaitAsync(Wait.Timeout);
 
         broker.Proxy.Set(ProxyFault.None, ProxyFault.Hold);
         await PutAsync(producer, count / 2);
@@ -112,7 +112,7 @@ public sealed class LongOutageTests : IDisposable
         await broker.ForgetAsync(Topic);
         broker.Proxy.Heal();
         broker.Proxy.Cut();
-        await producer.FlushAsync().WaitAsync(Patience.Step);
+        await producer.FlushAsync().WaitAsync(Wait.Timeout);
 
         List<long> arrived = await NumbersAsync(broker);
         arrived.Count.ShouldBe(count);

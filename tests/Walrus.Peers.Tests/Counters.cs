@@ -37,7 +37,7 @@ internal sealed class Counters : IDisposable
 
             TaskCompletionSource seen = new(TaskCreationOptions.RunContinuationsAsynchronously);
             _waiters.Add((key, seen));
-            return Wait.For(seen.Task);
+            return seen.Task.Soon();
         }
     }
 

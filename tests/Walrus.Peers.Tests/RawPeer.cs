@@ -47,7 +47,7 @@ internal sealed class RawPeer : IDisposable
         return (listener, new PeerAddress("::1", ((IPEndPoint)listener.LocalEndPoint!).Port));
     }
 
-    public static async Task<RawPeer> AcceptAsync(Socket listener) => new(await Wait.For(listener.AcceptAsync()));
+    public static async Task<RawPeer> AcceptAsync(Socket listener) => new(await listener.AcceptAsync().Soon());
 
     public static byte[] HelloOf(int node, NodeId expected, PeerLane lane = PeerLane.Normal, int incarnation = 1, ClusterId? cluster = null) => Bytes.Of(
         new FrameHeader(FrameKind.Hello),
@@ -71,7 +71,7 @@ internal sealed class RawPeer : IDisposable
 
         for (int sent = 0; sent < bytes.Length;)
         {
-            sent += await Wait.For(_socket.SendAsync(bytes.AsMemory(sent)));
+            sent += await _socket.SendAsync(bytes.AsMemory(sent)).Soon();
         }
     }
 
@@ -106,7 +106,7 @@ internal sealed class RawPeer : IDisposable
             int bytes;
             try
             {
-                bytes = await Wait.For(_socket.ReceiveAsync(more));
+                bytes = await _socket.ReceiveAsync(more).Soon();
             }
             catch (SocketException)
             {

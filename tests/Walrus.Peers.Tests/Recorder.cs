@@ -10,11 +10,11 @@ internal sealed class Recorder : IPeerObserver, IPeerMessageHandler
     private readonly Channel<(PeerLane Lane, HandshakeRefusal Refusal, bool IsOurs, string Text)> _refused = Channel.CreateUnbounded<(PeerLane, HandshakeRefusal, bool, string)>();
     private readonly Channel<byte[]> _messages = Channel.CreateUnbounded<byte[]>();
 
-    public Task<(PeerIdentity Peer, PeerLane Lane)> ConnectedAsync() => Wait.For(_connected.Reader.ReadAsync().AsTask());
+    public Task<(PeerIdentity Peer, PeerLane Lane)> ConnectedAsync() => _connected.Reader.ReadAsync().AsTask().Soon();
 
-    public Task<(NodeId Peer, PeerLane Lane, LinkEndReason Reason, int Lost)> EndedAsync() => Wait.For(_ended.Reader.ReadAsync().AsTask());
+    public Task<(NodeId Peer, PeerLane Lane, LinkEndReason Reason, int Lost)> EndedAsync() => _ended.Reader.ReadAsync().AsTask().Soon();
 
-    public Task<(PeerLane Lane, HandshakeRefusal Refusal, bool IsOurs, string Text)> RefusedAsync() => Wait.For(_refused.Reader.ReadAsync().AsTask());
+    public Task<(PeerLane Lane, HandshakeRefusal Refusal, bool IsOurs, string Text)> RefusedAsync() => _refused.Reader.ReadAsync().AsTask().Soon();
 
     /// <summary>The end of one lane; ends of others are skipped.</summary>
     public async Task<(NodeId Peer, PeerLane Lane, LinkEndReason Reason, int Lost)> EndedAsync(PeerLane lane)
@@ -29,7 +29,7 @@ internal sealed class Recorder : IPeerObserver, IPeerMessageHandler
         }
     }
 
-    public Task<byte[]> MessageAsync() => Wait.For(_messages.Reader.ReadAsync().AsTask());
+    public Task<byte[]> MessageAsync() => _messages.Reader.ReadAsync().AsTask().Soon();
 
     public void Connected(PeerIdentity peer, PeerLane lane) => _connected.Writer.TryWrite((peer, lane));
 

@@ -59,20 +59,20 @@ internal sealed class TestNode : IAsyncDisposable
         PeerLink link = Network.SetPeer(other.Id, other.Address);
         foreach (PeerLane lane in Enum.GetValues<PeerLane>())
         {
-            await Wait.For(link.WaitConnectedAsync(lane, CancellationToken.None));
+            await link.WaitConnectedAsync(lane, CancellationToken.None).Soon();
         }
 
         return link;
     }
 
     /// <summary>After its disposal: completes when no connection and no payload is left. Its bounds go by the test's clock, which may have passed them before threads came to their ends.</summary>
-    public Task EmptyAsync() => Wait.Until(() => Network.Counts == (0, 0, 0));
+    public Task EmptyAsync() => Wait.UntilAsync(() => Network.Counts == (0, 0, 0));
 
     public async ValueTask DisposeAsync()
     {
         // What a failed test leaves in flight ends when time passes, and nobody else lets it pass any more.
         Task disposing = Network.DisposeAsync().AsTask();
-        await (_time is null ? Wait.For(disposing) : Wait.For(disposing, _time, Limits.PeerDrainMax / 10));
+        await (_time is null ? disposing.Soon() : Wait.AdvancingAsync(disposing, _time, Limits.PeerDrainMax / 10));
         if (_listener is not null)
         {
             await _listener.DisposeAsync();

@@ -82,7 +82,7 @@ public sealed class SampleTests : IDisposable
         try
         {
             string address = (await LineWithAsync(service, "Now listening on: ")).Split("on: ")[1];
-            using CancellationTokenSource patience = new(Patience.Step);
+            using CancellationTokenSource patience = new(Wait.Timeout);
             while ((await _sandbox.RunAsync(Path.Combine(_sandbox.Folder, "out", "walrus-cli"), "state", "orders")).ExitCode != 0)
             {
                 patience.Token.ThrowIfCancellationRequested(); // The broker starts at the same time, and then the service's consumer makes the topic.
@@ -102,7 +102,7 @@ public sealed class SampleTests : IDisposable
 
     private static async Task<string> LineWithAsync(Process program, string words)
     {
-        while (await program.StandardOutput.ReadLineAsync().WaitAsync(Patience.Step) is { } line)
+        while (await program.StandardOutput.ReadLineAsync().WaitAsync(Wait.Timeout) is { } line)
         {
             if (line.Contains(words, StringComparison.Ordinal))
             {

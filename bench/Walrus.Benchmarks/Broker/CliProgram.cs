@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
+using Walrus.Testing.Assertions;
 using Walrus.Testing.Processes;
 using Walrus.Testing.Programs;
 
@@ -24,7 +25,7 @@ internal static class CliProgram
     private static async Task<string> RunAsync(string? program, string address, TimeSpan takes, IEnumerable<string> words)
     {
         await using ChildProcess process = ChildProcess.Start(program ?? BuiltProgram.PathOf("src/Walrus.Cli", "walrus-cli"), [.. words, "--addr", address], Path.GetTempPath());
-        Finished end = await process.FinishAsync(takes + Patience.Step);
+        Finished end = await process.FinishAsync(takes + Wait.Timeout);
         return end.ExitCode == 0 ? end.Output : throw new InvalidOperationException($"walrus-cli failed.\n{end.Errors}");
     }
 }

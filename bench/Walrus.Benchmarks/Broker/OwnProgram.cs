@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using Walrus.Benchmarks.Broker.Floors;
 using Walrus.Benchmarks.Broker.Load;
+using Walrus.Testing.Assertions;
 using Walrus.Testing.Processes;
 using Walrus.Testing.Programs;
 
@@ -11,7 +12,7 @@ namespace Walrus.Benchmarks.Broker;
 internal static class OwnProgram
 {
     /// <summary>Runs a load to its end.</summary>
-    public static async Task<LoadFigures> LoadAsync(LoadLine line) => LoadFigures.Parse(await RunAsync(line.Words(), line.Time + line.WarmUp + Patience.Step));
+    public static async Task<LoadFigures> LoadAsync(LoadLine line) => LoadFigures.Parse(await RunAsync(line.Words(), line.Time + line.WarmUp + Wait.Timeout));
 
     /// <summary>Runs a command to its end, and returns what it printed.</summary>
     public static async Task<string> RunAsync(string[] words, TimeSpan patience)

@@ -10,7 +10,6 @@ internal static class WaitRules
     /// <summary>Files that pause for real: they watch other processes, which tell nothing by themselves, or go easy on the machine.</summary>
     public static readonly IReadOnlySet<string> MayPause = new HashSet<string>(StringComparer.Ordinal)
     {
-        "tests/Walrus.EndToEnd.Tests/Clusters/Eventually.cs",
         "tests/Walrus.EndToEnd.Tests/Load/GroupWorker.cs",
         "tests/Walrus.EndToEnd.Tests/Load/HistoryReader.cs",
         "tests/Walrus.EndToEnd.Tests/Load/SequenceWriter.cs",

@@ -20,11 +20,11 @@ public sealed class ClientFailoverTests
         using IConsumer<Ignore, string> consumer = new ConsumerBuilder<Ignore, string>(
             new ConsumerConfig { BootstrapServers = address, GroupId = "readers", EnableAutoCommit = false }).Build();
         consumer.Assign((await producer.ProduceAsync(Topic, new Message<Null, string> { Value = "before" })).TopicPartitionOffset);
-        consumer.Consume(Patience.Step).Message.Value.ShouldBe("before");
+        consumer.Consume(Wait.Timeout).Message.Value.ShouldBe("before");
 
         await cluster.IsolateAsync(leader);
         producer.Produce(Topic, new Message<Null, string> { Value = "after" });
 
-        consumer.Consume(Patience.Step).Message.Value.ShouldBe("after");
+        consumer.Consume(Wait.Timeout).Message.Value.ShouldBe("after");
     }
 }

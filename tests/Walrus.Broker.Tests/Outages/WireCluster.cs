@@ -69,7 +69,7 @@ internal static class WireCluster
 
     public static async Task UntilAsync(Func<Task<bool>> condition)
     {
-        using CancellationTokenSource timeout = new(Patience.Step);
+        using CancellationTokenSource timeout = new(Wait.Timeout);
         while (!await condition())
         {
             await Task.Delay(TimeSpan.FromMilliseconds(10), TimeProvider.System, timeout.Token);

@@ -119,7 +119,7 @@ public sealed class FailoverControllerTests
         using CancellationTokenSource stop = new();
         FailoverController first = new(cluster.ViewOf(2), cluster, silent, () => Volatile.Read(ref leads), TimeProvider.System, NullLoggerFactory.Instance);
         Task running = first.RunAsync(stop.Token);
-        await Wait.Until(() => Chain(cluster).First.Status == SegmentStatus.Sealing);
+        await Wait.UntilAsync(() => Chain(cluster).First.Status == SegmentStatus.Sealing);
         Volatile.Write(ref leads, false);
         first.Trigger();
 
@@ -127,7 +127,7 @@ public sealed class FailoverControllerTests
         await RunUntilAsync(second, () => Chain(cluster).First.IsSealed);
         Chain(cluster).First.Epoch.ShouldBe(Epoch(3));
         await stop.CancelAsync();
-        await Should.ThrowAsync<OperationCanceledException>(() => Wait.For(running));
+        await Should.ThrowAsync<OperationCanceledException>(() => running.Soon());
         first.Dispose();
     }
 
@@ -218,9 +218,9 @@ public sealed class FailoverControllerTests
         using FailoverController running = controller;
         using CancellationTokenSource stop = new();
         Task run = running.RunAsync(stop.Token);
-        await (time is null ? Wait.Until(() => isSo() || run.IsCompleted) : Wait.Until(() => isSo() || run.IsCompleted, time, TimeSpan.FromMilliseconds(5)));
+        await (time is null ? Wait.UntilAsync(() => isSo() || run.IsCompleted) : Wait.UntilAsync(() => isSo() || run.IsCompleted, time, TimeSpan.FromMilliseconds(5)));
         isSo().ShouldBeTrue(run.Exception?.ToString());
         await stop.CancelAsync();
-        await Should.ThrowAsync<OperationCanceledException>(() => Wait.For(run));
+        await Should.ThrowAsync<OperationCanceledException>(() => run.Soon());
     }
 }

@@ -43,22 +43,22 @@ public sealed class SealRunTests
         {
             int before = Volatile.Read(ref refused);
             Task<bool> vain = AttemptAsync();
-            await Wait.Until(() => Volatile.Read(ref refused) > before);
+            await Wait.UntilAsync(() => Volatile.Read(ref refused) > before);
             time.Advance(Limits.SealAttemptMax);
-            (await Wait.For(vain)).ShouldBeFalse();
+            (await vain.Soon()).ShouldBeFalse();
         }
 
         lines.Told.ShouldHaveSingleItem("what it waits for").ShouldContain("node 3");
         cluster.Full = NodeId.None;
         int asked = Volatile.Read(ref refused);
         Task<bool> other = AttemptAsync();
-        await Wait.Until(() => Volatile.Read(ref refused) > asked);
+        await Wait.UntilAsync(() => Volatile.Read(ref refused) > asked);
         time.Advance(Limits.SealAttemptMax);
-        (await Wait.For(other)).ShouldBeFalse();
+        (await other.Soon()).ShouldBeFalse();
         lines.Told.Count.ShouldBe(2);
         lines.Told[1].ShouldContain("too few replicas are reachable", Case.Sensitive, "the disk has room by now");
         peers.Complete = static (_, header) => new SealAnswer(SealFate.Sealed, new Offset(10), header.Epoch);
-        (await Wait.For(AttemptAsync())).ShouldBeTrue();
+        (await AttemptAsync().Soon()).ShouldBeTrue();
         cluster.State.FindPartition(id.Partition)!.First.SealedEnd.ShouldBe(new Offset(10));
 
         Task<bool> AttemptAsync() => run.RunAsync(FailoverPolicy.Decide(cluster.State, static _ => TimeSpan.Zero).ShouldHaveSingleItem(), CancellationToken.None);
@@ -81,7 +81,7 @@ public sealed class SealRunTests
         FakeView view = cluster.ViewOf(1, 2);
         SealRun run = new(view, cluster, peers, new SealPlacement(view, time), new FailoverLog(new Lines(), meter), time);
 
-        (await Wait.For(run.RunAsync(FailoverPolicy.Decide(cluster.State, static _ => TimeSpan.Zero).ShouldHaveSingleItem(), CancellationToken.None))).ShouldBeTrue();
+        (await run.RunAsync(FailoverPolicy.Decide(cluster.State, static _ => TimeSpan.Zero).ShouldHaveSingleItem(), CancellationToken.None).Soon()).ShouldBeTrue();
 
         PartitionMetadata chain = cluster.State.FindPartition(Partition(1))!;
         (chain.Segments.Count, chain.Last.Status, chain.Last.Leader).ShouldBe((segments, SegmentStatus.Open, Life(1, 2)));

@@ -21,7 +21,7 @@ public sealed class LongQuestionTests
 
         nodes[2].Peers.StopWaiting();
 
-        await Wait.For(nodes[2].Network.StopAsync(CancellationToken.None));
-        (await Wait.For(question)).ShouldBeNull();
+        await nodes[2].Network.StopAsync(CancellationToken.None).Soon();
+        (await question.Soon()).ShouldBeNull();
     }
 }

@@ -70,13 +70,13 @@ public sealed class PartitionReaderTests
         await using TestNodes nodes = await ThreeAsync(time);
         nodes.Cluster.SetAway(1);
         Task<PartitionRead> read = nodes[2].Reader.ReadAsync(Logs, new Offset(16), 1 << 20, CancellationToken.None).AsTask();
-        await Wait.For(time.WaitForArmedAsync(1)); // It has asked, and pauses.
+        await time.WaitForArmedAsync(1).Soon(); // It has asked, and pauses.
         read.IsCompleted.ShouldBeFalse("what its leader has acknowledged, nobody here knows");
 
         nodes.Cluster.SetAway(1, isAway: false);
         time.Advance(Limits.ReadPause);
 
-        (await Wait.For(read)).Fate.ShouldBe(ReadFate.AtEnd);
+        (await read.Soon()).Fate.ShouldBe(ReadFate.AtEnd);
     }
 
     /// <summary>Found on real processes: a leader that had been cut off and replaced, and did not know it yet, told readers that there was nothing, while others read what its successor had acknowledged.</summary>
@@ -94,10 +94,10 @@ public sealed class PartitionReaderTests
             nodes[node].Replicas.Make(Id(5), new Offset(16), new Offset(18));
         }
 
-        await Wait.For(time.WaitForArmedAsync(1)); // It has asked, and pauses.
+        await time.WaitForArmedAsync(1).Soon(); // It has asked, and pauses.
         read.IsCompleted.ShouldBeFalse("somebody else may have acknowledged more");
         nodes.Cluster.Do(Complete(Logs, 4, 4, Life(1), 16, On(2, 3)));
-        (await Wait.For(read)).Entries.Select(entry => entry.Offset.Value).ShouldBe([16, 17]);
+        (await read.Soon()).Entries.Select(entry => entry.Offset.Value).ShouldBe([16, 17]);
     }
 
     [Fact]
@@ -107,11 +107,11 @@ public sealed class PartitionReaderTests
         await using TestNodes nodes = await ThreeAsync(time);
         nodes[1].Replicas[Id(4)].IsClosed = true;
         Task<PartitionRead> read = nodes[2].Reader.ReadAsync(Logs, new Offset(16), 1 << 20, CancellationToken.None).AsTask();
-        await Wait.For(time.WaitForArmedAsync(1)); // It has asked, and pauses.
+        await time.WaitForArmedAsync(1).Soon(); // It has asked, and pauses.
         read.IsCompleted.ShouldBeFalse("the proposal may have been accepted, and its successor may have acknowledged more");
         nodes[1].Replicas[Id(4)].IsClosed = false;
         time.Advance(Limits.ReadPause);
-        (await Wait.For(read)).Fate.ShouldBe(ReadFate.AtEnd);
+        (await read.Soon()).Fate.ShouldBe(ReadFate.AtEnd);
     }
 
     [Fact]
@@ -185,7 +185,7 @@ public sealed class PartitionReaderTests
         await using TestNodes nodes = await ThreeAsync();
         Task waiting = nodes[node].Reader.WaitAsync(Logs, new Offset(16), CancellationToken.None).AsTask();
         nodes[1].Replicas.Commit(Id(4), new Offset(17));
-        await Wait.For(waiting);
+        await waiting.Soon();
         (await nodes[node].Reader.ReadAsync(Logs, new Offset(16), 1, CancellationToken.None)).Fate.ShouldBe(ReadFate.Entries);
     }
 
@@ -195,7 +195,7 @@ public sealed class PartitionReaderTests
         await using TestNodes nodes = await ThreeAsync();
         Task waiting = nodes[2].Reader.WaitAsync(Logs, new Offset(16), CancellationToken.None).AsTask();
         nodes.Cluster.Do(Complete(Logs, 4, 4, Life(1), 16, On(2, 3)));
-        await Wait.For(waiting);
+        await waiting.Soon();
     }
 
     [Fact]
@@ -205,7 +205,7 @@ public sealed class PartitionReaderTests
         using CancellationTokenSource stop = new();
         Task waiting = nodes[2].Reader.WaitAsync(Logs, new Offset(16), stop.Token).AsTask();
         await stop.CancelAsync();
-        await Should.ThrowAsync<OperationCanceledException>(() => Wait.For(waiting));
+        await Should.ThrowAsync<OperationCanceledException>(() => waiting.Soon());
     }
 
     private static SegmentId Id(int segment) => new(Logs, new SegmentNumber(segment));

@@ -45,7 +45,7 @@ public sealed class QuorumCheckTests
         (await HoldsAsync(proof)).ShouldBeTrue();
         _away.UnionWith([3]);
         (await HoldsAsync(proof)).ShouldBeFalse();
-        await Wait.Until(() => proof.Open == 0);
+        await Wait.UntilAsync(() => proof.Open == 0);
     }
 
     /// <summary>The round that is under way may have asked before the leader told its end.</summary>
@@ -61,11 +61,11 @@ public sealed class QuorumCheckTests
         Task<bool> third = HoldsAsync(proof);
         answers[0].SetResult(true);
         (await first).ShouldBeTrue();
-        await Wait.Until(() => Volatile.Read(ref asked) == 2);
+        await Wait.UntilAsync(() => Volatile.Read(ref asked) == 2);
         second.IsCompleted.ShouldBeFalse();
         answers[1].SetResult(false);
         (await second, await third).ShouldBe((false, false));
-        await Wait.Until(() => proof.Open == 0);
+        await Wait.UntilAsync(() => proof.Open == 0);
         asked.ShouldBe(2);
     }
 
@@ -80,7 +80,7 @@ public sealed class QuorumCheckTests
         await stop.CancelAsync();
         await Should.ThrowAsync<OperationCanceledException>(() => first);
         answer.SetResult(true);
-        await Wait.Until(() => proof.Open == 0);
+        await Wait.UntilAsync(() => proof.Open == 0);
     }
 
     private QuorumCheck Proof() => new(_peers, node => !_away.Contains((int)node.Value));

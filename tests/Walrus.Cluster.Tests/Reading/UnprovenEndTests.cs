@@ -70,10 +70,10 @@ public sealed class UnprovenEndTests : IAsyncLifetime
 
         Volatile.Write(ref leads, false);
         Task<Offset?> later = ends.FindAsync(Logs, CancellationToken.None).AsTask();
-        await Wait.For(_time.WaitForArmedAsync(2)); // Its patience, and the pause before it asks again.
+        await _time.WaitForArmedAsync(2).Soon(); // Its patience, and the pause before it asks again.
         Volatile.Write(ref leads, true);
         _time.Advance(Limits.ReadPause);
-        (await Wait.For(later)).ShouldBe(new Offset(7));
+        (await later.Soon()).ShouldBe(new Offset(7));
 
         Volatile.Write(ref leads, false);
         (await FindAsync(ends)).ShouldBeNull("followers may know less than was acknowledged");
@@ -89,16 +89,16 @@ public sealed class UnprovenEndTests : IAsyncLifetime
         CommittedEnds ends = new(ClusterOf(AckPolicy.Quorum).ViewOf(4), _peers, _time);
         (await FindAsync(ends)).ShouldBeNull();
 
-        (await Wait.For(ends.FindAsync(Logs, CancellationToken.None).AsTask())).ShouldBeNull("no time passes");
+        (await ends.FindAsync(Logs, CancellationToken.None).AsTask().Soon()).ShouldBeNull("no time passes");
         Volatile.Write(ref leads, true);
-        (await Wait.For(ends.FindAsync(Logs, CancellationToken.None).AsTask())).ShouldBe(new Offset(7));
+        (await ends.FindAsync(Logs, CancellationToken.None).AsTask().Soon()).ShouldBe(new Offset(7));
 
         Volatile.Write(ref leads, false);
         Task<Offset?> later = ends.FindAsync(Logs, CancellationToken.None).AsTask();
-        await Wait.For(_time.WaitForArmedAsync(2));
+        await _time.WaitForArmedAsync(2).Soon();
         Volatile.Write(ref leads, true);
         _time.Advance(Limits.ReadPause);
-        (await Wait.For(later)).ShouldBe(new Offset(7), "the next failover is waited for");
+        (await later.Soon()).ShouldBe(new Offset(7), "the next failover is waited for");
     }
 
     /// <summary>A node that has started again has its former life's copy, of which it does not know any more how much was committed.</summary>
@@ -127,7 +127,7 @@ public sealed class UnprovenEndTests : IAsyncLifetime
         PartitionReader reader = new(ClusterOf(AckPolicy.Quorum).ViewOf(2), _peers, _replicas, log, _time);
 
         Task<TimeSearch> search = reader.FindTimeAsync(Logs, timestamp, CancellationToken.None).AsTask();
-        await Wait.Until(() => search.IsCompleted, _time, Limits.ReadPause);
+        await Wait.UntilAsync(() => search.IsCompleted, _time, Limits.ReadPause);
 
         (await search).Fate.ShouldBe(fate);
     }
@@ -135,7 +135,7 @@ public sealed class UnprovenEndTests : IAsyncLifetime
     private async Task<Offset?> FindAsync(CommittedEnds ends)
     {
         Task<Offset?> end = ends.FindAsync(Logs, CancellationToken.None).AsTask();
-        await Wait.Until(() => end.IsCompleted, _time, Limits.ReadPause);
+        await Wait.UntilAsync(() => end.IsCompleted, _time, Limits.ReadPause);
         return await end;
     }
 
@@ -151,7 +151,7 @@ public sealed class UnprovenEndTests : IAsyncLifetime
         using ReadLog log = ReadLog.Of(new NodeId(reader), NullLoggerFactory.Instance);
         PartitionReader partitions = new(ClusterOf(acks).ViewOf(reader), _peers, _replicas, log, _time);
         Task<PartitionRead> read = partitions.ReadAsync(Logs, Offset.Zero, 1024, CancellationToken.None).AsTask();
-        await Wait.Until(() => read.IsCompleted, _time, Limits.ReadPause);
+        await Wait.UntilAsync(() => read.IsCompleted, _time, Limits.ReadPause);
         return await read;
     }
 }

@@ -40,7 +40,7 @@ public sealed class RepairTests
         await using TestNodes nodes = await TestNodes.StartAsync(cluster, 3);
         nodes[1].Replicas.Make(Id, Offset.Zero, new Offset(60));
         nodes[3].Replicas.GapList.Add(new ReplicaGap(Id, Offset.Zero, new Offset(60)));
-        await Wait.Until(() => nodes[3].Network.Find(new NodeId(1))?.IsConnected(ClusterChannels.Reading.Lane) == true);
+        await Wait.UntilAsync(() => nodes[3].Network.Find(new NodeId(1))?.IsConnected(ClusterChannels.Reading.Lane) == true);
         using GapFiller filler = new(nodes[3].View, nodes[3].Replicas, nodes[3].Replicas, nodes[3].Peers.Fill, TimeProvider.System, NullLoggerFactory.Instance);
         int reads = 0;
         await RunUntilAsync(filler.RunAsync, () =>
@@ -228,11 +228,11 @@ public sealed class RepairTests
         ReplicaMove move = new(Id, new Offset(60), Nodes(1, 2, 3), Nodes(1, 2));
 
         cluster.SetAway(2);
-        (await Wait.For(run.RunAsync(move, CancellationToken.None))).ShouldBeFalse("one whole copy would be left");
+        (await run.RunAsync(move, CancellationToken.None).Soon()).ShouldBeFalse("one whole copy would be left");
         cluster.State.FindPartition(Logs)!.First.Replicas.ShouldBe(Nodes(1, 2, 3));
 
         cluster.SetAway(2, false);
-        (await Wait.For(run.RunAsync(move, CancellationToken.None))).ShouldBeTrue();
+        (await run.RunAsync(move, CancellationToken.None).Soon()).ShouldBeTrue();
         nodes[2].Replicas.Find(Id)!.Value.End.ShouldBe(new Offset(60));
         cluster.State.FindPartition(Logs)!.First.Replicas.ShouldBe(Nodes(1, 2));
     }
@@ -248,10 +248,10 @@ public sealed class RepairTests
         ManualTime time = new();
         SegmentFill fill = new(nodes[2].View, nodes[2].Replicas, nodes[2].Peers, new RepairPace(long.MaxValue, time), nodes[2].Peers.Log, time);
         using CopyWork work = new(nodes[2].Replicas, fill, time);
-        CopyAnswer answer = await Wait.For(work.RunTurnAsync(new CopyRequest(Id, new NodeId(1), new Offset(60)), Offset.Zero, CancellationToken.None));
+        CopyAnswer answer = await work.RunTurnAsync(new CopyRequest(Id, new NodeId(1), new Offset(60)), Offset.Zero, CancellationToken.None).Soon();
         answer.ShouldBe(new CopyAnswer(CopyProgress.Whole, new Offset(60)));
         nodes[2].Replicas.Kept[Id].ShouldBe(2);
-        await Wait.For(work.RunTurnAsync(new CopyRequest(Id, new NodeId(1), new Offset(60)), Offset.Zero, CancellationToken.None));
+        await work.RunTurnAsync(new CopyRequest(Id, new NodeId(1), new Offset(60)), Offset.Zero, CancellationToken.None).Soon();
         nodes[2].Replicas.Kept[Id].ShouldBe(4);
     }
 
@@ -262,7 +262,7 @@ public sealed class RepairTests
         scene.Does(Create("logs", On(1)));
         await using TestNodes nodes = await TestNodes.StartAsync(new FakeCluster(scene), 2);
         ISegmentPeers peers = nodes[1].Peers;
-        CopyAnswer? answer = await Wait.For(peers.CopyAsync(new NodeId(2), new CopyRequest(Id, new NodeId(1), new Offset(60)), CancellationToken.None));
+        CopyAnswer? answer = await peers.CopyAsync(new NodeId(2), new CopyRequest(Id, new NodeId(1), new Offset(60)), CancellationToken.None).Soon();
         answer!.Value.Progress.ShouldBe(CopyProgress.NotNow);
         nodes[2].Replicas.Kept.ShouldBeEmpty();
     }
@@ -284,9 +284,9 @@ public sealed class RepairTests
     {
         using CancellationTokenSource stop = new();
         Task running = run(stop.Token);
-        await Wait.Until(() => isSo() || running.IsCompleted);
+        await Wait.UntilAsync(() => isSo() || running.IsCompleted);
         isSo().ShouldBeTrue(running.Exception?.ToString());
         await stop.CancelAsync();
-        await Should.ThrowAsync<OperationCanceledException>(() => Wait.For(running));
+        await Should.ThrowAsync<OperationCanceledException>(() => running.Soon());
     }
 }

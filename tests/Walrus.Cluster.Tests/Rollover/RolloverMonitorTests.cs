@@ -70,11 +70,11 @@ public sealed class RolloverMonitorTests
         using CancellationTokenSource stop = new();
         setting.Led.HasSegment = false;
         Task running = setting.Monitor.RunAsync(stop.Token);
-        await Wait.Until(() => setting.Time.IsArmedFor(Limits.FullDiskLookInterval)); // It has looked.
+        await Wait.UntilAsync(() => setting.Time.IsArmedFor(Limits.FullDiskLookInterval)); // It has looked.
         setting.Led.HasSegment = true;
 
         setting.Time.Advance(Limits.FullDiskLookInterval);
-        await Wait.Until(() => setting.Partition.First.IsSealed);
+        await Wait.UntilAsync(() => setting.Partition.First.IsSealed);
         await stop.CancelAsync();
         await running;
     }

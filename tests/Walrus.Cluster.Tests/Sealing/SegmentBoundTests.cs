@@ -34,8 +34,8 @@ public sealed class SegmentBoundTests
         runs.TryBegin(Id with { Number = Segment(2) }, _ => go.Task).ShouldBeTrue();
         runs.TryBegin(Id with { Number = Segment(3) }, _ => go.Task).ShouldBeFalse("there is no room");
         go.SetResult(true);
-        await Wait.For(ended.WaitAsync());
-        await Wait.For(ended.WaitAsync());
+        await ended.WaitAsync().Soon();
+        await ended.WaitAsync().Soon();
         (await runs.SweepAsync()).ShouldBeTrue();
         runs.Count.ShouldBe(0);
         runs.TryBegin(Id, _ => go.Task).ShouldBeTrue();
@@ -50,7 +50,7 @@ public sealed class SegmentBoundTests
         TaskCompletionSource ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
         using SegmentRuns runs = new(2, Limits.RepairRest, time) { Failed = (_, defect) => failed.Add(defect), Ended = () => ended.TrySetResult() };
         runs.TryBegin(Id, _ => throw new InvalidOperationException("a test's")).ShouldBeTrue();
-        await Wait.For(ended.Task);
+        await ended.Task.Soon();
         (await runs.SweepAsync()).ShouldBeTrue();
         failed.ShouldHaveSingleItem().Message.ShouldBe("a test's");
         runs.TryBegin(Id, _ => Task.FromResult(true)).ShouldBeFalse("it rests");
@@ -76,12 +76,12 @@ public sealed class SegmentBoundTests
         questions.AskAsync(new NodeId(1), request).ShouldBeSameAs(first);
         Task<bool>[] open = AskAll();
 
-        (await Wait.For(new ValueTask<bool>(questions.AskAsync(new NodeId(1), request with { Seen = Offset.Zero })))).ShouldBeFalse("too many are open");
+        (await new ValueTask<bool>(questions.AskAsync(new NodeId(1), request with { Seen = Offset.Zero })).Soon()).ShouldBeFalse("too many are open");
         answer.SetResult(new CopyHeader(CopyFate.AtEnd, new Offset(6), new Offset(6)));
-        (await Wait.For(new ValueTask<bool>(first))).ShouldBeTrue();
-        await Wait.For(new ValueTask<bool[]>(Task.WhenAll(open)));
+        (await new ValueTask<bool>(first).Soon()).ShouldBeTrue();
+        await new ValueTask<bool[]>(Task.WhenAll(open)).Soon();
         asked.ShouldBe(Limits.SegmentWaitsMax);
-        await Wait.For(new ValueTask<bool[]>(Task.WhenAll(AskAll())));
+        await new ValueTask<bool[]>(Task.WhenAll(AskAll())).Soon();
         asked.ShouldBe(2 * Limits.SegmentWaitsMax, "none of them is open any more");
 
         Task<bool>[] AskAll() => [.. Enumerable.Range(5, Limits.SegmentWaitsMax).Select(seen => questions.AskAsync(new NodeId(1), request with { Seen = new Offset(seen) }))];

@@ -95,52 +95,15 @@ internal sealed class TestNode : IAsyncDisposable
             PeerLink link = Network.SetPeer(other.View.Own.Node, other.Network.Options.Identity.Advertised);
             foreach (PeerLane lane in Enum.GetValues<PeerLane>())
             {
-                await Wait.For(link.WaitConnectedAsync(lane, CancellationToken.None));
+                await link.WaitConnectedAsync(lane, CancellationToken.None).Soon();
             }
         }
     }
 
     public async ValueTask DisposeAsync()
     {
-        await Wait.For(Network.DisposeAsync());
+        await Network.DisposeAsync().Soon();
         Peers.Dispose();
         await Replicas.DisposeAsync();
-    }
-}
-
-/// <summary>The bound after which a test that hangs fails; no test depends on its length.</summary>
-internal static class Wait
-{
-    private static readonly TimeSpan Bound = TimeSpan.FromSeconds(60);
-
-    public static Task For(Task task) => task.WaitAsync(Bound);
-
-    public static Task<T> For<T>(Task<T> task) => task.WaitAsync(Bound);
-
-    public static Task<T> For<T>(ValueTask<T> task) => task.AsTask().WaitAsync(Bound);
-
-    public static Task For(ValueTask task) => task.AsTask().WaitAsync(Bound);
-
-    /// <summary>Lets time pass in small steps until something is so: for loops that run on the test's clock and do their work on other threads.</summary>
-    public static async Task Until(Func<bool> isSo, ManualTime time, TimeSpan step)
-    {
-        using CancellationTokenSource bound = new(Bound);
-        while (!isSo())
-        {
-            bound.Token.ThrowIfCancellationRequested();
-            time.Advance(step);
-            await Task.Yield();
-        }
-    }
-
-    /// <summary>Looks until something is so.</summary>
-    public static async Task Until(Func<bool> isSo)
-    {
-        using CancellationTokenSource bound = new(Bound);
-        while (!isSo())
-        {
-            bound.Token.ThrowIfCancellationRequested();
-            await Task.Yield();
-        }
     }
 }

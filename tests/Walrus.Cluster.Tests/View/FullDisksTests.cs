@@ -177,7 +177,7 @@ public sealed class FullDisksTests
             await Should.ThrowAsync<OperationCanceledException>(_telling);
             _stop.Dispose();
             Task disposing = Network.DisposeAsync().AsTask();
-            await Wait.Until(() => disposing.IsCompleted, _time, Limits.PeerDrainMax / 10); // What a failed test leaves in flight ends when time passes.
+            await Wait.UntilAsync(() => disposing.IsCompleted, _time, Limits.PeerDrainMax / 10); // What a failed test leaves in flight ends when time passes.
             await disposing;
             await Engine.DisposeAsync();
         }

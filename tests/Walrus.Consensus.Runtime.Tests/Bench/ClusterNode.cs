@@ -52,7 +52,7 @@ internal sealed class ClusterNode(NodeId id, ManualTime time, TestNetwork networ
             Jitter = new Random((int)Id.Value).Next,
             Time = time,
         });
-        Host = await RaftHost.StartAsync(options, _engine, Machine, network.For(Id)).Within();
+        Host = await RaftHost.StartAsync(options, _engine, Machine, network.For(Id)).Soon();
         network.Join(Host, Id);
     }
 
@@ -62,12 +62,12 @@ internal sealed class ClusterNode(NodeId id, ManualTime time, TestNetwork networ
         network.Leave(Id);
         if (Host is { } host)
         {
-            await host.DisposeAsync().AsTask().Within();
+            await host.DisposeAsync().AsTask().Soon();
         }
 
         if (_engine is { } engine)
         {
-            await engine.DisposeAsync().AsTask().Within();
+            await engine.DisposeAsync().AsTask().Soon();
         }
 
         (Host, _engine) = (null, null);

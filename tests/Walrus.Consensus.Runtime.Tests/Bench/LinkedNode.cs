@@ -42,7 +42,7 @@ internal sealed class LinkedNode : IAsyncDisposable, IRaftTransport, IPeerMessag
         LinkedNode node = new(id, traffic, memory);
         node._engine = RaftDisk.Open(new SimFileSystem(), time);
         RaftHostOptions options = change(new RaftHostOptions { Raft = new RaftOptions { Id = id, SnapshotChunkBytes = 1_000 }, Jitter = new Random((int)id.Value).Next, Time = time });
-        node.Host = await RaftHost.StartAsync(options, node._engine, node.Machine, node).Within();
+        node.Host = await RaftHost.StartAsync(options, node._engine, node.Machine, node).Soon();
         node._transport.Join(node.Network, node.Host);
         node.Network.Start();
         return node;
@@ -52,8 +52,8 @@ internal sealed class LinkedNode : IAsyncDisposable, IRaftTransport, IPeerMessag
     public async Task ConnectAsync(LinkedNode other)
     {
         PeerLink link = Network.SetPeer(other.Id, AddressOf(other.Id));
-        await link.WaitConnectedAsync(PeerLane.Urgent, CancellationToken.None).Within();
-        await link.WaitConnectedAsync(PeerLane.Bulk, CancellationToken.None).Within();
+        await link.WaitConnectedAsync(PeerLane.Urgent, CancellationToken.None).Soon();
+        await link.WaitConnectedAsync(PeerLane.Bulk, CancellationToken.None).Soon();
     }
 
     public void Send(Message message)

@@ -51,7 +51,7 @@ internal sealed class SoloHost : IAsyncDisposable
         return solo;
     }
 
-    public Task UntilAsync(Func<bool> condition, string what) => Waiting.UntilAsync(Time, () => [Host], condition, what);
+    public Task UntilAsync(Func<bool> condition, string what) => RaftTicks.UntilAsync(Time, () => [Host], condition, what);
 
     public async ValueTask DisposeAsync() => await Host.DisposeAsync();
 

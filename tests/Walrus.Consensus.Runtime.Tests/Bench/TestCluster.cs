@@ -69,7 +69,7 @@ internal sealed class TestCluster : IAsyncDisposable
         return Leader!;
     }
 
-    public Task UntilAsync(Func<bool> condition, string what) => Waiting.UntilAsync(Time, () => [.. Up.Select(node => node.Host!)], condition, what);
+    public Task UntilAsync(Func<bool> condition, string what) => RaftTicks.UntilAsync(Time, () => [.. Up.Select(node => node.Host!)], condition, what);
 
     /// <summary>Lets time pass until <paramref name="task"/> ends.</summary>
     public async Task<T> UntilAsync<T>(Task<T> task, string what)
@@ -111,7 +111,7 @@ internal sealed class TestCluster : IAsyncDisposable
                 return answer;
             }
 
-            Time.Advance(Waiting.Tick);
+            Time.Advance(RaftTicks.Tick);
             await leader.Host!.SettleAsync();
         }
 

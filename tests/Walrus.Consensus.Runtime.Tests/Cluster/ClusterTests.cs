@@ -111,7 +111,7 @@ public sealed class ClusterTests
         ClusterNode old = await cluster.LeaderAsync();
         ClusterNode next = cluster.Nodes.First(node => node != old);
         await cluster.UntilAsync(() => old.Host!.Status.Followers.All(follower => follower.Matched == old.Host.Status.Last.Index), "all caught up");
-        (await old.Host!.TransferLeadershipAsync(next.Id).Within()).End.ShouldBe(RaftEnd.Done);
+        (await old.Host!.TransferLeadershipAsync(next.Id).Soon()).End.ShouldBe(RaftEnd.Done);
         await cluster.UntilAsync(() => cluster.Leader == next, "the other to lead");
         await cluster.PutAsync("x", 1);
         await cluster.ConvergeAsync();
@@ -127,7 +127,7 @@ public sealed class ClusterTests
         answer.End.ShouldBe(RaftEnd.Done);
         leader.Machine["x"].ShouldBe(7);
         ClusterNode follower = cluster.Nodes.First(node => node != leader);
-        (await follower.Host!.ReadIndexAsync().Within()).ShouldBe(new RaftAnswer(RaftEnd.NotLeader, LogPosition.Zero, leader.Id));
+        (await follower.Host!.ReadIndexAsync().Soon()).ShouldBe(new RaftAnswer(RaftEnd.NotLeader, LogPosition.Zero, leader.Id));
     }
 
     [Fact]
@@ -139,7 +139,7 @@ public sealed class ClusterTests
         int before = node.Files.Calls.Count(call => call.Kind == IoKind.Flush);
         for (int value = 0; value < 20; value++)
         {
-            (await node.Host!.ProposeAsync(MapMachine.Put("x", value)).Within()).End.ShouldBe(RaftEnd.Done);
+            (await node.Host!.ProposeAsync(MapMachine.Put("x", value)).Soon()).End.ShouldBe(RaftEnd.Done);
         }
 
         (node.Files.Calls.Count(call => call.Kind == IoKind.Flush) - before).ShouldBe(20, "entry, term and vote are durable together");

@@ -65,7 +65,7 @@ public sealed class DiskFaultTests
         for (int value = 2; node.IsUp; value++)
         {
             Task<RaftAnswer> proposal = node.Host!.ProposeAsync(MapMachine.Put("x" + new string('y', 10_000), value)).AsTask();
-            RaftAnswer answer = await proposal.Within();
+            RaftAnswer answer = await proposal.Soon();
             if (answer.End == RaftEnd.Done)
             {
                 cluster.Acknowledged.Add($"put x{new string('y', 10_000)} {value}");
@@ -73,11 +73,11 @@ public sealed class DiskFaultTests
             else
             {
                 answer.End.ShouldBe(RaftEnd.Unknown);
-                await node.Host.Stopped.Within();
+                await node.Host.Stopped.Soon();
             }
         }
 
-        (await node.Host!.Stopped.Within()).ShouldBeOfType<DiskFullException>();
+        (await node.Host!.Stopped.Soon()).ShouldBeOfType<DiskFullException>();
         node.Files.Heal();
         await node.StopAsync();
         await node.StartAsync(RaftStart.Resume, MemberSet.Empty);
@@ -100,7 +100,7 @@ public sealed class DiskFaultTests
         for (int value = 0; value < 12 && node.IsUp; value++)
         {
             byte[] command = MapMachine.Put("x", value);
-            RaftAnswer answer = await node.Host!.ProposeAsync(command).Within();
+            RaftAnswer answer = await node.Host!.ProposeAsync(command).Soon();
             if (answer.End == RaftEnd.Done)
             {
                 cluster.Acknowledged.Add($"put x {value}");

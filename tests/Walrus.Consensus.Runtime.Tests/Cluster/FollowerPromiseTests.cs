@@ -53,11 +53,11 @@ public sealed class FollowerPromiseTests
         MapMachine machine = new();
         RaftStart start = promises.IsEmpty ? RaftStart.Found : RaftStart.Resume;
         ConcurrentQueue<Message> sent = new();
-        RaftHost host = await RaftHost.StartAsync(Options(time) with { Start = start }, engine, machine, new Wire(sent)).Within();
+        RaftHost host = await RaftHost.StartAsync(Options(time) with { Start = start }, engine, machine, new Wire(sent)).Soon();
         Check(host.Status, promises, given, failAt);
         await CheckVoteAsync(host, time, promises, sent);
-        await host.DisposeAsync().AsTask().Within();
-        await engine.DisposeAsync().AsTask().Within();
+        await host.DisposeAsync().AsTask().Soon();
+        await engine.DisposeAsync().AsTask().Soon();
         return isOver;
     }
 
@@ -68,7 +68,7 @@ public sealed class FollowerPromiseTests
         try
         {
             engine = RaftDisk.Open(files, time, fsync);
-            host = await RaftHost.StartAsync(Options(time), engine, new MapMachine(), new Wire(promises)).Within();
+            host = await RaftHost.StartAsync(Options(time), engine, new MapMachine(), new Wire(promises)).Soon();
             foreach (Message message in Script())
             {
                 given.Add(message);
@@ -87,12 +87,12 @@ public sealed class FollowerPromiseTests
         {
             if (host is not null)
             {
-                await host.DisposeAsync().AsTask().Within();
+                await host.DisposeAsync().AsTask().Soon();
             }
 
             if (engine is not null)
             {
-                await engine.DisposeAsync().AsTask().Within();
+                await engine.DisposeAsync().AsTask().Soon();
             }
         }
     }
@@ -139,7 +139,7 @@ public sealed class FollowerPromiseTests
 
         NodeId rival = vote.To == Two ? Three : Two;
         host.Receive(new VoteRequest(rival, Me, vote.Term, new LogPosition(new LogIndex(1_000), vote.Term), IsPreVote: false, IsTransfer: true));
-        await Waiting.UntilAsync(time, () => [host], () => sent.OfType<VoteReply>().Any(), "the answer");
+        await RaftTicks.UntilAsync(time, () => [host], () => sent.OfType<VoteReply>().Any(), "the answer");
         sent.OfType<VoteReply>().ShouldAllBe(reply => !reply.IsGranted);
     }
 

@@ -150,7 +150,7 @@ public sealed class LossTests
         await leader.CrashAsync();
         for (int tick = 0; tick < 100; tick++)
         {
-            cluster.Time.Advance(Waiting.Tick);
+            cluster.Time.Advance(RaftTicks.Tick);
             foreach (ClusterNode node in cluster.Up)
             {
                 await node.Host!.SettleAsync();

@@ -67,7 +67,7 @@ public sealed class ForwardServiceTests
         Read(await AskAsync(2, [1])).End.ShouldBe(RaftEnd.Busy);
         open.ShouldAllBe(each => !each.IsCompleted);
         await givenUp.CancelAsync();
-        await Should.ThrowAsync<OperationCanceledException>(Task.WhenAll(open).Within());
+        await Should.ThrowAsync<OperationCanceledException>(Task.WhenAll(open).Soon());
         Task<PeerReply> next = AskAsync(1, [1, .. MapMachine.Put("x", 0)]);
         await solo.Host.SettleAsync();
         next.IsCompleted.ShouldBeFalse("it has room and waits for a majority");

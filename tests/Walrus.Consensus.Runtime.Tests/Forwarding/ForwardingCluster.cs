@@ -56,8 +56,8 @@ internal sealed class ForwardingCluster : IAsyncDisposable
         network.Start();
         foreach ((NodeId other, PeerNetwork its) in _networks)
         {
-            await network.SetPeer(other, AddressOf(other)).WaitConnectedAsync(PeerLane.Urgent, CancellationToken.None).Within();
-            await its.SetPeer(node.Id, AddressOf(node.Id)).WaitConnectedAsync(PeerLane.Urgent, CancellationToken.None).Within();
+            await network.SetPeer(other, AddressOf(other)).WaitConnectedAsync(PeerLane.Urgent, CancellationToken.None).Soon();
+            await its.SetPeer(node.Id, AddressOf(node.Id)).WaitConnectedAsync(PeerLane.Urgent, CancellationToken.None).Soon();
         }
 
         _clients[node.Id] = client;
@@ -96,7 +96,7 @@ internal sealed class ForwardingCluster : IAsyncDisposable
                 await node.Host!.SettleAsync();
             }
 
-            Cluster.Time.Advance(Waiting.Tick);
+            Cluster.Time.Advance(RaftTicks.Tick);
         }
 
         return await task;

@@ -172,8 +172,8 @@ public sealed class ForwardingTests
 
         (given.IsCompleted, read.IsCompleted, kept.IsCompleted).ShouldBe((false, false, false));
         await bound.CancelAsync();
-        await Should.ThrowAsync<OperationCanceledException>(given.Within());
-        await Should.ThrowAsync<OperationCanceledException>(read.Within());
+        await Should.ThrowAsync<OperationCanceledException>(given.Soon());
+        await Should.ThrowAsync<OperationCanceledException>(read.Soon());
         foreach (ClusterNode node in cluster.Cluster.Nodes)
         {
             cluster.Cluster.Network.Cut(node.Id, isCut: false);
@@ -197,9 +197,9 @@ public sealed class ForwardingTests
         Task<RaftAnswer> proposal = cluster[follower].ProposeAsync(MapMachine.Put("x", 1), Never).AsTask();
         Task<RaftAnswer> read = cluster[follower].ReadIndexAsync(Never).AsTask();
         await follower.StopAsync();
-        (await proposal.Within()).End.ShouldBe(RaftEnd.Stopped);
-        (await read.Within()).End.ShouldBe(RaftEnd.Stopped);
-        (await cluster[follower].ProposeAsync(MapMachine.Put("x", 1), Never).Within()).End.ShouldBe(RaftEnd.Stopped);
+        (await proposal.Soon()).End.ShouldBe(RaftEnd.Stopped);
+        (await read.Soon()).End.ShouldBe(RaftEnd.Stopped);
+        (await cluster[follower].ProposeAsync(MapMachine.Put("x", 1), Never).Soon()).End.ShouldBe(RaftEnd.Stopped);
     }
 
     [Fact]
@@ -207,7 +207,7 @@ public sealed class ForwardingTests
     {
         await using ForwardingCluster cluster = await ForwardingCluster.StartAsync(3);
         ClusterNode follower = await cluster.FollowerAsync();
-        RaftAnswer answer = await cluster[follower].ProposeAsync(new byte[Limits.ProposalBytesMax + 1], Never).Within();
+        RaftAnswer answer = await cluster[follower].ProposeAsync(new byte[Limits.ProposalBytesMax + 1], Never).Soon();
         (answer.End, answer.Leader).ShouldBe((RaftEnd.TooLarge, cluster.Cluster.Leader!.Id));
     }
 }

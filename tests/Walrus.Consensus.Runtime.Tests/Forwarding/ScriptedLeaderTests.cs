@@ -23,12 +23,12 @@ public sealed class ScriptedLeaderTests : IAsyncLifetime, IDisposable
         using CancellationTokenSource bound = new();
         Task<RaftAnswer> proposal = client.ProposeAsync(MapMachine.Put("x", 1), bound.Token).AsTask();
         await UntilAsync(() => _asked.Count >= Limits.ForwardHopsMax + 1);
-        await _solo!.Time.WaitForArmedAsync(2).Within(); // The ticks' and the pause's.
+        await _solo!.Time.WaitForArmedAsync(2).Soon(); // The ticks' and the pause's.
         _asked.ShouldBe([Node(2), Node(3), Node(2), Node(3)]);
         _solo.Time.Advance(Limits.ForwardPause);
         await UntilAsync(() => _asked.Count >= 2 * (Limits.ForwardHopsMax + 1));
         await bound.CancelAsync();
-        await Should.ThrowAsync<OperationCanceledException>(proposal.Within());
+        await Should.ThrowAsync<OperationCanceledException>(proposal.Soon());
     }
 
     [Fact]
@@ -43,7 +43,7 @@ public sealed class ScriptedLeaderTests : IAsyncLifetime, IDisposable
         proposal.IsCompleted.ShouldBeFalse("it is not applied here");
         LogEntry entry = new(new LogIndex(1), new Term(1), EntryKind.Command, MapMachine.Put("x", 1));
         _solo.Host.Receive(new AppendRequest(Node(2), Node(1), new Term(1), LogPosition.Zero, [entry], entry.Index)).ShouldBeTrue();
-        RaftAnswer answer = await proposal.Within();
+        RaftAnswer answer = await proposal.Soon();
         (answer.End, answer.Answer).ShouldBe((RaftEnd.Done, true));
         _solo.Machine["x"].ShouldBe(1);
     }
@@ -55,7 +55,7 @@ public sealed class ScriptedLeaderTests : IAsyncLifetime, IDisposable
         Task<RaftAnswer> proposal = client.ProposeAsync(MapMachine.Put("x", 1), CancellationToken.None).AsTask();
         await UntilAsync(() => _asked.Count == 1);
         await _solo!.DisposeAsync();
-        (await proposal.Within()).End.ShouldBe(RaftEnd.Unknown);
+        (await proposal.Soon()).End.ShouldBe(RaftEnd.Unknown);
     }
 
     [Fact]
@@ -67,7 +67,7 @@ public sealed class ScriptedLeaderTests : IAsyncLifetime, IDisposable
         Task<RaftAnswer> proposal = client.ProposeAsync(MapMachine.Put("x", 1), CancellationToken.None).AsTask();
         await UntilAsync(() => _asked.Count == 1);
         wire.Advance(2 * Limits.PeerSweepIntervalMax);
-        (await proposal.Within()).End.ShouldBe(RaftEnd.Unknown);
+        (await proposal.Soon()).End.ShouldBe(RaftEnd.Unknown);
         _asked.Count.ShouldBe(1);
         using CancellationTokenSource bound = new();
         Task<RaftAnswer> read = client.ReadIndexAsync(bound.Token).AsTask();
@@ -75,7 +75,7 @@ public sealed class ScriptedLeaderTests : IAsyncLifetime, IDisposable
         wire.Advance(2 * Limits.PeerSweepIntervalMax);
         await UntilAsync(() => _asked.Count >= 3, advances: true);
         await bound.CancelAsync();
-        await Should.ThrowAsync<OperationCanceledException>(read.Within());
+        await Should.ThrowAsync<OperationCanceledException>(read.Soon());
         Limits.ForwardTimeout.ShouldBeLessThan(Limits.PeerWaitMax);
     }
 
@@ -90,7 +90,7 @@ public sealed class ScriptedLeaderTests : IAsyncLifetime, IDisposable
         await UntilAsync(() => _asked.Count >= (isUnknown ? 1 : 2), advances: true);
         if (isUnknown)
         {
-            (await proposal.Within()).End.ShouldBe(RaftEnd.Unknown);
+            (await proposal.Soon()).End.ShouldBe(RaftEnd.Unknown);
             _asked.Count.ShouldBe(1);
         }
 
@@ -107,7 +107,7 @@ public sealed class ScriptedLeaderTests : IAsyncLifetime, IDisposable
         _solo.Host.Receive(new Heartbeat(Node(3), Node(1), new Term(2), LogIndex.Zero, 0)).ShouldBeTrue();
 
         // No time passes: the news wakes it.
-        (await proposal.Within()).End.ShouldBe(RaftEnd.TooLarge);
+        (await proposal.Soon()).End.ShouldBe(RaftEnd.TooLarge);
         _asked.ShouldBe([Node(3)]);
     }
 
@@ -160,7 +160,7 @@ public sealed class ScriptedLeaderTests : IAsyncLifetime, IDisposable
         {
             Scripted scripted = new(this, id, script);
             NewNetwork(id, new PeerServices().OnRequest(ForwardingCluster.Channel, RaftClient.ProposalKind, scripted).OnRequest(ForwardingCluster.Channel, RaftClient.ReadKind, scripted)).Start();
-            await own.SetPeer(id, ForwardingCluster.AddressOf(id)).WaitConnectedAsync(PeerLane.Urgent, CancellationToken.None).Within();
+            await own.SetPeer(id, ForwardingCluster.AddressOf(id)).WaitConnectedAsync(PeerLane.Urgent, CancellationToken.None).Soon();
         }
 
         _solo.Host.Receive(new Heartbeat(Node(2), Node(1), new Term(1), LogIndex.Zero, 0)).ShouldBeTrue();
@@ -187,7 +187,7 @@ public sealed class ScriptedLeaderTests : IAsyncLifetime, IDisposable
             if (advances)
             {
                 _solo!.Host.Receive(new Heartbeat(Node(2), Node(1), new Term(1), LogIndex.Zero, 0));
-                _solo.Time.Advance(Waiting.Tick);
+                _solo.Time.Advance(RaftTicks.Tick);
             }
 
             await _solo!.Host.SettleAsync();

@@ -42,7 +42,7 @@ public sealed class PeerTransportTests
         foreach (LinkedNode node in _nodes)
         {
             node.Machine.History.ShouldBe(four.Machine.History);
-            await node.DisposeAsync().AsTask().Within();
+            await node.DisposeAsync().AsTask().Soon();
         }
     }
 
@@ -76,7 +76,7 @@ public sealed class PeerTransportTests
         await UntilAsync(() => _nodes.TrueForAll(node => node.Machine["x"] == members[0].Value), "all to have it");
         foreach (LinkedNode node in _nodes)
         {
-            await node.DisposeAsync().AsTask().Within();
+            await node.DisposeAsync().AsTask().Soon();
         }
     }
 
@@ -206,10 +206,10 @@ public sealed class PeerTransportTests
                     await node.Host.SettleAsync();
                 }
 
-                await _traffic.DrainAsync().Within();
+                await _traffic.DrainAsync().Soon();
             }
 
-            _time.Advance(Waiting.Tick);
+            _time.Advance(RaftTicks.Tick);
         }
 
         throw new InvalidOperationException($"{what} did not happen. {string.Join(" | ", _nodes.Select(node => node.Host.Status))}");

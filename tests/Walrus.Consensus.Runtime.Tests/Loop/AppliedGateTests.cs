@@ -15,11 +15,11 @@ public sealed class AppliedGateTests
         ValueTask<bool> four = _gate.WaitAsync(new LogIndex(4), CancellationToken.None);
         ValueTask<bool> fourAgain = _gate.WaitAsync(new LogIndex(4), CancellationToken.None);
         _gate.Reached(new LogIndex(3));
-        (await two.Within()).ShouldBeTrue();
+        (await two.Soon()).ShouldBeTrue();
         (four.IsCompleted, fourAgain.IsCompleted).ShouldBe((false, false));
         _gate.Reached(new LogIndex(9));
-        (await four.Within()).ShouldBeTrue();
-        (await fourAgain.Within()).ShouldBeTrue();
+        (await four.Soon()).ShouldBeTrue();
+        (await fourAgain.Soon()).ShouldBeTrue();
         (await _gate.WaitAsync(new LogIndex(9), CancellationToken.None)).ShouldBeTrue("nothing to wait for");
     }
 
@@ -31,11 +31,11 @@ public sealed class AppliedGateTests
         ValueTask<bool> second = _gate.WaitAsync(new LogIndex(5), CancellationToken.None);
         ValueTask<bool> far = _gate.WaitAsync(new LogIndex(50), givenUp.Token);
         await givenUp.CancelAsync();
-        await Should.ThrowAsync<OperationCanceledException>(first.AsTask().Within());
-        await Should.ThrowAsync<OperationCanceledException>(far.AsTask().Within());
+        await Should.ThrowAsync<OperationCanceledException>(first.AsTask().Soon());
+        await Should.ThrowAsync<OperationCanceledException>(far.AsTask().Soon());
         second.IsCompleted.ShouldBeFalse();
         _gate.Reached(new LogIndex(5));
-        (await second.Within()).ShouldBeTrue();
+        (await second.Soon()).ShouldBeTrue();
     }
 
     [Fact]
@@ -44,7 +44,7 @@ public sealed class AppliedGateTests
         ValueTask<bool> waiting = _gate.WaitAsync(new LogIndex(5), CancellationToken.None);
         _gate.Reached(new LogIndex(3));
         _gate.Close();
-        (await waiting.Within()).ShouldBeFalse();
+        (await waiting.Soon()).ShouldBeFalse();
         (await _gate.WaitAsync(new LogIndex(6), CancellationToken.None)).ShouldBeFalse();
         (await _gate.WaitAsync(new LogIndex(3), CancellationToken.None)).ShouldBeTrue();
     }
@@ -57,10 +57,10 @@ public sealed class AppliedGateTests
         Task<bool> wait = solo.Host.WaitAppliedAsync(next, CancellationToken.None).AsTask();
         Task<bool> never = solo.Host.WaitAppliedAsync(next + 100, CancellationToken.None).AsTask();
         wait.IsCompleted.ShouldBeFalse();
-        await solo.Host.ProposeAsync(MapMachine.Put("x", 1)).Within();
-        (await wait.Within()).ShouldBeTrue();
+        await solo.Host.ProposeAsync(MapMachine.Put("x", 1)).Soon();
+        (await wait.Soon()).ShouldBeTrue();
         solo.Host.Status.Applied.ShouldBeGreaterThanOrEqualTo(next);
         await solo.DisposeAsync();
-        (await never.Within()).ShouldBeFalse();
+        (await never.Soon()).ShouldBeFalse();
     }
 }

@@ -13,7 +13,7 @@ public sealed class OrderTests
         TaskCompletionSource hold = new();
         solo.Store.Hold = hold;
         solo.Host.Receive(new VoteRequest(Node(2), Node(1), new Term(3), LogPosition.Zero, IsPreVote: false, IsTransfer: false)).ShouldBeTrue();
-        await solo.Store.Held.Task.Within();
+        await solo.Store.Held.Task.Soon();
         solo.Sent.ShouldBeEmpty();
         solo.Store.Hold = null;
         hold.SetResult();
@@ -32,26 +32,26 @@ public sealed class OrderTests
         TaskCompletionSource hold = new();
         solo.Store.Hold = hold;
         Task<RaftAnswer> proposal = solo.Host.ProposeAsync(MapMachine.Put("x", 1)).AsTask();
-        await solo.Store.Held.Task.Within();
+        await solo.Store.Held.Task.Soon();
         solo.Sent.OfType<AppendRequest>().ShouldContain(append => append.To == Node(2) && append.Entries.Any(entry => entry.Kind == EntryKind.Command));
         proposal.IsCompleted.ShouldBeFalse();
         solo.Store.Hold = null;
         hold.SetResult();
         solo.Host.Receive(new AppendReply(Node(2), Node(1), solo.Host.Status.Term, new LogIndex(2), IsRejected: false, LogPosition.Zero)).ShouldBeTrue();
-        (await proposal.Within()).End.ShouldBe(RaftEnd.Done);
+        (await proposal.Soon()).End.ShouldBe(RaftEnd.Done);
     }
 
     [Fact]
     public async Task Ticks_AfterANodeStoodStill_DoNotAllCount()
     {
         await using SoloHost solo = await StartAsync(3);
-        solo.Time.Advance(Waiting.Tick * (Limits.RaftTicksAtOnceMax - 1));
+        solo.Time.Advance(RaftTicks.Tick * (Limits.RaftTicksAtOnceMax - 1));
         await solo.Host.SettleAsync();
         TaskCompletionSource hold = new();
         solo.Store.Hold = hold;
         solo.Host.Receive(new Heartbeat(Node(2), Node(1), new Term(1), LogIndex.Zero, 0)).ShouldBeTrue();
-        await solo.Store.Held.Task.Within();
-        solo.Time.Advance(Waiting.Tick * 100);
+        await solo.Store.Held.Task.Soon();
+        solo.Time.Advance(RaftTicks.Tick * 100);
         solo.Store.Hold = null;
         hold.SetResult();
         await solo.Host.SettleAsync();

@@ -12,7 +12,7 @@ public sealed class SnapshotTests
         await using SoloHost solo = await StartLeaderAsync((_, options) => options with { Snapshots = new SnapshotPolicy { Entries = 10, EntriesKept = 3 } });
         for (int value = 1; value <= 25; value++)
         {
-            await solo.Host.ProposeAsync(MapMachine.Put("x", value)).Within();
+            await solo.Host.ProposeAsync(MapMachine.Put("x", value)).Soon();
         }
 
         await solo.UntilAsync(() => solo.Machine.Snapshots >= 2 && solo.Store.Base.Index.Value > 10, "a compacted log");
@@ -39,7 +39,7 @@ public sealed class SnapshotTests
         solo.Store.SnapshotFailure = new EngineFailedException(new DiskFullException("/store"));
         _ = solo.Host.ProposeAsync(MapMachine.Put("x", 1)).AsTask();
         _ = solo.Host.ProposeAsync(MapMachine.Put("x", 2)).AsTask();
-        (await solo.Host.Stopped.Within()).ShouldBe(solo.Store.SnapshotFailure);
+        (await solo.Host.Stopped.Soon()).ShouldBe(solo.Store.SnapshotFailure);
     }
 
     [Fact]
@@ -60,7 +60,7 @@ public sealed class SnapshotTests
     {
         for (int value = 0; value < count; value++)
         {
-            (await solo.Host.ProposeAsync(MapMachine.Put("x", value)).Within()).End.ShouldBe(RaftEnd.Done);
+            (await solo.Host.ProposeAsync(MapMachine.Put("x", value)).Soon()).End.ShouldBe(RaftEnd.Done);
         }
     }
 }

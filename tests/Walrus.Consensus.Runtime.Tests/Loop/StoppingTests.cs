@@ -11,11 +11,11 @@ public sealed class StoppingTests
         await using SoloHost solo = await StartLeaderAsync();
         IOException failure = new("the disk is gone");
         solo.Store.Failure = failure;
-        (await solo.Host.ProposeAsync(MapMachine.Put("x", 1)).Within()).End.ShouldBe(RaftEnd.Unknown);
-        (await solo.Host.Stopped.Within()).ShouldBe(failure);
-        (await solo.Host.ProposeAsync(MapMachine.Put("x", 2)).Within()).End.ShouldBe(RaftEnd.Stopped);
-        (await solo.Host.ReadIndexAsync().Within()).End.ShouldBe(RaftEnd.Stopped);
-        (await solo.Host.TransferLeadershipAsync(Node(2)).Within()).End.ShouldBe(RaftEnd.Stopped);
+        (await solo.Host.ProposeAsync(MapMachine.Put("x", 1)).Soon()).End.ShouldBe(RaftEnd.Unknown);
+        (await solo.Host.Stopped.Soon()).ShouldBe(failure);
+        (await solo.Host.ProposeAsync(MapMachine.Put("x", 2)).Soon()).End.ShouldBe(RaftEnd.Stopped);
+        (await solo.Host.ReadIndexAsync().Soon()).End.ShouldBe(RaftEnd.Stopped);
+        (await solo.Host.TransferLeadershipAsync(Node(2)).Soon()).End.ShouldBe(RaftEnd.Stopped);
         solo.Host.Receive(new TimeoutNow(Node(2), Node(1), new Term(1))).ShouldBeFalse();
         solo.Host.Status.IsLeader.ShouldBeFalse();
         solo.Machine.History.ShouldBeEmpty();
@@ -26,8 +26,8 @@ public sealed class StoppingTests
     {
         await using SoloHost solo = await StartLeaderAsync();
         solo.Machine.Failure = new InvalidOperationException("a mistake in the machine");
-        (await solo.Host.ProposeAsync(MapMachine.Put("x", 1)).Within()).End.ShouldBe(RaftEnd.Unknown);
-        MachineFailedException cause = (await solo.Host.Stopped.Within()).ShouldBeOfType<MachineFailedException>();
+        (await solo.Host.ProposeAsync(MapMachine.Put("x", 1)).Soon()).End.ShouldBe(RaftEnd.Unknown);
+        MachineFailedException cause = (await solo.Host.Stopped.Soon()).ShouldBeOfType<MachineFailedException>();
         cause.InnerException.ShouldBe(solo.Machine.Failure);
         cause.Message.ShouldContain("a mistake in the machine");
     }
@@ -40,9 +40,9 @@ public sealed class StoppingTests
         Task<RaftAnswer> proposal = solo.Host.ProposeAsync(MapMachine.Put("x", 1)).AsTask();
         Task<RaftAnswer> read = solo.Host.ReadIndexAsync().AsTask();
         await solo.Host.SettleAsync();
-        await solo.DisposeAsync().AsTask().Within();
-        (await proposal.Within()).End.ShouldBe(RaftEnd.Unknown);
-        (await read.Within()).End.ShouldBe(RaftEnd.Stopped);
+        await solo.DisposeAsync().AsTask().Soon();
+        (await proposal.Soon()).End.ShouldBe(RaftEnd.Unknown);
+        (await read.Soon()).End.ShouldBe(RaftEnd.Stopped);
         (await solo.Host.Stopped).ShouldBeNull();
         await solo.DisposeAsync();
     }
@@ -54,6 +54,6 @@ public sealed class StoppingTests
         solo.Host.Receive(new Heartbeat(Node(2), Node(1), new Term(-1), LogIndex.Zero, 0)).ShouldBeTrue();
         solo.Host.Receive(new Heartbeat(Node(2), Node(1), solo.Host.Status.Term, LogIndex.Zero, 0)).ShouldBeTrue();
         await solo.Host.SettleAsync();
-        (await solo.Host.ProposeAsync(MapMachine.Put("x", 1)).Within()).End.ShouldBe(RaftEnd.Done);
+        (await solo.Host.ProposeAsync(MapMachine.Put("x", 1)).Soon()).End.ShouldBe(RaftEnd.Done);
     }
 }

@@ -19,12 +19,12 @@ public sealed class SharedEngineTests
         await UntilLeaderAsync(first, time);
         AlreadyClaimedException refusal = await Should.ThrowAsync<AlreadyClaimedException>(() => StartAsync(engine, time, RaftStart.Resume));
         refusal.Message.ShouldContain("in use by another owner in this process");
-        (await first.ProposeAsync(MapMachine.Put("x", 1)).Within()).End.ShouldBe(RaftEnd.Done);
+        (await first.ProposeAsync(MapMachine.Put("x", 1)).Soon()).End.ShouldBe(RaftEnd.Done);
         await first.DisposeAsync();
         await using RaftHost second = await StartAsync(engine, time, RaftStart.Resume);
         await first.DisposeAsync();
         await UntilLeaderAsync(second, time);
-        (await second.ProposeAsync(MapMachine.Put("x", 2)).Within()).End.ShouldBe(RaftEnd.Done);
+        (await second.ProposeAsync(MapMachine.Put("x", 2)).Soon()).End.ShouldBe(RaftEnd.Done);
         await Should.ThrowAsync<AlreadyClaimedException>(() => StartAsync(engine, time, RaftStart.Resume));
     }
 
@@ -48,7 +48,7 @@ public sealed class SharedEngineTests
         ManualTime time = new();
         await using LogEngine engine = RaftDisk.Open(new SimFileSystem(), time);
         Task<RaftHost>[] starts = [.. Enumerable.Range(0, 8).Select(_ => Task.Run(() => StartAsync(engine, time, RaftStart.Found)))];
-        await Should.ThrowAsync<AlreadyClaimedException>(Task.WhenAll(starts).Within());
+        await Should.ThrowAsync<AlreadyClaimedException>(Task.WhenAll(starts).Soon());
         await (await starts.Single(start => start.IsCompletedSuccessfully)).DisposeAsync();
     }
 
@@ -60,8 +60,8 @@ public sealed class SharedEngineTests
         await using RaftHost host = await StartAsync(engine, time, RaftStart.Found);
         await UntilLeaderAsync(host, time);
         await engine.SetValueAsync(StoreNames.State, new byte[] { 1 });
-        (await host.ProposeAsync(MapMachine.Put("x", 1)).Within()).End.ShouldBe(RaftEnd.Unknown);
-        Exception cause = (await host.Stopped.Within())!;
+        (await host.ProposeAsync(MapMachine.Put("x", 1)).Soon()).End.ShouldBe(RaftEnd.Unknown);
+        Exception cause = (await host.Stopped.Soon())!;
         cause.ShouldBeOfType<BrokenInvariantException>().Message.ShouldContain("an engine can have only one Raft host");
     }
 
@@ -79,7 +79,7 @@ public sealed class SharedEngineTests
         new Nowhere());
 
     private static Task UntilLeaderAsync(RaftHost host, ManualTime time) =>
-        Waiting.UntilAsync(time, () => [host], () => host.Status is { IsLeader: true, Applied.Value: > 0 }, "leading");
+        RaftTicks.UntilAsync(time, () => [host], () => host.Status is { IsLeader: true, Applied.Value: > 0 }, "leading");
 
     private sealed class Nowhere : IRaftTransport
     {

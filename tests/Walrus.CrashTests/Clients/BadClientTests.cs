@@ -98,7 +98,7 @@ public sealed class BadClientTests(ITestOutputHelper output)
             (await client.FetchAsync("logs", state.CurrentSegment, 500 - state.LastSealedEntryOffset))!.Value.Payload.ToArray().ShouldBe("entry 499"u8.ToArray());
 
             // Half frames are closed and leave nothing; those who never read are left to themselves.
-            await Task.WhenAll(halves.Select(half => half.WaitForCloseAsync())).WaitAsync(Patience.Step);
+            await Task.WhenAll(halves.Select(half => half.WaitForCloseAsync())).WaitAsync(Wait.Timeout);
             (await client.StateAsync("logs")).Partitions[0].EndOffset.ShouldBe(501);
             output.WriteLine($"RssAnon {memory.PeakBytes >> 20} MiB");
             memory.PeakBytes.ShouldBeLessThan(RssAnonBytesMax);

@@ -53,7 +53,7 @@ internal sealed class AcceptedEntries
     /// <summary>Sends one entry after another until one is accepted; gives up when that takes long enough to call it a hang.</summary>
     public async Task PutUntilAcceptedAsync(WalrusClient client)
     {
-        using CancellationTokenSource hang = new(Patience.Step);
+        using CancellationTokenSource hang = new(Wait.Timeout);
         while (true)
         {
             long number = _next++;
@@ -82,7 +82,7 @@ internal sealed class AcceptedEntries
     /// <summary>Completes when <see cref="PutUntilAsync"/> has had no entry accepted between two looks: the node refuses, or waits for room.</summary>
     public async Task UntilNoneIsAcceptedAsync()
     {
-        using CancellationTokenSource hang = new(Patience.Step);
+        using CancellationTokenSource hang = new(Wait.Timeout);
         using PeriodicTimer look = new(TimeSpan.FromSeconds(2));
         for (int before = -1; before != Count; await look.WaitForNextTickAsync(hang.Token))
         {
@@ -130,7 +130,7 @@ internal sealed class AcceptedEntries
         int before = _taken;
         while (true)
         {
-            bool isLate = TimeProvider.System.GetElapsedTime(began) > Patience.Step;
+            bool isLate = TimeProvider.System.GetElapsedTime(began) > Wait.Timeout;
             await GetAsync(client, mayBeRefused: !isLate);
             if (_taken > before)
             {

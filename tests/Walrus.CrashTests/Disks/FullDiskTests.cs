@@ -154,7 +154,7 @@ public sealed class FullDiskTests
 
             File.Delete(Path.Combine(top, "ballast"));
             await hasRoom.CancelAsync();
-            await load.WaitAsync(Patience.Step);
+            await load.WaitAsync(Wait.Timeout);
             await entries.PutUntilAcceptedAsync(client);
             await entries.VerifyAsync(client);
             await node.KillAsync();

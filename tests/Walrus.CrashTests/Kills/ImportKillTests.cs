@@ -40,7 +40,7 @@ public sealed class ImportKillTests : IDisposable
         }
 
         await using ChildProcess last = CliProcess.Start(road.EndPoint, _directory.Path, "import", Source, "--topic", Topic, "--resume");
-        Finished imported = await last.FinishAsync(Patience.Long);
+        Finished imported = await last.FinishAsync(Wait.LongTimeout);
         imported.ExitCode.ShouldBe(0, $"{imported.Errors}\nwalrus:\n{node.Log}");
         await CheckExportAsync(node);
     }

@@ -10,7 +10,7 @@ internal static class TopicFollower
     /// <summary>Completes when the topic holds <paramref name="entries"/> entries. Asks again and again: one question is always on its way.</summary>
     public static async Task WaitForAsync(NodeProcess node, string topic, long entries)
     {
-        using CancellationTokenSource hang = new(Patience.Step);
+        using CancellationTokenSource hang = new(Wait.Timeout);
         await using WalrusClient client = node.Connect();
         while ((await client.StateAsync(topic, hang.Token)).Partitions[0].EndOffset is not { } end || end < entries)
         {

@@ -18,7 +18,7 @@ internal static class CliProcess
     public static async Task<Finished> RunAsync(NodeProcess node, string home, params IEnumerable<string> arguments)
     {
         await using ChildProcess process = Start(node, home, arguments);
-        Finished finished = await process.FinishAsync(Patience.Long);
+        Finished finished = await process.FinishAsync(Wait.LongTimeout);
         finished.ExitCode.ShouldBe(0, $"{finished.Errors}\nwalrus:\n{node.Log}");
         return finished;
     }

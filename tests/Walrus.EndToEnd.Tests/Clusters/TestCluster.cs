@@ -182,11 +182,11 @@ internal sealed class TestCluster : IAsyncDisposable
     public async Task WaitAsync(int node, Predicate<ClusterMetrics> isSo, string what)
     {
         await using WalrusClient client = this[node].Connect();
-        await Eventually.SoAsync(async () => isSo(await client.MetricsAsync()), what, () => Logs);
+        await Wait.UntilAsync(async () => isSo(await client.MetricsAsync()), what, () => Logs);
     }
 
     /// <summary>Makes sure that a topic is there, also when a leader goes with the answer: one that exists stays as it is.</summary>
-    public Task RegisterAsync(WalrusClient client, string topic, int partitions = 1) => Eventually.SoAsync(
+    public Task RegisterAsync(WalrusClient client, string topic, int partitions = 1) => Wait.UntilAsync(
         async () =>
         {
             await client.RegisterAsync(topic, partitions);
@@ -200,7 +200,7 @@ internal sealed class TestCluster : IAsyncDisposable
     {
         await using WalrusClient client = this[Running[0]].Connect();
         string last = "";
-        await Eventually.SoAsync(
+        await Wait.UntilAsync(
             async () =>
             {
                 ClusterDocument status = await client.ClusterAsync();

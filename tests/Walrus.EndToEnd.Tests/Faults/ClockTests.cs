@@ -78,7 +78,7 @@ public sealed class ClockTests : IDisposable
             _clocks[node - 1].Ahead = Errors[node - 1];
             int produced = once.Acknowledged;
             await MovesOnAsync(cluster, writing, ledger, taken, [.. cluster.Running.Where(other => other != node).Select(static other => other - 1)]);
-            await Eventually.SoAsync(() => Task.FromResult(once.Acknowledged >= produced + 50), "the producer goes on", () => cluster.Logs);
+            await Wait.UntilAsync(() => Task.FromResult(once.Acknowledged >= produced + 50), "the producer goes on", () => cluster.Logs);
             cluster.LinksChange();
             network.Heal(node);
             await cluster.StrongAsync();
@@ -120,7 +120,7 @@ public sealed class ClockTests : IDisposable
             put += 2;
 
             // That they are gone also shows that retention has looked at the other topic while the clock was wrong.
-            await Eventually.SoAsync(async () => (await client.StateAsync("brief")).Partitions[0].StartOffset == put, "what is too old is given up", () => cluster.Logs);
+            await Wait.UntilAsync(async () => (await client.StateAsync("brief")).Partitions[0].StartOffset == put, "what is too old is given up", () => cluster.Logs);
             clock.Ahead = TimeSpan.Zero;
         }
 
@@ -143,7 +143,7 @@ public sealed class ClockTests : IDisposable
         }
 
         _clocks[0].Ahead = TimeSpan.Zero;
-        await Eventually.SoAsync(
+        await Wait.UntilAsync(
             async () =>
             {
                 await client.PutAsync(Topic, "later");
@@ -173,6 +173,6 @@ public sealed class ClockTests : IDisposable
     {
         (int acknowledged, int given) = (ledger.Count, taken.Count);
         await writing.MoreAsync(50, writers);
-        await Eventually.SoAsync(() => Task.FromResult(ledger.Count >= acknowledged + 50 && taken.Count >= given + 50), "entries are acknowledged and taken", () => cluster.Logs);
+        await Wait.UntilAsync(() => Task.FromResult(ledger.Count >= acknowledged + 50 && taken.Count >= given + 50), "entries are acknowledged and taken", () => cluster.Logs);
     }
 }

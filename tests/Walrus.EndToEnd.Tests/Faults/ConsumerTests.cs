@@ -58,14 +58,14 @@ public sealed class ConsumerTests
     {
         int before = taken.Count;
         await writing.MoreAsync(10);
-        await Eventually.SoAsync(() => Task.FromResult(taken.Count >= before + 10), $"more than {before} entries are taken", () => cluster.Logs);
+        await Wait.UntilAsync(() => Task.FromResult(taken.Count >= before + 10), $"more than {before} entries are taken", () => cluster.Logs);
     }
 
     private static async Task EndsAsync(TestCluster cluster, Task consuming, SequenceSet taken, CancellationTokenSource stop)
     {
         try
         {
-            await Eventually.SoAsync(
+            await Wait.UntilAsync(
                 () => Task.FromResult(consuming.IsCompleted), "the consumers have all", () => $"{cluster.Logs}\nmissing: {string.Join(' ', taken.Missing().Take(20))}");
         }
         finally

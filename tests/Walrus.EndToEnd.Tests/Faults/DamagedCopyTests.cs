@@ -35,7 +35,7 @@ public sealed class DamagedCopyTests
         using HttpClient http = new();
         Uri metrics = new($"http://{cluster[3].Http}/metrics");
         string text = "";
-        await Eventually.SoAsync(
+        await Wait.UntilAsync(
             async () =>
             {
                 text = await http.GetStringAsync(metrics);

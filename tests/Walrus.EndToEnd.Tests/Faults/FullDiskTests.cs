@@ -48,7 +48,7 @@ public sealed class FullDiskTests
     {
         int number = 0;
         string topic = "";
-        await Eventually.SoAsync(
+        await Wait.UntilAsync(
             async () =>
             {
                 topic = $"of-{node}-{number++}";

@@ -127,7 +127,7 @@ public sealed class GroupTests
     {
         int before = ledger.Count;
         await writing.MoreAsync(10, writers);
-        await Eventually.SoAsync(() => Task.FromResult(ledger.Count >= before + 10), $"more than {before} entries are acknowledged", () => cluster.Logs);
+        await Wait.UntilAsync(() => Task.FromResult(ledger.Count >= before + 10), $"more than {before} entries are acknowledged", () => cluster.Logs);
     }
 
     /// <summary>Waits until the group has done with everything, that of the vanished worker too.</summary>
@@ -135,7 +135,7 @@ public sealed class GroupTests
     {
         await using WalrusClient client = cluster[2].Connect();
         GroupDocument? last = null;
-        await Eventually.SoAsync(
+        await Wait.UntilAsync(
             async () =>
             {
                 last = await client.GroupAsync(Topic, Group);

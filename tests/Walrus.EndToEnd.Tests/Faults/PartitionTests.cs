@@ -57,7 +57,7 @@ public sealed class PartitionTests
 
         await using (WalrusClient client = cluster[others[0]].Connect())
         {
-            await Eventually.SoAsync(
+            await Wait.UntilAsync(
                 async () => (await client.ClusterAsync()).Nodes.Any(node => node.Id == leader && !node.IsLive) && (await client.StateAsync(Topic)).LeaderNode != leader,
                 "the others do without the leader",
                 () => cluster.Logs);
@@ -114,7 +114,7 @@ public sealed class PartitionTests
 
             await using (WalrusClient client = cluster[others[0]].Connect())
             {
-                await Eventually.SoAsync(
+                await Wait.UntilAsync(
                     async () => await client.ClusterAsync() is { Raft.Leader: { } raft } status && raft != node && (await client.StateAsync(Topic)).LeaderNode != node
                         && status.Nodes.Count(member => member.IsLive) == 2,
                     $"the others go on without node {node}",

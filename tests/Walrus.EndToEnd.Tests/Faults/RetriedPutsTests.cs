@@ -104,7 +104,7 @@ public sealed class RetriedPutsTests
     private static async Task MoreAsync(TestCluster cluster, OnceLedger ledger, int more)
     {
         int wanted = ledger.Acknowledged + more;
-        await Eventually.SoAsync(
+        await Wait.UntilAsync(
             () => Task.FromResult(ledger.Acknowledged >= wanted),
             $"{wanted} entries are acknowledged",
             () => $"{ledger.Acknowledged} are; failed: {string.Join("; ", ledger.Failed.Values.Take(3))}\n{cluster.Logs}");

@@ -39,7 +39,7 @@ public sealed class ConfluentTests
         await admin.CreateTopicsAsync([new TopicSpecification { Name = "jobs", NumPartitions = 6, ReplicationFactor = 3 }]);
         ConcurrentDictionary<string, int> read = [];
         using CancellationTokenSource dead = new();
-        using CancellationTokenSource done = new(Patience.Step);
+        using CancellationTokenSource done = new(Wait.Timeout);
         Task[] members =
         [
             Task.Run(() => Work(cluster, read, dead.Token)),
@@ -47,10 +47,10 @@ public sealed class ConfluentTests
             Task.Run(() => Work(cluster, read, done.Token)),
         ];
         await ProduceAsync(cluster, "jobs", Entries, CompressionType.None);
-        await Eventually.SoAsync(() => Task.FromResult(!read.IsEmpty), "the group reads", () => cluster.Logs);
+        await Wait.UntilAsync(() => Task.FromResult(!read.IsEmpty), "the group reads", () => cluster.Logs);
         await dead.CancelAsync(); // It says nothing any more, and has not said that it leaves.
         await ProduceAsync(cluster, "jobs", Entries, CompressionType.None, first: Entries);
-        await Eventually.SoAsync(() => Task.FromResult(read.Count == 2 * Entries), "the others read what it would have read", () => $"{read.Count} were read\n{cluster.Logs}");
+        await Wait.UntilAsync(() => Task.FromResult(read.Count == 2 * Entries), "the others read what it would have read", () => $"{read.Count} were read\n{cluster.Logs}");
         await done.CancelAsync();
         await Task.WhenAll(members);
     }
@@ -118,8 +118,8 @@ public sealed class ConfluentTests
 
         using IConsumer<string, string> consumer = Consumer(cluster, "times");
         TopicPartition partition = new("times", 0);
-        consumer.OffsetsForTimes([new TopicPartitionTimestamp(partition, new Timestamp(first.AddMinutes(2.5)))], Patience.Step).Single().Offset.Value.ShouldBe(3);
-        consumer.QueryWatermarkOffsets(partition, Patience.Step).High.Value.ShouldBe(5);
+        consumer.OffsetsForTimes([new TopicPartitionTimestamp(partition, new Timestamp(first.AddMinutes(2.5)))], Wait.Timeout).Single().Offset.Value.ShouldBe(3);
+        consumer.QueryWatermarkOffsets(partition, Wait.Timeout).High.Value.ShouldBe(5);
         consumer.Close();
     }
 
@@ -137,7 +137,7 @@ public sealed class ConfluentTests
         Dictionary<string, ConfigEntryResult> configs = (await admin.DescribeConfigsAsync([topic])).Single().Entries;
         (configs["cleanup.policy"].Value, configs["retention.ms"].Value).ShouldBe(("compact", "60000"));
         await admin.CreatePartitionsAsync([new PartitionsSpecification { Topic = "set", IncreaseTo = 3 }]);
-        admin.GetMetadata("set", Patience.Step).Topics.Single().Partitions.Count.ShouldBe(3);
+        admin.GetMetadata("set", Wait.Timeout).Topics.Single().Partitions.Count.ShouldBe(3);
 
         using (IConsumer<string, string> consumer = Consumer(cluster, "tools"))
         {
@@ -149,7 +149,7 @@ public sealed class ConfluentTests
         (await admin.ListConsumerGroupsAsync()).Valid.Select(group => group.GroupId).ShouldBe(["tools"]);
         await admin.DeleteGroupsAsync(["tools"]);
         await admin.DeleteTopicsAsync(["set"]);
-        admin.GetMetadata(Patience.Step).Topics.Select(found => found.Topic).ShouldNotContain("set");
+        admin.GetMetadata(Wait.Timeout).Topics.Select(found => found.Topic).ShouldNotContain("set");
     }
 
     private static ClientConfig Settings(TestCluster cluster) => new() { BootstrapServers = string.Join(',', cluster.Running.Select(cluster.ClientAddress)) };
@@ -169,7 +169,7 @@ public sealed class ConfluentTests
 
     private static List<ConsumeResult<string, string>> Read(IConsumer<string, string> consumer, int count)
     {
-        using CancellationTokenSource patience = new(Patience.Step);
+        using CancellationTokenSource patience = new(Wait.Timeout);
         return [.. Enumerable.Range(0, count).Select(_ => consumer.Consume(patience.Token))];
     }
 

@@ -46,7 +46,7 @@ public sealed class CoordinatorTests
         (await HeartbeatAsync(member)).ShouldBe(ErrorCode.UnknownMemberId);
 
         Task<int> stop = cluster.StopAsync(coordinator);
-        await Eventually.SoAsync(async () => await HeartbeatAsync(member) == ErrorCode.NotCoordinatorForGroup, "the member is sent elsewhere", () => cluster.Logs);
+        await Wait.UntilAsync(async () => await HeartbeatAsync(member) == ErrorCode.NotCoordinatorForGroup, "the member is sent elsewhere", () => cluster.Logs);
 
         (await stop).ShouldBe(0);
     }
@@ -67,7 +67,7 @@ public sealed class CoordinatorTests
     private static async Task<long> CommitAsync(TestCluster cluster, KafkaLine line, string group, int offset)
     {
         long node = -1;
-        await Eventually.SoAsync(
+        await Wait.UntilAsync(
             async () =>
             {
                 await line.SendAsync("FindCoordinator", 1, new JsonObject { ["key"] = group, ["kind"] = 0 });

@@ -46,7 +46,7 @@ public sealed class FetchTests
         // The only copy of partition 0 is gone: the Fetch waits for it, and comes to the other afterwards.
         await cluster.KillAsync(leaders[0]);
         await consumer.SendFetchAsync(Topic, Plenty, (0, 0), (other, 1));
-        await Eventually.SoAsync(
+        await Wait.UntilAsync(
             async () =>
             {
                 await admin.ConfigureAsync(Topic, new SettingsPatch { SegmentEntries = new(1) });

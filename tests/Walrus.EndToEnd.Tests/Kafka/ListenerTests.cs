@@ -21,7 +21,7 @@ public sealed class ListenerTests
             ],
         });
 
-        await Eventually.SoAsync(
+        await Wait.UntilAsync(
             () => Task.FromResult(external.All(address => Brokers(address).SequenceEqual(external))),
             "both nodes advertise both external addresses",
             () => cluster.Logs);
@@ -32,6 +32,6 @@ public sealed class ListenerTests
     {
         AdminClientConfig config = new() { BootstrapServers = bootstrap, BrokerAddressFamily = BrokerAddressFamily.V4 };
         using IAdminClient admin = new AdminClientBuilder(config).Build();
-        return admin.GetMetadata(Patience.Step).Brokers.OrderBy(broker => broker.BrokerId).Select(broker => $"{broker.Host}:{broker.Port}");
+        return admin.GetMetadata(Wait.Timeout).Brokers.OrderBy(broker => broker.BrokerId).Select(broker => $"{broker.Host}:{broker.Port}");
     }
 }

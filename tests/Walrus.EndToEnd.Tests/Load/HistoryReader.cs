@@ -40,7 +40,7 @@ internal sealed class HistoryReader(TestCluster cluster, HistoryRecorder history
     public async Task ReadAllAsync(int partition)
     {
         await using WalrusClient client = cluster[node].Connect();
-        await Eventually.SoAsync(
+        await Wait.UntilAsync(
             async () =>
             {
                 _ = await LookAsync(client, partition, 0, CancellationToken.None);

@@ -11,7 +11,7 @@ internal static class TopicReading
     {
         long entries = 0;
         await using WalrusClient client = cluster[node].Connect();
-        await Eventually.SoAsync(
+        await Wait.UntilAsync(
             async () =>
             {
                 SequenceJudge judge = new(topic, writers);

@@ -43,7 +43,7 @@ internal sealed class Writing : IAsyncDisposable
     {
         SequenceLedger[] asked = [.. Ledgers.Where(ledger => writers.Length == 0 || writers.Contains(ledger.Writer))];
         long[] wanted = [.. asked.Select(ledger => ledger.Acknowledged + more)];
-        await Eventually.SoAsync(
+        await Wait.UntilAsync(
             async () =>
             {
                 if (_done.IsFaulted)

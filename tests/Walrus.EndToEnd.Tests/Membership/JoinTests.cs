@@ -20,7 +20,7 @@ public sealed class JoinTests
         await cluster.AddAsync(2);
         await cluster.AddAsync(3);
 
-        await Eventually.SoAsync(
+        await Wait.UntilAsync(
             async () =>
             {
                 long until = ledger.Acknowledged + 10;

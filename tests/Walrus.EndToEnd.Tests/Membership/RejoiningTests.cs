@@ -34,7 +34,7 @@ public sealed class RejoiningTests
         await using (WalrusClient client = cluster[2].Connect())
         {
             ClusterDocument? status = null;
-            await Eventually.SoAsync(
+            await Wait.UntilAsync(
                 async () =>
                 {
                     // The last copy counts before whoever made it has put it down as done.

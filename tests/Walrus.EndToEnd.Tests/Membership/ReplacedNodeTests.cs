@@ -27,7 +27,7 @@ public sealed class ReplacedNodeTests
 
         await cluster.AddAsync(4, member: 1);
         await using WalrusClient operators = cluster[1].Connect();
-        await Eventually.SoAsync(async () => (await operators.RemoveNodeAsync(3, force: true)).IsRemoved, "the old node is removed", () => cluster.Logs);
+        await Wait.UntilAsync(async () => (await operators.RemoveNodeAsync(3, force: true)).IsRemoved, "the old node is removed", () => cluster.Logs);
         await cluster.StrongAsync();
 
         ClusterDocument status = await operators.ClusterAsync();

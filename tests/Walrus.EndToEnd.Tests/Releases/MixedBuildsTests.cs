@@ -128,6 +128,6 @@ public abstract class MixedBuildsTests(OlderBuild older)
     {
         int before = ledger.Count;
         await writing.MoreAsync(60);
-        await Eventually.SoAsync(() => Task.FromResult(ledger.Count >= before + 60), $"more than {before} entries are acknowledged when {when}", () => cluster.Logs);
+        await Wait.UntilAsync(() => Task.FromResult(ledger.Count >= before + 60), $"more than {before} entries are acknowledged when {when}", () => cluster.Logs);
     }
 }

@@ -42,7 +42,7 @@ internal sealed partial class StoreTalk : IDisposable
     public async Task<string> DoAsync(string request)
     {
         string answer = "";
-        await Eventually.SoAsync(async () => !(answer = await SendAsync(request)).StartsWith("ERR unavailable", StringComparison.Ordinal), $"'{Short(request)}' is done", () => answer);
+        await Wait.UntilAsync(async () => !(answer = await SendAsync(request)).StartsWith("ERR unavailable", StringComparison.Ordinal), $"'{Short(request)}' is done", () => answer);
         return answer.StartsWith("ERR", StringComparison.Ordinal) ? throw new InvalidOperationException($"{Short(request)}: {answer}") : answer;
     }
 
@@ -52,7 +52,7 @@ internal sealed partial class StoreTalk : IDisposable
     private async Task<string> SendAsync(string request)
     {
         string answer = "";
-        await Eventually.SoAsync(
+        await Wait.UntilAsync(
             async () => !(answer = await _nodes[_next++ % _nodes.Count].AskAsync(request) ?? "the connection was closed").StartsWith("ERR unavailable", StringComparison.Ordinal),
             $"'{Short(request)}' is answered",
             () => answer);

@@ -28,7 +28,7 @@ public sealed class ManyRegistrationsTests(ITestOutputHelper output)
 
         foreach (WalrusClient client in clients)
         {
-            await Eventually.SoAsync(
+            await Wait.UntilAsync(
                 async () => topics.Except((await client.TopicsAsync()).Select(topic => topic.Name)).ToArray() is [], "every node knows every topic", () => cluster.Logs);
         }
 

@@ -33,7 +33,7 @@ public sealed class LogsTests
         // Each takes what was written through the node before it.
         SequenceSet taken = new(ledgers);
         SharedConsumer[] consumers = [.. new[] { 1, 2, 0 }.Select(first => new SharedConsumer(cluster, history, Topic, first, taken))];
-        await Eventually.SoAsync(
+        await Wait.UntilAsync(
             async () =>
             {
                 bool isAll = taken.Missing().Count <= consumers.Sum(consumer => consumer.Unknown);
@@ -62,7 +62,7 @@ public sealed class LogsTests
         await using TestCluster cluster = await TestCluster.StartAsync(3);
 
         List<ClusterMetrics> metrics = [];
-        await Eventually.SoAsync(
+        await Wait.UntilAsync(
             async () =>
             {
                 // One after another: on a busy machine another may have come to lead between.

@@ -64,7 +64,7 @@ public sealed class RecoveryTests
     private static async Task<int> TakeAsync(TestCluster cluster, HistoryRecorder history, SequenceSet taken, int first, Func<int, bool> isEnough)
     {
         await using SharedConsumer consumer = new(cluster, history, Topic, first, taken);
-        await Eventually.SoAsync(
+        await Wait.UntilAsync(
             async () =>
             {
                 bool isMore = true;

@@ -44,7 +44,7 @@ public sealed class RolloverTests
     private static async Task<TopicState> NotFullAsync(TestCluster cluster, WalrusClient client, SequenceLedger ledger)
     {
         TopicState? state = null;
-        await Eventually.SoAsync(
+        await Wait.UntilAsync(
             async () =>
             {
                 state = await client.StateAsync(Topic);
@@ -60,7 +60,7 @@ public sealed class RolloverTests
     {
         await using WalrusClient reader = cluster[node].Connect();
         Dictionary<int, long> read = [];
-        await Eventually.SoAsync(
+        await Wait.UntilAsync(
             async () =>
             {
                 read.Clear();

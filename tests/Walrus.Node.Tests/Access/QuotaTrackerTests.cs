@@ -37,7 +37,7 @@ public sealed class QuotaTrackerTests
             _time.Advance(TimeSpan.FromSeconds(1));
         }
 
-        await Task.WhenAll(waits, waitsToo).WaitAsync(Testing.Processes.Patience.Step);
+        await Task.WhenAll(waits, waitsToo).WaitAsync(Wait.Timeout);
     }
 
     [Fact]

@@ -45,7 +45,7 @@ internal sealed class SaslConnection : IDisposable
     /// <summary>Announces <paramref name="length"/> bytes, sends <paramref name="body"/> and reads the response.</summary>
     public async Task<byte[]> ExchangeAsync(int length, ReadOnlyMemory<byte> body)
     {
-        using CancellationTokenSource timeout = new(Wait.Bound);
+        using CancellationTokenSource timeout = new(Wait.Timeout);
         NetworkStream stream = _tcp.GetStream();
         byte[] prefix = new byte[4];
         BinaryPrimitives.WriteInt32BigEndian(prefix, length);

@@ -176,7 +176,7 @@ public sealed class TokenTests : IAsyncLifetime
                 cause == "deleted" ? new() { DropUsers = ["shop"] } : new() { Users = [SecuredNode.User("admin", "new")] });
         }
 
-        await events.ReadToEndAsync().WaitAsync(Wait.Bound);
+        await events.ReadToEndAsync().WaitAsync(Wait.Timeout);
     }
 
     private AuthenticationHeaderValue Bearer() => new("Bearer", _issuer.Make("shop"));

@@ -27,12 +27,12 @@ public sealed class RemovedLeaderTests
         using RawConnection consumer = await first.ConnectAsync();
         await consumer.SendAsync("STATE before", $"TAKE before group 1 {Limits.GroupWaitMax.TotalMilliseconds}");
         _ = await consumer.ReceiveAsync(); // Both came as one, so that the node knows of the consumer when it is told to stop.
-        await first.Host.WaitForStopRequestAsync().WaitAsync(Wait.Bound);
+        await first.Host.WaitForStopRequestAsync().WaitAsync(Wait.Timeout);
         Task<bool> stopping = first.Host.StopAsync();
         (await client.AskAsync("PUT before entry")).ShouldBe("OK");
 
         (await consumer.ReceiveAsync())!.ShouldNotStartWith("ERR");
-        (await stopping.WaitAsync(Wait.Bound)).ShouldBeFalse("nobody asked it to stop");
+        (await stopping.WaitAsync(Wait.Timeout)).ShouldBeFalse("nobody asked it to stop");
         (await client.AskAsync("REGISTER after")).ShouldBe("OK");
         await Wait.UntilAsync(() => remaining.Group.Status.Members.Count == 1);
         await second.RestartAsync();

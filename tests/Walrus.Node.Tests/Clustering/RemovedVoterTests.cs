@@ -20,9 +20,9 @@ public sealed class RemovedVoterTests
 
         Task restarting = third.RestartAsync();
         await Wait.UntilAsync(async () => await client.AskAsync("""DEFAULTS {"acks":"leader"}""") == "OK");
-        await second.RestartAsync().WaitAsync(Wait.Bound);
+        await second.RestartAsync().WaitAsync(Wait.Timeout);
 
-        NodeStartException end = await Should.ThrowAsync<NodeStartException>(() => restarting.WaitAsync(Wait.Bound));
+        NodeStartException end = await Should.ThrowAsync<NodeStartException>(() => restarting.WaitAsync(Wait.Timeout));
         end.Message.ShouldNotContain("The cluster rejected node", Case.Sensitive, "it was not told to go, but turned away at the door");
     }
 

@@ -59,7 +59,7 @@ public sealed class KafkaSocketTests
             using RawConnection rude = await node.ConnectAsync();
             await rude.SendRawAsync(Frame((short)random.Next(0, 50), (short)random.Next(0, 15), body));
             rude.FinishSending();
-            await rude.ReadToEndAsync().WaitAsync(Patience.Step);
+            await rude.ReadToEndAsync().WaitAsync(Wait.Timeout);
         }
 
         (await other.AskAsync("GET logs")).ShouldBe("OK x");
@@ -74,7 +74,7 @@ public sealed class KafkaSocketTests
         {
             using RawConnection rude = await node.ConnectAsync();
             await rude.SendRawAsync(Frame(Fetch, version: 4, fields[..length]));
-            (await rude.IsClosedByNodeAsync().WaitAsync(Patience.Step)).ShouldBeTrue($"{length} of {fields.Length} bytes");
+            (await rude.IsClosedByNodeAsync().WaitAsync(Wait.Timeout)).ShouldBeTrue($"{length} of {fields.Length} bytes");
         }
     }
 
@@ -84,7 +84,7 @@ public sealed class KafkaSocketTests
         await using NodeFixture node = await NodeFixture.StartAsync(new NodeOptions { FrameIdleMax = Limits.FrameIdleMin });
         using RawConnection rude = await node.ConnectAsync();
         await rude.SendRawAsync(Frame(Fetch, version: 4, FetchOf("logs"))[..^1]);
-        (await rude.IsClosedByNodeAsync().WaitAsync(Patience.Step)).ShouldBeTrue();
+        (await rude.IsClosedByNodeAsync().WaitAsync(Wait.Timeout)).ShouldBeTrue();
     }
 
     [Fact]

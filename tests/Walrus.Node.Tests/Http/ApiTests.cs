@@ -85,7 +85,7 @@ public sealed class ApiTests : IDisposable
         (await events.ReadLineAsync())!.ShouldStartWith("data: {\"node\":1");
 
         Task stopping = node.Host.StopAsync();
-        await events.ReadToEndAsync().WaitAsync(Wait.Bound);
+        await events.ReadToEndAsync().WaitAsync(Wait.Timeout);
         await stopping;
     }
 

@@ -12,7 +12,7 @@ public sealed class OutageApiTests
     [Fact]
     public async Task Api_WithoutAMajority_NeverReportsThatNothingIsThere()
     {
-        using CancellationTokenSource timeout = new(Patience.Step);
+        using CancellationTokenSource timeout = new(Wait.Timeout);
         await using WalrusCluster cluster = await WalrusCluster.StartAsync(nodes: 3, hasConsole: true, timeout.Token);
         using HttpClient http = new() { BaseAddress = new Uri(cluster.ConsoleOf(3), "/api/v1/") };
         using HttpResponseMessage created = await http.PostAsJsonAsync("topics", new { name = "orders", partitions = 1 }, timeout.Token);

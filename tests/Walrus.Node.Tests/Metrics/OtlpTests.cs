@@ -44,7 +44,7 @@ public sealed class OtlpTests : IAsyncLifetime, IDisposable
     {
         await using NodeProcess node = await StartAsync(("OTEL_SERVICE_NAME", service), ("OTEL_RESOURCE_ATTRIBUTES", attributes));
 
-        string export = Encoding.Latin1.GetString(await _exports.Reader.ReadAsync().AsTask().WaitAsync(Patience.Step));
+        string export = Encoding.Latin1.GetString(await _exports.Reader.ReadAsync().AsTask().WaitAsync(Wait.Timeout));
 
         Attribute(export, "service.name").ShouldBe(name);
         Attribute(export, "service.instance.id").ShouldBe(instance);

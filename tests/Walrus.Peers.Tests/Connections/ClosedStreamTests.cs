@@ -14,9 +14,9 @@ public sealed class ClosedStreamTests
         using IdleConnection frames = new(new StreamPipes(stream), PeerLane.Normal, context);
         Task<LinkEndReason> running = frames.RunAsync();
         frames.Queue.TryAdd(new FrameHeader(FrameKind.Message, 1, 1), new byte[100]).ShouldBe(SendOutcome.Queued);
-        await Wait.For(stream.WriteBegun);
+        await stream.WriteBegun.Soon();
         frames.Close(reason);
-        (await Wait.For(running)).ShouldBe(reason);
+        (await running.Soon()).ShouldBe(reason);
         frames.FramesLost.ShouldBe(1);
     }
 

@@ -75,10 +75,10 @@ public sealed class SendQueueTests
         second.IsCompleted.ShouldBeFalse();
 
         TakeAll(queue).ShouldBe([1]);
-        (await Wait.For(second)).ShouldBe(SendOutcome.Queued);
+        (await second.Soon()).ShouldBe(SendOutcome.Queued);
         Add(queue, 9).ShouldBe(SendOutcome.QueueFull); // Nobody overtakes those who wait.
         TakeAll(queue).ShouldBe([2]);
-        (await Wait.For(third)).ShouldBe(SendOutcome.Queued);
+        (await third.Soon()).ShouldBe(SendOutcome.Queued);
         TakeAll(queue).ShouldBe([3]);
     }
 
@@ -92,9 +92,9 @@ public sealed class SendQueueTests
         Task<SendOutcome> behind = AddAsync(queue, 3);
         await cancel.CancelAsync();
 
-        await Should.ThrowAsync<OperationCanceledException>(() => Wait.For(waiting));
+        await Should.ThrowAsync<OperationCanceledException>(() => waiting.Soon());
         TakeAll(queue).ShouldBe([1]);
-        (await Wait.For(behind)).ShouldBe(SendOutcome.Queued);
+        (await behind.Soon()).ShouldBe(SendOutcome.Queued);
         TakeAll(queue).ShouldBe([3]);
     }
 
@@ -104,9 +104,9 @@ public sealed class SendQueueTests
         SendQueue queue = new(1, long.MaxValue);
         Add(queue, 1);
         Task<SendOutcome>[] waiting = [.. Enumerable.Range(0, Limits.PeerSendWaitersMax).Select(i => AddAsync(queue, i))];
-        (await Wait.For(AddAsync(queue, 0))).ShouldBe(SendOutcome.QueueFull);
+        (await AddAsync(queue, 0).Soon()).ShouldBe(SendOutcome.QueueFull);
         queue.Close();
-        (await Wait.For(Task.WhenAll(waiting))).Distinct().ShouldBe([SendOutcome.LinkDown]);
+        (await Task.WhenAll(waiting).Soon()).Distinct().ShouldBe([SendOutcome.LinkDown]);
     });
 
     [Fact]
@@ -120,7 +120,7 @@ public sealed class SendQueueTests
 
         queue.Close().ShouldBe(2);
         queue.Close().ShouldBe(0);
-        (await Wait.For(waiting)).ShouldBe(SendOutcome.LinkDown);
+        (await waiting.Soon()).ShouldBe(SendOutcome.LinkDown);
         Add(queue, 4).ShouldBe(SendOutcome.LinkDown);
         queue.Release(taken);
         queue.IsOver.ShouldBeTrue();

@@ -34,7 +34,7 @@ public sealed class SilenceTests : IDisposable
         _time.Advance(Limits.PeerIdleDefault - Limits.PeerSweepInterval);
         _frames.Reason.ShouldBe(LinkEndReason.None);
         _time.Advance(Limits.PeerSweepInterval);
-        (await Wait.For(_running)).ShouldBe(LinkEndReason.Silent);
+        (await _running.Soon()).ShouldBe(LinkEndReason.Silent);
     }
 
     [Fact]
@@ -46,7 +46,7 @@ public sealed class SilenceTests : IDisposable
         _time.Advance((Limits.PeerIdleDefault / 2) - (Limits.PeerSweepInterval * 3));
         _frames.Reason.ShouldBe(LinkEndReason.None);
         _time.Advance(Limits.PeerSweepInterval * 4);
-        (await Wait.For(_running)).ShouldBe(LinkEndReason.Silent);
+        (await _running.Soon()).ShouldBe(LinkEndReason.Silent);
     }
 
     /// <summary>Looks that come a little late, again and again, must not excuse a silent peer for ever.</summary>
@@ -58,7 +58,7 @@ public sealed class SilenceTests : IDisposable
             _time.Stall(Limits.PeerPauseMin);
         }
 
-        (await Wait.For(_running)).ShouldBe(LinkEndReason.Silent);
+        (await _running.Soon()).ShouldBe(LinkEndReason.Silent);
     }
 
     [Fact]
@@ -86,7 +86,7 @@ public sealed class SilenceTests : IDisposable
     public async Task Connection_WhosePeerTakesNothing_IsGivenUpAlsoByAProcessThatPausesNowAndThen()
     {
         _frames.Queue.TryAdd(new FrameHeader(FrameKind.Message), new PeerPayload(new byte[Limits.PeerFlushBytes])).ShouldBe(SendOutcome.Queued);
-        _ = await Wait.For(_out.Reader.ReadAsync()); // From here on the writer waits for a reader to take it.
+        _ = await _out.Reader.ReadAsync().Soon(); // From here on the writer waits for a reader to take it.
         for (TimeSpan passed = TimeSpan.Zero; passed < Limits.PeerStuckMax * 1.5 && _frames.Reason == LinkEndReason.None; passed += Limits.PeerKeepAliveDefault)
         {
             await HearAsync();
@@ -105,7 +105,7 @@ public sealed class SilenceTests : IDisposable
         byte[] message = new byte[FrameCodec.HeaderBytes];
         FrameCodec.Write(message, new FrameHeader(FrameKind.Message), PeerPayload.Empty);
         await _in.Writer.WriteAsync(message);
-        await Wait.For(_frames.Taken.WaitAsync());
+        await _frames.Taken.WaitAsync().Soon();
         _time.Advance(Limits.PeerKeepAliveDefault);
     }
 

@@ -104,7 +104,7 @@ public sealed class HandshakeTests
         using RawPeer silent = await RawPeer.ConnectAsync(node.Address);
         using RawPeer half = await RawPeer.ConnectAsync(node.Address);
         await half.SendAsync(RawPeer.HelloOf(9, node.Id)[..40]);
-        await Wait.For(time.WaitForArmedAsync(3)); // The sweep, and a timeout for each of the two.
+        await time.WaitForArmedAsync(3).Soon(); // The sweep, and a timeout for each of the two.
 
         time.Advance(Limits.PeerHandshakeDefault);
         await silent.ClosedAsync();
@@ -124,7 +124,7 @@ public sealed class HandshakeTests
         using RawPeer first = await RawPeer.AcceptAsync(listener);
         await first.ReceiveAsync();
 
-        (await Wait.For(node.Recorder.RefusedAsync(), time, Limits.PeerSweepInterval)).Refusal.ShouldBe(HandshakeRefusal.TimedOut);
+        (await Wait.AdvancingAsync(node.Recorder.RefusedAsync(), time, Limits.PeerSweepInterval)).Refusal.ShouldBe(HandshakeRefusal.TimedOut);
         await first.ClosedAsync();
     }
 
@@ -199,7 +199,7 @@ public sealed class HandshakeTests
         called.ConnectionClosed = new CancellationToken(canceled: true);
         await dialled.Transport.Output.WriteAsync("METRICS"u8.ToArray());
         await dialled.Transport.Output.CompleteAsync();
-        await Wait.For(node.Network.AcceptAsync(called));
+        await node.Network.AcceptAsync(called).Soon();
         await counters.SeenAsync("handshakes.refused reason=no_peer by=us");
     }
 

@@ -61,6 +61,6 @@ public sealed class GuestTests : IAsyncLifetime
         Should.Throw<ArgumentException>(() => new PeerGuest(TestNode.Options(1), _memory, TimeProvider.System));
 
     private Task<(PeerAnswer Answer, PeerIdentity? Member)> AskAsync(TestNode node, MessageKind kind, Action<HandshakeRefusal, string>? unreached = null) =>
-        Wait.For(new PeerGuest(Options, _memory, TimeProvider.System)
-            .AskAsync(node.Address, Normal, kind, new byte[] { 7 }, Long, unreached ?? ((_, _) => { }), CancellationToken.None));
+        new PeerGuest(Options, _memory, TimeProvider.System)
+            .AskAsync(node.Address, Normal, kind, new byte[] { 7 }, Long, unreached ?? ((_, _) => { }), CancellationToken.None).Soon();
 }

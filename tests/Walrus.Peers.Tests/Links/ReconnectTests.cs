@@ -26,12 +26,12 @@ public sealed class ReconnectTests
         (await a.Recorder.RefusedAsync()).Refusal.ShouldBe(HandshakeRefusal.Unreachable);
 
         long before = time.GetTimestamp();
-        await Wait.For(manyTimes.Task, time, Limits.PeerBackoffMin / 4);
+        await Wait.AdvancingAsync(manyTimes.Task, time, Limits.PeerBackoffMin / 4);
         time.GetElapsedTime(before).ShouldBeGreaterThan(Limits.PeerBackoffMax); // Ten attempts of each lane, ever slower.
 
         _memory.Listen(address, b.Network.AcceptAsync);
         Task<bool> connected = ConnectedAsync();
-        await Wait.For(connected, time, Limits.PeerBackoffMin / 4);
+        await Wait.AdvancingAsync(connected, time, Limits.PeerBackoffMin / 4);
 
         async Task<bool> ConnectedAsync()
         {
@@ -105,7 +105,7 @@ public sealed class ReconnectTests
         link.IsConnected(PeerLane.Urgent).ShouldBeTrue();
         a.Network.SetPeer(b.Id, moved).ShouldBeSameAs(link);
         (await a.Recorder.EndedAsync()).Reason.ShouldBe(LinkEndReason.AddressChanged);
-        await Wait.For(link.WaitConnectedAsync(PeerLane.Urgent, CancellationToken.None));
+        await link.WaitConnectedAsync(PeerLane.Urgent, CancellationToken.None).Soon();
     }
 
     [Fact]
@@ -146,7 +146,7 @@ public sealed class ReconnectTests
 
         (await away.Recorder.ConnectedAsync()).Peer.ShouldBe(newcomer.Network.Options.Identity);
         PeerLink back = away.Network.Find(newcomer.Id).ShouldNotBeNull();
-        await Wait.For(back.WaitConnectedAsync(PeerLane.Urgent, CancellationToken.None));
+        await back.WaitConnectedAsync(PeerLane.Urgent, CancellationToken.None).Soon();
         back.TrySend(Urgent, Kind, new byte[] { 7 }).ShouldBe(SendOutcome.Queued);
         (await newcomer.Recorder.MessageAsync()).ShouldBe([7]);
     }
@@ -189,7 +189,7 @@ public sealed class ReconnectTests
 
         PeerLink again = await a.DialAsync(b);
         again.ShouldNotBeSameAs(link);
-        await Wait.For(b.Network.Find(a.Id)!.WaitConnectedAsync(PeerLane.Urgent, CancellationToken.None));
+        await b.Network.Find(a.Id)!.WaitConnectedAsync(PeerLane.Urgent, CancellationToken.None).Soon();
     }
 
     [Fact]
@@ -202,13 +202,13 @@ public sealed class ReconnectTests
         _memory.Unlisten(address);
         a.Network.Start();
         PeerLink link = a.Network.SetPeer(b.Id, b.Address);
-        await Wait.For(time.WaitForArmedAsync(1 + Enum.GetValues<PeerLane>().Length));
+        await time.WaitForArmedAsync(1 + Enum.GetValues<PeerLane>().Length).Soon();
 
         // The clock of the first stands still: only the second's call can make it dial.
         b.Network.Start();
         _memory.Listen(address, b.Network.AcceptAsync);
         await b.DialAsync(a);
-        await Wait.For(link.WaitConnectedAsync(PeerLane.Urgent, CancellationToken.None));
+        await link.WaitConnectedAsync(PeerLane.Urgent, CancellationToken.None).Soon();
     }
 
     [Fact]
@@ -282,13 +282,13 @@ public sealed class ReconnectTests
         node.Network.Start();
         await using ConnectionContext peer = await _memory.ConnectAsync(node.Address.ToEndPoint());
         await peer.Transport.Output.WriteAsync(RawPeer.HelloOf(9, node.Id));
-        await Wait.For(peer.Transport.Input.ReadAsync().AsTask());
+        await peer.Transport.Input.ReadAsync().AsTask().Soon();
 
         // Each part is more than the connection holds, so that the first has been read once the second is written.
         byte[] message = Bytes.Of(new FrameHeader(FrameKind.Message), new byte[512 * 1024]);
         int part = message.Length / 4;
-        await Wait.For(peer.Transport.Output.WriteAsync(message.AsMemory(0, part)).AsTask());
-        await Wait.For(peer.Transport.Output.WriteAsync(message.AsMemory(part, part)).AsTask());
+        await peer.Transport.Output.WriteAsync(message.AsMemory(0, part)).AsTask().Soon();
+        await peer.Transport.Output.WriteAsync(message.AsMemory(part, part)).AsTask().Soon();
         Task ended = counters.SeenAsync("connections.ended reason=half_frame");
         await PassUntilAsync(ended, time, counters);
         await ended;
@@ -309,12 +309,12 @@ public sealed class ReconnectTests
         a.Network.Start();
         b.Network.Start();
         PeerLink link = a.Network.SetPeer(b.Id, new PeerAddress("127.0.0.1", proxy.EndPoint.Port));
-        await Wait.For(link.WaitConnectedAsync(PeerLane.Urgent, CancellationToken.None));
+        await link.WaitConnectedAsync(PeerLane.Urgent, CancellationToken.None).Soon();
 
         proxy.Set(there, back);
         await a.Recorder.EndedAsync(PeerLane.Urgent);
         proxy.Heal();
-        await Wait.For(SendUntilItArrivesAsync(link, b.Recorder));
+        await SendUntilItArrivesAsync(link, b.Recorder).Soon();
     }
 
     [Fact]
@@ -327,7 +327,7 @@ public sealed class ReconnectTests
         a.Network.Start();
         b.Network.Start();
         PeerLink link = a.Network.SetPeer(b.Id, new PeerAddress("127.0.0.1", proxy.EndPoint.Port));
-        await Wait.For(link.WaitConnectedAsync(PeerLane.Urgent, CancellationToken.None));
+        await link.WaitConnectedAsync(PeerLane.Urgent, CancellationToken.None).Soon();
         proxy.Connections.ShouldBeGreaterThan(0);
         proxy.Set(ProxyFault.Drop, ProxyFault.None);
         byte[] large = new byte[Limits.PeerFlushBytes * 3]; // More than the proxy takes at a time, so it is cut somewhere inside.
@@ -336,7 +336,7 @@ public sealed class ReconnectTests
         proxy.Heal();
         proxy.Cut();
         await a.Recorder.EndedAsync(PeerLane.Urgent);
-        await Wait.For(SendUntilItArrivesAsync(link, b.Recorder));
+        await SendUntilItArrivesAsync(link, b.Recorder).Soon();
     }
 
     /// <summary>Lets time pass until a task completes, no faster than the node works: each time its one connection, of the normal lane, says that it is alive, and that has to leave first.</summary>
@@ -345,7 +345,7 @@ public sealed class ReconnectTests
         for (int pings = 1; !ended.IsCompleted; pings++)
         {
             time.Advance(Limits.PeerKeepAliveDefault * Limits.PeerQuietLaneFactor);
-            await Wait.Until(() => ended.IsCompleted || counters["frames.sent lane=normal"] >= pings);
+            await Wait.UntilAsync(() => ended.IsCompleted || counters["frames.sent lane=normal"] >= pings);
         }
     }
 
@@ -354,7 +354,7 @@ public sealed class ReconnectTests
         Task<byte[]> arrived = receiver.MessageAsync();
         while (!arrived.IsCompleted)
         {
-            await Wait.For(link.WaitConnectedAsync(PeerLane.Urgent, CancellationToken.None));
+            await link.WaitConnectedAsync(PeerLane.Urgent, CancellationToken.None).Soon();
             link.TrySend(Urgent, Kind, new byte[] { 1 });
             await Task.Yield();
         }
@@ -364,6 +364,6 @@ public sealed class ReconnectTests
 
     private static async Task AskAsync(PeerLink link, PeerChannel channel)
     {
-        using PeerAnswer answer = await Wait.For(link.RequestAsync(channel, Kind, PeerPayload.Empty, Limits.PeerWaitMax, CancellationToken.None));
+        using PeerAnswer answer = await link.RequestAsync(channel, Kind, PeerPayload.Empty, Limits.PeerWaitMax, CancellationToken.None).Soon();
     }
 }

@@ -67,10 +67,10 @@ public sealed class RequestTests : IAsyncLifetime
         node.Network.Start();
         PeerLink link = await _a.DialAsync(node);
 
-        using PeerAnswer answer = await Wait.For(link.RequestAsync(Normal, Kind, PeerPayload.Empty, Second, CancellationToken.None));
+        using PeerAnswer answer = await link.RequestAsync(Normal, Kind, PeerPayload.Empty, Second, CancellationToken.None).Soon();
         (answer.Outcome, answer.Code, answer.IsOutcomeUnknown).ShouldBe((PeerOutcome.Refused, RefusalCode.HandlerFailed, true));
         answer.Text.ShouldNotContain("boom"); // What is inside a node stays there.
-        (await Wait.For(link.RequestAsync(Normal, SecondKind, PeerPayload.Empty, Second, CancellationToken.None))).IsAnswered.ShouldBeTrue();
+        (await link.RequestAsync(Normal, SecondKind, PeerPayload.Empty, Second, CancellationToken.None).Soon()).IsAnswered.ShouldBeTrue();
         failures["handlers.failed"].ShouldBe(1);
     }
 
@@ -100,15 +100,15 @@ public sealed class RequestTests : IAsyncLifetime
         })).OnRequest(Normal, SecondKind, Echo);
         PeerLink link = await StartAsync();
         Task<PeerAnswer> asking = link.RequestAsync(Normal, Kind, PeerPayload.Empty, Second, CancellationToken.None).AsTask();
-        await Wait.For(called.Task);
+        await called.Task.Soon();
 
         _time.Advance(Second - TimeSpan.FromMilliseconds(1));
         asking.IsCompleted.ShouldBeFalse();
         _time.Advance(Limits.PeerSweepInterval);
-        using PeerAnswer answer = await Wait.For(asking);
+        using PeerAnswer answer = await asking.Soon();
         (answer.Outcome, answer.IsOutcomeUnknown).ShouldBe((PeerOutcome.TimedOut, true));
-        await Wait.For(cancelled.Task);
-        (await Wait.For(link.RequestAsync(Normal, SecondKind, PeerPayload.Empty, Second, CancellationToken.None))).IsAnswered.ShouldBeTrue(); // The late refusal harms nobody.
+        await cancelled.Task.Soon();
+        (await link.RequestAsync(Normal, SecondKind, PeerPayload.Empty, Second, CancellationToken.None).Soon()).IsAnswered.ShouldBeTrue(); // The late refusal harms nobody.
     }
 
     [Fact]
@@ -127,10 +127,10 @@ public sealed class RequestTests : IAsyncLifetime
         PeerLink link = await StartAsync();
         using CancellationTokenSource cancel = new();
         Task<PeerAnswer> asking = link.RequestAsync(Normal, Kind, PeerPayload.Empty, Second, cancel.Token).AsTask();
-        await Wait.For(called.Task);
+        await called.Task.Soon();
         await cancel.CancelAsync();
-        await Should.ThrowAsync<OperationCanceledException>(() => Wait.For(asking));
-        await Wait.For(cancelled.Task);
+        await Should.ThrowAsync<OperationCanceledException>(() => asking.Soon());
+        await cancelled.Task.Soon();
     }
 
     [Fact]
@@ -147,11 +147,11 @@ public sealed class RequestTests : IAsyncLifetime
         }));
         PeerLink link = await StartAsync();
         Task<PeerAnswer> asking = link.RequestAsync(Normal, Kind, PeerPayload.Empty, Second, CancellationToken.None).AsTask();
-        await Wait.For(called.Task);
+        await called.Task.Soon();
         _memory.CutAll();
-        using PeerAnswer answer = await Wait.For(asking);
+        using PeerAnswer answer = await asking.Soon();
         (answer.Outcome, answer.IsOutcomeUnknown).ShouldBe((PeerOutcome.LinkLost, true));
-        await Wait.For(cancelled.Task);
+        await cancelled.Task.Soon();
     }
 
     [Fact]
@@ -173,7 +173,7 @@ public sealed class RequestTests : IAsyncLifetime
         node.Services.OnRequest(Normal, Kind, Request((_, _) => ValueTask.FromResult(PeerReply.Answer(new byte[2001]))));
         node.Network.Start();
         PeerLink link = await _a.DialAsync(node);
-        using PeerAnswer answer = await Wait.For(link.RequestAsync(Normal, Kind, PeerPayload.Empty, Second, CancellationToken.None));
+        using PeerAnswer answer = await link.RequestAsync(Normal, Kind, PeerPayload.Empty, Second, CancellationToken.None).Soon();
         (answer.Outcome, answer.Code).ShouldBe((PeerOutcome.Refused, RefusalCode.AnswerTooLong));
     }
 
@@ -184,7 +184,7 @@ public sealed class RequestTests : IAsyncLifetime
         _b.Services.OnRequest(Normal, Kind, Request((_, _) => ValueTask.FromResult(PeerReply.Answer(new byte[] { 4 }, owner))));
         using PeerAnswer answer = await AskAsync();
         answer.Payload.ToArray().ShouldBe([4]);
-        await Wait.For(owner.Disposed.Task);
+        await owner.Disposed.Task.Soon();
     }
 
     [Fact]
@@ -215,7 +215,7 @@ public sealed class RequestTests : IAsyncLifetime
             link.TrySend(Normal, SecondKind, BitConverter.GetBytes(i + 1));
         }
 
-        PeerAnswer[] answers = await Wait.For(Task.WhenAll(asking));
+        PeerAnswer[] answers = await Task.WhenAll(asking).Soon();
         answers.Select(answer => BitConverter.ToInt32(answer.Payload.Span)).ShouldBe(Enumerable.Range(0, 100).Select(i => 2 * i));
         started.ShouldBe(Enumerable.Range(0, 200));
         foreach (PeerAnswer answer in answers)
@@ -243,7 +243,7 @@ public sealed class RequestTests : IAsyncLifetime
     private async Task<PeerAnswer> AskAsync()
     {
         PeerLink link = await StartAsync();
-        return await Wait.For(link.RequestAsync(Normal, Kind, PeerPayload.Empty, Second, CancellationToken.None));
+        return await link.RequestAsync(Normal, Kind, PeerPayload.Empty, Second, CancellationToken.None).Soon();
     }
 
     private sealed class Owner : IDisposable

@@ -87,9 +87,9 @@ public sealed class BoundTests : IAsyncLifetime
         Task<PeerAnswer>[] waiting =
             [.. Enumerable.Range(0, Limits.PeerRequestsInFlightMax).Select(_ => link.RequestAsync(Normal, SecondKind, PeerPayload.Empty, Limits.PeerWaitMax, CancellationToken.None).AsTask())];
 
-        (await Wait.For(link.RequestAsync(Normal, SecondKind, PeerPayload.Empty, Limits.PeerWaitMax, CancellationToken.None))).Outcome.ShouldBe(PeerOutcome.QueueFull);
+        (await link.RequestAsync(Normal, SecondKind, PeerPayload.Empty, Limits.PeerWaitMax, CancellationToken.None).Soon()).Outcome.ShouldBe(PeerOutcome.QueueFull);
         _gate.SetResult();
-        (await Wait.For(Task.WhenAll(waiting))).Count(answer => answer.IsAnswered).ShouldBe(waiting.Length);
+        (await Task.WhenAll(waiting).Soon()).Count(answer => answer.IsAnswered).ShouldBe(waiting.Length);
     });
 
     [Fact]
@@ -126,10 +126,10 @@ public sealed class BoundTests : IAsyncLifetime
         Task waiting = inbox.AddAsync(default).AsTask();
         waiting.IsCompleted.ShouldBeFalse();
         _gate.SetResult();
-        await Wait.For(waiting);
-        await Wait.For(inbox.EmptyAsync().AsTask());
+        await waiting.Soon();
+        await inbox.EmptyAsync().AsTask().Soon();
         inbox.Close();
-        await Wait.For(loop);
+        await loop.Soon();
     }
 
     [Fact]
@@ -144,7 +144,7 @@ public sealed class BoundTests : IAsyncLifetime
 
         await using MemoryStream said = new();
         await using DefaultConnectionContext caller = new() { Transport = new StreamPipes(said) };
-        await Wait.For(reception.ServeAsync(caller));
+        await reception.ServeAsync(caller).Soon();
         ReadOnlySequence<byte> bytes = new(said.ToArray());
         FrameCodec.TryRead(ref bytes, Limits.PeerHandshakeBytesMax, out Frame refusal).ShouldBe(FrameStatus.Frame);
         refusal.Header.ShouldBe(new FrameHeader(FrameKind.Reject, Code: (ushort)HandshakeRefusal.TooMany));
@@ -194,7 +194,7 @@ public sealed class BoundTests : IAsyncLifetime
         Task sending = peer.SendAsync([.. Enumerable.Range(1, Requests).Select(number => Bytes.Of(new FrameHeader(FrameKind.Request, Normal.Number, Kind.Value, (ulong)number), payload))]);
 
         // Only now it begins to read: until then answers pile up, and with them requests.
-        await Wait.For(started.Task);
+        await started.Task.Soon();
         HashSet<ulong> ended = [];
         while (ended.Count < Requests)
         {
@@ -203,7 +203,7 @@ public sealed class BoundTests : IAsyncLifetime
             ended.Add(frame.Header.Correlation).ShouldBeTrue();
         }
 
-        await Wait.For(sending);
+        await sending.Soon();
         most.ShouldBeInRange(1, (Limits.PeerRequestBytesHandledMax / payload.Length) + 2);
     }
 
@@ -217,7 +217,7 @@ public sealed class BoundTests : IAsyncLifetime
         using (RawPeer peer = await RawPeer.WelcomedAsync(node))
         {
             await peer.SendAsync([.. Enumerable.Range(1, 3).Select(number => Bytes.Of(new FrameHeader(FrameKind.Request, Normal.Number, Kind.Value, (ulong)number), new byte[1]))]);
-            await Wait.For(handler.Asked.Task);
+            await handler.Asked.Task.Soon();
         }
 
         await node.EmptyAsync();

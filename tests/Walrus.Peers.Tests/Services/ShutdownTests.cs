@@ -29,13 +29,13 @@ public sealed class ShutdownTests
         b.Network.Start();
         PeerLink link = await a.DialAsync(b);
         Task<PeerAnswer> asking = link.RequestAsync(Normal, Kind, PeerPayload.Empty, Second, CancellationToken.None).AsTask();
-        await Wait.For(called.Task);
+        await called.Task.Soon();
 
         Task stopping = (stopsTheCaller ? a : b).Network.StopAsync(CancellationToken.None);
         PeerOutcome later;
         do
         {
-            using PeerAnswer answer = await Wait.For(link.RequestAsync(Normal, SecondKind, PeerPayload.Empty, Second, CancellationToken.None));
+            using PeerAnswer answer = await link.RequestAsync(Normal, SecondKind, PeerPayload.Empty, Second, CancellationToken.None).Soon();
             later = answer.Outcome; // Until the stop has come that far.
         }
         while (later == PeerOutcome.Answered);
@@ -43,10 +43,10 @@ public sealed class ShutdownTests
         later.ShouldBe(stopsTheCaller ? PeerOutcome.LinkDown : PeerOutcome.Refused);
         stopping.IsCompleted.ShouldBeFalse();
         gate.SetResult();
-        using PeerAnswer last = await Wait.For(asking);
+        using PeerAnswer last = await asking.Soon();
         last.IsAnswered.ShouldBeTrue(last.Text);
-        await Wait.For(stopping);
-        await Wait.For((stopsTheCaller ? a : b).Network.StopAsync(CancellationToken.None)); // Again does no harm.
+        await stopping.Soon();
+        await (stopsTheCaller ? a : b).Network.StopAsync(CancellationToken.None).Soon(); // Again does no harm.
     }
 
     [Fact]
@@ -63,7 +63,7 @@ public sealed class ShutdownTests
             link.TrySend(Bulk, Kind, new byte[100_000]).ShouldBe(SendOutcome.Queued);
         }
 
-        await Wait.For(a.Network.StopAsync(CancellationToken.None));
+        await a.Network.StopAsync(CancellationToken.None).Soon();
         for (int i = 0; i < 70; i++)
         {
             await b.Recorder.MessageAsync();
@@ -86,16 +86,16 @@ public sealed class ShutdownTests
         b.Network.Start();
         PeerLink link = await a.DialAsync(b);
         Task<PeerAnswer> asking = link.RequestAsync(Normal, Kind, PeerPayload.Empty, Limits.PeerWaitMax, CancellationToken.None).AsTask();
-        await Wait.For(called.Task);
+        await called.Task.Soon();
 
         Task stopping = b.Network.StopAsync(CancellationToken.None);
-        await Wait.Until(() => _time.IsArmedFor(Limits.PeerDrainMax)); // The wait for what is in flight.
+        await Wait.UntilAsync(() => _time.IsArmedFor(Limits.PeerDrainMax)); // The wait for what is in flight.
         _time.Advance(Limits.PeerDrainMax - TimeSpan.FromTicks(1));
         stopping.IsCompleted.ShouldBeFalse();
         _time.Advance(TimeSpan.FromTicks(1));
-        await Wait.For(stopping);
+        await stopping.Soon();
         b.Network.Counts.ShouldBe((0, 0, 0));
-        using PeerAnswer answer = await Wait.For(asking);
+        using PeerAnswer answer = await asking.Soon();
         answer.Outcome.ShouldBe(PeerOutcome.LinkLost);
     }
 
@@ -115,8 +115,8 @@ public sealed class ShutdownTests
         b.Network.Start();
         PeerLink link = await a.DialAsync(b);
         link.TrySend(Normal, Kind, PeerPayload.Empty);
-        await Wait.For(called.Task);
-        await Wait.For(b.Network.StopAsync(CancellationToken.None), _time, Limits.PeerDrainMax / 10);
+        await called.Task.Soon();
+        await Wait.AdvancingAsync(b.Network.StopAsync(CancellationToken.None), _time, Limits.PeerDrainMax / 10);
         never.SetResult();
     }
 

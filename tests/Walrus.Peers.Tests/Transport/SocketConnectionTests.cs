@@ -15,7 +15,7 @@ public sealed class SocketConnectionTests : IAsyncLifetime
         (Socket listener, PeerAddress address) = RawPeer.Listen();
         using Socket listening = listener;
         _connection = await new SocketConnectionFactory().ConnectAsync(address.ToEndPoint());
-        _other = await Wait.For(listener.AcceptAsync());
+        _other = await listener.AcceptAsync().Soon();
     }
 
     public async Task DisposeAsync()
@@ -36,11 +36,11 @@ public sealed class SocketConnectionTests : IAsyncLifetime
         PipeReader input = _connection.Transport.Input;
         Task<ReadResult> reading = input.ReadAtLeastAsync(bytes + 1).AsTask();
 
-        await Wait.For(_other.SendAsync(sent));
+        await _other.SendAsync(sent).Soon();
         _other.Shutdown(SocketShutdown.Send);
 
-        (await Wait.For(reading)).Buffer.ToArray().SequenceEqual(sent).ShouldBeTrue();
-        await Should.ThrowAsync<TaskCanceledException>(() => Wait.For(Task.Delay(Timeout.Infinite, _connection.ConnectionClosed)));
+        (await reading.Soon()).Buffer.ToArray().SequenceEqual(sent).ShouldBeTrue();
+        await Should.ThrowAsync<TaskCanceledException>(() => Task.Delay(Timeout.Infinite, _connection.ConnectionClosed).Soon());
     }
 
     [Fact]
@@ -51,7 +51,7 @@ public sealed class SocketConnectionTests : IAsyncLifetime
         await _connection.DisposeAsync();
 
         using StreamReader reader = new(new NetworkStream(_other));
-        (await Wait.For(reader.ReadToEndAsync())).ShouldBe("last words");
+        (await reader.ReadToEndAsync().Soon()).ShouldBe("last words");
     }
 
     [Fact]
@@ -62,8 +62,8 @@ public sealed class SocketConnectionTests : IAsyncLifetime
 
         _connection.Abort();
 
-        await Should.ThrowAsync<IOException>(() => Wait.For(reading));
-        await Should.ThrowAsync<IOException>(() => Wait.For(flushing));
+        await Should.ThrowAsync<IOException>(() => reading.Soon());
+        await Should.ThrowAsync<IOException>(() => flushing.Soon());
     }
 
     /// <summary>It made the stop of a node throw, now and then, when a Kafka client left at the same moment.</summary>

@@ -29,7 +29,7 @@ public sealed class TlsTests : IDisposable
         PeerLink link = await a.DialAsync(b);
         byte[] payload = new byte[3_000_000];
         new Random(1).NextBytes(payload);
-        using PeerAnswer answer = await Wait.For(link.RequestAsync(Bulk, Kind, payload, Long, CancellationToken.None));
+        using PeerAnswer answer = await link.RequestAsync(Bulk, Kind, payload, Long, CancellationToken.None).Soon();
         answer.Payload.Span.SequenceEqual(payload).ShouldBeTrue();
     }
 
@@ -48,7 +48,7 @@ public sealed class TlsTests : IDisposable
         a.Network.Start();
         b.Network.Start();
         PeerLink link = await a.DialAsync(b);
-        using PeerAnswer answer = await Wait.For(link.RequestAsync(Bulk, Kind, new byte[] { 7 }, Long, CancellationToken.None));
+        using PeerAnswer answer = await link.RequestAsync(Bulk, Kind, new byte[] { 7 }, Long, CancellationToken.None).Soon();
         answer.Payload.ToArray().ShouldBe([7]);
     }
 

@@ -20,7 +20,7 @@ public sealed class TransportBoundTests
         long ahead = 0;
         while (ahead < Limits.PeerReadBytesMax)
         {
-            ReadResult read = await Wait.For(input.ReadAsync());
+            ReadResult read = await input.ReadAsync().Soon();
             ahead = read.Buffer.Length;
             input.AdvanceTo(read.Buffer.Start, read.Buffer.Start); // Not even looked at.
             await Task.Yield();
@@ -28,7 +28,7 @@ public sealed class TransportBoundTests
 
         ahead.ShouldBeLessThanOrEqualTo(Limits.PeerReadBytesMax + Limits.PeerSendChunkBytes); // And what one receive brings.
         connection.Abort();
-        await Should.ThrowAsync<SocketException>(() => Wait.For(sending));
+        await Should.ThrowAsync<SocketException>(() => sending.Soon());
     }
 
     [Fact]
@@ -40,7 +40,7 @@ public sealed class TransportBoundTests
         time.Advance(Limits.PeerCloseMax - TimeSpan.FromTicks(1));
         closing.IsCompleted.ShouldBeFalse();
         time.Advance(TimeSpan.FromTicks(1));
-        await Wait.For(closing);
+        await closing.Soon();
         connection.IsAborted.ShouldBeTrue();
     }
 

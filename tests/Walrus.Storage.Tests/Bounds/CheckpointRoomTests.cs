@@ -31,7 +31,7 @@ public sealed class CheckpointRoomTests
             await log.FillAsync(1, 10);
             for (int number = 0; number < Limits.PartitionCursorsMax; number++)
             {
-                await log.GetCursor(Name(number)).MoveAsync(new Offset(1)).Within();
+                await log.GetCursor(Name(number)).MoveAsync(new Offset(1)).Soon();
             }
         }
 
@@ -58,7 +58,7 @@ public sealed class CheckpointRoomTests
             {
                 for (; made <= Limits.JournalFileBytesMin; made++)
                 {
-                    await engine.CreateTopicAsync(new TopicName($"topic-{made}")).Within();
+                    await engine.CreateTopicAsync(new TopicName($"topic-{made}")).Soon();
                 }
             });
             await log.FillAsync(5, 1_000);

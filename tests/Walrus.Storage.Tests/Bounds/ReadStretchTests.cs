@@ -19,7 +19,7 @@ public sealed class ReadStretchTests
         List<PartitionLog> logs = [first];
         while (logs.Count < topics)
         {
-            logs.Add((await engine.CreateTopicAsync(new TopicName($"beside-{logs.Count}")).Within()).Partitions[0]);
+            logs.Add((await engine.CreateTopicAsync(new TopicName($"beside-{logs.Count}")).Soon()).Partitions[0]);
         }
 
         // Runs of a few batches of each topic, some of them as long as a stretch, one longer.

@@ -20,7 +20,7 @@ public sealed class RecordBoundTests
         await using (engine)
         {
             Task<AppendResult>[] appends = [.. lengths.Select((length, number) => log.AppendAsync(TestLog.Value(number, length)).AsTask())];
-            await Task.WhenAll(appends).Within();
+            await Task.WhenAll(appends).Soon();
             Check(log);
             if (kind == PlaceKind.Simulated)
             {

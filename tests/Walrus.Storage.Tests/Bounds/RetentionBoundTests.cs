@@ -25,11 +25,11 @@ public sealed class RetentionBoundTests
     {
         ManualTime time = new(DateTimeOffset.UnixEpoch);
         await using LogEngine engine = Open(time, Limits.RetentionIntervalMin, Limits.BackgroundBytesPerSecondMin);
-        Topic topic = await engine.CreateTopicAsync(TestStore.Topic).Within();
+        Topic topic = await engine.CreateTopicAsync(TestStore.Topic).Soon();
         await topic.Partitions[0].FillAsync(3, 100);
-        await engine.SetRetentionAsync(topic, new RetentionPolicy { AgeMax = Limits.RetentionAgeMax }).Within();
+        await engine.SetRetentionAsync(topic, new RetentionPolicy { AgeMax = Limits.RetentionAgeMax }).Soon();
         time.Advance(Limits.RetentionIntervalMin);
-        await engine.FlushAsync().Within();
+        await engine.FlushAsync().Soon();
         topic.Partitions[0].ShouldHold(3, 100);
         engine.State.ShouldBe(EngineState.Open);
     }

@@ -42,7 +42,7 @@ public sealed class RingBoundTests
         using TestStore store = new(PlaceKind.Simulated) { FileBytes = 1024 * 1024 };
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await log.FillAsync(1, 30_000);
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         for (int number = 100; number < 600; number++)
         {
             using IFile file = store.Place.Files.Open($"{store.Place.Root}/journal/{JournalFileName.Of(number)}", FileOpening.New);
@@ -68,7 +68,7 @@ public sealed class RingBoundTests
         RecordedTime recorded = new(time);
         LogOptions options = new() { Directory = "/store", JournalFileBytes = Limits.JournalFileBytesMin, JournalFilesMax = 3, Time = recorded };
         await using LogEngine engine = new EngineOpener(options, disk, TestStore.DrawIdentity).Open();
-        PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Within()).Partitions[0];
+        PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Soon()).Partitions[0];
         disk.Fail(new FaultPlan(InjectedFault.DiskFull, disk.CallCount + 1, Persistent: true, Only: call =>
         {
             if (call.Kind != IoKind.Create)
@@ -87,14 +87,14 @@ public sealed class RingBoundTests
         // The appends may have left one question on its way; the others come from the clock.
         for (int round = 0; round < 4; round++)
         {
-            await time.WaitForArmedAsync(1).Within();
+            await time.WaitForArmedAsync(1).Soon();
             time.Advance(Limits.RoomRetryDelay);
             (await asked.WaitAsync(TestStore.Patience)).ShouldBeTrue();
         }
 
         recorded.DueTimes.ShouldNotBeEmpty();
         recorded.DueTimes.ShouldAllBe(due => due == Limits.RoomRetryDelay);
-        await time.WaitForArmedAsync(1).Within(); // While the disk is full: a question still on its way that succeeds arms no timer.
+        await time.WaitForArmedAsync(1).Soon(); // While the disk is full: a question still on its way that succeeds arms no timer.
         disk.Heal();
         time.Advance(Limits.RoomRetryDelay);
         int before = (int)log.End.Value;

@@ -68,7 +68,7 @@ public sealed class CompressedStoreTests
             await log.FillAsync(20, 200, first: i * 20);
         }
 
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         (engine, log) = await store.OpenLogAsync();
         await using (engine)
         {
@@ -151,7 +151,7 @@ public sealed class CompressedStoreTests
         {
             (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
             await log.FillAsync(Entries / 3, Length, first: at);
-            await engine.DisposeAsync().Within();
+            await engine.DisposeAsync().Soon();
         }
     }
 

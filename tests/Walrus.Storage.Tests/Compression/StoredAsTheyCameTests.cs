@@ -28,7 +28,7 @@ public sealed class StoredAsTheyCameTests
         {
             IntakeResult taken = intake.Take(came, new IntakeRules());
             taken.Fault.ShouldBe(IntakeFault.None);
-            (await log.AppendAsync(taken.Batch).Within()).First.ShouldBe(new Offset(i * 3));
+            (await log.AppendAsync(taken.Batch).Soon()).First.ShouldBe(new Offset(i * 3));
         }
 
         for (int round = 0; round < 2; round++)
@@ -49,11 +49,11 @@ public sealed class StoredAsTheyCameTests
             }
 
             // Once from the journal, once from packs.
-            await engine.DisposeAsync().Within();
+            await engine.DisposeAsync().Soon();
             (engine, log) = await store.OpenLogAsync();
         }
 
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
     }
 
     [Fact]
@@ -63,7 +63,7 @@ public sealed class StoredAsTheyCameTests
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await using (engine)
         {
-            _ = await log.AppendReplicaAsync(Offset.Zero, Golden("zstd")).Within();
+            _ = await log.AppendReplicaAsync(Offset.Zero, Golden("zstd")).Soon();
             using BatchReadResult read = log.ReadStoredBatches(new Offset(1), 1 << 20, Visibility.Durable);
             Samples.ReadAll(read.Batches.ToArray()).Select(entry => entry.Offset.Value).ShouldBe([1, 2]);
         }
@@ -74,9 +74,9 @@ public sealed class StoredAsTheyCameTests
     {
         using TestStore store = new(PlaceKind.Simulated);
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
-        _ = await log.AppendReplicaAsync(Offset.Zero, Golden("lz4")).Within();
-        _ = await log.CutAsync(new Offset(2)).Within();
-        _ = await log.AppendReplicaAsync(new Offset(2), ReplicaTests.At(Golden("gzip"), 2)).Within();
+        _ = await log.AppendReplicaAsync(Offset.Zero, Golden("lz4")).Soon();
+        _ = await log.CutAsync(new Offset(2)).Soon();
+        _ = await log.AppendReplicaAsync(new Offset(2), ReplicaTests.At(Golden("gzip"), 2)).Soon();
         for (int round = 0; round < 2; round++)
         {
             using (BatchReadResult read = log.ReadStoredBatches(Offset.Zero, 1 << 20, Visibility.Durable))
@@ -85,11 +85,11 @@ public sealed class StoredAsTheyCameTests
             }
 
             log.ReadEntry(new Offset(4), Visibility.Durable).ShouldNotBeNull().Value.ToArray().ShouldBe(Samples.GoldenEntries[2].Value.ToArray());
-            await engine.DisposeAsync().Within();
+            await engine.DisposeAsync().Soon();
             (engine, log) = await store.OpenLogAsync();
         }
 
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
     }
 
     [Fact]
@@ -101,7 +101,7 @@ public sealed class StoredAsTheyCameTests
         await using (engine)
         {
             _ = Should.Throw<BatchRefusedException>(() => log.AppendReplica(Offset.Zero, Golden("gzip"))).Reason.ShouldNotBeNull();
-            _ = await log.AppendAsync(intake.Take(Golden("gzip"), new IntakeRules()).Batch).Within();
+            _ = await log.AppendAsync(intake.Take(Golden("gzip"), new IntakeRules()).Batch).Soon();
             using BatchReadResult read = log.ReadStoredBatches(Offset.Zero, 1 << 20, Visibility.Durable);
             read.Batches.ToArray().ShouldBe(ReplicaTests.At(Samples.GoldenBatch(), 0));
         }

@@ -69,9 +69,9 @@ public sealed class LevelTests
         await log.FillAsync(Entries, EntryBytes);
         Task raised = engine.RaiseLevelAsync(FormatLevel.Newest).AsTask();
         await log.FillAsync(Entries, EntryBytes, first: Entries);
-        await raised.Within();
+        await raised.Soon();
         engine.Level.ShouldBe(FormatLevel.Newest);
-        await engine.RaiseLevelAsync(FormatLevel.First).Within();
+        await engine.RaiseLevelAsync(FormatLevel.First).Soon();
         engine.Level.ShouldBe(FormatLevel.Newest);
 
         using TestStore killed = store.AfterKill();

@@ -59,7 +59,7 @@ internal sealed class TestStore(Place place, IFileSystem? files = null) : IDispo
     public async Task<(LogEngine Engine, PartitionLog Log)> OpenLogAsync()
     {
         LogEngine engine = Open();
-        Topic topic = await engine.CreateTopicAsync(Topic).Within();
+        Topic topic = await engine.CreateTopicAsync(Topic).Soon();
         return (engine, topic.Partitions[0]);
     }
 
@@ -90,20 +90,12 @@ internal static class TestLog
         return value;
     }
 
-    public static async Task<T> Within<T>(this ValueTask<T> task) => await task.AsTask().WaitAsync(TestStore.Patience);
-
-    public static async Task Within(this ValueTask task) => await task.AsTask().WaitAsync(TestStore.Patience);
-
-    public static Task<T> Within<T>(this Task<T> task) => task.WaitAsync(TestStore.Patience);
-
-    public static Task Within(this Task task) => task.WaitAsync(TestStore.Patience);
-
     /// <summary>Appends values 0 to <paramref name="count"/> - 1, awaited one by one.</summary>
     public static async Task FillAsync(this PartitionLog log, int count, int length, int first = 0)
     {
         for (int i = first; i < first + count; i++)
         {
-            _ = await log.AppendAsync(Value(i, length)).Within();
+            _ = await log.AppendAsync(Value(i, length)).Soon();
         }
     }
 

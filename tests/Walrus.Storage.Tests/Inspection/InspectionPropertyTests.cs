@@ -70,7 +70,7 @@ public sealed class InspectionPropertyTests
     {
         try
         {
-            await RandomStore.Open(disk).DisposeAsync().Within();
+            await RandomStore.Open(disk).DisposeAsync().Soon();
             return null;
         }
         catch (StorageException refusal)

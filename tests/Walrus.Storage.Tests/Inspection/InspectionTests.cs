@@ -55,11 +55,11 @@ public sealed class InspectionTests
     {
         SimFileSystem disk = new();
         LogEngine engine = new EngineOpener(DamagedStore.Options() with { Fsync = FsyncSchedule.NoFsync, JournalFileBytes = 1024 * 1024 }, disk, TestStore.DrawIdentity).Open();
-        PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Within()).Partitions[0];
+        PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Soon()).Partitions[0];
         const int Length = 2 * Limits.JournalStagedRecordBytesMax; // Not in the stage, which would have what the file lacks.
         await log.FillAsync(5, Length);
         SimFileSystem left = disk.Kill();
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         string path = "/store/journal/" + left.List("/store/journal").First(name => Holds(left, name, TestLog.Value(4, Length)));
         left.Corrupt(path, RandomStore.Bytes(left, path).AsSpan().IndexOf(TestLog.Value(4, Length)) + 10, 1);
 
@@ -79,10 +79,10 @@ public sealed class InspectionTests
     {
         SimFileSystem disk = new();
         LogEngine engine = new EngineOpener(DamagedStore.Options() with { Fsync = FsyncSchedule.NoFsync }, disk, TestStore.DrawIdentity).Open();
-        PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Within()).Partitions[0];
+        PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Soon()).Partitions[0];
         await log.FillAsync(5, 60);
         SimFileSystem left = disk.Kill();
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
 
         StoreInspection found = Inspect(left);
         found.IsIntact.ShouldBeTrue(string.Join('\n', found.Damages));
@@ -163,7 +163,7 @@ public sealed class InspectionTests
         using TempDirectory temp = new();
         string root = Path.Combine(temp.Path, "store");
         await using LogEngine engine = await LogEngine.OpenAsync(new LogOptions { Directory = root, JournalFileBytes = Limits.JournalFileBytesMin });
-        PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Within()).Partitions[0];
+        PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Soon()).Partitions[0];
         await log.FillAsync(3, 50);
         StoreInspection found = StoreInspections.Inspect(new InspectionOptions { Directory = root, Verify = true });
         (found.IsInUse, found.HolderProcessId).ShouldBe((true, Environment.ProcessId));
@@ -179,8 +179,8 @@ public sealed class InspectionTests
         DamagedStore store = await DamagedStore.MakeAsync(isPacked: true);
         SimFileSystem disk = store.Copy();
         LogEngine engine = RandomStore.Open(disk);
-        _ = await engine.Topics[0].Partitions[0].TrimAsync(new Offset(DamagedStore.Entries / 2)).Within();
-        await engine.DisposeAsync().Within();
+        _ = await engine.Topics[0].Partitions[0].TrimAsync(new Offset(DamagedStore.Entries / 2)).Soon();
+        await engine.DisposeAsync().Soon();
         PackInspection pack = Inspect(disk).Packs[0];
         using (IFile file = disk.Open(pack.Path, FileOpening.Existing))
         {

@@ -35,7 +35,7 @@ public sealed class MovingStoreTests
     {
         SimFileSystem disk = new();
         await using LogEngine engine = RandomStore.Open(disk);
-        PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Within()).Partitions[0];
+        PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Soon()).Partitions[0];
         await log.FillAsync(5, 50);
         MovingFiles files = new(disk) { AfterRead = _ => Append(log) };
         StoreInspection found = Inspect(files);
@@ -50,7 +50,7 @@ public sealed class MovingStoreTests
     {
         for (int i = 0; i < 2; i++)
         {
-            _ = log.AppendAsync(TestLog.Value(i, 50)).AsTask().Within().GetAwaiter().GetResult();
+            _ = log.AppendAsync(TestLog.Value(i, 50)).AsTask().Soon().GetAwaiter().GetResult();
         }
     }
 
@@ -63,14 +63,14 @@ public sealed class MovingStoreTests
         TendedStore store = new() { Merging = new MergeBounds(PacksMin: 1_000) };
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await log.FillAsync(Entries, TendedStore.Length);
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         SimFileSystem before = store.Disk.Kill();
         int packs = store.Packs.Count;
 
         store.Merging = new MergeBounds(PacksMin: 2);
         engine = store.Open();
         await TendedStore.UntilAsync(() => store.Packs.Count < packs / 2, "packs are merged");
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         SimFileSystem after = store.Disk.Kill();
 
         MovingFiles files = new(before);

@@ -54,9 +54,9 @@ internal sealed class RandomStore
             engine = await store.ActAsync(engine);
         }
 
-        await engine.FlushAsync().Within();
+        await engine.FlushAsync().Soon();
         SimFileSystem left = store._disk.Kill();
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         if (store._random.Next(2) == 0)
         {
             left = store._disk; // Closed properly.
@@ -143,8 +143,8 @@ internal sealed class RandomStore
                 var name = new TopicName($"t{_random.Next(6)}");
                 int partitions = _random.Next(1, 4);
                 Topic made = _random.Next(4) == 0
-                    ? await engine.CreateTopicAsync(name, new Offset(_random.Next(1, 40))).Within()
-                    : await engine.CreateTopicAsync(name, partitions).Within();
+                    ? await engine.CreateTopicAsync(name, new Offset(_random.Next(1, 40))).Soon()
+                    : await engine.CreateTopicAsync(name, partitions).Soon();
                 if (_values.TryAdd(name, [.. made.Partitions.Select(made => Enumerable.Repeat(Array.Empty<byte>(), (int)made.Start.Value).ToList())]))
                 {
                     _history.Add((name, [.. made.Partitions.Select(_ => new HashSet<(long, string)>())]));
@@ -156,17 +156,17 @@ internal sealed class RandomStore
 
                 break;
             case 1 when _random.Next(4) == 0:
-                _ = await engine.DeleteTopicAsync(topic!.Name).Within();
+                _ = await engine.DeleteTopicAsync(topic!.Name).Soon();
                 _ = _values.Remove(topic.Name);
                 break;
             case 2 when log is not null && log.End > log.Start:
-                _ = await log.TrimAsync(log.Start + _random.NextInt64(log.End - log.Start)).Within();
+                _ = await log.TrimAsync(log.Start + _random.NextInt64(log.End - log.Start)).Soon();
                 break;
             case 3 when log is not null:
-                await log.GetCursor(new CursorName($"c{_random.Next(2)}")).MoveAsync(log.Start + _random.NextInt64(log.End - log.Start + 1)).Within();
+                await log.GetCursor(new CursorName($"c{_random.Next(2)}")).MoveAsync(log.Start + _random.NextInt64(log.End - log.Start + 1)).Soon();
                 break;
             case 4 when log is not null:
-                _ = await log.SealSegmentAsync(log.Segments[^1].Number).Within();
+                _ = await log.SealSegmentAsync(log.Segments[^1].Number).Soon();
                 break;
             case 20 or 21 when log is not null && (!_keepsFiles || _random.Next(10) == 0):
                 await CutAsync(log);
@@ -174,16 +174,16 @@ internal sealed class RandomStore
             case 22:
                 var value = new ValueName($"v{_random.Next(3)}");
                 byte[] bytes = TestLog.Value(_next++, _random.Next(3) == 0 ? 0 : _random.Next(4, 200));
-                await engine.SetValueAsync(value, bytes).Within();
+                await engine.SetValueAsync(value, bytes).Soon();
                 _ = bytes.Length == 0 ? _kept.Remove(value) : (_kept[value] = bytes) is not null;
                 break;
             case 5:
-                await engine.DisposeAsync().Within();
+                await engine.DisposeAsync().Soon();
                 return Open();
             case 6:
-                await engine.FlushAsync().Within();
+                await engine.FlushAsync().Soon();
                 SimFileSystem left = _disk.Kill();
-                await engine.DisposeAsync().Within();
+                await engine.DisposeAsync().Soon();
                 _disk = left;
                 return Open();
             default:
@@ -203,7 +203,7 @@ internal sealed class RandomStore
         List<byte[]> values = _values[log.Topic][log.Number];
         long min = Math.Max(log.Start.Value, log.Segments[^1].Base.Value);
         long at = _random.Next(2) == 0 ? min + _random.NextInt64(log.End.Value - min + 1) : Math.Max(min, log.End.Value - _random.Next(15));
-        (await log.CutAsync(new Offset(at)).Within()).End.Value.ShouldBe(at);
+        (await log.CutAsync(new Offset(at)).Soon()).End.Value.ShouldBe(at);
         values.RemoveRange((int)at, values.Count - (int)at);
         _cutTo[(log.Topic, log.Number)] = Math.Min(CutTo(log.Topic, log.Number), at);
     }
@@ -222,8 +222,8 @@ internal sealed class RandomStore
         }
 
         Offset end = values.Count % 4 == 0
-            ? (await log.AppendReplicaAsync(log.End, Samples.Gzipped(Samples.Batch(log.End, batch))).Within()).End
-            : (await log.AppendAsync(batch).Within()).First + batch.Length;
+            ? (await log.AppendReplicaAsync(log.End, Samples.Gzipped(Samples.Batch(log.End, batch))).Soon()).End
+            : (await log.AppendAsync(batch).Soon()).First + batch.Length;
         end.Value.ShouldBe(values.Count);
     }
 }

@@ -20,7 +20,7 @@ public sealed class BackgroundFlushTests
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await using LogEngine held = engine;
         await log.FillAsync((EntriesOfBound / 2) + 1, Length);
-        await log.WaitForAsync(Offset.Zero, Visibility.Durable).Within();
+        await log.WaitForAsync(Offset.Zero, Visibility.Durable).Soon();
         log.ReadEntry(Offset.Zero, Visibility.Durable).ShouldNotBeNull();
     }
 
@@ -38,7 +38,7 @@ public sealed class BackgroundFlushTests
         await gate.WaitForFlushAsync();
         beyond.IsCompleted.ShouldBeFalse();
         gate.Release();
-        (await beyond.Within()).First.Value.ShouldBe(EntriesOfBound);
+        (await beyond.Soon()).First.Value.ShouldBe(EntriesOfBound);
     }
 
     [Fact]

@@ -17,13 +17,13 @@ public sealed class FlushTurnsTests
         Task<bool>[] waiters = [Blocked(_turns.TryBegin), Blocked(_turns.TryBegin)];
         _turns.End(hasSucceeded: true);
 
-        Task<bool> first = await Task.WhenAny(waiters).Within();
+        Task<bool> first = await Task.WhenAny(waiters).Soon();
         Task<bool> second = waiters.Single(waiter => waiter != first);
         (await first).ShouldBeTrue();
         second.IsCompleted.ShouldBeFalse();
 
         _turns.End(succeeds);
-        (await second.Within()).ShouldBe(!succeeds);
+        (await second.Soon()).ShouldBe(!succeeds);
     }
 
     [Fact]
@@ -39,7 +39,7 @@ public sealed class FlushTurnsTests
 
         _turns.End(hasSucceeded: true);
         _turns.TryBegin().ShouldBeTrue();
-        await waiter.Within();
+        await waiter.Soon();
     }
 
     /// <summary>Returns when <paramref name="call"/> blocks its own thread.</summary>

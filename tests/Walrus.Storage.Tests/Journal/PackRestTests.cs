@@ -23,11 +23,11 @@ public sealed class PackRestTests
         ManualTime time = new();
         using SteppedWorkers workers = new();
         LogEngine engine = new EngineOpener(Options(time), new SimFileSystem(), TestStore.DrawIdentity, workers: workers).Open();
-        PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Within()).Partitions[0];
+        PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Soon()).Partitions[0];
         time.Advance(Limits.PackRest * (Pieces + 1));
         await FillFileAsync(log);
         await workers.NextRestAsync();
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         engine.Failure.ShouldBeNull();
     }
 
@@ -43,13 +43,13 @@ public sealed class PackRestTests
         CountingWorkers workers = new();
         await using LogEngine engine = new EngineOpener(Options(time), new SimFileSystem(), TestStore.DrawIdentity, workers: workers).Open();
         await using IAsyncEnumerator<EngineEvent> events = engine.WatchAsync().GetAsyncEnumerator();
-        (await events.MoveNextAsync().AsTask().Within()).ShouldBeTrue(); // It watches from its first step on.
-        PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Within()).Partitions[0];
+        (await events.MoveNextAsync().AsTask().Soon()).ShouldBeTrue(); // It watches from its first step on.
+        PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Soon()).Partitions[0];
         time.Advance(fillTime);
         await FillFileAsync(log);
         do
         {
-            (await events.MoveNextAsync().AsTask().Within()).ShouldBeTrue();
+            (await events.MoveNextAsync().AsTask().Soon()).ShouldBeTrue();
         }
         while (events.Current is not EngineEvent.PackPublished);
 

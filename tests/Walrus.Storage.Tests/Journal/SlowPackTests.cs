@@ -48,7 +48,7 @@ public sealed class SlowPackTests : IAsyncLifetime, IDisposable
         await _workers.NextRestAsync();
     }
 
-    public Task DisposeAsync() => _engine.DisposeAsync().Within();
+    public Task DisposeAsync() => _engine.DisposeAsync().Soon();
 
     public void Dispose() => _workers.Dispose();
 
@@ -57,7 +57,7 @@ public sealed class SlowPackTests : IAsyncLifetime, IDisposable
     {
         Task room = await AppendUntilHeldAsync();
 
-        await _engine.SetValueAsync(State, new byte[1]).Within();
+        await _engine.SetValueAsync(State, new byte[1]).Soon();
 
         room.IsCompleted.ShouldBeFalse();
     }
@@ -79,12 +79,12 @@ public sealed class SlowPackTests : IAsyncLifetime, IDisposable
             CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
         await TendedStore.UntilAsync(() => Volatile.Read(ref writer)?.ThreadState.HasFlag(ThreadState.WaitSleepJoin) == true, "the writer waits");
 
-        await _engine.SetValueAsync(State, new byte[1]).Within();
+        await _engine.SetValueAsync(State, new byte[1]).Soon();
 
         _log.End.Value.ShouldBe(_count);
         _workers.GoOn(rests: 100);
-        await room.Within();
-        await writing.Within();
+        await room.Soon();
+        await writing.Soon();
         _log.ShouldHold(_count + EntriesOfFile, Length);
     }
 
@@ -96,9 +96,9 @@ public sealed class SlowPackTests : IAsyncLifetime, IDisposable
         _workers.GoOn();
         await _workers.NextRestAsync();
 
-        await room.Within();
+        await room.Soon();
         await _log.FillAsync(EntriesOfFile / 2, Length, first: _count);
-        await _engine.FlushAsync().Within();
+        await _engine.FlushAsync().Soon();
         foreach (SimFileSystem left in Enumerable.Range(1, 3).Select(seed => _disk.Crash(new Random(seed))).Append(_disk.CrashLosingUnflushed()))
         {
             await using LogEngine again = new EngineOpener(Options with { Time = new ManualTime() }, left, TestStore.DrawIdentity).Open();
@@ -111,9 +111,9 @@ public sealed class SlowPackTests : IAsyncLifetime, IDisposable
     {
         Task room = await AppendUntilHeldAsync();
 
-        await _engine.DisposeAsync().Within();
+        await _engine.DisposeAsync().Soon();
 
-        await room.Within();
+        await room.Soon();
         _engine.Failure.ShouldBeNull();
     }
 
@@ -130,7 +130,7 @@ public sealed class SlowPackTests : IAsyncLifetime, IDisposable
 
         int pauses = _workers.OtherPauses;
         _gate.Release();
-        await value.Within();
+        await value.Soon();
         pauses.ShouldBeGreaterThan(0);
     }
 

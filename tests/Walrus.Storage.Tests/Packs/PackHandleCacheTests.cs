@@ -62,7 +62,7 @@ public sealed class PackHandleCacheTests
         disk.OpenFiles.ShouldBe(1);
         Should.Throw<ObjectDisposedException>(() => Read(file, 0));
         release.Release();
-        await read.Within();
+        await read.Soon();
         disk.OpenFiles.ShouldBe(0);
         handles.Dispose();
     }
@@ -105,7 +105,7 @@ public sealed class PackHandleCacheTests
                 Read(all[at], at);
             }
         }))];
-        await Task.WhenAll(readers).Within();
+        await Task.WhenAll(readers).Soon();
         disk.OpenFiles.ShouldBeLessThanOrEqualTo(Limits.OpenPackFilesMax + readers.Length);
         handles.Dispose();
         disk.OpenFiles.ShouldBe(0);

@@ -71,12 +71,12 @@ public sealed class KeptReadAheadTests
             Merging = new MergeBounds(PacksMin: 1_000),
         };
         await using LogEngine engine = store.Open();
-        IReadOnlyList<PartitionLog> logs = (await engine.CreateTopicAsync(TestStore.Topic, Partitions).Within()).Partitions;
+        IReadOnlyList<PartitionLog> logs = (await engine.CreateTopicAsync(TestStore.Topic, Partitions).Soon()).Partitions;
         byte[] entry = new byte[entryBytes];
         for (int i = 0; i < StoredBytes / entryBytes; i++)
         {
             Array.Fill(entry, (byte)(i % Partitions));
-            _ = await logs[i % Partitions].AppendAsync(entry).Within();
+            _ = await logs[i % Partitions].AppendAsync(entry).Soon();
         }
 
         await TendedStore.UntilAsync(() => store.Packs.Count >= StoredBytes / FileBytes, "full files are kept");

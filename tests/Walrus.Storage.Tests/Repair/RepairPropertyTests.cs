@@ -47,8 +47,8 @@ public sealed class RepairPropertyTests
             }
         }
 
-        await source.DisposeAsync().Within();
-        await made.DisposeAsync().Within();
+        await source.DisposeAsync().Soon();
+        await made.DisposeAsync().Soon();
     });
 
     [Fact]
@@ -125,11 +125,11 @@ public sealed class RepairPropertyTests
             if (!log.Topic.IsInternal)
             {
                 Offset end = log.End;
-                (await log.AppendAsync("more"u8).Within()).First.ShouldBe(end, what);
+                (await log.AppendAsync("more"u8).Soon()).First.ShouldBe(end, what);
             }
         }
 
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         return held;
     }
 }

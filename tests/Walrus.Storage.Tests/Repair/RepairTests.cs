@@ -37,7 +37,7 @@ public sealed class RepairTests
         topic.Partitions[1].Segments[0].SealedEnd.ShouldBe(new Offset(DamagedStore.Entries));
         PartitionLog rest = engine.FindTopic(saved.Topic).ShouldNotBeNull().Partitions[0];
         rest.ReadAll(from: 4)[0].ShouldBe(TestLog.Value(4, DamagedStore.Length));
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
     }
 
     [Fact]
@@ -54,8 +54,8 @@ public sealed class RepairTests
         PartitionLog log = engine.FindTopic(TestStore.Topic).ShouldNotBeNull().Partitions[0];
         (log.Start, log.End).ShouldBe((new Offset(4), new Offset(DamagedStore.Entries)));
         log.GetCursor(DamagedStore.Cursor).Position.ShouldBe(new Offset(5));
-        (await log.AppendAsync("next"u8).Within()).First.ShouldBe(new Offset(DamagedStore.Entries));
-        await engine.DisposeAsync().Within();
+        (await log.AppendAsync("next"u8).Soon()).First.ShouldBe(new Offset(DamagedStore.Entries));
+        await engine.DisposeAsync().Soon();
     }
 
     /// <summary>Nothing behind it shows that it is missing: only its own frame does.</summary>
@@ -84,7 +84,7 @@ public sealed class RepairTests
         PartitionLog log = engine.FindTopic(TestStore.Topic).ShouldNotBeNull().Partitions[0];
         log.Start.ShouldBe(new Offset(7));
         log.CursorNames.ShouldBe([DamagedStore.Cursor]);
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
     }
 
     [Theory]
@@ -164,8 +164,8 @@ public sealed class RepairTests
         using TempDirectory temp = new();
         string root = Path.Combine(temp.Path, "store");
         LogEngine engine = await LogEngine.OpenAsync(new LogOptions { Directory = root, JournalFileBytes = Limits.JournalFileBytesMin });
-        await (await engine.CreateTopicAsync(TestStore.Topic).Within()).Partitions[0].FillAsync(200, 600);
-        await engine.DisposeAsync().Within();
+        await (await engine.CreateTopicAsync(TestStore.Topic).Soon()).Partitions[0].FillAsync(200, 600);
+        await engine.DisposeAsync().Soon();
         Dictionary<string, byte[]> before = Directory.GetFiles(root, "*", SearchOption.AllDirectories).ToDictionary(path => path, File.ReadAllBytes);
 
         string to = Path.Combine(temp.Path, "new");

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Walrus.Testing.Assertions;
 using Walrus.Testing.Programs;
 
 namespace Walrus.Testing.Processes;
@@ -49,7 +50,7 @@ public sealed class ChildProcess : IAsyncDisposable
     {
         try
         {
-            await _process.WaitForExitAsync().WaitAsync(patience ?? Patience.Step);
+            await _process.WaitForExitAsync().WaitAsync(patience ?? Wait.Timeout);
         }
         catch (TimeoutException timeout)
         {

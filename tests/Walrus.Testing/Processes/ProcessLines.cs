@@ -1,3 +1,5 @@
+using Walrus.Testing.Assertions;
+
 namespace Walrus.Testing.Processes;
 
 /// <summary>The lines that a process prints on one stream, kept as they come so that it never blocks on a full pipe.</summary>
@@ -50,7 +52,7 @@ public sealed class ProcessLines
 
         try
         {
-            return await found.Task.WaitAsync(Patience.Step);
+            return await found.Task.WaitAsync(Wait.Timeout);
         }
         catch (TimeoutException timeout)
         {

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Walrus.Testing.Assertions;
 
 namespace Walrus.Testing.Transcripts;
 
@@ -97,7 +98,7 @@ public sealed class Transcript(Func<string, Task<string?>> ask, bool isOfOlderBu
         {
             string answer = await ask(request) ?? "(the node closed the connection)";
             string merged = answer.StartsWith('{') ? Merge(expected, answer) : _holes.Matches(expected, answer) ? expected : answer;
-            if (!isRepeated || merged == expected || TimeProvider.System.GetElapsedTime(began) > Processes.Patience.Step)
+            if (!isRepeated || merged == expected || TimeProvider.System.GetElapsedTime(began) > Wait.Timeout)
             {
                 return merged;
             }

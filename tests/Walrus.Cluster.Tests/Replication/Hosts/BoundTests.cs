@@ -255,7 +255,7 @@ public sealed class BoundTests
             (await node.Engine.DeleteTopicAsync(others.Pop())).ShouldBeTrue();
         }
 
-        await Wait.Until(() => node.Host.Open.Count == 1, time, Limits.SegmentWorkRetry);
+        await Wait.UntilAsync(() => node.Host.Open.Count == 1, time, Limits.SegmentWorkRetry);
         (await node.Host.AppendAsync(Partition(1), value)).Fate.ShouldBe(AppendFate.Acknowledged);
     }
 

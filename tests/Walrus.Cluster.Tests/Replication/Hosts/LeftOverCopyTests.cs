@@ -101,17 +101,17 @@ public sealed class LeftOverCopyTests
         cluster.Scene.Does(new SetReplicas(partition, SegmentNumber.First, Nodes(1, 2, 3), Nodes(1, 2)));
         faults.HoldFlushes();
         cluster.Publish();
-        await Wait.For(faults.Held); // Deleting the former copy does not end.
+        await faults.Held.Soon(); // Deleting the former copy does not end.
         cluster[3].Host.KeepDuringCopy(segment);
         using CancellationTokenSource giveUp = new();
         Task<Offset> filling = cluster[3].Host.FillAsync(segment, Offset.Zero, new CopiedBatches(all.Batches), giveUp.Token).AsTask();
 
         await giveUp.CancelAsync();
-        await Should.ThrowAsync<OperationCanceledException>(Wait.For(filling));
+        await Should.ThrowAsync<OperationCanceledException>(filling.Soon());
         faults.ReleaseFlushes();
 
         // Its turn comes after whatever is left of the other fill.
-        (await Wait.For(cluster[3].Host.FillAsync(segment, new Offset(5), default, CancellationToken.None).AsTask())).ShouldBe(Offset.Zero);
+        (await cluster[3].Host.FillAsync(segment, new Offset(5), default, CancellationToken.None).AsTask().Soon()).ShouldBe(Offset.Zero);
     }
 
     /// <summary>Node 3 has started again with a whole copy of a sealed segment that is said to be on nodes 1 and 2.</summary>

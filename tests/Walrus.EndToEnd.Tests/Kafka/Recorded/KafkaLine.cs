@@ -57,7 +57,7 @@ internal sealed class KafkaLine : IDisposable
     /// <exception cref="EndOfStreamException">The broker closed the connection.</exception>
     public async Task<byte[]> ReceiveBareAsync()
     {
-        using CancellationTokenSource patience = new(Patience.Step);
+        using CancellationTokenSource patience = new(Wait.Timeout);
         byte[] head = new byte[sizeof(int)];
         await _socket.GetStream().ReadExactlyAsync(head, patience.Token);
         byte[] frame = new byte[BinaryPrimitives.ReadInt32BigEndian(head)];

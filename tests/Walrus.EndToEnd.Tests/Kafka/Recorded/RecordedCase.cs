@@ -91,7 +91,7 @@ internal sealed class RecordedCase(JsonObject steps, IPEndPoint broker, IReadOnl
         }
         else if (step["closed"] is { } closed)
         {
-            Expect("closed", await (await LineAsync(closed.ToString())).ListenAsync(Patience.Step), place);
+            Expect("closed", await (await LineAsync(closed.ToString())).ListenAsync(Wait.Timeout), place);
             Close(closed.ToString());
         }
         else
@@ -135,7 +135,7 @@ internal sealed class RecordedCase(JsonObject steps, IPEndPoint broker, IReadOnl
             }
 
             bool isThere = !Errors(answer).Any(again.Contains) && (step["until"] as JsonObject ?? []).All(wanted => Places(answer, wanted.Key.Split('.')).Select(place => place?.ToJsonString()).SequenceEqual([Fill(wanted.Value)?.ToJsonString()]));
-            if ((isThere && !IsBehind(answer, step)) || TimeProvider.System.GetElapsedTime(began) > Patience.Step)
+            if ((isThere && !IsBehind(answer, step)) || TimeProvider.System.GetElapsedTime(began) > Wait.Timeout)
             {
                 return answer;
             }

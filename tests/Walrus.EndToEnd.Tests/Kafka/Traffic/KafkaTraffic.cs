@@ -1,3 +1,4 @@
+using Walrus.Testing.Assertions;
 using Walrus.Testing.Processes;
 
 namespace Walrus.EndToEnd.Tests.Kafka.Traffic;
@@ -37,7 +38,7 @@ internal abstract class KafkaTraffic : IAsyncDisposable
     /// <summary>Ends the producer, and waits until the group has read all that was acknowledged, or something went wrong.</summary>
     public async Task FinishAsync()
     {
-        await StopProducingAsync().WaitAsync(Patience.Step);
+        await StopProducingAsync().WaitAsync(Wait.Timeout);
         await UntilAsync(() => Ledger.IsAllRead, "the group has read all that was acknowledged");
     }
 
@@ -53,7 +54,7 @@ internal abstract class KafkaTraffic : IAsyncDisposable
         long began = TimeProvider.System.GetTimestamp();
         while (!isSo() && Ledger.Faults.Count == 0)
         {
-            if (TimeProvider.System.GetElapsedTime(began) > Patience.Step)
+            if (TimeProvider.System.GetElapsedTime(began) > Wait.Timeout)
             {
                 throw new TimeoutException($"{Name}: it did not come to be that {what}. {Ledger.Figures}\n{Log}");
             }

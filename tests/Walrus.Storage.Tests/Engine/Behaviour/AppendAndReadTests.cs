@@ -34,7 +34,7 @@ public sealed class AppendAndReadTests
             int[] sizes = [0, 1, 7, 100, 5000, 60_000, max];
             foreach (int size in sizes)
             {
-                AppendResult result = await log.AppendAsync(TestLog.Value(size, size)).Within();
+                AppendResult result = await log.AppendAsync(TestLog.Value(size, size)).Soon();
                 result.Reached.ShouldBe(Durability.Disk);
             }
 
@@ -60,7 +60,7 @@ public sealed class AppendAndReadTests
                 new(TestLog.Bytes("keyed")) { Key = TestLog.Bytes("k"), Timestamp = new EntryTimestamp(12) },
                 new(ReadOnlyMemory<byte>.Empty) { Key = ReadOnlyMemory<byte>.Empty, Headers = [new EntryHeader("a", TestLog.Bytes("1")), new EntryHeader("a", null)] },
             ];
-            AppendResult result = await log.AppendAsync(entries).Within();
+            AppendResult result = await log.AppendAsync(entries).Soon();
             (result.First.Value, result.Count).ShouldBe((0L, 3));
 
             Entry plain = log.ReadEntry(new Offset(0), Visibility.Durable).ShouldNotBeNull();
@@ -97,7 +97,7 @@ public sealed class AppendAndReadTests
             }
 
             await Should.ThrowAsync<ArgumentException>(async () => await log.AppendAsync(ReadOnlySpan<NewEntry>.Empty));
-            (await log.AppendAsync(TestLog.Value(0, 10)).Within()).First.Value.ShouldBe(0);
+            (await log.AppendAsync(TestLog.Value(0, 10)).Soon()).First.Value.ShouldBe(0);
             log.ShouldHold(1, 10);
         }
     }
@@ -120,7 +120,7 @@ public sealed class AppendAndReadTests
             await Should.ThrowAsync<ArgumentException>(async () => await log.AppendAsync([new NewEntry(TestLog.Value(8, 10)), bad]));
             Task<AppendResult> third = log.AppendAsync(TestLog.Value(2, 10)).AsTask();
             gate.Release();
-            (await Task.WhenAll(first, second, third).Within()).Select(result => result.First.Value).ShouldBe([0L, 1, 2]);
+            (await Task.WhenAll(first, second, third).Soon()).Select(result => result.First.Value).ShouldBe([0L, 1, 2]);
             log.ShouldHold(3, 10);
         }
     }
@@ -139,7 +139,7 @@ public sealed class AppendAndReadTests
                 calls.Add(log.AppendAsync(TestLog.Value(i, 50)).AsTask());
             }
 
-            AppendResult[] results = await Task.WhenAll(calls).Within();
+            AppendResult[] results = await Task.WhenAll(calls).Soon();
             results.Select(result => result.First.Value).ShouldBe(Enumerable.Range(0, 2000).Select(i => (long)i));
             log.ShouldHold(2000, 50);
         }
@@ -163,7 +163,7 @@ public sealed class AppendAndReadTests
             log.DurableEnd.ShouldBe(Offset.Zero);
             int before = gate.Flushes;
             gate.Release();
-            await Task.WhenAll(others).Within();
+            await Task.WhenAll(others).Soon();
             gate.Flushes.ShouldBe(before + 1);
 
             // One entry asked for, its whole batch given.
@@ -185,7 +185,7 @@ public sealed class AppendAndReadTests
             Outcome(new Offset(4), Visibility.Written).ShouldBe(ReadOutcome.OutOfRange);
             Outcome(new Offset(0), Visibility.Durable).ShouldBe(ReadOutcome.EndOfLog);
             log.DurableEnd.Value.ShouldBe(0);
-            await engine.FlushAsync().Within();
+            await engine.FlushAsync().Soon();
             Outcome(new Offset(0), Visibility.Durable).ShouldBe(ReadOutcome.Entries);
             log.DurableEnd.Value.ShouldBe(3);
 
@@ -225,7 +225,7 @@ public sealed class AppendAndReadTests
             long start = store.Time.GetUtcNow().ToUnixTimeMilliseconds();
             for (int i = 0; i < 500; i++)
             {
-                _ = await log.AppendAsync(TestLog.Value(i, 600)).Within();
+                _ = await log.AppendAsync(TestLog.Value(i, 600)).Soon();
                 store.Time.Advance(TimeSpan.FromMilliseconds(10));
             }
 
@@ -246,14 +246,14 @@ public sealed class AppendAndReadTests
     {
         using TestStore store = new(kind);
         await using LogEngine engine = store.Open();
-        Topic topic = await engine.CreateTopicAsync(new TopicName("many"), 5).Within();
+        Topic topic = await engine.CreateTopicAsync(new TopicName("many"), 5).Soon();
         for (int i = 0; i < 5; i++)
         {
             topic.Partitions[i].Number.ShouldBe(i);
             await topic.Partitions[i].FillAsync(i + 1, 30);
         }
 
-        Topic again = await engine.CreateTopicAsync(new TopicName("many"), 2).Within();
+        Topic again = await engine.CreateTopicAsync(new TopicName("many"), 2).Soon();
         again.ShouldBeSameAs(topic);
         engine.FindTopic(new TopicName("other")).ShouldBeNull();
         engine.Topics.ShouldBe([topic]);
@@ -281,7 +281,7 @@ public sealed class AppendAndReadTests
         Task<Topic> second = engine.CreateTopicAsync(TestStore.Topic).AsTask();
         second.IsCompleted.ShouldBeFalse("the topic's record is not on disk yet");
         gate.Release();
-        (await first.Within()).ShouldBeSameAs(await second.Within());
+        (await first.Soon()).ShouldBeSameAs(await second.Soon());
     }
 
     [Theory]
@@ -296,7 +296,7 @@ public sealed class AppendAndReadTests
         {
             try
             {
-                _ = await engine.CreateTopicAsync(new TopicName($"a-topic-with-quite-a-long-name-{made}"), 3).Within();
+                _ = await engine.CreateTopicAsync(new TopicName($"a-topic-with-quite-a-long-name-{made}"), 3).Soon();
                 made++;
             }
             catch (TooManyTopicsException e)

@@ -20,11 +20,11 @@ public sealed class AwakeningTests
         Task<Offset>[] callers = [.. appends.Select((own, i) => BlockForAsync(own, i + 1 < Callers ? appends[i + 1] : null))];
         int flushes = gate.Flushes;
         gate.Release();
-        await first.Within();
-        Offset[] offsets = await Task.WhenAll(callers).Within();
+        await first.Soon();
+        Offset[] offsets = await Task.WhenAll(callers).Soon();
         offsets.ShouldBe(Enumerable.Range(1, Callers).Select(i => new Offset(i)));
         gate.Flushes.ShouldBe(flushes + 1, "they were one group");
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
     }
 
     [Fact]
@@ -36,9 +36,9 @@ public sealed class AwakeningTests
         Task first = await HoldAsync(gate, log);
         Task<bool>[] callers = [.. Enumerable.Range(0, Callers).Select(i => ResumesOnPoolAsync(log, i))];
         gate.Release();
-        await first.Within();
-        (await Task.WhenAll(callers).Within()).ShouldAllBe(isPool => isPool);
-        await engine.DisposeAsync().Within();
+        await first.Soon();
+        (await Task.WhenAll(callers).Soon()).ShouldAllBe(isPool => isPool);
+        await engine.DisposeAsync().Soon();
     }
 
     /// <summary>On return one append waits for its flush, so those that follow share the next.</summary>

@@ -16,7 +16,7 @@ public sealed class CheckpointRoomTests
         {
             try
             {
-                _ = await log.AppendAsync(TestLog.Value(count, 20_000)).Within();
+                _ = await log.AppendAsync(TestLog.Value(count, 20_000)).Soon();
                 count++;
             }
             catch (StorageException e)
@@ -29,7 +29,7 @@ public sealed class CheckpointRoomTests
         engine.Failure.ShouldBeOfType<CheckpointTooLargeException>();
         refused.ShouldBeOfType<EngineFailedException>();
         log.ShouldHold(count, 20_000);
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         store.FileBytes = 1024 * 1024;
         (LogEngine larger, PartitionLog again) = await store.OpenLogAsync();
         await using (larger)
@@ -47,10 +47,10 @@ public sealed class CheckpointRoomTests
         LogEngine engine = store.Open();
         for (int i = 0; i < 20; i++)
         {
-            _ = await engine.CreateTopicAsync(new TopicName($"topic-{i}"), 100).Within();
+            _ = await engine.CreateTopicAsync(new TopicName($"topic-{i}"), 100).Soon();
         }
 
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         store.FileBytes = Limits.JournalFileBytesMin;
         Should.Throw<CheckpointTooLargeException>(() => store.Open());
         store.FileBytes = 1024 * 1024;

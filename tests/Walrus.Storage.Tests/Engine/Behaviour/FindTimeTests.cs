@@ -18,7 +18,7 @@ public sealed class FindTimeTests
         LogOptions options = new() { Directory = "/store", JournalFileBytes = 16 * 1024 * 1024, Time = time };
         await using (LogEngine filling = new EngineOpener(options, files, TestStore.DrawIdentity).Open())
         {
-            PartitionLog filled = (await filling.CreateTopicAsync(TestStore.Topic).Within()).Partitions[0];
+            PartitionLog filled = (await filling.CreateTopicAsync(TestStore.Topic).Soon()).Partitions[0];
             for (int i = 0; i < Entries; i++)
             {
                 await filled.FillAsync(1, Length, first: i);

@@ -31,16 +31,16 @@ public sealed class RingTests
             calls.Add(log.AppendAsync(TestLog.Value(i, Length)).AsTask());
             if (calls.Count == 100)
             {
-                await Task.WhenAll(calls).Within();
+                await Task.WhenAll(calls).Soon();
                 calls.Clear();
             }
         }
 
-        await readers[0].Within();
+        await readers[0].Soon();
         await done.CancelAsync();
-        await Task.WhenAll(readers).Within();
+        await Task.WhenAll(readers).Soon();
         engine.State.ShouldBe(EngineState.Open);
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         (LogEngine reopened, PartitionLog again) = await store.OpenLogAsync();
         await using (reopened)
         {
@@ -62,7 +62,7 @@ public sealed class RingTests
             at = Check(log, at);
             if (at == log.End.Value && at < entries)
             {
-                log.WaitForAsync(new Offset(at), Visibility.Written).AsTask().Within().GetAwaiter().GetResult();
+                log.WaitForAsync(new Offset(at), Visibility.Written).AsTask().Soon().GetAwaiter().GetResult();
             }
         }
     }

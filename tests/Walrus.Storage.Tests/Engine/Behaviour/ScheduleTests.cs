@@ -13,7 +13,7 @@ public sealed class ScheduleTests
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await using (engine)
         {
-            (await log.AppendAsync(new byte[10]).Within()).Reached.ShouldBe(Durability.Disk);
+            (await log.AppendAsync(new byte[10]).Soon()).Reached.ShouldBe(Durability.Disk);
             log.Append(new byte[10]).Reached.ShouldBe(Durability.Disk);
             log.DurableEnd.Value.ShouldBe(2);
         }
@@ -27,13 +27,13 @@ public sealed class ScheduleTests
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await using (engine)
         {
-            AppendResult result = await log.AppendAsync(new byte[10]).Within();
+            AppendResult result = await log.AppendAsync(new byte[10]).Soon();
             result.Reached.ShouldBe(Durability.Kernel);
             store.Time.Advance(TimeSpan.FromMilliseconds(199));
             log.DurableEnd.Value.ShouldBe(0);
             Task durable = log.WaitForAsync(Offset.Zero, Visibility.Durable).AsTask();
             store.Time.Advance(TimeSpan.FromMilliseconds(1));
-            await durable.Within();
+            await durable.Soon();
             log.DurableEnd.Value.ShouldBe(1);
         }
     }
@@ -46,10 +46,10 @@ public sealed class ScheduleTests
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await using (engine)
         {
-            _ = await log.AppendAsync(new byte[10]).Within();
+            _ = await log.AppendAsync(new byte[10]).Soon();
             store.Time.Advance(TimeSpan.FromHours(1));
             log.DurableEnd.Value.ShouldBe(0);
-            await engine.FlushAsync().Within();
+            await engine.FlushAsync().Soon();
             log.DurableEnd.Value.ShouldBe(1);
         }
     }
@@ -88,7 +88,7 @@ public sealed class ScheduleTests
         {
             var entries = new NewEntry[1000];
             Array.Fill(entries, new NewEntry(new byte[100]));
-            _ = await log.AppendAsync(entries).Within();
+            _ = await log.AppendAsync(entries).Soon();
             long allocated = long.MaxValue;
             long sum = 0;
             for (int round = 0; round < 3; round++)

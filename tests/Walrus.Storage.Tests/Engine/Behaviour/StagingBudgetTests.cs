@@ -16,12 +16,12 @@ public sealed class StagingBudgetTests
         using CancellationTokenSource cancel = new();
         Task cancelled = budget.WaitForRoomAsync(cancel.Token).AsTask();
         await cancel.CancelAsync();
-        await Should.ThrowAsync<OperationCanceledException>(() => cancelled.Within());
+        await Should.ThrowAsync<OperationCanceledException>(() => cancelled.Soon());
         budget.SignalRoom();
         wait.IsCompleted.ShouldBeFalse("nothing was returned yet");
         budget.Return((2 * Half) + 1);
         budget.SignalRoom();
-        await wait.Within();
+        await wait.Soon();
         budget.Bytes.ShouldBe(0);
         budget.WaitForRoomAsync(CancellationToken.None).AsTask().IsCompletedSuccessfully.ShouldBeTrue();
     }
@@ -33,12 +33,12 @@ public sealed class StagingBudgetTests
         budget.Take(101);
         Task[] line = [.. Enumerable.Range(0, 20).Select(_ => budget.WaitForRoomAsync(CancellationToken.None).AsTask())];
         budget.SignalRoom();
-        await line[0].Within();
+        await line[0].Soon();
         line[1..].ShouldAllBe(wait => !wait.IsCompleted);
 
         budget.Return(101);
         budget.SignalRoom();
-        await Task.WhenAll(line).Within();
+        await Task.WhenAll(line).Soon();
     }
 
     [Fact]
@@ -50,11 +50,11 @@ public sealed class StagingBudgetTests
         Task first = budget.WaitForRoomAsync(cancel.Token).AsTask();
         Task second = budget.WaitForRoomAsync(CancellationToken.None).AsTask();
         await cancel.CancelAsync();
-        await Should.ThrowAsync<OperationCanceledException>(() => first.Within());
+        await Should.ThrowAsync<OperationCanceledException>(() => first.Soon());
         second.IsCompleted.ShouldBeFalse("the queue is still full");
         budget.Return(101);
         budget.SignalRoom();
-        await second.Within();
+        await second.Soon();
     }
 
     [Fact]
@@ -75,7 +75,7 @@ public sealed class StagingBudgetTests
 
         Volatile.Write(ref isRingShort, false);
         budget.SignalRoom();
-        await wait.Within();
+        await wait.Soon();
     }
 
     [Fact]
@@ -93,7 +93,7 @@ public sealed class StagingBudgetTests
                 budget.Return(Half - 1);
                 budget.SignalRoom();
             }
-        }))).Within();
+        }))).Soon();
         budget.Bytes.ShouldBe(0);
         most.ShouldBeGreaterThan(0);
     }

@@ -17,17 +17,17 @@ public sealed class TailTests
             await log.FillAsync(5, 30);
             using CancellationTokenSource stop = new();
             await using IAsyncEnumerator<Entry> tail = log.TailAsync(new Offset(3), Visibility.Durable, stop.Token).GetAsyncEnumerator();
-            (await tail.MoveNextAsync().Within()).ShouldBeTrue();
-            (await tail.MoveNextAsync().Within()).ShouldBeTrue();
+            (await tail.MoveNextAsync().Soon()).ShouldBeTrue();
+            (await tail.MoveNextAsync().Soon()).ShouldBeTrue();
             tail.Current.Offset.Value.ShouldBe(4);
             Task<bool> next = tail.MoveNextAsync().AsTask();
             next.IsCompleted.ShouldBeFalse();
-            _ = await log.AppendAsync(TestLog.Value(5, 30)).Within();
-            (await next.Within()).ShouldBeTrue();
+            _ = await log.AppendAsync(TestLog.Value(5, 30)).Soon();
+            (await next.Soon()).ShouldBeTrue();
             tail.Current.Value.ToArray().ShouldBe(TestLog.Value(5, 30));
             Task<bool> last = tail.MoveNextAsync().AsTask();
             await stop.CancelAsync();
-            await Should.ThrowAsync<OperationCanceledException>(() => last.Within());
+            await Should.ThrowAsync<OperationCanceledException>(() => last.Soon());
         }
     }
 
@@ -68,13 +68,13 @@ public sealed class TailTests
         using TestStore store = new(kind);
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await log.FillAsync(2, 30);
-        OffsetOutOfRangeException outside = await Should.ThrowAsync<OffsetOutOfRangeException>(() => FirstAsync(log, new Offset(3)).Within());
+        OffsetOutOfRangeException outside = await Should.ThrowAsync<OffsetOutOfRangeException>(() => FirstAsync(log, new Offset(3)).Soon());
         (outside.Offset.Value, outside.Start.Value, outside.End.Value).ShouldBe((3, 0, 2));
-        _ = await log.TrimAsync(new Offset(1)).Within();
-        (await Should.ThrowAsync<OffsetOutOfRangeException>(() => FirstAsync(log, Offset.Zero).Within())).Start.Value.ShouldBe(1);
+        _ = await log.TrimAsync(new Offset(1)).Soon();
+        (await Should.ThrowAsync<OffsetOutOfRangeException>(() => FirstAsync(log, Offset.Zero).Soon())).Start.Value.ShouldBe(1);
         Task waits = FirstAsync(log, log.End);
-        await engine.DisposeAsync().Within();
-        await Should.ThrowAsync<EngineClosedException>(() => waits.Within());
+        await engine.DisposeAsync().Soon();
+        await Should.ThrowAsync<EngineClosedException>(() => waits.Soon());
     }
 
     [Theory]
@@ -83,7 +83,7 @@ public sealed class TailTests
     {
         using TestStore store = new(kind) { FileBytes = 64 * 1024 };
         LogEngine engine = store.Open();
-        Topic topic = await engine.CreateTopicAsync(TestStore.Topic, 3).Within();
+        Topic topic = await engine.CreateTopicAsync(TestStore.Topic, 3).Soon();
         topic.Statistics.ShouldBe(default);
         await topic.Partitions[0].FillAsync(120, 1000); // In packs, most of them.
         await topic.Partitions[2].FillAsync(2, 1000);
@@ -95,7 +95,7 @@ public sealed class TailTests
         LogStatistics open = topic.Statistics;
         open.Entries.ShouldBe(122);
         open.ShouldBe(topic.Partitions[0].Statistics + topic.Partitions[2].Statistics);
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         await using LogEngine again = store.Open();
         LogStatistics packed = again.FindTopic(TestStore.Topic)!.Statistics;
         packed.Entries.ShouldBe(122);
@@ -112,7 +112,7 @@ public sealed class TailTests
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await using (engine)
         {
-            (await log.AppendAsync([.. Enumerable.Range(0, 2_000).Select(i => new NewEntry(TestLog.Value(i, 500)))]).Within()).Count.ShouldBe(2_000);
+            (await log.AppendAsync([.. Enumerable.Range(0, 2_000).Select(i => new NewEntry(TestLog.Value(i, 500)))]).Soon()).Count.ShouldBe(2_000);
             log.Append([.. Enumerable.Range(2_000, 100_000).Select(i => new NewEntry(TestLog.Value(i, 16)))]).First.Value.ShouldBe(2_000);
             using TestStore killed = store.AfterKill();
             (LogEngine again, PartitionLog reopened) = await killed.OpenLogAsync();

@@ -15,13 +15,13 @@ public sealed class WaitTests
         {
             Task written = log.WaitForAsync(new Offset(1), Visibility.Written).AsTask();
             Task durable = log.WaitForAsync(new Offset(0), Visibility.Durable).AsTask();
-            _ = await log.AppendAsync(TestLog.Value(0, 10)).Within();
+            _ = await log.AppendAsync(TestLog.Value(0, 10)).Soon();
             written.IsCompleted.ShouldBeFalse();
-            _ = await log.AppendAsync(TestLog.Value(1, 10)).Within();
-            await written.Within();
+            _ = await log.AppendAsync(TestLog.Value(1, 10)).Soon();
+            await written.Soon();
             durable.IsCompleted.ShouldBeFalse();
-            await engine.FlushAsync().Within();
-            await durable.Within();
+            await engine.FlushAsync().Soon();
+            await durable.Soon();
             log.WaitForAsync(new Offset(1), Visibility.Durable).AsTask().IsCompletedSuccessfully.ShouldBeTrue();
         }
     }
@@ -38,10 +38,10 @@ public sealed class WaitTests
             Task cancelled = log.WaitForAsync(Offset.Zero, Visibility.Durable, cancel.Token).AsTask();
             Task other = log.WaitForAsync(Offset.Zero, Visibility.Durable).AsTask();
             await cancel.CancelAsync();
-            await Should.ThrowAsync<OperationCanceledException>(() => cancelled.Within());
+            await Should.ThrowAsync<OperationCanceledException>(() => cancelled.Soon());
             other.IsCompleted.ShouldBeFalse();
             await log.FillAsync(1, 10);
-            await other.Within();
+            await other.Soon();
         }
     }
 
@@ -52,13 +52,13 @@ public sealed class WaitTests
         using TestStore store = new(kind);
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         Task wait = log.WaitForAsync(Offset.Zero, Visibility.Written).AsTask();
-        await engine.DisposeAsync().Within();
-        await Should.ThrowAsync<EngineClosedException>(() => wait.Within());
-        await Should.ThrowAsync<EngineClosedException>(async () => await log.WaitForAsync(Offset.Zero, Visibility.Durable).Within());
+        await engine.DisposeAsync().Soon();
+        await Should.ThrowAsync<EngineClosedException>(() => wait.Soon());
+        await Should.ThrowAsync<EngineClosedException>(async () => await log.WaitForAsync(Offset.Zero, Visibility.Durable).Soon());
         engine.State.ShouldBe(EngineState.Closed);
         await Should.ThrowAsync<ObjectDisposedException>(async () => await log.AppendAsync(new byte[1]));
         await Should.ThrowAsync<ObjectDisposedException>(async () => await engine.FlushAsync());
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
     }
 
     [Theory]
@@ -72,9 +72,9 @@ public sealed class WaitTests
             long before = log.End.Value;
             TaskCompletionSource started = new(TaskCreationOptions.RunContinuationsAsynchronously);
             Task<int>[] callers = [.. Enumerable.Range(0, 4).Select(_ => Task.Run(() => AppendUntilClosedAsync(log, started)))];
-            await started.Task.Within();
-            await engine.DisposeAsync().Within();
-            int acknowledged = (await Task.WhenAll(callers).Within()).Sum();
+            await started.Task.Soon();
+            await engine.DisposeAsync().Soon();
+            int acknowledged = (await Task.WhenAll(callers).Soon()).Sum();
             (LogEngine next, PartitionLog reopened) = await store.OpenLogAsync();
             await using (next)
             {
@@ -95,7 +95,7 @@ public sealed class WaitTests
                 Task<AppendResult>[] calls = [.. Enumerable.Range(0, 8).Select(i => log.AppendAsync(new byte[700]).AsTask())];
                 foreach (Task<AppendResult> call in calls)
                 {
-                    _ = await call.Within();
+                    _ = await call.Soon();
                     acknowledged++;
                 }
 

@@ -119,7 +119,7 @@ public sealed class CorruptionTests
         SimFileSystem disk = new();
         LogOptions options = DamagedStore.Options() with { Fsync = FsyncSchedule.Every(TimeSpan.FromSeconds(1)), Time = time };
         LogEngine engine = new EngineOpener(options, disk, TestStore.DrawIdentity).Open();
-        PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Within()).Partitions[0];
+        PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Soon()).Partitions[0];
         await log.FillAsync(5, 100);
         string path = disk.List("/store/journal").Where(name => name != "stage").Select(name => "/store/journal/" + name).First();
         byte[] bytes = new byte[64 * 1024];
@@ -137,7 +137,7 @@ public sealed class CorruptionTests
             },
             "the clock alone puts a mark behind the last entry");
         SimFileSystem left = disk.Kill();
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
 
         left.Corrupt(path, at + 50, 1);
         if (!hasStage)

@@ -30,22 +30,22 @@ internal sealed class DamagedStore
     {
         SimFileSystem disk = new();
         LogEngine engine = Open(disk);
-        Topic topic = await engine.CreateTopicAsync(TestStore.Topic, 2).Within();
+        Topic topic = await engine.CreateTopicAsync(TestStore.Topic, 2).Soon();
         int half = isPacked ? Entries / 2 : Entries;
         await FillAsync(topic, 0, half);
         if (isPacked)
         {
-            await engine.DisposeAsync().Within();
+            await engine.DisposeAsync().Soon();
             engine = Open(disk);
             topic = engine.Topics[0];
             await FillAsync(topic, half, Entries);
         }
 
-        await topic.Partitions[0].GetCursor(Cursor).MoveAsync(new Offset(5)).Within();
-        _ = await topic.Partitions[1].SealSegmentAsync(SegmentNumber.First).Within();
-        await engine.FlushAsync().Within();
+        await topic.Partitions[0].GetCursor(Cursor).MoveAsync(new Offset(5)).Soon();
+        _ = await topic.Partitions[1].SealSegmentAsync(SegmentNumber.First).Soon();
+        await engine.FlushAsync().Soon();
         SimFileSystem left = disk.Kill();
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         return new DamagedStore(left);
     }
 
@@ -98,7 +98,7 @@ internal sealed class DamagedStore
         }
         finally
         {
-            engine?.DisposeAsync().AsTask().Within().GetAwaiter().GetResult();
+            engine?.DisposeAsync().AsTask().Soon().GetAwaiter().GetResult();
         }
     }
 
@@ -110,7 +110,7 @@ internal sealed class DamagedStore
         {
             for (int p = 0; p < 2; p++)
             {
-                _ = await topic.Partitions[p].AppendAsync(TestLog.Value(i + (1000 * p), Length)).Within();
+                _ = await topic.Partitions[p].AppendAsync(TestLog.Value(i + (1000 * p), Length)).Soon();
             }
         }
     }

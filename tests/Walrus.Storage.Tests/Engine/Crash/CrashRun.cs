@@ -79,7 +79,7 @@ internal sealed class CrashRun
         var calm = new PowerCutFileSystem(_disk, new Random(0), _trace);
         LogEngine engine = Opener(calm, Options()).Open();
         _model.Verify(engine, isPowerCut: last == Ending.PowerCut || InterruptedOpenings > 0);
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         engine.Failure.ShouldBeNull();
         _disk.OpenFiles.ShouldBe(0, "a closed engine leaves no file open");
         await using LogEngine again = Opener(calm, Options()).Open();
@@ -125,11 +125,11 @@ internal sealed class CrashRun
                 LogEngine engine = Opener(power, Options()).Open();
                 if (_random.Next(2) == 0)
                 {
-                    await engine.FlushAsync().Within();
+                    await engine.FlushAsync().Soon();
                 }
 
                 power.CutNow();
-                await engine.DisposeAsync().Within();
+                await engine.DisposeAsync().Soon();
             }
             catch (StorageException fault) when (fault is not (StoreCorruptException or NotAStoreException) && power.IsOff)
             {
@@ -173,12 +173,12 @@ internal sealed class CrashRun
                 // Acknowledged before the process ends; what is answered later tells nothing about this disk.
                 work.Collect();
                 SimFileSystem left = _disk.Kill();
-                await engine.DisposeAsync().Within();
+                await engine.DisposeAsync().Soon();
                 _disk = left;
                 break;
             case Ending.Close:
                 await work.FinishAsync();
-                await engine.DisposeAsync().Within();
+                await engine.DisposeAsync().Soon();
                 engine.Failure.ShouldBeNull();
                 _model.EverythingIsDurable();
                 _disk.OpenFiles.ShouldBe(0, "a closed engine leaves no file open");
@@ -186,7 +186,7 @@ internal sealed class CrashRun
             default:
                 power.CutNow();
                 await work.FinishAsync();
-                await engine.DisposeAsync().Within();
+                await engine.DisposeAsync().Soon();
                 _disk = _disk.Crash(new Random(_random.Next()));
                 break;
         }

@@ -79,7 +79,7 @@ internal sealed partial class CrashWork
         }
 
         // Where retention may make the cut impossible, nothing must follow before it is known.
-        await (partition.IsBounded ? task.ContinueWith(static _ => { }, TaskScheduler.Default).Within() : MaybeAwaitAsync(task));
+        await (partition.IsBounded ? task.ContinueWith(static _ => { }, TaskScheduler.Default).Soon() : MaybeAwaitAsync(task));
         if (partition.IsBounded)
         {
             Collect();

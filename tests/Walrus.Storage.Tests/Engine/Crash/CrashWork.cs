@@ -60,7 +60,7 @@ internal sealed partial class CrashWork(LogEngine engine, StoreModel model, Rand
     {
         foreach (Pending each in _pending)
         {
-            await each.Task.ContinueWith(static _ => { }, TaskScheduler.Default).Within();
+            await each.Task.ContinueWith(static _ => { }, TaskScheduler.Default).Soon();
         }
 
         Collect();
@@ -145,7 +145,7 @@ internal sealed partial class CrashWork(LogEngine engine, StoreModel model, Rand
             Task<AppendResult> task = Append(log, partition, [new NewEntry(DrawBytes(random.Next(5_000, 24_000)))]);
             if (random.Next(4) == 0)
             {
-                await task.ContinueWith(static _ => { }, TaskScheduler.Default).Within();
+                await task.ContinueWith(static _ => { }, TaskScheduler.Default).Soon();
             }
         }
     }
@@ -170,8 +170,8 @@ internal sealed partial class CrashWork(LogEngine engine, StoreModel model, Rand
         int partitions = start > 0 ? 1 : random.Next(1, 4);
         model.Unanswered[name] = (partitions, start);
         _ = start > 0
-            ? await engine.CreateTopicAsync(new TopicName(name), new Offset(start)).Within()
-            : await engine.CreateTopicAsync(new TopicName(name), partitions).Within();
+            ? await engine.CreateTopicAsync(new TopicName(name), new Offset(start)).Soon()
+            : await engine.CreateTopicAsync(new TopicName(name), partitions).Soon();
         model.Unanswered.Remove(name);
         model.Topics[name] = StoreModel.NewPartitions(partitions, start);
     }
@@ -183,7 +183,7 @@ internal sealed partial class CrashWork(LogEngine engine, StoreModel model, Rand
         Happening happening = model.Issue();
         model.Deleting[name] = happening;
         _deleted.Add(name);
-        (await engine.DeleteTopicAsync(new TopicName(name)).Within()).ShouldBeTrue();
+        (await engine.DeleteTopicAsync(new TopicName(name)).Soon()).ShouldBeTrue();
         engine.FindTopic(new TopicName(name)).ShouldBeNull();
         model.Deleting.Remove(name);
         model.Forget(name);
@@ -208,7 +208,7 @@ internal sealed partial class CrashWork(LogEngine engine, StoreModel model, Rand
             partition.IsBounded |= !asked.KeepsAll;
         }
 
-        await engine.SetRetentionAsync(engine.FindTopic(new TopicName(name))!, asked).Within();
+        await engine.SetRetentionAsync(engine.FindTopic(new TopicName(name))!, asked).Soon();
         model.Retention[name] = (asked, null);
     }
 
@@ -314,7 +314,7 @@ internal sealed partial class CrashWork(LogEngine engine, StoreModel model, Rand
         int number = partition.OpenSegment;
         Happening happening = model.Issue();
         long before = partition.Values.Count;
-        SegmentSpan open = await log.SealSegmentAsync(new SegmentNumber(number)).Within();
+        SegmentSpan open = await log.SealSegmentAsync(new SegmentNumber(number)).Soon();
         if (open.Number.Value == number)
         {
             return; // Nothing in it.
@@ -331,7 +331,7 @@ internal sealed partial class CrashWork(LogEngine engine, StoreModel model, Rand
     {
         (PartitionModel Partition, int Calls)[] before = [.. model.Partitions.Select(partition => (partition, partition.Calls.Count))];
         (ValueModel Value, int Last)[] values = [.. model.Values.Values.Select(value => (value, value.Sets.Count - 1))];
-        await engine.FlushAsync().Within();
+        await engine.FlushAsync().Soon();
         foreach ((PartitionModel partition, int calls) in before)
         {
             partition.Durable = Math.Max(partition.Durable, calls);
@@ -382,7 +382,7 @@ internal sealed partial class CrashWork(LogEngine engine, StoreModel model, Rand
     }
 
     private Task MaybeAwaitAsync(Task task) =>
-        random.Next(3) == 0 ? Task.CompletedTask : task.ContinueWith(static _ => { }, TaskScheduler.Default).Within();
+        random.Next(3) == 0 ? Task.CompletedTask : task.ContinueWith(static _ => { }, TaskScheduler.Default).Soon();
 
     private sealed record Pending(Task Task, Action Done)
     {

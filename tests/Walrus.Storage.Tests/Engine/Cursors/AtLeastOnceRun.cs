@@ -39,7 +39,7 @@ internal sealed class AtLeastOnceRun(int seed)
             Draw();
             var power = new PowerCutFileSystem(_disk, new Random(_random.Next()), _trace);
             LogEngine engine = Open(power);
-            PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Within()).Partitions[0];
+            PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Soon()).Partitions[0];
             _deliveredEnd = _askedEnd = log.GetCursor(Name).Position.Value;
             Ending ending = _fsync.IsEach ? (Ending)_random.Next(3) : (Ending)_random.Next(1, 3);
             if (ending == Ending.PowerCut)
@@ -82,8 +82,8 @@ internal sealed class AtLeastOnceRun(int seed)
                 NewEntry[] entries = [.. Enumerable.Range(0, _random.Next(1, 20)).Select(_ => new NewEntry(new byte[_random.Next(1500)]))];
                 Task<AppendResult> append = log.AppendAsync(entries).AsTask();
                 int[] seeds = [.. Enumerable.Range(0, _readers).Select(_ => _random.Next())];
-                await Task.WhenAll(seeds.Select(each => Task.Run(() => ReadAsync(log.GetCursor(Name), new Random(each))))).Within();
-                _ = await append.Within();
+                await Task.WhenAll(seeds.Select(each => Task.Run(() => ReadAsync(log.GetCursor(Name), new Random(each))))).Soon();
+                _ = await append.Soon();
             }
         }
         catch (StorageException) when (power.IsOff)
@@ -104,13 +104,13 @@ internal sealed class AtLeastOnceRun(int seed)
             switch (random.Next(4))
             {
                 case 0:
-                    Got(await cursor.ReadNextAsync().Within());
+                    Got(await cursor.ReadNextAsync().Soon());
                     break;
                 case 1:
                     Got(cursor.ReadNext());
                     break;
                 case 2:
-                    using (ReadResult read = await cursor.ReadBatchAsync(random.Next(6000)).Within())
+                    using (ReadResult read = await cursor.ReadBatchAsync(random.Next(6000)).Soon())
                     {
                         Array.ForEach(read.ToEntries(), Got);
                     }
@@ -145,7 +145,7 @@ internal sealed class AtLeastOnceRun(int seed)
         if (ending == Ending.Kill)
         {
             SimFileSystem left = _disk.Kill();
-            await engine.DisposeAsync().Within();
+            await engine.DisposeAsync().Soon();
             _disk = left;
             return;
         }
@@ -155,7 +155,7 @@ internal sealed class AtLeastOnceRun(int seed)
             power.CutNow();
         }
 
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         _disk = ending == Ending.PowerCut ? _disk.Crash(new Random(_random.Next())) : _disk;
     }
 

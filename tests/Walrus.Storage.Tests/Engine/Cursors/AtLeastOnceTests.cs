@@ -33,7 +33,7 @@ public sealed class AtLeastOnceTests
             gate.Hold();
             for (int i = 0; i < 4; i++)
             {
-                (await cursor.ReadNextAsync().Within())!.Offset.Value.ShouldBe(i);
+                (await cursor.ReadNextAsync().Soon())!.Offset.Value.ShouldBe(i);
             }
 
             // No record of any move is durable: a fifth entry would make five that come again.
@@ -42,7 +42,7 @@ public sealed class AtLeastOnceTests
             fifth.IsCompleted.ShouldBeFalse();
             cursor.Position.Value.ShouldBe(4);
             gate.Release();
-            (await fifth.Within())!.Offset.Value.ShouldBe(4);
+            (await fifth.Soon())!.Offset.Value.ShouldBe(4);
         }
     }
 
@@ -58,16 +58,16 @@ public sealed class AtLeastOnceTests
         {
             await log.FillAsync(3, 20);
             Cursor cursor = log.GetCursor(Name);
-            (await cursor.ReadNextAsync().Within())!.Offset.Value.ShouldBe(0);
+            (await cursor.ReadNextAsync().Soon())!.Offset.Value.ShouldBe(0);
             gate.Hold();
             using CancellationTokenSource cancel = new();
             Task<Entry?> waits = cursor.ReadNextAsync(cancellationToken: cancel.Token).AsTask();
             Task<Entry?> waitsBehind = cursor.ReadNextAsync().AsTask();
             await gate.WaitForFlushAsync();
             await cancel.CancelAsync();
-            await Should.ThrowAsync<OperationCanceledException>(() => waits.Within());
+            await Should.ThrowAsync<OperationCanceledException>(() => waits.Soon());
             gate.Release();
-            (await waitsBehind.Within())!.Offset.Value.ShouldBe(1);
+            (await waitsBehind.Soon())!.Offset.Value.ShouldBe(1);
         }
     }
 
@@ -80,11 +80,11 @@ public sealed class AtLeastOnceTests
         await log.FillAsync(10, 20);
         for (int i = 0; i < 7; i++)
         {
-            _ = await log.GetCursor(Name).ReadNextAsync().Within();
+            _ = await log.GetCursor(Name).ReadNextAsync().Soon();
         }
 
         using TestStore killed = store.AfterKill();
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         (await PositionIn(store)).ShouldBe(7);
         (await PositionIn(killed)).ShouldBe(0, "nothing was recorded yet: seven come again, of a hundred that may");
     }
@@ -103,7 +103,7 @@ public sealed class AtLeastOnceTests
                 Cursor cursor = log.GetCursor(Name);
                 for (int handedOut = 1; handedOut <= 12; handedOut++)
                 {
-                    _ = (await cursor.ReadNextAsync().Within()).ShouldNotBeNull();
+                    _ = (await cursor.ReadNextAsync().Soon()).ShouldNotBeNull();
                     using TestStore killed = store.AfterKill();
                     long position = await PositionIn(killed);
                     position.ShouldBeInRange(handedOut - 3, handedOut - 1, "the last one is not known to have been dealt with");
@@ -124,7 +124,7 @@ public sealed class AtLeastOnceTests
             Cursor cursor = log.GetCursor(Name);
             for (int read = 0; read < 10;)
             {
-                using ReadResult batch = await cursor.ReadBatchAsync(1_000_000).Within();
+                using ReadResult batch = await cursor.ReadBatchAsync(1_000_000).Soon();
                 int count = batch.ToEntries().Length;
                 count.ShouldBeInRange(1, 4);
                 read += count;
@@ -148,13 +148,13 @@ public sealed class AtLeastOnceTests
             Cursor cursor = log.GetCursor(Name);
             foreach (int place in (int[])[15, 2, 9])
             {
-                await cursor.MoveAsync(new Offset(place)).Within();
+                await cursor.MoveAsync(new Offset(place)).Soon();
                 using TestStore killed = store.AfterKill();
                 (await PositionIn(killed)).ShouldBe(place);
-                (await cursor.ReadNextAsync().Within())!.Offset.Value.ShouldBe(place);
+                (await cursor.ReadNextAsync().Soon())!.Offset.Value.ShouldBe(place);
             }
 
-            await cursor.MoveAsync(cursor.Position).Within();
+            await cursor.MoveAsync(cursor.Position).Soon();
             using TestStore last = store.AfterKill();
             (await PositionIn(last)).ShouldBe(10);
         }

@@ -15,7 +15,7 @@ public sealed class CursorBatchTests
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await using (engine)
         {
-            _ = await log.AppendAsync([.. Enumerable.Range(0, 10).Select(i => new NewEntry(TestLog.Value(i, 100)))]).Within();
+            _ = await log.AppendAsync([.. Enumerable.Range(0, 10).Select(i => new NewEntry(TestLog.Value(i, 100)))]).Soon();
             Cursor cursor = log.GetCursor(Name);
             (await Take(cursor, 350, checkpoint: false)).ShouldBe([0L, 1, 2]);
             (await Take(cursor, 350)).ShouldBe([0L, 1, 2]);
@@ -23,7 +23,7 @@ public sealed class CursorBatchTests
             (await Take(cursor, 1)).ShouldBe([4L]);
             (await Take(cursor, 200)).ShouldBe([5L, 6]);
             (await Take(cursor, 1_000_000)).ShouldBe([7L, 8, 9]);
-            using ReadResult nothing = await cursor.ReadBatchAsync(100).Within();
+            using ReadResult nothing = await cursor.ReadBatchAsync(100).Soon();
             nothing.Outcome.ShouldBe(ReadOutcome.EndOfLog);
             nothing.ToEntries().ShouldBeEmpty();
             cursor.Position.Value.ShouldBe(10);
@@ -72,9 +72,9 @@ public sealed class CursorBatchTests
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await using (engine)
         {
-            _ = await log.AppendAsync([.. Enumerable.Range(0, 600).Select(i => new NewEntry(TestLog.Value(i, 60)))]).Within();
+            _ = await log.AppendAsync([.. Enumerable.Range(0, 600).Select(i => new NewEntry(TestLog.Value(i, 60)))]).Soon();
             Cursor cursor = log.GetCursor(Name);
-            long[][] taken = await Task.WhenAll(Enumerable.Range(0, 8).Select(caller => Task.Run(() => Drain(cursor, caller)))).Within();
+            long[][] taken = await Task.WhenAll(Enumerable.Range(0, 8).Select(caller => Task.Run(() => Drain(cursor, caller)))).Soon();
             taken.SelectMany(each => each).Order().ShouldBe(Enumerable.Range(0, 600).Select(i => (long)i));
         }
     }
@@ -88,7 +88,7 @@ public sealed class CursorBatchTests
         PartitionLog log = engine.CreateTopic(TestStore.Topic).Partitions[0];
         engine.CreateTopic(TestStore.Topic).Partitions[0].ShouldBeSameAs(log);
         log.Append("k"u8, "v"u8).Reached.ShouldBe(Durability.Disk);
-        (await log.AppendAsync("k2"u8, "v2"u8).Within()).First.Value.ShouldBe(1);
+        (await log.AppendAsync("k2"u8, "v2"u8).Soon()).First.Value.ShouldBe(1);
         log.Append([new NewEntry(TestLog.Bytes("a")), new NewEntry(TestLog.Bytes("b"))]).ShouldBe(new AppendResult(new Offset(2), 2, Durability.Disk));
         Should.Throw<ArgumentException>(() => log.Append(ReadOnlySpan<NewEntry>.Empty));
         engine.Flush();
@@ -131,14 +131,14 @@ public sealed class CursorBatchTests
         {
             for (int i = 0; i < 5; i++)
             {
-                _ = await log.AppendAsync([new NewEntry(TestLog.Value(i, 10)) { Timestamp = new EntryTimestamp(1000 * i) }]).Within();
+                _ = await log.AppendAsync([new NewEntry(TestLog.Value(i, 10)) { Timestamp = new EntryTimestamp(1000 * i) }]).Soon();
             }
 
             Cursor cursor = log.GetCursor(Name);
-            (await cursor.MoveToTimeAsync(new EntryTimestamp(2500)).Within()).Value.ShouldBe(3);
-            (await cursor.ReadNextAsync().Within())!.Offset.Value.ShouldBe(3);
-            (await cursor.MoveToTimeAsync(new EntryTimestamp(-1)).Within()).Value.ShouldBe(0);
-            (await cursor.MoveToTimeAsync(new EntryTimestamp(9000)).Within()).Value.ShouldBe(5);
+            (await cursor.MoveToTimeAsync(new EntryTimestamp(2500)).Soon()).Value.ShouldBe(3);
+            (await cursor.ReadNextAsync().Soon())!.Offset.Value.ShouldBe(3);
+            (await cursor.MoveToTimeAsync(new EntryTimestamp(-1)).Soon()).Value.ShouldBe(0);
+            (await cursor.MoveToTimeAsync(new EntryTimestamp(9000)).Soon()).Value.ShouldBe(5);
             cursor.Position.Value.ShouldBe(5);
         }
     }
@@ -156,25 +156,25 @@ public sealed class CursorBatchTests
             await using IAsyncEnumerator<Entry> entries = log.GetCursor(Name).ConsumeAsync(stop.Token).GetAsyncEnumerator();
             for (int i = 0; i < 3; i++)
             {
-                (await entries.MoveNextAsync().Within()).ShouldBeTrue();
+                (await entries.MoveNextAsync().Soon()).ShouldBeTrue();
                 entries.Current.Offset.Value.ShouldBe(i);
             }
 
             Task<bool> next = entries.MoveNextAsync().AsTask();
             next.IsCompleted.ShouldBeFalse();
             await log.FillAsync(1, 20, first: 3);
-            (await next.Within()).ShouldBeTrue();
+            (await next.Soon()).ShouldBeTrue();
             entries.Current.Offset.Value.ShouldBe(3);
             Task<bool> last = entries.MoveNextAsync().AsTask();
             await stop.CancelAsync();
-            await Should.ThrowAsync<OperationCanceledException>(() => last.Within());
+            await Should.ThrowAsync<OperationCanceledException>(() => last.Soon());
             log.GetCursor(Name).Position.Value.ShouldBe(4);
         }
     }
 
     private static async Task<long[]> Take(Cursor cursor, int bytesMax, bool checkpoint = true)
     {
-        using ReadResult read = await cursor.ReadBatchAsync(bytesMax, checkpoint).Within();
+        using ReadResult read = await cursor.ReadBatchAsync(bytesMax, checkpoint).Soon();
         read.Outcome.ShouldBe(ReadOutcome.Entries);
         return [.. read.ToEntries().Select(entry => entry.Offset.Value)];
     }
@@ -187,14 +187,14 @@ public sealed class CursorBatchTests
             int before = mine.Count;
             switch (caller % 4)
             {
-                case 0 when await cursor.ReadNextAsync().Within() is { } entry:
+                case 0 when await cursor.ReadNextAsync().Soon() is { } entry:
                     mine.Add(entry.Offset.Value);
                     break;
                 case 1 when cursor.ReadNext() is { } entry:
                     mine.Add(entry.Offset.Value);
                     break;
                 case 2:
-                    using (ReadResult read = await cursor.ReadBatchAsync(200).Within())
+                    using (ReadResult read = await cursor.ReadBatchAsync(200).Soon())
                     {
                         mine.AddRange(read.ToEntries().Select(entry => entry.Offset.Value));
                     }

@@ -20,12 +20,12 @@ public sealed class CursorTests
             log.GetCursor(Name).ShouldBeSameAs(cursor);
             for (int i = 0; i < 3; i++)
             {
-                (await cursor.ReadNextAsync(checkpoint: false).Within())!.Offset.Value.ShouldBe(0);
+                (await cursor.ReadNextAsync(checkpoint: false).Soon())!.Offset.Value.ShouldBe(0);
             }
 
-            (await cursor.ReadNextAsync().Within())!.Value.ToArray().ShouldBe(TestLog.Value(0, 20));
-            (await cursor.ReadNextAsync().Within())!.Value.ToArray().ShouldBe(TestLog.Value(1, 20));
-            (await cursor.ReadNextAsync().Within()).ShouldBeNull();
+            (await cursor.ReadNextAsync().Soon())!.Value.ToArray().ShouldBe(TestLog.Value(0, 20));
+            (await cursor.ReadNextAsync().Soon())!.Value.ToArray().ShouldBe(TestLog.Value(1, 20));
+            (await cursor.ReadNextAsync().Soon()).ShouldBeNull();
             cursor.Position.Value.ShouldBe(2);
         }
     }
@@ -38,12 +38,12 @@ public sealed class CursorTests
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await using (engine)
         {
-            _ = await log.AppendAsync([.. Enumerable.Range(0, 400).Select(i => new NewEntry(TestLog.Value(i, 100)))]).Within();
+            _ = await log.AppendAsync([.. Enumerable.Range(0, 400).Select(i => new NewEntry(TestLog.Value(i, 100)))]).Soon();
             Cursor cursor = log.GetCursor(Name);
             long[][] taken = await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => Task.Run(async () =>
             {
                 List<long> mine = [];
-                while (await cursor.ReadNextAsync().Within() is { } entry)
+                while (await cursor.ReadNextAsync().Soon() is { } entry)
                 {
                     entry.Value.ToArray().ShouldBe(TestLog.Value((int)entry.Offset.Value, 100));
                     mine.Add(entry.Offset.Value);
@@ -51,7 +51,7 @@ public sealed class CursorTests
 
                 mine.ShouldBeInOrder();
                 return mine.ToArray();
-            }))).Within();
+            }))).Soon();
             taken.SelectMany(each => each).Order().ShouldBe(Enumerable.Range(0, 400).Select(i => (long)i));
         }
     }
@@ -67,7 +67,7 @@ public sealed class CursorTests
             await log.FillAsync(50, 20);
             Cursor cursor = log.GetCursor(Name);
             Task<Entry?>[] calls = [.. Enumerable.Range(0, 60).Select(_ => cursor.ReadNextAsync().AsTask())];
-            Entry?[] entries = await Task.WhenAll(calls).Within();
+            Entry?[] entries = await Task.WhenAll(calls).Soon();
             entries.Take(50).Select(entry => entry!.Offset.Value).ShouldBe(Enumerable.Range(0, 50).Select(i => (long)i));
             entries.Skip(50).ShouldAllBe(entry => entry == null);
         }
@@ -83,11 +83,11 @@ public sealed class CursorTests
         {
             await log.FillAsync(3, 20);
             Cursor cursor = log.GetCursor(Name);
-            await cursor.MoveAsync(new Offset(3)).Within();
+            await cursor.MoveAsync(new Offset(3)).Soon();
             await Should.ThrowAsync<ArgumentOutOfRangeException>(async () => await cursor.MoveAsync(new Offset(4)));
             cursor.Position.Value.ShouldBe(3);
-            await cursor.MoveAsync(Offset.Zero).Within();
-            (await cursor.ReadNextAsync().Within())!.Offset.Value.ShouldBe(0);
+            await cursor.MoveAsync(Offset.Zero).Soon();
+            (await cursor.ReadNextAsync().Soon())!.Offset.Value.ShouldBe(0);
         }
     }
 
@@ -98,12 +98,12 @@ public sealed class CursorTests
         using TestStore store = new(kind) { FileBytes = 64 * 1024 };
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await log.FillAsync(5, 20);
-        await log.GetCursor(Name).MoveAsync(new Offset(4)).Within();
-        await log.GetCursor(new CursorName("back")).MoveAsync(new Offset(2)).Within();
-        await log.GetCursor(new CursorName("back")).MoveAsync(Offset.Zero).Within();
+        await log.GetCursor(Name).MoveAsync(new Offset(4)).Soon();
+        await log.GetCursor(new CursorName("back")).MoveAsync(new Offset(2)).Soon();
+        await log.GetCursor(new CursorName("back")).MoveAsync(Offset.Zero).Soon();
         await log.FillAsync(300, 1000, first: 5); // Rolls over: the moves are known by checkpoints only.
         using TestStore killed = store.AfterKill();
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         foreach (TestStore next in (TestStore[])[store, killed])
         {
             (LogEngine reopened, PartitionLog again) = await next.OpenLogAsync();
@@ -111,7 +111,7 @@ public sealed class CursorTests
             {
                 again.GetCursor(Name).Position.Value.ShouldBe(4);
                 again.GetCursor(new CursorName("back")).Position.Value.ShouldBe(0);
-                (await again.GetCursor(Name).ReadNextAsync().Within())!.Value.ToArray().ShouldBe(TestLog.Value(4, 20));
+                (await again.GetCursor(Name).ReadNextAsync().Soon())!.Value.ToArray().ShouldBe(TestLog.Value(4, 20));
             }
         }
     }
@@ -132,7 +132,7 @@ public sealed class CursorTests
             await gate.WaitForFlushAsync();
             read.IsCompleted.ShouldBeFalse();
             gate.Release();
-            (await read.Within())!.Offset.Value.ShouldBe(0);
+            (await read.Soon())!.Offset.Value.ShouldBe(0);
         }
     }
 

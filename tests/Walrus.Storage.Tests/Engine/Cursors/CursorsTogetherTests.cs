@@ -18,7 +18,7 @@ public sealed class CursorsTogetherTests
         LogOptions options = new() { Directory = "/store", Fsync = FsyncSchedule.NoFsync, JournalFileBytes = 4 * 1024 * 1024, Time = new ManualTime() };
         await using (LogEngine filling = new EngineOpener(options, files, TestStore.DrawIdentity).Open())
         {
-            await (await filling.CreateTopicAsync(TestStore.Topic).Within()).Partitions[0].FillAsync(Entries, 500);
+            await (await filling.CreateTopicAsync(TestStore.Topic).Soon()).Partitions[0].FillAsync(Entries, 500);
         }
 
         await using LogEngine engine = new EngineOpener(options, files, TestStore.DrawIdentity).Open();

@@ -18,10 +18,10 @@ public sealed class DeletedCursorTests
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await log.FillAsync(20, Length);
         Cursor old = log.GetCursor(Name);
-        await old.MoveAsync(new Offset(7)).Within();
-        (await log.DeleteCursorAsync(Name).Within()).ShouldBeTrue();
+        await old.MoveAsync(new Offset(7)).Soon();
+        (await log.DeleteCursorAsync(Name).Soon()).ShouldBeTrue();
         log.CursorNames.ShouldBeEmpty();
-        (await log.DeleteCursorAsync(Name).Within()).ShouldBeFalse("there is none any more");
+        (await log.DeleteCursorAsync(Name).Soon()).ShouldBeFalse("there is none any more");
 
         Should.Throw<CursorDeletedException>(() => old.ReadNext());
         Should.Throw<CursorDeletedException>(() => old.ReadBatch(1_000));
@@ -37,8 +37,8 @@ public sealed class DeletedCursorTests
 
         Cursor fresh = log.GetCursor(Name);
         fresh.Position.ShouldBe(Offset.Zero);
-        await fresh.MoveAsync(new Offset(3)).Within();
-        await engine.DisposeAsync().Within();
+        await fresh.MoveAsync(new Offset(3)).Soon();
+        await engine.DisposeAsync().Soon();
         await using LogEngine again = store.Open();
         again.Topics[0].Partitions[0].GetCursor(Name).Position.ShouldBe(new Offset(3));
     }
@@ -58,10 +58,10 @@ public sealed class DeletedCursorTests
         Task<bool> deletion = log.DeleteCursorAsync(Name).AsTask();
         Task move = old.MoveAsync(new Offset(5)).AsTask();
         gate.Release();
-        (await deletion.Within()).ShouldBeTrue();
-        _ = await Should.ThrowAsync<CursorDeletedException>(() => move.Within());
-        await append.Within();
-        await engine.DisposeAsync().Within();
+        (await deletion.Soon()).ShouldBeTrue();
+        _ = await Should.ThrowAsync<CursorDeletedException>(() => move.Soon());
+        await append.Soon();
+        await engine.DisposeAsync().Soon();
         await using LogEngine again = store.Open();
         again.Topics[0].Partitions[0].CursorNames.ShouldBeEmpty();
     }
@@ -71,16 +71,16 @@ public sealed class DeletedCursorTests
     {
         TendedStore store = new();
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
-        await engine.SetRetentionAsync(engine.Topics[0], new RetentionPolicy { DropsConsumed = true }).Within();
+        await engine.SetRetentionAsync(engine.Topics[0], new RetentionPolicy { DropsConsumed = true }).Soon();
         await log.FillAsync(100, TendedStore.Length);
-        await log.GetCursor(Name).MoveAsync(new Offset(10)).Within();
-        await log.GetCursor(CursorName.Shared).MoveAsync(new Offset(90)).Within();
+        await log.GetCursor(Name).MoveAsync(new Offset(10)).Soon();
+        await log.GetCursor(CursorName.Shared).MoveAsync(new Offset(90)).Soon();
         store.Time.Advance(Limits.RetentionIntervalMin);
         await TendedStore.UntilAsync(() => log.Start.Value == 10, "both have passed 10");
-        (await log.DeleteCursorAsync(Name).Within()).ShouldBeTrue();
+        (await log.DeleteCursorAsync(Name).Soon()).ShouldBeTrue();
         store.Time.Advance(Limits.RetentionIntervalMin);
         await TendedStore.UntilAsync(() => log.Start.Value == 90, "only the other one counts");
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         engine.Failure.ShouldBeNull();
     }
 
@@ -97,6 +97,6 @@ public sealed class DeletedCursorTests
         Should.Throw<TooManyTopicsException>(() => log.GetCursor(Name));
         log.DeleteCursor(new CursorName("c0")).ShouldBeTrue();
         log.GetCursor(Name).Position.ShouldBe(Offset.Zero);
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
     }
 }

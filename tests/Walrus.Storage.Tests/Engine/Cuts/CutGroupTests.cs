@@ -16,7 +16,7 @@ public sealed class CutGroupTests
         using TestStore store = new(PlaceKind.Simulated) { Fsync = flushesEach ? FsyncSchedule.SyncEach : FsyncSchedule.NoFsync };
         GateFileSystem gate = new(store.Place.Files);
         await using LogEngine engine = new EngineOpener(store.Options(), gate, TestStore.DrawIdentity).Open();
-        PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Within()).Partitions[0];
+        PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Soon()).Partitions[0];
         await log.FillAsync(10, Length);
         int before = gate.Flushes;
         Calls calls;
@@ -36,8 +36,8 @@ public sealed class CutGroupTests
         using TestStore store = new(PlaceKind.Simulated);
         GateFileSystem gate = new(store.Place.Files);
         await using LogEngine engine = new EngineOpener(store.Options(), gate, TestStore.DrawIdentity).Open();
-        PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Within()).Partitions[0];
-        PartitionLog other = (await engine.CreateTopicAsync(new TopicName("other")).Within()).Partitions[0];
+        PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Soon()).Partitions[0];
+        PartitionLog other = (await engine.CreateTopicAsync(new TopicName("other")).Soon()).Partitions[0];
         await log.FillAsync(10, Length);
         gate.Hold();
         Task<AppendResult> held = other.AppendAsync("held"u8).AsTask();
@@ -45,7 +45,7 @@ public sealed class CutGroupTests
         int before = gate.Flushes;
         var calls = new Calls(engine, log);
         gate.Release();
-        _ = await held.Within();
+        _ = await held.Soon();
         await calls.CheckAsync(engine, log);
         gate.Flushes.ShouldBe(before + 1);
     }
@@ -57,7 +57,7 @@ public sealed class CutGroupTests
         using TestStore store = new(PlaceKind.Simulated);
         GateFileSystem gate = new(store.Place.Files);
         await using LogEngine engine = new EngineOpener(store.Options(), gate, TestStore.DrawIdentity).Open();
-        PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Within()).Partitions[0];
+        PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Soon()).Partitions[0];
         await log.FillAsync(10, Length);
         Task<AppendResult> before;
         Task<CutResult> cut;
@@ -69,9 +69,9 @@ public sealed class CutGroupTests
             behind = log.AppendAsync(CutTests.Other(9, 1)).AsTask();
         }
 
-        (await before.Within()).First.ShouldBe(new Offset(10));
-        (await cut.Within()).ShouldBe(new CutResult(new Offset(9), 3));
-        (await behind.Within()).First.ShouldBe(new Offset(9));
+        (await before.Soon()).First.ShouldBe(new Offset(10));
+        (await cut.Soon()).ShouldBe(new CutResult(new Offset(9), 3));
+        (await behind.Soon()).First.ShouldBe(new Offset(9));
         CutTests.Check(log, 9, 10);
     }
 
@@ -88,7 +88,7 @@ public sealed class CutGroupTests
 
         log.DurableEnd.ShouldBe(new Offset(1));
         Limits.WriteGroupPatience.ShouldBeLessThan(TestStore.Patience);
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
     }
 
     /// <summary>Hard state, cut, entries, and a flush where the schedule does not ask for one.</summary>
@@ -109,11 +109,11 @@ public sealed class CutGroupTests
 
         public async Task CheckAsync(LogEngine engine, PartitionLog log)
         {
-            await _value.Within();
-            (await _cut.Within()).ShouldBe(new CutResult(new Offset(5), 5));
-            AppendResult appended = await _append.Within();
+            await _value.Soon();
+            (await _cut.Soon()).ShouldBe(new CutResult(new Offset(5), 5));
+            AppendResult appended = await _append.Soon();
             appended.First.ShouldBe(new Offset(5));
-            await _flush.Within();
+            await _flush.Soon();
             log.DurableEnd.ShouldBe(new Offset(8));
             engine.FindValue(State)!.Value.ToArray().ShouldBe(TestLog.Bytes("term 2"));
             CutTests.Check(log, 5, 8);

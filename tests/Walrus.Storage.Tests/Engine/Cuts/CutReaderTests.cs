@@ -17,23 +17,23 @@ public sealed class CutReaderTests
         await log.FillAsync(30, Length);
         Cursor ahead = log.GetCursor(new CursorName("ahead"));
         Cursor behind = log.GetCursor(new CursorName("behind"));
-        await ahead.MoveAsync(new Offset(28)).Within();
-        await behind.MoveAsync(new Offset(4)).Within();
-        _ = await log.CutAsync(new Offset(20)).Within();
+        await ahead.MoveAsync(new Offset(28)).Soon();
+        await behind.MoveAsync(new Offset(4)).Soon();
+        _ = await log.CutAsync(new Offset(20)).Soon();
         (ahead.Position, behind.Position).ShouldBe((new Offset(20), new Offset(4)));
         using TestStore killed = store.AfterKill();
         ahead.ReadNext().ShouldBeNull();
         await CutTests.FillOtherAsync(log, 20, 3);
         ahead.ReadNext()!.Value.ToArray().ShouldBe(CutTests.OtherValue(20));
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         (engine, log) = await store.OpenLogAsync();
         log.GetCursor(new CursorName("ahead")).Position.ShouldBe(new Offset(21));
         log.GetCursor(new CursorName("behind")).Position.ShouldBe(new Offset(4));
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         (engine, log) = await killed.OpenLogAsync();
         log.GetCursor(new CursorName("ahead")).Position.ShouldBe(new Offset(20));
         log.GetCursor(new CursorName("behind")).Position.ShouldBe(new Offset(4));
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
     }
 
     [Theory]
@@ -55,16 +55,16 @@ public sealed class CutReaderTests
             read = cursor.ReadNextAsync().AsTask();
         }
 
-        await move.Within();
-        _ = await cut.Within();
-        await read.Within();
+        await move.Soon();
+        _ = await cut.Soon();
+        await read.Soon();
         cursor.Position.Value.ShouldBeLessThanOrEqualTo(10);
         await CutTests.FillOtherAsync(log, 10, 1);
-        (await cursor.ReadNextAsync().Within())!.Offset.ShouldBe(new Offset(10));
-        await engine.DisposeAsync().Within();
+        (await cursor.ReadNextAsync().Soon())!.Offset.ShouldBe(new Offset(10));
+        await engine.DisposeAsync().Soon();
         (engine, log) = await store.OpenLogAsync();
         log.GetCursor(CursorName.Shared).Position.ShouldBe(new Offset(11));
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
     }
 
     /// <summary>A move that was allowed before a cut and comes to the journal behind it, whenever exactly: the next open believes every record.</summary>
@@ -85,14 +85,14 @@ public sealed class CutReaderTests
                 _ = log.Append("b"u8);
                 _ = log.Cut(new Offset(i % 2));
             }
-        }).Within();
+        }).Soon();
         await done.CancelAsync();
-        await Task.WhenAll(movers).Within();
+        await Task.WhenAll(movers).Soon();
         Offset at = cursor.Position;
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         (engine, log) = await store.OpenLogAsync();
         log.GetCursor(CursorName.Shared).Position.ShouldBe(at);
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
 
         void MoveUntil(CancellationToken cancelled)
         {
@@ -121,13 +121,13 @@ public sealed class CutReaderTests
             await using IAsyncEnumerator<Entry> consumed = log.GetCursor(CursorName.Shared).ConsumeAsync().GetAsyncEnumerator();
             for (int i = 0; i < 5; i++)
             {
-                (await consumed.MoveNextAsync().Within()).ShouldBeTrue();
+                (await consumed.MoveNextAsync().Soon()).ShouldBeTrue();
             }
 
             Task<bool> next = consumed.MoveNextAsync().AsTask();
-            _ = await log.CutAsync(new Offset(2)).Within();
+            _ = await log.CutAsync(new Offset(2)).Soon();
             await CutTests.FillOtherAsync(log, 2, 1);
-            (await next.Within()).ShouldBeTrue();
+            (await next.Soon()).ShouldBeTrue();
             (consumed.Current.Offset, consumed.Current.Value.ToArray().AsSpan().SequenceEqual(CutTests.OtherValue(2))).ShouldBe((new Offset(2), true));
         }
     }
@@ -142,15 +142,15 @@ public sealed class CutReaderTests
             await log.FillAsync(10, Length);
             await using IAsyncEnumerator<Entry> ahead = log.TailAsync(new Offset(9), Visibility.Written).GetAsyncEnumerator();
             await using IAsyncEnumerator<Entry> behind = log.TailAsync(new Offset(3), Visibility.Written).GetAsyncEnumerator();
-            (await ahead.MoveNextAsync().Within()).ShouldBeTrue();
+            (await ahead.MoveNextAsync().Soon()).ShouldBeTrue();
             Task<bool> waiting = ahead.MoveNextAsync().AsTask();
-            _ = await log.CutAsync(new Offset(5)).Within();
-            OffsetOutOfRangeException gone = await Should.ThrowAsync<OffsetOutOfRangeException>(() => waiting.Within());
+            _ = await log.CutAsync(new Offset(5)).Soon();
+            OffsetOutOfRangeException gone = await Should.ThrowAsync<OffsetOutOfRangeException>(() => waiting.Soon());
             gone.Offset.ShouldBe(new Offset(10));
             await CutTests.FillOtherAsync(log, 5, 20);
             for (int i = 3; i < 25; i++)
             {
-                (await behind.MoveNextAsync().Within()).ShouldBeTrue();
+                (await behind.MoveNextAsync().Soon()).ShouldBeTrue();
                 behind.Current.Offset.Value.ShouldBe(i);
                 behind.Current.Value.ToArray().ShouldBe(i < 5 ? TestLog.Value(i, Length) : CutTests.OtherValue(i));
             }
@@ -167,20 +167,20 @@ public sealed class CutReaderTests
         {
             await log.FillAsync(10, Length);
             await using IAsyncEnumerator<ReadResult> tail = log.TailBatchesAsync(Offset.Zero, 1, Visibility.Written).GetAsyncEnumerator();
-            (await tail.MoveNextAsync().Within()).ShouldBeTrue();
-            _ = await log.CutAsync(new Offset(5)).Within();
+            (await tail.MoveNextAsync().Soon()).ShouldBeTrue();
+            _ = await log.CutAsync(new Offset(5)).Soon();
             await CutTests.FillOtherAsync(log, 5, 20);
             for (int i = 1; i < 25; i++)
             {
-                (await tail.MoveNextAsync().Within()).ShouldBeTrue();
+                (await tail.MoveNextAsync().Soon()).ShouldBeTrue();
                 Entry entry = tail.Current.ToEntries().ShouldHaveSingleItem();
                 entry.Value.ToArray().ShouldBe(i < 5 ? TestLog.Value(i, Length) : CutTests.OtherValue(i));
             }
 
             // What it has given now is cut after all.
-            _ = await log.CutAsync(new Offset(24)).Within();
+            _ = await log.CutAsync(new Offset(24)).Soon();
             await CutTests.FillOtherAsync(log, 24, 5);
-            await Should.ThrowAsync<OffsetOutOfRangeException>(async () => await tail.MoveNextAsync().Within());
+            await Should.ThrowAsync<OffsetOutOfRangeException>(async () => await tail.MoveNextAsync().Soon());
         }
     }
 
@@ -196,13 +196,13 @@ public sealed class CutReaderTests
             await using IAsyncEnumerator<ReadResult> tail = log.TailBatchesAsync(Offset.Zero, 1, Visibility.Written).GetAsyncEnumerator();
             for (int i = 0; i < 8; i++)
             {
-                (await tail.MoveNextAsync().Within()).ShouldBeTrue();
+                (await tail.MoveNextAsync().Soon()).ShouldBeTrue();
             }
 
-            _ = await log.CutAsync(new Offset(4)).Within();
-            _ = await log.CutAsync(new Offset(3)).Within();
+            _ = await log.CutAsync(new Offset(4)).Soon();
+            _ = await log.CutAsync(new Offset(3)).Soon();
             await CutTests.FillOtherAsync(log, 3, 20);
-            await Should.ThrowAsync<OffsetOutOfRangeException>(async () => await tail.MoveNextAsync().Within());
+            await Should.ThrowAsync<OffsetOutOfRangeException>(async () => await tail.MoveNextAsync().Soon());
         }
     }
 
@@ -215,11 +215,11 @@ public sealed class CutReaderTests
         {
             await log.FillAsync(10, Length);
             Task wait = log.WaitForAsync(new Offset(10), Visibility.Durable).AsTask();
-            _ = await log.CutAsync(new Offset(8)).Within();
+            _ = await log.CutAsync(new Offset(8)).Soon();
             await CutTests.FillOtherAsync(log, 8, 2);
             wait.IsCompleted.ShouldBeFalse();
             await CutTests.FillOtherAsync(log, 10, 1);
-            await wait.Within();
+            await wait.Soon();
         }
     }
 
@@ -231,7 +231,7 @@ public sealed class CutReaderTests
         using TestStore store = new(PlaceKind.Simulated) { Fsync = FsyncSchedule.Every(interval) };
         GateFileSystem gate = new(store.Place.Files);
         await using LogEngine engine = new EngineOpener(store.Options(), gate, TestStore.DrawIdentity).Open();
-        PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Within()).Partitions[0];
+        PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Soon()).Partitions[0];
         await log.FillAsync(10, Length);
         log.DurableEnd.ShouldBe(Offset.Zero);
 
@@ -242,11 +242,11 @@ public sealed class CutReaderTests
         Task<CutResult> cut = log.CutAsync(new Offset(5)).AsTask();
         await TendedStore.UntilAsync(() => log.End == new Offset(5), "the cut is written");
         gate.Release();
-        _ = await cut.Within();
+        _ = await cut.Soon();
         log.DurableEnd.ShouldBe(new Offset(5));
         await CutTests.FillOtherAsync(log, 5, 5);
         log.DurableEnd.ShouldBe(new Offset(5));
-        await engine.FlushAsync().Within();
+        await engine.FlushAsync().Soon();
         log.DurableEnd.ShouldBe(new Offset(10));
     }
 

@@ -15,7 +15,7 @@ public sealed class CutReclaimTests
         SimFileSystem disk = new();
         HeldKeeper keeper = new();
         await using LogEngine engine = new EngineOpener(Options(), disk, TestStore.DrawIdentity, workers: keeper).Open();
-        PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Within()).Partitions[0];
+        PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Soon()).Partitions[0];
         int count = await FillTwoFilesAsync(log, keeper);
 
         TaskCompletionSource isBusy = new();
@@ -26,7 +26,7 @@ public sealed class CutReclaimTests
             goesOn.Task.Wait(TestStore.Patience).ShouldBeTrue("nobody let the journal go on");
         }));
         log.Kick(mayRunHere: false);
-        await isBusy.Task.Within();
+        await isBusy.Task.Soon();
 
         // Both wait for the same group.
         Task<CutResult> cut = log.CutAsync(Offset.Zero).AsTask();
@@ -39,8 +39,8 @@ public sealed class CutReclaimTests
             left = disk.CrashLosingUnflushed();
         }));
         goesOn.SetResult();
-        (await cut.Within()).Removed.ShouldBe(count);
-        await round!.Within();
+        (await cut.Soon()).Removed.ShouldBe(count);
+        await round!.Soon();
 
         await using LogEngine reopened = new EngineOpener(Options(), left!, TestStore.DrawIdentity).Open();
         reopened.Topics[0].Partitions[0].ShouldHold(count, Length);
@@ -53,7 +53,7 @@ public sealed class CutReclaimTests
     {
         const int Quarter = 6;
         await log.FillAsync(Quarter, Length);
-        await keeper.RunAsync().Within();
+        await keeper.RunAsync().Soon();
         int count = Quarter;
         for (; log.Index.Layout.Journaled.Length < 2; count++)
         {

@@ -54,7 +54,7 @@ public sealed class DirectAppendTests
         {
             ValueTask<AppendResult> appended = append();
             bool isDone = appended.IsCompletedSuccessfully;
-            AppendResult result = await appended.Within();
+            AppendResult result = await appended.Soon();
             if (isDone)
             {
                 return result;
@@ -84,10 +84,10 @@ public sealed class DirectAppendTests
             appends[^1].IsCompleted.ShouldBeFalse("the role is taken: it had to queue");
             gate.Release();
             Append(10); // Perhaps before the queue was taken, perhaps after.
-            await flush.Within();
+            await flush.Soon();
         }
 
-        await Task.WhenAll(appends).Within();
+        await Task.WhenAll(appends).Soon();
         log.ShouldHold(number, 40);
         appends.Select(append => append.Result.First.Value).ShouldBe(Enumerable.Range(0, number).Select(i => (long)i));
 
@@ -118,14 +118,14 @@ public sealed class DirectAppendTests
             }
         };
         Task<AppendResult> large = Task.Run(() => log.Append(new byte[Limits.JournalStagedRecordBytesMax])); // It goes to the file by itself, under the role.
-        await hangs.Task.Within();
+        await hangs.Task.Soon();
 
         Task<AppendResult> beside = log.AppendAsync("small"u8).AsTask();
 
         beside.IsCompleted.ShouldBeFalse();
         goesOn.Set();
-        (await large.Within()).First.Value.ShouldBe(0);
-        (await beside.Within()).First.Value.ShouldBe(1);
+        (await large.Soon()).First.Value.ShouldBe(0);
+        (await beside.Soon()).First.Value.ShouldBe(1);
     }
 
     /// <summary>Many files of a small ring: each change of files, and each wait for room, goes through the queue and back.</summary>
@@ -159,7 +159,7 @@ public sealed class DirectAppendTests
         await using LogEngine held = engine;
         await log.FillAsync(5, 100);
         files.Fail(new FaultPlan(InjectedFault.FlushFailure, files.CallCount + 1));
-        await Should.ThrowAsync<FlushFailedException>(async () => await engine.FlushAsync().Within());
+        await Should.ThrowAsync<FlushFailedException>(async () => await engine.FlushAsync().Soon());
         Should.Throw<EngineFailedException>(() => log.Append(new byte[5]));
         log.ShouldHold(5, 100);
     }
@@ -188,8 +188,8 @@ public sealed class DirectAppendTests
             }
         });
         started.Wait(TestStore.Patience).ShouldBeTrue();
-        await engine.DisposeAsync().Within();
-        int acknowledged = await writer.Within();
+        await engine.DisposeAsync().Soon();
+        int acknowledged = await writer.Soon();
         (engine, log) = await store.OpenLogAsync();
         await using LogEngine held = engine;
         log.ShouldHold(acknowledged, 200);
@@ -225,7 +225,7 @@ public sealed class DirectAppendTests
             _ = log.Append(TestLog.Value(i, 300));
         }
 
-        await Task.WhenAll(readers).Within();
+        await Task.WhenAll(readers).Soon();
     }
 
     /// <summary>Writers that meet at the role: each one's entries are in its own order, none is lost. Two of them block for every other entry, which may sleep on the role.</summary>
@@ -248,8 +248,8 @@ public sealed class DirectAppendTests
             }
 
             _ = await last!;
-        }))).Within();
-        await engine.FlushAsync().Within();
+        }))).Soon();
+        await engine.FlushAsync().Soon();
         List<int> seen = [.. log.ReadAll().Select(value => BitConverter.ToInt32(value))];
         seen.Count.ShouldBe(writers * each);
         for (int writer = 0; writer < writers; writer++)
@@ -278,7 +278,7 @@ public sealed class DirectAppendTests
         SpinWait.SpinUntil(() => Volatile.Read(ref done) >= bound - 1 && writer!.ThreadState.HasFlag(ThreadState.WaitSleepJoin), TestStore.Patience).ShouldBeTrue();
         Volatile.Read(ref done).ShouldBeLessThanOrEqualTo(bound);
         gate.Release();
-        await writing.Within();
+        await writing.Soon();
         done.ShouldBe(4 * bound);
 
         void Write()

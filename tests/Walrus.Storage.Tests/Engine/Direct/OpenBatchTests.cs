@@ -81,7 +81,7 @@ public sealed class OpenBatchTests
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         AppendSingles(log, 10);
         SimFileSystem left = disk.Kill();
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         using (IFile stage = left.Open(Path.Combine(store.Place.Root, "journal", "stage"), FileOpening.Existing))
         {
             byte[] bytes = new byte[JournalStage.FileBytes];
@@ -105,7 +105,7 @@ public sealed class OpenBatchTests
         await using LogEngine held = engine;
         Task wait = log.WaitForAsync(new Offset(19), Visibility.Written).AsTask();
         AppendSingles(log, 20);
-        await wait.Within();
+        await wait.Soon();
     }
 
     [Fact]
@@ -117,7 +117,7 @@ public sealed class OpenBatchTests
         Task durable = log.WaitForAsync(new Offset(19), Visibility.Durable).AsTask();
         AppendSingles(log, 20);
         store.Time.Advance(TimeSpan.FromMilliseconds(200));
-        await durable.Within();
+        await durable.Soon();
     }
 
     [Fact]

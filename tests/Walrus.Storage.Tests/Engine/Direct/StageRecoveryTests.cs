@@ -77,7 +77,7 @@ public sealed class StageRecoveryTests
         SimFileSystem left = disk.Kill();
         goesOn.Set();
         writer.Join();
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
 
         using TestStore killed = new(Place.New(PlaceKind.Simulated), left) { Fsync = FsyncSchedule.NoFsync, FileBytes = 16 * 1024 * 1024 };
         (LogEngine recovered, PartitionLog recoveredLog) = await killed.OpenLogAsync();
@@ -95,7 +95,7 @@ public sealed class StageRecoveryTests
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await log.FillAsync(10, 100);
         SimFileSystem left = disk.Kill();
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         left.Delete(Path.Combine(store.Place.Root, "journal", "stage"));
         using TestStore killed = new(Place.New(PlaceKind.Simulated), left) { Fsync = FsyncSchedule.NoFsync };
         (LogEngine recovered, PartitionLog recoveredLog) = await killed.OpenLogAsync();
@@ -122,9 +122,9 @@ public sealed class StageRecoveryTests
             }
         }
 
-        await engine.FlushAsync().Within();
+        await engine.FlushAsync().Soon();
         SimFileSystem left = disk.Kill();
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         using (IFile file = left.Open(stage, FileOpening.Existing))
         {
             file.Write(0, old);
@@ -158,11 +158,11 @@ public sealed class StageRecoveryTests
         });
         fault.ShouldNotBeOfType<EngineClosedException>();
         engine.State.ShouldBe(EngineState.Failed);
-        await Should.ThrowAsync<EngineFailedException>(async () => await log.AppendAsync(new byte[3]).Within());
+        await Should.ThrowAsync<EngineFailedException>(async () => await log.AppendAsync(new byte[3]).Soon());
         files.Heal();
         log.ShouldHold(acknowledged, 100);
         SimFileSystem left = disk.Kill();
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
 
         using TestStore killed = new(Place.New(PlaceKind.Simulated), left) { Fsync = FsyncSchedule.NoFsync, FileBytes = 8 * 1024 * 1024 };
         (LogEngine recovered, PartitionLog recoveredLog) = await killed.OpenLogAsync();

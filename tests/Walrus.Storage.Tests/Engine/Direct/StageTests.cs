@@ -87,7 +87,7 @@ public sealed class StageTests
             file.Publish(next);
         }
 
-        await Task.WhenAll([.. readers, drainer]).Within();
+        await Task.WhenAll([.. readers, drainer]).Soon();
     }
 
     private static byte ByteAt(int position) => (byte)((position * 2654435761u) >> 24);

@@ -19,7 +19,7 @@ public sealed class DiskReserveTests
         store.Merging = new MergeBounds(PacksMin: 1_000); // A merge would make room at any moment.
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await using LogEngine open = engine;
-        PartitionLog essential = (await engine.CreateTopicAsync(new TopicName("essential")).Within()).Partitions[0];
+        PartitionLog essential = (await engine.CreateTopicAsync(new TopicName("essential")).Soon()).Partitions[0];
         essential.UsesDiskReserve = true;
 
         _ = await FillUntilRefusedAsync(log);
@@ -27,8 +27,8 @@ public sealed class DiskReserveTests
         Should.Throw<DiskFullException>(() => log.AppendReplica(log.End, default)).Message.ShouldContain("No space left");
         await essential.FillAsync(20, Length);
         essential.ShouldHold(20, Length);
-        (await engine.DeleteTopicAsync(TestStore.Topic).Within()).ShouldBeTrue();
-        await UntilTakenAsync(store, (await engine.CreateTopicAsync(new TopicName("next")).Within()).Partitions[0]);
+        (await engine.DeleteTopicAsync(TestStore.Topic).Soon()).ShouldBeTrue();
+        await UntilTakenAsync(store, (await engine.CreateTopicAsync(new TopicName("next")).Soon()).Partitions[0]);
         await TendedStore.UntilAsync(() => store.Log.Lines.Contains("Disk space is available again; appends are accepted"), "the log says so");
     }
 
@@ -70,7 +70,7 @@ public sealed class DiskReserveTests
         TendedStore store = new(new SimFileSystem(512, 100 * Limits.JournalFileBytesMin)) { FileBytes = 8 * Limits.JournalFileBytesMin, FilesMax = FilesMax };
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await log.FillAsync(Count, Length);
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         store.Packs.Count.ShouldBe(1);
 
         // Somebody else takes so much that a little is missing.
@@ -83,7 +83,7 @@ public sealed class DiskReserveTests
         await using LogEngine full = store.Open();
         log = full.Topics[0].Partitions[0];
         Should.Throw<DiskFullException>(() => log.Append(new byte[Length]));
-        await log.TrimAsync(new Offset(Count - 10)).Within();
+        await log.TrimAsync(new Offset(Count - 10)).Soon();
         await UntilTakenAsync(store, log);
     }
 
@@ -97,7 +97,7 @@ public sealed class DiskReserveTests
         for (int round = 0; round < 2 * FilesMax; round++)
         {
             TendedStore next = new(store.Disk.Kill());
-            await engine.DisposeAsync().Within();
+            await engine.DisposeAsync().Soon();
             store = next;
             engine = store.Open();
             log = engine.Topics[0].Partitions[0];
@@ -113,8 +113,8 @@ public sealed class DiskReserveTests
                 "the file more is given back");
         }
 
-        (await engine.DeleteTopicAsync(TestStore.Topic).Within()).ShouldBeTrue();
-        await engine.DisposeAsync().Within();
+        (await engine.DeleteTopicAsync(TestStore.Topic).Soon()).ShouldBeTrue();
+        await engine.DisposeAsync().Soon();
         engine.Failure.ShouldBeNull();
     }
 
@@ -127,7 +127,7 @@ public sealed class DiskReserveTests
             count.ShouldBeLessThan(5_000, "the disk is small");
             try
             {
-                _ = await log.AppendAsync(TestLog.Value(count, Length)).Within();
+                _ = await log.AppendAsync(TestLog.Value(count, Length)).Soon();
             }
             catch (DiskFullException)
             {

@@ -27,21 +27,21 @@ public sealed class FailureTests
             log.WaitForAsync(new Offset(20), Visibility.Written).AsTask(),
         ];
 
-        await Should.ThrowAsync<FlushFailedException>(async () => await log.AppendAsync(new byte[5]).Within());
+        await Should.ThrowAsync<FlushFailedException>(async () => await log.AppendAsync(new byte[5]).Soon());
 
         files.Heal();
         engine.State.ShouldBe(EngineState.Failed);
         engine.Failure.ShouldBeOfType<FlushFailedException>();
-        await Should.ThrowAsync<EngineFailedException>(async () => await log.AppendAsync(new byte[5]).Within());
-        await Should.ThrowAsync<EngineFailedException>(async () => await engine.CreateTopicAsync(new TopicName("x")).Within());
-        await Should.ThrowAsync<EngineFailedException>(async () => await log.GetCursor(CursorName.Shared).ReadNextAsync().Within());
+        await Should.ThrowAsync<EngineFailedException>(async () => await log.AppendAsync(new byte[5]).Soon());
+        await Should.ThrowAsync<EngineFailedException>(async () => await engine.CreateTopicAsync(new TopicName("x")).Soon());
+        await Should.ThrowAsync<EngineFailedException>(async () => await log.GetCursor(CursorName.Shared).ReadNextAsync().Soon());
         foreach (Task wait in waits)
         {
-            await Should.ThrowAsync<EngineFailedException>(() => wait.Within());
+            await Should.ThrowAsync<EngineFailedException>(() => wait.Soon());
         }
 
         log.ShouldHold(10, Length, Visibility.Durable);
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         await using LogEngine reopened = Opener(disk.CrashLosingUnflushed(), FsyncSchedule.SyncEach).Open();
         reopened.Topics[0].Partitions[0].ShouldHold(10, Length, Visibility.Durable);
     }
@@ -56,13 +56,13 @@ public sealed class FailureTests
         await log.FillAsync(10, Length);
         files.Fail(new FaultPlan(Enum.Parse<InjectedFault>(fault), files.CallCount + 1, Only: call => call.Kind == IoKind.Write));
 
-        await Should.ThrowAsync<StorageException>(async () => await log.AppendAsync(TestLog.Value(10, Length)).Within());
+        await Should.ThrowAsync<StorageException>(async () => await log.AppendAsync(TestLog.Value(10, Length)).Soon());
 
         files.Heal();
         engine.State.ShouldBe(EngineState.Failed);
         log.End.Value.ShouldBe(10);
         log.ShouldHold(10, Length, Visibility.Durable);
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         await using LogEngine reopened = Opener(disk.CrashLosingUnflushed(), FsyncSchedule.SyncEach).Open();
         reopened.Topics[0].Partitions[0].ShouldHold(10, Length, Visibility.Durable);
     }
@@ -76,17 +76,17 @@ public sealed class FailureTests
         (SimFileSystem disk, FaultFileSystem files, LogEngine engine, PartitionLog log, ManualTime _) = await OpenAsync(FsyncSchedule.SyncEach, linksFlush: linksFlush);
         await log.FillAsync(10, Length);
         files.Fail(new FaultPlan(InjectedFault.FlushFailure, files.CallCount + 1));
-        await Should.ThrowAsync<FlushFailedException>(async () => await log.AppendAsync(TestLog.Value(10, Length)).Within());
+        await Should.ThrowAsync<FlushFailedException>(async () => await log.AppendAsync(TestLog.Value(10, Length)).Soon());
 
         SimFileSystem afterKill = disk.Kill();
         LogEngine second = Opener(afterKill, FsyncSchedule.SyncEach).Open();
         second.Topics[0].Partitions[0].ShouldHold(11, Length, Visibility.Durable);
-        _ = await second.Topics[0].Partitions[0].AppendAsync(TestLog.Value(11, Length)).Within();
+        _ = await second.Topics[0].Partitions[0].AppendAsync(TestLog.Value(11, Length)).Soon();
 
         await using LogEngine third = Opener(afterKill.CrashLosingUnflushed(), FsyncSchedule.SyncEach).Open();
         third.Topics[0].Partitions[0].ShouldHold(12, Length, Visibility.Durable);
-        await second.DisposeAsync().Within();
-        await engine.DisposeAsync().Within();
+        await second.DisposeAsync().Soon();
+        await engine.DisposeAsync().Soon();
     }
 
     [Fact]
@@ -96,14 +96,14 @@ public sealed class FailureTests
         FsyncSchedule every = FsyncSchedule.Every(TimeSpan.FromMilliseconds(100));
         FaultFileSystem files = new(new SimFileSystem());
         LogEngine engine = new EngineOpener(Options(every, time), files, TestStore.DrawIdentity).Open();
-        PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Within()).Partitions[0];
-        _ = await log.AppendAsync(new byte[5]).Within();
+        PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Soon()).Partitions[0];
+        _ = await log.AppendAsync(new byte[5]).Soon();
         Task wait = log.WaitForAsync(Offset.Zero, Visibility.Durable).AsTask();
         files.Fail(new FaultPlan(InjectedFault.FlushFailure, files.CallCount + 1));
         time.Advance(TimeSpan.FromMilliseconds(100));
-        await Should.ThrowAsync<EngineFailedException>(() => wait.Within());
+        await Should.ThrowAsync<EngineFailedException>(() => wait.Soon());
         engine.State.ShouldBe(EngineState.Failed);
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
     }
 
     [Theory]
@@ -123,7 +123,7 @@ public sealed class FailureTests
             {
                 try
                 {
-                    _ = await log.AppendAsync(TestLog.Value(count, Length)).Within();
+                    _ = await log.AppendAsync(TestLog.Value(count, Length)).Soon();
                     count++;
                     count.ShouldBeLessThan(2000, "the ring is small: it must run out of room");
                 }
@@ -145,7 +145,7 @@ public sealed class FailureTests
                 time.Advance(Limits.RoomRetryDelay);
                 try
                 {
-                    _ = await log.AppendAsync(TestLog.Value(count, Length)).Within();
+                    _ = await log.AppendAsync(TestLog.Value(count, Length)).Soon();
                     works = true;
                     count++;
                 }
@@ -161,7 +161,7 @@ public sealed class FailureTests
         }
 
         log.ShouldHold(count, Length);
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         engine.Failure.ShouldBeNull();
         disk.List("/store/journal").Count.ShouldBeLessThanOrEqualTo(3 + 1, "refused attempts leave no files behind but the spare one");
         await using LogEngine reopened = Opener(disk, FsyncSchedule.SyncEach).Open();
@@ -181,7 +181,7 @@ public sealed class FailureTests
             log.UsesDiskReserve = true; // The ring is to be full, too.
             await log.FillAsync(10, Length);
             Cursor cursor = log.GetCursor(CursorName.Shared);
-            (await cursor.ReadNextAsync().Within())!.Offset.Value.ShouldBe(0);
+            (await cursor.ReadNextAsync().Soon())!.Offset.Value.ShouldBe(0);
             files.Fail(new FaultPlan(InjectedFault.DiskFull, files.CallCount + 1, Persistent: true, call => call.Kind is not IoKind.Write || call.Path.EndsWith(".pack", StringComparison.Ordinal)));
             await FillUntilRefusedAsync(log);
 
@@ -192,7 +192,7 @@ public sealed class FailureTests
             {
                 try
                 {
-                    given = (await cursor.ReadNextAsync().Within())!.Offset.Value;
+                    given = (await cursor.ReadNextAsync().Soon())!.Offset.Value;
                 }
                 catch (StorageException e) when (e.IsTransient)
                 {
@@ -209,7 +209,7 @@ public sealed class FailureTests
                 time.Advance(Limits.RoomRetryDelay);
                 try
                 {
-                    next = await cursor.ReadNextAsync().Within();
+                    next = await cursor.ReadNextAsync().Soon();
                 }
                 catch (StorageException e) when (e.IsTransient)
                 {
@@ -227,11 +227,11 @@ public sealed class FailureTests
         (SimFileSystem disk, FaultFileSystem files, LogEngine engine, PartitionLog log, ManualTime _) = await OpenAsync(FsyncSchedule.SyncEach);
         await log.FillAsync(3, Length);
         files.Fail(new FaultPlan(InjectedFault.DiskFull, files.CallCount + 1));
-        EngineFailedException refused = await Should.ThrowAsync<EngineFailedException>(async () => await log.AppendAsync(TestLog.Value(77, 100)).Within());
+        EngineFailedException refused = await Should.ThrowAsync<EngineFailedException>(async () => await log.AppendAsync(TestLog.Value(77, 100)).Soon());
         refused.InnerException.ShouldBeOfType<DiskFullException>();
         refused.IsTransient.ShouldBeFalse();
         engine.State.ShouldBe(EngineState.Failed);
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         await using LogEngine reopened = Opener(disk, FsyncSchedule.SyncEach).Open();
         reopened.Topics[0].Partitions[0].ShouldHold(3, Length);
     }
@@ -242,7 +242,7 @@ public sealed class FailureTests
         (SimFileSystem disk, FaultFileSystem files, LogEngine engine, PartitionLog log, ManualTime _) = await OpenAsync(FsyncSchedule.NoFsync);
         await log.FillAsync(20, Length);
         files.Fail(new FaultPlan(InjectedFault.DiskFull, files.CallCount + 1, Persistent: true, call => call.Kind is not IoKind.Write || call.Path.EndsWith(".pack", StringComparison.Ordinal)));
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         disk.OpenFiles.ShouldBe(0);
         await using LogEngine reopened = Opener(disk.CrashLosingUnflushed(), FsyncSchedule.NoFsync).Open();
         reopened.Topics[0].Partitions[0].ShouldHold(20, Length);
@@ -269,7 +269,7 @@ public sealed class FailureTests
         FaultFileSystem files = new(disk);
         ManualTime time = new();
         LogEngine engine = new EngineOpener(Options(fsync, time, consistency), files, TestStore.DrawIdentity).Open();
-        Topic topic = await engine.CreateTopicAsync(TestStore.Topic).Within();
+        Topic topic = await engine.CreateTopicAsync(TestStore.Topic).Soon();
         return (disk, files, engine, topic.Partitions[0], time);
     }
 
@@ -279,7 +279,7 @@ public sealed class FailureTests
         {
             try
             {
-                _ = await log.AppendAsync(new byte[Length]).Within();
+                _ = await log.AppendAsync(new byte[Length]).Soon();
             }
             catch (StorageException e) when (e.IsTransient)
             {

@@ -67,7 +67,7 @@ public abstract class FaultSweepTests(bool syncsEach, bool linksFlush)
         LogEngine engine = new EngineOpener(Options(syncsEach), files, TestStore.DrawIdentity).Open();
         int acknowledged = await WorkAsync(engine, _ => { });
         acknowledged.ShouldBe(Calls + (Calls / 40));
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         return files.CallCount;
     }
 
@@ -79,28 +79,28 @@ public abstract class FaultSweepTests(bool syncsEach, bool linksFlush)
         int acknowledged = 0;
         try
         {
-            Topic topic = await engine.CreateTopicAsync(TestStore.Topic).Within();
+            Topic topic = await engine.CreateTopicAsync(TestStore.Topic).Soon();
             PartitionLog log = topic.Partitions[0];
             for (int i = 0; i < Calls; i++)
             {
-                _ = await log.AppendAsync(TestLog.Value(acknowledged, Length)).Within();
+                _ = await log.AppendAsync(TestLog.Value(acknowledged, Length)).Soon();
                 acknowledged++;
                 if (i % 40 == 10)
                 {
                     // Two more, taken back again: of what a fault leaves of them, each is what its offset gets anyway.
-                    await engine.SetValueAsync(Count, BitConverter.GetBytes(acknowledged)).Within();
-                    _ = await log.AppendAsync([new NewEntry(TestLog.Value(acknowledged, Length)), new NewEntry(TestLog.Value(acknowledged + 1, Length))]).Within();
-                    _ = await log.CutAsync(new Offset(acknowledged)).Within();
+                    await engine.SetValueAsync(Count, BitConverter.GetBytes(acknowledged)).Soon();
+                    _ = await log.AppendAsync([new NewEntry(TestLog.Value(acknowledged, Length)), new NewEntry(TestLog.Value(acknowledged + 1, Length))]).Soon();
+                    _ = await log.CutAsync(new Offset(acknowledged)).Soon();
                     byte[] record = Samples.Record([new NewEntry(TestLog.Value(acknowledged, Length))], new Offset(acknowledged), Samples.One);
-                    _ = await log.AppendReplicaAsync(new Offset(acknowledged), record.AsSpan(RecordFrame.Bytes)).Within();
+                    _ = await log.AppendReplicaAsync(new Offset(acknowledged), record.AsSpan(RecordFrame.Bytes)).Soon();
                     acknowledged++;
                 }
 
                 if (i % 40 == 20)
                 {
-                    _ = await log.GetCursor(CursorName.Shared).ReadNextAsync().Within();
-                    _ = await log.SealSegmentAsync(log.Segments[^1].Number).Within();
-                    await engine.FlushAsync().Within();
+                    _ = await log.GetCursor(CursorName.Shared).ReadNextAsync().Soon();
+                    _ = await log.SealSegmentAsync(log.Segments[^1].Number).Soon();
+                    await engine.FlushAsync().Soon();
                 }
             }
         }
@@ -138,7 +138,7 @@ public abstract class FaultSweepTests(bool syncsEach, bool linksFlush)
                 await CheckAfterFailureAsync(engine, failure, acknowledged);
             }
 
-            await engine.DisposeAsync().Within();
+            await engine.DisposeAsync().Soon();
             disk.OpenFiles.ShouldBe(0, "a closed engine leaves files open");
         }
 
@@ -156,7 +156,7 @@ public abstract class FaultSweepTests(bool syncsEach, bool linksFlush)
             reopened.Topics[0].Partitions[0].Segments.Sum(segment => (segment.SealedEnd - segment.Base) ?? 0).ShouldBeLessThanOrEqualTo(found);
         }
 
-        await reopened.DisposeAsync().Within();
+        await reopened.DisposeAsync().Soon();
         left.OpenFiles.ShouldBe(0);
     }
 
@@ -166,11 +166,11 @@ public abstract class FaultSweepTests(bool syncsEach, bool linksFlush)
         if (engine.State == EngineState.Failed)
         {
             engine.Failure.ShouldNotBeNull();
-            await Should.ThrowAsync<EngineFailedException>(async () => await engine.FlushAsync().Within());
+            await Should.ThrowAsync<EngineFailedException>(async () => await engine.FlushAsync().Soon());
             if (log is not null)
             {
-                await Should.ThrowAsync<EngineFailedException>(async () => await log.AppendAsync(new byte[1]).Within());
-                await Should.ThrowAsync<EngineFailedException>(async () => await log.WaitForAsync(log.End, Visibility.Written).Within());
+                await Should.ThrowAsync<EngineFailedException>(async () => await log.AppendAsync(new byte[1]).Soon());
+                await Should.ThrowAsync<EngineFailedException>(async () => await log.WaitForAsync(log.End, Visibility.Written).Soon());
             }
         }
         else

@@ -17,8 +17,8 @@ public sealed class FullDiskTests
         // Room for the ring and a few packs.
         TendedStore store = new(new Walrus.Testing.Disks.SimFileSystem(512, 14 * Limits.JournalFileBytesMin)) { Merging = new MergeBounds(PacksMin: 4, HoleBytesMin: 1) };
         LogEngine engine = store.Open();
-        PartitionLog old = (await engine.CreateTopicAsync(new TopicName("old")).Within()).Partitions[0];
-        PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Within()).Partitions[0];
+        PartitionLog old = (await engine.CreateTopicAsync(new TopicName("old")).Soon()).Partitions[0];
+        PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Soon()).Partitions[0];
         await old.FillAsync(100, Length);
         int count = await FillUntilRefusedAsync(log);
 
@@ -26,16 +26,16 @@ public sealed class FullDiskTests
         Task[] appends = [.. Enumerable.Range(0, 20).Select(_ => log.AppendAsync(new byte[Length]).AsTask())];
         if (how == "delete")
         {
-            (await engine.DeleteTopicAsync(new TopicName("old")).Within()).ShouldBeTrue();
+            (await engine.DeleteTopicAsync(new TopicName("old")).Soon()).ShouldBeTrue();
         }
         else
         {
-            (await old.TrimAsync(old.End).Within()).ShouldBe(old.End);
+            (await old.TrimAsync(old.End).Soon()).ShouldBe(old.End);
         }
 
         foreach (Task append in appends)
         {
-            await append.ContinueWith(static _ => { }, TaskScheduler.Default).Within();
+            await append.ContinueWith(static _ => { }, TaskScheduler.Default).Soon();
             count += append.IsCompletedSuccessfully ? 1 : 0;
         }
 
@@ -61,7 +61,7 @@ public sealed class FullDiskTests
 
         // The disk may be full again by now; opening may need a journal file more.
         long kept = count + more - 30;
-        _ = await log.TrimAsync(new Offset(kept)).Within();
+        _ = await log.TrimAsync(new Offset(kept)).Soon();
         await TendedStore.UntilAsync(
             () =>
             {
@@ -69,7 +69,7 @@ public sealed class FullDiskTests
                 return store.Disk.FreeBytes(TendedStore.Root) > 5 * Limits.JournalFileBytesMin;
             },
             "dead packs go");
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         engine.Failure.ShouldBeNull();
         store.Disk.OpenFiles.ShouldBe(0);
         await using LogEngine again = store.Open();
@@ -83,7 +83,7 @@ public sealed class FullDiskTests
         TendedStore store = new(new Walrus.Testing.Disks.SimFileSystem(512, 14 * Limits.JournalFileBytesMin)) { Merging = new MergeBounds() };
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         int count = await FillUntilRefusedAsync(log);
-        await engine.SetRetentionAsync(engine.Topics[0], new RetentionPolicy { BytesMax = 3 * Limits.JournalFileBytesMin }).Within();
+        await engine.SetRetentionAsync(engine.Topics[0], new RetentionPolicy { BytesMax = 3 * Limits.JournalFileBytesMin }).Soon();
         int more = 0;
         await TendedStore.UntilAsync(
             () =>
@@ -102,7 +102,7 @@ public sealed class FullDiskTests
             "retention makes room again and again");
         log.Start.Value.ShouldBePositive();
         log.ReadAll(from: log.Start.Value)[^1].ShouldBe(TestLog.Value(count + more - 1, Length));
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         engine.Failure.ShouldBeNull();
     }
 
@@ -114,7 +114,7 @@ public sealed class FullDiskTests
         const int Partitions = FileBytes / Limits.JournalFreeingShareOfFile / 50; // A trim's record takes 40 bytes, and others need some room, too.
         TendedStore store = new(new Walrus.Testing.Disks.SimFileSystem(512, 10 * FileBytes)) { Merging = new MergeBounds(), FileBytes = FileBytes };
         LogEngine engine = store.Open();
-        Topic old = await engine.CreateTopicAsync(new TopicName("old"), Partitions).Within();
+        Topic old = await engine.CreateTopicAsync(new TopicName("old"), Partitions).Soon();
         foreach (PartitionLog partition in old.Partitions)
         {
             partition.UsesDiskReserve = true;
@@ -122,13 +122,13 @@ public sealed class FullDiskTests
 
         for (int i = 0; i < 5; i++)
         {
-            await Task.WhenAll(old.Partitions.Select(partition => partition.FillAsync(1, Length, first: i))).Within();
+            await Task.WhenAll(old.Partitions.Select(partition => partition.FillAsync(1, Length, first: i))).Soon();
         }
 
         store.Time.Advance(TimeSpan.FromHours(1));
-        PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Within()).Partitions[0];
+        PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Soon()).Partitions[0];
         await FillWhollyAsync(store, log);
-        await engine.SetRetentionAsync(old, new RetentionPolicy { AgeMax = TimeSpan.FromMinutes(30) }).Within();
+        await engine.SetRetentionAsync(old, new RetentionPolicy { AgeMax = TimeSpan.FromMinutes(30) }).Soon();
         await TendedStore.UntilAsync(
             () =>
             {
@@ -136,7 +136,7 @@ public sealed class FullDiskTests
                 return old.Partitions.All(partition => partition.Start == partition.End) && TryAppend(log);
             },
             "retention makes room");
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         engine.Failure.ShouldBeNull();
     }
 
@@ -154,7 +154,7 @@ public sealed class FullDiskTests
         {
             try
             {
-                _ = await log.TrimAsync(new Offset(trims + 1)).Within();
+                _ = await log.TrimAsync(new Offset(trims + 1)).Soon();
             }
             catch (DiskFullException)
             {
@@ -165,7 +165,7 @@ public sealed class FullDiskTests
         // A trim's record takes 40 bytes; other records of the tender take their part.
         trims.ShouldBeGreaterThan(Math.Min(count, Limits.JournalFreeingReserveBytes / 80) - 1);
         store.Files.Heal();
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         engine.Failure.ShouldBeNull();
         await using LogEngine again = store.Open();
         again.Topics[0].Partitions[0].Start.Value.ShouldBe(trims);
@@ -177,7 +177,7 @@ public sealed class FullDiskTests
         TendedStore store = new() { Merging = new MergeBounds(PacksMin: 1_000) };
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await log.FillAsync(150, Length);
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         engine = store.Open();
         log = engine.Topics[0].Partitions[0];
         log.ShouldHold(150, Length);
@@ -189,7 +189,7 @@ public sealed class FullDiskTests
         log.ShouldHold(210, Length);
         store.Files.Heal();
         open.ShouldBePositive();
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         engine.Failure.ShouldBeNull();
         store.Disk.OpenFiles.ShouldBe(0);
     }
@@ -226,7 +226,7 @@ public sealed class FullDiskTests
         {
             try
             {
-                _ = await log.AppendAsync(TestLog.Value(first + i, Length)).Within();
+                _ = await log.AppendAsync(TestLog.Value(first + i, Length)).Soon();
             }
             catch (DiskFullException)
             {

@@ -112,7 +112,7 @@ public sealed class LettingGoSweepTests
                 }
 
                 Check(engine);
-                await engine.DisposeAsync().Within();
+                await engine.DisposeAsync().Soon();
                 _disk.OpenFiles.ShouldBe(0, "a closed engine leaves files open");
             }
 
@@ -122,7 +122,7 @@ public sealed class LettingGoSweepTests
             SimFileSystem left = _disk.CrashLosingUnflushed();
             LogEngine again = Open(left, new ManualTime());
             Check(again);
-            await again.DisposeAsync().Within();
+            await again.DisposeAsync().Soon();
             again.Failure.ShouldBeNull();
             left.OpenFiles.ShouldBe(0);
         }
@@ -146,43 +146,43 @@ public sealed class LettingGoSweepTests
 
         private async Task LetGoAsync(LogEngine engine, ManualTime time)
         {
-            PartitionLog kept = (await engine.CreateTopicAsync(Kept).Within()).Partitions[0];
-            PartitionLog trimmed = (await engine.CreateTopicAsync(Trimmed).Within()).Partitions[0];
-            PartitionLog deleted = (await engine.CreateTopicAsync(Deleted).Within()).Partitions[0];
+            PartitionLog kept = (await engine.CreateTopicAsync(Kept).Soon()).Partitions[0];
+            PartitionLog trimmed = (await engine.CreateTopicAsync(Trimmed).Soon()).Partitions[0];
+            PartitionLog deleted = (await engine.CreateTopicAsync(Deleted).Soon()).Partitions[0];
             for (int round = 0; round < 4; round++)
             {
                 for (int i = 0; i < 12; i++)
                 {
-                    _ = await kept.AppendAsync(TestLog.Value(_kept, Length)).Within();
+                    _ = await kept.AppendAsync(TestLog.Value(_kept, Length)).Soon();
                     _kept++;
-                    _ = await trimmed.AppendAsync(TestLog.Value(_filled, Length)).Within();
+                    _ = await trimmed.AppendAsync(TestLog.Value(_filled, Length)).Soon();
                     _filled++;
                     if (round < 2)
                     {
-                        _ = await deleted.AppendAsync(new byte[Length]).Within();
+                        _ = await deleted.AppendAsync(new byte[Length]).Soon();
                     }
                 }
 
                 if (round == 1)
                 {
                     _isDeletionAsked = true;
-                    (await engine.DeleteTopicAsync(Deleted).Within()).ShouldBeTrue();
+                    (await engine.DeleteTopicAsync(Deleted).Soon()).ShouldBeTrue();
                     _isDeletionAcknowledged = true;
                 }
                 else
                 {
                     _trimAsked = _filled - 4;
-                    _ = await trimmed.TrimAsync(new Offset(_trimAsked)).Within();
+                    _ = await trimmed.TrimAsync(new Offset(_trimAsked)).Soon();
                     _trimAcknowledged = _trimAsked;
                 }
             }
 
-            await engine.SetRetentionAsync(engine.FindTopic(Trimmed)!, new RetentionPolicy { AgeMax = TimeSpan.FromSeconds(1) }).Within();
+            await engine.SetRetentionAsync(engine.FindTopic(Trimmed)!, new RetentionPolicy { AgeMax = TimeSpan.FromSeconds(1) }).Soon();
             _trimAsked = _filled;
             time.Advance(TimeSpan.FromSeconds(5));
             for (int i = 0; i < 20; i++)
             {
-                _ = await kept.AppendAsync(TestLog.Value(_kept, Length)).Within();
+                _ = await kept.AppendAsync(TestLog.Value(_kept, Length)).Soon();
                 _kept++;
             }
         }
@@ -225,7 +225,7 @@ public sealed class LettingGoSweepTests
                 _trimAsked = trimmed.Partitions[0].End.Value;
                 try
                 {
-                    _trimAcknowledged = (await trimmed.Partitions[0].TrimAsync(trimmed.Partitions[0].End).Within()).Value;
+                    _trimAcknowledged = (await trimmed.Partitions[0].TrimAsync(trimmed.Partitions[0].End).Soon()).Value;
                 }
                 catch (EngineFailedException)
                 {

@@ -28,28 +28,28 @@ public sealed class HolePropertyTests
             switch (random.Next(20))
             {
                 case 0:
-                    await engine.DisposeAsync().Within();
+                    await engine.DisposeAsync().Soon();
                     (engine, log) = await store.OpenLogAsync();
                     break;
                 case 1:
                     TendedStore killed = new(store.Disk.Kill()) { Merging = store.Merging, Fsync = store.Fsync };
-                    await engine.DisposeAsync().Within();
+                    await engine.DisposeAsync().Soon();
                     store = killed;
                     (engine, log) = await store.OpenLogAsync();
                     break;
                 case 2 when entries.Count > 0:
                     Offset start = log.Start + random.NextInt64(log.End - log.Start + 1);
-                    _ = await log.TrimAsync(start).Within();
+                    _ = await log.TrimAsync(start).Soon();
                     Keep(entries, offset => offset >= start.Value);
                     break;
                 case 3 when entries.Count > 1:
                     Offset end = new Offset(entries.Keys.ElementAt(random.Next(entries.Count))).Next;
-                    _ = await log.CutAsync(end).Within();
+                    _ = await log.CutAsync(end).Soon();
                     Keep(entries, offset => offset < end.Value);
                     break;
                 case < 8:
                     byte[] value = TestLog.Value(random.Next(1 << 20), random.Next(4, 900));
-                    entries.Add((await log.AppendAsync(value).Within()).First.Value, Name(value));
+                    entries.Add((await log.AppendAsync(value).Soon()).First.Value, Name(value));
                     break;
                 default:
                     await AppendAsync(random, log, entries);
@@ -59,13 +59,13 @@ public sealed class HolePropertyTests
 
         await CheckAsync(random, log, entries);
         await CopyAsync(random, log, entries);
-        await engine.FlushAsync().Within();
+        await engine.FlushAsync().Soon();
         SimFileSystem left = store.Disk.Kill();
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         await RepairAsync(random, left, entries, log.Start, log.End);
         (engine, log) = await store.OpenLogAsync();
         await CheckAsync(random, log, entries);
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
     });
 
     private static void Keep(SortedDictionary<long, string> entries, Func<long, bool> isKept)
@@ -94,7 +94,7 @@ public sealed class HolePropertyTests
             batches.AddRange(HoleBatches.Of([.. added]));
         }
 
-        ReplicaAppendResult result = await log.AppendReplicaAsync(log.End, batches.ToArray(), Later).Within();
+        ReplicaAppendResult result = await log.AppendReplicaAsync(log.End, batches.ToArray(), Later).Soon();
         (result.Outcome, result.End.Value).ShouldBe((ReplicaAppendOutcome.Appended, next));
     }
 
@@ -115,13 +115,13 @@ public sealed class HolePropertyTests
 
         Cursor cursor = log.GetCursor(new CursorName($"c{random.Next()}"));
         List<long> read = [];
-        while (await cursor.ReadNextAsync().Within() is { } entry)
+        while (await cursor.ReadNextAsync().Soon() is { } entry)
         {
             read.Add(entry.Offset.Value);
         }
 
         read.ShouldBe(entries.Keys);
-        (await log.DeleteCursorAsync(cursor.Name).Within()).ShouldBeTrue();
+        (await log.DeleteCursorAsync(cursor.Name).Soon()).ShouldBeTrue();
     }
 
     private static SortedDictionary<long, string> ReadFrom(PartitionLog log, Offset from, int bytesMax)
@@ -149,17 +149,17 @@ public sealed class HolePropertyTests
     {
         using var target = new TestStore(Places.PlaceKind.Simulated);
         LogEngine engine = target.Open();
-        PartitionLog copy = (await engine.CreateTopicAsync(TestStore.Topic, log.Start).Within()).Partitions[0];
+        PartitionLog copy = (await engine.CreateTopicAsync(TestStore.Topic, log.Start).Soon()).Partitions[0];
         while (copy.End < log.End)
         {
             using BatchReadResult read = log.ReadBatches(copy.End, random.Next(1, 20_000), Visibility.Written);
-            ReplicaAppendResult result = await copy.AppendReplicaAsync(read.From, read.Batches.Span, Later).Within();
+            ReplicaAppendResult result = await copy.AppendReplicaAsync(read.From, read.Batches.Span, Later).Soon();
             (result.Outcome, result.End).ShouldBe((ReplicaAppendOutcome.Appended, read.Next));
         }
 
         copy.End.ShouldBe(log.End);
         ReadFrom(copy, copy.Start, 10_000).ShouldBe(entries);
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
     }
 
     private static async Task RepairAsync(Random random, SimFileSystem disk, SortedDictionary<long, string> entries, Offset start, Offset end)
@@ -178,6 +178,6 @@ public sealed class HolePropertyTests
         PartitionLog log = engine.Topics.Single().Partitions[0];
         (log.Start, log.End).ShouldBe((start, end));
         await CheckAsync(random, log, entries);
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
     }
 }

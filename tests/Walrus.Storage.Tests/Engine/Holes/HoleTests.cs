@@ -42,11 +42,11 @@ public sealed class HoleTests
             BatchRefusedException inside = Should.Throw<BatchRefusedException>(() => log.AppendReplica(Offset.Zero, Batch(0, 2)));
             inside.Message.ShouldContain("level 1");
             _ = Should.Throw<BatchRefusedException>(() => log.AppendReplica(Offset.Zero, [.. Batch(0), .. Batch(2)]));
-            (await log.AppendReplicaAsync(Offset.Zero, Batch(3), Later).Within()).Outcome.ShouldBe(ReplicaAppendOutcome.WrongOffset);
+            (await log.AppendReplicaAsync(Offset.Zero, Batch(3), Later).Soon()).Outcome.ShouldBe(ReplicaAppendOutcome.WrongOffset);
             log.End.ShouldBe(Offset.Zero);
 
-            await engine.RaiseLevelAsync(FormatLevel.Newest).Within();
-            (await log.AppendReplicaAsync(Offset.Zero, Batch(3, 5), Later).Within()).End.ShouldBe(new Offset(6));
+            await engine.RaiseLevelAsync(FormatLevel.Newest).Soon();
+            (await log.AppendReplicaAsync(Offset.Zero, Batch(3, 5), Later).Soon()).End.ShouldBe(new Offset(6));
         }
     }
 
@@ -57,8 +57,8 @@ public sealed class HoleTests
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await using (engine)
         {
-            (await log.AppendReplicaAsync(Offset.Zero, Batch(3)).Within()).Outcome.ShouldBe(ReplicaAppendOutcome.WrongOffset);
-            (await log.AppendReplicaAsync(Offset.Zero, Batch(3), Later).Within()).End.ShouldBe(new Offset(4));
+            (await log.AppendReplicaAsync(Offset.Zero, Batch(3)).Soon()).Outcome.ShouldBe(ReplicaAppendOutcome.WrongOffset);
+            (await log.AppendReplicaAsync(Offset.Zero, Batch(3), Later).Soon()).End.ShouldBe(new Offset(4));
             log.Statistics.Entries.ShouldBe(1);
             log.ReadEntry(Offset.Zero, Visibility.Durable).ShouldBeNull();
             log.GetCursor(CursorName.Shared).ReadNext().ShouldNotBeNull().Offset.ShouldBe(new Offset(3));
@@ -72,7 +72,7 @@ public sealed class HoleTests
     {
         using var store = new TestStore(PlaceKind.Simulated);
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
-        _ = await log.AppendReplicaAsync(Offset.Zero, [.. Batch(0, 1, 5), .. Batch(8, 9, 12)], Later).Within();
+        _ = await log.AppendReplicaAsync(Offset.Zero, [.. Batch(0, 1, 5), .. Batch(8, 9, 12)], Later).Soon();
         if (isPacked)
         {
             await engine.DisposeAsync();
@@ -86,7 +86,7 @@ public sealed class HoleTests
 
         foreach (int end in (int[])[13, 10, 9, 6, 2, 1, 0])
         {
-            (await log.CutAsync(new Offset(end)).Within()).End.ShouldBe(new Offset(end));
+            (await log.CutAsync(new Offset(end)).Soon()).End.ShouldBe(new Offset(end));
             long[] expected = [.. ((long[])[0, 1, 5, 8, 9, 12]).Where(offset => offset < end)];
             Offsets(log).ShouldBe(expected);
             await engine.DisposeAsync();
@@ -104,20 +104,20 @@ public sealed class HoleTests
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await using (engine)
         {
-            _ = await log.AppendReplicaAsync(Offset.Zero, [.. Batch(0, 1, 50, 100), .. Batch(1_000, 1_001)], Later).Within();
+            _ = await log.AppendReplicaAsync(Offset.Zero, [.. Batch(0, 1, 50, 100), .. Batch(1_000, 1_001)], Later).Soon();
             Cursor cursor = log.GetCursor(CursorName.Shared);
             List<long> read = [];
-            while (await cursor.ReadNextAsync().Within() is { } entry)
+            while (await cursor.ReadNextAsync().Soon() is { } entry)
             {
                 read.Add(entry.Offset.Value);
             }
 
             read.ShouldBe([0, 1, 50, 100, 1_000, 1_001]);
-            await cursor.MoveAsync(new Offset(2)).Within();
+            await cursor.MoveAsync(new Offset(2)).Soon();
             read.Clear();
             while (true)
             {
-                using ReadResult batch = await cursor.ReadBatchAsync(1 << 20).Within();
+                using ReadResult batch = await cursor.ReadBatchAsync(1 << 20).Soon();
                 if (batch.Outcome != ReadOutcome.Entries)
                 {
                     break;

@@ -29,7 +29,7 @@ public sealed class KeptFileTests
         log.ShouldHold(Count, TendedStore.Length);
         log.Statistics.Entries.ShouldBe(Count);
         Kept(store).Keys.Sum(name => SizeOf(store.Disk, $"packs/{name}")).ShouldBeLessThan(Kept(store).Count * 5_000, "their packs have indexes only");
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
 
         await using LogEngine again = store.Open();
         again.Topics[0].Partitions[0].ShouldHold(Count, TendedStore.Length);
@@ -70,7 +70,7 @@ public sealed class KeptFileTests
             : new() { Keeping = All, Fsync = FsyncSchedule.NoFsync, Level = FormatLevel.First };
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await log.FillAsync(Count, TendedStore.Length);
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         store.Packs.ShouldNotBeEmpty();
         Kept(store).ShouldBeEmpty();
         store.Disk.List(TendedStore.Root + "/journal").Count(name => name.EndsWith(".wal", StringComparison.Ordinal)).ShouldBeLessThanOrEqualTo(store.FilesMax);
@@ -93,7 +93,7 @@ public sealed class KeptFileTests
 
         await log.FillAsync(Count, TendedStore.Length);
         await TendedStore.UntilAsync(() => Kept(store).Count >= 3, "full files are kept");
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
 
         store.Disk.LeftCache.Select(Path.GetFileName).ShouldBe(leaves ? Kept(store).Values : [], ignoreOrder: true);
     }
@@ -106,7 +106,7 @@ public sealed class KeptFileTests
         await log.FillAsync(Count, TendedStore.Length);
         await TendedStore.UntilAsync(() => Kept(store).Count >= 3, "full files are kept");
         TendedStore after = Store(store.Disk.CrashLosingUnflushed());
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
 
         await using LogEngine left = after.Open();
         PartitionLog rest = left.Topics[0].Partitions[0];
@@ -119,10 +119,10 @@ public sealed class KeptFileTests
     {
         TendedStore store = Store();
         LogEngine engine = store.Open();
-        IReadOnlyList<PartitionLog> logs = (await engine.CreateTopicAsync(TestStore.Topic, 4).Within()).Partitions;
+        IReadOnlyList<PartitionLog> logs = (await engine.CreateTopicAsync(TestStore.Topic, 4).Soon()).Partitions;
         for (int i = 0; i < 1_200; i++)
         {
-            _ = await logs[i * i % 7 % 4].AppendAsync(TestLog.Value(i, 100 + (i % 300))).Within();
+            _ = await logs[i * i % 7 % 4].AppendAsync(TestLog.Value(i, 100 + (i % 300))).Soon();
         }
 
         await TendedStore.UntilAsync(() => Kept(store).Count >= 3, "full files are kept");
@@ -139,7 +139,7 @@ public sealed class KeptFileTests
             }
         }
 
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         StoreInspection found = RandomInspection(store.Disk);
         found.Damages.ShouldBeEmpty();
         found.Opening.Refusal.ShouldBeNull();
@@ -157,11 +157,11 @@ public sealed class KeptFileTests
         const int Batches = 400;
         TendedStore store = Store();
         await using LogEngine engine = store.Open();
-        IReadOnlyList<PartitionLog> logs = (await engine.CreateTopicAsync(TestStore.Topic, 3).Within()).Partitions;
+        IReadOnlyList<PartitionLog> logs = (await engine.CreateTopicAsync(TestStore.Topic, 3).Soon()).Partitions;
         using BatchIntake intake = new();
         for (int i = 0; i < Batches * logs.Count; i++)
         {
-            _ = await logs[i % logs.Count].AppendAsync(intake.Take(StoredAsTheyCameTests.Golden("gzip"), new IntakeRules()).Batch).Within();
+            _ = await logs[i % logs.Count].AppendAsync(intake.Take(StoredAsTheyCameTests.Golden("gzip"), new IntakeRules()).Batch).Soon();
         }
 
         await TendedStore.UntilAsync(() => Kept(store).Count >= 3, "full files are kept");
@@ -177,12 +177,12 @@ public sealed class KeptFileTests
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await log.FillAsync(Count, TendedStore.Length);
         await TendedStore.UntilAsync(() => Kept(store).Count >= 3, "full files are kept");
-        await log.TrimAsync(log.End).Within();
+        await log.TrimAsync(log.End).Soon();
         await TendedStore.UntilAsync(() => Kept(store).Count == 0, "their packs go");
         await TendedStore.UntilAsync(() => JournalFiles(store.Disk) <= store.FilesMax + 1, "and the files with them");
         await log.FillAsync(Count, TendedStore.Length, first: Count);
         log.ReadAll(from: Count).Count.ShouldBe(Count);
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         engine.Failure.ShouldBeNull();
         store.Disk.OpenFiles.ShouldBe(0);
     }
@@ -192,14 +192,14 @@ public sealed class KeptFileTests
     {
         TendedStore store = Store();
         LogEngine engine = store.Open();
-        IReadOnlyList<PartitionLog> logs = (await engine.CreateTopicAsync(TestStore.Topic, 2).Within()).Partitions;
+        IReadOnlyList<PartitionLog> logs = (await engine.CreateTopicAsync(TestStore.Topic, 2).Soon()).Partitions;
         for (int i = 0; i < 2 * Count; i++)
         {
-            _ = await logs[i % 2].AppendAsync(TestLog.Value(i / 2, 1_500)).Within();
+            _ = await logs[i % 2].AppendAsync(TestLog.Value(i / 2, 1_500)).Soon();
         }
 
         await TendedStore.UntilAsync(() => Kept(store).Count >= 3, "full files are kept");
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         store.Merging = new MergeBounds(PacksMin: 2);
         engine = store.Open();
         await TendedStore.UntilAsync(() => store.Packs.Count == 1 && Kept(store).Count == 0, "one pack has it all");
@@ -208,7 +208,7 @@ public sealed class KeptFileTests
             log.ShouldHold(Count, 1_500);
         }
 
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         engine.Failure.ShouldBeNull();
         JournalFiles(store.Disk).ShouldBeLessThanOrEqualTo(store.FilesMax + 1);
     }
@@ -220,7 +220,7 @@ public sealed class KeptFileTests
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await log.FillAsync(Count, TendedStore.Length);
         await TendedStore.UntilAsync(() => Kept(store).Count >= 3, "full files are kept");
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
 
         (string pack, string file) = Kept(store).First();
         SimFileSystem disk = store.Disk.Kill();

@@ -15,7 +15,7 @@ public sealed class MergeTests
         await log.FillAsync(300, TendedStore.Length);
         await TendedStore.UntilAsync(() => store.Packs.Count <= 5, "packs are merged");
         log.ShouldHold(300, TendedStore.Length);
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         engine.Failure.ShouldBeNull();
         store.Disk.OpenFiles.ShouldBe(0);
 
@@ -30,9 +30,9 @@ public sealed class MergeTests
         TendedStore store = new() { Merging = new MergeBounds() };
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await log.FillAsync(150, TendedStore.Length);
-        (await engine.DeleteTopicAsync(TestStore.Topic).Within()).ShouldBeTrue();
+        (await engine.DeleteTopicAsync(TestStore.Topic).Soon()).ShouldBeTrue();
         await TendedStore.UntilAsync(() => store.Packs.Count == 0, "dead packs go");
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         engine.Failure.ShouldBeNull();
         store.Disk.OpenFiles.ShouldBe(0);
     }
@@ -47,7 +47,7 @@ public sealed class MergeTests
         await log.FillAsync(200, TendedStore.Length);
         await TendedStore.UntilAsync(() => store.Files.Failed.Count > 6, "packs are merged");
         log.ShouldHold(200, TendedStore.Length);
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         engine.Failure.ShouldBeNull();
 
         store.Files.Heal();
@@ -62,7 +62,7 @@ public sealed class MergeTests
         TendedStore store = new() { Merging = new MergeBounds(PacksMin: 1_000) };
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await log.FillAsync(200, TendedStore.Length);
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         string damaged = store.Packs[4];
         int packs = store.Packs.Count;
         packs.ShouldBeGreaterThan(8);
@@ -80,9 +80,9 @@ public sealed class MergeTests
         log.ReadAll(from: 200).Count.ShouldBe(100);
 
         // When all of it is dead nobody needs to read it.
-        _ = await log.TrimAsync(new Offset(200)).Within();
+        _ = await log.TrimAsync(new Offset(200)).Soon();
         await TendedStore.UntilAsync(() => !store.Packs.Contains(damaged), "a dead pack goes unread");
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         engine.Failure.ShouldBeNull();
     }
 
@@ -92,7 +92,7 @@ public sealed class MergeTests
         TendedStore store = new() { Merging = new MergeBounds(PacksMin: 1_000) };
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await log.FillAsync(200, TendedStore.Length);
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
 
         store.Merging = new MergeBounds(PacksMin: 2);
         store.Files.Fail(new FaultPlan(
@@ -105,7 +105,7 @@ public sealed class MergeTests
         await log.FillAsync(100, TendedStore.Length, first: 200);
         engine.State.ShouldBe(EngineState.Open);
         log.ShouldHold(300, TendedStore.Length);
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         engine.Failure.ShouldBeNull();
         store.Disk.OpenFiles.ShouldBe(0);
     }
@@ -121,9 +121,9 @@ public sealed class MergeTests
         await log.FillAsync(150, TendedStore.Length);
         await TendedStore.UntilAsync(() => store.Log.Lines.Any(line => line.Contains("Flushing", StringComparison.Ordinal)), "it is logged");
         log.ShouldHold(150, TendedStore.Length);
-        (await engine.DeleteTopicAsync(TestStore.Topic).Within()).ShouldBeTrue();
+        (await engine.DeleteTopicAsync(TestStore.Topic).Soon()).ShouldBeTrue();
         await TendedStore.UntilAsync(() => store.Packs.Count == 0, "dead packs go");
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         engine.Failure.ShouldBeNull();
         store.Disk.OpenFiles.ShouldBe(0);
     }
@@ -134,20 +134,20 @@ public sealed class MergeTests
         TendedStore store = new() { Merging = new MergeBounds(PacksMin: 1_000, HoleBytesMin: 1) };
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         NewEntry[] batch = [.. Enumerable.Range(0, 100).Select(i => new NewEntry(TestLog.Value(i, 200)))];
-        _ = await log.AppendAsync(batch).Within();
-        await engine.DisposeAsync().Within();
+        _ = await log.AppendAsync(batch).Soon();
+        await engine.DisposeAsync().Soon();
         engine = store.Open();
         log = engine.Topics[0].Partitions[0];
         IReadOnlyList<string> before = store.Packs;
 
         // One batch, which stays whole however little of it is alive. A second trim shows that the look after the first is over.
-        _ = await log.TrimAsync(new Offset(90)).Within();
-        Topic other = await engine.CreateTopicAsync(new TopicName("other")).Within();
+        _ = await log.TrimAsync(new Offset(90)).Soon();
+        Topic other = await engine.CreateTopicAsync(new TopicName("other")).Soon();
         await other.Partitions[0].FillAsync(60, TendedStore.Length);
         await TendedStore.UntilAsync(() => store.Packs.Count > before.Count, "the journal is packed");
         store.Packs.ShouldContain(before[0]);
         log.ReadAll(from: 90).Count.ShouldBe(10);
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         store.Packs.ShouldContain(before[0]);
         store.Files.Calls.Count(call => call.Kind == IoKind.Create && call.Path.EndsWith(".pack", StringComparison.Ordinal)).ShouldBeLessThan(10);
     }
@@ -159,14 +159,14 @@ public sealed class MergeTests
         TendedStore store = new() { Merging = new MergeBounds(PacksMin: 1_000) };
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await log.FillAsync(200, TendedStore.Length);
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         IReadOnlyList<string> before = store.Packs;
 
         store.Merging = new MergeBounds(PacksMin: 4);
         store.BytesPerSecond = Limits.BackgroundBytesPerSecondMin;
         engine = store.Open();
         await TendedStore.UntilAsync(() => store.Packs.Count > before.Count, "a merge has begun");
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         engine.Failure.ShouldBeNull();
         store.Disk.OpenFiles.ShouldBe(0);
         store.Packs.ShouldBe(before);
@@ -185,7 +185,7 @@ public sealed class MergeTests
             new LogOptions { Directory = TendedStore.Root, JournalFileBytes = Limits.JournalFileBytesMin, JournalFilesMax = 3, Merging = new MergeBounds(2, 1), Time = new Walrus.Testing.ManualTime() },
             gate,
             TestStore.DrawIdentity).Open();
-        Topic topic = await engine.CreateTopicAsync(TestStore.Topic).Within();
+        Topic topic = await engine.CreateTopicAsync(TestStore.Topic).Soon();
         await topic.Partitions[0].FillAsync(150, TendedStore.Length);
         gate.Hold();
         Task<bool> deletion = engine.DeleteTopicAsync(TestStore.Topic).AsTask();
@@ -194,9 +194,9 @@ public sealed class MergeTests
         deletion.IsCompleted.ShouldBeFalse();
         gate.List(TendedStore.Root + "/packs").ShouldNotBeEmpty();
         gate.Release();
-        (await deletion.Within()).ShouldBeTrue();
+        (await deletion.Soon()).ShouldBeTrue();
         await TendedStore.UntilAsync(() => gate.List(TendedStore.Root + "/packs").Count == 0, "dead packs go");
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         engine.Failure.ShouldBeNull();
     }
 
@@ -209,11 +209,11 @@ public sealed class MergeTests
         await log.FillAsync(30, TendedStore.Length);
         await TendedStore.UntilAsync(() => !log.Index.Layout.Packed.IsEmpty, "the first file is packed");
         WeakReference pack = ReadFirstPack(log);
-        PartitionLog other = (await engine.CreateTopicAsync(new TopicName("other")).Within()).Partitions[0];
+        PartitionLog other = (await engine.CreateTopicAsync(new TopicName("other")).Soon()).Partitions[0];
         await other.FillAsync(200, TendedStore.Length);
 
         // Merges may leave it alone beside larger ones, as they happen to come; a pack that is mostly dead is always written again.
-        _ = await log.TrimAsync(new Offset(29)).Within();
+        _ = await log.TrimAsync(new Offset(29)).Soon();
         await TendedStore.UntilAsync(
             () =>
             {
@@ -222,7 +222,7 @@ public sealed class MergeTests
             },
             "the merged pack is let go of");
         log.ReadAll(from: 29).Count.ShouldBe(1);
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
     }
 
     [MethodImpl(MethodImplOptions.NoInlining)]
@@ -241,8 +241,8 @@ public sealed class MergeTests
         for (int round = 0; round < 3; round++)
         {
             await using LogEngine filling = store.Open();
-            Topic topic = await filling.CreateTopicAsync(TestStore.Topic, Partitions).Within();
-            await Task.WhenAll(topic.Partitions.Select(log => log.FillAsync(1, 100, first: round))).Within();
+            Topic topic = await filling.CreateTopicAsync(TestStore.Topic, Partitions).Soon();
+            await Task.WhenAll(topic.Partitions.Select(log => log.FillAsync(1, 100, first: round))).Soon();
         }
 
         // What the thread that merges has allocated when it reads from a pack: the difference is what it took on the way. Others read, too, and do other things between.

@@ -37,7 +37,7 @@ public sealed class ReaderStressTests
             TestStore.DrawIdentity).Open();
         Stress stress = new(engine);
         await stress.RunAsync();
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         engine.Failure.ShouldBeNull();
         stress.Checked.ShouldBeGreaterThan(ChecksMin);
     }
@@ -54,7 +54,7 @@ public sealed class ReaderStressTests
         {
             for (int i = 0; i < TopicsMax; i++)
             {
-                _ = await engine.CreateTopicAsync(Name(i)).Within();
+                _ = await engine.CreateTopicAsync(Name(i)).Soon();
             }
 
             Task[] readers =
@@ -68,7 +68,7 @@ public sealed class ReaderStressTests
             finally
             {
                 _isOver = true;
-                await Task.WhenAll(readers).Within();
+                await Task.WhenAll(readers).Soon();
             }
 
             _wrong.ShouldBeEmpty();
@@ -90,13 +90,13 @@ public sealed class ReaderStressTests
                 PartitionLog chosen = engine.FindTopic(name)!.Partitions[0];
                 if (round % 10 == 9)
                 {
-                    (await engine.DeleteTopicAsync(name).Within()).ShouldBeTrue();
-                    _ = await engine.CreateTopicAsync(name).Within();
+                    (await engine.DeleteTopicAsync(name).Soon()).ShouldBeTrue();
+                    _ = await engine.CreateTopicAsync(name).Soon();
                 }
                 else if (round % 3 == 1)
                 {
                     long start = chosen.Start.Value;
-                    _ = await chosen.TrimAsync(new Offset(start + random.NextInt64(chosen.End.Value - start + 1))).Within();
+                    _ = await chosen.TrimAsync(new Offset(start + random.NextInt64(chosen.End.Value - start + 1))).Soon();
                 }
             }
         }
@@ -182,7 +182,7 @@ public sealed class ReaderStressTests
         private void ReadCursor(PartitionLog log, Random random)
         {
             Cursor cursor = log.GetCursor(CursorName.Shared);
-            if (cursor.ReadNextAsync(checkpoint: random.Next(2) == 0).AsTask().Within().GetAwaiter().GetResult() is { } entry)
+            if (cursor.ReadNextAsync(checkpoint: random.Next(2) == 0).AsTask().Soon().GetAwaiter().GetResult() is { } entry)
             {
                 Check(entry.Offset, entry.Value.Span);
             }

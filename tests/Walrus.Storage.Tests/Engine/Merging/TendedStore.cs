@@ -69,7 +69,7 @@ internal sealed class TendedStore
     public async Task<(LogEngine Engine, PartitionLog Log)> OpenLogAsync()
     {
         LogEngine engine = Open();
-        return (engine, (await engine.CreateTopicAsync(TestStore.Topic).Within()).Partitions[0]);
+        return (engine, (await engine.CreateTopicAsync(TestStore.Topic).Soon()).Partitions[0]);
     }
 
     /// <summary>Looks until it is so; by the clock, since the engine's threads get their turn when the machine has time, which looking all the time would take from them.</summary>

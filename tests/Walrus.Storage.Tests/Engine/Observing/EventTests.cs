@@ -17,12 +17,12 @@ public sealed class EventTests
         using TestStore store = new(kind) { FileBytes = 64 * 1024 };
         LogEngine engine = store.Open();
         Task<List<EngineEvent>> watch = CollectAsync(engine.WatchAsync());
-        Topic topic = await engine.CreateTopicAsync(TestStore.Topic, 2).Within();
-        _ = await engine.CreateTopicAsync(TestStore.Topic, 2).Within();
+        Topic topic = await engine.CreateTopicAsync(TestStore.Topic, 2).Soon();
+        _ = await engine.CreateTopicAsync(TestStore.Topic, 2).Soon();
         await topic.Partitions[1].FillAsync(150, 1000);
-        _ = await topic.Partitions[1].SealSegmentAsync(SegmentNumber.First).Within();
-        await engine.DisposeAsync().Within();
-        List<EngineEvent> events = await watch.Within();
+        _ = await topic.Partitions[1].SealSegmentAsync(SegmentNumber.First).Soon();
+        await engine.DisposeAsync().Soon();
+        List<EngineEvent> events = await watch.Soon();
 
         events[0].ShouldBe(new EngineEvent.Opened(engine.Recovery) { Time = store.Time.GetUtcNow() });
         events.OfType<EngineEvent.TopicCreated>().ShouldHaveSingleItem().ShouldSatisfyAllConditions(
@@ -62,9 +62,9 @@ public sealed class EventTests
         using LogEngine engine = new EngineOpener(Options(), disk, TestStore.DrawIdentity).Open();
         engine.Recovery.BytesCut.ShouldBeGreaterThan(0);
         await using IAsyncEnumerator<EngineEvent> events = engine.WatchAsync().GetAsyncEnumerator();
-        (await events.MoveNextAsync().Within()).ShouldBeTrue();
+        (await events.MoveNextAsync().Soon()).ShouldBeTrue();
         events.Current.ShouldBeOfType<EngineEvent.Opened>();
-        (await events.MoveNextAsync().Within()).ShouldBeTrue();
+        (await events.MoveNextAsync().Soon()).ShouldBeTrue();
         EngineEvent.TailCut cut = events.Current.ShouldBeOfType<EngineEvent.TailCut>();
         cut.Bytes.ShouldBe(engine.Recovery.BytesCut);
         (cut.Path, cut.Position).ShouldBe(engine.Recovery.CutAt!.Value);
@@ -88,15 +88,15 @@ public sealed class EventTests
         Task<bool> first = watch.MoveNextAsync().AsTask();
         events.Watched.ShouldBeSameAs(events);
         events.Raise(Numbered(0));
-        (await first.Within()).ShouldBeTrue();
+        (await first.Soon()).ShouldBeTrue();
         for (int i = 1; i <= Limits.EventsPerWatcherMax + 10; i++)
         {
             events.Raise(Numbered(i));
         }
 
-        (await watch.MoveNextAsync().Within()).ShouldBeTrue();
+        (await watch.MoveNextAsync().Soon()).ShouldBeTrue();
         watch.Current.ShouldBeOfType<EngineEvent.EventsDropped>().Count.ShouldBe(10);
-        (await watch.MoveNextAsync().Within()).ShouldBeTrue();
+        (await watch.MoveNextAsync().Soon()).ShouldBeTrue();
         watch.Current.ShouldBeOfType<EngineEvent.JournalRolled>().Generation.ShouldBe(11);
         await watch.DisposeAsync();
         events.Watched.ShouldBeNull("nobody watches any more");
@@ -114,11 +114,11 @@ public sealed class EventTests
         Task<List<EngineEvent>> cancelled = CollectAsync(engine.WatchAsync(stop.Token));
         Task<List<EngineEvent>> other = CollectAsync(engine.WatchAsync());
         await stop.CancelAsync();
-        await Should.ThrowAsync<OperationCanceledException>(() => cancelled.Within());
-        _ = await engine.CreateTopicAsync(TestStore.Topic).Within();
-        await engine.DisposeAsync().Within();
-        (await other.Within()).OfType<EngineEvent.TopicCreated>().ShouldHaveSingleItem();
-        (await CollectAsync(engine.WatchAsync()).Within()).ShouldHaveSingleItem().ShouldBeOfType<EngineEvent.Opened>();
+        await Should.ThrowAsync<OperationCanceledException>(() => cancelled.Soon());
+        _ = await engine.CreateTopicAsync(TestStore.Topic).Soon();
+        await engine.DisposeAsync().Soon();
+        (await other.Soon()).OfType<EngineEvent.TopicCreated>().ShouldHaveSingleItem();
+        (await CollectAsync(engine.WatchAsync()).Soon()).ShouldHaveSingleItem().ShouldBeOfType<EngineEvent.Opened>();
     }
 
     [Fact]
@@ -130,9 +130,9 @@ public sealed class EventTests
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         Task<List<EngineEvent>> watch = CollectAsync(engine.WatchAsync());
         faults.Fail(new FaultPlan(InjectedFault.InputOutput, 1, Persistent: true, call => call.Kind is IoKind.Flush));
-        await Should.ThrowAsync<StorageException>(async () => await log.AppendAsync("x"u8).Within());
-        await engine.DisposeAsync().Within();
-        (await watch.Within()).OfType<EngineEvent.Failed>().ShouldHaveSingleItem().Cause.ShouldBeSameAs(engine.Failure);
+        await Should.ThrowAsync<StorageException>(async () => await log.AppendAsync("x"u8).Soon());
+        await engine.DisposeAsync().Soon();
+        (await watch.Soon()).OfType<EngineEvent.Failed>().ShouldHaveSingleItem().Cause.ShouldBeSameAs(engine.Failure);
     }
 
     /// <summary>The last byte of a file that is not zero.</summary>

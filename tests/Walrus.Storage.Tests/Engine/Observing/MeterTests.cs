@@ -84,7 +84,7 @@ public sealed class MeterTests
         ActivitySource.AddActivityListener(listener);
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await log.FillAsync(150, 1000);
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
 
         Activity open = ended.Where(each => each.OperationName == "walrus.storage.open").ShouldHaveSingleItem();
         open.GetTagItem("walrus.recovery.clean").ShouldBe(true);

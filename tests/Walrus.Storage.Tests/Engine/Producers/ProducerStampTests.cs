@@ -27,7 +27,7 @@ public sealed class ProducerStampTests
                 }
             }
 
-            _ = await Task.WhenAll(appends).Within();
+            _ = await Task.WhenAll(appends).Soon();
             Check(log, 100);
         }
     }
@@ -38,8 +38,8 @@ public sealed class ProducerStampTests
         using TestStore store = new(PlaceKind.Simulated);
         GateFileSystem gate = new(store.Place.Files);
         await using LogEngine engine = new EngineOpener(store.Options(), gate, TestStore.DrawIdentity).Open();
-        PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Within()).Partitions[0];
-        PartitionLog other = (await engine.CreateTopicAsync(new TopicName("other")).Within()).Partitions[0];
+        PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Soon()).Partitions[0];
+        PartitionLog other = (await engine.CreateTopicAsync(new TopicName("other")).Soon()).Partitions[0];
         gate.Hold();
         List<Task> appends = [other.AppendAsync("held"u8).AsTask()];
         await gate.WaitForFlushAsync();
@@ -48,7 +48,7 @@ public sealed class ProducerStampTests
         appends.Add(log.AppendAsync([Entry("c")], Stamp(1, 7)).AsTask());
         appends.Add(log.AppendAsync([Entry("d")], Stamp(1, 8) with { Epoch = new ProducerEpoch(2) }).AsTask());
         gate.Release();
-        await Task.WhenAll(appends).Within();
+        await Task.WhenAll(appends).Soon();
         Summaries(log, Offset.Zero).Select(batch => (batch.First.Value, batch.Count, batch.Producer)).ShouldBe(
         [
             (0, 2, Stamp(1, 0)),
@@ -70,7 +70,7 @@ public sealed class ProducerStampTests
             string filler = new('x', 1_000);
             for (int round = 0; round < 100; round++)
             {
-                _ = await log.AppendAsync([Entry(filler), Entry(filler)], Stamp(1, round * 2)).Within();
+                _ = await log.AppendAsync([Entry(filler), Entry(filler)], Stamp(1, round * 2)).Soon();
             }
 
             BatchSummary middle = Summaries(log, new Offset(7))[0];
@@ -78,7 +78,7 @@ public sealed class ProducerStampTests
             for (Offset at = Offset.Zero; at < log.End;)
             {
                 using BatchReadResult read = log.ReadBatches(at, 10_000, Visibility.Written);
-                _ = await replica.AppendReplicaAsync(at, read.Batches.Span).Within();
+                _ = await replica.AppendReplicaAsync(at, read.Batches.Span).Soon();
                 at = read.Next;
             }
 

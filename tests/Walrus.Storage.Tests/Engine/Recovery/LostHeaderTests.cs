@@ -25,7 +25,7 @@ public sealed class LostHeaderTests
 
         // The power cut: the new file's header is lost, its records are not.
         SimFileSystem cut = disk.Kill();
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         string path = PathOf(cut, generation: 2);
         byte[] stale = Read(cut, path);
         stale.AsSpan(0, JournalFileHeader.Bytes).Clear();
@@ -34,9 +34,9 @@ public sealed class LostHeaderTests
         (LogEngine after, PartitionLog recovered, ManualTime _) = await OpenWithoutPackingAsync(cut, filesMax: 2);
         int end = (int)recovered.End.Value;
         end.ShouldBe(first - 1, "the entries of the second generation are lost");
-        _ = await recovered.AppendAsync(TestLog.Value(end, Length)).Within();
+        _ = await recovered.AppendAsync(TestLog.Value(end, Length)).Soon();
         SimFileSystem killed = cut.Kill();
-        await after.DisposeAsync().Within();
+        await after.DisposeAsync().Soon();
 
         await using LogEngine last = Opener(killed, filesMax: 2).Open();
         last.Topics[0].Partitions[0].ShouldHold(end + 1, Length);
@@ -50,7 +50,7 @@ public sealed class LostHeaderTests
         int count = await FillUntilGenerationAsync(disk, log, time, generation: 3);
         SimFileSystem live = disk.Kill();
         SimFileSystem cut = disk.CrashLosingUnflushed();
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
 
         // All that was not flushed is lost but for the newest file, of which all survives.
         string path = PathOf(live, generation: 3);
@@ -72,11 +72,11 @@ public sealed class LostHeaderTests
         SimFileSystem disk = new();
         (LogEngine engine, PartitionLog log, ManualTime time) = await OpenWithoutPackingAsync(disk, filesMax: 5);
         int durable = await FillUntilGenerationAsync(disk, log, time, generation: 1);
-        await engine.FlushAsync().Within();
+        await engine.FlushAsync().Soon();
         _ = await FillUntilGenerationAsync(disk, log, time, generation: 4, first: durable);
         SimFileSystem live = disk.Kill();
         SimFileSystem cut = disk.CrashLosingUnflushed();
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         string newest = PathOf(live, generation: 4);
         Overwrite(cut, newest, Read(live, newest));
 
@@ -88,7 +88,7 @@ public sealed class LostHeaderTests
             power.CutIn(calls);
             try
             {
-                await Opener(power, filesMax: 5).Open().DisposeAsync().Within();
+                await Opener(power, filesMax: 5).Open().DisposeAsync().Soon();
                 isInterrupted = power.IsOff;
             }
             catch (StorageException fault) when (power.IsOff)
@@ -122,7 +122,7 @@ public sealed class LostHeaderTests
             InjectedFault.DiskFull, 1, Persistent: true, call => call.Kind == IoKind.Create && call.Path.EndsWith(".pack", StringComparison.Ordinal)));
         ManualTime time = new();
         LogEngine engine = Opener(files, filesMax, time).Open();
-        Topic topic = await engine.CreateTopicAsync(TestStore.Topic).Within();
+        Topic topic = await engine.CreateTopicAsync(TestStore.Topic).Soon();
         topic.Partitions[0].UsesDiskReserve = true;
         return (engine, topic.Partitions[0], time);
     }
@@ -150,7 +150,7 @@ public sealed class LostHeaderTests
         {
             try
             {
-                return await log.AppendAsync(TestLog.Value(number, Length)).Within();
+                return await log.AppendAsync(TestLog.Value(number, Length)).Soon();
             }
             catch (StorageException e) when (e.IsTransient)
             {

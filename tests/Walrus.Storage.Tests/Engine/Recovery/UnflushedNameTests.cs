@@ -19,13 +19,13 @@ public sealed class UnflushedNameTests
             isRenamed |= call.Kind == IoKind.Rename;
             return false;
         }));
-        await first.Open().DisposeAsync().Within();
+        await first.Open().DisposeAsync().Soon();
 
         TendedStore second = new(killed.ShouldNotBeNull());
         (LogEngine engine, PartitionLog log) = await second.OpenLogAsync();
         await log.FillAsync(3, TendedStore.Length);
         TendedStore third = new(second.Disk.CrashLosingUnflushed());
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
 
         await using LogEngine left = third.Open();
         left.FindTopic(TestStore.Topic).ShouldNotBeNull().Partitions[0].ShouldHold(3, TendedStore.Length);
@@ -38,9 +38,9 @@ public sealed class UnflushedNameTests
     public async Task Open_FoldersThatAreThere_FlushesTheirNames(string directory)
     {
         TendedStore store = new() { Directory = directory };
-        await store.Open().DisposeAsync().Within();
+        await store.Open().DisposeAsync().Soon();
         int before = store.Files.CallCount;
-        await store.Open().DisposeAsync().Within();
+        await store.Open().DisposeAsync().Soon();
         string[] flushed = [.. store.Files.Calls.Skip(before).Where(call => call.Kind == IoKind.FlushDirectory).Select(call => call.Path)];
         flushed.ShouldContain(TendedStore.Root);
         flushed.ShouldContain("/", "the root's own name stands there");

@@ -21,15 +21,15 @@ public sealed class ReplicaTests
         (LogEngine to, PartitionLog replica) = await target.OpenLogAsync();
         for (int i = 0; i < 300; i += 3)
         {
-            _ = await log.AppendAsync(CutTests.Batch(i, 3)).Within();
+            _ = await log.AppendAsync(CutTests.Batch(i, 3)).Soon();
         }
 
         await CopyAsync(log, replica, bytesMax: 20_000);
         replica.ShouldHold(300, Length);
         replica.DurableEnd.ShouldBe(log.End);
         using TestStore killed = target.AfterKill();
-        await from.DisposeAsync().Within();
-        await to.DisposeAsync().Within();
+        await from.DisposeAsync().Soon();
+        await to.DisposeAsync().Soon();
         foreach (TestStore again in (TestStore[])[target, killed])
         {
             (LogEngine reopened, PartitionLog restored) = await again.OpenLogAsync();
@@ -47,8 +47,8 @@ public sealed class ReplicaTests
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await using (engine)
         {
-            _ = await log.AppendAsync(Samples.GoldenEntries.ToArray()).Within();
-            _ = await log.AppendAsync(Samples.GoldenEntries.ToArray()).Within();
+            _ = await log.AppendAsync(Samples.GoldenEntries.ToArray()).Soon();
+            _ = await log.AppendAsync(Samples.GoldenEntries.ToArray()).Soon();
             byte[] golden = [.. At(Samples.GoldenBatch(), 0), .. At(Samples.GoldenBatch(), 3)];
             using BatchReadResult read = log.ReadBatches(Offset.Zero, 1 << 20, Visibility.Durable);
             (read.Outcome, read.From, read.Next, read.Start, read.End).ShouldBe((ReadOutcome.Entries, Offset.Zero, new Offset(6), Offset.Zero, new Offset(6)));
@@ -74,10 +74,10 @@ public sealed class ReplicaTests
         NewEntry[] entries = [.. Samples.GoldenEntries, .. CutTests.Batch(3, 7)];
         foreach (NewEntry entry in entries)
         {
-            _ = await log.AppendAsync([entry]).Within();
+            _ = await log.AppendAsync([entry]).Soon();
         }
 
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         (engine, log) = await source.OpenLogAsync();
         await using (engine)
         {
@@ -85,7 +85,7 @@ public sealed class ReplicaTests
             await using LogEngine to = target.Open();
             for (int at = 0; at < entries.Length; at++)
             {
-                PartitionLog replica = (await to.CreateTopicAsync(new TopicName($"from-{at}"), new Offset(at)).Within()).Partitions[0];
+                PartitionLog replica = (await to.CreateTopicAsync(new TopicName($"from-{at}"), new Offset(at)).Soon()).Partitions[0];
                 await CopyAsync(log, replica, bytesMax: 1);
                 replica.End.ShouldBe(log.End);
                 for (int i = at; i < entries.Length; i++)
@@ -105,10 +105,10 @@ public sealed class ReplicaTests
     {
         using TestStore source = new(kind);
         (LogEngine engine, PartitionLog log) = await source.OpenLogAsync();
-        _ = await log.AppendAsync(CutTests.Batch(0, 10)).Within();
-        _ = await log.AppendAsync(CutTests.Batch(10, 10)).Within();
-        _ = await log.CutAsync(new Offset(15)).Within();
-        _ = await log.AppendAsync(CutTests.Other(15, 5)).Within();
+        _ = await log.AppendAsync(CutTests.Batch(0, 10)).Soon();
+        _ = await log.AppendAsync(CutTests.Batch(10, 10)).Soon();
+        _ = await log.CutAsync(new Offset(15)).Soon();
+        _ = await log.AppendAsync(CutTests.Other(15, 5)).Soon();
         for (int round = 0; round < 2; round++)
         {
             using TestStore target = new(kind);
@@ -120,11 +120,11 @@ public sealed class ReplicaTests
             }
 
             // Once from the journal, once from packs.
-            await engine.DisposeAsync().Within();
+            await engine.DisposeAsync().Soon();
             (engine, log) = await source.OpenLogAsync();
         }
 
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
     }
 
     [Fact]
@@ -135,12 +135,12 @@ public sealed class ReplicaTests
         await using (engine)
         {
             byte[] first = At(Samples.GoldenBatch(), 0);
-            (await log.AppendReplicaAsync(Offset.Zero, first).Within()).ShouldBe(new ReplicaAppendResult(ReplicaAppendOutcome.Appended, new Offset(3), Durability.Disk));
-            ReplicaAppendResult again = await log.AppendReplicaAsync(Offset.Zero, first).Within();
+            (await log.AppendReplicaAsync(Offset.Zero, first).Soon()).ShouldBe(new ReplicaAppendResult(ReplicaAppendOutcome.Appended, new Offset(3), Durability.Disk));
+            ReplicaAppendResult again = await log.AppendReplicaAsync(Offset.Zero, first).Soon();
             (again.Outcome, again.End).ShouldBe((ReplicaAppendOutcome.WrongOffset, new Offset(3)));
-            ReplicaAppendResult gap = await log.AppendReplicaAsync(new Offset(5), At(first, 5)).Within();
+            ReplicaAppendResult gap = await log.AppendReplicaAsync(new Offset(5), At(first, 5)).Soon();
             (gap.Outcome, gap.End).ShouldBe((ReplicaAppendOutcome.WrongOffset, new Offset(3)));
-            ReplicaAppendResult mismatched = await log.AppendReplicaAsync(new Offset(3), At(first, 4)).Within();
+            ReplicaAppendResult mismatched = await log.AppendReplicaAsync(new Offset(3), At(first, 4)).Soon();
             (mismatched.Outcome, mismatched.End).ShouldBe((ReplicaAppendOutcome.WrongOffset, new Offset(3)));
             log.AppendReplica(new Offset(3), At(first, 3)).End.ShouldBe(new Offset(6));
             log.Statistics.Entries.ShouldBe(6);
@@ -153,8 +153,8 @@ public sealed class ReplicaTests
         using TestStore store = new(PlaceKind.Simulated);
         GateFileSystem gate = new(store.Place.Files);
         await using LogEngine engine = new EngineOpener(store.Options(), gate, TestStore.DrawIdentity).Open();
-        PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Within()).Partitions[0];
-        PartitionLog other = (await engine.CreateTopicAsync(new TopicName("other")).Within()).Partitions[0];
+        PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Soon()).Partitions[0];
+        PartitionLog other = (await engine.CreateTopicAsync(new TopicName("other")).Soon()).Partitions[0];
         await log.FillAsync(10, Length);
         byte[] batch = At(Samples.GoldenBatch(), 7);
         gate.Hold();
@@ -165,10 +165,10 @@ public sealed class ReplicaTests
         Task<ReplicaAppendResult> first = log.AppendReplicaAsync(new Offset(7), batch).AsTask();
         Task<ReplicaAppendResult> second = log.AppendReplicaAsync(new Offset(10), At(batch, 10)).AsTask();
         gate.Release();
-        _ = await held.Within();
-        (await cut.Within()).Removed.ShouldBe(3);
-        (await first.Within()).End.ShouldBe(new Offset(10));
-        (await second.Within()).End.ShouldBe(new Offset(13));
+        _ = await held.Soon();
+        (await cut.Soon()).Removed.ShouldBe(3);
+        (await first.Soon()).End.ShouldBe(new Offset(10));
+        (await second.Soon()).End.ShouldBe(new Offset(13));
         gate.Flushes.ShouldBe(before + 1);
         log.DurableEnd.ShouldBe(new Offset(13));
     }
@@ -193,7 +193,7 @@ public sealed class ReplicaTests
 
                 try
                 {
-                    (await log.AppendReplicaAsync(Offset.Zero, bad).Within()).Outcome.ShouldBe(ReplicaAppendOutcome.WrongOffset, $"bit {bit}");
+                    (await log.AppendReplicaAsync(Offset.Zero, bad).Soon()).Outcome.ShouldBe(ReplicaAppendOutcome.WrongOffset, $"bit {bit}");
                 }
                 catch (BatchRefusedException refused)
                 {
@@ -232,11 +232,11 @@ public sealed class ReplicaTests
             log.End.ShouldBe(Offset.Zero);
 
             byte[] many = [.. Enumerable.Range(0, 400).SelectMany(i => At(good, i * 3))];
-            await Should.ThrowAsync<EntryTooLargeException>(async () => await log.AppendReplicaAsync(Offset.Zero, many).Within());
+            await Should.ThrowAsync<EntryTooLargeException>(async () => await log.AppendReplicaAsync(Offset.Zero, many).Soon());
             log.End.ShouldBe(Offset.Zero);
-            (await log.AppendReplicaAsync(Offset.Zero, many.AsSpan(0, 200 * good.Length)).Within()).End.ShouldBe(new Offset(600));
-            _ = await engine.DeleteTopicAsync(TestStore.Topic).Within();
-            await Should.ThrowAsync<TopicDeletedException>(async () => await log.AppendReplicaAsync(new Offset(600), At(good, 600)).Within());
+            (await log.AppendReplicaAsync(Offset.Zero, many.AsSpan(0, 200 * good.Length)).Soon()).End.ShouldBe(new Offset(600));
+            _ = await engine.DeleteTopicAsync(TestStore.Topic).Soon();
+            await Should.ThrowAsync<TopicDeletedException>(async () => await log.AppendReplicaAsync(new Offset(600), At(good, 600)).Soon());
 
             BatchRefusedException Refused(byte[] bytes) => Should.Throw<BatchRefusedException>(() => log.AppendReplica(Offset.Zero, bytes));
         }
@@ -294,7 +294,7 @@ public sealed class ReplicaTests
         {
             using BatchReadResult read = from.ReadBatches(to.End, bytesMax, Visibility.Durable);
             read.Outcome.ShouldBe(ReadOutcome.Entries);
-            ReplicaAppendResult result = await to.AppendReplicaAsync(read.From, read.Batches.Span).Within();
+            ReplicaAppendResult result = await to.AppendReplicaAsync(read.From, read.Batches.Span).Soon();
             (result.Outcome, result.End).ShouldBe((ReplicaAppendOutcome.Appended, read.Next));
         }
     }

@@ -23,7 +23,7 @@ public sealed class ClockTests
         store.Time.JumpWallClock(-Year);
         store.Time.Stall(Week + TimeSpan.FromMinutes(1));
         await GoesAsync(store, log, 25);
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
     }
 
     [Fact]
@@ -31,7 +31,7 @@ public sealed class ClockTests
     {
         TendedStore store = new();
         (LogEngine engine, _) = await BeginAsync(store);
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
 
         store.Time.JumpWallClock(Year);
         engine = store.Open();
@@ -46,12 +46,12 @@ public sealed class ClockTests
 
         // What was written in that hour is no year younger than it is, also after the next start.
         await log.FillAsync(1, TendedStore.Length, first: 15);
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         engine = store.Open();
         log = engine.Topics[0].Partitions[0];
         store.Time.Stall(Week + TimeSpan.FromHours(1));
         await GoesAsync(store, log, 16);
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
     }
 
     [Fact]
@@ -59,7 +59,7 @@ public sealed class ClockTests
     {
         TendedStore store = new();
         (LogEngine engine, _) = await BeginAsync(store);
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
 
         store.Time.Stall(2 * Week);
         engine = store.Open();
@@ -70,7 +70,7 @@ public sealed class ClockTests
         store.Time.Stall(TimeSpan.FromMinutes(2));
         await GoesAsync(store, log, 10);
         await StaysAsync(store, engine, log, 10);
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
     }
 
     [Fact]
@@ -79,7 +79,7 @@ public sealed class ClockTests
         TendedStore store = new();
         store.Time.JumpWallClock(Year);
         (LogEngine engine, _) = await BeginAsync(store);
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
 
         store.Time.JumpWallClock(-Year);
         engine = store.Open();
@@ -89,7 +89,7 @@ public sealed class ClockTests
         await StaysAsync(store, engine, log, 0);
         store.Time.Stall(TimeSpan.FromHours(1));
         await GoesAsync(store, log, 10);
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
     }
 
     /// <summary>Days of traffic with a start each day: what is a week old goes, through checkpoints, packs and merges, and what is younger does not.</summary>
@@ -98,7 +98,7 @@ public sealed class ClockTests
     {
         TendedStore store = new();
         (LogEngine engine, _) = await BeginAsync(store);
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         for (int day = 1; day < 15; day++)
         {
             store.Time.Stall(TimeSpan.FromHours(23));
@@ -107,7 +107,7 @@ public sealed class ClockTests
             store.Time.Stall(TimeSpan.FromHours(1));
             await log.FillAsync(10, TendedStore.Length, first: 10 * day);
             await GoesAsync(store, log, Math.Max(0, day - 7) * 10L);
-            await engine.DisposeAsync().Within();
+            await engine.DisposeAsync().Soon();
             engine.Failure.ShouldBeNull();
         }
     }
@@ -122,17 +122,17 @@ public sealed class ClockTests
         store.Time.Stall(TimeSpan.FromDays(3));
         TendedStore other = new() { FileBytes = 8 * Limits.JournalFileBytesMin };
         (LogEngine second, PartitionLog copy) = await other.OpenLogAsync();
-        await second.SetRetentionAsync(second.Topics[0], new RetentionPolicy { AgeMax = Week }).Within();
+        await second.SetRetentionAsync(second.Topics[0], new RetentionPolicy { AgeMax = Week }).Soon();
         while (copy.End < log.End)
         {
             using BatchReadResult read = log.ReadBatches(copy.End, 10_000, Visibility.Durable);
             ReplicaOrigin origin = new() { Ages = log.AgesOf(copy.End, log.End) };
-            (await copy.AppendReplicaAsync(copy.End, read.Batches.Span, origin).Within()).Outcome.ShouldBe(ReplicaAppendOutcome.Appended);
+            (await copy.AppendReplicaAsync(copy.End, read.Batches.Span, origin).Soon()).Outcome.ShouldBe(ReplicaAppendOutcome.Appended);
         }
 
         await copy.FillAsync(10, TendedStore.Length, first: 20);
         await StaysAsync(other, second, copy, 0);
-        await second.DisposeAsync().Within();
+        await second.DisposeAsync().Soon();
         second = other.Open();
         copy = second.Topics[0].Partitions[0];
         other.Time.Stall(TimeSpan.FromDays(1) + TimeSpan.FromHours(1));
@@ -141,14 +141,14 @@ public sealed class ClockTests
         await GoesAsync(other, copy, 20);
         other.Time.Stall(TimeSpan.FromDays(3));
         await GoesAsync(other, copy, 30);
-        await second.DisposeAsync().Within();
-        await engine.DisposeAsync().Within();
+        await second.DisposeAsync().Soon();
+        await engine.DisposeAsync().Soon();
     }
 
     private static async Task<(LogEngine Engine, PartitionLog Log)> BeginAsync(TendedStore store)
     {
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
-        await engine.SetRetentionAsync(engine.Topics[0], new RetentionPolicy { AgeMax = Week }).Within();
+        await engine.SetRetentionAsync(engine.Topics[0], new RetentionPolicy { AgeMax = Week }).Soon();
         await log.FillAsync(10, TendedStore.Length);
         return (engine, log);
     }
@@ -163,8 +163,8 @@ public sealed class ClockTests
     /// <summary>Another topic, which keeps only its last entry, tells that there was a look.</summary>
     private static async Task StaysAsync(TendedStore store, LogEngine engine, PartitionLog log, long start)
     {
-        Topic looked = engine.FindTopic(new TopicName("zz")) ?? await engine.CreateTopicAsync(new TopicName("zz")).Within();
-        await engine.SetRetentionAsync(looked, new RetentionPolicy { BytesMax = 1 }).Within();
+        Topic looked = engine.FindTopic(new TopicName("zz")) ?? await engine.CreateTopicAsync(new TopicName("zz")).Soon();
+        await engine.SetRetentionAsync(looked, new RetentionPolicy { BytesMax = 1 }).Soon();
         await looked.Partitions[0].FillAsync(2, 10);
         store.Time.Advance(Limits.RetentionIntervalMin);
         await TendedStore.UntilAsync(() => looked.Partitions[0].Start.Value >= looked.Partitions[0].End.Value - 1, "there was a look");

@@ -16,14 +16,14 @@ public sealed class ValueTests
         LogEngine engine = store.Open();
         engine.FindValue(State).ShouldBeNull();
         engine.Values.ShouldBeEmpty();
-        await engine.SetValueAsync(State, TestLog.Bytes("one")).Within();
-        await engine.SetValueAsync(Identity, TestLog.Bytes("me")).Within();
-        await engine.SetValueAsync(State, TestLog.Bytes("two")).Within();
+        await engine.SetValueAsync(State, TestLog.Bytes("one")).Soon();
+        await engine.SetValueAsync(Identity, TestLog.Bytes("me")).Soon();
+        await engine.SetValueAsync(State, TestLog.Bytes("two")).Soon();
         engine.SetValue(new ValueName("gone"), "x"u8);
         engine.SetValue(new ValueName("gone"), default);
         Check(engine);
         using TestStore killed = store.AfterKill();
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         foreach (TestStore again in (TestStore[])[store, killed])
         {
             await using LogEngine reopened = again.Open();
@@ -45,13 +45,13 @@ public sealed class ValueTests
         using TestStore store = new(kind) { FileBytes = 64 * 1024, FilesMax = 2 };
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         byte[] large = TestLog.Value(7, Limits.ValueBytesMax);
-        await engine.SetValueAsync(State, large).Within();
-        await engine.SetValueAsync(Identity, TestLog.Bytes("me")).Within();
+        await engine.SetValueAsync(State, large).Soon();
+        await engine.SetValueAsync(Identity, TestLog.Bytes("me")).Soon();
         await log.FillAsync(300, 800);
         engine.FindValue(State)!.Value.ToArray().ShouldBe(large);
-        await engine.SetValueAsync(Identity, default).Within();
+        await engine.SetValueAsync(Identity, default).Soon();
         await log.FillAsync(300, 800, first: 300);
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         await using LogEngine again = store.Open();
         again.FindValue(State)!.Value.ToArray().ShouldBe(large);
         again.FindValue(Identity).ShouldBeNull("it was removed");
@@ -65,7 +65,7 @@ public sealed class ValueTests
         byte[] bytes = TestLog.Bytes("one");
         ValueTask set = engine.SetValueAsync(State, bytes);
         bytes[0] = (byte)'x';
-        await set.Within();
+        await set.Soon();
         engine.FindValue(State)!.Value.ToArray().ShouldBe(TestLog.Bytes("one"));
     }
 
@@ -78,11 +78,11 @@ public sealed class ValueTests
         int before = gate.Flushes;
         for (int i = 0; i < 20; i++)
         {
-            await engine.SetValueAsync(State, TestLog.Value(i, 8), Durability.Kernel).Within();
+            await engine.SetValueAsync(State, TestLog.Value(i, 8), Durability.Kernel).Soon();
         }
 
         gate.Flushes.ShouldBe(before);
-        await engine.SetValueAsync(State, TestLog.Bytes("durable")).Within();
+        await engine.SetValueAsync(State, TestLog.Bytes("durable")).Soon();
         gate.Flushes.ShouldBe(before + 1);
     }
 
@@ -99,12 +99,12 @@ public sealed class ValueTests
             _ = engine.SetValueAsync(new ValueName($"v{i}"), TestLog.Value(i, 16), Durability.Kernel).AsTask();
         }
 
-        await engine.FlushAsync().Within();
+        await engine.FlushAsync().Soon();
         (await Should.ThrowAsync<TooManyValuesException>(async () => await engine.SetValueAsync(State, new byte[1]))).Name.ShouldBe(State);
         engine.FindValue(State).ShouldBeNull();
-        await engine.SetValueAsync(new ValueName("v0"), TestLog.Bytes("changed")).Within();
-        await engine.SetValueAsync(new ValueName("v1"), default).Within();
-        await engine.SetValueAsync(State, new byte[1]).Within();
+        await engine.SetValueAsync(new ValueName("v0"), TestLog.Bytes("changed")).Soon();
+        await engine.SetValueAsync(new ValueName("v1"), default).Soon();
+        await engine.SetValueAsync(State, new byte[1]).Soon();
         engine.Values.Count.ShouldBe(Limits.ValuesMax);
     }
 
@@ -118,14 +118,14 @@ public sealed class ValueTests
         {
             for (; taken < Limits.ValuesMax; taken++)
             {
-                await engine.SetValueAsync(new ValueName($"v{taken}"), TestLog.Value(taken, Limits.ValueBytesMax)).Within();
+                await engine.SetValueAsync(new ValueName($"v{taken}"), TestLog.Value(taken, Limits.ValueBytesMax)).Soon();
             }
         });
         taken.ShouldBeInRange(2, 4);
-        await engine.SetValueAsync(new ValueName("v0"), default).Within();
-        await engine.SetValueAsync(new ValueName("v0"), TestLog.Value(0, Limits.ValueBytesMax)).Within();
+        await engine.SetValueAsync(new ValueName("v0"), default).Soon();
+        await engine.SetValueAsync(new ValueName("v0"), TestLog.Value(0, Limits.ValueBytesMax)).Soon();
         await log.FillAsync(200, 800);
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         await using LogEngine again = store.Open();
         again.Values.Count.ShouldBe(taken);
         for (int i = 0; i < taken; i++)
@@ -139,7 +139,7 @@ public sealed class ValueTests
     {
         using TestStore store = new(PlaceKind.Simulated);
         LogEngine engine = store.Open();
-        await engine.DisposeAsync().Within();
+        await engine.DisposeAsync().Soon();
         await Should.ThrowAsync<ObjectDisposedException>(async () => await engine.SetValueAsync(State, new byte[1]));
     }
 }
