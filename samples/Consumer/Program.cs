@@ -1,4 +1,4 @@
-// The block in docs/engine.md is this file between the two marks; a test compares them and runs it.
+// The manual shows the lines between the two markers. A test compares and runs them.
 // <readme>
 using System.Text;
 using Walrus;
@@ -7,14 +7,14 @@ using Walrus.Storage;
 LogOptions options = new()
 {
     Directory = "jobs-log",
-    Fsync = FsyncSchedule.Every(TimeSpan.FromMilliseconds(200)),   // a power cut may take the last 200 ms, a killed process takes nothing
-    Consistency = ConsistencyMode.AtLeastOnce(persistEvery: 100),  // after a crash, at most 100 jobs come again
+    Fsync = FsyncSchedule.Every(TimeSpan.FromMilliseconds(200)),   // A power failure can lose the last 200 ms.
+    Consistency = ConsistencyMode.AtLeastOnce(persistEvery: 100),  // A crash redelivers at most 100 jobs.
 };
 await using LogEngine engine = await LogEngine.OpenAsync(options);
 PartitionLog jobs = (await engine.CreateTopicAsync(new TopicName("jobs"))).Partitions[0];
 
-Task watcher = FollowAsync(jobs, from: jobs.End, count: 3);        // sees entries as they come, and moves no cursor
-await jobs.AppendAsync([Job("wash"), Job("iron"), Job("fold")]);   // one batch: all or nothing
+Task watcher = FollowAsync(jobs, from: jobs.End, count: 3);        // Tails the log without a cursor.
+await jobs.AppendAsync([Job("wash"), Job("iron"), Job("fold")]);   // One atomic batch.
 await watcher;
 
 Cursor worker = jobs.GetCursor(new CursorName("worker"));
@@ -23,10 +23,10 @@ while (true)
     using ReadResult batch = await worker.ReadBatchAsync(bytesMax: 64 * 1024);
     if (batch.Outcome == ReadOutcome.EndOfLog)
     {
-        break;                                                     // or wait for more: jobs.WaitForAsync, worker.ConsumeAsync
+        break;                                                     // worker.ConsumeAsync would wait for more.
     }
 
-    foreach (EntryView job in batch.Entries)                       // lent, not copied; done with all of them before the next read
+    foreach (EntryView job in batch.Entries)                       // Valid until the batch is disposed.
     {
         Console.WriteLine($"job {job.Offset}: {Encoding.UTF8.GetString(job.Value)}");
     }

@@ -1,9 +1,9 @@
-// The block in the README is this file between the two marks; a test compares them and runs it.
+// The manual shows the lines between the two markers. A test compares and runs them.
 // <readme>
 using Confluent.Kafka;
 using Walrus.Broker;
 
-await using WalrusBroker broker = await WalrusBroker.StartAsync();   // free ports, a folder that goes with it
+await using WalrusBroker broker = await WalrusBroker.StartAsync();   // Uses free ports and a temporary directory.
 
 ClientConfig walrus = new() { BootstrapServers = broker.Address };
 using IProducer<Null, string> producer = new ProducerBuilder<Null, string>(walrus).Build();

@@ -1,4 +1,4 @@
-// The block in the README is this file between the two marks; a test compares them and runs it against a broker.
+// The manual shows the lines between the two markers. A test compares and runs them.
 // <readme>
 using Confluent.Kafka;
 

@@ -1,8 +1,8 @@
-// Copies topics from one cluster that speaks the Kafka protocol to another: out of Walrus to Apache Kafka, and in from there. Keys, headers and times come along, and the positions of consumer groups.
+// Copies topics and committed offsets between two Kafka-compatible clusters.
 //
 //   dotnet run --project samples/Mirror -- FROM TO TOPIC... [--group GROUP]...
 //
-// FROM and TO are addresses, or files with a client's settings, a line name=value for each (security.protocol, sasl.username …).
+// FROM and TO are addresses, or files of Kafka client properties.
 using Confluent.Kafka;
 using Confluent.Kafka.Admin;
 using Walrus.Samples.Mirror;
@@ -27,7 +27,7 @@ foreach (string topic in topics)
     TopicPartition[] partitions = [.. source.GetMetadata(topic, patience).Topics[0].Partitions.Select(partition => new TopicPartition(topic, partition.PartitionId))];
     await MakeRoomAsync(topic, partitions.Length);
 
-    // Positions first: what is acknowledged while entries are copied is then read once more, and none is left out.
+    // Offsets are read first. Records that are committed during the copy are then redelivered, not skipped.
     Dictionary<TopicPartition, List<Place>> places = partitions.ToDictionary(partition => partition, _ => new List<Place>());
     foreach (string group in groups)
     {
@@ -57,7 +57,7 @@ static ClientConfig Settings(string where) => File.Exists(where)
     ? new ClientConfig(File.ReadLines(where).Where(line => line.Contains('=') && !line.StartsWith('#')).Select(line => line.Split('=', 2)).ToDictionary(pair => pair[0].Trim(), pair => pair[1].Trim(), StringComparer.Ordinal))
     : new ClientConfig { BootstrapServers = where };
 
-// An empty topic with enough partitions will do, too: where topics have to be made by an administrator.
+// Accepts an existing empty topic, because the user may lack the grant to create one.
 async Task MakeRoomAsync(string topic, int partitions)
 {
     if (target.GetMetadata(patience).Topics.All(known => known.Topic != topic))
@@ -72,7 +72,7 @@ async Task MakeRoomAsync(string topic, int partitions)
     }
 }
 
-// Up to the end that each partition has when it is come to. An entry's new place is known when it is stored, and with it the places of the groups that stood there.
+// Copies each partition up to its current end. Delivery reports give the new offsets for the groups.
 long Copy(TopicPartition[] partitions, Dictionary<TopicPartition, List<Place>> places)
 {
     long copied = 0;
@@ -103,7 +103,7 @@ long Copy(TopicPartition[] partitions, Dictionary<TopicPartition, List<Place>> p
                 place.Target = stored.Offset;
             }
 
-            // Groups that have read everything stand behind the last entry.
+            // A group without lag continues after the last record.
             foreach (Place place in places[stored.TopicPartition].Where(place => !place.IsReached))
             {
                 place.Target = stored.Offset + 1;

@@ -1,4 +1,4 @@
-// The block in the README is this file between the two marks; a test compares them and runs it against a broker.
+// The manual shows the lines between the two markers. A test compares and runs them.
 // <readme>
 using Walrus.Client;
 
@@ -14,7 +14,7 @@ internal sealed class Billing(ILogger<Billing> log) : IWalrusHandler
 {
     public Task HandleAsync(Delivery entry, CancellationToken cancellationToken)
     {
-        log.LogInformation("charged for {Order}", entry.Data.Text);   // returning says that it is done; throwing, that it comes again
+        log.LogInformation("charged for {Order}", entry.Data.Text);   // Return to acknowledge, or throw to retry.
         return Task.CompletedTask;
     }
 }

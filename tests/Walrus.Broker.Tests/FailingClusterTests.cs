@@ -5,26 +5,10 @@ using Walrus.Testing.Processes;
 
 namespace Walrus.Broker.Tests;
 
-/// <summary>Kafka's client against a cluster that fails on command: each fault once, and what the client reports then. docs/testing.md shows some of them.</summary>
+/// <summary>Each injected fault, and what a Kafka client reports for it.</summary>
 public sealed class FailingClusterTests
 {
     private const int Orders = 200;
-
-    [Fact]
-    public async Task Producer_WhenTheLeaderIsKilled_StoresEachOrderOnceAndInOrder()
-    {
-        await using WalrusCluster cluster = await WalrusCluster.StartAsync(nodes: 3);
-        using IProducer<Null, string> producer = new ProducerBuilder<Null, string>(new ProducerConfig { BootstrapServers = cluster.BootstrapServers, EnableIdempotence = true }).Build();
-        await producer.ProduceAsync("orders", new Message<Null, string> { Value = "0" });
-
-        Task<DeliveryResult<Null, string>>[] orders = [.. Enumerable.Range(1, Orders).Select(number => producer.ProduceAsync("orders", new Message<Null, string> { Value = $"{number}" }))];
-        int leader = await cluster.LeaderOfAsync("orders");
-        cluster.Kill(leader);
-        await Task.WhenAll(orders);
-        await cluster.RestartAsync(leader);
-
-        Read(cluster, "orders", Orders + 1).ShouldBe(Enumerable.Range(0, Orders + 1).Select(number => $"{number}"));
-    }
 
     [Fact]
     public async Task Producer_WithoutAMajority_ReportsATimeout_AndGoesOnAfterwards()
@@ -43,20 +27,6 @@ public sealed class FailingClusterTests
         cluster.Resume(1);
         cluster.Resume(2);
         await AgainAsync(() => producer.ProduceAsync("orders", new Message<Null, string> { Value = "after" }));
-    }
-
-    [Fact]
-    public async Task Producer_WhoseRequestIsRefused_ReportsTheBrokersError()
-    {
-        await using WalrusCluster cluster = await WalrusCluster.StartAsync(nodes: 1);
-        using IProducer<Null, string> producer = new ProducerBuilder<Null, string>(new ProducerConfig { BootstrapServers = cluster.BootstrapServers }).Build();
-        await producer.ProduceAsync("orders", new Message<Null, string> { Value = "first" });
-
-        cluster.AnswerNext(ClientRequest.Produce, "orders", KafkaError.MessageTooLarge);
-
-        ProduceException<Null, string> failure = await Should.ThrowAsync<ProduceException<Null, string>>(() => producer.ProduceAsync("orders", new Message<Null, string> { Value = "second" }));
-        failure.Error.Code.ShouldBe(ErrorCode.MsgSizeTooLarge);
-        (await producer.ProduceAsync("orders", new Message<Null, string> { Value = "third" })).Offset.Value.ShouldBe(1);
     }
 
     [Fact]

@@ -32,7 +32,7 @@ public sealed class PackageTests : IDisposable
         (program with { Output = program.Output.Split('\n')[^2] }).ShouldBe(new Finished(0, "Persisted at offset 0", ""), program.Output);
 
         IReadOnlyList<string> install = MarkedText.Block(RepositoryFile.Read("README.md"), "install");
-        Finished tool = await RunAsync([install[0], install[1], "~/walrus/walrus --version"]);
+        Finished tool = await RunAsync([install[0], install[1], install[2], "~/walrus/walrus-cli --version", "~/walrus/walrus --version"]);
         (tool with { Output = tool.Output.Split('\n')[^2] }).ShouldBe(new Finished(0, "walrus 0.1.0", ""), tool.Output);
     }
 

@@ -11,10 +11,11 @@ public sealed class SampleTests : IDisposable
     public void Dispose() => _sandbox.Dispose();
 
     [Theory]
-    [InlineData("README.md", "samples/EmbeddedLog/Program.cs")]
-    [InlineData("README.md", "samples/Service/Program.cs")]
+    [InlineData("docs/testing.md", "tests/Walrus.Broker.Tests/OrderTests.cs")]
+    [InlineData("docs/engine.md", "samples/EmbeddedLog/Program.cs")]
+    [InlineData("docs/getting-started.md", "samples/Service/Program.cs")]
     [InlineData("src/Walrus.Client/README.md", "samples/Client/Program.cs")]
-    [InlineData("README.md", "samples/Kafka/Program.cs")]
+    [InlineData("docs/getting-started.md", "samples/Kafka/Program.cs")]
     [InlineData("README.md", "samples/InProcess/Program.cs")]
     [InlineData("docs/engine.md", "samples/Consumer/Program.cs")]
     [InlineData("src/Walrus.Storage/README.md", "samples/EmbeddedLog/Program.cs")]

@@ -11,7 +11,7 @@ public sealed class TourTests : IDisposable
     [Fact]
     public async Task Tour_RunLineByLine_PrintsWhatTheReadmeSays()
     {
-        IReadOnlyList<TourStep> steps = TourScript.Parse(MarkedText.Block(RepositoryFile.Read("README.md"), "tour"));
+        IReadOnlyList<TourStep> steps = TourScript.Parse(MarkedText.Block(RepositoryFile.Read("docs/getting-started.md"), "tour"));
         steps.Count.ShouldBeGreaterThan(5);
 
         Finished tour = await _sandbox.RunAsync("/bin/bash", "-c", TourScript.Compose(steps));

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Walrus.ArchitectureTests.Bounds;
 
-/// <summary>The bounds that docs/operations.md states are those of the code.</summary>
+/// <summary>The limits in the manual match the code.</summary>
 public sealed class DocumentedLimitTests
 {
     private static readonly string Operations = Repository.Read("docs/operations.md");
@@ -21,9 +21,9 @@ public sealed class DocumentedLimitTests
 
     [Theory]
     [MemberData(nameof(Rows))]
-    public void Operations_FlagOrVariable_StatesTheDefaultAndTheRangeOfTheLimits(string name, string fallback, string[] ranges)
+    public void Configuration_FlagOrVariable_StatesTheDefaultAndTheRangeOfTheLimits(string name, string fallback, string[] ranges)
     {
-        string row = Operations.Split('\n').Where(line => line.StartsWith($"| {name} |", StringComparison.Ordinal)).ShouldHaveSingleItem();
+        string row = Repository.Read("docs/configuration.md").Split('\n').Where(line => line.StartsWith($"| {name} |", StringComparison.Ordinal)).ShouldHaveSingleItem();
 
         row.ShouldStartWith($"| {name} | {fallback} |");
         foreach (string range in ranges)
@@ -37,10 +37,10 @@ public sealed class DocumentedLimitTests
     {
         string section = Section("## Limits per connection");
 
-        section.ShouldContain($"Up to {Text(Limits.RequestsInFlightMax)} requests and {Mebibytes(Limits.RequestBytesInFlightMax)} of them are in flight");
-        section.ShouldContain($"{Limits.CursorReadsInFlightMax} of them GETs");
-        section.ShouldContain($"bounded by {Mebibytes(Limits.ReplyBytesInFlightMax)}");
-        section.ShouldContain($"by {Limits.CursorReadsInFlightMax} entries at most");
+        section.ShouldContain($"{Text(Limits.RequestsInFlightMax)} requests and {Mebibytes(Limits.RequestBytesInFlightMax)} in flight");
+        section.ShouldContain($"{Limits.CursorReadsInFlightMax} GETs");
+        section.ShouldContain($"limited to {Mebibytes(Limits.ReplyBytesInFlightMax)}");
+        section.ShouldContain($"at most {Limits.CursorReadsInFlightMax} records");
     }
 
     [Fact]

@@ -10,7 +10,7 @@ public sealed partial class FailureModelTests
     [Fact]
     public void Table_OfScenarios_NamesTestsThatExist()
     {
-        string[] lines = [.. Repository.Read("docs/failure-model.md").Split('\n').Where(line => Row().IsMatch(line))];
+        string[] lines = [.. Repository.Read("docs/failure-model.md").Replace("\n ", " ", StringComparison.Ordinal).Split('\n').Where(line => Row().IsMatch(line))];
         lines.Select(line => int.Parse(Row().Match(line).Groups["number"].Value, System.Globalization.CultureInfo.InvariantCulture)).ShouldBe(Enumerable.Range(1, Scenarios));
         Dictionary<string, string[]> sources = [];
         foreach (string line in lines)
@@ -29,7 +29,7 @@ public sealed partial class FailureModelTests
         }
     }
 
-    [GeneratedRegex(@"^\| (?<number>[0-9]+) \|", RegexOptions.ExplicitCapture, 1000)]
+    [GeneratedRegex(@"^(?<number>[0-9]+)\. ", RegexOptions.ExplicitCapture, 1000)]
     private static partial Regex Row();
 
     [GeneratedRegex(@"`(?<type>\w+Tests)\.(?<method>\w+)`", RegexOptions.ExplicitCapture, 1000)]

@@ -15,6 +15,16 @@ internal static partial class DocumentRules
         where !exists(full)
         select $"{document.Path}: {target}";
 
+    /// <summary>Links to a heading that the target page does not have.</summary>
+    public static IEnumerable<string> CheckAnchors(IEnumerable<(string Path, string Text)> documents, Func<string, string> read) =>
+        from document in documents
+        from link in Link().Matches(document.Text)
+        let parts = link.Groups["target"].Value.Split('#')
+        where parts.Length == 2 && !parts[0].Contains("://", StringComparison.Ordinal)
+        let page = parts[0].Length == 0 ? document.Text : read(Path.Combine(Path.GetDirectoryName(document.Path) ?? "", parts[0]))
+        where !page.Split('\n').Any(line => line.StartsWith('#') && AnchorOf(line) == parts[1])
+        select $"{document.Path}: {link.Groups["target"].Value}";
+
     /// <summary>Decisions that the index does not list, and numbers taken twice.</summary>
     public static IEnumerable<string> CheckDecisions(IEnumerable<string> fileNames, string index)
     {
@@ -26,6 +36,9 @@ internal static partial class DocumentRules
                                      select $"{string.Join(", ", same)} share a number";
         return unlisted.Concat(shared);
     }
+
+    private static string AnchorOf(string heading) =>
+        string.Concat(heading.Where(c => char.IsLetterOrDigit(c) || c is ' ' or '-' or '_')).Trim().Replace(' ', '-').ToLowerInvariant();
 
     [GeneratedRegex(@"\]\((?<target>[^)\s]+)\)", RegexOptions.ExplicitCapture, 1000)]
     private static partial Regex Link();

@@ -4,7 +4,11 @@ public sealed class DocumentTests
 {
     [Fact]
     public void Links_InEveryDocument_LeadSomewhere() =>
-        DocumentRules.CheckLinks(Documents(), path => Path.Exists(Path.Combine(Repository.Root, path))).ShouldBeNone("Mend the link:");
+        DocumentRules.CheckLinks(Documents(), path => Path.Exists(Path.Combine(Repository.Root, path))).ShouldBeNone("Fix the link:");
+
+    [Fact]
+    public void Anchors_InEveryDocument_NameAHeading() =>
+        DocumentRules.CheckAnchors(Documents(), Repository.Read).ShouldBeNone("Fix the anchor:");
 
     [Fact]
     public void Decisions_AllOfThem_AreInTheIndex() =>

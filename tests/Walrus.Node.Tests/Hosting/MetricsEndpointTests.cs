@@ -85,7 +85,7 @@ public sealed partial class MetricsEndpointTests
 
         (_, string body) = await node.HttpGetAsync("/metrics");
 
-        string[] rows = [.. RepositoryFile.Read("docs/operations.md").Split('\n').Where(line => line.StartsWith("| `walrus_", StringComparison.Ordinal)).Select(line => line.Split('|')[1])];
+        string[] rows = [.. RepositoryFile.Read("docs/monitoring.md").Split('\n').Where(line => line.StartsWith("| `walrus_", StringComparison.Ordinal)).Select(line => line.Split('|')[1])];
         string[] names = [.. rows.SelectMany(row => DocumentedName().Matches(row)).Select(match => match.Groups["name"].Value)];
         names.Length.ShouldBeGreaterThan(30);
         names.Where(name => !body.Contains($"# TYPE {name}", StringComparison.Ordinal)).ShouldBeEmpty();
