@@ -21,17 +21,19 @@ export DOTNET_SKIP_FIRST_TIME_EXPERIENCE := 1
 export DOTNET_GENERATE_ASPNET_CERTIFICATE := false
 
 QUIET := --nologo --verbosity quiet
-# What the runtime learns about a program for a long life is a third of a build's time, and the compiler goes on with it after the build.
+# Profile-guided optimization of the compiler itself would take a third of the build time.
 COMPILER = DOTNET_TieredPGO=0 $(DOTNET)
 # msbuild itself, because dotnet build adds a summary that says nothing when all is well.
 COMPILE = $(COMPILER) msbuild -restore -maxcpucount -nologo -verbosity:quiet -property:Configuration=$(CONFIGURATION)
 
-.PHONY: help build test test-all analyze run bench bench-cluster pack standalone simulate simulate-cluster spec screenshots accept-api clean \
-    cluster-up cluster-bootstrap cluster-down cluster-logs cluster-test cluster-test-logs cluster-test-rollover cluster-test-resilience \
-    cluster-test-recovery cluster-test-stress cluster-test-multi-topic cluster-test-topics cluster-test-kills
+CLUSTER_TESTS := $(addprefix cluster-test-,logs rollover resilience recovery stress multi-topic topics kills)
+
+.PHONY: help build test test-quick test-all analyze run bench bench-cluster pack standalone simulate simulate-cluster spec screenshots \
+    accept-api accept-docs clean cluster-up cluster-bootstrap cluster-down cluster-logs cluster-test $(CLUSTER_TESTS)
 
 help: ## This list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "make %-24s %s\n", $$1, $$2 }' '$(ROOT)/Makefile'
+	@printf 'make %-24s Runs that part of cluster-test\n' $(CLUSTER_TESTS)
 
 # Two publishes into one folder: their shared assemblies are the same files, because versions are central.
 build: ## Builds out/walrus and out/walrus-cli (Release)
@@ -40,16 +42,19 @@ build: ## Builds out/walrus and out/walrus-cli (Release)
 	@'$(ROOT)/eng/precompile' '$(OUT)'
 	@echo 'built $(OUT)/walrus and $(OUT)/walrus-cli'
 
-test: ## Builds what is not built yet and runs the tests of every change (Release); ARGS go to dotnet test
+test: ## Builds, analyzes and runs all tests except the long ones; ARGS go to dotnet test
 	@DOTNET='$(DOTNET)' CONFIGURATION='$(CONFIGURATION)' '$(ROOT)/eng/run-tests' $(ARGS)
 
-test-all: ## Before a release: all tests in full size, new seeds, outages (two hours on 2 cores); ARGS names parts
+test-quick: ## Runs the in-process tests
+	@WALRUS_RUN=quick '$(ROOT)/eng/run-tests' $(ARGS)
+
+test-all: ## Runs the long tests too (about two hours); ARGS selects parts
 	@DOTNET='$(DOTNET)' '$(ROOT)/eng/test-all' $(ARGS)
 
-analyze: ## Compiles everything anew with all analyzers, tests and benchmarks too, which other builds leave out
-	@$(COMPILE) '$(ROOT)/Walrus.slnx' -target:Rebuild -property:RunAnalyzersDuringBuild=true
+analyze: ## Rebuilds everything with the analyzers
+	@$(COMPILE) '$(ROOT)/Walrus.slnx' -target:Rebuild
 
-run: build ## Runs one broker with its data in ./data; ARGS go to walrus, another --data-dir too
+run: build ## Runs a broker with its data in ./data; ARGS are its flags
 	@cd '$(ROOT)' && exec out/walrus $(if $(findstring --data-dir,$(ARGS)),,--data-dir ./data) $(ARGS)
 
 bench: ## Runs the benchmarks (Release); ARGS go to them
@@ -57,14 +62,14 @@ bench: ## Runs the benchmarks (Release); ARGS go to them
 	@'$(ROOT)/eng/precompile' '$(ROOT)/src/Walrus.Node/bin/$(CONFIGURATION)/net10.0' '$(ROOT)/src/Walrus.Cli/bin/$(CONFIGURATION)/net10.0'
 	@cd '$(ROOT)' && $(DOTNET) run --project bench/Walrus.Benchmarks -c $(CONFIGURATION) --no-build -- $(ARGS)
 
-bench-cluster: ## Starts three nodes on free ports, runs walrus-cli bench against them (ARGS: produce --connections 64 ...), prints the report
+bench-cluster: ## Runs walrus-cli bench ARGS against three temporary nodes
 	@'$(ROOT)/eng/bench-cluster' $(ARGS)
 
 pack: ## Writes the NuGet packages of the libraries and tools to out/packages (Release)
 	@rm -rf '$(OUT)/packages'
 	@'$(ROOT)/eng/pack' '$(OUT)/packages'
 
-standalone: ## Writes programs that need no .NET, for linux, macOS and Windows, and Debian packages to out/standalone; ARGS names targets
+standalone: ## Builds self-contained executables and Debian packages in out/standalone; ARGS selects platforms
 	@'$(ROOT)/eng/standalone' '$(OUT)/standalone' $(ARGS)
 
 SEEDS ?= 10000
@@ -75,21 +80,21 @@ SEED ?=
 TLA2TOOLS ?=
 MODELS ?=
 
-simulate: ## Runs SEEDS seeds of the Raft simulator from FIRST on, for MINUTES at most (0: no bound); SEED=n tells the story of one
+simulate: ## Runs SEEDS Raft simulations from seed FIRST, for at most MINUTES; SEED=n replays one
 	@$(COMPILE) '$(ROOT)/tests/Walrus.Simulation'
 	@$(DOTNET) run --project '$(ROOT)/tests/Walrus.Simulation' -c $(CONFIGURATION) --no-build -- $(if $(SEED),explain $(SEED),run $(FIRST) $(SEEDS) $(MINUTES))
 
-simulate-cluster: ## The same for the simulator of the whole cluster
+simulate-cluster: ## Runs the cluster simulator, with the same variables
 	@$(COMPILE) '$(ROOT)/tests/Walrus.Simulation'
 	@$(DOTNET) run --project '$(ROOT)/tests/Walrus.Simulation' -c $(CONFIGURATION) --no-build -- $(if $(SEED),cluster-explain $(SEED),cluster-run $(FIRST) $(SEEDS) $(MINUTES))
 
 spec: ## Checks the TLA+ models in spec/ with TLC; TLA2TOOLS names its jar
 	@TLA2TOOLS='$(TLA2TOOLS)' MODELS='$(MODELS)' '$(ROOT)/eng/run-spec'
 
-cluster-up: ## Starts three nodes (clients 9091-9093, nodes 6001-6003, http 9191-9193) with their data in ./cluster; builds when none runs
+cluster-up: ## Starts three nodes (clients 9091-9093, peers 6001-6003, HTTP 9191-9193) with their data in ./cluster
 	@'$(ROOT)/eng/cluster' up
 
-cluster-bootstrap: ## The same, waits until all three vote, and says how to connect
+cluster-bootstrap: ## Runs cluster-up and waits until all nodes are voters
 	@'$(ROOT)/eng/cluster' bootstrap
 
 cluster-down: ## Stops them; the data stays, CLEAN=1 removes it
@@ -98,34 +103,13 @@ cluster-down: ## Stops them; the data stays, CLEAN=1 removes it
 cluster-logs: ## Follows their logs
 	@'$(ROOT)/eng/cluster' logs
 
-cluster-test: ## Runs every cluster test in its long form
+cluster-test: ## Runs all end-to-end tests at full size
 	@'$(ROOT)/eng/cluster-tests' all $(ARGS)
 
-cluster-test-logs: ## Smoke test: three nodes, any of them serves
-	@'$(ROOT)/eng/cluster-tests' logs $(ARGS)
+$(CLUSTER_TESTS): cluster-test-%:
+	@'$(ROOT)/eng/cluster-tests' $* $(ARGS)
 
-cluster-test-rollover: ## Segments roll over, leadership goes round
-	@'$(ROOT)/eng/cluster-tests' rollover $(ARGS)
-
-cluster-test-resilience: ## Nodes are killed, paused and revived for 60 s under load
-	@'$(ROOT)/eng/cluster-tests' resilience $(ARGS)
-
-cluster-test-recovery: ## The whole cluster goes down and comes back
-	@'$(ROOT)/eng/cluster-tests' recovery $(ARGS)
-
-cluster-test-stress: ## 16 writers of 1 KB on one topic for 60 s
-	@'$(ROOT)/eng/cluster-tests' stress $(ARGS)
-
-cluster-test-multi-topic: ## 100 topics with a client each for 60 s
-	@'$(ROOT)/eng/cluster-tests' multi-topic $(ARGS)
-
-cluster-test-topics: ## 2,000 topics are created in under a minute
-	@'$(ROOT)/eng/cluster-tests' topics $(ARGS)
-
-cluster-test-kills: ## 100 kills of leaders under a client that sends again: nothing lost, nothing twice
-	@'$(ROOT)/eng/cluster-tests' kills $(ARGS)
-
-screenshots: ## Takes the README's pictures of the console anew; needs Chromium
+screenshots: ## Updates the screenshots of the console; needs Chromium
 	@$(COMPILE) '$(ROOT)/tests/Walrus.Console.Tests'
 	@mkdir -p '$(ROOT)/docs/pictures'
 	@WALRUS_SCREENSHOTS='$(ROOT)/docs/pictures' $(DOTNET) test '$(ROOT)/tests/Walrus.Console.Tests' -c $(CONFIGURATION) --no-build $(QUIET) --filter Screenshots
@@ -135,6 +119,10 @@ accept-api: ## Writes the libraries' public surface to src/*/PublicApi.txt; revi
 	@WALRUS_ACCEPT=1 $(DOTNET) test '$(ROOT)/tests/Walrus.ArchitectureTests' -c $(CONFIGURATION) --no-build $(QUIET) --filter PublicApi
 	@git -C '$(ROOT)' --no-pager diff --stat -- 'src/*/PublicApi.txt'
 
-clean: ## Removes what build, test and bench made; leaves ./data and ./cluster alone
+accept-docs: ## Regenerates the configuration and CLI references from --help
+	@$(COMPILE) '$(ROOT)/tests/Walrus.ReadmeTests'
+	@WALRUS_ACCEPT=1 $(DOTNET) test '$(ROOT)/tests/Walrus.ReadmeTests' -c $(CONFIGURATION) --no-build $(QUIET) --filter ReferenceTests
+
+clean: ## Removes build output; keeps ./data and ./cluster
 	@rm -rf '$(OUT)' '$(ROOT)/BenchmarkDotNet.Artifacts'
 	@find '$(ROOT)/src' '$(ROOT)/tests' '$(ROOT)/bench' '$(ROOT)/samples' -type d \( -name bin -o -name obj -o -name TestResults \) -prune -exec rm -rf {} + 2>/dev/null || true

@@ -10,7 +10,7 @@ using static Walrus.Broker.Tests.Outages.WireCluster;
 namespace Walrus.Broker.Tests;
 
 /// <summary>The quota is one byte per second, so a request that is throttled by mistake waits for longer than the test does.</summary>
-public sealed class QuotaTests : IAsyncLifetime
+public sealed class QuotaTests : IAsyncLifetime, IAsyncDisposable
 {
     private const string Password = "password";
 
@@ -26,7 +26,9 @@ public sealed class QuotaTests : IAsyncLifetime
         await _client.PutAsync(Topic, new string('b', 3_000));
     }
 
-    public async Task DisposeAsync()
+    Task IAsyncLifetime.DisposeAsync() => DisposeAsync().AsTask();
+
+    public async ValueTask DisposeAsync()
     {
         await _client.DisposeAsync();
         await _broker.DisposeAsync();

@@ -142,7 +142,7 @@ public sealed class TopicSettingsTests : IAsyncLifetime, IDisposable
         consumer.Assign(new TopicPartitionOffset("large", 0, 1));
         consumer.Consume(Wait.Timeout).Message.Value.Length.ShouldBe(bytes);
         (await Should.ThrowAsync<KafkaException>(ProduceAsync("logs", 2_000_000))).Error.Code.ShouldBe(ErrorCode.MsgSizeTooLarge);
-        await Should.ThrowAsync<WalrusException>(async () => await _client.PutAsync("logs", text[..2_000_000]));
+        await Should.ThrowAsync<WalrusException>(async () => await _client.PutAsync("logs", text.AsMemory(0, 2_000_000)));
     }
 
     [Fact]

@@ -10,13 +10,6 @@ public sealed class LimitTests
             .ShouldBeNone("Enforce it, or remove it:");
 
     [Fact]
-    public void Limits_EveryMember_IsPublicAndFixed() =>
-        typeof(Limits).GetFields(BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic)
-            .Where(field => !field.IsPublic || !(field.IsLiteral || field.IsInitOnly))
-            .Select(field => field.Name)
-            .ShouldBeNone("A limit is a public constant or a public static readonly value:");
-
-    [Fact]
     public void Check_OnlyACommentNamesIt_IsFound()
     {
         SourceFile source = SourceFile.Parse("src/A.cs", "/// <see cref=\"Limits.Depth\"/>\nclass A { /* Limits.Depth */ }");

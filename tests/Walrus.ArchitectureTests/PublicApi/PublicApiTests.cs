@@ -14,6 +14,10 @@ public sealed class PublicApiTests
     [InlineData("Walrus.Protocol")]
     [InlineData("Walrus.Storage")]
     [InlineData("Walrus.Client")]
+    [InlineData("Walrus.Broker")]
+    [InlineData("Walrus.Durable")]
+    [InlineData("Walrus.Durable.Kafka")]
+    [InlineData("Walrus.Aspire")]
     public void PublicApi_OfALibrary_IsWhatWasAccepted(string project)
     {
         string path = Path.Combine(Repository.Root, "src", project, "PublicApi.txt");
