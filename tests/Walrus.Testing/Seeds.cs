@@ -14,6 +14,9 @@ public static class Seeds
 
     private const int SideBySide = 6;
 
+    /// <summary>An exhaustive sweep tests every n-th case: all in <c>make test-all</c>, and a sample in <c>make test</c>.</summary>
+    public static int SweepStride => Count(5, all: 1);
+
     /// <summary>How many seeds a long test runs: the <paramref name="first"/> with every change, <paramref name="all"/> before a release (<c>make test-all</c>).</summary>
     public static int Count(int first, int all) => Environment.GetEnvironmentVariable("WALRUS_RUN") == "all" ? all : first;
 

@@ -8,7 +8,7 @@ namespace Walrus.Storage.Tests.Inspection;
 public sealed class InspectionPropertyTests
 {
     [Fact]
-    public Task Inspect_WholeStore_IsIntactAndCountsEverything() => Seeds.RunAsync(25, async seed =>
+    public Task Inspect_WholeStore_IsIntactAndCountsEverything() => Seeds.RunAsync(Seeds.Count(8, all: 25), async seed =>
     {
         RandomStore store = await RandomStore.MakeAsync(seed);
         StoreInspection found = RandomStore.Inspect(store.Disk);
@@ -35,7 +35,7 @@ public sealed class InspectionPropertyTests
     });
 
     [Fact]
-    public Task Inspect_DamagedStore_FindsWhateverOpeningRefuses() => Seeds.RunAsync(20, async seed =>
+    public Task Inspect_DamagedStore_FindsWhateverOpeningRefuses() => Seeds.RunAsync(Seeds.Count(8, all: 20), async seed =>
     {
         RandomStore store = await RandomStore.MakeAsync(seed);
         var random = new Random(seed);

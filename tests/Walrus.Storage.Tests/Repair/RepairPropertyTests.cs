@@ -15,7 +15,7 @@ public sealed class RepairPropertyTests
     private const string To = "/new";
 
     [Fact]
-    public Task Repair_WholeStore_HoldsExactlyWhatTheSourceShows() => Seeds.RunSideBySideAsync(40, async seed =>
+    public Task Repair_WholeStore_HoldsExactlyWhatTheSourceShows() => Seeds.RunSideBySideAsync(Seeds.Count(8, all: 40), async seed =>
     {
         RandomStore store = await RandomStore.MakeAsync(seed, actions: 90);
         SimFileSystem disk = store.Disk.Kill();
@@ -52,7 +52,7 @@ public sealed class RepairPropertyTests
     });
 
     [Fact]
-    public Task Repair_DamagedStore_LosesNothingThatWasSparedAndInventsNothing() => Seeds.RunSideBySideAsync(20, async seed =>
+    public Task Repair_DamagedStore_LosesNothingThatWasSparedAndInventsNothing() => Seeds.RunSideBySideAsync(Seeds.Count(8, all: 20), async seed =>
     {
         RandomStore store = await RandomStore.MakeAsync(seed);
         IReadOnlyList<BatchInspection> batches = RandomStore.Batches(store.Disk);

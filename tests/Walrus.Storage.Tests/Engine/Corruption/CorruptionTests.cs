@@ -2,6 +2,7 @@ using Walrus.Storage.Files;
 using Walrus.Storage.Format;
 using Walrus.Storage.Journal;
 using Walrus.Storage.Tests.Engine.Merging;
+using Walrus.Testing;
 using Walrus.Testing.Disks;
 
 namespace Walrus.Storage.Tests.Engine.Corruption;
@@ -19,7 +20,7 @@ public sealed class CorruptionTests
         foreach (string path in store.Files)
         {
             byte[] bytes = store.Bytes(path);
-            foreach (int at in Positions(bytes))
+            foreach (int at in Positions(bytes).Where(at => at % Seeds.SweepStride == 0))
             {
                 SimFileSystem disk = store.Copy();
                 int bit = (at * 5) % 8;
@@ -35,7 +36,7 @@ public sealed class CorruptionTests
             }
         }
 
-        refused.ShouldBeGreaterThan(500, "the test reaches what matters");
+        refused.ShouldBeGreaterThan(500 / Seeds.SweepStride, "the test reaches what matters");
     }
 
     [Theory]

@@ -14,7 +14,7 @@ public sealed class StageTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public Task JournalFile_RecordsOfAnySizeDrainedAtAnyTime_ReadsWhatWasWritten(bool isKept) => Seeds.RunAsync(10, seed =>
+    public Task JournalFile_RecordsOfAnySizeDrainedAtAnyTime_ReadsWhatWasWritten(bool isKept) => Seeds.RunAsync(Seeds.Count(4, all: 10), seed =>
     {
         var random = new Random(seed);
         using var stage = new JournalStage(isKept ? new MemoryJournalFile((int)JournalStage.FileBytes) : null);

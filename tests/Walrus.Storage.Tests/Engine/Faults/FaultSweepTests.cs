@@ -38,7 +38,7 @@ public abstract class FaultSweepTests(bool syncsEach, bool linksFlush)
     {
         InjectedFault injected = Enum.Parse<InjectedFault>(fault);
         int calls = await CountCallsAsync(syncsEach, linksFlush);
-        int step = isPersistent ? 9 : 4;
+        int step = (isPersistent ? 9 : 4) * Seeds.SweepStride;
         await Sweep.RunAsync(1 + ((int)injected % step), calls, step, async at =>
         {
             try

@@ -42,7 +42,7 @@ public sealed class LettingGoSweepTests
 
         // Every call takes a minute or more for each fault: what a run with seeds from outside has time for.
         bool isLong = Environment.GetEnvironmentVariable(Seeds.Variable) is { Length: > 0 };
-        int step = isLong ? 1 : isPersistent ? 17 : 7;
+        int step = isLong ? 1 : (isPersistent ? 17 : 7) * Seeds.SweepStride;
         await Sweep.RunAsync(1 + ((int)injected % step), whole.Calls, step, async at =>
         {
             try
