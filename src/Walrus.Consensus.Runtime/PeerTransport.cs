@@ -4,7 +4,7 @@ using Walrus.Peers;
 namespace Walrus.Consensus.Runtime;
 
 /// <summary>
-/// Sends Raft messages as one-way peer messages (docs/formats/raft-messages.md). Snapshot chunks use the bulk lane so that they do not
+/// Sends Raft messages as one-way peer messages (docs/internals/formats/raft-messages.md). Snapshot chunks use the bulk lane so that they do not
 /// delay heartbeats. Losses are reported to the host, which retransmits.
 /// </summary>
 /// <remarks>

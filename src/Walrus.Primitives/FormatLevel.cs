@@ -4,7 +4,7 @@ namespace Walrus;
 
 /// <summary>
 /// The version of the disk and peer formats, like Kafka's metadata version. Nodes use nothing newer than the active level, so a downgrade
-/// is possible until the level is raised. See docs/formats.
+/// is possible until the level is raised. See docs/internals/formats.
 /// </summary>
 public readonly record struct FormatLevel(int Value) : IComparable<FormatLevel>
 {

@@ -4,7 +4,7 @@ using Walrus.Storage;
 namespace Walrus.Cli.Inspect;
 
 /// <summary>
-/// Detects the store of a single-node cluster (docs/decisions/0009). Such a store keeps its id after a repair, so that the broker can start
+/// Detects the store of a single-node cluster (docs/internals/decisions/0009). Such a store keeps its id after a repair, so that the broker can start
 /// from it. In a larger cluster it needs a new id, because peers rely on data that it may have lost.
 /// </summary>
 internal static class LoneBroker

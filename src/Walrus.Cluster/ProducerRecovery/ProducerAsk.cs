@@ -4,7 +4,7 @@ namespace Walrus.Cluster;
 
 /// <summary>
 /// Requests the producer state at the end of <paramref name="Segment"/>, the last segment with idempotent writes
-/// (docs/formats/producers.md).
+/// (docs/internals/formats/producers.md).
 /// </summary>
 internal readonly record struct ProducerAsk(SegmentId Segment, Offset End)
 {

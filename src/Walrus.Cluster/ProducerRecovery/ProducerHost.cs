@@ -7,7 +7,7 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Recovers producer state before a leader accepts idempotent writes (docs/decisions/0010-producer-state.md). On a segment's first such
+/// Recovers producer state before a leader accepts idempotent writes (docs/internals/decisions/0010-producer-state.md). On a segment's first such
 /// batch, the leader fetches the state at the base offset, stores it on an ack quorum and marks the segment in the metadata. Later leaders
 /// recover from the last marked segment.
 /// </summary>

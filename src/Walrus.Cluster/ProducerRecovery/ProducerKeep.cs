@@ -3,7 +3,7 @@ using Walrus.Cluster.Producers;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// The header of a request to store the producer snapshot at a segment's base offset (docs/formats/producers.md). The table follows. The
+/// The header of a request to store the producer snapshot at a segment's base offset (docs/internals/formats/producers.md). The table follows. The
 /// response is one byte, 1 on success.
 /// </summary>
 internal readonly record struct ProducerKeep(SegmentId Segment)

@@ -6,7 +6,7 @@ namespace Walrus.Cluster.Producers;
 
 /// <summary>
 /// Persists each partition's latest producer snapshot, taken at a segment's base offset. Each partition has an internal engine topic, whose
-/// last complete snapshot is used (docs/formats/producers.md). Thread-safe.
+/// last complete snapshot is used (docs/internals/formats/producers.md). Thread-safe.
 /// </summary>
 internal sealed class ProducerStore(LogEngine engine, TimeProvider time)
 {

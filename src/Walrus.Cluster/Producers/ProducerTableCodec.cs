@@ -3,7 +3,7 @@ using System.Buffers;
 namespace Walrus.Cluster.Producers;
 
 /// <summary>
-/// Serializes a <see cref="ProducerTable"/> for peers and disk, without in-flight batches (docs/formats/producers.md). Decoding never
+/// Serializes a <see cref="ProducerTable"/> for peers and disk, without in-flight batches (docs/internals/formats/producers.md). Decoding never
 /// throws.
 /// </summary>
 internal static class ProducerTableCodec

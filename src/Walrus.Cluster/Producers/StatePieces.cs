@@ -3,7 +3,7 @@ using System.Buffers.Binary;
 namespace Walrus.Cluster.Producers;
 
 /// <summary>
-/// Splits a producer snapshot into log records and reassembles it (docs/formats/producers.md). A small snapshot is one record, as in format
+/// Splits a producer snapshot into log records and reassembles it (docs/internals/formats/producers.md). A small snapshot is one record, as in format
 /// level 0. Incomplete snapshots are ignored.
 /// </summary>
 internal sealed class StatePieces

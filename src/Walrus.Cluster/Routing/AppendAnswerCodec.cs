@@ -8,7 +8,7 @@ namespace Walrus.Cluster;
 /// <param name="Reason">The storage error message, if any.</param>
 internal readonly record struct AppendAnswer(AppendFate Fate, Offset Offset, SegmentNumber Segment, SegmentEpoch Epoch, string Reason);
 
-/// <summary>Encodes responses to forwarded appends (docs/formats/cursors.md).</summary>
+/// <summary>Encodes responses to forwarded appends (docs/internals/formats/cursors.md).</summary>
 internal static class AppendAnswerCodec
 {
     private const byte Version = 1;

@@ -6,7 +6,7 @@ namespace Walrus.Cluster;
 /// <param name="Run">The sender's <see cref="AppendRun"/>, or 0 for an idempotent batch.</param>
 internal readonly record struct AppendRequestHeader(PartitionId Partition, SegmentNumber Segment, long Run = 0);
 
-/// <summary>Encodes a forwarded single-record append: a fixed header, then the value (docs/formats/cursors.md).</summary>
+/// <summary>Encodes a forwarded single-record append: a fixed header, then the value (docs/internals/formats/cursors.md).</summary>
 internal static class AppendRequestCodec
 {
     private const byte Version = 2;

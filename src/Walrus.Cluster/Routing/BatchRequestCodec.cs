@@ -3,7 +3,7 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Encodes a forwarded batch: append header, ack policy, flags and batch (docs/formats/producers.md). Requires format level 1.
+/// Encodes a forwarded batch: append header, ack policy, flags and batch (docs/internals/formats/producers.md). Requires format level 1.
 /// </summary>
 internal static class BatchRequestCodec
 {

@@ -1,7 +1,7 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Encodes a forwarded idempotent batch: append header, producer ID, epoch, sequence, value lengths and values (docs/formats/producers.md).
+/// Encodes a forwarded idempotent batch: append header, producer ID, epoch, sequence, value lengths and values (docs/internals/formats/producers.md).
 /// </summary>
 internal static class SequencedRequestCodec
 {

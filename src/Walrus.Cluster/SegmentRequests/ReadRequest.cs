@@ -1,6 +1,6 @@
 namespace Walrus.Cluster;
 
-/// <summary>Reads records from a replica (docs/formats/segment-requests.md).</summary>
+/// <summary>Reads records from a replica (docs/internals/formats/segment-requests.md).</summary>
 /// <param name="Segment">The segment to read.</param>
 /// <param name="From">The first offset.</param>
 /// <param name="Until">A known sealed or fenced end offset, or null to read up to the high watermark.</param>

@@ -1,6 +1,6 @@
 namespace Walrus.Cluster;
 
-/// <summary>Encodes a <see cref="SealAnswer"/> (docs/formats/segment-requests.md).</summary>
+/// <summary>Encodes a <see cref="SealAnswer"/> (docs/internals/formats/segment-requests.md).</summary>
 internal static class SealAnswerCodec
 {
     public static byte[] Encode(SealAnswer response) => SegmentWire.Answer((byte)response.Fate, response.End.Value, response.Promised.Value);

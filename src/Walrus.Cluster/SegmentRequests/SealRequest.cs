@@ -1,6 +1,6 @@
 namespace Walrus.Cluster;
 
-/// <summary>Fences a replica at the seal's epoch and requests its end offset (docs/formats/segment-requests.md).</summary>
+/// <summary>Fences a replica at the seal's epoch and requests its end offset (docs/internals/formats/segment-requests.md).</summary>
 internal readonly record struct SealRequest(SegmentId Segment, SegmentEpoch Epoch)
 {
     public byte[] Encode() => SegmentWire.Request(0, Segment, Epoch.Value);

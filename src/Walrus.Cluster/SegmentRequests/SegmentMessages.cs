@@ -2,7 +2,7 @@ using Walrus.Peers;
 
 namespace Walrus.Cluster;
 
-/// <summary>The message kinds of replica requests (docs/formats/segment-requests.md).</summary>
+/// <summary>The message kinds of replica requests (docs/internals/formats/segment-requests.md).</summary>
 internal static class SegmentMessages
 {
     /// <summary>On <see cref="ClusterChannels.Reading"/>: <see cref="ReadRequest"/>.</summary>

@@ -2,7 +2,7 @@ namespace Walrus.Cluster;
 
 /// <summary>
 /// Checks that a follower is not fenced against the leader epoch, or that the leader still accepts appends
-/// (docs/formats/segment-requests.md).
+/// (docs/internals/formats/segment-requests.md).
 /// </summary>
 internal readonly record struct StandRequest(SegmentId Segment, SegmentEpoch Epoch)
 {

@@ -1,7 +1,7 @@
 namespace Walrus.Consensus.Runtime;
 
 /// <summary>
-/// The wire format of forwarded proposals and reads (docs/formats/raft-forwarding.md). Decoding never throws. The peer link provides
+/// The wire format of forwarded proposals and reads (docs/internals/formats/raft-forwarding.md). Decoding never throws. The peer link provides
 /// framing and checksums.
 /// </summary>
 internal static class ForwardFormat

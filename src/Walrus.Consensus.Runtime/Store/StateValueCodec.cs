@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Walrus.Consensus.Runtime;
 
-/// <summary>Serializes a <see cref="StateValue"/>, little-endian with a trailing CRC-32C (docs/formats/raft-store.md).</summary>
+/// <summary>Serializes a <see cref="StateValue"/>, little-endian with a trailing CRC-32C (docs/internals/formats/raft-store.md).</summary>
 internal static class StateValueCodec
 {
     private const byte Version = 1;

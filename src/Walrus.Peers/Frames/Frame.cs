@@ -12,7 +12,7 @@ internal readonly record struct Frame(FrameHeader Header, ReadOnlySequence<byte>
 /// <param name="Correlation">The request's correlation ID, starting at 1; otherwise 0.</param>
 internal readonly record struct FrameHeader(FrameKind Kind, ushort Channel = 0, ushort Code = 0, ulong Correlation = 0);
 
-/// <summary>The frame type. The values are part of the wire format (docs/formats/peer-frames.md).</summary>
+/// <summary>The frame type. The values are part of the wire format (docs/internals/formats/peer-frames.md).</summary>
 internal enum FrameKind : byte
 {
     None = 0,

@@ -3,7 +3,7 @@ using System.Buffers;
 namespace Walrus.Peers;
 
 /// <summary>
-/// Encodes and decodes frames (docs/formats/peer-frames.md):
+/// Encodes and decodes frames (docs/internals/formats/peer-frames.md):
 /// <code>
 /// u24 magic "WLP" | u8 version | u8 kind | u8 flags 0 | u16 channel | u16 code | u16 reserved 0
 /// | u32 payload bytes | u64 correlation | u32 CRC-32C | payload

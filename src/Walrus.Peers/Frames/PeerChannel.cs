@@ -4,7 +4,7 @@ namespace Walrus.Peers;
 
 /// <summary>
 /// An ordered stream of one service's messages and requests between two nodes. Channels are not ordered relative to each other, and block
-/// each other only when their lane is full. Channel numbers are listed in docs/formats/peer-frames.md.
+/// each other only when their lane is full. Channel numbers are listed in docs/internals/formats/peer-frames.md.
 /// </summary>
 public readonly record struct PeerChannel(ushort Number, PeerLane Lane)
 {

@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 namespace Walrus.Peers;
 
 /// <summary>
-/// Mutual challenge-response with the cluster secret (docs/formats/peer-frames.md). Both signatures cover the hello and a nonce of each
+/// Mutual challenge-response with the cluster secret (docs/internals/formats/peer-frames.md). Both signatures cover the hello and a nonce of each
 /// side, so a recorded handshake cannot be replayed. Their labels differ, so one cannot be reflected as the other.
 /// </summary>
 /// <param name="secret">This node's secret.</param>

@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Walrus.Protocol;
 
-/// <summary>Writes a Kafka record batch for APPEND (docs/formats/record-batch.md).</summary>
+/// <summary>Writes a Kafka record batch for APPEND (docs/internals/formats/record-batch.md).</summary>
 public static class RecordBatchWriter
 {
     /// <summary>Bytes before the entries.</summary>

@@ -2,7 +2,7 @@ namespace Walrus.Storage;
 
 /// <summary>
 /// How journal files are written and read. The bytes on disk are the same, so a store may change it at every opening;
-/// docs/decisions/0001 and 0002 compare them.
+/// docs/internals/decisions/0001 and 0002 compare them.
 /// </summary>
 public enum JournalBackend
 {

@@ -4,7 +4,7 @@ namespace Walrus.Storage.Format;
 
 /// <summary>
 /// The 61 bytes before the records of a batch: Kafka's record batch v2, big-endian
-/// (https://kafka.apache.org/documentation/#recordbatch; field by field in docs/formats/record-batch.md).
+/// (https://kafka.apache.org/documentation/#recordbatch; field by field in docs/internals/formats/record-batch.md).
 /// </summary>
 internal readonly record struct BatchHeader
 {

@@ -1,7 +1,7 @@
 namespace Walrus.Storage.Format;
 
 /// <summary>
-/// A journal file's header, rewritten for each generation (docs/formats/journal.md). Little-endian:
+/// A journal file's header, rewritten for each generation (docs/internals/formats/journal.md). Little-endian:
 /// <code>
 ///  0 magic "WALRUSJ1"   12 store id, 16 bytes   32 u64 generation   48 u64 oldest live     64 i64 created, unix ms
 ///  8 u32 version        28 u32 salt             40 i64 file bytes   56 u64 previous      4092 u32 CRC-32C

@@ -1,6 +1,6 @@
 namespace Walrus.Storage.Format;
 
-/// <summary>The minimum format level of each storage feature (docs/formats/journal.md).</summary>
+/// <summary>The minimum format level of each storage feature (docs/internals/formats/journal.md).</summary>
 internal static class StoreLevels
 {
     /// <summary>Offset gaps within and between batches.</summary>

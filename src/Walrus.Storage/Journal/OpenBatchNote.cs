@@ -6,7 +6,7 @@ namespace Walrus.Storage.Journal;
 
 /// <summary>
 /// Protects an open batch's acknowledged entries against a process crash. An append-only copy is stored in the write buffer
-/// (docs/formats/journal.md):
+/// (docs/internals/formats/journal.md):
 /// <code>
 /// | space for the final record | extent | extent | record with the first entry | later entries |
 /// </code>

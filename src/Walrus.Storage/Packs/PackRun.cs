@@ -2,7 +2,7 @@ using Walrus.Storage.Format;
 
 namespace Walrus.Storage.Packs;
 
-/// <summary>A run: one partition's batches in a pack. Stored as a 96-byte footer row (docs/formats/pack.md).</summary>
+/// <summary>A run: one partition's batches in a pack. Stored as a 96-byte footer row (docs/internals/formats/pack.md).</summary>
 /// <param name="Partition">The partition id, by which rows are sorted.</param>
 /// <param name="First">The first offset, including any leading gap.</param>
 /// <param name="Next">The end offset (exclusive).</param>

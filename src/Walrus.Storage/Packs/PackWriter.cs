@@ -4,7 +4,7 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage.Packs;
 
 /// <summary>
-/// Writes a pack sequentially (docs/formats/pack.md). Add batches in partition and offset order, then call <see cref="Finish"/>. Not
+/// Writes a pack sequentially (docs/internals/formats/pack.md). Add batches in partition and offset order, then call <see cref="Finish"/>. Not
 /// thread-safe. The caller disposes the file, flushes its directory, and deletes it after any exception.
 /// </summary>
 internal sealed class PackWriter : IDisposable

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Walrus.ArchitectureTests.Documents;
 
-/// <summary>docs/failure-model.md names tests: they are there, and no scenario is left out.</summary>
+/// <summary>docs/internals/failure-model.md names tests: they are there, and no scenario is left out.</summary>
 public sealed partial class FailureModelTests
 {
     private const int Scenarios = 29;
@@ -10,7 +10,7 @@ public sealed partial class FailureModelTests
     [Fact]
     public void Table_OfScenarios_NamesTestsThatExist()
     {
-        string[] lines = [.. Repository.Read("docs/failure-model.md").Replace("\n ", " ", StringComparison.Ordinal).Split('\n').Where(line => Row().IsMatch(line))];
+        string[] lines = [.. Repository.Read("docs/internals/failure-model.md").Replace("\n ", " ", StringComparison.Ordinal).Split('\n').Where(line => Row().IsMatch(line))];
         lines.Select(line => int.Parse(Row().Match(line).Groups["number"].Value, System.Globalization.CultureInfo.InvariantCulture)).ShouldBe(Enumerable.Range(1, Scenarios));
         Dictionary<string, string[]> sources = [];
         foreach (string line in lines)

@@ -5,7 +5,7 @@ namespace Walrus.ArchitectureTests.Imports;
 
 public sealed class ImportTests
 {
-    private const string Remedy = "Imports go one way (docs/ARCHITECTURE.md). Move the code, or decide otherwise in docs/decisions and change ImportRules:";
+    private const string Remedy = "Imports go one way (docs/ARCHITECTURE.md). Move the code, or decide otherwise in docs/internals/decisions and change ImportRules:";
 
     [Fact]
     public void ProjectFiles_OfEverySourceProject_ReferenceOnlyWhatTheTableNames() =>

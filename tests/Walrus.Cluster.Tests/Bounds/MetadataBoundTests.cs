@@ -88,7 +88,7 @@ public sealed class MetadataBoundTests
         Should.Throw<ArgumentException>(() => new NodeAddress("two words", 80));
     }
 
-    /// <summary>docs/formats/metadata.md states these figures.</summary>
+    /// <summary>docs/internals/formats/metadata.md states these figures.</summary>
     [Theory]
     [InlineData(0, 13_000, 30)]
     [InlineData(1, 21_000, 48)]

@@ -43,7 +43,7 @@ public sealed class LeaderSequencesTests : IDisposable
         }
     }
 
-    /// <summary>The disk was full for the first one only (docs/decisions/0010). The client sends both again, perhaps before the second is in the log: the first must not be stored behind it.</summary>
+    /// <summary>The disk was full for the first one only (docs/internals/decisions/0010). The client sends both again, perhaps before the second is in the log: the first must not be stored behind it.</summary>
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

@@ -10,7 +10,7 @@ internal static class MessageSamples
     private static readonly NodeId Three = new(3);
     private static readonly Term Five = new(5);
 
-    /// <summary>The messages of docs/formats/golden/raft-messages.hex, in order.</summary>
+    /// <summary>The messages of docs/internals/formats/golden/raft-messages.hex, in order.</summary>
     public static IReadOnlyList<Message> Golden() =>
     [
         new VoteRequest(One, Two, Five, At(1000, 4), IsPreVote: true, IsTransfer: true),

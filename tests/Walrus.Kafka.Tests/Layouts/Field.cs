@@ -1,6 +1,6 @@
 namespace Walrus.Kafka.Tests.Layouts;
 
-/// <summary>A field of a message in docs/formats/kafka-messages.txt.</summary>
+/// <summary>A field of a message in docs/internals/formats/kafka-messages.txt.</summary>
 /// <param name="Name">Its name there.</param>
 /// <param name="Type">A plain type; null for structs.</param>
 /// <param name="Items">The fields of a struct.</param>

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Walrus.Kafka.Tests.Layouts;
 
-/// <summary>Reads docs/formats/kafka-messages.txt, whose first lines explain the notation.</summary>
+/// <summary>Reads docs/internals/formats/kafka-messages.txt, whose first lines explain the notation.</summary>
 internal static class LayoutFile
 {
     public static IReadOnlyDictionary<int, Layout> All { get; } = Read(Path.Combine(AppContext.BaseDirectory, "kafka-messages.txt"));

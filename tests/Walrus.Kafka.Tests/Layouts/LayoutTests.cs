@@ -2,7 +2,7 @@ using System.Buffers;
 
 namespace Walrus.Kafka.Tests.Layouts;
 
-/// <summary>The hand-written messages against docs/formats/kafka-messages.txt, in every version that is offered: a wrong version bound cannot hide.</summary>
+/// <summary>The hand-written messages against docs/internals/formats/kafka-messages.txt, in every version that is offered: a wrong version bound cannot hide.</summary>
 public sealed class LayoutTests
 {
     private const int MessagesEach = 60;

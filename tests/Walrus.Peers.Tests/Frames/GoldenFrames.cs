@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Walrus.Peers.Tests.Frames;
 
-/// <summary>The frames of docs/formats/golden/peer-frames.hex.</summary>
+/// <summary>The frames of docs/internals/formats/golden/peer-frames.hex.</summary>
 internal static class GoldenFrames
 {
     private static readonly ClusterId Cluster = new(new Guid("00112233-4455-6677-8899-aabbccddeeff"));

@@ -5,7 +5,7 @@ using Walrus.Testing;
 namespace Walrus.Storage.Tests.Format;
 
 /// <summary>
-/// Text, bytes and code of the formats cannot part: the golden files are what docs/formats describes, derived without the product's code,
+/// Text, bytes and code of the formats cannot part: the golden files are what docs/internals/formats describes, derived without the product's code,
 /// and the product must write and read exactly them.
 /// </summary>
 public sealed class GoldenTests

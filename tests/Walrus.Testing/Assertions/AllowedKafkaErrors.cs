@@ -7,7 +7,7 @@ namespace Walrus.Testing;
 /// <summary>The error codes that each Kafka API may return.</summary>
 public static class AllowedKafkaErrors
 {
-    private const string TablePath = "docs/formats/kafka-errors.txt";
+    private const string TablePath = "docs/internals/formats/kafka-errors.txt";
 
     /// <summary>The allowed codes by API name.</summary>
     public static ILookup<string, int> ByApi { get; } = ReadTable().ToLookup(row => row.Api, row => row.Code, StringComparer.Ordinal);

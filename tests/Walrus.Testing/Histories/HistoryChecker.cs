@@ -13,7 +13,7 @@ namespace Walrus.Testing.Histories;
 /// done: never. Each append sends an entry of its own; a client that sends a line again after "unknown" sends it with the number of its try, and each try is an append. A put of WalrusProducer, whatever it
 /// repeats inside, is one append.</item>
 /// <item><i>Read</i> from offset n: the entries found are in the list at that moment; "no more" at n means that the list has no more than n entries then. That is checked strictly, through whichever node was
-/// asked, because docs/failure-model.md promises that an acknowledged entry is readable by everybody from then on. A read that fails says nothing.</item>
+/// asked, because docs/internals/failure-model.md promises that an acknowledged entry is readable by everybody from then on. A read that fails says nothing.</item>
 /// <item><i>Take</i> (GET) gives the entry at the cursor and moves it by one, which happens once for each offset: no entry is handed out twice, whoever dies (docs/cluster.md: the move is committed before the
 /// answer). Outcome unknown: at any moment after it began, or never, the cursor moves by one, and the entry may have been given to nobody: at most one for each such GET. EMPTY: at some moment in between, the cursor
 /// is at the list's end.</item>

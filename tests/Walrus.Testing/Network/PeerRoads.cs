@@ -6,7 +6,7 @@ namespace Walrus.Testing;
 
 /// <summary>
 /// The network between the nodes of a cluster of processes on this machine: a proxy in front of each node's port for other nodes, which knows by its hello who has connected
-/// (docs/formats/peer-frames.md, without TLS). A node listens on 127.0.0.1 and has to advertise <see cref="Host"/>; its proxy listens on the same port there.
+/// (docs/internals/formats/peer-frames.md, without TLS). A node listens on 127.0.0.1 and has to advertise <see cref="Host"/>; its proxy listens on the same port there.
 /// </summary>
 public sealed class PeerRoads : IAsyncDisposable
 {

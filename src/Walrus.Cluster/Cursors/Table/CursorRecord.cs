@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// A record of the cursor topic (docs/formats/cursors.md). <paramref name="Segment"/> fences the writer: a record stored in another segment
+/// A record of the cursor topic (docs/internals/formats/cursors.md). <paramref name="Segment"/> fences the writer: a record stored in another segment
 /// came from a deposed coordinator and is ignored.
 /// </summary>
 internal abstract record CursorRecord(SegmentNumber Segment);

@@ -2,7 +2,7 @@ using System.Buffers;
 
 namespace Walrus.Cluster;
 
-/// <summary>The canonical encoding of cursor topic records (docs/formats/cursors.md).</summary>
+/// <summary>The canonical encoding of cursor topic records (docs/internals/formats/cursors.md).</summary>
 internal static class CursorRecordCodec
 {
     private const byte Version = 2;

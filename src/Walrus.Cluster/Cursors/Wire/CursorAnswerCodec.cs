@@ -3,7 +3,7 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Encodes cursor coordinator responses (docs/formats/cursors.md): a fixed header, then a record value or an error message. Keys and
+/// Encodes cursor coordinator responses (docs/internals/formats/cursors.md): a fixed header, then a record value or an error message. Keys and
 /// headers are omitted.
 /// </summary>
 internal static class CursorAnswerCodec

@@ -2,7 +2,7 @@ using System.Buffers;
 
 namespace Walrus.Cluster;
 
-/// <summary>Encodes cursor coordinator requests (docs/formats/cursors.md).</summary>
+/// <summary>Encodes cursor coordinator requests (docs/internals/formats/cursors.md).</summary>
 internal static class CursorQuestionCodec
 {
     private const byte Version = 1;

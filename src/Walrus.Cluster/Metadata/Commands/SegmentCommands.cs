@@ -60,6 +60,6 @@ public readonly record struct PartitionStart(PartitionId Partition, Offset Start
 
 /// <summary>
 /// Marks an open segment as accepting idempotent writes. Its leader proposes this after storing the producer snapshot on an ack quorum,
-/// where later leaders recover it (docs/decisions/0010-producer-state.md).
+/// where later leaders recover it (docs/internals/decisions/0010-producer-state.md).
 /// </summary>
 public sealed record MarkSequenced(PartitionId Partition, SegmentNumber Segment, SegmentEpoch Epoch, NodeLife Leader) : SegmentCommand(Partition, Segment);

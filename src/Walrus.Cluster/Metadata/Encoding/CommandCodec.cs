@@ -3,7 +3,7 @@ using System.Buffers;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Encodes metadata commands as kind, version and body (docs/formats/metadata.md). Decoding is deterministic and never throws.
+/// Encodes metadata commands as kind, version and body (docs/internals/formats/metadata.md). Decoding is deterministic and never throws.
 /// </summary>
 public static partial class CommandCodec
 {

@@ -2,7 +2,7 @@ using System.Buffers;
 
 namespace Walrus.Cluster;
 
-/// <summary>Encodes command results for a proposer on another node (docs/formats/metadata.md).</summary>
+/// <summary>Encodes command results for a proposer on another node (docs/internals/formats/metadata.md).</summary>
 public static class ResultCodec
 {
     /// <summary>Used at format level 0 and for results without segments.</summary>

@@ -3,7 +3,7 @@ using Walrus.Security;
 
 namespace Walrus.Cluster;
 
-/// <summary>The deterministic snapshot encoding of the cluster metadata (docs/formats/metadata.md).</summary>
+/// <summary>The deterministic snapshot encoding of the cluster metadata (docs/internals/formats/metadata.md).</summary>
 public static partial class SnapshotCodec
 {
     /// <summary>The ASCII bytes "WMDS".</summary>

@@ -4,7 +4,7 @@ using Walrus.Storage;
 namespace Walrus.Cluster.Replication;
 
 /// <summary>
-/// Records the fsync policy and OS boot ID of the last startup (docs/formats/replication.md). Acknowledged writes are known to have
+/// Records the fsync policy and OS boot ID of the last startup (docs/internals/formats/replication.md). Acknowledged writes are known to have
 /// survived if each was flushed (<paramref name="IsEach"/>), the shutdown was clean, or the OS has not rebooted.
 /// </summary>
 internal sealed record BootMark(bool IsEach, string BootId)

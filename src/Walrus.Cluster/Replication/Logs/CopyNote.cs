@@ -16,7 +16,7 @@ internal enum CopyNoteKind : byte
 }
 
 /// <summary>
-/// A persistent fence or data-loss marker for a replica of an unsealed segment (docs/formats/replication.md). <paramref name="Epoch"/> is 0
+/// A persistent fence or data-loss marker for a replica of an unsealed segment (docs/internals/formats/replication.md). <paramref name="Epoch"/> is 0
 /// unless it is a fence. <paramref name="End"/> is the replica's end offset at that time.
 /// </summary>
 internal readonly record struct CopyNote(CopyNoteKind Kind, SegmentId Segment, SegmentEpoch Epoch, Offset End)

@@ -3,7 +3,7 @@ using Walrus.Peers;
 namespace Walrus.Cluster.Replication;
 
 /// <summary>
-/// Encodes and decodes replication messages (docs/formats/replication.md). Does not allocate, and range-checks every decoded field.
+/// Encodes and decodes replication messages (docs/internals/formats/replication.md). Does not allocate, and range-checks every decoded field.
 /// </summary>
 internal static class ReplicationCodec
 {
@@ -97,7 +97,7 @@ internal static class ReplicationCodec
 }
 
 /// <summary>
-/// The header of a leader's append (docs/formats/replication.md). It covers the offsets from <paramref name="Base"/> to
+/// The header of a leader's append (docs/internals/formats/replication.md). It covers the offsets from <paramref name="Base"/> to
 /// <paramref name="Next"/> (exclusive), and carries the high watermark in <paramref name="Committed"/>.
 /// </summary>
 internal readonly record struct AppendMessage(

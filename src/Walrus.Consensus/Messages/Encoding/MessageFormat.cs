@@ -1,7 +1,7 @@
 namespace Walrus.Consensus;
 
 /// <summary>
-/// Sizes and flags that <see cref="MessageWriter"/> and <see cref="MessageReader"/> share. See docs/formats/raft-messages.md.
+/// Sizes and flags that <see cref="MessageWriter"/> and <see cref="MessageReader"/> share. See docs/internals/formats/raft-messages.md.
 /// </summary>
 internal static class MessageFormat
 {

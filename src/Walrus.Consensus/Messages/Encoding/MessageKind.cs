@@ -1,7 +1,7 @@
 namespace Walrus.Consensus;
 
 /// <summary>
-/// The message type in the header. The values are part of the wire format and are never reused (docs/formats/raft-messages.md).
+/// The message type in the header. The values are part of the wire format and are never reused (docs/internals/formats/raft-messages.md).
 /// </summary>
 internal enum MessageKind : byte
 {

@@ -1,7 +1,7 @@
 namespace Walrus.Consensus;
 
 /// <summary>
-/// Encodes Raft messages (docs/formats/raft-messages.md). The peer link provides framing and checksums. Allocates only for a snapshot's
+/// Encodes Raft messages (docs/internals/formats/raft-messages.md). The peer link provides framing and checksums. Allocates only for a snapshot's
 /// membership.
 /// </summary>
 public static class MessageWriter

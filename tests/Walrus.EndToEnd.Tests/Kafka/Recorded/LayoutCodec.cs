@@ -6,7 +6,7 @@ using Walrus.Kafka.Tests.Layouts;
 
 namespace Walrus.EndToEnd.Tests.Kafka.Recorded;
 
-/// <summary>Messages by their layout in docs/formats/kafka-messages.txt, from and to JSON. Knows nothing of the product's codec.</summary>
+/// <summary>Messages by their layout in docs/internals/formats/kafka-messages.txt, from and to JSON. Knows nothing of the product's codec.</summary>
 internal sealed class LayoutCodec(int version, bool isFlexible)
 {
     /// <summary>The bytes of a message. A field that is left out has its default.</summary>

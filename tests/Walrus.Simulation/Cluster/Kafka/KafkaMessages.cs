@@ -5,7 +5,7 @@ using Walrus.Testing;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>A request, with the field names of docs/formats/kafka-messages.txt.</summary>
+/// <summary>A request, with the field names of docs/internals/formats/kafka-messages.txt.</summary>
 internal sealed record KafkaRequest(ApiKey Api, short Version, JsonObject Fields);
 
 /// <summary>Builds requests and reads responses. Every simulated topic has one partition.</summary>

@@ -3,7 +3,7 @@ using Walrus.Storage;
 
 namespace Walrus.Cluster;
 
-/// <summary>Encodes the fields of group records (docs/formats/cursors.md). <see cref="CursorRecordCodec"/> encodes the header.</summary>
+/// <summary>Encodes the fields of group records (docs/internals/formats/cursors.md). <see cref="CursorRecordCodec"/> encodes the header.</summary>
 internal static class GroupRecordCodec
 {
     public static MetadataWriter Write(this MetadataWriter writer, GroupKey key) => writer.Number(key.Topic.Value).Name(key.Name.Value);

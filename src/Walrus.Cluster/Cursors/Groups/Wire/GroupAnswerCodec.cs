@@ -3,7 +3,7 @@ using Walrus.Storage;
 
 namespace Walrus.Cluster;
 
-/// <summary>Encodes group coordinator responses (docs/formats/cursors.md). Record keys and headers are omitted.</summary>
+/// <summary>Encodes group coordinator responses (docs/internals/formats/cursors.md). Record keys and headers are omitted.</summary>
 internal static class GroupAnswerCodec
 {
     private const byte Version = 1;

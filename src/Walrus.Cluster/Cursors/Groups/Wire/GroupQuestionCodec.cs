@@ -2,7 +2,7 @@ using System.Buffers;
 
 namespace Walrus.Cluster;
 
-/// <summary>Encodes group coordinator requests (docs/formats/cursors.md).</summary>
+/// <summary>Encodes group coordinator requests (docs/internals/formats/cursors.md).</summary>
 internal static class GroupQuestionCodec
 {
     private const byte Version = 1;
