@@ -5,7 +5,7 @@ using Walrus.Broker;
 using Walrus.Kafka;
 using Xunit;
 
-namespace Shop.Tests;
+namespace Walrus.Broker.Tests;
 
 public sealed class OrderTests
 {

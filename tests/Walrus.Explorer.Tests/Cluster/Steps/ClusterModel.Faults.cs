@@ -239,19 +239,19 @@ internal sealed partial class ClusterModel
         switch (message)
         {
             case SealAsked asked:
-                Tell(draft, asked, (step, now) => step.Sealed(new NodeId(asked.To), answer: null, now));
+                Tell(draft, asked, (step, now) => step.Sealed(new NodeId(asked.To), response: null, now));
                 break;
             case SealAnswered answered:
-                Tell(draft, answered, (step, now) => step.Sealed(new NodeId(answered.Replica), answer: null, now));
+                Tell(draft, answered, (step, now) => step.Sealed(new NodeId(answered.Replica), response: null, now));
                 break;
             case PartAsked asked:
                 Tell(draft, asked, (step, now) => step.SourceFailed(asked.Part, isLost: false, now));
                 break;
             case PartSent sent:
-                Tell(draft, sent, (step, now) => step.Copied(sent.Part, answer: null, now));
+                Tell(draft, sent, (step, now) => step.Copied(sent.Part, response: null, now));
                 break;
             case PartStored stored:
-                Tell(draft, stored, (step, now) => step.Copied(stored.Part, answer: null, now));
+                Tell(draft, stored, (step, now) => step.Copied(stored.Part, response: null, now));
                 break;
         }
     }

@@ -149,7 +149,7 @@ internal sealed partial class ClusterModel
     {
         if (!draft[asked.To].IsUp)
         {
-            Tell(draft, asked, (step, now) => step.Sealed(new NodeId(asked.To), answer: null, now));
+            Tell(draft, asked, (step, now) => step.Sealed(new NodeId(asked.To), response: null, now));
             return true;
         }
 
@@ -221,7 +221,7 @@ internal sealed partial class ClusterModel
     {
         if (!draft[sent.To].IsUp)
         {
-            Tell(draft, sent, (step, now) => step.Copied(sent.Part, answer: null, now));
+            Tell(draft, sent, (step, now) => step.Copied(sent.Part, response: null, now));
             return true;
         }
 
