@@ -27,12 +27,15 @@ public sealed class KafkaTopicTests
         _scene.Refuses(new AddPartitions(new TopicId(9), 2, [On(1)]), MetadataRefusal.UnknownTopic);
     }
 
-    [Fact]
-    public void Retention_OfACompactedTopic_IsNone()
+    [Theory]
+    [InlineData("compact", true)]
+    [InlineData("compact,delete", false)]
+    public void Retention_OfACompactedTopic_AppliesOnlyWithDelete(string policy, bool keepsAll)
     {
-        KeptSettings compact = KeptSettings.TryCreate([KeyValuePair.Create(KeptSettings.CleanupPolicy, "compact,delete")])!;
+        KeptSettings compact = KeptSettings.TryCreate([KeyValuePair.Create(KeptSettings.CleanupPolicy, policy)])!;
         _scene.Does(Create("logs", On(1)) with { Configuration = new TopicConfiguration { Retention = new RetentionBounds(TimeSpan.FromHours(1), null), Kept = compact } });
-        _scene.State.SettingsOf(_scene.State.FindTopic(new TopicId(1))!).Retention.ShouldBe(RetentionBounds.Keep);
+        _scene.State.SettingsOf(_scene.State.FindTopic(new TopicId(1))!).Retention
+            .ShouldBe(keepsAll ? RetentionBounds.Keep : new RetentionBounds(TimeSpan.FromHours(1), null));
     }
 
     [Theory]
