@@ -4,7 +4,7 @@ using Walrus.Storage;
 
 namespace Walrus.Cli.Inspect;
 
-/// <summary>The JSON of <c>inspect</c> and <c>repair</c>, one object a line; docs/cli.md lists the fields.</summary>
+/// <summary>The JSON of <c>inspect</c> and <c>repair</c>, one object a line; docs/internals/formats/cli-json.md lists the fields.</summary>
 internal static class OfflineJson
 {
     public static string Of(StoreInspection found) => JsonSerializer.Serialize(found, OfflineJsonContext.Default.StoreInspection);

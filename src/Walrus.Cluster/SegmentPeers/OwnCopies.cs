@@ -58,7 +58,7 @@ internal sealed class OwnCopies(ISegmentReplicas replicas, RepairProgress progre
             return now;
         }
 
-        bool hasMoved = await time.WithinAsync(request.Patience, token => replicas.CommittedBeyondAsync(request.Segment, request.Seen, token).AsTask(), cancellationToken);
+        bool hasMoved = await time.WithinAsync(request.MaxWait, token => replicas.CommittedBeyondAsync(request.Segment, request.Seen, token).AsTask(), cancellationToken);
         return hasMoved ? Extent(request) : now;
     }
 

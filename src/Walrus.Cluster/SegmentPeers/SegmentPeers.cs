@@ -92,7 +92,7 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
         try
         {
             return await AskAsync(
-                node, ClusterChannels.Reading, SegmentMessages.Wait, request.Encode(), request.Patience + Limits.SegmentReadPatience,
+                node, ClusterChannels.Reading, SegmentMessages.Wait, request.Encode(), request.MaxWait + Limits.SegmentReadPatience,
                 CopyHeader.TryDecode, either.Token);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)

@@ -3,7 +3,7 @@ namespace Walrus.Cluster;
 /// <summary>
 /// Long-polls until a replica's high watermark exceeds <paramref name="Seen"/>. The timeout is at most <see cref="Limits.SegmentWaitMax"/>.
 /// </summary>
-internal readonly record struct WaitRequest(SegmentId Segment, Offset Seen, TimeSpan Patience)
+internal readonly record struct WaitRequest(SegmentId Segment, Offset Seen, TimeSpan MaxWait)
 {
     private const int Bytes =
         SegmentWire.RequestBytes +
@@ -15,7 +15,7 @@ internal readonly record struct WaitRequest(SegmentId Segment, Offset Seen, Time
         SpanWriter writer = SegmentWire.Begin(0, Bytes, out byte[] bytes);
         writer.Segment(Segment);
         writer.Int64(Seen.Value);
-        writer.Int32((int)Patience.TotalMilliseconds);
+        writer.Int32((int)MaxWait.TotalMilliseconds);
         return bytes;
     }
 
