@@ -6,7 +6,7 @@ namespace Walrus.CrashTests;
 internal static class CrashSizes
 {
     /// <summary><c>WALRUS_CRASH_KILLS</c>: kills in each kill -9 test of the node, of which there is one for each of the three fsync schedules.</summary>
-    public static int Kills => Number("WALRUS_CRASH_KILLS", 6);
+    public static int Kills => Number("WALRUS_CRASH_KILLS", 3);
 
     /// <summary><c>WALRUS_CRASH_IMPORT_KILLS</c>: kills during an import.</summary>
     public static int ImportKills => Number("WALRUS_CRASH_IMPORT_KILLS", 3);

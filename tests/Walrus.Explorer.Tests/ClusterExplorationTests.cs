@@ -1,10 +1,11 @@
 using Walrus.Explorer.Tests.Cluster;
 using Walrus.Explorer.Tests.Search;
+using Walrus.Testing;
 using Xunit.Abstractions;
 
 namespace Walrus.Explorer.Tests;
 
-/// <summary>Every interleaving of small clusters, with the product's own machines. The figures are those of docs/verification.md.</summary>
+/// <summary>Every interleaving of small clusters, with the product's own machines.</summary>
 public sealed class ClusterExplorationTests(ITestOutputHelper output)
 {
     /// <summary>Configurations in their short form, with semicolons between them, that are explored in place of those of <c>make test</c> (spec/README.md).</summary>
@@ -14,7 +15,11 @@ public sealed class ClusterExplorationTests(ITestOutputHelper output)
 
     private static string? Asked => Environment.GetEnvironmentVariable(Variable) is { Length: > 0 } asked ? asked : null;
 
-    public static TheoryData<string> Names => [.. Asked?.Split(';') ?? Explorations.All.Keys];
+    /// <summary>The two largest configurations run only in <c>make test-all</c>.</summary>
+    public static TheoryData<string> Names =>
+    [
+        .. Asked?.Split(';') ?? Explorations.All.Keys.Where(name => Explorations.All[name].States < Seeds.Count(200_000, all: StatesMax)),
+    ];
 
     /// <summary>Half of the states that were counted once: a simpler machine has fewer, and one that has lost an action has far fewer.</summary>
     [Theory]

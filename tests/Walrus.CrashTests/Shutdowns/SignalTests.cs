@@ -9,7 +9,7 @@ namespace Walrus.CrashTests.Shutdowns;
 public sealed class SignalTests
 {
     /// <summary>Answers before the signal.</summary>
-    private static readonly int[] Places = [1, 3_000, 200, 6_000, 50];
+    private static readonly int[] Places = [.. new[] { 1, 3_000, 200, 6_000, 50 }.Take(Seeds.Count(2, all: 5))];
 
     [Theory]
     [InlineData("each", "TERM")]

@@ -1,6 +1,6 @@
 namespace Walrus.Explorer.Tests.Cluster;
 
-/// <summary>The configurations that <c>make test</c> explores, each with what it measured: far fewer states or less depth mean that something is left out.</summary>
+/// <summary>The configurations that <c>make test-all</c> explores, each with what it measured: far fewer states or less depth mean that something is left out.</summary>
 internal static class Explorations
 {
     public static IReadOnlyDictionary<string, (string Setting, int States, int Depth)> All { get; } = new Dictionary<string, (string, int, int)>(StringComparer.Ordinal)

@@ -8,6 +8,7 @@ public sealed class ClusterMistakeTests
     private const string SeedsMax = "300";
 
     [Fact]
+    [Trait("Run", "long")]
     public async Task Mistakes_AllOfThem_AreFound()
     {
         string[] found = await Task.WhenAll(

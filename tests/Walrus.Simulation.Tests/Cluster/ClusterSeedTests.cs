@@ -11,7 +11,7 @@ public sealed class ClusterSeedTests
     /// <c>WALRUS_SIMULATION_SEEDS</c>: seeds of one run. The deliberate mistakes are all found within the first 110, and what a seed below 5,000 has found in the product has a test of its own;
     /// <c>make test-all</c> runs those and some that nobody has run yet.
     /// </summary>
-    private static readonly int SeedCount = Environment.GetEnvironmentVariable("WALRUS_SIMULATION_SEEDS") is { Length: > 0 } text ? int.Parse(text, NumberStyles.None, CultureInfo.InvariantCulture) : 300;
+    private static readonly int SeedCount = Environment.GetEnvironmentVariable("WALRUS_SIMULATION_SEEDS") is { Length: > 0 } text ? int.Parse(text, NumberStyles.None, CultureInfo.InvariantCulture) : 110;
 
     /// <summary>First seeds and counts. A test has at most 500, because one that takes ten minutes counts as hung.</summary>
     public static TheoryData<int, int> Stretches()
@@ -27,7 +27,7 @@ public sealed class ClusterSeedTests
         if (string.IsNullOrEmpty(chosen))
         {
             // A seed with Kafka clients runs several times as long.
-            stretches.Add(KafkaPlan.FirstSeed, Math.Clamp(SeedCount / 25, 4, 300));
+            stretches.Add(KafkaPlan.FirstSeed, Math.Clamp(SeedCount / 25, 8, 300));
         }
 
         return stretches;
