@@ -8,7 +8,7 @@ namespace Walrus.Consensus.Runtime;
 /// </summary>
 /// <remarks>
 /// Any storage or state machine failure, including a full disk, stops the host until the node restarts. <see cref="Stopped"/> returns the
-/// cause, and later calls complete with <see cref="RaftEnd.Stopped"/>. Acknowledged entries remain durable on a majority. The caller owns
+/// cause, and later calls complete with <see cref="RaftOutcome.Stopped"/>. Acknowledged entries remain durable on a majority. The caller owns
 /// the engine and the state machine.
 /// </remarks>
 public sealed class RaftHost : IAsyncDisposable
@@ -71,7 +71,7 @@ public sealed class RaftHost : IAsyncDisposable
         HostContext parts = new(options, store, machine, transport);
         try
         {
-            RaftNode core = await CoreOpening.OpenAsync(parts);
+            RaftNode core = await RaftNodeLoader.OpenAsync(parts);
             return new RaftHost(parts, core);
         }
         catch
@@ -87,20 +87,20 @@ public sealed class RaftHost : IAsyncDisposable
     /// </summary>
     /// <param name="command">The payload. The caller must not modify it afterwards.</param>
     /// <param name="cancellationToken">Cancels only the wait. The command may still be applied.</param>
-    public ValueTask<RaftAnswer> ProposeAsync(ReadOnlyMemory<byte> command, CancellationToken cancellationToken = default) =>
+    public ValueTask<RaftResult> ProposeAsync(ReadOnlyMemory<byte> command, CancellationToken cancellationToken = default) =>
         AskAsync(new ProposeRequest(command), cancellationToken);
 
     /// <summary>
     /// Changes the membership by one node and waits until the change is committed; otherwise as <see cref="ProposeAsync"/>.
     /// </summary>
-    public ValueTask<RaftAnswer> ChangeMembershipAsync(MembershipChange change, CancellationToken cancellationToken = default) =>
+    public ValueTask<RaftResult> ChangeMembershipAsync(MembershipChange change, CancellationToken cancellationToken = default) =>
         AskAsync(new MembershipRequest(change), cancellationToken);
 
     /// <summary>
     /// A linearizable read barrier (thesis 6.4). On success, the local state machine contains every write acknowledged before this call.
     /// Leader only. Writes nothing to the log.
     /// </summary>
-    public ValueTask<RaftAnswer> ReadIndexAsync(CancellationToken cancellationToken = default) => AskAsync(new ReadBarrierRequest(), cancellationToken);
+    public ValueTask<RaftResult> ReadIndexAsync(CancellationToken cancellationToken = default) => AskAsync(new ReadBarrierRequest(), cancellationToken);
 
     /// <summary>
     /// Waits until <paramref name="index"/>, which should come from a completed proposal or read, is applied locally. Returns false if the
@@ -110,7 +110,7 @@ public sealed class RaftHost : IAsyncDisposable
     public ValueTask<bool> WaitAppliedAsync(LogIndex index, CancellationToken cancellationToken) => _parts.Applied.WaitAsync(index, cancellationToken);
 
     /// <summary>Starts a leadership transfer to <paramref name="to"/>. <see cref="RoleChanged"/> reports the result.</summary>
-    public ValueTask<RaftAnswer> TransferLeadershipAsync(NodeId to, CancellationToken cancellationToken = default) =>
+    public ValueTask<RaftResult> TransferLeadershipAsync(NodeId to, CancellationToken cancellationToken = default) =>
         AskAsync(new TransferRequest(to), cancellationToken);
 
     /// <summary>
@@ -146,7 +146,7 @@ public sealed class RaftHost : IAsyncDisposable
         _parts.Dispose();
     }
 
-    private async ValueTask<RaftAnswer> AskAsync(HostRequest request, CancellationToken cancellationToken)
+    private async ValueTask<RaftResult> AskAsync(HostRequest request, CancellationToken cancellationToken)
     {
         if (!await _parts.Inbox.AddAsync(request, cancellationToken))
         {

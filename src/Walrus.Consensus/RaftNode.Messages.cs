@@ -27,7 +27,7 @@ public sealed partial class RaftNode
 
         if (message.Term < Term)
         {
-            AnswerOldTerm(message);
+            RespondToStaleTerm(message);
             return StepOutcome.Stale;
         }
 
@@ -53,7 +53,7 @@ public sealed partial class RaftNode
                 break;
             case TimeoutNow when MayStand && _leadership is null:
                 // A leadership transfer skips the pre-vote.
-                Conclude(_candidacy.StandForElection(isTransfer: true));
+                Conclude(_candidacy.BecomeCandidate(isTransfer: true));
                 break;
             case AppendReply or HeartbeatReply or SnapshotReply:
                 bool? isMember = _leadership?.OnReply(message);
@@ -94,7 +94,7 @@ public sealed partial class RaftNode
     }
 
     /// <summary>Sends the current term to a stale leader or candidate, so that it steps down.</summary>
-    private void AnswerOldTerm(Message message)
+    private void RespondToStaleTerm(Message message)
     {
         if (message is VoteRequest { IsPreVote: true } request && _parts.Options.MayVote)
         {
@@ -113,7 +113,7 @@ public sealed partial class RaftNode
         _parts.TermAndRole.RestartElectionTimer();
         if (MayStand)
         {
-            Conclude(_candidacy.AskBeforeElection());
+            Conclude(_candidacy.StartPreVote());
         }
     }
 
@@ -125,7 +125,7 @@ public sealed partial class RaftNode
         }
         else if (state == ElectionState.Won && Role == Role.PreCandidate)
         {
-            Conclude(_candidacy.StandForElection(isTransfer: false));
+            Conclude(_candidacy.BecomeCandidate(isTransfer: false));
         }
         else if (state == ElectionState.Won)
         {

@@ -15,9 +15,9 @@ public static class DurableKafka
     /// The folder cannot be used: another producer has locked it, or the disk is full or corrupt.
     /// </exception>
     public static Task<DurableProducer> OpenAsync(DurableProducerOptions options, ClientConfig kafka, CancellationToken cancellationToken = default) =>
-        OpenAsync(options, kafka, KafkaPatience.Default, cancellationToken);
+        OpenAsync(options, kafka, KafkaTimeouts.Default, cancellationToken);
 
-    internal static Task<DurableProducer> OpenAsync(DurableProducerOptions options, ClientConfig kafka, KafkaPatience timeouts, CancellationToken cancellationToken)
+    internal static Task<DurableProducer> OpenAsync(DurableProducerOptions options, ClientConfig kafka, KafkaTimeouts timeouts, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(options);
         ArgumentNullException.ThrowIfNull(kafka);

@@ -17,13 +17,13 @@ internal sealed class KafkaTarget : IDurableTarget
     private readonly Lock _gate = new();
     private readonly ClientConfig _config;
     private readonly Guid _log;
-    private readonly KafkaPatience _timeouts;
+    private readonly KafkaTimeouts _timeouts;
     private readonly TimeProvider _time;
-    private ProducerLife? _life;
+    private ProducerInstance? _life;
     private long _quietSince;
     private volatile string? _problem;
 
-    public KafkaTarget(ClientConfig config, Guid log, KafkaPatience timeouts, TimeProvider time)
+    public KafkaTarget(ClientConfig config, Guid log, KafkaTimeouts timeouts, TimeProvider time)
     {
         _config = Copy(config);
         _log = log;
@@ -60,9 +60,9 @@ internal sealed class KafkaTarget : IDurableTarget
     public int Choose(StoredEntry entry, int partitions) => (int)((entry.Data.Key is { } key ? Murmur2.Compute(key.Span) & int.MaxValue : entry.Turn) % (uint)partitions);
 
     /// <inheritdoc/>
-    public async Task<LaneState> BeginAsync(LanePlace place, LaneState? state, long first, bool mustLook, CancellationToken cancellationToken)
+    public async Task<LaneState> BeginAsync(TargetPartition place, LaneState? state, long first, bool needsRescan, CancellationToken cancellationToken)
     {
-        if (state is { IsSettled: true } known && !mustLook)
+        if (state is { IsSettled: true } known && !needsRescan)
         {
             return known;
         }
@@ -78,9 +78,9 @@ internal sealed class KafkaTarget : IDurableTarget
     }
 
     /// <inheritdoc/>
-    public async Task<LaneState> SendAsync(LanePlace place, LaneState state, IReadOnlyList<StoredEntry> entries, CancellationToken cancellationToken)
+    public async Task<LaneState> SendAsync(TargetPartition place, LaneState state, IReadOnlyList<StoredEntry> entries, CancellationToken cancellationToken)
     {
-        ProducerLife life = Life();
+        ProducerInstance life = Life();
         TopicPartition partition = new(place.Topic.Value, place.Partition);
         List<Task<DeliveryResult<byte[]?, byte[]?>>> sent = [];
         try
@@ -93,7 +93,7 @@ internal sealed class KafkaTarget : IDurableTarget
             Task all = Task.WhenAll(sent);
             if (await Task.WhenAny(all, life.Ended).WaitAsync(_timeouts.SilenceMax, _time, cancellationToken).ConfigureAwait(false) == life.Ended)
             {
-                throw new TargetException($"{place}: the producer had to be replaced.", mustLook: true);
+                throw new TargetException($"{place}: the producer had to be replaced.", needsRescan: true);
             }
 
             await all.ConfigureAwait(false);
@@ -106,14 +106,14 @@ internal sealed class KafkaTarget : IDurableTarget
             // partition already replaced it.
             Replace(life);
             string reason = (failure as KafkaException)?.Error.Reason ?? _problem ?? "the brokers do not respond.";
-            throw new TargetException($"{place}: {reason}", mustLook: true, failure);
+            throw new TargetException($"{place}: {reason}", needsRescan: true, failure);
         }
     }
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
-        ProducerLife? life;
+        ProducerInstance? life;
         lock (_gate)
         {
             (life, _life) = (_life, null);
@@ -155,15 +155,15 @@ internal sealed class KafkaTarget : IDurableTarget
         return new Message<byte[]?, byte[]?> { Key = entry.Key?.ToArray(), Value = entry.Value?.ToArray(), Headers = headers, Timestamp = new Timestamp(entry.Time!.Value) };
     }
 
-    private ProducerLife Life()
+    private ProducerInstance Life()
     {
         lock (_gate)
         {
-            return _life ??= new ProducerLife(_config, error => _problem = error.Reason);
+            return _life ??= new ProducerInstance(_config, error => _problem = error.Reason);
         }
     }
 
-    private void Replace(ProducerLife life)
+    private void Replace(ProducerInstance life)
     {
         lock (_gate)
         {
@@ -180,7 +180,7 @@ internal sealed class KafkaTarget : IDurableTarget
     }
 
     /// <summary>Scans the partition from the last checkpoint, and uses the entry headers to find the first undelivered entry.</summary>
-    private LaneState Look(LanePlace place, LaneState last, CancellationToken cancellationToken)
+    private LaneState Look(TargetPartition place, LaneState last, CancellationToken cancellationToken)
     {
         ConsumerConfig config = new(Copy(_config)) { GroupId = "walrus-durable", EnableAutoCommit = false, EnablePartitionEof = true, AutoOffsetReset = AutoOffsetReset.Earliest };
         TopicPartition partition = new(place.Topic.Value, place.Partition);
@@ -211,16 +211,16 @@ internal sealed class KafkaTarget : IDurableTarget
         }
         catch (KafkaException failure)
         {
-            throw new TargetException($"{place}: {failure.Error.Reason}", mustLook: true, failure);
+            throw new TargetException($"{place}: {failure.Error.Reason}", needsRescan: true, failure);
         }
     }
 
     /// <summary>One librdkafka producer. It is replaced when it can no longer guarantee ordering.</summary>
-    private sealed class ProducerLife
+    private sealed class ProducerInstance
     {
         private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-        public ProducerLife(ClientConfig config, Action<Error> report) => Producer = new ProducerBuilder<byte[]?, byte[]?>(new ProducerConfig(Copy(config))
+        public ProducerInstance(ClientConfig config, Action<Error> report) => Producer = new ProducerBuilder<byte[]?, byte[]?>(new ProducerConfig(Copy(config))
         {
             EnableIdempotence = true,
             EnableGaplessGuarantee = true,

@@ -19,7 +19,7 @@ public sealed partial class PeerNetwork : IAsyncDisposable
     private readonly List<Task> _ending = [];
     private readonly PeerContext _context;
     private readonly Dialler _dialler;
-    private readonly PeerReception _reception;
+    private readonly PeerAcceptor _reception;
     private readonly Random _jitter;
     private readonly Lock _drawing = new();
     // Replaced under the lock.
@@ -38,7 +38,7 @@ public sealed partial class PeerNetwork : IAsyncDisposable
         options.Validate();
         _context = new PeerContext(options, services, time, loggers.CreateLogger<PeerNetwork>());
         _dialler = new Dialler(connections, _context);
-        _reception = new PeerReception(_context, OnCaller);
+        _reception = new PeerAcceptor(_context, OnCaller);
         _jitter = jitter;
     }
 
@@ -130,7 +130,7 @@ public sealed partial class PeerNetwork : IAsyncDisposable
             }
         }
 
-        _context.Live.Close(LinkEndReason.Removed, connection => connection is AcceptedConnection && connection.Peer.Node == node);
+        _context.Live.Close(LinkEndReason.Removed, connection => connection is InboundConnection && connection.Peer.Node == node);
         return link is not null;
     }
 
@@ -189,7 +189,7 @@ public sealed partial class PeerNetwork : IAsyncDisposable
         }
 
         Array.ForEach(links, link => link.Close(LinkEndReason.Stopping));
-        _context.Live.Close(LinkEndReason.Stopping, connection => connection is AcceptedConnection);
+        _context.Live.Close(LinkEndReason.Stopping, connection => connection is InboundConnection);
         Task[] removed;
         lock (_gate)
         {

@@ -127,7 +127,7 @@ public sealed class ServersTests
     {
         using Socket socket = new(SocketType.Stream, ProtocolType.Tcp);
 
-        SocketProbes.Set(socket, TimeSpan.FromSeconds(30));
+        SocketKeepAlive.Set(socket, TimeSpan.FromSeconds(30));
 
         socket.GetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive).ShouldBe(1);
         socket.GetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime).ShouldBe((int)Limits.ClientProbeAfter.TotalSeconds);

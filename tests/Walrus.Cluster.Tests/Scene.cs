@@ -32,7 +32,7 @@ internal sealed class Scene : IMetadataListener
     public static Scene Of(int nodes, int level = 0)
     {
         Scene scene = new();
-        scene.Do(new FoundCluster(Home, ClusterConfiguration.Default) { Level = new FormatLevel(level), Seed = level > 0 ? Seed : default });
+        scene.Do(new BootstrapCluster(Home, ClusterConfiguration.Default) { Level = new FormatLevel(level), Seed = level > 0 ? Seed : default });
         for (int node = 1; node <= nodes; node++)
         {
             scene.Do(Register(node));
@@ -42,7 +42,7 @@ internal sealed class Scene : IMetadataListener
         return scene;
     }
 
-    public static NodeLife Life(int node, int incarnation = 1) => new(new NodeId(node), new Incarnation(incarnation));
+    public static NodeIncarnation Life(int node, int incarnation = 1) => new(new NodeId(node), new Incarnation(incarnation));
 
     public static ReplicaSet Nodes(params int[] nodes) => ReplicaSet.Of([.. nodes.Select(node => new NodeId(node))]);
 
@@ -71,7 +71,7 @@ internal sealed class Scene : IMetadataListener
     public static CreateTopic Create(string name, params SegmentAssignment[] partitions) => new() { Name = new TopicName(name), Partitions = [.. partitions] };
 
     /// <summary>What the leader of an open segment proposes, or the coordinator of one that is being sealed.</summary>
-    public static CompleteSeal Complete(PartitionId partition, int segment, int epoch, NodeLife proposer, long end, SegmentAssignment next) =>
+    public static CompleteSeal Complete(PartitionId partition, int segment, int epoch, NodeIncarnation proposer, long end, SegmentAssignment next) =>
         new(partition, new SegmentNumber(segment), new SegmentEpoch(epoch), proposer, new Offset(end), next);
 
     /// <summary>Applies what a node of this cluster would propose.</summary>
@@ -86,11 +86,11 @@ internal sealed class Scene : IMetadataListener
     }
 
     /// <summary>Demands a refusal that changes nothing.</summary>
-    public MetadataResult Refuses(MetadataCommand command, MetadataRefusal refusal)
+    public MetadataResult Refuses(MetadataCommand command, MetadataError refusal)
     {
         MetadataResult result = Idle(command, MetadataOutcome.Refused);
         result.Refusal.ShouldBe(refusal);
-        RefusalTexts.Describe(result).ShouldNotBeEmpty();
+        MetadataErrorTexts.Describe(result).ShouldNotBeEmpty();
         return result;
     }
 

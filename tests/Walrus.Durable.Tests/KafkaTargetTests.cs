@@ -30,10 +30,10 @@ public sealed class KafkaTargetTests
             SaslPassword = "password",
         };
         KeyValuePair<string, string>[] before = [.. config];
-        await using KafkaTarget target = new(config, Guid.Empty, KafkaPatience.Default with { LateMax = TimeSpan.Zero }, TimeProvider.System);
+        await using KafkaTarget target = new(config, Guid.Empty, KafkaTimeouts.Default with { LateMax = TimeSpan.Zero }, TimeProvider.System);
 
         (await target.CountPartitionsAsync(new TopicName("logs"), CancellationToken.None)).ShouldBe(1);
-        LaneState recovered = await target.BeginAsync(new(new TopicName("logs"), 0), new LaneState(0, 0), 0, mustLook: true, CancellationToken.None);
+        LaneState recovered = await target.BeginAsync(new(new TopicName("logs"), 0), new LaneState(0, 0), 0, needsRescan: true, CancellationToken.None);
 
         recovered.From.ShouldBe(1);
         config.ToArray().ShouldBe(before);

@@ -19,9 +19,9 @@ public sealed class LaneTests
         using CancellationTokenSource stop = new(Wait.Timeout);
         await using EntryStore store = await EntryStore.OpenAsync(new DurableProducerOptions { Directory = folder.Path }, stop.Token);
         await using InstantTarget target = new();
-        LanePlace place = new(new TopicName("numbers"), 0);
+        TargetPartition place = new(new TopicName("numbers"), 0);
         Channel<(long Number, long? Noted)> arrived = Channel.CreateUnbounded<(long, long?)>();
-        Lane lane = new(place, store, target, new ForwarderParts(TimeProvider.System, GiveUp, static (_, _) => { }, stop.Token, stop.Token));
+        Lane lane = new(place, store, target, new ForwarderContext(TimeProvider.System, GiveUp, static (_, _) => { }, stop.Token, stop.Token));
         await Task.WhenAll(Enumerable.Range(0, Count).Select(_ => store.AppendAsync(place.Topic, new EntryData("herring"), 0, stop.Token).AsTask()));
         await foreach (StoredEntry entry in store.ReadAsync(stop.Token).Take(Count))
         {
@@ -50,9 +50,9 @@ public sealed class LaneTests
 
         public int Choose(StoredEntry entry, int partitions) => 0;
 
-        public Task<LaneState> BeginAsync(LanePlace place, LaneState? state, long first, bool mustLook, CancellationToken cancellationToken) => Task.FromResult(new LaneState(first, 0));
+        public Task<LaneState> BeginAsync(TargetPartition place, LaneState? state, long first, bool needsRescan, CancellationToken cancellationToken) => Task.FromResult(new LaneState(first, 0));
 
-        public Task<LaneState> SendAsync(LanePlace place, LaneState state, IReadOnlyList<StoredEntry> entries, CancellationToken cancellationToken) =>
+        public Task<LaneState> SendAsync(TargetPartition place, LaneState state, IReadOnlyList<StoredEntry> entries, CancellationToken cancellationToken) =>
             Task.FromResult(state with { Next = entries[^1].Number + 1 });
 
         public ValueTask DisposeAsync() => ValueTask.CompletedTask;

@@ -14,7 +14,7 @@ public sealed class LongOutageTests : IDisposable
 {
     private const string Topic = "numbers";
 
-    private static readonly KafkaPatience Short = new(LateMax: TimeSpan.FromMilliseconds(200), SilenceMax: TimeSpan.FromSeconds(3));
+    private static readonly KafkaTimeouts Short = new(LateMax: TimeSpan.FromMilliseconds(200), SilenceMax: TimeSpan.FromSeconds(3));
 
     private readonly TempDirectory _folder = new();
 
@@ -126,10 +126,10 @@ public sealed class LongOutageTests : IDisposable
 
         public int Choose(StoredEntry entry, int partitions) => 0;
 
-        public Task<LaneState> BeginAsync(LanePlace place, LaneState? state, long first, bool mustLook, CancellationToken cancellationToken) =>
-            inner.BeginAsync(place, state, first, mustLook, cancellationToken);
+        public Task<LaneState> BeginAsync(TargetPartition place, LaneState? state, long first, bool needsRescan, CancellationToken cancellationToken) =>
+            inner.BeginAsync(place, state, first, needsRescan, cancellationToken);
 
-        public async Task<LaneState> SendAsync(LanePlace place, LaneState state, IReadOnlyList<StoredEntry> entries, CancellationToken cancellationToken)
+        public async Task<LaneState> SendAsync(TargetPartition place, LaneState state, IReadOnlyList<StoredEntry> entries, CancellationToken cancellationToken)
         {
             _ = await inner.SendAsync(place, state, entries, cancellationToken);
             throw new TargetException("the answer is lost");
@@ -149,13 +149,13 @@ public sealed class LongOutageTests : IDisposable
 
         public int Choose(StoredEntry entry, int partitions) => 0;
 
-        public async Task<LaneState> BeginAsync(LanePlace place, LaneState? state, long first, bool mustLook, CancellationToken cancellationToken)
+        public async Task<LaneState> BeginAsync(TargetPartition place, LaneState? state, long first, bool needsRescan, CancellationToken cancellationToken)
         {
             await Looked.Task;
             return new LaneState(found, found);
         }
 
-        public Task<LaneState> SendAsync(LanePlace place, LaneState state, IReadOnlyList<StoredEntry> entries, CancellationToken cancellationToken)
+        public Task<LaneState> SendAsync(TargetPartition place, LaneState state, IReadOnlyList<StoredEntry> entries, CancellationToken cancellationToken)
         {
             Sent.AddRange(entries.Select(static entry => entry.Number));
             return Task.FromResult(state with { Next = entries[^1].Number + 1 });

@@ -19,7 +19,7 @@ internal static class Program
     {
         DurableProducerOptions options = new() { Directory = directory, Address = address };
         await using DurableProducer producer = protocol == "kafka"
-            ? await DurableKafka.OpenAsync(options, new ClientConfig { BootstrapServers = address }, KafkaPatience.Default with { LateMax = LateMax }, CancellationToken.None)
+            ? await DurableKafka.OpenAsync(options, new ClientConfig { BootstrapServers = address }, KafkaTimeouts.Default with { LateMax = LateMax }, CancellationToken.None)
             : await DurableProducer.OpenAsync(options);
         Console.WriteLine("begins");
         while (producer.Next < count)

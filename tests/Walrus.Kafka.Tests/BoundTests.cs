@@ -46,14 +46,14 @@ public sealed class BoundTests
             bench.Join($"{member}").ShouldBeEmpty();
         }
 
-        ((JoinGroupAnswer)bench.Join("late")["late"]).Error.ShouldBe(KafkaError.GroupMaxSizeReached);
+        ((JoinGroupResponse)bench.Join("late")["late"]).Error.ShouldBe(KafkaError.GroupMaxSizeReached);
     }
 
     [Theory]
     [InlineData(KafkaLimits.MemberBytesMax, KafkaError.None)]
     [InlineData(KafkaLimits.MemberBytesMax + 1, KafkaError.InvalidRequest)]
     public void Join_OfAMemberThatSaysSoMuch_IsRefusedAboveTheBound(int bytes, KafkaError error) =>
-        ((JoinGroupAnswer)new Bench().Begin().Join("a", data: new string('x', bytes - "range".Length))["a"]).Error.ShouldBe(error);
+        ((JoinGroupResponse)new Bench().Begin().Join("a", data: new string('x', bytes - "range".Length))["a"]).Error.ShouldBe(error);
 
     [Fact]
     public void CommitAndJoin_OfOneGroupTooMany_AreRefused()
@@ -62,6 +62,6 @@ public sealed class BoundTests
         KafkaError Commit(int group) => bench.Table.Commit($"{group}", new MemberReference("", null, -1), [new(new(new TopicId(1), 0), new(1, 0, ""))], bench.Now, new());
         Enumerable.Range(0, KafkaLimits.GroupsPerCoordinatorMax).Select(Commit).Distinct().ShouldBe([KafkaError.None]);
         (Commit(-1), Commit(0)).ShouldBe((KafkaError.InvalidGroupId, KafkaError.None));
-        ((JoinGroupAnswer)bench.Join("a")["a"]).Error.ShouldBe(KafkaError.GroupMaxSizeReached);
+        ((JoinGroupResponse)bench.Join("a")["a"]).Error.ShouldBe(KafkaError.GroupMaxSizeReached);
     }
 }

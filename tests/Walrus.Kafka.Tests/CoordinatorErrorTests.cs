@@ -8,9 +8,9 @@ public sealed class CoordinatorErrorTests
     [Fact]
     public void HeartbeatAndSyncGroup_WhileTheCoordinatorLoads_ReturnCoordinatorNotAvailable()
     {
-        IKafkaAnswer[] responses =
-            [new HeartbeatAnswer(KafkaError.CoordinatorLoading), SyncGroupAnswer.Failed(KafkaError.CoordinatorLoading)];
-        foreach (IKafkaAnswer response in responses)
+        IKafkaResponse[] responses =
+            [new HeartbeatResponse(KafkaError.CoordinatorLoading), SyncGroupResponse.Failed(KafkaError.CoordinatorLoading)];
+        foreach (IKafkaResponse response in responses)
         {
             ArrayBufferWriter<byte> bytes = new();
             response.Write(new KafkaWriter(bytes, version: 0, isFlexible: false));

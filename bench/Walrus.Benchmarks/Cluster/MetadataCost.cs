@@ -11,7 +11,7 @@ internal static class MetadataCost
     private const int Topics = 10_000;
     private const int SealedSegments = 100_000;
     private static readonly ClusterId Cluster = new(new Guid("0c5f2f5e-4a0b-4f0e-9a55-6a1f6f1f2a3b"));
-    private static readonly NodeLife[] Nodes = [.. Enumerable.Range(1, 3).Select(node => new NodeLife(new NodeId(node), new Incarnation(1)))];
+    private static readonly NodeIncarnation[] Nodes = [.. Enumerable.Range(1, 3).Select(node => new NodeIncarnation(new NodeId(node), new Incarnation(1)))];
     private static readonly ReplicaSet Replicas = ReplicaSet.Of([.. Nodes.Select(life => life.Node)]);
 
     public static void Measure(BenchTable table)
@@ -73,8 +73,8 @@ internal static class MetadataCost
 
         public Run()
         {
-            Do(NewestLevel.Of(new FoundCluster(Cluster, new ClusterConfiguration(TopicSettings.Default))));
-            foreach (NodeLife life in Nodes)
+            Do(NewestLevel.Of(new BootstrapCluster(Cluster, new ClusterConfiguration(TopicSettings.Default))));
+            foreach (NodeIncarnation life in Nodes)
             {
                 int port = 6000 + (int)life.Node.Value;
                 Do(new RegisterNode
@@ -98,7 +98,7 @@ internal static class MetadataCost
             MetadataResult result = _machine.Apply(++_index, CommandCodec.Encode(command));
             if (!result.IsSuccess)
             {
-                throw new InvalidOperationException(RefusalTexts.Describe(result));
+                throw new InvalidOperationException(MetadataErrorTexts.Describe(result));
             }
         }
 

@@ -60,7 +60,7 @@ internal sealed class MetadataQuarter
     private void Live()
     {
         TopicSettings settings = TopicSettings.Default with { Retention = new RetentionBounds(Kept, null) };
-        Do(NewestLevel.Of(new FoundCluster(Cluster, new ClusterConfiguration(settings))));
+        Do(NewestLevel.Of(new BootstrapCluster(Cluster, new ClusterConfiguration(settings))));
         for (int node = 1; node <= _lives.Length; node++)
         {
             Start(node);
@@ -106,7 +106,7 @@ internal sealed class MetadataQuarter
 
     private void Start(int node)
     {
-        NodeLife life = new(new NodeId(node), new Incarnation(++_lives[node - 1]));
+        NodeIncarnation life = new(new NodeId(node), new Incarnation(++_lives[node - 1]));
         Do(new RegisterNode
         {
             Cluster = Cluster,
@@ -122,7 +122,7 @@ internal sealed class MetadataQuarter
 
     private void RollAll(int node, Func<NodeId, bool> isLive)
     {
-        NodeLife own = new(new NodeId(node), new Incarnation(_lives[node - 1]));
+        NodeIncarnation own = new(new NodeId(node), new Incarnation(_lives[node - 1]));
         while (RolloverPolicy.Decide(State, own, Led(own), isLive) is { Length: > 0 } decisions)
         {
             foreach (RolloverDecision decision in decisions)
@@ -140,7 +140,7 @@ internal sealed class MetadataQuarter
         }
     }
 
-    private List<OpenSegmentFacts> Led(NodeLife own) =>
+    private List<OpenSegmentFacts> Led(NodeIncarnation own) =>
     [
         .. State.Partitions().Where(item => item.Partition.Last.Leader == own)
             .Select(item => new OpenSegmentFacts(item.Id, item.Partition.Last.Number, item.Partition.Last.Epoch, EntriesOf(item.Id), EntriesOf(item.Id) * 1_024)),
@@ -165,7 +165,7 @@ internal sealed class MetadataQuarter
         MetadataResult result = _machine.Apply(++_index, CommandCodec.Encode(command));
         if (!result.IsSuccess)
         {
-            throw new InvalidOperationException($"{command}: {RefusalTexts.Describe(result)}");
+            throw new InvalidOperationException($"{command}: {MetadataErrorTexts.Describe(result)}");
         }
     }
 }

@@ -24,8 +24,8 @@ internal sealed record ProposalLoad(double PerSecond, TimeSpan Median, TimeSpan 
         while (Stopwatch.GetElapsedTime(start) < time)
         {
             long before = Stopwatch.GetTimestamp();
-            RaftAnswer answer = await leader.ProposeAsync(command);
-            if (answer.End != RaftEnd.Done)
+            RaftResult answer = await leader.ProposeAsync(command);
+            if (answer.End != RaftOutcome.Done)
             {
                 throw new InvalidOperationException($"A proposal ended as {answer.End}.");
             }

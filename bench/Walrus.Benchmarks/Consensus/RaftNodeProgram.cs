@@ -95,7 +95,7 @@ internal sealed class RaftNodeProgram(RaftHost host) : IDisposable
     {
         try
         {
-            while ((await host.ProposeAsync(new byte[1], cancellation)).End != RaftEnd.Done)
+            while ((await host.ProposeAsync(new byte[1], cancellation)).End != RaftOutcome.Done)
             {
                 await Task.Delay(Retry, cancellation);
             }

@@ -56,7 +56,7 @@ internal static class PeersPath
 
     private static async Task AskAsync(PeerLink link, byte[] payload)
     {
-        using PeerAnswer answer = await link.RequestAsync(Urgent, Kind, payload, TimeSpan.FromMinutes(1), CancellationToken.None);
+        using PeerResponse answer = await link.RequestAsync(Urgent, Kind, payload, TimeSpan.FromMinutes(1), CancellationToken.None);
         if (!answer.IsAnswered)
         {
             throw new InvalidOperationException(answer.Text);

@@ -57,7 +57,7 @@ internal static class ReadPath
         }
 
         using StoreCopy copy = run.Copy();
-        using StoreScan scan = new(new OsFileSystem(JournalBackend.Positioned), new StoreFolders(copy.Directory));
+        using DirectoryScan scan = new(new OsFileSystem(JournalBackend.Positioned), new StoreFolders(copy.Directory));
         scan.Look();
         IReadOnlyList<ChainLink> chain = JournalChain.Link(copy.Directory, scan.JournalFiles);
         long scanned = 0;

@@ -30,7 +30,7 @@ internal sealed record BrokerError(BrokerErrorCode Code, string Message)
     public static BrokerError EndUnavailable { get; } = new(BrokerErrorCode.Unavailable, ErrorTexts.EndUnavailable);
 
     /// <summary>The reason why the metadata state machine rejected the change, if it did.</summary>
-    public MetadataRefusal Refusal { get; init; }
+    public MetadataError Refusal { get; init; }
 
     /// <summary>Overrides the error code that a Kafka client receives.</summary>
     public KafkaError? KafkaCode { get; init; }
@@ -57,9 +57,9 @@ internal sealed record BrokerError(BrokerErrorCode Code, string Message)
 
     public static BrokerError Rejected(MetadataResult result)
     {
-        BrokerError error = result.Refusal == MetadataRefusal.UnknownNode
+        BrokerError error = result.Refusal == MetadataError.UnknownNode
             ? UnknownNode(result.Node.Node)
-            : Invalid(RefusalTexts.Describe(result));
+            : Invalid(MetadataErrorTexts.Describe(result));
         return error with { Refusal = result.Refusal };
     }
 }

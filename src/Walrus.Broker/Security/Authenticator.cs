@@ -19,10 +19,10 @@ internal sealed class Authenticator(Func<ClusterMetadata> state, JwtValidator? t
 
     /// <summary>The enabled SASL mechanisms.</summary>
     public IReadOnlyList<string> Mechanisms { get; } =
-        [.. ScramMechanisms.All.Select(mechanism => mechanism.NameOf()), Plain, .. tokens is null ? [] : new[] { BearerText.Mechanism }];
+        [.. ScramMechanisms.All.Select(mechanism => mechanism.NameOf()), Plain, .. tokens is null ? [] : new[] { OAuthBearerMessage.Mechanism }];
 
     /// <summary>Whether a mechanism sends a secret in clear text.</summary>
-    public static bool NeedsTls(string mechanism) => mechanism is Plain or BearerText.Mechanism;
+    public static bool NeedsTls(string mechanism) => mechanism is Plain or OAuthBearerMessage.Mechanism;
 
     /// <summary>Starts a SASL exchange. Null when the mechanism is not enabled.</summary>
     public SaslExchange? Begin(string mechanism)
@@ -55,7 +55,7 @@ internal sealed class Authenticator(Func<ClusterMetadata> state, JwtValidator? t
         bool isLoggedIn = await (mechanism switch
         {
             Plain when PlainServer.Parse(message.Span) is var (user, password) => LogInAsync(session, mechanism, user, password),
-            BearerText.Mechanism when BearerText.Read(message.Span) is { } token => LogInAsync(session, mechanism, token),
+            OAuthBearerMessage.Mechanism when OAuthBearerMessage.Read(message.Span) is { } token => LogInAsync(session, mechanism, token),
             _ when step.User is { } user => AdmitAsync(session, mechanism, user, LoginTerms.At(table, user) with { UsedPassword = true }),
             _ => RejectAsync(session, mechanism),
         });

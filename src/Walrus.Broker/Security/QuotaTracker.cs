@@ -15,7 +15,7 @@ internal enum QuotaKind
 /// <summary>Tracks each user's byte rates over all its connections to this node. The two kinds are independent.</summary>
 internal sealed class QuotaTracker(Func<AccessTable> access, TimeProvider time)
 {
-    private readonly ConcurrentDictionary<(string User, QuotaKind Kind), RateBound> _rates = new();
+    private readonly ConcurrentDictionary<(string User, QuotaKind Kind), ByteRateQuota> _rates = new();
     private readonly long _began = time.GetTimestamp();
 
     /// <summary>Bytes per second, or null if the user has no such quota.</summary>
@@ -31,7 +31,7 @@ internal sealed class QuotaTracker(Func<AccessTable> access, TimeProvider time)
             return TimeSpan.Zero;
         }
 
-        RateBound rate = _rates.GetOrAdd((user, kind), static _ => new RateBound());
+        ByteRateQuota rate = _rates.GetOrAdd((user, kind), static _ => new ByteRateQuota());
         lock (rate)
         {
             return rate.Take(bytes, quota, time.GetElapsedTime(_began) + TimeSpan.FromSeconds(1)); // The first second's burst is available.

@@ -78,12 +78,12 @@ internal sealed class ConsumerProbe
         ClusterMetadata state = runtime.View.State;
         Dictionary<PartitionId, Offset?> ends = [];
         List<(string Group, string Topic, long Lag)> found = [];
-        foreach (GroupStanding group in runtime.Data.OwnedGroups)
+        foreach (GroupProgressSummary group in runtime.Data.OwnedGroups)
         {
             if (state.FindTopic(group.Topic) is { } topic)
             {
-                ImmutableDictionary<PartitionNumber, GroupPlace> places = group.Places.ToImmutableDictionary(static place => place.Partition);
-                await AddAsync(group.Name.Value, topic, topic.Partitions.Select((_, number) => places.GetValueOrDefault(new PartitionNumber(number), new GroupPlace(new PartitionNumber(number), Offset.Zero, 0, 0))));
+                ImmutableDictionary<PartitionNumber, GroupPartitionProgress> places = group.Places.ToImmutableDictionary(static place => place.Partition);
+                await AddAsync(group.Name.Value, topic, topic.Partitions.Select((_, number) => places.GetValueOrDefault(new PartitionNumber(number), new GroupPartitionProgress(new PartitionNumber(number), Offset.Zero, 0, 0))));
             }
         }
 
@@ -93,7 +93,7 @@ internal sealed class ConsumerProbe
             {
                 if (state.FindTopic(positions.Key) is { } topic)
                 {
-                    await AddAsync(group.Group, topic, positions.Select(static position => new GroupPlace(new PartitionNumber(position.Key.Partition), new Offset(position.Value.Offset), 0, 0)));
+                    await AddAsync(group.Group, topic, positions.Select(static position => new GroupPartitionProgress(new PartitionNumber(position.Key.Partition), new Offset(position.Value.Offset), 0, 0)));
                 }
             }
         }
@@ -108,10 +108,10 @@ internal sealed class ConsumerProbe
         ];
         _refreshedAt = _time.GetTimestamp();
 
-        async Task AddAsync(string group, TopicMetadata topic, IEnumerable<GroupPlace> places)
+        async Task AddAsync(string group, TopicMetadata topic, IEnumerable<GroupPartitionProgress> places)
         {
             long lag = 0;
-            foreach (GroupPlace place in places)
+            foreach (GroupPartitionProgress place in places)
             {
                 if (topic.Find(place.Partition) is not { } partition)
                 {

@@ -7,7 +7,7 @@ namespace Walrus.Cli.Backup;
 /// Backs up a running cluster. It records consumer offsets first, then partition ranges, then entries, so no offset lies beyond its data.
 /// Files of an interrupted backup are reused.
 /// </summary>
-internal sealed class BackupRunner(PatientClient retrying, BackupFolder folder, ICopyProgress progress)
+internal sealed class BackupRunner(RetryingClient retrying, BackupFolder folder, ICopyProgress progress)
 {
     /// <summary>Partitions that are copied at the same time: enough to keep a disk busy, few enough to leave the cluster to its clients.</summary>
     private const int PartitionsAtOnce = 4;

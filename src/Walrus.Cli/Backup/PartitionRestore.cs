@@ -24,7 +24,7 @@ internal sealed class PartitionRestore(BackupFolder folder, BackupTopic topic, B
         : state.StartOffset > FirstOffset && state.EndOffset == partition.End;
 
     /// <summary>Appends the records from <paramref name="logEnd"/> on, or all of them for null.</summary>
-    public async Task RunAsync(PatientClient cluster, long? logEnd, ICopyProgress progress, CancellationToken cancellationToken)
+    public async Task RunAsync(RetryingClient cluster, long? logEnd, ICopyProgress progress, CancellationToken cancellationToken)
     {
         var from = logEnd ?? FirstOffset;
         progress.Add(Math.Max(from - partition.Start, 0), 0);

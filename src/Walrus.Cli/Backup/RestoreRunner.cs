@@ -12,7 +12,7 @@ namespace Walrus.Cli.Backup;
 internal sealed record RestoreRequest(BackupManifest Backup, IReadOnlyList<string>? Topics, string? Name, bool Resumes);
 
 /// <summary>Restores a backup into a running cluster and preserves offsets. Reports adjustments to <paramref name="note"/>.</summary>
-internal sealed class RestoreRunner(PatientClient retrying, BackupFolder folder, ICopyProgress progress, Action<string> note)
+internal sealed class RestoreRunner(RetryingClient retrying, BackupFolder folder, ICopyProgress progress, Action<string> note)
 {
     /// <summary>The number of consumer offsets per request.</summary>
     private const int PositionsAtOnce = 200;
@@ -32,7 +32,7 @@ internal sealed class RestoreRunner(PatientClient retrying, BackupFolder folder,
         var present = new Dictionary<string, Present>(StringComparer.Ordinal);
         foreach (var topic in topics)
         {
-            present[topic.Saved.Name] = await FindRoomAsync(topic, NameOf(topic, request), request.Resumes, cancellationToken);
+            present[topic.Saved.Name] = await CheckTargetTopicAsync(topic, NameOf(topic, request), request.Resumes, cancellationToken);
         }
 
         progress.Expect(topics.Sum(topic => topic.Entries));
@@ -53,7 +53,7 @@ internal sealed class RestoreRunner(PatientClient retrying, BackupFolder folder,
     private static string NameOf(BackupTopic topic, RestoreRequest request) => request.Name ?? topic.Saved.Name;
 
     /// <summary>Checks the target topic without changing it, so that a conflict stops the restore before any write.</summary>
-    private async Task<Present> FindRoomAsync(BackupTopic topic, string name, bool resumes, CancellationToken cancellationToken)
+    private async Task<Present> CheckTargetTopicAsync(BackupTopic topic, string name, bool resumes, CancellationToken cancellationToken)
     {
         TopicState state;
         try

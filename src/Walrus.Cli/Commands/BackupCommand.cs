@@ -43,7 +43,7 @@ internal static class BackupCommand
     public static bool IsJson(CommandSession session, bool json) => json || session.Settings.Format == OutputFormat.Json;
 
     /// <summary>Creates a retrying client that reports its first failure.</summary>
-    public static PatientClient WithRetries(CommandSession session, TimeSpan retryFor, CopyDisplay display) =>
+    public static RetryingClient WithRetries(CommandSession session, TimeSpan retryFor, CopyDisplay display) =>
         new(session.Client, session.Time, retryFor, failure => display.Note($"no response ({FailureText.Cause(failure)}): retrying for up to {Quantity.Duration(retryFor)}"));
 
     /// <summary>Formats a backup timestamp as <c>--at</c> accepts it.</summary>

@@ -66,7 +66,7 @@ internal sealed class BatchSender(CommandSession session, LineProducer producer,
 
                 RequireComparable(exception);
                 mayHaveLanded |= !exception.IsTransient;
-                if (producer.MayStillLand || pauses.Next(session.Time.GetElapsedTime(progressAt)) is not { } pause)
+                if (producer.MayStillBeStored || pauses.Next(session.Time.GetElapsedTime(progressAt)) is not { } pause)
                 {
                     throw GivenUp(exception, mayHaveLanded);
                 }
@@ -165,7 +165,7 @@ internal sealed class BatchSender(CommandSession session, LineProducer producer,
 
     private CliException GivenUp(WalrusException exception, bool mayHaveLanded)
     {
-        if (producer.MayStillLand)
+        if (producer.MayStillBeStored)
         {
             return new CliException(ExitCode.NoConnection, $"request failed ({FailureText.Cause(exception)}), and retries failed", exception);
         }

@@ -11,7 +11,7 @@ internal sealed class ImportDisplay
     private static readonly TimeSpan LogInterval = TimeSpan.FromSeconds(5);
 
     private readonly TextWriter _error;
-    private readonly TerminalFacts _facts;
+    private readonly TerminalCapabilities _facts;
     private readonly ProgressMeter _meter;
     private readonly bool _quiet;
     private TimeSpan _shownAt;

@@ -58,8 +58,8 @@ internal sealed class ImportRunner(CommandSession session, ImportRequest request
         catch (Exception exception)
         {
             display.Close();
-            TrySaveAfterFailure(display, producer.MayStillLand || cancellationToken.IsCancellationRequested);
-            throw Explain(exception, run, producer.MayStillLand, cancellationToken.IsCancellationRequested);
+            TrySaveAfterFailure(display, producer.MayStillBeStored || cancellationToken.IsCancellationRequested);
+            throw Explain(exception, run, producer.MayStillBeStored, cancellationToken.IsCancellationRequested);
         }
 
         display.Close();

@@ -18,7 +18,7 @@ internal sealed class LineProducer(CommandSession session, ImportRequest request
     /// True if timed-out lines may still be committed. They are not yet visible, so resending them with a new producer could duplicate
     /// them.
     /// </summary>
-    public bool MayStillLand { get; private set; }
+    public bool MayStillBeStored { get; private set; }
 
     /// <summary>Sends the lines and stops at the first failure.</summary>
     public async Task<PutBatchResult> PutAsync(IReadOnlyList<ReadOnlyMemory<byte>> lines, CancellationToken cancellationToken)
@@ -67,7 +67,7 @@ internal sealed class LineProducer(CommandSession session, ImportRequest request
         }
         catch (WalrusException failure)
         {
-            MayStillLand = failure is RequestTimeoutException { IsOutcomeUnknown: true } or OutcomeUnknownException;
+            MayStillBeStored = failure is RequestTimeoutException { IsOutcomeUnknown: true } or OutcomeUnknownException;
             await DisposeAsync();
             return new PutBatchResult(acknowledged, AcknowledgedAfterError: 0, failure);
         }

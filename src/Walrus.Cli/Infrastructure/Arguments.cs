@@ -37,11 +37,11 @@ internal static class Arguments
     /// <summary>Settings as <c>NAME=VALUE</c>, checked as they are read.</summary>
     public static Argument<string[]> Settings(ArgumentArity arity)
     {
-        var settings = new Argument<string[]>("SETTING=VALUE") { Description = SettingWords.Usage, Arity = arity };
+        var settings = new Argument<string[]>("SETTING=VALUE") { Description = SettingsParser.Usage, Arity = arity };
         settings.Validators.Add(result =>
         {
             string[] words = [.. result.Tokens.Select(token => token.Value)];
-            if (words.Length > 0 && !SettingWords.TryParse(words, out _, out var error))
+            if (words.Length > 0 && !SettingsParser.TryParse(words, out _, out var error))
             {
                 result.AddError(error);
             }
@@ -50,7 +50,7 @@ internal static class Arguments
     }
 
     /// <summary>Parses validated setting arguments. Returns null if there are none.</summary>
-    public static SettingsPatch? PatchOf(string[]? words) => words is { Length: > 0 } && SettingWords.TryParse(words, out var patch, out _) ? patch : null;
+    public static SettingsPatch? PatchOf(string[]? words) => words is { Length: > 0 } && SettingsParser.TryParse(words, out var patch, out _) ? patch : null;
 
     /// <summary>Reports an invalid topic name.</summary>
     public static void CheckTopic(string name, Action<string> addError)

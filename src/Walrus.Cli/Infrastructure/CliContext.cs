@@ -8,7 +8,7 @@ internal sealed record CliContext(
     TimeProvider Time,
     string? HistoryPath,
     InterruptSignal Interrupts,
-    Func<ShellEditorParts, ILineSource> Editor)
+    Func<LineEditorOptions, ILineSource> Editor)
 {
     /// <summary>A variable of the environment; null for one that is not set.</summary>
     public Func<string, string?> Environment { get; init; } = static _ => null;

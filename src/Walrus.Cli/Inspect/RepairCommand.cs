@@ -42,7 +42,7 @@ internal static class RepairCommand
                 Directory = result.GetRequiredValue(directory),
                 To = result.GetRequiredValue(to),
                 Keep = result.GetValue(keep),
-                KeepsId = LoneBroker.Owns,
+                KeepsId = SingleNodeCheck.Owns,
             },
             OfflineOptions.IsJson(session, result.GetValue(json)),
             cancellationToken));

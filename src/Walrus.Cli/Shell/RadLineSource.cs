@@ -9,7 +9,7 @@ internal sealed class RadLineSource : ILineSource
 {
     private readonly LineEditor _editor;
 
-    public RadLineSource(IAnsiConsole terminal, ShellEditorParts parts)
+    public RadLineSource(IAnsiConsole terminal, LineEditorOptions parts)
     {
         var prompt = parts.Colours ? $"[bold cyan]{parts.Prompt.TrimEnd()}[/]" : parts.Prompt.TrimEnd();
         _editor = new LineEditor(terminal)

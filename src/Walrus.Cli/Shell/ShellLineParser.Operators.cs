@@ -11,7 +11,7 @@ internal static partial class ShellLineParser
             return mistake;
         }
 
-        return SettingWords.TryParse(Words(rest), out var patch, out var error)
+        return SettingsParser.TryParse(Words(rest), out var patch, out var error)
             ? new ShellLine(new ShellCommand(info.Verb, name, Settings: patch), Error: null)
             : Invalid(error);
     }
@@ -24,7 +24,7 @@ internal static partial class ShellLineParser
             return new ShellLine(new ShellCommand(info.Verb), Error: null);
         }
 
-        return SettingWords.TryParse(words, out var patch, out var error)
+        return SettingsParser.TryParse(words, out var patch, out var error)
             ? new ShellLine(new ShellCommand(info.Verb, Settings: patch), Error: null)
             : Invalid(error);
     }

@@ -45,7 +45,7 @@ internal sealed class ShellSession(CommandSession session, Func<string, CommandS
     {
         var history = ShellHistory.Load(session.Context.HistoryPath);
         await using var names = new TopicNames(token => session.Client.TopicsAsync(token), session.Time);
-        var editor = session.Context.Editor(new ShellEditorParts(
+        var editor = session.Context.Editor(new LineEditorOptions(
             Prompt,
             session.Settings.Colours,
             history.Lines,

@@ -4,4 +4,4 @@ namespace Walrus.Cli.Terminal;
 /// The standard streams, which tests replace. Results go to <paramref name="Output"/>; messages and progress go to
 /// <paramref name="Error"/>.
 /// </summary>
-internal sealed record CliConsole(Stream Input, ByteOutput Output, TextWriter Error, TerminalFacts Facts);
+internal sealed record CliConsole(Stream Input, ByteOutput Output, TextWriter Error, TerminalCapabilities Facts);

@@ -24,7 +24,7 @@ internal interface ILineSource
 /// <summary>
 /// The line editor's configuration. <paramref name="Complete"/> receives the text before the current word and the partial word.
 /// </summary>
-internal sealed record ShellEditorParts(
+internal sealed record LineEditorOptions(
     string Prompt,
     bool Colours,
     IReadOnlyList<string> History,

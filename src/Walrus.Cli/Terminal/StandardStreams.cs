@@ -63,11 +63,11 @@ internal static class StandardStreams
         return stream.CanSeek ? Console.OpenStandardOutput() : stream;
     }
 
-    private static TerminalFacts ReadFacts()
+    private static TerminalCapabilities ReadFacts()
     {
         var noColour = !string.IsNullOrEmpty(Environment.GetEnvironmentVariable("NO_COLOR"))
             || Environment.GetEnvironmentVariable("TERM") is "dumb";
-        return new TerminalFacts(
+        return new TerminalCapabilities(
             InputIsTerminal: !Console.IsInputRedirected,
             OutputIsTerminal: !Console.IsOutputRedirected,
             ErrorIsTerminal: !Console.IsErrorRedirected,

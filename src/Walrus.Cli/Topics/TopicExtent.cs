@@ -22,7 +22,7 @@ internal readonly record struct TopicExtent(Offset Start, Offset End)
                     : throw new ServerErrorException(ErrorTexts.EndUnavailable);
             }
 
-            var search = new OpenEndSearch();
+            var search = new SegmentEndSearch();
             while (!search.IsDone)
             {
                 var entry = await client.FetchAsync(topic, state.CurrentSegment, search.Probe, partition, cancellationToken);

@@ -33,7 +33,7 @@ internal sealed class GroupConsumer(IGroupRequests client, WalrusClientOptions s
                 IReadOnlyList<DeliveredEntry> batch = await PersistAsync(
                     receiving, () => receiving.ReadGroupAsync(kind, topic, request, asking), cancellationToken).ConfigureAwait(false);
                 EntryData?[]? whole = options.IsWhole && batch.Count > 0
-                    ? await PersistAsync(receiving, () => WholeEntries.ReadAsync(receiving, new TopicName(topic), batch, asking), cancellationToken).ConfigureAwait(false)
+                    ? await PersistAsync(receiving, () => FullEntryLoader.ReadAsync(receiving, new TopicName(topic), batch, asking), cancellationToken).ConfigureAwait(false)
                     : null;
                 int handedOut = 0;
                 try

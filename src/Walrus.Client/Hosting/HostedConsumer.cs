@@ -62,7 +62,7 @@ internal sealed partial class HostedConsumer<THandler>(
         catch (Exception failure)
         {
             LogFailed(topic, group, delivery.Partition, delivery.Offset, delivery.Count, failure);
-            end = () => PutAwayAsync(delivery, failure);
+            end = () => RetryOrDeadLetterAsync(delivery, failure);
         }
 
         await done.CancelAsync().ConfigureAwait(false);
@@ -80,7 +80,7 @@ internal sealed partial class HostedConsumer<THandler>(
     }
 
     /// <summary>Schedules a retry by setting the visibility timeout, or dead-letters the entry after its last attempt.</summary>
-    private async Task PutAwayAsync(Delivery delivery, Exception failure)
+    private async Task RetryOrDeadLetterAsync(Delivery delivery, Exception failure)
     {
         if (delivery.Count < options.TriesMax)
         {

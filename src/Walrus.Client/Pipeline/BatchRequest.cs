@@ -53,7 +53,7 @@ internal sealed class BatchRequest : PendingRequest
             _acknowledgedAfterError++;
         }
 
-        return IsWritten && FramesUnanswered == 0;
+        return IsWritten && PendingResponseCount == 0;
     }
 
     /// <summary>Returns broker errors in the result, to preserve the acknowledged count. Cancellation and disposal are thrown.</summary>

@@ -206,7 +206,7 @@ internal sealed class BrokerLink : IAsyncDisposable
         Volatile.Write(ref _connection, null);
         bool isViolation = cause is ProtocolViolationException;
         bool isRefused = cause is ServerErrorException;
-        _queue.Break(request => cause is LoginEndedException || (request.IsRepeatable && !isViolation && !isRefused), request => isRefused || (isViolation && request.IsRepeatable) ? cause : UnknownOutcome(address, request, cause));
+        _queue.Break(request => cause is LoginExpiredException || (request.IsRepeatable && !isViolation && !isRefused), request => isRefused || (isViolation && request.IsRepeatable) ? cause : UnknownOutcome(address, request, cause));
         if (_isStopping)
         {
             return;

@@ -203,13 +203,13 @@ internal sealed class Connection : IDisposable
         bool needsLogin = response.Kind == ResponseKind.Error && ServerErrors.Classify(response.ErrorMessage) == ServerErrorCode.NotAuthenticated;
         if (needsLogin && _security.Token is not null)
         {
-            throw new LoginEndedException();
+            throw new LoginExpiredException();
         }
 
         _queue.Accept(Answer.From(response), now);
         if (needsLogin && (_security.Password is not null || _security.Certificate is not null))
         {
-            throw new LoginEndedException(); // The user was deleted. If it is created again, only a new connection can log in.
+            throw new LoginExpiredException(); // The user was deleted. If it is created again, only a new connection can log in.
         }
     }
 

@@ -34,7 +34,7 @@ internal static class Login
     /// <exception cref="IOException">The connection ended.</exception>
     public static async Task ShowAsync(Wire wire, ServerAddress address, string token, CancellationToken cancellationToken)
     {
-        (byte[]? answer, string? problem) = await AskAsync(wire, BearerText.Mechanism, BearerText.Write(token), cancellationToken).ConfigureAwait(false);
+        (byte[]? answer, string? problem) = await AskAsync(wire, OAuthBearerMessage.Mechanism, OAuthBearerMessage.Write(token), cancellationToken).ConfigureAwait(false);
         if (answer is null)
         {
             throw new LoginFailedException(address, problem!);

@@ -32,7 +32,7 @@ internal abstract class PendingRequest
     public bool IsInFlight { get; set; }
 
     /// <summary>The number of frames sent on the current connection that await a response.</summary>
-    public int FramesUnanswered { get; private set; }
+    public int PendingResponseCount { get; private set; }
 
     /// <summary>True if the request is idempotent and can be resent after a connection failure.</summary>
     public bool IsRepeatable => Kind is not (RequestKind.Put or RequestKind.Produce or RequestKind.Append or RequestKind.Get or RequestKind.Take or RequestKind.Delete or RequestKind.Seek or RequestKind.Forget);
@@ -58,20 +58,20 @@ internal abstract class PendingRequest
         CancellationToken = cancellationToken;
         IsSettled = false;
         IsInFlight = false;
-        FramesUnanswered = 0;
+        PendingResponseCount = 0;
     }
 
     /// <summary>Writes the next frame; not called when <see cref="IsWritten"/>.</summary>
     public void Write(FrameBuffer output)
     {
         WriteFrame(output);
-        FramesUnanswered++;
+        PendingResponseCount++;
     }
 
     /// <summary>Accepts the response to the oldest frame in flight. Returns true if it completes the request.</summary>
     public bool Accept(in Answer answer)
     {
-        FramesUnanswered--;
+        PendingResponseCount--;
         if (IsSettled)
         {
             return false;
@@ -91,7 +91,7 @@ internal abstract class PendingRequest
     /// <summary>Prepares to resend all frames after a connection failure.</summary>
     public void Rewind()
     {
-        FramesUnanswered = 0;
+        PendingResponseCount = 0;
         IsInFlight = false;
         OnRewind();
     }

@@ -205,7 +205,7 @@ internal sealed class RequestQueue
             Collect(_waiting, skipInFlight: true);
             foreach (PendingRequest request in expired)
             {
-                Settle(request, failureOf(request, request.FramesUnanswered > 0));
+                Settle(request, failureOf(request, request.PendingResponseCount > 0));
             }
         }
 
@@ -245,7 +245,7 @@ internal sealed class RequestQueue
             for (int i = _inFlight.Count - 1; i >= 0; i--)
             {
                 PendingRequest request = _inFlight[i];
-                if (!request.IsSettled && request.FramesUnanswered > 0 && !mayRepeat(request))
+                if (!request.IsSettled && request.PendingResponseCount > 0 && !mayRepeat(request))
                 {
                     Settle(request, failureOf(request));
                     failed.Add(request);
@@ -309,7 +309,7 @@ internal sealed class RequestQueue
         while (_inFlight.Count > 0)
         {
             PendingRequest head = _inFlight[0];
-            if (head.FramesUnanswered > 0)
+            if (head.PendingResponseCount > 0)
             {
                 return head;
             }

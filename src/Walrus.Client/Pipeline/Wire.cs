@@ -24,7 +24,7 @@ internal sealed class Wire : IDisposable
         Wire wire = new(new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true });
         try
         {
-            SocketProbes.Set(wire._socket, silenceMax);
+            SocketKeepAlive.Set(wire._socket, silenceMax);
             await wire._socket.ConnectAsync(address.Host, address.Port, cancellationToken).ConfigureAwait(false);
             if (security.UseTls)
             {

@@ -3,7 +3,7 @@ using Walrus.Protocol;
 namespace Walrus.Client.Producing;
 
 /// <summary>A batch for one partition. It is never split, so every retry sends the same sequence numbers and bytes.</summary>
-internal sealed class ProducerBatch(List<ProducerItem> items, OpenPuts puts)
+internal sealed class ProducerBatch(List<ProducerItem> items, InFlightPuts puts)
 {
     private FrameBuffer? _frame;
     private ProducerStamp? _stamp;

@@ -19,5 +19,5 @@ internal sealed class ProducerItem(in BatchRecord record, PutTarget target, long
     public int Bytes { get; init; }
 
     /// <summary>The flush generation of this put. Null unless the put is pending.</summary>
-    public PutRound? Round { get; set; }
+    public FlushGeneration? Round { get; set; }
 }

@@ -50,14 +50,14 @@ internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int par
         {
             while (FillOrSleep())
             {
-                AttemptEnd end = await SendAsync().ConfigureAwait(false);
-                if (end.Fate == AttemptFate.Stored)
+                SendAttemptResult end = await SendAsync().ConfigureAwait(false);
+                if (end.Fate == SendAttemptOutcome.Stored)
                 {
                     continue;
                 }
 
                 Decide(end);
-                if (end.Fate != AttemptFate.Refused)
+                if (end.Fate != SendAttemptOutcome.Refused)
                 {
                     await parts.PauseAsync(_failures++).ConfigureAwait(false);
                 }
@@ -108,10 +108,10 @@ internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int par
     }
 
     /// <summary>Sends batches until the window is empty or one fails. After a failure, no request is in flight.</summary>
-    private async Task<AttemptEnd> SendAsync()
+    private async Task<SendAttemptResult> SendAsync()
     {
         WalrusClient server = parts.Servers.Present(out int place);
-        AttemptEnd end;
+        SendAttemptResult end;
         using CancellationTokenSource round = CancellationTokenSource.CreateLinkedTokenSource(parts.Stop);
         try
         {
@@ -126,10 +126,10 @@ internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int par
         catch (WalrusException cause)
         {
             // No batch was sent yet.
-            end = new AttemptEnd(cause is ServerErrorException { Code: ServerErrorCode.UnknownCommand } ? AttemptFate.Refused : AttemptFate.NotNow, cause);
+            end = new SendAttemptResult(cause is ServerErrorException { Code: ServerErrorCode.UnknownCommand } ? SendAttemptOutcome.Refused : SendAttemptOutcome.NotNow, cause);
         }
 
-        if (end.Fate != AttemptFate.Stored)
+        if (end.Fate != SendAttemptOutcome.Stored)
         {
             await round.CancelAsync().ConfigureAwait(false); // Cancel the batches that are still unsent.
             await SettleAsync().ConfigureAwait(false);
@@ -142,7 +142,7 @@ internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int par
         return end;
     }
 
-    private async Task<AttemptEnd> AwaitHeadAsync(WalrusClient server, CancellationTokenSource round)
+    private async Task<SendAttemptResult> AwaitHeadAsync(WalrusClient server, CancellationTokenSource round)
     {
         while (true)
         {
@@ -164,8 +164,8 @@ internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int par
                 continue;
             }
 
-            AttemptEnd end = await EndOfAsync(head).ConfigureAwait(false);
-            if (end.Fate != AttemptFate.Stored)
+            SendAttemptResult end = await EndOfAsync(head).ConfigureAwait(false);
+            if (end.Fate != SendAttemptOutcome.Stored)
             {
                 return end;
             }
@@ -187,27 +187,27 @@ internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int par
     }
 
     /// <summary>Awaits a batch's attempt, and removes the batch from the window if it was stored.</summary>
-    private async Task<AttemptEnd> EndOfAsync(ProducerBatch batch)
+    private async Task<SendAttemptResult> EndOfAsync(ProducerBatch batch)
     {
-        AttemptEnd end;
+        SendAttemptResult end;
         try
         {
             long offset = await batch.Attempt!.ConfigureAwait(false);
             _ = _window.Remove(batch);
             _failures = 0; // Reset the backoff here, because the window of a busy partition never empties.
             batch.Complete(partition, offset);
-            return new AttemptEnd(AttemptFate.Stored);
+            return new SendAttemptResult(SendAttemptOutcome.Stored);
         }
         catch (WalrusException cause)
         {
-            end = AttemptEnd.Of(cause);
+            end = SendAttemptResult.Of(cause);
         }
         catch (OperationCanceledException)
         {
-            end = new AttemptEnd(AttemptFate.Unknown, new OutcomeUnknownException($"PRODUCE {topic}: an earlier batch failed, and this one may have been sent."));
+            end = new SendAttemptResult(SendAttemptOutcome.Unknown, new OutcomeUnknownException($"PRODUCE {topic}: an earlier batch failed, and this one may have been sent."));
         }
 
-        batch.MayBeStored |= end.Fate == AttemptFate.Unknown;
+        batch.MayBeStored |= end.Fate == SendAttemptOutcome.Unknown;
         return end;
     }
 
@@ -225,20 +225,20 @@ internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int par
     }
 
     /// <summary>Handles the failure of the oldest batch. No request is in flight.</summary>
-    private void Decide(AttemptEnd end)
+    private void Decide(SendAttemptResult end)
     {
         if (_window.Count == 0)
         {
             return; // The batch was stored after all.
         }
 
-        if (end.Fate is AttemptFate.Refused or AttemptFate.OutOfOrder)
+        if (end.Fate is SendAttemptOutcome.Refused or SendAttemptOutcome.OutOfOrder)
         {
             lookAgain(); // The topic may have been recreated.
         }
 
         ProducerBatch head = _window[0];
-        if (end.Fate == AttemptFate.Refused)
+        if (end.Fate == SendAttemptOutcome.Refused)
         {
             GiveUp(head, end.Cause!);
         }
@@ -248,7 +248,7 @@ internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int par
             GiveUp(head, new RequestTimeoutException(head.MayBeStored ? what + " It may still be stored." : what, head.MayBeStored, end.Cause));
             GiveUpOthers(new RequestTimeoutException(what, isOutcomeUnknown: false, end.Cause));
         }
-        else if (end.Fate == AttemptFate.OutOfOrder && !head.MayBeStored)
+        else if (end.Fate == SendAttemptOutcome.OutOfOrder && !head.MayBeStored)
         {
             // The leader expired this producer, or lost acknowledged batches (acks other than quorum). This batch was not stored, so resend
             // it under a new id.

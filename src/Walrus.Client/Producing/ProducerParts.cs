@@ -7,7 +7,7 @@ internal sealed class ProducerParts(WalrusProducerOptions options, ServerRing se
 
     public ServerRing Servers { get; } = servers;
 
-    public OpenPuts Puts { get; } = new();
+    public InFlightPuts Puts { get; } = new();
 
     /// <summary>Cancelled when the producer is disposed.</summary>
     public CancellationToken Stop { get; } = stop;

@@ -80,7 +80,7 @@ internal sealed class TopicRoute
                 }
                 catch (WalrusException cause)
                 {
-                    if (AttemptEnd.Of(cause).Fate == AttemptFate.Refused)
+                    if (SendAttemptResult.Of(cause).Fate == SendAttemptOutcome.Refused)
                     {
                         Fail(cause, static _ => true);
                         return;

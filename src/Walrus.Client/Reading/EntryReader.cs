@@ -74,7 +74,7 @@ internal sealed class EntryReader
                     continue;
                 }
 
-                await DropComingAsync().ConfigureAwait(false);
+                await DiscardPrefetchedAsync().ConfigureAwait(false);
                 SegmentMap before = map;
                 map = await MapAsync(cancellationToken).ConfigureAwait(false);
                 if (IsRemoved(map) || (unknown is not null && map.OffsetOf(_at) < map.StartOffset))
@@ -189,7 +189,7 @@ internal sealed class EntryReader
             }
             catch (WalrusException failure) when (MayPass(failure))
             {
-                await DropComingAsync().ConfigureAwait(false);
+                await DiscardPrefetchedAsync().ConfigureAwait(false);
                 _ = await MapAsync(cancellationToken).ConfigureAwait(false); // Retries until RetryFor expires.
             }
         }
@@ -212,12 +212,12 @@ internal sealed class EntryReader
         _isReached = true;
         if (isGap && _blocks is null)
         {
-            await DropComingAsync().ConfigureAwait(false);
+            await DiscardPrefetchedAsync().ConfigureAwait(false);
         }
     }
 
     /// <summary>Discards prefetched entries and their errors. A persistent error recurs on the next read.</summary>
-    private async ValueTask DropComingAsync()
+    private async ValueTask DiscardPrefetchedAsync()
     {
         _ahead.Miss();
         if (_blocks is not null)

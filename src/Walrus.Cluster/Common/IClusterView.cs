@@ -4,7 +4,7 @@ namespace Walrus.Cluster;
 public interface IClusterView
 {
     /// <summary>This node's ID and incarnation.</summary>
-    NodeLife Own { get; }
+    NodeIncarnation Own { get; }
 
     /// <summary>An immutable snapshot of the latest locally applied metadata.</summary>
     ClusterMetadata State { get; }

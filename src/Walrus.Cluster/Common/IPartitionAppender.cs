@@ -40,7 +40,7 @@ public readonly record struct BatchAppend(ReadyBatch Batch, AckPolicy Acks)
 }
 
 /// <summary>The status of an append.</summary>
-public enum AppendFate
+public enum AppendStatus
 {
     /// <summary>The append is acknowledged at <see cref="AppendOutcome.Offset"/>.</summary>
     Acknowledged = 0,
@@ -88,7 +88,7 @@ public enum AppendFate
 /// The result of an append. <paramref name="Offset"/> is set on success, except under <see cref="AckPolicy.None"/>.
 /// <paramref name="Failure"/> is the storage error, if any.
 /// </summary>
-public readonly record struct AppendOutcome(AppendFate Fate, Offset Offset = default, StorageException? Failure = null)
+public readonly record struct AppendOutcome(AppendStatus Fate, Offset Offset = default, StorageException? Failure = null)
 {
     /// <summary>The expected sequence number for OutOfOrder, or the current epoch for Fenced; otherwise 0.</summary>
     public int Number { get; init; }

@@ -5,14 +5,14 @@ internal interface ICoordinatorRequest<TResponse>
 {
     ValueTask<TResponse> RunLocallyAsync(TimeSpan timeout);
 
-    ValueTask<NodeAnswer> ForwardAsync(NodeId coordinator, TimeSpan timeout);
+    ValueTask<NodeResponse> ForwardAsync(NodeId coordinator, TimeSpan timeout);
 
     /// <summary>Decodes a remote coordinator's response. The payload is valid only during the call.</summary>
     TResponse Decode(NodeId coordinator, ReadOnlySpan<byte> payload);
 }
 
-/// <summary>The coordinator's response if the outcome is <see cref="NodeAnswerFate.Answered"/>; otherwise, why there is none.</summary>
-internal readonly record struct CoordinatorResult<TResponse>(NodeAnswerFate Outcome, TResponse? Response, string Reason);
+/// <summary>The coordinator's response if the outcome is <see cref="NodeResponseStatus.Answered"/>; otherwise, why there is none.</summary>
+internal readonly record struct CoordinatorResult<TResponse>(NodeResponseStatus Outcome, TResponse? Response, string Reason);
 
 /// <summary>
 /// Routes the requests of cursors, native groups and Kafka groups to their coordinator. The retry policy is the caller's: native
@@ -21,7 +21,7 @@ internal readonly record struct CoordinatorResult<TResponse>(NodeAnswerFate Outc
 internal static class CoordinatorRouter
 {
     /// <summary>The coordinator for a partition of an internal topic is the leader of its open segment. Null during sealing.</summary>
-    public static NodeLife? Find(PartitionMetadata? partition) =>
+    public static NodeIncarnation? Find(PartitionMetadata? partition) =>
         partition?.Last is { Status: SegmentStatus.Open } open ? open.Leader : null;
 
     /// <summary>Makes one attempt: runs the request locally if this node is the coordinator, and forwards it otherwise.</summary>
@@ -30,11 +30,11 @@ internal static class CoordinatorRouter
     {
         if (coordinator == view.Own.Node)
         {
-            return new CoordinatorResult<TResponse>(NodeAnswerFate.Answered, await request.RunLocallyAsync(timeout), "");
+            return new CoordinatorResult<TResponse>(NodeResponseStatus.Answered, await request.RunLocallyAsync(timeout), "");
         }
 
-        using NodeAnswer received = await request.ForwardAsync(coordinator, timeout);
-        TResponse? response = received.Fate == NodeAnswerFate.Answered ? request.Decode(coordinator, received.Payload.Span) : default;
+        using NodeResponse received = await request.ForwardAsync(coordinator, timeout);
+        TResponse? response = received.Fate == NodeResponseStatus.Answered ? request.Decode(coordinator, received.Payload.Span) : default;
         return new CoordinatorResult<TResponse>(received.Fate, response, received.Text);
     }
 }

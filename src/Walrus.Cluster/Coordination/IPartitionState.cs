@@ -13,7 +13,7 @@ public interface IPartitionState
     bool TryApply(SegmentNumber segment, ReadOnlyMemory<byte> record);
 
     /// <summary>Removes the state of deleted topics.</summary>
-    void ForgetGone(ClusterMetadata metadata);
+    void RemoveDeletedTopics(ClusterMetadata metadata);
 
     /// <summary>
     /// Serializes the state as the first records of <paramref name="segment"/>. Once all are stored, they supersede earlier records.
@@ -28,7 +28,7 @@ public interface IPartitionState
 }
 
 /// <summary>A coordinator, which serves requests from its state while this node leads the partition's open segment.</summary>
-public interface IPartitionOwner<out TState> : IDisposable
+public interface ICoordinator<out TState> : IDisposable
     where TState : class, IPartitionState
 {
     /// <summary>True if a write had an unknown outcome, so that the state must be reloaded from the log.</summary>
@@ -38,7 +38,7 @@ public interface IPartitionOwner<out TState> : IDisposable
     /// Stops serving and returns the state for reuse by this node's coordinator of the next segment. Returns null, which forces a reload,
     /// unless this coordinator has acknowledged every record up to <paramref name="end"/>.
     /// </summary>
-    TState? TryHandOn(Offset end);
+    TState? TryTransferState(Offset end);
 
     /// <summary>Evicts idle state. Called periodically.</summary>
     void Sweep();

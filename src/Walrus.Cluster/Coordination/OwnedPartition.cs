@@ -1,7 +1,7 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// This node's coordinator lifecycle for one internal partition. Guarded by the lock of <see cref="PartitionOwners{TState, TOwner}"/>,
+/// This node's coordinator lifecycle for one internal partition. Guarded by the lock of <see cref="CoordinatorRuntime{TState, TOwner}"/>,
 /// except for reads of <see cref="Owner"/>.
 /// </summary>
 internal sealed class OwnedPartition<TOwner>(PartitionId partition)

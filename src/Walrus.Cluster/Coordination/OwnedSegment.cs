@@ -48,7 +48,7 @@ public sealed class OwnedSegment(PartitionId partition, SegmentMetadata segment,
     public bool TryAcknowledge(in AppendOutcome outcome)
     {
         Offset at = outcome.Offset;
-        if (outcome.Fate != AppendFate.Acknowledged || at < Base || view.State.FindPartition(partition)?.At(at)?.Number != Number)
+        if (outcome.Fate != AppendStatus.Acknowledged || at < Base || view.State.FindPartition(partition)?.At(at)?.Number != Number)
         {
             return false;
         }

@@ -31,7 +31,7 @@ internal enum OwnershipStep
 internal static class OwnershipRules
 {
     /// <summary>Returns the open segment if this incarnation leads it, or null.</summary>
-    public static SegmentMetadata? Held(ClusterMetadata state, PartitionMetadata partition, NodeLife own)
+    public static SegmentMetadata? Held(ClusterMetadata state, PartitionMetadata partition, NodeIncarnation own)
     {
         SegmentMetadata last = partition.Last;
         return last.Status == SegmentStatus.Open && last.Leader == own

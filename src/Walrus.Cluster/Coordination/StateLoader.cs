@@ -49,7 +49,7 @@ internal sealed class StateLoader<TState>(IPartitionReader reader, IClusterView 
     /// <exception cref="IOException">The snapshot is incomplete, so the coordinator must not start.</exception>
     public async Task WriteAsync(TState state, OwnedSegment segment, long snapshot, CancellationToken cancellationToken)
     {
-        state.ForgetGone(view.State);
+        state.RemoveDeletedTopics(view.State);
         Queue<Task<AppendOutcome>> appends = [];
         using IEnumerator<byte[]> records = state.Snapshot(segment.Number, snapshot).GetEnumerator();
         for (bool hasMore = records.MoveNext(); hasMore;)
@@ -80,7 +80,7 @@ internal sealed class StateLoader<TState>(IPartitionReader reader, IClusterView 
     {
         if (!segment.TryAcknowledge(outcome))
         {
-            throw new IOException(outcome.Fate == AppendFate.Acknowledged
+            throw new IOException(outcome.Fate == AppendStatus.Acknowledged
                 ? "the snapshot went to another segment"
                 : $"the snapshot was not acknowledged: {outcome.Failure?.Message ?? outcome.Fate.ToString()}");
         }
@@ -99,9 +99,9 @@ internal sealed class StateLoader<TState>(IPartitionReader reader, IClusterView 
     /// <summary>Replays a range and returns the offset reached.</summary>
     private async Task<Offset> ReplayAsync(TState state, SegmentId segment, Offset from, Offset end, CancellationToken cancellationToken)
     {
-        while (from < end && await ReadAsync(segment, from, cancellationToken) is { Fate: not ReadFate.AtEnd } read)
+        while (from < end && await ReadAsync(segment, from, cancellationToken) is { Fate: not PartitionReadStatus.AtEnd } read)
         {
-            if (read.Fate != ReadFate.Entries)
+            if (read.Fate != PartitionReadStatus.Entries)
             {
                 throw new IOException($"segment {segment.Number} cannot be read at {from}: {read.Reason ?? read.Fate.ToString()}");
             }
@@ -128,7 +128,7 @@ internal sealed class StateLoader<TState>(IPartitionReader reader, IClusterView 
         }
         catch (StorageException e)
         {
-            return new PartitionRead(ReadFate.Unavailable, [], default, e.Message);
+            return new PartitionRead(PartitionReadStatus.Unavailable, [], default, e.Message);
         }
     }
 }

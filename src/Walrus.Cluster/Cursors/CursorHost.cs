@@ -8,8 +8,8 @@ namespace Walrus.Cluster;
 /// </summary>
 internal sealed class CursorHost : IAsyncDisposable
 {
-    private readonly OwnerContext _parts;
-    private readonly PartitionOwners<CursorTable, CursorOwnership> _owners;
+    private readonly CoordinatorContext _parts;
+    private readonly CoordinatorRuntime<CursorTable, CursorCoordinator> _owners;
 
     /// <summary>
     /// Coordinators start with the first <see cref="Reconcile"/>. <paramref name="ends"/> enables the quorum check that stops a deposed
@@ -19,33 +19,33 @@ internal sealed class CursorHost : IAsyncDisposable
         IClusterView view, IPartitionAppender appender, IPartitionReader reader, IMetadataProposer proposer, TimeProvider time, ILoggerFactory loggers, CommittedEnds? ends = null)
     {
         ILogger logger = loggers.CreateLogger<CursorHost>();
-        _parts = new OwnerContext(view, reader, new ReadAheadBudget(), time, new CursorLog(logger, view.Own.Node));
+        _parts = new CoordinatorContext(view, reader, new ReadAheadBudget(), time, new CursorLog(logger, view.Own.Node));
         _parts = ends is null ? _parts : _parts with { IsLed = ends.IsLedAsync };
-        _owners = new PartitionOwners<CursorTable, CursorOwnership>(
+        _owners = new CoordinatorRuntime<CursorTable, CursorCoordinator>(
             CursorTopic.Name,
-            new CoordinationParts(view, appender, reader, proposer, time, logger),
+            new CoordinatorDependencies(view, appender, reader, proposer, time, logger),
             static isWhole => new CursorTable(isWhole),
-            (segment, table) => new CursorOwnership(segment, table, _parts));
+            (segment, table) => new CursorCoordinator(segment, table, _parts));
     }
 
-    /// <inheritdoc cref="PartitionOwners{TState, TOwner}.Reconcile(ClusterMetadata)"/>
+    /// <inheritdoc cref="CoordinatorRuntime{TState, TOwner}.Reconcile(ClusterMetadata)"/>
     public void Reconcile(ClusterMetadata state) => _owners.Reconcile(state);
 
     /// <summary>The native groups that this node coordinates, unordered.</summary>
-    public IEnumerable<GroupStanding> Groups => _owners.Serving.SelectMany(static owner => owner.DescribeGroups());
+    public IEnumerable<GroupProgressSummary> Groups => _owners.Serving.SelectMany(static owner => owner.DescribeGroups());
 
     /// <summary>Stops all coordinators. In-flight writes may still commit.</summary>
     public ValueTask DisposeAsync() => _owners.DisposeAsync();
 
     /// <summary>Queues a cursor request, or fails it immediately if this node is not the coordinator.</summary>
-    public CursorTurn Take(CursorTurn turn)
+    public QueuedCursorRequest Take(QueuedCursorRequest turn)
     {
         FindOwner(turn)?.Take(turn);
         return turn;
     }
 
     /// <summary>Queues a group request, or fails it immediately if this node is not the coordinator.</summary>
-    public GroupTurn Take(GroupTurn turn)
+    public QueuedGroupRequest Take(QueuedGroupRequest turn)
     {
         FindOwner(turn)?.Groups.Take(turn);
         return turn;
@@ -54,16 +54,16 @@ internal sealed class CursorHost : IAsyncDisposable
     /// <summary>Ends the long polls of clients connected to <paramref name="node"/>.</summary>
     public void EndWaits(NodeId node)
     {
-        foreach (CursorOwnership ownership in _owners.Serving)
+        foreach (CursorCoordinator ownership in _owners.Serving)
         {
             ownership.Groups.EndWaits(node);
         }
     }
 
     /// <summary>Returns the local coordinator. If there is none, fails the request and returns null.</summary>
-    private CursorOwnership? FindOwner<TRequest, TResponse>(OwnerTurn<TRequest, TResponse> turn)
-        where TRequest : IOwnerQuestion
-        where TResponse : IOwnerAnswer<TResponse>
+    private CursorCoordinator? FindOwner<TRequest, TResponse>(QueuedCoordinatorRequest<TRequest, TResponse> turn)
+        where TRequest : INativeCoordinatorRequest
+        where TResponse : INativeCoordinatorResponse<TResponse>
     {
         ClusterMetadata state = _parts.View.State;
         if (!turn.Question.IsKnownIn(state))
@@ -74,7 +74,7 @@ internal sealed class CursorHost : IAsyncDisposable
         }
 
         int shares = _owners.Count;
-        CursorOwnership? ownership = shares == 0 ? null : _owners.Find(turn.Question.ShareOf(shares));
+        CursorCoordinator? ownership = shares == 0 ? null : _owners.Find(turn.Question.ShareOf(shares));
         if (ownership is null)
         {
             turn.Complete(TResponse.Unmoved($"node {_parts.View.Own.Node} does not own the {TRequest.Noun}, or has not loaded it yet"));

@@ -9,14 +9,14 @@ namespace Walrus.Cluster;
 /// </summary>
 internal sealed class SharedCursors : IAsyncDisposable
 {
-    private readonly OwnerRoute _route;
-    private readonly RouteGates<CursorKey> _gates;
+    private readonly CoordinatorRoute _route;
+    private readonly RetryQueues<CursorKey> _gates;
 
-    public SharedCursors(IClusterView view, CursorHost host, INodeCalls calls, TimeProvider time, ILoggerFactory loggers)
+    public SharedCursors(IClusterView view, CursorHost host, INodeRpcClient calls, TimeProvider time, ILoggerFactory loggers)
     {
         ILogger<SharedCursors> logger = loggers.CreateLogger<SharedCursors>();
-        _gates = new RouteGates<CursorKey>(view, calls, ClusterChannels.Cursors.Lane, time, new RoutingLog(logger, view.Own.Node));
-        _route = new OwnerRoute(view, host, calls, time, new CursorLog(logger, view.Own.Node), _gates.Stopping);
+        _gates = new RetryQueues<CursorKey>(view, calls, ClusterChannels.Cursors.Lane, time, new RoutingLog(logger, view.Own.Node));
+        _route = new CoordinatorRoute(view, host, calls, time, new CursorLog(logger, view.Own.Node), _gates.Stopping);
         Service = new CursorService(host, _route.Log);
     }
 
@@ -29,34 +29,34 @@ internal sealed class SharedCursors : IAsyncDisposable
     /// Consumes the next committed record, at most once, so cancelling can lose it. A new cursor, or one below the log start, begins at the
     /// log start. The request is ordered before the task is returned.
     /// </summary>
-    public ValueTask<CursorAnswer> NextAsync(PartitionId partition, CursorName name, CancellationToken cancellationToken) =>
-        CallAsync(new CursorQuestion(CursorVerb.Next, new CursorKey(partition, name)), cancellationToken);
+    public ValueTask<CursorRpcResponse> NextAsync(PartitionId partition, CursorName name, CancellationToken cancellationToken) =>
+        CallAsync(new CursorRpcRequest(CursorVerb.Next, new CursorKey(partition, name)), cancellationToken);
 
     /// <summary>
     /// Consumes a record from any partition, starting the search at <paramref name="first"/>. Unreadable partitions are skipped, then
     /// retried for up to <see cref="Limits.RouteWaitMax"/>. Returns Empty only if all partitions are empty. With several partitions,
     /// requests are not ordered.
     /// </summary>
-    public ValueTask<CursorAnswer> NextOfAnyAsync(TopicMetadata topic, int first, CursorName name) =>
+    public ValueTask<CursorRpcResponse> NextOfAnyAsync(TopicMetadata topic, int first, CursorName name) =>
         topic.Partitions.Length == 1 ? NextAsync(topic.PartitionId(0), name, CancellationToken.None) : NextOfSeveralAsync(topic, first, name);
 
     /// <summary>
     /// Sets the cursor's next offset. An offset below the log start is raised to it, and one beyond the committed end is rejected. A
     /// cancelled request may have taken effect.
     /// </summary>
-    public ValueTask<CursorAnswer> CommitAsync(PartitionId partition, CursorName name, Offset position, CancellationToken cancellationToken) =>
+    public ValueTask<CursorRpcResponse> CommitAsync(PartitionId partition, CursorName name, Offset position, CancellationToken cancellationToken) =>
         position.Value > Limits.MetadataNumberMax
-            ? new ValueTask<CursorAnswer>(new CursorAnswer(CursorFate.Refused, Reason: $"offset {position} is beyond the committed end of partition {partition}"))
-            : CallAsync(new CursorQuestion(CursorVerb.Place, new CursorKey(partition, name), position), cancellationToken);
+            ? new ValueTask<CursorRpcResponse>(new CursorRpcResponse(CursorStatus.Refused, Reason: $"offset {position} is beyond the committed end of partition {partition}"))
+            : CallAsync(new CursorRpcRequest(CursorVerb.Place, new CursorKey(partition, name), position), cancellationToken);
 
     /// <summary>Returns the cursor's committed position.</summary>
-    public ValueTask<CursorAnswer> PositionAsync(PartitionId partition, CursorName name, CancellationToken cancellationToken) =>
-        CallAsync(new CursorQuestion(CursorVerb.Position, new CursorKey(partition, name)), cancellationToken);
+    public ValueTask<CursorRpcResponse> PositionAsync(PartitionId partition, CursorName name, CancellationToken cancellationToken) =>
+        CallAsync(new CursorRpcRequest(CursorVerb.Position, new CursorKey(partition, name)), cancellationToken);
 
     /// <summary>Fails queued requests as not executed, and in-flight requests with an unknown outcome.</summary>
     public ValueTask DisposeAsync() => _gates.DisposeAsync();
 
-    private async ValueTask<CursorAnswer> NextOfSeveralAsync(TopicMetadata topic, int first, CursorName name)
+    private async ValueTask<CursorRpcResponse> NextOfSeveralAsync(TopicMetadata topic, int first, CursorName name)
     {
         int partitions = topic.Partitions.Length;
         long began = _route.Time.GetTimestamp();
@@ -65,13 +65,13 @@ internal sealed class SharedCursors : IAsyncDisposable
             string? problem = null;
             for (int i = 0; i < partitions; i++)
             {
-                CursorQuestion next = new(CursorVerb.Next, new CursorKey(topic.PartitionId((first + i) % partitions), name));
+                CursorRpcRequest next = new(CursorVerb.Next, new CursorKey(topic.PartitionId((first + i) % partitions), name));
                 CursorCall call = new(_route, next, CancellationToken.None) { StartedAt = began };
-                if (await call.TryAsync(call.AnswerTime(_route.Time)) is { } retryReason)
+                if (await call.TryAsync(call.AttemptTimeout(_route.Time)) is { } retryReason)
                 {
                     problem = retryReason.Reason;
                 }
-                else if (await call.End is { Fate: not CursorFate.Empty } response)
+                else if (await call.End is { Fate: not CursorStatus.Empty } response)
                 {
                     return response;
                 }
@@ -79,13 +79,13 @@ internal sealed class SharedCursors : IAsyncDisposable
 
             if (problem is null || _gates.Stopping.IsCancellationRequested || _route.Time.GetElapsedTime(began) >= Limits.RouteWaitMax)
             {
-                return problem is null ? new CursorAnswer(CursorFate.Empty) : CursorAnswer.Unmoved(problem);
+                return problem is null ? new CursorRpcResponse(CursorStatus.Empty) : CursorRpcResponse.Unmoved(problem);
             }
 
             await Task.Delay(pause, _route.Time, _gates.Stopping).Quietly();
         }
     }
 
-    private ValueTask<CursorAnswer> CallAsync(CursorQuestion request, CancellationToken cancellationToken) =>
+    private ValueTask<CursorRpcResponse> CallAsync(CursorRpcRequest request, CancellationToken cancellationToken) =>
         new CursorCall(_route, request, cancellationToken).RunAsync(_gates, request.Key);
 }

@@ -14,10 +14,10 @@ internal sealed class FailoverController : IDisposable
     private readonly Func<bool> _leads;
     private readonly Meter _meter;
     private readonly FailoverLog _log;
-    private readonly NodeSilence _silence;
+    private readonly FailureDetector _silence;
     private readonly SealPlacement _placement;
-    private readonly SealRun _run;
-    private readonly SegmentRuns _runs;
+    private readonly SealOperation _run;
+    private readonly SegmentJobs _runs;
     private readonly TriggeredLoop _loop;
     private (ClusterMetadata State, string Silent)? _seen;
     private bool _isLeading;
@@ -30,10 +30,10 @@ internal sealed class FailoverController : IDisposable
         _meter = Meters.Of(FailoverLog.MeterName, view.Own.Node);
         _log = new FailoverLog(loggers.CreateLogger<FailoverController>(), _meter);
         _loop = new TriggeredLoop(Limits.FailoverRestInterval, time);
-        _silence = new NodeSilence(view, time) { Changed = Trigger };
+        _silence = new FailureDetector(view, time) { Changed = Trigger };
         _placement = new SealPlacement(view, time);
-        _run = new SealRun(view, proposer, peers, _placement, _log, time);
-        _runs = new SegmentRuns(Limits.SealsAtOnceMax, Limits.FailoverInterval, time) { Ended = Trigger, Failed = _log.Failed };
+        _run = new SealOperation(view, proposer, peers, _placement, _log, time);
+        _runs = new SegmentJobs(Limits.SealsAtOnceMax, Limits.FailoverInterval, time) { Ended = Trigger, Failed = _log.Failed };
     }
 
     /// <summary>Subscribes to connection events for faster failure detection. Call before the network starts.</summary>
@@ -68,7 +68,7 @@ internal sealed class FailoverController : IDisposable
             {
                 _isLeading = false;
                 _seen = null;
-                _log.LeadsNoMore(_runs.Count);
+                _log.StoppedLeading(_runs.Count);
                 await _runs.StopAsync();
             }
 

@@ -35,7 +35,7 @@ internal sealed partial class FailoverLog(ILogger log, Meter meter)
         {
             (NodeId leader, SealReason reason) = taken.Key;
             List<NodeId> successors = [.. taken];
-            string continuation = $"{(successors.Count == 1 ? "its segment continues" : $"its {successors.Count} segments continue")} on {PeopleNames.ListOf(successors)}";
+            string continuation = $"{(successors.Count == 1 ? "its segment continues" : $"its {successors.Count} segments continue")} on {DisplayNames.ListOf(successors)}";
             switch (reason)
             {
                 case SealReason.LeaderSilent:
@@ -110,11 +110,11 @@ internal sealed partial class FailoverLog(ILogger log, Meter meter)
     public void Completed(SegmentToSeal wanted, SegmentMetadata segment, Offset end, SegmentMetadata? open, TimeSpan took)
     {
         _ = _lackRoom.TryRemove(wanted.Id, out _);
-        Take(wanted, open?.Leader ?? NodeLife.None);
-        LogCompleted(log, wanted.Id, end, segment.Epoch, wanted.Reason, took, open?.Leader ?? NodeLife.None, open?.Replicas.ToString() ?? "");
+        Take(wanted, open?.Leader ?? NodeIncarnation.None);
+        LogCompleted(log, wanted.Id, end, segment.Epoch, wanted.Reason, took, open?.Leader ?? NodeIncarnation.None, open?.Replicas.ToString() ?? "");
     }
 
-    public void Continued(SegmentToSeal wanted, NodeLife leader, TimeSpan took)
+    public void Continued(SegmentToSeal wanted, NodeIncarnation leader, TimeSpan took)
     {
         _ = _lackRoom.TryRemove(wanted.Id, out _);
         Take(wanted, leader);
@@ -123,7 +123,7 @@ internal sealed partial class FailoverLog(ILogger log, Meter meter)
 
     public void NotCompleted(SegmentId segment, SegmentEpoch epoch, ProposalOutcome outcome) => LogNotCompleted(log, segment, epoch, outcome.Describe());
 
-    public void LeadsNoMore(int running)
+    public void StoppedLeading(int running)
     {
         _lackRoom.Clear();
         _silent.Clear();
@@ -140,17 +140,17 @@ internal sealed partial class FailoverLog(ILogger log, Meter meter)
         _ => "unfinished",
     };
 
-    private void Take(SegmentToSeal wanted, NodeLife successor) => _taken.Enqueue((wanted.Segment.Leader.Node, wanted.Reason, successor.Node));
+    private void Take(SegmentToSeal wanted, NodeIncarnation successor) => _taken.Enqueue((wanted.Segment.Leader.Node, wanted.Reason, successor.Node));
 
     [LoggerMessage(2210, LogLevel.Debug, "Sealing segment {Segment}, epoch {Epoch}, led by {Leader}: {Reason}")]
-    private static partial void LogBegan(ILogger logger, SegmentId segment, SegmentEpoch epoch, NodeLife leader, SealReason reason);
+    private static partial void LogBegan(ILogger logger, SegmentId segment, SegmentEpoch epoch, NodeIncarnation leader, SealReason reason);
 
     [LoggerMessage(2211, LogLevel.Debug, "Sealing segment {Segment} of epoch {Epoch} did not start: {Reason}")]
     private static partial void LogNotBegun(ILogger logger, SegmentId segment, SegmentEpoch epoch, string reason);
 
     [LoggerMessage(2212, LogLevel.Debug, "Sealed segment {Segment} at {End} in epoch {Epoch} ({Reason}), after {Took}; next leader {Leader}, replicas {Replicas}")]
     private static partial void LogCompleted(
-        ILogger logger, SegmentId segment, Offset end, SegmentEpoch epoch, SealReason reason, TimeSpan took, NodeLife leader, string replicas);
+        ILogger logger, SegmentId segment, Offset end, SegmentEpoch epoch, SealReason reason, TimeSpan took, NodeIncarnation leader, string replicas);
 
     [LoggerMessage(2213, LogLevel.Debug, "The metadata rejected the end of segment {Segment} in epoch {Epoch}: {Reason}")]
     private static partial void LogNotCompleted(ILogger logger, SegmentId segment, SegmentEpoch epoch, string reason);

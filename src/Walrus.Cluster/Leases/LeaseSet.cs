@@ -16,7 +16,7 @@ public sealed class LeaseSet
     /// <summary>
     /// Returns the open segments led by <paramref name="own"/>. Empty if the node was removed or has a newer incarnation.
     /// </summary>
-    public static LeaseSet Of(ClusterMetadata state, NodeLife own)
+    public static LeaseSet Of(ClusterMetadata state, NodeIncarnation own)
     {
         if (state.FindNode(own.Node) is not { } node || node.Life != own || node.Status == NodeStatus.Removed)
         {

@@ -21,7 +21,7 @@ public sealed class MetadataMachine(IMetadataListener? listener = null)
     {
         ClusterMetadata before = _state;
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(index, before.Version.Value);
-        MetadataRefusal unreadable = CommandCodec.Decode(command, out MetadataCommand? decoded);
+        MetadataError unreadable = CommandCodec.Decode(command, out MetadataCommand? decoded);
         if (decoded is not null && CommandLevels.Brings(decoded) > FormatLevel.Newest)
         {
             throw new MetadataLevelException(CommandLevels.Brings(decoded));

@@ -86,7 +86,7 @@ public sealed record PlacementFacts(ImmutableArray<PlacementCandidate> Candidate
 /// A node eligible for placement, with the numbers of unsealed segments that it leads and replicates. The replica count includes led
 /// segments.
 /// </summary>
-public readonly record struct PlacementCandidate(NodeLife Life, int Leaderships, int Replicas)
+public readonly record struct PlacementCandidate(NodeIncarnation Life, int Leaderships, int Replicas)
 {
     /// <summary>True if the node's disk is full. It can be a follower and catch up later, but should not lead.</summary>
     public bool IsFull { get; init; }

@@ -18,7 +18,7 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
 {
     private readonly IClusterView _view;
     private readonly IMetadataProposer _proposer;
-    private readonly INodeCalls _calls;
+    private readonly INodeRpcClient _calls;
     private readonly TimeProvider _time;
     private readonly ProducerStore _store;
     private readonly ProducerService _service;
@@ -30,7 +30,7 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
     private ClusterMetadata _known = ClusterMetadata.Empty;
     private int _isDisposed;
 
-    public ProducerHost(LogEngine engine, SegmentHost segments, IClusterView view, IMetadataProposer proposer, INodeCalls calls, TimeProvider time, ILoggerFactory loggers)
+    public ProducerHost(LogEngine engine, SegmentHost segments, IClusterView view, IMetadataProposer proposer, INodeRpcClient calls, TimeProvider time, ILoggerFactory loggers)
     {
         _view = view;
         _proposer = proposer;
@@ -154,7 +154,7 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
 
         SegmentMetadata? last = partition.Witness;
         TimeSpan timeout = Limits.ProducerAskPatience * Math.Min(round + 1, Limits.ProducerAsksGrowing);
-        ProducerTable? table = last is null ? new ProducerTable() : await FindOutAsync(state, leader.Segment, last, timeout, stop);
+        ProducerTable? table = last is null ? new ProducerTable() : await RecoverStateAsync(state, leader.Segment, last, timeout, stop);
         if (table is null)
         {
             if (round == 0)
@@ -189,46 +189,46 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
     /// Assembles the producer state at the end of <paramref name="last"/>, locally or else from all peers. Returns null if it is still
     /// incomplete.
     /// </summary>
-    private async Task<ProducerTable?> FindOutAsync(ClusterMetadata state, SegmentId segment, SegmentMetadata last, TimeSpan timeout, CancellationToken stop)
+    private async Task<ProducerTable?> RecoverStateAsync(ClusterMetadata state, SegmentId segment, SegmentMetadata last, TimeSpan timeout, CancellationToken stop)
     {
-        ProducerAsk ask = new(new SegmentId(segment.Partition, last.Number), last.SealedEnd!.Value) { Level = state.Level };
+        FetchProducerStateRequest ask = new(new SegmentId(segment.Partition, last.Number), last.SealedEnd!.Value) { Level = state.Level };
         ProducerTable table = new();
 
         // An empty segment has no batches, and possibly no replica.
-        ProducerKnowledge known = last.SealedLength == 0 ? ProducerKnowledge.Batches : ProducerKnowledge.None;
+        ProducerStateCoverage known = last.SealedLength == 0 ? ProducerStateCoverage.Batches : ProducerStateCoverage.None;
         known |= Take(table, await HereAsync(_service.AnswerAsync(ask, stop)));
-        if (known == ProducerKnowledge.All)
+        if (known == ProducerStateCoverage.All)
         {
             return table;
         }
 
         NodeId[] others = [.. state.Nodes.Values.Where(node => node.Status != NodeStatus.Removed && node.Id != _view.Own.Node).Select(node => node.Id)];
-        List<Task<ProducerAnswer?>> asking = [.. others.Select(node => AskAsync(node, ask, timeout, stop))];
+        List<Task<ProducerStateResponse?>> asking = [.. others.Select(node => AskAsync(node, ask, timeout, stop))];
         int answered = 0;
-        while (asking.Count > 0 && known != ProducerKnowledge.All)
+        while (asking.Count > 0 && known != ProducerStateCoverage.All)
         {
-            Task<ProducerAnswer?> done = await Task.WhenAny(asking);
+            Task<ProducerStateResponse?> done = await Task.WhenAny(asking);
             _ = asking.Remove(done);
-            ProducerAnswer? response = await done;
+            ProducerStateResponse? response = await done;
             answered += response is null ? 0 : 1;
             known |= Take(table, response);
         }
 
-        if (known == ProducerKnowledge.Batches && answered == others.Length)
+        if (known == ProducerStateCoverage.Batches && answered == others.Length)
         {
             // Every node responded and none has the base snapshot, so waiting cannot help.
             _log.BaseLost(segment, last.Number);
             return table;
         }
 
-        return known == ProducerKnowledge.All ? table : null;
+        return known == ProducerStateCoverage.All ? table : null;
     }
 
-    private static ProducerKnowledge Take(ProducerTable table, ProducerAnswer? response)
+    private static ProducerStateCoverage Take(ProducerTable table, ProducerStateResponse? response)
     {
         if (response is not { } given)
         {
-            return ProducerKnowledge.None;
+            return ProducerStateCoverage.None;
         }
 
         table.Merge(given.Table);
@@ -250,11 +250,11 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
         }
     }
 
-    private async Task<ProducerAnswer?> AskAsync(NodeId node, ProducerAsk ask, TimeSpan timeout, CancellationToken stop)
+    private async Task<ProducerStateResponse?> AskAsync(NodeId node, FetchProducerStateRequest ask, TimeSpan timeout, CancellationToken stop)
     {
-        using NodeAnswer response = await _calls.AskAsync(
+        using NodeResponse response = await _calls.AskAsync(
             node, ClusterChannels.Appends, ProducerService.Ask, new PeerPayload(ask.Encode()), timeout, stop);
-        return response.Fate == NodeAnswerFate.Answered && ProducerAnswer.TryDecode(response.Payload.Span, ProducerClock.ElapsedOf(_time), out ProducerAnswer read) ? read : null;
+        return response.Fate == NodeResponseStatus.Answered && ProducerStateResponse.TryDecode(response.Payload.Span, ProducerClock.ElapsedOf(_time), out ProducerStateResponse read) ? read : null;
     }
 
     /// <summary>Stores the producer snapshot on an ack quorum of the replicas.</summary>
@@ -275,8 +275,8 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
 
     private async Task<bool?> KeepThereAsync(NodeId node, SegmentId segment, byte[] table, TimeSpan timeout, CancellationToken stop)
     {
-        using NodeAnswer response = await _calls.AskAsync(
-            node, ClusterChannels.Appends, ProducerService.Keep, new PeerPayload(new ProducerKeep(segment).Encode(), table), timeout, stop);
-        return response.Fate == NodeAnswerFate.Answered && response.Payload.Span is [1];
+        using NodeResponse response = await _calls.AskAsync(
+            node, ClusterChannels.Appends, ProducerService.Keep, new PeerPayload(new StoreProducerStateRequest(segment).Encode(), table), timeout, stop);
+        return response.Fate == NodeResponseStatus.Answered && response.Payload.Span is [1];
     }
 }

@@ -7,17 +7,17 @@ namespace Walrus.Cluster;
 /// <summary>Serves producer state to other nodes from local snapshots and replicas, and stores their snapshots.</summary>
 internal sealed class ProducerService(ProducerStore store, SegmentHost segments, TimeProvider time, ProducerLog log) : IPeerRequestHandler
 {
-    /// <summary>The message kind of a <see cref="ProducerAsk"/> on <see cref="ClusterChannels.Appends"/>.</summary>
+    /// <summary>The message kind of a <see cref="FetchProducerStateRequest"/> on <see cref="ClusterChannels.Appends"/>.</summary>
     public static MessageKind Ask { get; } = new(3);
 
-    /// <summary>The message kind of a <see cref="ProducerKeep"/> on <see cref="ClusterChannels.Appends"/>.</summary>
+    /// <summary>The message kind of a <see cref="StoreProducerStateRequest"/> on <see cref="ClusterChannels.Appends"/>.</summary>
     public static MessageKind Keep { get; } = new(4);
 
     /// <summary>The request could not be decoded.</summary>
-    public static RefusalCode Malformed { get; } = new(RefusalCode.ServicesFrom);
+    public static PeerErrorCode Malformed { get; } = new(PeerErrorCode.ServicesFrom);
 
     /// <summary>The store cannot be read or written.</summary>
-    public static RefusalCode StoreFailed { get; } = new(RefusalCode.ServicesFrom + 1);
+    public static PeerErrorCode StoreFailed { get; } = new(PeerErrorCode.ServicesFrom + 1);
 
     /// <inheritdoc/>
     public async ValueTask<PeerReply> HandleAsync(PeerMessage request, CancellationToken cancellationToken)
@@ -25,15 +25,15 @@ internal sealed class ProducerService(ProducerStore store, SegmentHost segments,
         ReadOnlyMemory<byte> payload = request.Payload;
         try
         {
-            if (request.Kind == Ask && ProducerAsk.TryDecode(payload.Span, out ProducerAsk ask))
+            if (request.Kind == Ask && FetchProducerStateRequest.TryDecode(payload.Span, out FetchProducerStateRequest ask))
             {
                 return PeerReply.Answer((await AnswerAsync(ask, cancellationToken)).Encode(ask.Level, ProducerClock.Now(time)));
             }
 
-            if (request.Kind == Keep && ProducerKeep.TryDecode(payload.Span, out ProducerKeep keep))
+            if (request.Kind == Keep && StoreProducerStateRequest.TryDecode(payload.Span, out StoreProducerStateRequest keep))
             {
                 // Copy the payload, because the store retains it.
-                bool isKept = await KeepAsync(keep.Segment, payload[ProducerKeep.Bytes..].ToArray(), cancellationToken);
+                bool isKept = await KeepAsync(keep.Segment, payload[StoreProducerStateRequest.Bytes..].ToArray(), cancellationToken);
                 return PeerReply.Answer(new[] { (byte)(isKept ? 1 : 0) });
             }
 
@@ -48,12 +48,12 @@ internal sealed class ProducerService(ProducerStore store, SegmentHost segments,
 
     /// <summary>Returns the producer state available on this node.</summary>
     /// <exception cref="StorageException">The replica cannot be read.</exception>
-    public async Task<ProducerAnswer> AnswerAsync(ProducerAsk ask, CancellationToken cancellationToken)
+    public async Task<ProducerStateResponse> AnswerAsync(FetchProducerStateRequest ask, CancellationToken cancellationToken)
     {
         while (true)
         {
             (SegmentNumber Segment, ProducerTable Table)? kept = store.Find(ask.Segment.Partition);
-            ProducerAnswer response = await AnswerAsync(ask, kept, cancellationToken);
+            ProducerStateResponse response = await AnswerAsync(ask, kept, cancellationToken);
             if (store.FindSegment(ask.Segment.Partition) == kept?.Segment)
             {
                 return response;
@@ -63,19 +63,19 @@ internal sealed class ProducerService(ProducerStore store, SegmentHost segments,
         }
     }
 
-    private async Task<ProducerAnswer> AnswerAsync(ProducerAsk ask, (SegmentNumber Segment, ProducerTable Table)? kept, CancellationToken cancellationToken)
+    private async Task<ProducerStateResponse> AnswerAsync(FetchProducerStateRequest ask, (SegmentNumber Segment, ProducerTable Table)? kept, CancellationToken cancellationToken)
     {
         if (kept is { } later && later.Segment.Value > ask.Segment.Number.Value)
         {
             // No idempotent write lies in between, or the request would name a later segment.
-            return new ProducerAnswer(ProducerKnowledge.All, later.Table);
+            return new ProducerStateResponse(ProducerStateCoverage.All, later.Table);
         }
 
-        (ProducerKnowledge known, ProducerTable table) = kept is { } same && same.Segment == ask.Segment.Number
-            ? (ProducerKnowledge.Base, same.Table)
-            : (ProducerKnowledge.None, new ProducerTable());
+        (ProducerStateCoverage known, ProducerTable table) = kept is { } same && same.Segment == ask.Segment.Number
+            ? (ProducerStateCoverage.Base, same.Table)
+            : (ProducerStateCoverage.None, new ProducerTable());
         bool hasBatches = await segments.AddProducersAsync(ask.Segment, ask.End, table, cancellationToken);
-        return new ProducerAnswer(hasBatches ? known | ProducerKnowledge.Batches : known, table);
+        return new ProducerStateResponse(hasBatches ? known | ProducerStateCoverage.Batches : known, table);
     }
 
     /// <summary>Stores a snapshot. Returns false if a later segment's snapshot exists.</summary>

@@ -6,7 +6,7 @@ namespace Walrus.Cluster.Producers;
 /// Sequence validation on a segment leader. Validation and append are atomic, so log order matches validation order. A retry of an
 /// in-flight batch shares the original's result. Thread-safe.
 /// </summary>
-internal sealed class LeaderSequences(ProducerTable table, CopyProducers copy, ProducerMeter meter, TimeProvider time)
+internal sealed class LeaderSequences(ProducerTable table, ReplicaProducers copy, ProducerMeter meter, TimeProvider time)
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<(ProducerStamp Stamp, int Count), Task<AppendOutcome>> _inFlight = [];

@@ -43,7 +43,7 @@ internal sealed class ProducerRecord(ProducerEpoch epoch, TimeSpan seen, int run
     }
 
     /// <summary>True if exactly this batch is in flight.</summary>
-    public bool IsOnItsWay(SequenceNumber first, int count) => _inFlight?.Contains((first, count)) == true;
+    public bool IsBatchInFlight(SequenceNumber first, int count) => _inFlight?.Contains((first, count)) == true;
 
     /// <summary>Returns the offset of a stored batch, or null if it is unknown.</summary>
     public Offset? Find(SequenceNumber first, int count)

@@ -12,7 +12,7 @@ internal sealed class ProducerStore(LogEngine engine, TimeProvider time)
 {
     private const string Prefix = "__prod.";
     private readonly ConcurrentDictionary<PartitionId, Kept> _kept = new();
-    private readonly AsyncTurn[] _turns = [.. Enumerable.Range(0, 64).Select(_ => new AsyncTurn())];
+    private readonly AsyncFifoLock[] _turns = [.. Enumerable.Range(0, 64).Select(_ => new AsyncFifoLock())];
 
     /// <summary>Loads all snapshots. An undecodable snapshot counts as missing, and recovery then queries peers.</summary>
     public void Load()
@@ -48,7 +48,7 @@ internal sealed class ProducerStore(LogEngine engine, TimeProvider time)
         Topic topic = await engine.CreateTopicAsync(NameOf(partition), cancellationToken: CancellationToken.None);
         PartitionLog log = topic.Partitions[0];
         Offset? first = null;
-        foreach (byte[] piece in StatePieces.Cut(segment, state, Math.Min(Limits.ProducerPieceBytes, engine.BatchBytesMax / 2)))
+        foreach (byte[] piece in ProducerSnapshotChunks.Cut(segment, state, Math.Min(Limits.ProducerPieceBytes, engine.BatchBytesMax / 2)))
         {
             AppendResult appended = await log.AppendAsync(piece, CancellationToken.None);
             first ??= appended.First;
@@ -70,7 +70,7 @@ internal sealed class ProducerStore(LogEngine engine, TimeProvider time)
         }
     }
 
-    private AsyncTurn TurnOf(PartitionId partition) => _turns[(uint)partition.GetHashCode() % _turns.Length];
+    private AsyncFifoLock TurnOf(PartitionId partition) => _turns[(uint)partition.GetHashCode() % _turns.Length];
 
     private static TopicName NameOf(PartitionId partition) =>
         new(string.Create(CultureInfo.InvariantCulture, $"{Prefix}{partition.Topic}.{partition.Number}"));
@@ -93,7 +93,7 @@ internal sealed class ProducerStore(LogEngine engine, TimeProvider time)
 
     private Kept? Read(PartitionLog log)
     {
-        StatePieces pieces = new();
+        ProducerSnapshotChunks pieces = new();
         for (Offset at = log.Start; at < log.End; at += 1)
         {
             pieces.Add(log.ReadEntry(at, Visibility.Written) is { } entry ? entry.Value.Span : default);

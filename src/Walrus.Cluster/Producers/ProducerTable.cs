@@ -7,7 +7,7 @@ namespace Walrus.Cluster.Producers;
 internal sealed class ProducerTable
 {
     // Evicting two idle producers per new producer shrinks the table gradually, without latency spikes.
-    private const int MeltingMax = 2;
+    private const int EvictionsPerInsertMax = 2;
 
     private readonly Dictionary<ProducerId, ProducerRecord> _producers = [];
     private readonly LinkedList<ProducerId> _byLastSeen = [];
@@ -25,7 +25,7 @@ internal sealed class ProducerTable
             _ = Add(id, record);
         }
 
-        SortBySilence();
+        SortByLastSeen();
     }
 
     public int Count => _producers.Count;
@@ -81,7 +81,7 @@ internal sealed class ProducerTable
             return new SequenceDecision(SequenceVerdict.Append);
         }
 
-        return record.IsOnItsWay(stamp.First, count)
+        return record.IsBatchInFlight(stamp.First, count)
             ? new SequenceDecision(SequenceVerdict.UnderWay)
             : new SequenceDecision(SequenceVerdict.OutOfOrder) { Expected = record.Next };
     }
@@ -130,7 +130,7 @@ internal sealed class ProducerTable
             own.Merge(theirs);
         }
 
-        SortBySilence();
+        SortByLastSeen();
         while (_producers.Count > Limits.ProducersPerPartitionMax)
         {
             Forget(_byLastSeen.First!);
@@ -156,7 +156,7 @@ internal sealed class ProducerTable
         }
     }
 
-    private void SortBySilence()
+    private void SortByLastSeen()
     {
         (ProducerRecord Record, ProducerId Id)[] all = [.. _producers.Select(static pair => (pair.Value, pair.Key))];
         Array.Sort(all, static (left, right) => left.Record.Seen != right.Record.Seen ? left.Record.Seen.CompareTo(right.Record.Seen) : left.Id.CompareTo(right.Id));
@@ -170,7 +170,7 @@ internal sealed class ProducerTable
     /// <summary>Evicts a few expired producers, or the least recently used producer if the table is full.</summary>
     private void MakeRoom(TimeSpan now, ProducerRecord newest)
     {
-        for (int gone = 0; gone < MeltingMax && _producers.Count > Limits.ProducersKeptSilentMax; gone++)
+        for (int gone = 0; gone < EvictionsPerInsertMax && _producers.Count > Limits.ProducersKeptSilentMax; gone++)
         {
             LinkedListNode<ProducerId>? oldest = _byLastSeen.First;
             while (oldest is not null && _producers[oldest.Value].IsUnderWay)

@@ -5,7 +5,7 @@ namespace Walrus.Cluster;
 /// <summary>Queries a partition's high watermark from its local or remote leader.</summary>
 internal sealed class CommittedEnds(IClusterView view, ISegmentPeers peers, TimeProvider time)
 {
-    private readonly LeaderTail _leadership = new(view, peers, time);
+    private readonly LeaderConfirmation _leadership = new(view, peers, time);
 
     /// <summary>Segments whose last query timed out. Keyed by metadata instance, so a changed segment drops out.</summary>
     private readonly ConditionalWeakTable<SegmentMetadata, SegmentMetadata> _silent = [];
@@ -79,8 +79,8 @@ internal sealed class CommittedEnds(IClusterView view, ISegmentPeers peers, Time
 
         // A read beyond the end returns only the replica's offsets.
         ReadRequest beyond = new(new SegmentId(partition, segment.Number), new Offset(Limits.MetadataNumberMax), null, 1);
-        using SegmentPiece? piece = await peers.ReadAsync(segment.Leader.Node, beyond, cancellationToken);
-        return piece?.Header.Fate == CopyFate.AtEnd && await _leadership.HoldsAsync(partition, segment, cancellationToken)
+        using SegmentChunk? piece = await peers.ReadAsync(segment.Leader.Node, beyond, cancellationToken);
+        return piece?.Header.Fate == ReplicaReadStatus.AtEnd && await _leadership.HoldsAsync(partition, segment, cancellationToken)
             ? (piece.Header.Committed, piece.Header.End)
             : null;
     }

@@ -15,7 +15,7 @@ internal sealed class CommittedWait(IClusterView view, ISegmentPeers peers, ISeg
         }
 
         SegmentId id = new(partition, segment.Number);
-        NodeLife own = view.Own;
+        NodeIncarnation own = view.Own;
         ReplicaExtent? here = replicas.Find(id);
         if (here?.Committed > from)
         {

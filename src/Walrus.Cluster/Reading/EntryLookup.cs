@@ -19,7 +19,7 @@ public sealed class EntryLookup(IPartitionReader reader)
         SegmentId id = new(partition, segment.Number);
         bool isWithin = at >= segment.Base && !(at >= segment.SealedEnd);
         return isWithin && _recent.Find(id, at) is { } known
-            ? new ValueTask<EntryRead>(new EntryRead(ReadFate.Entries, known))
+            ? new ValueTask<EntryRead>(new EntryRead(PartitionReadStatus.Entries, known))
             : ReadAsync(id, at, cancellationToken);
     }
 
@@ -32,22 +32,22 @@ public sealed class EntryLookup(IPartitionReader reader)
             EntryRead before = await near.End.Task.WaitAsync(cancellationToken);
             if (_recent.Find(segment, at) is { } brought)
             {
-                return new EntryRead(ReadFate.Entries, brought);
+                return new EntryRead(PartitionReadStatus.Entries, brought);
             }
 
-            if (before.Fate == ReadFate.Unavailable)
+            if (before.Fate == PartitionReadStatus.Unavailable)
             {
                 return before; // Share the failure instead of waiting for a second timeout.
             }
 
-            if (before.Fate != ReadFate.Entries)
+            if (before.Fate != PartitionReadStatus.Entries)
             {
                 // The earlier read reached the log end, which may have advanced since.
                 return await ReadAloneAsync(own, cancellationToken);
             }
         }
 
-        EntryRead read = new(ReadFate.AtEnd, null);
+        EntryRead read = new(PartitionReadStatus.AtEnd, null);
         try
         {
             read = await ReadAloneAsync(own, cancellationToken);
@@ -82,13 +82,13 @@ public sealed class EntryLookup(IPartitionReader reader)
     private async ValueTask<EntryRead> ReadAloneAsync(PendingRead own, CancellationToken cancellationToken)
     {
         PartitionRead read = await reader.ReadSegmentAsync(own.Segment, own.At, Limits.EntryLookupReadBytes, cancellationToken);
-        if (read.Fate != ReadFate.Entries)
+        if (read.Fate != PartitionReadStatus.Entries)
         {
             return new EntryRead(read.Fate, null, read.Reason);
         }
 
         _recent.Keep(own.Segment, read.Entries);
-        return new EntryRead(ReadFate.Entries, read.Entries[0]);
+        return new EntryRead(PartitionReadStatus.Entries, read.Entries[0]);
     }
 
     /// <summary>An in-flight read.</summary>
@@ -100,4 +100,4 @@ public sealed class EntryLookup(IPartitionReader reader)
 }
 
 /// <summary>The result of reading one record: the record on success, or an error message if unavailable.</summary>
-public readonly record struct EntryRead(ReadFate Fate, Entry? Entry, string? Reason = null);
+public readonly record struct EntryRead(PartitionReadStatus Fate, Entry? Entry, string? Reason = null);

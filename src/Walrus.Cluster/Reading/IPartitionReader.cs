@@ -14,7 +14,7 @@ public interface IPartitionReader
     /// <summary>Like <see cref="ReadAsync"/>, but the values stay in a pooled buffer (<see cref="PartitionRead.Lent"/>).</summary>
     ValueTask<PartitionRead> LendAsync(PartitionId partition, Offset from, int bytesMax, CancellationToken cancellationToken);
 
-    /// <summary>Like <see cref="ReadAsync"/>, but returns <see cref="ReadFate.AtEnd"/> at the end of <paramref name="segment"/>.</summary>
+    /// <summary>Like <see cref="ReadAsync"/>, but returns <see cref="PartitionReadStatus.AtEnd"/> at the end of <paramref name="segment"/>.</summary>
     ValueTask<PartitionRead> ReadSegmentAsync(SegmentId segment, Offset from, int bytesMax, CancellationToken cancellationToken);
 
     /// <summary>
@@ -25,7 +25,7 @@ public interface IPartitionReader
 }
 
 /// <summary>The status of a partition read.</summary>
-public enum ReadFate
+public enum PartitionReadStatus
 {
     /// <summary>Records were returned.</summary>
     Entries = 0,
@@ -48,7 +48,7 @@ public enum ReadFate
 /// <param name="Entries">The records. Their values are pooled if <see cref="Lent"/> is set.</param>
 /// <param name="Start">The log start offset.</param>
 /// <param name="Reason">The error message, if unavailable.</param>
-public readonly record struct PartitionRead(ReadFate Fate, IReadOnlyList<Entry> Entries, Offset Start, string? Reason = null)
+public readonly record struct PartitionRead(PartitionReadStatus Fate, IReadOnlyList<Entry> Entries, Offset Start, string? Reason = null)
 {
     /// <summary>The raw record batches, for a batch read. They are stored in <see cref="Lent"/>.</summary>
     public ReadOnlyMemory<byte> Batches { get; init; }
@@ -57,7 +57,7 @@ public readonly record struct PartitionRead(ReadFate Fate, IReadOnlyList<Entry> 
     public PooledValues? Lent { get; init; }
 
     /// <summary>
-    /// The partition's last segment at the time of the read. Pass it to <see cref="PartitionMetadata.CutBelow"/> to detect a later
+    /// The partition's last segment at the time of the read. Pass it to <see cref="PartitionMetadata.FindTruncation"/> to detect a later
     /// truncation.
     /// </summary>
     public SegmentNumber Newest { get; init; }

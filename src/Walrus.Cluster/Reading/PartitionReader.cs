@@ -9,7 +9,7 @@ namespace Walrus.Cluster;
 internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, ISegmentReplicas replicas, ReadLog log, TimeProvider time) : IPartitionReader
 {
     private readonly CommittedWait _wait = new(view, peers, replicas, time);
-    private readonly LeaderTail _leadership = new(view, peers, time);
+    private readonly LeaderConfirmation _leadership = new(view, peers, time);
     private uint _turn;
 
     /// <inheritdoc/>
@@ -32,7 +32,7 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
         PersistAsync(partition, new Place(from, bytesMax, AreBatches: true, AreStored: areStored), cancellationToken);
 
     /// <summary>
-    /// Like <see cref="ReadBatchesAsync"/>, but returns <see cref="ReadFate.AtEnd"/> at the end of <paramref name="segment"/>.
+    /// Like <see cref="ReadBatchesAsync"/>, but returns <see cref="PartitionReadStatus.AtEnd"/> at the end of <paramref name="segment"/>.
     /// </summary>
     public ValueTask<PartitionRead> ReadSegmentBatchesAsync(SegmentId segment, Offset from, int bytesMax, CancellationToken cancellationToken) =>
         PersistAsync(segment.Partition, new Place(from, bytesMax, Within: segment.Number, AreBatches: true), cancellationToken);
@@ -51,19 +51,19 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
             ClusterMetadata state = view.State;
             if (state.FindPartition(partition) is not { } chain)
             {
-                return new TimeSearch(ReadFate.Gone);
+                return new TimeSearch(PartitionReadStatus.Gone);
             }
 
             SegmentMetadata segment = chain.At(Offset.Max(from, chain.Start)) ?? chain.Last;
             TimeSearch search = await SearchSegmentAsync(partition, segment, timestamp, cancellationToken);
             switch (search.Fate)
             {
-                case ReadFate.Entries when search.Offset < chain.Start:
+                case PartitionReadStatus.Entries when search.Offset < chain.Start:
                     return await ScanTimeAsync(partition, chain.Start, timestamp, cancellationToken);
-                case ReadFate.AtEnd when segment.SealedEnd is { } end && end > from:
+                case PartitionReadStatus.AtEnd when segment.SealedEnd is { } end && end > from:
                     from = end;
                     break;
-                case ReadFate.Unavailable when time.GetElapsedTime(began) < Limits.EndWaitMax:
+                case PartitionReadStatus.Unavailable when time.GetElapsedTime(began) < Limits.EndWaitMax:
                     await _leadership.ChangeOrPauseAsync(state, cancellationToken);
                     break;
                 default:
@@ -85,18 +85,18 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
 
             if (response.First is { } match)
             {
-                return new TimeSearch(ReadFate.Entries, match.Offset, match.Time);
+                return new TimeSearch(PartitionReadStatus.Entries, match.Offset, match.Time);
             }
 
             // Followers lag, so only the confirmed leader can rule out a match in an open segment.
             bool isLeader = node == segment.Leader.Node && _leadership.IsLed(segment);
             if (segment.IsSealed || (isLeader && await _leadership.HoldsAsync(partition, segment, cancellationToken)))
             {
-                return new TimeSearch(ReadFate.AtEnd);
+                return new TimeSearch(PartitionReadStatus.AtEnd);
             }
         }
 
-        return new TimeSearch(ReadFate.Unavailable);
+        return new TimeSearch(PartitionReadStatus.Unavailable);
     }
 
     /// <summary>Searches entry by entry, for a partition that starts inside a segment.</summary>
@@ -106,15 +106,15 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
         while (true)
         {
             PartitionRead read = await ReadAsync(partition, from, Limits.CursorLoadReadBytes, cancellationToken);
-            if (read.Fate != ReadFate.Entries)
+            if (read.Fate != PartitionReadStatus.Entries)
             {
                 // Out of range means that retention overtook the scan. A retry starts at the new start offset.
-                return new TimeSearch(read.Fate == ReadFate.OutOfRange ? ReadFate.Unavailable : read.Fate);
+                return new TimeSearch(read.Fate == PartitionReadStatus.OutOfRange ? PartitionReadStatus.Unavailable : read.Fate);
             }
 
             if (read.Entries.FirstOrDefault(entry => entry.Timestamp >= timestamp) is { } match)
             {
-                return new TimeSearch(ReadFate.Entries, match.Offset, match.Timestamp);
+                return new TimeSearch(PartitionReadStatus.Entries, match.Offset, match.Timestamp);
             }
 
             from = read.Entries[^1].Offset.Next;
@@ -125,7 +125,7 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
     public ValueTask WaitAsync(PartitionId partition, Offset from, CancellationToken cancellationToken) =>
         _wait.UntilAsync(partition, from, cancellationToken);
 
-    private static PartitionRead Ended(ReadFate fate, Offset start, string? reason = null) => new(fate, [], start, reason);
+    private static PartitionRead Ended(PartitionReadStatus fate, Offset start, string? reason = null) => new(fate, [], start, reason);
 
     /// <summary>Reads, retrying while a failover leaves the log end unknown. An empty result could hide acknowledged records.</summary>
     private async ValueTask<PartitionRead> PersistAsync(PartitionId partition, Place place, CancellationToken cancellationToken)
@@ -136,27 +136,27 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
             ClusterMetadata state = view.State;
             if (state.FindPartition(partition) is not { } chain)
             {
-                return Ended(ReadFate.Gone, Offset.Zero);
+                return Ended(PartitionReadStatus.Gone, Offset.Zero);
             }
 
             if ((place.Within is { } number ? chain.Find(number) : chain.At(place.From)) is not { } segment)
             {
-                return Ended(place.From < chain.Start || place.Within is null ? ReadFate.OutOfRange : ReadFate.Gone, chain.Start);
+                return Ended(place.From < chain.Start || place.Within is null ? PartitionReadStatus.OutOfRange : PartitionReadStatus.Gone, chain.Start);
             }
 
             if (place.From < Offset.Max(segment.Base, chain.Start))
             {
-                return Ended(ReadFate.OutOfRange, chain.Start);
+                return Ended(PartitionReadStatus.OutOfRange, chain.Start);
             }
 
             if (place.Within is not null && segment.SealedEnd is { } end && place.From >= end)
             {
-                return Ended(ReadFate.AtEnd, chain.Start);
+                return Ended(PartitionReadStatus.AtEnd, chain.Start);
             }
 
             PartitionRead read = await ReadAsync(partition, chain, segment, place, cancellationToken);
             bool hasMoved = !ReferenceEquals(view.State.FindPartition(partition), chain);
-            if (read.Fate != ReadFate.Unavailable || (!hasMoved && segment.IsSealed) || time.GetElapsedTime(began) >= Limits.ReadWaitMax)
+            if (read.Fate != PartitionReadStatus.Unavailable || (!hasMoved && segment.IsSealed) || time.GetElapsedTime(began) >= Limits.ReadWaitMax)
             {
                 return read with { Newest = chain.Last.Number };
             }
@@ -177,18 +177,18 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
         string reason = segment.IsSealed ? "no replica is reachable" : "it is being sealed, or its leader is unreachable";
         foreach (NodeId node in Sources(segment, view.Own.Node))
         {
-            using SegmentPiece? piece = await peers.ReadAsync(node, request, cancellationToken);
-            if (piece is { Header.Fate: CopyFate.Batches } && Unpack(node, request, piece, place) is { } read)
+            using SegmentChunk? piece = await peers.ReadAsync(node, request, cancellationToken);
+            if (piece is { Header.Fate: ReplicaReadStatus.Batches } && Unpack(node, request, piece, place) is { } read)
             {
                 return read with { Start = chain.Start };
             }
 
             // Only a confirmed leader with a readable replica can report the log end.
-            if (isLed && node == segment.Leader.Node && piece?.Header.Fate == CopyFate.AtEnd)
+            if (isLed && node == segment.Leader.Node && piece?.Header.Fate == ReplicaReadStatus.AtEnd)
             {
                 if (await _leadership.HoldsAsync(partition, segment, cancellationToken))
                 {
-                    return Ended(ReadFate.AtEnd, chain.Start);
+                    return Ended(PartitionReadStatus.AtEnd, chain.Start);
                 }
 
                 problem = $"its leader, node {node}, cannot confirm that it still leads";
@@ -199,7 +199,7 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
             reason = piece is null || !segment.IsSealed ? reason : $"the replica on node {node} is not complete or cannot be read";
         }
 
-        return Ended(ReadFate.Unavailable, chain.Start, $"segment {view.State.NameOf(request.Segment)}: {problem ?? reason}");
+        return Ended(PartitionReadStatus.Unavailable, chain.Start, $"segment {view.State.NameOf(request.Segment)}: {problem ?? reason}");
     }
 
     /// <summary>Returns the replicas to try, in order.</summary>
@@ -224,7 +224,7 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
     }
 
     /// <summary>Extracts the committed batches or records from a read. Returns null if there are none or the data is corrupt.</summary>
-    private PartitionRead? Unpack(NodeId node, in ReadRequest request, SegmentPiece piece, in Place place)
+    private PartitionRead? Unpack(NodeId node, in ReadRequest request, SegmentChunk piece, in Place place)
     {
         if (node != view.Own.Node && !RecordBatches.TryMeasure(piece.Batches.Span, out _, out string fault))
         {
@@ -235,7 +235,7 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
         Offset until = request.Until ?? piece.Header.Committed;
         if (place.AreBatches)
         {
-            return RecordBatches.Until(piece.Batches, until) is { IsEmpty: false } batches ? Ended(ReadFate.Entries, default) with { Batches = batches, Lent = piece.Lend() } : null;
+            return RecordBatches.Until(piece.Batches, until) is { IsEmpty: false } batches ? Ended(PartitionReadStatus.Entries, default) with { Batches = batches, Lent = piece.Lend() } : null;
         }
 
         IReadOnlyList<Entry> entries = place.IsLent
@@ -247,7 +247,7 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
             return null;
         }
 
-        return new PartitionRead(ReadFate.Entries, entries, default) { Lent = place.IsLent ? piece.Lend() : null };
+        return new PartitionRead(PartitionReadStatus.Entries, entries, default) { Lent = place.IsLent ? piece.Lend() : null };
     }
 
     /// <summary>The parameters of a read.</summary>

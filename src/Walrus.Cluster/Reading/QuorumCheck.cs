@@ -9,7 +9,7 @@ internal sealed class QuorumCheck(ISegmentPeers peers, Func<NodeId, bool> isLive
 {
     private readonly Lock _gate = new();
     // Rounds in progress, with the callers that wait for the next one.
-    private readonly Dictionary<StandRequest, TaskCompletionSource<bool>?> _open = [];
+    private readonly Dictionary<ConfirmLeaderRequest, TaskCompletionSource<bool>?> _open = [];
 
     /// <summary>Segments with a check in progress.</summary>
     public int Open
@@ -28,7 +28,7 @@ internal sealed class QuorumCheck(ISegmentPeers peers, Func<NodeId, bool> isLive
     /// </summary>
     public Task<bool> HoldsAsync(PartitionId partition, SegmentMetadata segment, CancellationToken cancellationToken)
     {
-        StandRequest request = new(new SegmentId(partition, segment.Number), segment.Epoch);
+        ConfirmLeaderRequest request = new(new SegmentId(partition, segment.Number), segment.Epoch);
         lock (_gate)
         {
             if (_open.TryAdd(request, null))
@@ -43,7 +43,7 @@ internal sealed class QuorumCheck(ISegmentPeers peers, Func<NodeId, bool> isLive
     }
 
     /// <summary>Runs another round as long as a caller arrived during the last one.</summary>
-    private async Task RunRoundsAsync(StandRequest request, Task<bool> round, SegmentMetadata segment)
+    private async Task RunRoundsAsync(ConfirmLeaderRequest request, Task<bool> round, SegmentMetadata segment)
     {
         TaskCompletionSource<bool>? callers = null;
         while (true)
@@ -64,7 +64,7 @@ internal sealed class QuorumCheck(ISegmentPeers peers, Func<NodeId, bool> isLive
         }
     }
 
-    private async Task<bool> AskAsync(SegmentMetadata segment, StandRequest request)
+    private async Task<bool> AskAsync(SegmentMetadata segment, ConfirmLeaderRequest request)
     {
         NodeId leader = segment.Leader.Node;
         List<Task<bool?>> asked = [];
@@ -73,12 +73,12 @@ internal sealed class QuorumCheck(ISegmentPeers peers, Func<NodeId, bool> isLive
             // Query the live followers in parallel with the leader.
             if (node != leader && isLive(node))
             {
-                asked.Add(peers.StandAsync(node, request, CancellationToken.None).AsTask());
+                asked.Add(peers.ConfirmLeaderAsync(node, request, CancellationToken.None).AsTask());
             }
         }
 
         int missing = segment.Replicas.AckQuorum - 1;
-        if (await peers.StandAsync(leader, request, CancellationToken.None) is not true)
+        if (await peers.ConfirmLeaderAsync(leader, request, CancellationToken.None) is not true)
         {
             return false;
         }

@@ -36,7 +36,7 @@ internal sealed class TailLongPolls(ISegmentPeers peers)
         try
         {
             // The poll is shared, so one caller must not cancel it.
-            CopyHeader? response = await peers.WaitAsync(leader, request, CancellationToken.None);
+            ReplicaReadHeader? response = await peers.WaitAsync(leader, request, CancellationToken.None);
             return response is { } header && header.Committed > request.Seen;
         }
         finally

@@ -9,7 +9,7 @@ namespace Walrus.Cluster;
 /// </summary>
 internal sealed class ClusterRetention(IClusterView view, IMetadataProposer proposer, ISegmentPeers peers, Func<bool> leads, TimeProvider time, ILoggerFactory loggers) : IDisposable
 {
-    private readonly RetentionLook _look = new(view, peers, time);
+    private readonly RetentionScan _look = new(view, peers, time);
     private readonly RepairLog _log = new(loggers.CreateLogger<ClusterRetention>(), view.Own.Node, "walrus.retention.segments", "Partitions that retention tried to trim.");
 
     /// <summary>The time between retention scans.</summary>

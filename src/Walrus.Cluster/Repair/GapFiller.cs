@@ -7,7 +7,7 @@ namespace Walrus.Cluster;
 /// Repairs this node's incomplete, missing or corrupt replicas of sealed segments from other replicas. Throttled to
 /// <see cref="Limits.RepairBytesPerSecond"/>.
 /// </summary>
-internal sealed class GapFiller(IClusterView view, ISegmentReplicas replicas, ISealedCopies copies, SegmentFill fill, TimeProvider time, ILoggerFactory loggers) : IDisposable
+internal sealed class GapFiller(IClusterView view, ISegmentReplicas replicas, ISealedReplicas copies, SegmentFill fill, TimeProvider time, ILoggerFactory loggers) : IDisposable
 {
     private readonly RepairLog _log = new(loggers.CreateLogger<GapFiller>(), view.Own.Node, "walrus.repair.gaps", "Attempts to complete local replicas with missing records, by outcome.");
     private readonly TriggeredLoop _loop = new(Limits.RepairInterval, time);
@@ -19,14 +19,14 @@ internal sealed class GapFiller(IClusterView view, ISegmentReplicas replicas, IS
     /// <summary>Runs until cancelled, then waits for all repairs to stop. Unexpected exceptions are logged and rethrown.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        using SegmentRuns runs = new(Limits.RepairsPerNodeMax, Limits.RepairRest, time) { Ended = Trigger, Failed = _log.Failed };
+        using SegmentJobs runs = new(Limits.RepairsPerNodeMax, Limits.RepairRest, time) { Ended = Trigger, Failed = _log.Failed };
         await runs.RunAsync(_loop, _ => LookAsync(runs), defect => _log.Died("Filling gaps", defect), cancellationToken);
     }
 
     /// <summary>Call only after <see cref="RunAsync"/> has completed.</summary>
     public void Dispose() => _log.Dispose();
 
-    private async ValueTask LookAsync(SegmentRuns runs)
+    private async ValueTask LookAsync(SegmentJobs runs)
     {
         await runs.SweepAsync();
         IReadOnlyList<ReplicaGap> gaps = replicas.Gaps;

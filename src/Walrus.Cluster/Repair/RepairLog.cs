@@ -23,13 +23,13 @@ internal sealed partial class RepairLog(ILogger log, NodeId node, string instrum
     public void Moved(ReplicaMove move, TimeSpan took)
     {
         Count(isDone: true);
-        LogMoved(log, move.Segment, PeopleNames.ListOf(move.Wanted.Nodes), PeopleNames.ListOf(move.Expected.Nodes), took);
+        LogMoved(log, move.Segment, DisplayNames.ListOf(move.Wanted.Nodes), DisplayNames.ListOf(move.Expected.Nodes), took);
     }
 
     public void NotMoved(ReplicaMove move, string reason)
     {
         Count(isDone: false);
-        LogNotMoved(log, move.Segment, PeopleNames.ListOf(move.Wanted.Nodes), PeopleNames.ListOf(move.Expected.Nodes), reason);
+        LogNotMoved(log, move.Segment, DisplayNames.ListOf(move.Wanted.Nodes), DisplayNames.ListOf(move.Expected.Nodes), reason);
     }
 
     public void Trimmed(IReadOnlyList<PartitionStart> starts, ProposalOutcome outcome)

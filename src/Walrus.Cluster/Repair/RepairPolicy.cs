@@ -35,7 +35,7 @@ public static class RepairPolicy
                 }
 
                 moves.Add(new ReplicaMove(new SegmentId(id, segment.Number), end, segment.Replicas, wanted));
-                nodes.Facts = nodes.Facts.With(new SegmentAssignment(NodeLife.None, wanted));
+                nodes.Facts = nodes.Facts.With(new SegmentAssignment(NodeIncarnation.None, wanted));
                 if (moves.Count >= movesMax)
                 {
                     return moves.ToImmutable();

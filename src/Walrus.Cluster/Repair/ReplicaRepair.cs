@@ -9,7 +9,7 @@ namespace Walrus.Cluster;
 internal sealed class ReplicaRepair(IClusterView view, IMetadataProposer proposer, ISegmentPeers peers, Func<bool> leads, TimeProvider time, ILoggerFactory loggers) : IDisposable
 {
     private readonly RepairLog _log = new(loggers.CreateLogger<ReplicaRepair>(), view.Own.Node, "walrus.repair.moves", "Attempts to change the replicas of sealed segments, by outcome.");
-    private readonly NodeSilence _silence = new(view, time);
+    private readonly FailureDetector _silence = new(view, time);
     private readonly Queue<ReplicaMove> _waiting = new();
     private readonly TriggeredLoop _loop = new(Limits.RepairInterval, time);
     private long? _looked;
@@ -21,14 +21,14 @@ internal sealed class ReplicaRepair(IClusterView view, IMetadataProposer propose
     /// <summary>Runs until cancelled, then waits for all reassignments to stop. Unexpected exceptions are logged and rethrown.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        using SegmentRuns runs = new(Limits.RepairsAtOnceMax, Limits.RepairRest, time) { Ended = _loop.Trigger, Failed = _log.Failed };
+        using SegmentJobs runs = new(Limits.RepairsAtOnceMax, Limits.RepairRest, time) { Ended = _loop.Trigger, Failed = _log.Failed };
         await runs.RunAsync(_loop, _ => LookAsync(runs), defect => _log.Died("Repairing replicas", defect), cancellationToken);
     }
 
     /// <summary>Call only after <see cref="RunAsync"/> has completed.</summary>
     public void Dispose() => _log.Dispose();
 
-    private async ValueTask LookAsync(SegmentRuns runs)
+    private async ValueTask LookAsync(SegmentJobs runs)
     {
         // Collect finished jobs before reading the metadata, so that they are not planned again.
         await runs.SweepAsync();
@@ -44,7 +44,7 @@ internal sealed class ReplicaRepair(IClusterView view, IMetadataProposer propose
 
         while (runs.HasRoom && Next(state, runs) is { } move)
         {
-            _hasBegun |= runs.TryBegin(move.Segment, stop => Progress.CountAsync(() => new MoveRun(view, proposer, peers, _log, time).RunAsync(move, stop)));
+            _hasBegun |= runs.TryBegin(move.Segment, stop => Progress.CountAsync(() => new ReassignmentOperation(view, proposer, peers, _log, time).RunAsync(move, stop)));
         }
 
         Progress.Planned(_waiting.Count);
@@ -53,7 +53,7 @@ internal sealed class ReplicaRepair(IClusterView view, IMetadataProposer propose
     /// <summary>
     /// Returns the next planned reassignment, or null. Replans right after a productive batch, and otherwise once per interval.
     /// </summary>
-    private ReplicaMove? Next(ClusterMetadata state, SegmentRuns runs)
+    private ReplicaMove? Next(ClusterMetadata state, SegmentJobs runs)
     {
         if (_waiting.Count == 0 && runs.Count == 0 && (_hasBegun || _looked is not { } last || time.GetElapsedTime(last) >= Limits.RepairInterval))
         {

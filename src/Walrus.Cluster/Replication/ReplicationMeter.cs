@@ -27,15 +27,15 @@ internal sealed class ReplicationMeter : IDisposable
 
     public void Stored(long entries) => _stored.Add(entries);
 
-    public void Refused(FollowerFate fate) => _refused.Add(1, new KeyValuePair<string, object?>("walrus.replication.reason", Reason(fate)));
+    public void Refused(FollowerResponseStatus fate) => _refused.Add(1, new KeyValuePair<string, object?>("walrus.replication.reason", Reason(fate)));
 
     public void Dispose() => _meter.Dispose();
 
-    private static string Reason(FollowerFate fate) => fate switch
+    private static string Reason(FollowerResponseStatus fate) => fate switch
     {
-        FollowerFate.OffsetMismatch => "elsewhere",
-        FollowerFate.Sealed => "sealed",
-        FollowerFate.NoRoom => "no_room",
+        FollowerResponseStatus.OffsetMismatch => "elsewhere",
+        FollowerResponseStatus.Sealed => "sealed",
+        FollowerResponseStatus.NoRoom => "no_room",
         _ => "unknown_segment",
     };
 }

@@ -14,7 +14,7 @@ public sealed partial class SegmentHost
             List<ReplicaGap> gaps = [];
             foreach ((SegmentId id, Offset end) in _lacking)
             {
-                if ((FindCopy(id)?.End ?? FindSegment(id)?.Base) is not { } from)
+                if ((FindReplica(id)?.End ?? FindSegment(id)?.Base) is not { } from)
                 {
                     continue; // Reconcile has not published this segment's metadata yet.
                 }
@@ -43,13 +43,13 @@ public sealed partial class SegmentHost
 
     /// <inheritdoc/>
     public ReplicaExtent? Find(SegmentId segment) =>
-        FindCopy(segment) is { IsOutOfService: false } copy ? new ReplicaExtent(copy.Base, copy.End, copy.Committed) : null;
+        FindReplica(segment) is { IsOutOfService: false } copy ? new ReplicaExtent(copy.Base, copy.End, copy.Committed) : null;
 
     /// <inheritdoc/>
     /// <remarks>A read below the replica's trimmed start begins at that start.</remarks>
     public BatchReadResult? Read(SegmentId segment, Offset from, Offset end, int bytesMax, bool areStored = false)
     {
-        if (FindCopy(segment) is not { Log: { } log, IsOutOfService: false } copy || from < copy.Base || from >= Offset.Min(end, copy.End))
+        if (FindReplica(segment) is not { Log: { } log, IsOutOfService: false } copy || from < copy.Base || from >= Offset.Min(end, copy.End))
         {
             return null;
         }
@@ -69,7 +69,7 @@ public sealed partial class SegmentHost
     /// <inheritdoc/>
     public (Offset Offset, EntryTimestamp Time)? FindTime(SegmentId segment, EntryTimestamp time, Offset end)
     {
-        if (FindCopy(segment) is not { Log: { } log, IsOutOfService: false })
+        if (FindReplica(segment) is not { Log: { } log, IsOutOfService: false })
         {
             return null;
         }
@@ -81,7 +81,7 @@ public sealed partial class SegmentHost
     /// <inheritdoc/>
     public async ValueTask CommittedBeyondAsync(SegmentId segment, Offset seen, CancellationToken cancellationToken)
     {
-        while (FindCopy(segment) is { } copy)
+        while (FindReplica(segment) is { } copy)
         {
             Task moved = copy.Moved.Next();
             if (copy.IsGone || copy.SealedEnd is not null || copy.Committed > seen)
@@ -94,28 +94,28 @@ public sealed partial class SegmentHost
     }
 
     /// <inheritdoc/>
-    public async ValueTask<SealAnswer> SealAsync(SegmentId segment, SegmentEpoch epoch, CancellationToken cancellationToken) =>
-        (FindCopy(segment) ?? MakeSpare(segment)) is { } copy
+    public async ValueTask<SealResponse> SealAsync(SegmentId segment, SegmentEpoch epoch, CancellationToken cancellationToken) =>
+        (FindReplica(segment) ?? MakeSpare(segment)) is { } copy
             ? await copy.Sealing.RunAsync(() => SealAsync(copy, epoch, cancellationToken)).WaitAsync(cancellationToken)
-            : new SealAnswer(SealFate.NotSealing, Offset.Zero, new SegmentEpoch(0));
+            : new SealResponse(SealStatus.NotSealing, Offset.Zero, new SegmentEpoch(0));
 
     /// <inheritdoc/>
     public bool AcceptsLeader(SegmentId segment, SegmentEpoch epoch)
     {
-        if (FindCopy(segment) is not { SealedEnd: null, IsGone: false } copy || (copy.IsDoubted && _options.ReplacesStore))
+        if (FindReplica(segment) is not { SealedEnd: null, IsGone: false } copy || (copy.IsDoubted && _options.ReplacesStore))
         {
             return false;
         }
 
         if (copy.Leader is not null)
         {
-            return FindLed(segment) is { IsLettingIn: true } leader && leader.Lease.Epoch == epoch;
+            return FindLed(segment) is { IsAcceptingAppends: true } leader && leader.Lease.Epoch == epoch;
         }
 
         // A restarted node replays old metadata, in which a sealed segment can look open after its fence was discarded. It also does not
         // know what its previous incarnation acknowledged as leader.
         ClusterMetadata known = Volatile.Read(ref _known);
-        if (!IsOfThisLife(known) || known.FindPartition(segment.Partition)?.Find(segment.Number) is not { } metadata || metadata.Leader.Node == _own.Node)
+        if (!IncludesThisIncarnation(known) || known.FindPartition(segment.Partition)?.Find(segment.Number) is not { } metadata || metadata.Leader.Node == _own.Node)
         {
             return false;
         }
@@ -127,12 +127,12 @@ public sealed partial class SegmentHost
     }
 
     /// <inheritdoc/>
-    public async ValueTask<SealAnswer> CompleteAsync(
+    public async ValueTask<SealResponse> CompleteAsync(
         SegmentId segment, SegmentEpoch epoch, Offset expected, ReadOnlyMemory<byte> batches, CancellationToken cancellationToken) =>
-        FindCopy(segment) is { } copy
+        FindReplica(segment) is { } copy
             // Not cancellable: the batches are borrowed.
             ? await copy.Sealing.RunAsync(() => CompleteAsync(copy, epoch, expected, batches, cancellationToken))
-            : new SealAnswer(SealFate.NotSealing, Offset.Zero, new SegmentEpoch(0));
+            : new SealResponse(SealStatus.NotSealing, Offset.Zero, new SegmentEpoch(0));
 
     /// <inheritdoc/>
     public async ValueTask<Offset> FillAsync(SegmentId segment, Offset expected, CopiedBatches batches, CancellationToken cancellationToken)
@@ -147,7 +147,7 @@ public sealed partial class SegmentHost
             return Offset.Zero; // The replica was dropped during the repair.
         }
 
-        SegmentCopy copy = running.Copies.Make(segment, metadata.Base, _ => { });
+        LocalReplica copy = running.Copies.Make(segment, metadata.Base, _ => { });
         if (copy.Damage is not null)
         {
             return Offset.Zero; // A corrupt replica is replaced, not filled.
@@ -165,13 +165,13 @@ public sealed partial class SegmentHost
     /// <summary>Batches come from another replica, so any offset gaps in them are real.</summary>
     private static ReplicaOrigin Origin(in CopiedBatches batches) => new() { MayLeaveOut = true, HasInflated = true, Ages = batches.Ages };
 
-    private IEnumerable<SegmentCopy> AllCopies => Volatile.Read(ref _running)?.Copies.All ?? [];
+    private IEnumerable<LocalReplica> AllCopies => Volatile.Read(ref _running)?.Copies.All ?? [];
 
-    private SegmentCopy? FindCopy(SegmentId segment) => Volatile.Read(ref _running)?.Copies.Find(segment);
+    private LocalReplica? FindReplica(SegmentId segment) => Volatile.Read(ref _running)?.Copies.Find(segment);
 
     private SegmentMetadata? FindSegment(SegmentId segment) => Volatile.Read(ref _known).FindPartition(segment.Partition)?.Find(segment.Number);
 
-    private async Task<SealAnswer> SealAsync(SegmentCopy copy, SegmentEpoch epoch, CancellationToken cancellationToken)
+    private async Task<SealResponse> SealAsync(LocalReplica copy, SegmentEpoch epoch, CancellationToken cancellationToken)
     {
         Running running = _running!;
         SegmentLeader? leader;
@@ -179,7 +179,7 @@ public sealed partial class SegmentHost
         {
             if (copy.SealedEnd is not null || epoch <= copy.OpenEpoch || epoch < copy.Promised)
             {
-                return new SealAnswer(epoch < copy.Promised ? SealFate.Fenced : SealFate.NotSealing, copy.Base, copy.Promised);
+                return new SealResponse(epoch < copy.Promised ? SealStatus.Fenced : SealStatus.NotSealing, copy.Base, copy.Promised);
             }
 
             copy.Promise(epoch);
@@ -193,38 +193,38 @@ public sealed partial class SegmentHost
         }
 
         PartitionLog log = await running.Copies.LogOfAsync(copy, cancellationToken);
-        if (!copy.IsPromiseDurable)
+        if (!copy.IsFenceDurable)
         {
             await _engine.FlushAsync(CancellationToken.None);
-            await running.Copies.Notes.AddAsync(new CopyNote(CopyNoteKind.Promised, copy.Id, epoch, log.End), CancellationToken.None);
-            copy.IsPromiseDurable = true;
+            await running.Copies.Notes.AddAsync(new FenceRecord(FenceRecordKind.Promised, copy.Id, epoch, log.End), CancellationToken.None);
+            copy.IsFenceDurable = true;
             _log.Promised(copy.Id, epoch, log.End);
         }
 
         // A sole replica is authoritative even after a crash, because the fsync policy permits that loss. A replaced disk is always
         // reported as possibly truncated.
-        SealFate fate = !copy.IsDoubted ? SealFate.Sealed
-            : _options.ReplacesStore || FindSegment(copy.Id)?.Replicas.Count != 1 ? SealFate.MaybeTruncated
-            : Volatile.Read(ref _known).Level == FormatLevel.First ? SealFate.Sealed : SealFate.SealedAsLeft;
-        return new SealAnswer(fate, log.End, epoch);
+        SealStatus fate = !copy.IsDoubted ? SealStatus.Sealed
+            : _options.ReplacesStore || FindSegment(copy.Id)?.Replicas.Count != 1 ? SealStatus.MaybeTruncated
+            : Volatile.Read(ref _known).Level == FormatLevel.First ? SealStatus.Sealed : SealStatus.SealedAsLeft;
+        return new SealResponse(fate, log.End, epoch);
     }
 
-    private async Task<SealAnswer> CompleteAsync(SegmentCopy copy, SegmentEpoch epoch, Offset expected, ReadOnlyMemory<byte> batches, CancellationToken cancellationToken)
+    private async Task<SealResponse> CompleteAsync(LocalReplica copy, SegmentEpoch epoch, Offset expected, ReadOnlyMemory<byte> batches, CancellationToken cancellationToken)
     {
         lock (copy.Gate)
         {
-            if (copy.SealedEnd is not null || copy.Promised != epoch || !copy.IsPromiseDurable)
+            if (copy.SealedEnd is not null || copy.Promised != epoch || !copy.IsFenceDurable)
             {
-                return new SealAnswer(copy.Promised > epoch ? SealFate.Fenced : SealFate.NotSealing, copy.Base, copy.Promised);
+                return new SealResponse(copy.Promised > epoch ? SealStatus.Fenced : SealStatus.NotSealing, copy.Base, copy.Promised);
             }
         }
 
         PartitionLog log = await _running!.Copies.LogOfAsync(copy, cancellationToken);
         Offset end = await StoreAsync(copy, log, expected, new CopiedBatches(batches));
-        return new SealAnswer(SealFate.Sealed, end, epoch);
+        return new SealResponse(SealStatus.Sealed, end, epoch);
     }
 
-    private async Task<Offset> FillAsync(Running running, SegmentCopy copy, Offset expected, CopiedBatches batches, CancellationToken cancellationToken)
+    private async Task<Offset> FillAsync(Running running, LocalReplica copy, Offset expected, CopiedBatches batches, CancellationToken cancellationToken)
     {
         PartitionLog log = await running.Copies.LogOfAsync(copy, cancellationToken);
         Offset sealedEnd = copy.SealedEnd!.Value;
@@ -256,7 +256,7 @@ public sealed partial class SegmentHost
     /// Appends and flushes batches at offset <paramref name="expected"/>, and returns the new log end. Updates the producer index of
     /// <paramref name="copy"/>, if given.
     /// </summary>
-    private async Task<Offset> StoreAsync(SegmentCopy? copy, PartitionLog log, Offset expected, CopiedBatches batches)
+    private async Task<Offset> StoreAsync(LocalReplica? copy, PartitionLog log, Offset expected, CopiedBatches batches)
     {
         if (batches.Bytes.IsEmpty)
         {
@@ -272,7 +272,7 @@ public sealed partial class SegmentHost
         return result.End;
     }
 
-    private static ValueTask<ReplicaAppendResult> StoreAndNote(SegmentCopy copy, PartitionLog log, Offset expected, in CopiedBatches batches)
+    private static ValueTask<ReplicaAppendResult> StoreAndNote(LocalReplica copy, PartitionLog log, Offset expected, in CopiedBatches batches)
     {
         lock (copy.Gate)
         {

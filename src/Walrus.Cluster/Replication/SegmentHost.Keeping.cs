@@ -19,31 +19,31 @@ public sealed partial class SegmentHost
     public void KeepDuringCopy(SegmentId segment) => _kept[segment] = _options.Time.GetTimestamp();
 
     /// <inheritdoc/>
-    public long BytesOf(SegmentId segment) => FindCopy(segment)?.Log?.Statistics.Bytes ?? 0;
+    public long BytesOf(SegmentId segment) => FindReplica(segment)?.Log?.Statistics.Bytes ?? 0;
 
     /// <inheritdoc/>
-    public CopyContent? Describe(SegmentId segment) => FindCopy(segment) is { Log: { } log, IsOutOfService: false } copy
-        ? new CopyContent(copy.End, log.Statistics.Entries, log.Statistics.Bytes, copy.Times)
+    public ReplicaStats? Describe(SegmentId segment) => FindReplica(segment) is { Log: { } log, IsOutOfService: false } copy
+        ? new ReplicaStats(copy.End, log.Statistics.Entries, log.Statistics.Bytes, copy.Times)
         : null;
 
     /// <inheritdoc/>
-    public CopyAges? AgesOf(SegmentId segment, long bytesKept)
+    public ReplicaAges? AgesOf(SegmentId segment, long bytesKept)
     {
-        if (FindCopy(segment) is not { Log: { } log, IsOutOfService: false } copy || copy.End < copy.SealedEnd)
+        if (FindReplica(segment) is not { Log: { } log, IsOutOfService: false } copy || copy.End < copy.SealedEnd)
         {
             return null;
         }
 
         Offset end = copy.Committed;
-        return new CopyAges(end, log.Statistics.Bytes, Offset.Min(log.FindWithin(bytesKept), end), [.. log.AgesOf(log.Start, end)]);
+        return new ReplicaAges(end, log.Statistics.Bytes, Offset.Min(log.FindWithin(bytesKept), end), [.. log.AgesOf(log.Start, end)]);
     }
 
     /// <summary>
     /// Creates an empty spare replica. Returns null unless the segment is being sealed and this node is not one of its replicas.
     /// </summary>
-    private SegmentCopy? MakeSpare(SegmentId segment)
+    private LocalReplica? MakeSpare(SegmentId segment)
     {
-        if (Volatile.Read(ref _running) is not { } running || !IsOfThisLife(Volatile.Read(ref _known))
+        if (Volatile.Read(ref _running) is not { } running || !IncludesThisIncarnation(Volatile.Read(ref _known))
             || FindSegment(segment) is not { Status: SegmentStatus.Sealing } sealing || sealing.Replicas.Contains(_own.Node))
         {
             return null;
@@ -53,15 +53,15 @@ public sealed partial class SegmentHost
         return running.Copies.Make(segment, sealing.Base, static _ => { });
     }
 
-    private bool IsKept(SegmentCopy copy) => _kept.ContainsKey(copy.Id) || (copy.WasLoaded && !_isFormerLifeOver);
+    private bool IsKept(LocalReplica copy) => _kept.ContainsKey(copy.Id) || (copy.WasLoaded && !_isFormerLifeOver);
 
     /// <summary>Deletes unassigned replicas whose grace period has expired. Called periodically.</summary>
-    private void LetGoOfKept(Running running)
+    private void ExpireRetainedReplicas(Running running)
     {
         if (!_isFormerLifeOver && _options.Time.GetElapsedTime(_startedAt) >= Limits.CopyKeptMax)
         {
             _isFormerLifeOver = true;
-            foreach (SegmentCopy copy in running.Copies.All.ToArray())
+            foreach (LocalReplica copy in running.Copies.All.ToArray())
             {
                 DeleteUnlessNeeded(running, copy);
             }
@@ -78,7 +78,7 @@ public sealed partial class SegmentHost
     }
 
     /// <summary>Deletes a sealed replica that is neither assigned to this node nor in its grace period.</summary>
-    private void DeleteUnlessNeeded(Running running, SegmentCopy copy)
+    private void DeleteUnlessNeeded(Running running, LocalReplica copy)
     {
         if (!IsKept(copy) && FindSegment(copy.Id) is { IsSealed: true } known && !known.Replicas.Contains(_own.Node))
         {

@@ -34,12 +34,12 @@ public sealed partial class SegmentHost
             await _engine.WaitForRoomAsync(cancellationToken);
         }
 
-        NodeLife from = new(message.From.Node, message.From.Incarnation);
-        SegmentCopy? copy = running.Copies.Find(append.Segment);
+        NodeIncarnation from = new(message.From.Node, message.From.Incarnation);
+        LocalReplica? copy = running.Copies.Find(append.Segment);
         LeaderMessage read = new(from, append.Epoch, append.Attempt, append.Base, append.Next, append.Committed);
         if (copy is null || !copy.Take(read, message.Payload.Span[ReplicationCodec.AppendBytes..]))
         {
-            Refuse(running, from.Node, append, copy?.SealedEnd is null ? FollowerFate.Unknown : FollowerFate.Sealed);
+            Refuse(running, from.Node, append, copy?.SealedEnd is null ? FollowerResponseStatus.Unknown : FollowerResponseStatus.Sealed);
         }
     }
 
@@ -69,14 +69,14 @@ public sealed partial class SegmentHost
 
     private void TakeAnswer(in PeerMessage message)
     {
-        if (!ReplicationCodec.TryRead(message.Payload.Span, out AnswerMessage read))
+        if (!ReplicationCodec.TryRead(message.Payload.Span, out FollowerResponseMessage read))
         {
             _log.Unreadable(message.From.Node);
         }
         else if (Volatile.Read(ref _known).FindNode(message.From.Node) is { } node && message.From.Incarnation < node.Incarnation)
         {
             // Ignore an old incarnation's acknowledgement, because the restart may have lost that data.
-            _meter.Refused(FollowerFate.Unknown);
+            _meter.Refused(FollowerResponseStatus.Unknown);
         }
         else if (FindLed(read.Segment) is { } leader && leader.Lease.Epoch == read.Epoch)
         {
@@ -85,12 +85,12 @@ public sealed partial class SegmentHost
     }
 
     /// <summary>Rejects an append for a segment that this node does not follow. Best effort, because the leader retries.</summary>
-    private void Refuse(Running running, NodeId leader, in AppendMessage message, FollowerFate fate)
+    private void Refuse(Running running, NodeId leader, in AppendMessage message, FollowerResponseStatus fate)
     {
         _meter.Refused(fate);
         byte[] bytes = new byte[ReplicationCodec.AnswerBytes];
-        FollowerAnswer response = new(fate, message.Attempt, Offset.Zero, Offset.Zero, new SegmentEpoch(0));
-        ReplicationCodec.Write(new AnswerMessage(message.Segment, message.Epoch, response), bytes);
+        FollowerResponse response = new(fate, message.Attempt, Offset.Zero, Offset.Zero, new SegmentEpoch(0));
+        ReplicationCodec.Write(new FollowerResponseMessage(message.Segment, message.Epoch, response), bytes);
         running.Parts.Senders.TrySend(leader, ReplicationCodec.AnswerKind, new PeerPayload(bytes));
     }
 }

@@ -17,7 +17,7 @@ public sealed partial class SegmentHost
     /// <exception cref="StorageException">The replica cannot be read.</exception>
     internal async Task<bool> AddProducersAsync(SegmentId segment, Offset end, ProducerTable table, CancellationToken cancellationToken)
     {
-        if (FindCopy(segment) is not { Log: { } log, Leader: null } copy)
+        if (FindReplica(segment) is not { Log: { } log, Leader: null } copy)
         {
             return false; // If the local leader has not seen the seal yet, the requester retries.
         }
@@ -46,11 +46,11 @@ public sealed partial class SegmentHost
         int first = Volatile.Read(ref _known).FindPartition(segment.Partition)?.First.Number.Value ?? segment.Number.Value;
         for (int number = segment.Number.Value - 1; number >= first; number--)
         {
-            FindCopy(new SegmentId(segment.Partition, new SegmentNumber(number)))?.ForgetProducers();
+            FindReplica(new SegmentId(segment.Partition, new SegmentNumber(number)))?.ForgetProducers();
         }
     }
 
-    private static void Scan(SegmentCopy copy, PartitionLog log, Offset end, CancellationToken cancellationToken)
+    private static void Scan(LocalReplica copy, PartitionLog log, Offset end, CancellationToken cancellationToken)
     {
         for (Offset at = Offset.Max(log.Start, copy.Base); at < Offset.Min(log.End, end);)
         {

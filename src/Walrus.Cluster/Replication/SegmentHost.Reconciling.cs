@@ -31,7 +31,7 @@ public sealed partial class SegmentHost
 
         ClusterMetadata before = _known; // Written by this caller alone.
         bool isFirst = before.Cluster == ClusterId.None;
-        bool isBegun = IsOfThisLife(before) != IsOfThisLife(state);
+        bool isBegun = IncludesThisIncarnation(before) != IncludesThisIncarnation(state);
         bool isSame = ReferenceEquals(before.Topics, state.Topics) && !isBegun;
         LeaseSet leases = isSame && ReferenceEquals(before.Nodes, state.Nodes) ? _leases : LeaseSet.Of(state, _own);
         LeaseDiff diff = _leases.To(leases);
@@ -51,7 +51,7 @@ public sealed partial class SegmentHost
 
         if (isFirst || isBegun)
         {
-            DeleteWhatIsGone(running, state);
+            DeleteObsoleteReplicas(running, state);
         }
 
         if (before.Configuration != state.Configuration || !isSame)
@@ -72,7 +72,7 @@ public sealed partial class SegmentHost
     /// True once the metadata includes this incarnation, and therefore everything committed before the restart. The node must not follow
     /// leaders based on older metadata, because it has discarded the fences of sealed segments.
     /// </summary>
-    private bool IsOfThisLife(ClusterMetadata state) => state.FindNode(_own.Node) is { } known && known.Incarnation >= _own.Incarnation;
+    private bool IncludesThisIncarnation(ClusterMetadata state) => state.FindNode(_own.Node) is { } known && known.Incarnation >= _own.Incarnation;
 
     private void ReconcileTopics(Running running, ClusterMetadata before, ClusterMetadata state)
     {
@@ -89,14 +89,14 @@ public sealed partial class SegmentHost
                 PartitionMetadata? knownPartition = known?.Find(new PartitionNumber(number));
                 if (!ReferenceEquals(knownPartition, topic.Partitions[number]))
                 {
-                    ReconcilePartition(running, topic, number, knownPartition, IsOfThisLife(state));
+                    ReconcilePartition(running, topic, number, knownPartition, IncludesThisIncarnation(state));
                 }
             }
         }
 
         if (!before.Topics.Keys.All(state.Topics.ContainsKey))
         {
-            DeleteWhatIsGone(running, state);
+            DeleteObsoleteReplicas(running, state);
         }
     }
 
@@ -153,11 +153,11 @@ public sealed partial class SegmentHost
         }
         else if (isHeld && mayFollow)
         {
-            SegmentCopy copy = running.Copies.Make(id, segment.Base, OnLog);
+            LocalReplica copy = running.Copies.Make(id, segment.Base, OnLog);
             Follow(segment.Status == SegmentStatus.Open && copy.HasContinued(segment.Epoch) ? running.Copies.Continue(copy, OnLog) : copy, topic, segment);
         }
 
-        void OnLog(SegmentCopy copy) => this.OnLog(copy, topic, segment);
+        void OnLog(LocalReplica copy) => this.OnLog(copy, topic, segment);
     }
 
     /// <summary>
@@ -166,7 +166,7 @@ public sealed partial class SegmentHost
     /// </summary>
     private void LearnSeal(Running running, SegmentId id, Offset end, bool isHeld, bool isEmpty)
     {
-        SegmentCopy? copy = running.Copies.Find(id);
+        LocalReplica? copy = running.Copies.Find(id);
         if (copy is not null && copy.SealedEnd is null)
         {
             copy.SealAt(end);
@@ -189,7 +189,7 @@ public sealed partial class SegmentHost
         }
     }
 
-    private void OnLog(SegmentCopy copy, TopicMetadata topic, SegmentMetadata segment)
+    private void OnLog(LocalReplica copy, TopicMetadata topic, SegmentMetadata segment)
     {
         Follow(copy, topic, segment);
         if (copy is { Leader: { } leader, Log: { } log } && copy.SealedEnd is null)
@@ -198,7 +198,7 @@ public sealed partial class SegmentHost
         }
     }
 
-    private void Follow(SegmentCopy copy, TopicMetadata topic, SegmentMetadata segment)
+    private void Follow(LocalReplica copy, TopicMetadata topic, SegmentMetadata segment)
     {
         copy.Log?.UsesDiskReserve = topic.IsInternal; // Lets consumers commit offsets on a full disk.
         if (segment.Status == SegmentStatus.Open)
@@ -262,9 +262,9 @@ public sealed partial class SegmentHost
     /// <summary>
     /// Deletes the replicas of deleted topics and trimmed segments. Keeps replicas that are merely unknown to this metadata.
     /// </summary>
-    private void DeleteWhatIsGone(Running running, ClusterMetadata state)
+    private void DeleteObsoleteReplicas(Running running, ClusterMetadata state)
     {
-        foreach (SegmentCopy copy in running.Copies.All)
+        foreach (LocalReplica copy in running.Copies.All)
         {
             PartitionId partition = copy.Id.Partition;
             if (state.FindTopic(partition.Topic) is not { } topic)

@@ -5,7 +5,7 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <content>Detects and replaces corrupt sealed replicas.</content>
-public sealed partial class SegmentHost : ISealedCopies
+public sealed partial class SegmentHost : ISealedReplicas
 {
     private readonly ConcurrentDictionary<SegmentId, bool> _damaged = new();
     private readonly ScrubMeter _scrub;
@@ -18,7 +18,7 @@ public sealed partial class SegmentHost : ISealedCopies
     {
         get
         {
-            foreach (SegmentId over in _damaged.Keys.Where(id => FindCopy(id)?.Damage is null))
+            foreach (SegmentId over in _damaged.Keys.Where(id => FindReplica(id)?.Damage is null))
             {
                 _ = _damaged.TryRemove(over, out _);
             }
@@ -34,7 +34,7 @@ public sealed partial class SegmentHost : ISealedCopies
     /// <inheritdoc/>
     public void MarkDamaged(SegmentId segment, StorageException damage)
     {
-        if (damage is not StoreCorruptException || FindCopy(segment) is not { SealedEnd: not null } copy || !copy.TryMarkDamaged(damage))
+        if (damage is not StoreCorruptException || FindReplica(segment) is not { SealedEnd: not null } copy || !copy.TryMarkDamaged(damage))
         {
             return;
         }
@@ -55,7 +55,7 @@ public sealed partial class SegmentHost : ISealedCopies
     /// <inheritdoc/>
     public SealedPiece Check(SegmentId segment, Offset? from, int bytesMax)
     {
-        if (FindCopy(segment) is not { SealedEnd: { } end, Log: { } log, Damage: null })
+        if (FindReplica(segment) is not { SealedEnd: { } end, Log: { } log, Damage: null })
         {
             return SealedPiece.Gone;
         }
@@ -86,7 +86,7 @@ public sealed partial class SegmentHost : ISealedCopies
     /// <inheritdoc/>
     public async ValueTask<SealedReplacement?> BeginReplacementAsync(SegmentId segment, CancellationToken cancellationToken)
     {
-        if (Volatile.Read(ref _running) is not { } running || FindCopy(segment) is not { SealedEnd: { } end, Damage: not null } copy)
+        if (Volatile.Read(ref _running) is not { } running || FindReplica(segment) is not { SealedEnd: { } end, Damage: not null } copy)
         {
             return null;
         }
@@ -98,7 +98,7 @@ public sealed partial class SegmentHost : ISealedCopies
     /// <inheritdoc/>
     public async ValueTask<Offset> FillReplacementAsync(SegmentId segment, Offset expected, CopiedBatches batches, CancellationToken cancellationToken)
     {
-        if (Volatile.Read(ref _running) is not { } running || FindCopy(segment) is not { SealedEnd: { } end, Damage: not null } copy)
+        if (Volatile.Read(ref _running) is not { } running || FindReplica(segment) is not { SealedEnd: { } end, Damage: not null } copy)
         {
             return Offset.Zero;
         }
@@ -110,13 +110,13 @@ public sealed partial class SegmentHost : ISealedCopies
 
     /// <inheritdoc/>
     public async ValueTask<bool> ReplaceAsync(SegmentId segment, CancellationToken cancellationToken) =>
-        Volatile.Read(ref _running) is { } running && FindCopy(segment) is { } copy
+        Volatile.Read(ref _running) is { } running && FindReplica(segment) is { } copy
         && await copy.Sealing.RunAsync(() => ReplaceAsync(running, copy)).WaitAsync(cancellationToken);
 
     /// <inheritdoc/>
     public bool ServeDamaged(SegmentId segment)
     {
-        if (FindCopy(segment) is not { Damage: not null, IsLastResort: false } copy)
+        if (FindReplica(segment) is not { Damage: not null, IsLastResort: false } copy)
         {
             return false;
         }
@@ -125,7 +125,7 @@ public sealed partial class SegmentHost : ISealedCopies
         return true;
     }
 
-    private async Task<bool> ReplaceAsync(Running running, SegmentCopy copy)
+    private async Task<bool> ReplaceAsync(Running running, LocalReplica copy)
     {
         if (copy is not { SealedEnd: { } end, Damage: not null, IsGone: false })
         {

@@ -36,7 +36,7 @@ public sealed partial class SegmentHost
         }
 
         // Wait for this incarnation's registration. Older metadata may lack segments that the lost disk held.
-        if (!Volatile.Read(ref _isSettling) && IsOfThisLife(state))
+        if (!Volatile.Read(ref _isSettling) && IncludesThisIncarnation(state))
         {
             Volatile.Write(ref _isSettling, true);
             running.Work.Begin("Recording the data loss after a disk replacement", default, cancellationToken => SettleAsync(running, state, cancellationToken));
@@ -50,7 +50,7 @@ public sealed partial class SegmentHost
         var unsealed = state.Partitions().Select(item => (item.Id, item.Partition.Last)).Where(item => !item.Last.IsSealed && item.Last.Replicas.Contains(_own.Node));
         foreach (var some in unsealed.Chunk(Limits.SegmentDoubtsAtOnceMax))
         {
-            await Task.WhenAll(some.Select(item => running.Copies.DoubtAsync(new SegmentId(item.Id, item.Last.Number), item.Last.Base, cancellationToken)));
+            await Task.WhenAll(some.Select(item => running.Copies.MarkPossiblyTruncatedAsync(new SegmentId(item.Id, item.Last.Number), item.Last.Base, cancellationToken)));
         }
 
         await _engine.SetValueAsync(SettledMark, new byte[] { 1 }, cancellationToken);

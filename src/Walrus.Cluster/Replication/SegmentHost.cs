@@ -20,7 +20,7 @@ namespace Walrus.Cluster;
 public sealed partial class SegmentHost : IPartitionAppender, ISegmentReplicas, ILedSegments, IPeerMessageHandler, IPeerObserver, IAsyncDisposable
 {
     private readonly LogEngine _engine;
-    private readonly NodeLife _own;
+    private readonly NodeIncarnation _own;
     private readonly SegmentHostOptions _options;
     private readonly ReplicationLog _log;
     private readonly ReplicationMeter _meter;
@@ -33,7 +33,7 @@ public sealed partial class SegmentHost : IPartitionAppender, ISegmentReplicas, 
     /// <summary>
     /// Creates a host, which is idle until <see cref="StartAsync"/>. It owns all engine topics with the prefix <c>__seg.</c>.
     /// </summary>
-    public SegmentHost(LogEngine engine, NodeLife own, SegmentHostOptions options)
+    public SegmentHost(LogEngine engine, NodeIncarnation own, SegmentHostOptions options)
     {
         _engine = engine;
         _own = own;
@@ -73,11 +73,11 @@ public sealed partial class SegmentHost : IPartitionAppender, ISegmentReplicas, 
         CancellationToken stop = _stop.Token;
         HostContext parts = new(_engine, _options, _meter, _log, new PeerSenders(network, _log, stop), _ticks, Preparer);
         SegmentWork work = new(_options.Time, _log, stop);
-        CopyTable copies = new(parts, work, stop);
+        ReplicaTable copies = new(parts, work, stop);
         await copies.LoadAsync(BootMark.Of(_options.Fsync, _options.BootId), cancellationToken);
         if (_options.ReplacesStore && _engine.FindValue(SettledMark) is null)
         {
-            copies.DoubtAll(); // Marking did not finish in the previous run, and restarts with the first metadata.
+            copies.MarkAllPossiblyTruncated(); // Marking did not finish in the previous run, and restarts with the first metadata.
         }
 
         _startedAt = _options.Time.GetTimestamp();
@@ -89,19 +89,19 @@ public sealed partial class SegmentHost : IPartitionAppender, ISegmentReplicas, 
     public ValueTask<AppendOutcome> AppendAsync(PartitionId partition, in ReadOnlySequence<byte> value) =>
         _led.TryGetValue(partition, out SegmentLeader? leader)
             ? leader.AppendAsync(value)
-            : new ValueTask<AppendOutcome>(new AppendOutcome(AppendFate.NotLeader));
+            : new ValueTask<AppendOutcome>(new AppendOutcome(AppendStatus.NotLeader));
 
     /// <inheritdoc/>
     public ValueTask<AppendOutcome> AppendAsync(PartitionId partition, in SequencedEntries entries) =>
         _led.TryGetValue(partition, out SegmentLeader? leader)
             ? leader.AppendAsync(entries)
-            : new ValueTask<AppendOutcome>(new AppendOutcome(AppendFate.NotLeader));
+            : new ValueTask<AppendOutcome>(new AppendOutcome(AppendStatus.NotLeader));
 
     /// <inheritdoc/>
     public ValueTask<AppendOutcome> AppendAsync(PartitionId partition, in BatchAppend append) =>
         _led.TryGetValue(partition, out SegmentLeader? leader)
             ? leader.AppendAsync(append)
-            : new ValueTask<AppendOutcome>(new AppendOutcome(AppendFate.NotLeader));
+            : new ValueTask<AppendOutcome>(new AppendOutcome(AppendStatus.NotLeader));
 
     /// <summary>
     /// Prepares a rollover: rejects new appends, waits until all records are committed and returns the end offset for
@@ -176,11 +176,11 @@ public sealed partial class SegmentHost : IPartitionAppender, ISegmentReplicas, 
             isSoon |= leader.Tick();
         }
 
-        LetGoOfKept(_running!);
+        ExpireRetainedReplicas(_running!);
         _ticks.Interval = isSoon ? Limits.ReplicationTick : Limits.ReplicationRestInterval;
         return ValueTask.CompletedTask;
     }
 
     /// <summary>The components created by <see cref="StartAsync"/>.</summary>
-    private sealed record Running(HostContext Parts, CopyTable Copies, SegmentWork Work);
+    private sealed record Running(HostContext Parts, ReplicaTable Copies, SegmentWork Work);
 }

@@ -26,10 +26,10 @@ public sealed record SegmentHostOptions
     /// Reports whether another node will take over a partition from this node's full disk, so that appends wait instead of failing. Must be
     /// fast and thread-safe.
     /// </summary>
-    public Func<PartitionId, bool> HasHeir { get; init; } = static _ => false;
+    public Func<PartitionId, bool> HasSuccessor { get; init; } = static _ => false;
 
     /// <summary>
-    /// The commit timeout. After it, pending appends complete as <see cref="AppendFate.Unknown"/> and new appends are rejected.
+    /// The commit timeout. After it, pending appends complete as <see cref="AppendStatus.Unknown"/> and new appends are rejected.
     /// </summary>
     internal TimeSpan AppendWaitMax { get; init; } = Limits.RouteWaitMax;
 

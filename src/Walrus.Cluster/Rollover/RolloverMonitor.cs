@@ -193,8 +193,8 @@ internal sealed partial class RolloverMonitor(IClusterView view, IMetadataPropos
             }
 
             // The proposal is idempotent, so an unknown outcome is retried.
-            mayBeInFlight |= outcome.Fate == ProposalFate.Unknown;
-            if (outcome.Fate == ProposalFate.Rejected)
+            mayBeInFlight |= outcome.Fate == ProposalStatus.Unknown;
+            if (outcome.Fate == ProposalStatus.Rejected)
             {
                 return null; // This node stops.
             }
@@ -210,7 +210,7 @@ internal sealed partial class RolloverMonitor(IClusterView view, IMetadataPropos
                 SegmentAssignment? other = Next(view.State, decision.Partition, decision.Segment, ref placement);
                 if (!mayBeInFlight && (other is null || !IsAboutPlacement(refused.Refusal)))
                 {
-                    LogRefused(segment, RefusalTexts.Describe(refused));
+                    LogRefused(segment, MetadataErrorTexts.Describe(refused));
                     led.Reopen(segment);
                     return null;
                 }
@@ -225,18 +225,18 @@ internal sealed partial class RolloverMonitor(IClusterView view, IMetadataPropos
     /// <summary>
     /// True if the rollover is permanently obsolete: the topic was deleted, the segment was trimmed, or a failover took over.
     /// </summary>
-    private static bool IsGone(MetadataRefusal refusal) =>
-        refusal is MetadataRefusal.SegmentTrimmed or MetadataRefusal.UnknownTopic or MetadataRefusal.UnknownPartition or MetadataRefusal.WrongEpoch;
+    private static bool IsGone(MetadataError refusal) =>
+        refusal is MetadataError.SegmentTrimmed or MetadataError.UnknownTopic or MetadataError.UnknownPartition or MetadataError.WrongEpoch;
 
     /// <summary>True if only the next segment's placement was rejected, so that another placement may succeed.</summary>
-    private static bool IsAboutPlacement(MetadataRefusal refusal) =>
-        refusal is MetadataRefusal.UnknownNode or MetadataRefusal.NodeRemoved or MetadataRefusal.NodeNotActive or MetadataRefusal.StaleIncarnation;
+    private static bool IsAboutPlacement(MetadataError refusal) =>
+        refusal is MetadataError.UnknownNode or MetadataError.NodeRemoved or MetadataError.NodeNotActive or MetadataError.StaleIncarnation;
 
     [LoggerMessage(2503, LogLevel.Information, "Node {Node} {Why}; {What} ({Reason})")]
     private partial void LogMoved(NodeId node, string why, string what, RolloverReason reason);
 
     [LoggerMessage(EventId = 2500, Message = "Segment {Segment} rolled over at {End} ({Reason}); {Leader} leads the next one")]
-    private partial void LogRolled(LogLevel level, SegmentId segment, Offset end, RolloverReason reason, NodeLife leader);
+    private partial void LogRolled(LogLevel level, SegmentId segment, Offset end, RolloverReason reason, NodeIncarnation leader);
 
     [LoggerMessage(2501, LogLevel.Warning, "Segment {Segment} could not be rolled over: {Why}")]
     private partial void LogRefused(SegmentId segment, string why);

@@ -16,7 +16,7 @@ public static class RolloverPolicy
     /// <param name="entriesMaxHere">Overrides the cluster's default record limit, but not a topic's own.</param>
     /// <param name="isFull">Identifies nodes with full disks.</param>
     public static ImmutableArray<RolloverDecision> Decide(
-        ClusterMetadata state, NodeLife own, IEnumerable<OpenSegmentFacts> open, Func<NodeId, bool> isLive, long? entriesMaxHere = null, Func<NodeId, bool>? isFull = null)
+        ClusterMetadata state, NodeIncarnation own, IEnumerable<OpenSegmentFacts> open, Func<NodeId, bool> isLive, long? entriesMaxHere = null, Func<NodeId, bool>? isFull = null)
     {
         PlacementFacts placement = PlacementFacts.From(state, isLive, isFull);
         bool cannotWrite = isFull?.Invoke(own.Node) == true;
@@ -48,7 +48,7 @@ public static class RolloverPolicy
     /// <summary>
     /// True if other nodes can take over a partition from this node's full disk, so that producers should wait instead of failing.
     /// </summary>
-    public static bool HasHeir(IClusterView view, PartitionId partition)
+    public static bool HasSuccessor(IClusterView view, PartitionId partition)
     {
         ClusterMetadata state = view.State;
         if (state.FindTopic(partition.Topic) is not { } topic)
@@ -61,7 +61,7 @@ public static class RolloverPolicy
         return placement.AreEnough(settings.ReplicationFactor) && placement.HaveRoom(settings);
     }
 
-    private static (TopicSettings Settings, SegmentMetadata Segment)? Find(ClusterMetadata state, NodeLife own, OpenSegmentFacts facts, long? entriesMaxHere)
+    private static (TopicSettings Settings, SegmentMetadata Segment)? Find(ClusterMetadata state, NodeIncarnation own, OpenSegmentFacts facts, long? entriesMaxHere)
     {
         TopicMetadata? topic = state.FindTopic(facts.Partition.Topic);
         SegmentMetadata? segment = topic?.Find(facts.Partition.Number)?.Last;

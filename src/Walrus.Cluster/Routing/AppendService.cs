@@ -6,9 +6,9 @@ namespace Walrus.Cluster;
 /// <summary>
 /// Serves appends forwarded by other nodes. Never forwards them again: a non-leader rejects them, and the sender waits for newer metadata.
 /// </summary>
-internal sealed class AppendService(IClusterView view, IPartitionAppender appender, AppendRoom room, TimeProvider time, RoutingLog log) : IPeerRequestHandler
+internal sealed class AppendService(IClusterView view, IPartitionAppender appender, AppendBackpressure room, TimeProvider time, RoutingLog log) : IPeerRequestHandler
 {
-    private readonly BrokenRuns _broken = new(time);
+    private readonly RejectedAppendRuns _broken = new(time);
 
     /// <summary>The message kind of a single-record append.</summary>
     public static MessageKind Kind { get; } = new(1);
@@ -20,7 +20,7 @@ internal sealed class AppendService(IClusterView view, IPartitionAppender append
     public static MessageKind BatchKind { get; } = new(5);
 
     /// <summary>The request could not be decoded.</summary>
-    public static RefusalCode Malformed { get; } = new(RefusalCode.ServicesFrom);
+    public static PeerErrorCode Malformed { get; } = new(PeerErrorCode.ServicesFrom);
 
     /// <inheritdoc/>
     public ValueTask WaitForRoomAsync(CancellationToken cancellationToken) => room.WaitAsync(cancellationToken);
@@ -36,7 +36,7 @@ internal sealed class AppendService(IClusterView view, IPartitionAppender append
     {
         if (AppendRequestCodec.TryRead(request.Payload.Span, out AppendRequestHeader header))
         {
-            _broken.Add(Sender(request), header.Partition, header.Run, AppendFate.Busy);
+            _broken.Add(Sender(request), header.Partition, header.Run, AppendStatus.Busy);
         }
     }
 
@@ -60,7 +60,7 @@ internal sealed class AppendService(IClusterView view, IPartitionAppender append
         }
 
         SegmentMetadata? last = view.State.FindPartition(header.Partition)?.Last;
-        return Reply(IsOpenHere(last, header.Segment) ? await appender.AppendAsync(header.Partition, entries) : new AppendOutcome(AppendFate.NotLeader), last);
+        return Reply(IsOpenHere(last, header.Segment) ? await appender.AppendAsync(header.Partition, entries) : new AppendOutcome(AppendStatus.NotLeader), last);
     }
 
     private async ValueTask<PeerReply> TakeEntryAsync(PeerMessage request)
@@ -79,7 +79,7 @@ internal sealed class AppendService(IClusterView view, IPartitionAppender append
     private AppendOutcome? FindRejection(in PeerMessage request, in AppendRequestHeader header, SegmentMetadata? last) =>
         _broken.Find(Sender(request), header.Partition, header.Run) is { } reason ? new AppendOutcome(reason)
         : IsOpenHere(last, header.Segment) ? null
-        : new AppendOutcome(AppendFate.NotLeader);
+        : new AppendOutcome(AppendStatus.NotLeader);
 
     /// <summary>A rejection also rejects the rest of its run, which would otherwise overtake the retry.</summary>
     private PeerReply ReplyInRun(in PeerMessage request, in AppendRequestHeader header, in AppendOutcome outcome, SegmentMetadata? last)
@@ -92,7 +92,7 @@ internal sealed class AppendService(IClusterView view, IPartitionAppender append
         return Reply(outcome, last);
     }
 
-    private static NodeLife Sender(in PeerMessage request) => new(request.From.Node, request.From.Incarnation);
+    private static NodeIncarnation Sender(in PeerMessage request) => new(request.From.Node, request.From.Incarnation);
 
     /// <summary>True if this node leads the requested segment. A mismatch means that one side's metadata is stale.</summary>
     private bool IsOpenHere(SegmentMetadata? last, SegmentNumber segment) => last is not null && last.Number == segment && last.Leader == view.Own;
@@ -103,7 +103,7 @@ internal sealed class AppendService(IClusterView view, IPartitionAppender append
         return PeerReply.Refuse(Malformed, "The append request is malformed.");
     }
 
-    private PeerReply Reply(in AppendOutcome outcome, SegmentMetadata? last) => PeerReply.Answer(AppendAnswerCodec.Encode(new AppendAnswer(
-        outcome.Fate == AppendFate.UnknownProducer && view.State.Level == FormatLevel.First ? AppendFate.Unknown : outcome.Fate,
+    private PeerReply Reply(in AppendOutcome outcome, SegmentMetadata? last) => PeerReply.Answer(AppendResponseCodec.Encode(new ForwardedAppendResponse(
+        outcome.Fate == AppendStatus.UnknownProducer && view.State.Level == FormatLevel.First ? AppendStatus.Unknown : outcome.Fate,
         outcome.Number > 0 ? new Offset(outcome.Number) : outcome.Offset, last?.Number ?? default, last?.Epoch ?? default, outcome.Failure?.Message ?? "")));
 }

@@ -1,7 +1,7 @@
 namespace Walrus.Cluster;
 
 /// <summary>Forwards appends to a remote leader and interprets the responses.</summary>
-internal sealed class LeaderRequests(INodeCalls calls, RoutingLog log, CancellationToken stopping)
+internal sealed class LeaderRequests(INodeRpcClient calls, RoutingLog log, CancellationToken stopping)
 {
     /// <summary>
     /// Sends one attempt, which is ordered before the task is returned. Returns null if the append is complete, or the reason to retry.
@@ -11,23 +11,23 @@ internal sealed class LeaderRequests(INodeCalls calls, RoutingLog log, Cancellat
     {
         NodeId leader = open.Leader.Node;
         bool mayOvertake = append.MayOvertake;
-        using NodeAnswer answer = await calls.AskAsync(
+        using NodeResponse answer = await calls.AskAsync(
             leader, ClusterChannels.Appends, append.Kind, append.RequestFor(open.Number, run), timeout, stopping);
         switch (answer.Fate)
         {
-            case NodeAnswerFate.Unlinked:
+            case NodeResponseStatus.Unlinked:
                 return new RetryReason(state, $"node {leader}, which leads segment {open.Number}, cannot be reached: {answer.Text}", leader);
-            case NodeAnswerFate.NotTaken:
+            case NodeResponseStatus.NotTaken:
                 return new RetryReason(state, $"node {leader}, which leads segment {open.Number}, rejected the append: {answer.Text}");
-            case NodeAnswerFate.Lost:
-                append.Complete(new RoutedAppend(RouteFate.Unknown, default, $"no response from node {leader}: {answer.Text}; the entry may be stored"));
+            case NodeResponseStatus.Lost:
+                append.Complete(new RoutedAppend(RoutingOutcome.Unknown, default, $"no response from node {leader}: {answer.Text}; the entry may be stored"));
                 return null;
         }
 
-        if (!AppendAnswerCodec.TryDecode(answer.Payload.Span, out AppendAnswer read))
+        if (!AppendResponseCodec.TryDecode(answer.Payload.Span, out ForwardedAppendResponse read))
         {
             log.Malformed(leader, "an append response");
-            append.Complete(new RoutedAppend(RouteFate.Unknown, default, $"the response from node {leader} is malformed; the entry may be stored"));
+            append.Complete(new RoutedAppend(RoutingOutcome.Unknown, default, $"the response from node {leader} is malformed; the entry may be stored"));
             return null;
         }
 
@@ -41,12 +41,12 @@ internal sealed class LeaderRequests(INodeCalls calls, RoutingLog log, Cancellat
     }
 
     /// <summary>Returns the error message for a retriable rejection, or null for a final result.</summary>
-    private static string? FindRefusal(NodeId leader, SegmentNumber segment, in AppendAnswer answer) => answer.Fate switch
+    private static string? FindRefusal(NodeId leader, SegmentNumber segment, in ForwardedAppendResponse answer) => answer.Fate switch
     {
-        AppendFate.NotLeader => $"node {leader} does not lead segment {segment}; it knows of segment {answer.Segment} in epoch {answer.Epoch}",
-        AppendFate.RollingOver => $"node {leader} is rolling segment {segment} over",
-        AppendFate.Busy => $"too few followers of node {leader} are reachable and have disk space, or their backlog is too large",
-        AppendFate.Unprepared => $"node {leader} is recovering producer state",
+        AppendStatus.NotLeader => $"node {leader} does not lead segment {segment}; it knows of segment {answer.Segment} in epoch {answer.Epoch}",
+        AppendStatus.RollingOver => $"node {leader} is rolling segment {segment} over",
+        AppendStatus.Busy => $"too few followers of node {leader} are reachable and have disk space, or their backlog is too large",
+        AppendStatus.Unprepared => $"node {leader} is recovering producer state",
         _ => null,
     };
 }

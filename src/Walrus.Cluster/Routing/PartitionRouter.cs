@@ -18,28 +18,28 @@ internal sealed class PartitionRouter : IAsyncDisposable
     private readonly IPartitionAppender _appender;
     private readonly RoutingLog _log;
     private readonly LeaderRequests _leaders;
-    private readonly RouteGates<PartitionId> _gates;
-    private readonly RouteGates<PartitionId> _sequencedGates;
+    private readonly RetryQueues<PartitionId> _gates;
+    private readonly RetryQueues<PartitionId> _sequencedGates;
     private readonly AppendRuns _runs;
     private readonly TaskMap<AppendOutcome, ValueTuple, RoutedAppend> _ends = new(static (outcome, _) => RoutedAppend.Of(outcome), Limits.PooledRequestsMax);
 
     /// <summary><paramref name="engineRoom"/> waits for capacity in the local storage engine.</summary>
     public PartitionRouter(
-        IClusterView view, IPartitionAppender appender, Func<CancellationToken, ValueTask> engineRoom, INodeCalls calls, TimeProvider time, ILoggerFactory loggers)
+        IClusterView view, IPartitionAppender appender, Func<CancellationToken, ValueTask> engineRoom, INodeRpcClient calls, TimeProvider time, ILoggerFactory loggers)
     {
-        Room = new AppendRoom(engineRoom, time);
+        Room = new AppendBackpressure(engineRoom, time);
         _view = view;
         _appender = appender;
         _runs = new AppendRuns(time);
         _log = new RoutingLog(loggers.CreateLogger<PartitionRouter>(), view.Own.Node);
-        _gates = new RouteGates<PartitionId>(view, calls, ClusterChannels.Appends.Lane, time, _log, Room);
-        _sequencedGates = new RouteGates<PartitionId>(view, calls, ClusterChannels.Appends.Lane, time, _log, Room);
+        _gates = new RetryQueues<PartitionId>(view, calls, ClusterChannels.Appends.Lane, time, _log, Room);
+        _sequencedGates = new RetryQueues<PartitionId>(view, calls, ClusterChannels.Appends.Lane, time, _log, Room);
         _leaders = new LeaderRequests(calls, _log, _gates.Stopping);
         Service = new AppendService(view, appender, Room, time, _log);
     }
 
     /// <summary>The backpressure that a client connection awaits before each append.</summary>
-    public AppendRoom Room { get; }
+    public AppendBackpressure Room { get; }
 
     /// <summary>The in-flight batches of idempotent producers.</summary>
     public ProducerOrder Producers { get; } = new();
@@ -64,13 +64,13 @@ internal sealed class PartitionRouter : IAsyncDisposable
             return Submit(_gates, new PendingAppend(this, partition, value));
         }
 
-        if (_appender.AppendAsync(partition, value).IsTaken(out ValueTask<AppendOutcome> local, out AppendFate fate))
+        if (_appender.AppendAsync(partition, value).IsTaken(out ValueTask<AppendOutcome> local, out AppendStatus fate))
         {
             return _ends.Apply(local, default);
         }
 
         PendingAppend refused = new(this, partition, value);
-        if (fate == AppendFate.NotLeader)
+        if (fate == AppendStatus.NotLeader)
         {
             return Submit(_gates, refused);
         }
@@ -90,7 +90,7 @@ internal sealed class PartitionRouter : IAsyncDisposable
     public ValueTask<RoutedAppend> AppendAsync(PartitionId partition, in BatchAppend append)
     {
         bool isSequenced = append.Batch.Producer is not null;
-        RouteGates<PartitionId> gates = isSequenced ? _sequencedGates : _gates;
+        RetryQueues<PartitionId> gates = isSequenced ? _sequencedGates : _gates;
         if ((isSequenced || !_runs.IsUnderWay(partition)) && !gates.IsClosed(partition))
         {
             // The producer's previous batch may still be in flight to another leader.
@@ -117,7 +117,7 @@ internal sealed class PartitionRouter : IAsyncDisposable
         ClusterMetadata state = _view.State;
         if (state.FindPartition(append.Partition) is not { Last: { } open } chain)
         {
-            append.Complete(new RoutedAppend(RouteFate.TopicGone, default, "the topic was deleted"));
+            append.Complete(new RoutedAppend(RoutingOutcome.TopicGone, default, "the topic was deleted"));
             return null;
         }
 
@@ -140,26 +140,26 @@ internal sealed class PartitionRouter : IAsyncDisposable
         }
         catch (OperationCanceledException)
         {
-            append.Complete(new RoutedAppend(RouteFate.Unknown, default, "this node stopped before the response arrived"));
+            append.Complete(new RoutedAppend(RoutingOutcome.Unknown, default, "this node stopped before the response arrived"));
         }
         catch (Exception e)
         {
             _log.AttemptDied(e);
-            append.Complete(new RoutedAppend(RouteFate.Unknown, default, $"the append failed: {e.Message}"));
+            append.Complete(new RoutedAppend(RoutingOutcome.Unknown, default, $"the append failed: {e.Message}"));
         }
 
         return null;
     }
 
-    private static RetryReason Here(ClusterMetadata state, AppendFate fate) => new(state, fate switch
+    private static RetryReason Here(ClusterMetadata state, AppendStatus fate) => new(state, fate switch
     {
-        AppendFate.RollingOver => "this node is rolling the segment over",
-        AppendFate.Busy => "too few followers of this node are reachable and have disk space, or their backlog is too large",
-        AppendFate.Unprepared => "this node is recovering producer state",
+        AppendStatus.RollingOver => "this node is rolling the segment over",
+        AppendStatus.Busy => "too few followers of this node are reachable and have disk space, or their backlog is too large",
+        AppendStatus.Unprepared => "this node is recovering producer state",
         _ => "this node has not started leading the segment yet, or led it before a restart",
     });
 
-    private static ValueTask<RoutedAppend> Submit(RouteGates<PartitionId> gates, PendingCall append)
+    private static ValueTask<RoutedAppend> Submit(RetryQueues<PartitionId> gates, PendingCall append)
     {
         gates.Submit(append.Partition, append);
         return new ValueTask<RoutedAppend>(append.End);

@@ -59,12 +59,12 @@ internal abstract class PendingCall : RoutedCall
 
     public override Task<RetryReason?> TryAsync(TimeSpan timeout) => _router.TryAsync(this, timeout);
 
-    public override void GiveUp(string reason) => Complete(new RoutedAppend(RouteFate.Unavailable, default, reason));
+    public override void GiveUp(string reason) => Complete(new RoutedAppend(RoutingOutcome.Unavailable, default, reason));
 
     /// <summary>Completes the append, or requests a retry if its sequence error may be due to overtaking the previous batch.</summary>
     public RetryReason? TryComplete(ClusterMetadata state, bool mayOvertake, RoutedAppend end)
     {
-        if (mayOvertake && end.Fate is RouteFate.OutOfOrder or RouteFate.UnknownProducer)
+        if (mayOvertake && end.Fate is RoutingOutcome.OutOfOrder or RoutingOutcome.UnknownProducer)
         {
             return new RetryReason(state, "earlier batches of the producer have not reached a leader yet") { Before = Before };
         }

@@ -1,7 +1,7 @@
 namespace Walrus.Cluster;
 
 /// <summary>The final status of a routed append.</summary>
-public enum RouteFate
+public enum RoutingOutcome
 {
     /// <summary>The append is acknowledged at <see cref="RoutedAppend.Offset"/>.</summary>
     Acknowledged = 0,
@@ -37,7 +37,7 @@ public enum RouteFate
 }
 
 /// <summary>The result of a routed append: the base offset on success, or an error message.</summary>
-public readonly record struct RoutedAppend(RouteFate Fate, Offset Offset = default, string? Reason = null)
+public readonly record struct RoutedAppend(RoutingOutcome Fate, Offset Offset = default, string? Reason = null)
 {
     /// <summary>The expected sequence number for OutOfOrder, or the current epoch for Fenced; otherwise 0.</summary>
     public int Number { get; init; }
@@ -45,13 +45,13 @@ public readonly record struct RoutedAppend(RouteFate Fate, Offset Offset = defau
     /// <summary>Converts a leader's final result.</summary>
     internal static RoutedAppend Of(in AppendOutcome outcome) => outcome.Fate switch
     {
-        AppendFate.Acknowledged => new RoutedAppend(RouteFate.Acknowledged, outcome.Offset),
-        AppendFate.Unknown => new RoutedAppend(RouteFate.Unknown, default, outcome.Failure?.Message ?? "too few replicas responded, or the segment was sealed while the entry waited; it may be stored"),
-        AppendFate.OutOfOrder => new RoutedAppend(RouteFate.OutOfOrder) { Number = outcome.Number },
-        AppendFate.Fenced => new RoutedAppend(RouteFate.Fenced) { Number = outcome.Number },
-        AppendFate.TooManyProducers => new RoutedAppend(RouteFate.TooManyProducers),
-        AppendFate.UnknownProducer => new RoutedAppend(RouteFate.UnknownProducer),
-        AppendFate.Failed => new RoutedAppend(RouteFate.Failed, default, outcome.Failure?.Message ?? "the store failed"),
-        _ => new RoutedAppend(RouteFate.Unavailable, default, "this node lost leadership before it accepted the entry"),
+        AppendStatus.Acknowledged => new RoutedAppend(RoutingOutcome.Acknowledged, outcome.Offset),
+        AppendStatus.Unknown => new RoutedAppend(RoutingOutcome.Unknown, default, outcome.Failure?.Message ?? "too few replicas responded, or the segment was sealed while the entry waited; it may be stored"),
+        AppendStatus.OutOfOrder => new RoutedAppend(RoutingOutcome.OutOfOrder) { Number = outcome.Number },
+        AppendStatus.Fenced => new RoutedAppend(RoutingOutcome.Fenced) { Number = outcome.Number },
+        AppendStatus.TooManyProducers => new RoutedAppend(RoutingOutcome.TooManyProducers),
+        AppendStatus.UnknownProducer => new RoutedAppend(RoutingOutcome.UnknownProducer),
+        AppendStatus.Failed => new RoutedAppend(RoutingOutcome.Failed, default, outcome.Failure?.Message ?? "the store failed"),
+        _ => new RoutedAppend(RoutingOutcome.Unavailable, default, "this node lost leadership before it accepted the entry"),
     };
 }

@@ -21,7 +21,7 @@ internal abstract class RoutedCall
     public TimeSpan TimeLeft(TimeProvider time) => Limits.RouteWaitMax + Waited - time.GetElapsedTime(StartedAt);
 
     /// <summary>The timeout of one attempt: the remaining time, but at least <see cref="Limits.RouteAnswerMin"/>.</summary>
-    public TimeSpan AnswerTime(TimeProvider time)
+    public TimeSpan AttemptTimeout(TimeProvider time)
     {
         TimeSpan left = TimeLeft(time);
         return left > Limits.RouteAnswerMin ? left : Limits.RouteAnswerMin;

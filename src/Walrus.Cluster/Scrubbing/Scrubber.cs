@@ -8,11 +8,11 @@ namespace Walrus.Cluster;
 /// Periodically verifies the checksums of this node's sealed replicas, at a limited rate. Marks corrupt replicas, which
 /// <see cref="GapFiller"/> then replaces.
 /// </summary>
-internal sealed partial class Scrubber(NodeId node, ISealedCopies copies, ScrubOptions options, TimeProvider time, Random chance, ILoggerFactory loggers) : IDisposable
+internal sealed partial class Scrubber(NodeId node, ISealedReplicas copies, ScrubOptions options, TimeProvider time, Random chance, ILoggerFactory loggers) : IDisposable
 {
     private readonly ILogger _log = loggers.CreateLogger<Scrubber>();
     private readonly ScrubPlan _plan = new(options.Every);
-    private readonly RepairPace _pace = new(Math.Max(1, options.BytesPerSecond), time);
+    private readonly RepairThrottle _pace = new(Math.Max(1, options.BytesPerSecond), time);
     private readonly Counters _counted = new(Meters.Of(ScrubMeter.Name, node));
 
     /// <summary>Scrubs until cancelled, or returns immediately if disabled. Unexpected exceptions are logged and rethrown.</summary>

@@ -36,7 +36,7 @@ internal sealed class SealCoordinator(ReplicaSet set, SegmentEpoch epoch, TimeSp
     public bool IsDoubtful { get; private set; }
 
     /// <summary>True if every replica is fenced and known not to have lost records.</summary>
-    public bool IsCertain => Array.TrueForAll(_replicas, replica => replica is { End: not null, IsWhatIsLeft: false });
+    public bool IsCertain => Array.TrueForAll(_replicas, replica => replica is { End: not null, MayHaveLostUnflushed: false });
 
     /// <summary>The proposed end offset, or null.</summary>
     public Offset? End { get; private set; }
@@ -73,11 +73,11 @@ internal sealed class SealCoordinator(ReplicaSet set, SegmentEpoch epoch, TimeSp
         Decide(now);
     }
 
-    /// <summary>Processes the response to an <see cref="AskSeal"/>. Null means no response.</summary>
-    public void Sealed(NodeId node, SealAnswer? response, TimeSpan now) => Take(node, response, isCompletion: false, now);
+    /// <summary>Processes the response to an <see cref="FenceReplica"/>. Null means no response.</summary>
+    public void Sealed(NodeId node, SealResponse? response, TimeSpan now) => Take(node, response, isCompletion: false, now);
 
     /// <summary>Processes the target's response to a <see cref="CopyPart"/>. Null means no response.</summary>
-    public void Copied(CopyPart part, SealAnswer? response, TimeSpan now) => Take(part.Target, response, isCompletion: true, now);
+    public void Copied(CopyPart part, SealResponse? response, TimeSpan now) => Take(part.Target, response, isCompletion: true, now);
 
     /// <summary>
     /// Processes a failed read from a copy source. <paramref name="isLost"/> is true if its replica is corrupt, missing or too short, and
@@ -104,7 +104,7 @@ internal sealed class SealCoordinator(ReplicaSet set, SegmentEpoch epoch, TimeSp
         Decide(now);
     }
 
-    private void Take(NodeId node, SealAnswer? response, bool isCompletion, TimeSpan now)
+    private void Take(NodeId node, SealResponse? response, bool isCompletion, TimeSpan now)
     {
         if (IsDone)
         {
@@ -114,17 +114,17 @@ internal sealed class SealCoordinator(ReplicaSet set, SegmentEpoch epoch, TimeSp
         SealReplica replica = Of(node);
         switch (response)
         {
-            case { Fate: SealFate.Fenced } outbid when outbid.Promised > epoch:
+            case { Fate: SealStatus.Fenced } outbid when outbid.Promised > epoch:
                 Finish(new GiveUp($"node {replica.Node} is fenced at epoch {outbid.Promised}"));
                 break;
-            case { Fate: SealFate.MaybeTruncated } doubted:
+            case { Fate: SealStatus.MaybeTruncated } doubted:
                 replica.Lose(doubted.Promised == epoch ? doubted.End : null);
                 break;
-            case { Fate: SealFate.Sealed } spare when spare.Promised == epoch && replica == _spare && !isCompletion:
+            case { Fate: SealStatus.Sealed } spare when spare.Promised == epoch && replica == _spare && !isCompletion:
                 replica.Lose(spare.End); // A spare never followed the leader, so it cannot determine the end offset.
                 break;
-            case { Fate: SealFate.Sealed or SealFate.SealedAsLeft } promised when promised.Promised == epoch:
-                replica.IsWhatIsLeft |= promised.Fate == SealFate.SealedAsLeft;
+            case { Fate: SealStatus.Sealed or SealStatus.SealedAsLeft } promised when promised.Promised == epoch:
+                replica.MayHaveLostUnflushed |= promised.Fate == SealStatus.SealedAsLeft;
 
                 // For a possibly truncated replica, ignore late fence responses, which may predate the loss.
                 bool isMore = replica.Doubtful is not null && isCompletion ? replica.Completed(promised.End) : replica.Has(promised.End);
@@ -136,7 +136,7 @@ internal sealed class SealCoordinator(ReplicaSet set, SegmentEpoch epoch, TimeSp
                 break;
             default:
                 // NotSealing usually means stale metadata, so keep waiting for that replica.
-                replica.Rest(now, isHeard: response?.Fate != SealFate.NotSealing);
+                replica.Rest(now, isHeard: response?.Fate != SealStatus.NotSealing);
                 break;
         }
 
@@ -154,7 +154,7 @@ internal sealed class SealCoordinator(ReplicaSet set, SegmentEpoch epoch, TimeSp
 
         Ask(now);
         IsDoubtful = KnownLengths < set.SealQuorum;
-        if (IsDoubtful && !IsAllThereIs())
+        if (IsDoubtful && !HaveAllReported())
         {
             _enoughSince = null;
             return;
@@ -198,7 +198,7 @@ internal sealed class SealCoordinator(ReplicaSet set, SegmentEpoch epoch, TimeSp
     }
 
     /// <summary>True if every remaining replica has reported its end offset.</summary>
-    private bool IsAllThereIs() => Array.TrueForAll(_replicas, replica => replica.IsRemoved || replica.End is not null || replica.Doubtful is not null)
+    private bool HaveAllReported() => Array.TrueForAll(_replicas, replica => replica.IsRemoved || replica.End is not null || replica.Doubtful is not null)
         && Array.Exists(_replicas, replica => !replica.IsRemoved);
 
     private Offset? Length(SealReplica replica) => replica.End ?? (IsDoubtful ? replica.Doubtful : null);
@@ -220,7 +220,7 @@ internal sealed class SealCoordinator(ReplicaSet set, SegmentEpoch epoch, TimeSp
             }
 
             replica.Begin();
-            _effects.Add(new AskSeal(replica.Node));
+            _effects.Add(new FenceReplica(replica.Node));
         }
     }
 

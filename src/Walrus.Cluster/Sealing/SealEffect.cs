@@ -4,7 +4,7 @@ namespace Walrus.Cluster;
 internal abstract record SealEffect;
 
 /// <summary>Fence a replica and get its end offset.</summary>
-internal sealed record AskSeal(NodeId Replica) : SealEffect;
+internal sealed record FenceReplica(NodeId Replica) : SealEffect;
 
 /// <summary>
 /// Copy records from <paramref name="From"/> up to <paramref name="Until"/> (exclusive) between two fenced replicas. A partial copy is

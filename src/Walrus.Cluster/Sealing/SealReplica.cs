@@ -20,7 +20,7 @@ internal sealed class SealReplica(NodeId node, bool isRemoved = false)
     public Offset? Held => End ?? Doubtful;
 
     /// <summary>True if this sole replica may have lost unflushed records, as its fsync policy permits.</summary>
-    public bool IsWhatIsLeft { get; set; }
+    public bool MayHaveLostUnflushed { get; set; }
 
     /// <summary>True if the node was removed from the cluster.</summary>
     public bool IsRemoved { get; } = isRemoved;

@@ -17,25 +17,25 @@ internal sealed class SegmentContents(IClusterView view, ISegmentPeers peers, Ti
 
         ContentRequest request = new(new SegmentId(command.Partition, command.Segment));
         NodeId[] asked = [.. segment.Replicas.Nodes.Where(node => node == view.Own.Node || view.IsLive(node))];
-        var responses = new CopyContent?[asked.Length];
+        var responses = new ReplicaStats?[asked.Length];
         _ = await time.WithinAsync(
             Limits.SealStragglerPatience, token => Task.WhenAll(asked.Select(async (node, i) => responses[i] = await peers.DescribeAsync(node, request, token))), cancellationToken);
         cancellationToken.ThrowIfCancellationRequested();
-        return Describe(command, segment.Base, [.. responses.OfType<CopyContent>()]);
+        return Describe(command, segment.Base, [.. responses.OfType<ReplicaStats>()]);
     }
 
     /// <summary>
     /// Takes size and record count from a complete replica. Uses the median of the times, to tolerate one wrong clock; with an even count,
     /// the later time, which retains data longer.
     /// </summary>
-    public static CompleteSeal Describe(CompleteSeal command, Offset start, IReadOnlyList<CopyContent> copies)
+    public static CompleteSeal Describe(CompleteSeal command, Offset start, IReadOnlyList<ReplicaStats> copies)
     {
         SegmentTimes[] times = [.. copies.Where(copy => copy.Times is not null).Select(copy => copy.Times!.Value)];
         SegmentTimes? middle = times.Length == 0 ? null : new SegmentTimes(
             times.Select(known => known.First).Order().ElementAt(times.Length / 2),
             times.Select(known => known.Last).Order().ElementAt(times.Length / 2));
-        CopyContent? whole = copies.Where(copy => copy.End == command.End).Select(copy => (CopyContent?)copy).FirstOrDefault();
+        ReplicaStats? whole = copies.Where(copy => copy.End == command.End).Select(copy => (ReplicaStats?)copy).FirstOrDefault();
         long holes = whole is { } counted ? Math.Clamp(command.End - start - counted.Entries, 0, command.End - start - 1) : 0;
-        return command with { Holes = holes, Facts = new SegmentFacts(whole?.Bytes, middle) };
+        return command with { Holes = holes, Facts = new SealedSegmentStats(whole?.Bytes, middle) };
     }
 }

@@ -17,22 +17,22 @@ internal sealed class CopyWork(ISegmentReplicas replicas, SegmentFill fill, Time
     /// the segment's base offset.
     /// </summary>
     /// <exception cref="StorageException">The records could not be stored.</exception>
-    public async ValueTask<CopyAnswer> RunTurnAsync(CopyRequest request, Offset start, CancellationToken cancellationToken)
+    public async ValueTask<CopyResponse> RunTurnAsync(CopyRequest request, Offset start, CancellationToken cancellationToken)
     {
         if (_isDisposed || replicas.Damaged.Contains(request.Segment))
         {
-            return new CopyAnswer(CopyProgress.NotNow, start);
+            return new CopyResponse(CopyProgress.NotNow, start);
         }
 
         replicas.KeepDuringCopy(request.Segment);
         if (!await time.WithinAsync(Limits.CopyTurnMax, _places.WaitAsync, cancellationToken))
         {
-            return new CopyAnswer(CopyProgress.UnderWay, End(request.Segment, start));
+            return new CopyResponse(CopyProgress.UnderWay, End(request.Segment, start));
         }
 
         try
         {
-            CopyAnswer filled = await fill.RunAsync(
+            CopyResponse filled = await fill.RunAsync(
                 request.Segment, request.Source, End(request.Segment, start), request.SealedEnd, Limits.CopyTurnMax, cancellationToken);
             if (filled.Progress != CopyProgress.Whole)
             {
@@ -41,7 +41,7 @@ internal sealed class CopyWork(ISegmentReplicas replicas, SegmentFill fill, Time
 
             // Flush first, because other replicas are deleted on the strength of this response.
             Offset end = await replicas.FillAsync(request.Segment, request.SealedEnd, default, cancellationToken);
-            return new CopyAnswer(end < request.SealedEnd ? CopyProgress.NotNow : CopyProgress.Whole, end);
+            return new CopyResponse(end < request.SealedEnd ? CopyProgress.NotNow : CopyProgress.Whole, end);
         }
         finally
         {

@@ -42,12 +42,12 @@ internal sealed partial class ReadLog(Meter meter, ILoggerFactory loggers) : IDi
         }
     }
 
-    public void Remote(CopyFate? fate) => _remote.Add(1, new KeyValuePair<string, object?>("answer", fate switch
+    public void Remote(ReplicaReadStatus? fate) => _remote.Add(1, new KeyValuePair<string, object?>("answer", fate switch
     {
-        CopyFate.Batches => "entries",
-        CopyFate.AtEnd => "at_end",
-        CopyFate.NoCopy => "no_copy",
-        CopyFate.Unreadable => "unreadable",
+        ReplicaReadStatus.Batches => "entries",
+        ReplicaReadStatus.AtEnd => "at_end",
+        ReplicaReadStatus.NoCopy => "no_copy",
+        ReplicaReadStatus.Unreadable => "unreadable",
         _ => "none",
     }));
 

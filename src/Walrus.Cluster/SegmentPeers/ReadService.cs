@@ -3,7 +3,7 @@ using Walrus.Peers;
 namespace Walrus.Cluster;
 
 /// <summary>Serves the peer requests on <see cref="ClusterChannels.Reading"/>.</summary>
-internal sealed class ReadService(OwnCopies copies) : IPeerRequestHandler, IDisposable
+internal sealed class ReadService(LocalReplicaReader copies) : IPeerRequestHandler, IDisposable
 {
     /// <summary>Limits the memory of responses that wait to be sent.</summary>
     private readonly SemaphoreSlim _served = new(Limits.SegmentReadsServedMax);
@@ -18,8 +18,8 @@ internal sealed class ReadService(OwnCopies copies) : IPeerRequestHandler, IDisp
         {
             SegmentMessages.Read when ReadRequest.TryDecode(payload.Span) is { } read => await ReadAsync(read, cancellationToken),
             SegmentMessages.Wait when WaitRequest.TryDecode(payload.Span) is { } wait => PeerReply.Answer((await copies.WaitAsync(wait, cancellationToken)).Encode()),
-            SegmentMessages.Ages when AgesRequest.TryDecode(payload.Span) is { } ages => PeerReply.Answer(CopyAges.Encode(copies.AgesOf(ages))),
-            SegmentMessages.Time when TimeRequest.TryDecode(payload.Span) is { } time => PeerReply.Answer(TimeAnswer.Encode(copies.FindTime(time))),
+            SegmentMessages.Ages when AgesRequest.TryDecode(payload.Span) is { } ages => PeerReply.Answer(ReplicaAges.Encode(copies.AgesOf(ages))),
+            SegmentMessages.Time when TimeRequest.TryDecode(payload.Span) is { } time => PeerReply.Answer(TimeResponse.Encode(copies.FindTime(time))),
             SegmentMessages.Size when SizeRequest.TryDecode(payload.Span) is { } size => PeerReply.Answer(SegmentSize.Encode(copies.Measure(size))),
             SegmentMessages.Report when payload.IsEmpty => PeerReply.Answer(copies.Report().Encode()),
             SegmentMessages.Report => PeerReply.Refuse(SegmentMessages.Malformed, "the repair status request is malformed"),
@@ -37,11 +37,11 @@ internal sealed class ReadService(OwnCopies copies) : IPeerRequestHandler, IDisp
     }
 
     /// <summary>Releases a response's buffer and semaphore slot once it is queued for sending.</summary>
-    private sealed class Served(SegmentPiece piece, SemaphoreSlim places) : IDisposable
+    private sealed class Served(SegmentChunk piece, SemaphoreSlim places) : IDisposable
     {
         private int _isDisposed;
 
-        public SegmentPiece Piece { get; } = piece;
+        public SegmentChunk Piece { get; } = piece;
 
         public void Dispose()
         {

@@ -17,10 +17,10 @@ internal sealed partial class SealService(IClusterView view, ISegmentReplicas re
         {
             byte[]? response = request.Kind.Value switch
             {
-                SegmentMessages.Seal when SealRequest.TryDecode(payload.Span) is { } seal => SealAnswerCodec.Encode(await SealAsync(seal, cancellationToken)),
+                SegmentMessages.Seal when SealRequest.TryDecode(payload.Span) is { } seal => SealResponseCodec.Encode(await SealAsync(seal, cancellationToken)),
                 SegmentMessages.Complete when CompleteHeader.TryDecode(payload.Span) is { } complete =>
-                    SealAnswerCodec.Encode(await CompleteAsync(complete, payload[CompleteHeader.Bytes..], cancellationToken)),
-                SegmentMessages.Stand when StandRequest.TryDecode(payload.Span) is { } stand => StandRequest.EncodeAnswer(AcceptsLeader(stand)),
+                    SealResponseCodec.Encode(await CompleteAsync(complete, payload[CompleteHeader.Bytes..], cancellationToken)),
+                SegmentMessages.Stand when ConfirmLeaderRequest.TryDecode(payload.Span) is { } stand => ConfirmLeaderRequest.EncodeAnswer(AcceptsLeader(stand)),
                 SegmentMessages.Content when ContentRequest.TryDecode(payload.Span) is { } content => ContentRequest.EncodeAnswer(Describe(content)),
                 SegmentMessages.Copy when CopyRequest.TryDecode(payload.Span) is { } copy => (await CopyAsync(copy, cancellationToken)).Encode(),
                 _ => null,
@@ -34,14 +34,14 @@ internal sealed partial class SealService(IClusterView view, ISegmentReplicas re
     }
 
     /// <summary>Fences the replica and returns its end offset. Storage errors are logged and rethrown.</summary>
-    public async ValueTask<SealAnswer> SealAsync(SealRequest request, CancellationToken cancellationToken)
+    public async ValueTask<SealResponse> SealAsync(SealRequest request, CancellationToken cancellationToken)
     {
         try
         {
-            SealAnswer response = await replicas.SealAsync(request.Segment, request.Epoch, cancellationToken);
-            if (response.Fate == SealFate.MaybeTruncated)
+            SealResponse response = await replicas.SealAsync(request.Segment, request.Epoch, cancellationToken);
+            if (response.Fate == SealStatus.MaybeTruncated)
             {
-                LogCannotVouch(_log, request.Segment, request.Epoch);
+                LogMaybeTruncated(_log, request.Segment, request.Epoch);
             }
 
             return response;
@@ -54,15 +54,15 @@ internal sealed partial class SealService(IClusterView view, ISegmentReplicas re
     }
 
     /// <summary>True if the local replica is not fenced against this leader epoch.</summary>
-    public bool AcceptsLeader(StandRequest request) => replicas.AcceptsLeader(request.Segment, request.Epoch);
+    public bool AcceptsLeader(ConfirmLeaderRequest request) => replicas.AcceptsLeader(request.Segment, request.Epoch);
 
-    public CopyContent? Describe(ContentRequest request) => replicas.Describe(request.Segment);
+    public ReplicaStats? Describe(ContentRequest request) => replicas.Describe(request.Segment);
 
     /// <summary>
     /// Appends missing records to a fenced replica. Storage errors are rethrown, and logged except for a full disk, which is logged
     /// elsewhere.
     /// </summary>
-    public async ValueTask<SealAnswer> CompleteAsync(CompleteHeader header, ReadOnlyMemory<byte> batches, CancellationToken cancellationToken)
+    public async ValueTask<SealResponse> CompleteAsync(CompleteHeader header, ReadOnlyMemory<byte> batches, CancellationToken cancellationToken)
     {
         try
         {
@@ -76,33 +76,33 @@ internal sealed partial class SealService(IClusterView view, ISegmentReplicas re
     }
 
     /// <summary>Copies a segment to this node for one time slice.</summary>
-    public async ValueTask<CopyAnswer> CopyAsync(CopyRequest request, CancellationToken cancellationToken)
+    public async ValueTask<CopyResponse> CopyAsync(CopyRequest request, CancellationToken cancellationToken)
     {
         if (view.State.FindPartition(request.Segment.Partition)?.Find(request.Segment.Number) is not { } segment || segment.SealedEnd != request.SealedEnd)
         {
-            return new CopyAnswer(CopyProgress.NotNow, Offset.Zero);
+            return new CopyResponse(CopyProgress.NotNow, Offset.Zero);
         }
 
         try
         {
             return segment.SealedLength == 0
-                ? new CopyAnswer(CopyProgress.Whole, request.SealedEnd)
+                ? new CopyResponse(CopyProgress.Whole, request.SealedEnd)
                 : await copies.RunTurnAsync(request, segment.Base, cancellationToken);
         }
         catch (TopicDeletedException)
         {
             // The replica is no longer needed: its topic was deleted, or the segment is empty.
-            return new CopyAnswer(CopyProgress.NotNow, Offset.Zero);
+            return new CopyResponse(CopyProgress.NotNow, Offset.Zero);
         }
         catch (StorageException failure)
         {
             LogCopyFailed(_log, request.Segment, request.Source, failure.Message);
-            return new CopyAnswer(CopyProgress.NotNow, Offset.Zero);
+            return new CopyResponse(CopyProgress.NotNow, Offset.Zero);
         }
     }
 
     [LoggerMessage(2200, LogLevel.Error, "The local replica of segment {Segment} may be truncated; the other replicas decide the seal in epoch {Epoch}")]
-    private static partial void LogCannotVouch(ILogger logger, SegmentId segment, SegmentEpoch epoch);
+    private static partial void LogMaybeTruncated(ILogger logger, SegmentId segment, SegmentEpoch epoch);
 
     [LoggerMessage(2201, LogLevel.Error, "Sealing segment {Segment} in epoch {Epoch} failed on this node: {Reason}")]
     private static partial void LogSealFailed(ILogger logger, SegmentId segment, SegmentEpoch epoch, string reason);

@@ -3,7 +3,7 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>Fetches a sealed segment's missing records from another node, in chunks and at the repair rate limit.</summary>
-internal sealed class SegmentFill(IClusterView view, ISegmentReplicas replicas, ISegmentPeers peers, RepairPace pace, ReadLog log, TimeProvider time)
+internal sealed class SegmentFill(IClusterView view, ISegmentReplicas replicas, ISegmentPeers peers, RepairThrottle pace, ReadLog log, TimeProvider time)
 {
     public RepairProgress Progress { get; init; } = new();
 
@@ -12,12 +12,12 @@ internal sealed class SegmentFill(IClusterView view, ISegmentReplicas replicas, 
     /// <paramref name="turn"/>. Progress survives cancellation.
     /// </summary>
     /// <exception cref="StorageException">The records could not be stored.</exception>
-    public ValueTask<CopyAnswer> RunAsync(
+    public ValueTask<CopyResponse> RunAsync(
         SegmentId segment, NodeId source, Offset from, Offset sealedEnd, TimeSpan turn, CancellationToken cancellationToken) =>
         RunAsync(segment, source, (from, sealedEnd), replicas.FillAsync, turn, cancellationToken);
 
     /// <summary>Fetches the range <paramref name="missing"/> and passes each chunk to <paramref name="store"/>.</summary>
-    public async ValueTask<CopyAnswer> RunAsync(
+    public async ValueTask<CopyResponse> RunAsync(
         SegmentId segment,
         NodeId source,
         (Offset From, Offset SealedEnd) missing,
@@ -34,14 +34,14 @@ internal sealed class SegmentFill(IClusterView view, ISegmentReplicas replicas, 
         {
             if (time.GetElapsedTime(start) >= turn)
             {
-                return new CopyAnswer(CopyProgress.UnderWay, end);
+                return new CopyResponse(CopyProgress.UnderWay, end);
             }
 
-            using SegmentPiece? piece = await peers.ReadAsync(
+            using SegmentChunk? piece = await peers.ReadAsync(
                 source, new ReadRequest(segment, end, sealedEnd, Limits.SegmentPieceBytesMax) { AreStored = view.State.Level > FormatLevel.First }, cancellationToken);
-            if (piece is not { Header.Fate: CopyFate.Batches } || !IsSound(source, segment, end, piece))
+            if (piece is not { Header.Fate: ReplicaReadStatus.Batches } || !IsSound(source, segment, end, piece))
             {
-                return new CopyAnswer(CopyProgress.SourceFailed, end);
+                return new CopyResponse(CopyProgress.SourceFailed, end);
             }
 
             if (!hasAsked)
@@ -55,20 +55,20 @@ internal sealed class SegmentFill(IClusterView view, ISegmentReplicas replicas, 
             Progress.Copied(piece.Batches.Length);
             if (next <= end)
             {
-                return new CopyAnswer(CopyProgress.NotNow, end);
+                return new CopyResponse(CopyProgress.NotNow, end);
             }
 
             end = next;
         }
 
-        return new CopyAnswer(CopyProgress.Whole, end);
+        return new CopyResponse(CopyProgress.Whole, end);
     }
 
     /// <summary>Returns the ages that apply at or after <paramref name="end"/>.</summary>
     private static IReadOnlyList<StoredAge>? From(IReadOnlyList<StoredAge>? ages, Offset end) =>
         ages is null ? null : [.. ages.Where((age, i) => i + 1 >= ages.Count || ages[i + 1].From > end)];
 
-    private bool IsSound(NodeId source, SegmentId segment, Offset from, SegmentPiece piece)
+    private bool IsSound(NodeId source, SegmentId segment, Offset from, SegmentChunk piece)
     {
         bool isWhole = RecordBatches.TryMeasure(piece.Batches.Span, out (Offset First, Offset Next) range, out string fault);
         if (isWhole && range.First >= from)

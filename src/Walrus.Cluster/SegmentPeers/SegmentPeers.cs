@@ -11,13 +11,13 @@ namespace Walrus.Cluster;
 public sealed class SegmentPeers : ISegmentPeers, IDisposable
 {
     private readonly NodeId _own;
-    private readonly OwnCopies _copies;
+    private readonly LocalReplicaReader _copies;
     private readonly ReadService _reads;
     private readonly CopyWork _copyWork;
     private readonly SealService _seals;
     private readonly CancellationTokenSource _leaving = new();
     private readonly CancellationToken _left;
-    private readonly PeerCalls _calls = new();
+    private readonly PeerRpcClient _calls = new();
 
     /// <summary>Creates the service for the local replicas.</summary>
     public SegmentPeers(IClusterView view, ISegmentReplicas replicas, TimeProvider time, ILoggerFactory loggers)
@@ -25,9 +25,9 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
         _own = view.Own.Node;
         _left = _leaving.Token;
         Log = ReadLog.Of(_own, loggers);
-        _copies = new OwnCopies(replicas, Progress, Log, time);
+        _copies = new LocalReplicaReader(replicas, Progress, Log, time);
         _reads = new ReadService(_copies);
-        Fill = new SegmentFill(view, replicas, this, new RepairPace(Limits.RepairBytesPerSecond, time), Log, time) { Progress = Progress };
+        Fill = new SegmentFill(view, replicas, this, new RepairThrottle(Limits.RepairBytesPerSecond, time), Log, time) { Progress = Progress };
         _copyWork = new CopyWork(replicas, Fill, time);
         _seals = new SealService(view, replicas, _copyWork, loggers);
     }
@@ -56,23 +56,23 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
     public void StopWaiting() => _leaving.Cancel();
 
     /// <summary>Gets a node's missing replicas and repair progress, or null on timeout.</summary>
-    public ValueTask<CopyReport?> ReportAsync(NodeId node, CancellationToken cancellationToken) => node == _own
+    public ValueTask<ReplicaRepairReport?> ReportAsync(NodeId node, CancellationToken cancellationToken) => node == _own
         ? new(_copies.Report())
-        : AskAsync(node, ClusterChannels.Reading, SegmentMessages.Report, default, Limits.RepairReportPatience, CopyReport.TryDecode, cancellationToken);
+        : AskAsync(node, ClusterChannels.Reading, SegmentMessages.Report, default, Limits.RepairReportPatience, ReplicaRepairReport.TryDecode, cancellationToken);
 
     /// <inheritdoc/>
-    async ValueTask<SegmentPiece?> ISegmentPeers.ReadAsync(NodeId node, ReadRequest request, CancellationToken cancellationToken)
+    async ValueTask<SegmentChunk?> ISegmentPeers.ReadAsync(NodeId node, ReadRequest request, CancellationToken cancellationToken)
     {
         if (node == _own)
         {
             return _copies.Read(request);
         }
 
-        NodeAnswer response = await _calls.AskAsync(node, ClusterChannels.Reading, new MessageKind(SegmentMessages.Read), request.Encode(), Limits.SegmentReadPatience, cancellationToken);
-        if (response.Fate == NodeAnswerFate.Answered && CopyHeader.TryDecode(response.Payload.Span) is { } header)
+        NodeResponse response = await _calls.AskAsync(node, ClusterChannels.Reading, new MessageKind(SegmentMessages.Read), request.Encode(), Limits.SegmentReadPatience, cancellationToken);
+        if (response.Fate == NodeResponseStatus.Answered && ReplicaReadHeader.TryDecode(response.Payload.Span) is { } header)
         {
             Log.Remote(header.Fate);
-            return new SegmentPiece(header, response.Payload[CopyHeader.Bytes..], response.Owner);
+            return new SegmentChunk(header, response.Payload[ReplicaReadHeader.Bytes..], response.Owner);
         }
 
         Log.Remote(null);
@@ -81,7 +81,7 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
     }
 
     /// <inheritdoc/>
-    async ValueTask<CopyHeader?> ISegmentPeers.WaitAsync(NodeId node, WaitRequest request, CancellationToken cancellationToken)
+    async ValueTask<ReplicaReadHeader?> ISegmentPeers.WaitAsync(NodeId node, WaitRequest request, CancellationToken cancellationToken)
     {
         if (node == _own)
         {
@@ -93,7 +93,7 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
         {
             return await AskAsync(
                 node, ClusterChannels.Reading, SegmentMessages.Wait, request.Encode(), request.MaxWait + Limits.SegmentReadPatience,
-                CopyHeader.TryDecode, either.Token);
+                ReplicaReadHeader.TryDecode, either.Token);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
@@ -102,39 +102,39 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
     }
 
     /// <inheritdoc/>
-    ValueTask<CopyAges?> ISegmentPeers.AgesAsync(NodeId node, AgesRequest request, CancellationToken cancellationToken) => node == _own
+    ValueTask<ReplicaAges?> ISegmentPeers.AgesAsync(NodeId node, AgesRequest request, CancellationToken cancellationToken) => node == _own
         ? new(_copies.AgesOf(request))
-        : AskAsync(node, ClusterChannels.Reading, SegmentMessages.Ages, request.Encode(), Limits.SegmentReadPatience, CopyAges.TryDecode, cancellationToken);
+        : AskAsync(node, ClusterChannels.Reading, SegmentMessages.Ages, request.Encode(), Limits.SegmentReadPatience, ReplicaAges.TryDecode, cancellationToken);
 
     /// <inheritdoc/>
-    ValueTask<TimeAnswer?> ISegmentPeers.FindTimeAsync(NodeId node, TimeRequest request, CancellationToken cancellationToken) => node == _own
+    ValueTask<TimeResponse?> ISegmentPeers.FindTimeAsync(NodeId node, TimeRequest request, CancellationToken cancellationToken) => node == _own
         ? new(_copies.FindTime(request))
-        : AskAsync(node, ClusterChannels.Reading, SegmentMessages.Time, request.Encode(), Limits.SegmentReadPatience, TimeAnswer.TryDecode, cancellationToken);
+        : AskAsync(node, ClusterChannels.Reading, SegmentMessages.Time, request.Encode(), Limits.SegmentReadPatience, TimeResponse.TryDecode, cancellationToken);
 
     /// <inheritdoc/>
-    ValueTask<bool?> ISegmentPeers.StandAsync(NodeId node, StandRequest request, CancellationToken cancellationToken) => node == _own
+    ValueTask<bool?> ISegmentPeers.ConfirmLeaderAsync(NodeId node, ConfirmLeaderRequest request, CancellationToken cancellationToken) => node == _own
         ? new(_seals.AcceptsLeader(request))
-        : AskAsync(node, ClusterChannels.Sealing, SegmentMessages.Stand, request.Encode(), Limits.SegmentReadPatience, StandRequest.TryDecodeAnswer, cancellationToken);
+        : AskAsync(node, ClusterChannels.Sealing, SegmentMessages.Stand, request.Encode(), Limits.SegmentReadPatience, ConfirmLeaderRequest.TryDecodeAnswer, cancellationToken);
 
     /// <inheritdoc/>
-    ValueTask<CopyContent?> ISegmentPeers.DescribeAsync(NodeId node, ContentRequest request, CancellationToken cancellationToken) => node == _own
+    ValueTask<ReplicaStats?> ISegmentPeers.DescribeAsync(NodeId node, ContentRequest request, CancellationToken cancellationToken) => node == _own
         ? new(_seals.Describe(request))
         : AskAsync(node, ClusterChannels.Sealing, SegmentMessages.Content, request.Encode(), Limits.SegmentReadPatience, ContentRequest.TryDecodeAnswer, cancellationToken);
 
     /// <inheritdoc/>
-    ValueTask<SealAnswer?> ISegmentPeers.SealAsync(NodeId node, SealRequest request, CancellationToken cancellationToken) => node == _own
+    ValueTask<SealResponse?> ISegmentPeers.SealAsync(NodeId node, SealRequest request, CancellationToken cancellationToken) => node == _own
         ? OwnAsync(_seals.SealAsync(request, cancellationToken))
-        : AskAsync(node, ClusterChannels.Sealing, SegmentMessages.Seal, request.Encode(), Limits.SealPatience, SealAnswerCodec.TryDecode, cancellationToken);
+        : AskAsync(node, ClusterChannels.Sealing, SegmentMessages.Seal, request.Encode(), Limits.SealPatience, SealResponseCodec.TryDecode, cancellationToken);
 
     /// <inheritdoc/>
-    ValueTask<SealAnswer?> ISegmentPeers.CompleteAsync(NodeId node, CompleteHeader header, ReadOnlyMemory<byte> batches, CancellationToken cancellationToken) => node == _own
+    ValueTask<SealResponse?> ISegmentPeers.CompleteAsync(NodeId node, CompleteHeader header, ReadOnlyMemory<byte> batches, CancellationToken cancellationToken) => node == _own
         ? OwnAsync(_seals.CompleteAsync(header, batches, cancellationToken))
-        : AskAsync(node, ClusterChannels.Sealing, SegmentMessages.Complete, new PeerPayload(header.Encode(), batches), Limits.SealPatience, SealAnswerCodec.TryDecode, cancellationToken);
+        : AskAsync(node, ClusterChannels.Sealing, SegmentMessages.Complete, new PeerPayload(header.Encode(), batches), Limits.SealPatience, SealResponseCodec.TryDecode, cancellationToken);
 
     /// <inheritdoc/>
-    async ValueTask<CopyAnswer?> ISegmentPeers.CopyAsync(NodeId node, CopyRequest request, CancellationToken cancellationToken) => node == _own
+    async ValueTask<CopyResponse?> ISegmentPeers.CopyAsync(NodeId node, CopyRequest request, CancellationToken cancellationToken) => node == _own
         ? await _seals.CopyAsync(request, cancellationToken)
-        : await AskAsync(node, ClusterChannels.Sealing, SegmentMessages.Copy, request.Encode(), Limits.CopyPatience, CopyAnswer.TryDecode, cancellationToken);
+        : await AskAsync(node, ClusterChannels.Sealing, SegmentMessages.Copy, request.Encode(), Limits.CopyPatience, CopyResponse.TryDecode, cancellationToken);
 
     /// <inheritdoc/>
     public void Dispose()
@@ -148,7 +148,7 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
     private static void Register(PeerServices services, PeerChannel channel, IPeerRequestHandler handler, params ushort[] kinds) =>
         Array.ForEach(kinds, kind => services.OnRequest(channel, new MessageKind(kind), handler));
 
-    private static async ValueTask<SealAnswer?> OwnAsync(ValueTask<SealAnswer> own)
+    private static async ValueTask<SealResponse?> OwnAsync(ValueTask<SealResponse> own)
     {
         try
         {
@@ -163,7 +163,7 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
     private async ValueTask<T?> AskAsync<T>(
         NodeId node, PeerChannel channel, ushort kind, PeerPayload question, TimeSpan timeout, Func<ReadOnlySpan<byte>, T?> read, CancellationToken cancellationToken)
     {
-        using NodeAnswer response = await _calls.AskAsync(node, channel, new MessageKind(kind), question, timeout, cancellationToken);
-        return response.Fate == NodeAnswerFate.Answered ? read(response.Payload.Span) : default;
+        using NodeResponse response = await _calls.AskAsync(node, channel, new MessageKind(kind), question, timeout, cancellationToken);
+        return response.Fate == NodeResponseStatus.Answered ? read(response.Payload.Span) : default;
     }
 }

@@ -12,7 +12,7 @@ internal readonly record struct ContentRequest(SegmentId Segment)
         SegmentWire.Read(bytes, 0, static (ref reader, _) => new ContentRequest(reader.Segment()));
 
     /// <summary>Encodes the response. Null means that the node has no replica.</summary>
-    public static byte[] EncodeAnswer(CopyContent? content) => SegmentWire.Answer(
+    public static byte[] EncodeAnswer(ReplicaStats? content) => SegmentWire.Answer(
         content is null ? (byte)0 : content.Value.Times is null ? HasCopy : HasCopyAndTimes,
         content?.End.Value ?? 0,
         content?.Entries ?? 0,
@@ -21,10 +21,10 @@ internal readonly record struct ContentRequest(SegmentId Segment)
         content?.Times?.Last.UnixMilliseconds ?? 0);
 
     /// <summary>Returns null if the response is malformed or the node has no replica.</summary>
-    public static CopyContent? TryDecodeAnswer(ReadOnlySpan<byte> bytes)
+    public static ReplicaStats? TryDecodeAnswer(ReadOnlySpan<byte> bytes)
     {
         SpanReader reader = SegmentWire.Open(bytes, HasCopyAndTimes, out byte known);
-        CopyContent content = new(reader.Offset(), reader.Number(), reader.Number(), null);
+        ReplicaStats content = new(reader.Offset(), reader.Number(), reader.Number(), null);
         SegmentTimes times = new(new EntryTimestamp(reader.Number()), new EntryTimestamp(reader.Number()));
         return !reader.IsComplete || known == 0 || times.First > times.Last ? null
             : known == HasCopy ? content
@@ -36,4 +36,4 @@ internal readonly record struct ContentRequest(SegmentId Segment)
 /// A replica's end offset, record count and size. <paramref name="Times"/> holds the local arrival times of the first and last record, or
 /// null if the node restarted since.
 /// </summary>
-public readonly record struct CopyContent(Offset End, long Entries, long Bytes, SegmentTimes? Times);
+public readonly record struct ReplicaStats(Offset End, long Entries, long Bytes, SegmentTimes? Times);

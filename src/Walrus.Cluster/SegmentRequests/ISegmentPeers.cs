@@ -4,29 +4,29 @@ namespace Walrus.Cluster;
 internal interface ISegmentPeers
 {
     /// <summary>Reads a chunk of a replica. The caller validates the batches and disposes the result.</summary>
-    ValueTask<SegmentPiece?> ReadAsync(NodeId node, ReadRequest request, CancellationToken cancellationToken);
+    ValueTask<SegmentChunk?> ReadAsync(NodeId node, ReadRequest request, CancellationToken cancellationToken);
 
     /// <summary>Long-polls for the replica's high watermark to advance.</summary>
-    ValueTask<CopyHeader?> WaitAsync(NodeId node, WaitRequest request, CancellationToken cancellationToken);
+    ValueTask<ReplicaReadHeader?> WaitAsync(NodeId node, WaitRequest request, CancellationToken cancellationToken);
 
     /// <summary>Gets a replica's retention data. Also null if the node has no replica or runs an older build.</summary>
-    ValueTask<CopyAges?> AgesAsync(NodeId node, AgesRequest request, CancellationToken cancellationToken);
+    ValueTask<ReplicaAges?> AgesAsync(NodeId node, AgesRequest request, CancellationToken cancellationToken);
 
     /// <summary>Finds the first record at or after a timestamp. Also null if the node has no complete replica.</summary>
-    ValueTask<TimeAnswer?> FindTimeAsync(NodeId node, TimeRequest request, CancellationToken cancellationToken);
+    ValueTask<TimeResponse?> FindTimeAsync(NodeId node, TimeRequest request, CancellationToken cancellationToken);
 
     /// <summary>Checks that a replica is not fenced against the segment's leader.</summary>
-    ValueTask<bool?> StandAsync(NodeId node, StandRequest request, CancellationToken cancellationToken);
+    ValueTask<bool?> ConfirmLeaderAsync(NodeId node, ConfirmLeaderRequest request, CancellationToken cancellationToken);
 
     /// <summary>Gets a replica's statistics. Also null if the node has no replica.</summary>
-    ValueTask<CopyContent?> DescribeAsync(NodeId node, ContentRequest request, CancellationToken cancellationToken);
+    ValueTask<ReplicaStats?> DescribeAsync(NodeId node, ContentRequest request, CancellationToken cancellationToken);
 
     /// <summary>Fences a replica and gets its end offset.</summary>
-    ValueTask<SealAnswer?> SealAsync(NodeId node, SealRequest request, CancellationToken cancellationToken);
+    ValueTask<SealResponse?> SealAsync(NodeId node, SealRequest request, CancellationToken cancellationToken);
 
     /// <summary>Appends missing records to a fenced replica. <paramref name="batches"/> must not change until the task completes.</summary>
-    ValueTask<SealAnswer?> CompleteAsync(NodeId node, CompleteHeader header, ReadOnlyMemory<byte> batches, CancellationToken cancellationToken);
+    ValueTask<SealResponse?> CompleteAsync(NodeId node, CompleteHeader header, ReadOnlyMemory<byte> batches, CancellationToken cancellationToken);
 
     /// <summary>Makes a node copy a sealed segment for one time slice.</summary>
-    ValueTask<CopyAnswer?> CopyAsync(NodeId node, CopyRequest request, CancellationToken cancellationToken);
+    ValueTask<CopyResponse?> CopyAsync(NodeId node, CopyRequest request, CancellationToken cancellationToken);
 }

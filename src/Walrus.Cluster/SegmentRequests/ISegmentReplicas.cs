@@ -30,11 +30,11 @@ public interface ISegmentReplicas
 
     /// <summary>
     /// Durably fences the replica at <paramref name="epoch"/> and returns its end offset. It then rejects its leader and all lower epochs.
-    /// Repeating the call returns the current end. Possible data loss is reported as <see cref="SealFate.MaybeTruncated"/>. A non-replica
+    /// Repeating the call returns the current end. Possible data loss is reported as <see cref="SealStatus.MaybeTruncated"/>. A non-replica
     /// creates an empty spare.
     /// </summary>
     /// <exception cref="StorageException">The fence could not be made durable.</exception>
-    ValueTask<SealAnswer> SealAsync(SegmentId segment, SegmentEpoch epoch, CancellationToken cancellationToken);
+    ValueTask<SealResponse> SealAsync(SegmentId segment, SegmentEpoch epoch, CancellationToken cancellationToken);
 
     /// <summary>
     /// True if the replica is not fenced above the leader's <paramref name="epoch"/>. On the leader, true if it accepts appends in that
@@ -45,7 +45,7 @@ public interface ISegmentReplicas
 
     /// <summary>Durably appends missing records to a replica that is fenced at <paramref name="epoch"/>.</summary>
     /// <exception cref="StorageException">The batches could not be stored.</exception>
-    ValueTask<SealAnswer> CompleteAsync(SegmentId segment, SegmentEpoch epoch, Offset expected, ReadOnlyMemory<byte> batches, CancellationToken cancellationToken);
+    ValueTask<SealResponse> CompleteAsync(SegmentId segment, SegmentEpoch epoch, Offset expected, ReadOnlyMemory<byte> batches, CancellationToken cancellationToken);
 
     /// <summary>The missing or incomplete replicas of sealed segments, as of the last reconciliation. Unordered.</summary>
     IReadOnlyList<ReplicaGap> Gaps { get; }
@@ -76,14 +76,14 @@ public interface ISegmentReplicas
     void KeepDuringCopy(SegmentId segment);
 
     /// <summary>Returns the local replica's statistics, or null.</summary>
-    CopyContent? Describe(SegmentId segment);
+    ReplicaStats? Describe(SegmentId segment);
 
     /// <summary>Returns the local replica's approximate size, or 0.</summary>
     long BytesOf(SegmentId segment);
 
     /// <summary>Returns the replica's retention data, or null if it is missing or incomplete.</summary>
     /// <exception cref="StorageException">The replica is unreadable or was deleted.</exception>
-    CopyAges? AgesOf(SegmentId segment, long bytesKept);
+    ReplicaAges? AgesOf(SegmentId segment, long bytesKept);
 }
 
 /// <summary>Record batches from another replica, with their ages for retention. Without ages, the records count as new.</summary>
@@ -96,15 +96,15 @@ public readonly record struct ReplicaGap(SegmentId Segment, Offset From, Offset 
 public readonly record struct ReplicaExtent(Offset Base, Offset End, Offset Committed);
 
 /// <summary>The status in a replica's response to a seal request.</summary>
-public enum SealFate
+public enum SealStatus
 {
-    /// <summary>The replica is fenced at the requested epoch, and durable up to <see cref="SealAnswer.End"/>.</summary>
+    /// <summary>The replica is fenced at the requested epoch, and durable up to <see cref="SealResponse.End"/>.</summary>
     Sealed = 0,
 
-    /// <summary>Rejected: the replica is fenced at the higher epoch <see cref="SealAnswer.Promised"/>.</summary>
+    /// <summary>Rejected: the replica is fenced at the higher epoch <see cref="SealResponse.Promised"/>.</summary>
     Fenced = 1,
 
-    /// <summary>The replica is fenced, but may have lost acknowledged records. <see cref="SealAnswer.End"/> is its current end.</summary>
+    /// <summary>The replica is fenced, but may have lost acknowledged records. <see cref="SealResponse.End"/> is its current end.</summary>
     MaybeTruncated = 2,
 
     /// <summary>The node does not know the segment yet, or knows it as sealed.</summary>
@@ -120,4 +120,4 @@ public enum SealFate
 /// <summary>
 /// A replica's response to a seal request: the status, its durable end offset and the highest epoch at which it is fenced.
 /// </summary>
-public readonly record struct SealAnswer(SealFate Fate, Offset End, SegmentEpoch Promised);
+public readonly record struct SealResponse(SealStatus Fate, Offset End, SegmentEpoch Promised);

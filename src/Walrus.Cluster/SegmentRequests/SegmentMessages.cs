@@ -14,7 +14,7 @@ internal static class SegmentMessages
     /// <summary>On <see cref="ClusterChannels.Reading"/>: <see cref="SizeRequest"/>.</summary>
     public const ushort Size = 3;
 
-    /// <summary>On <see cref="ClusterChannels.Reading"/>: an empty request for a <see cref="CopyReport"/>.</summary>
+    /// <summary>On <see cref="ClusterChannels.Reading"/>: an empty request for a <see cref="ReplicaRepairReport"/>.</summary>
     public const ushort Report = 4;
 
     /// <summary>On <see cref="ClusterChannels.Reading"/>: <see cref="AgesRequest"/>. Builds of format level 0 reject it.</summary>
@@ -32,15 +32,15 @@ internal static class SegmentMessages
     /// <summary>On <see cref="ClusterChannels.Sealing"/>: <see cref="CopyRequest"/>.</summary>
     public const ushort Copy = 3;
 
-    /// <summary>On <see cref="ClusterChannels.Sealing"/>: <see cref="StandRequest"/>.</summary>
+    /// <summary>On <see cref="ClusterChannels.Sealing"/>: <see cref="ConfirmLeaderRequest"/>.</summary>
     public const ushort Stand = 4;
 
     /// <summary>On <see cref="ClusterChannels.Sealing"/>: <see cref="ContentRequest"/>.</summary>
     public const ushort Content = 5;
 
     /// <summary>The request could not be decoded.</summary>
-    public static RefusalCode Malformed => new(RefusalCode.ServicesFrom);
+    public static PeerErrorCode Malformed => new(PeerErrorCode.ServicesFrom);
 
     /// <summary>The request failed with a storage error.</summary>
-    public static RefusalCode StoreFailed => new(RefusalCode.ServicesFrom + 1);
+    public static PeerErrorCode StoreFailed => new(PeerErrorCode.ServicesFrom + 1);
 }

@@ -21,22 +21,22 @@ internal readonly record struct TimeRequest(SegmentId Segment, EntryTimestamp Ti
 }
 
 /// <summary>The offset and timestamp of the first matching record, or null if all records are older.</summary>
-internal readonly record struct TimeAnswer((Offset Offset, EntryTimestamp Time)? First)
+internal readonly record struct TimeResponse((Offset Offset, EntryTimestamp Time)? First)
 {
     private const byte NoCopy = 0;
     private const byte None = 1;
     private const byte Found = 2;
 
     /// <summary>Encodes the response. Null means that the node has no complete replica.</summary>
-    public static byte[] Encode(TimeAnswer? response) => SegmentWire.Answer(
+    public static byte[] Encode(TimeResponse? response) => SegmentWire.Answer(
         response is not { } known ? NoCopy : known.First is null ? None : Found, response?.First?.Offset.Value ?? 0, response?.First?.Time.UnixMilliseconds ?? 0);
 
     /// <summary>Returns null if the response is malformed or the node has no complete replica.</summary>
-    public static TimeAnswer? TryDecode(ReadOnlySpan<byte> bytes)
+    public static TimeResponse? TryDecode(ReadOnlySpan<byte> bytes)
     {
         SpanReader reader = SegmentWire.Open(bytes, Found, out byte fate);
         Offset offset = reader.Offset();
         EntryTimestamp time = new(reader.Int64());
-        return reader.IsComplete && fate != NoCopy ? new TimeAnswer(fate == Found ? (offset, time) : null) : null;
+        return reader.IsComplete && fate != NoCopy ? new TimeResponse(fate == Found ? (offset, time) : null) : null;
     }
 }

@@ -3,10 +3,10 @@ namespace Walrus.Cluster;
 /// <summary>
 /// Combines the local metadata, peer liveness and disk status. A null <paramref name="isFull"/> means that no disk is full.
 /// </summary>
-public sealed class ClusterView(NodeLife own, MetadataFeed feed, PeerLiveness liveness, Func<NodeLife, bool>? isFull = null) : IClusterView
+public sealed class ClusterView(NodeIncarnation own, MetadataFeed feed, PeerLiveness liveness, Func<NodeIncarnation, bool>? isFull = null) : IClusterView
 {
     /// <inheritdoc/>
-    public NodeLife Own => own;
+    public NodeIncarnation Own => own;
 
     /// <inheritdoc/>
     public ClusterMetadata State => feed.State;

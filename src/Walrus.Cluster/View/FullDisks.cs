@@ -39,7 +39,7 @@ public sealed class FullDisks : IPeerMessageHandler, IPeerObserver
     public event EventHandler? Changed;
 
     /// <summary>True if the node's disk is known to be full. Reports from older incarnations are ignored.</summary>
-    public bool IsFull(NodeLife life) =>
+    public bool IsFull(NodeIncarnation life) =>
         life.Node == _own ? _engine.IsDiskFull : Volatile.Read(ref _others).TryGetValue(life.Node, out Incarnation reported) && reported >= life.Incarnation;
 
     /// <summary>Registers the notification handler. Call before the network starts.</summary>

@@ -15,7 +15,7 @@ public sealed class PeerLiveness : IPeerObserver
     public bool IsLive(NodeId node) => Volatile.Read(ref _live).ContainsKey(node);
 
     /// <summary>True if the peer is connected and has not restarted since this incarnation.</summary>
-    public bool IsLive(NodeLife life) => Volatile.Read(ref _live).TryGetValue(life.Node, out Incarnation incarnation) && incarnation <= life.Incarnation;
+    public bool IsLive(NodeIncarnation life) => Volatile.Read(ref _live).TryGetValue(life.Node, out Incarnation incarnation) && incarnation <= life.Incarnation;
 
     /// <inheritdoc/>
     public void Connected(PeerIdentity peer, PeerLane lane)

@@ -29,7 +29,7 @@ internal static class ForwardFormat
     }
 
     /// <summary>Encodes the response header. The state machine's result follows it on the wire.</summary>
-    public static byte[] WriteAnswerHead(in RaftAnswer response)
+    public static byte[] WriteResponseHeader(in RaftResult response)
     {
         byte[] head = new byte[AnswerHeadBytes];
         SpanWriter writer = new(head);
@@ -45,25 +45,25 @@ internal static class ForwardFormat
     /// Returns false for a malformed response. <paramref name="machine"/> is the slice that holds the state machine's result, and is empty
     /// unless a proposal succeeded.
     /// </summary>
-    public static bool TryReadAnswer(ReadOnlySpan<byte> bytes, out RaftAnswer response, out ReadOnlySpan<byte> machine)
+    public static bool TryReadAnswer(ReadOnlySpan<byte> bytes, out RaftResult response, out ReadOnlySpan<byte> machine)
     {
         SpanReader reader = new(bytes);
         byte version = reader.Byte();
-        RaftEnd end = (RaftEnd)reader.Byte();
+        RaftOutcome end = (RaftOutcome)reader.Byte();
         ushort zero = reader.UInt16();
         LogPosition position = reader.Position();
         NodeId leader = new(reader.Int64());
         machine = reader.Bytes(reader.Remaining);
-        response = new RaftAnswer(end, position, leader);
+        response = new RaftResult(end, position, leader);
         return !reader.IsFailed
             && version == Version
-            && end <= RaftEnd.Unknown
+            && end <= RaftOutcome.Unknown
             && zero == 0
             && IsWithin(position.Index.Value, Limits.LogPositionMax)
-            && (end != RaftEnd.Done || position.Index > LogIndex.Zero)
+            && (end != RaftOutcome.Done || position.Index > LogIndex.Zero)
             && IsWithin(position.Term.Value, Limits.LogPositionMax)
             && leader.Value >= 0
-            && machine.Length <= (end == RaftEnd.Done ? Limits.ForwardAnswerBytesMax : 0);
+            && machine.Length <= (end == RaftOutcome.Done ? Limits.ForwardAnswerBytesMax : 0);
     }
 
     private static bool IsWithin(long value, long max) => value >= 0 && value <= max;

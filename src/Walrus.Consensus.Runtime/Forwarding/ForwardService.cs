@@ -5,13 +5,13 @@ namespace Walrus.Consensus.Runtime;
 /// <summary>
 /// Serves proposals and reads that other nodes forward. Never forwards them again: a follower responds with NotLeader and a leader hint.
 /// </summary>
-internal sealed class ForwardService(IAnswerCodec codec) : IPeerRequestHandler
+internal sealed class ForwardService(IResultCodec codec) : IPeerRequestHandler
 {
     private readonly InFlightLimiter _room = new(Limits.ForwardsHandledMax, Limits.ForwardBytesHandledMax);
     private RaftHost? _host;
 
     /// <summary>The request was not executed because its version is unknown.</summary>
-    public static RefusalCode Unreadable { get; } = new(RefusalCode.ServicesFrom);
+    public static PeerErrorCode Unreadable { get; } = new(PeerErrorCode.ServicesFrom);
 
     public void Join(RaftHost host) => Volatile.Write(ref _host, host);
 
@@ -27,17 +27,17 @@ internal sealed class ForwardService(IAnswerCodec codec) : IPeerRequestHandler
 
         if (Volatile.Read(ref _host) is not { } host)
         {
-            return Reply(new RaftAnswer(RaftEnd.NotLeader));
+            return Reply(new RaftResult(RaftOutcome.NotLeader));
         }
 
         if (command.Length > Limits.ProposalBytesMax)
         {
-            return Reply(new RaftAnswer(RaftEnd.TooLarge, Leader: host.Status.Leader));
+            return Reply(new RaftResult(RaftOutcome.TooLarge, Leader: host.Status.Leader));
         }
 
         if (!_room.TryEnter(command.Length))
         {
-            return Reply(new RaftAnswer(RaftEnd.Busy, Leader: host.Status.Leader));
+            return Reply(new RaftResult(RaftOutcome.Busy, Leader: host.Status.Leader));
         }
 
         try
@@ -53,11 +53,11 @@ internal sealed class ForwardService(IAnswerCodec codec) : IPeerRequestHandler
         }
     }
 
-    private PeerReply Reply(RaftAnswer response, bool hasAnswer = false)
+    private PeerReply Reply(RaftResult response, bool hasAnswer = false)
     {
-        byte[] machine = hasAnswer && response.End == RaftEnd.Done ? codec.Encode(response.Answer) : [];
+        byte[] machine = hasAnswer && response.End == RaftOutcome.Done ? codec.Encode(response.Answer) : [];
         return machine.Length <= Limits.ForwardAnswerBytesMax
-            ? PeerReply.Answer(new PeerPayload(ForwardFormat.WriteAnswerHead(response), machine))
-            : Reply(new RaftAnswer(RaftEnd.Unknown, Leader: response.Leader));
+            ? PeerReply.Answer(new PeerPayload(ForwardFormat.WriteResponseHeader(response), machine))
+            : Reply(new RaftResult(RaftOutcome.Unknown, Leader: response.Leader));
     }
 }

@@ -31,15 +31,15 @@ internal sealed class LeaderRedirect(NodeId self, bool isRepeatable)
     }
 
     /// <summary>Decides whether to retry after a response from <paramref name="asked"/>.</summary>
-    public RedirectStep After(NodeId asked, in RaftAnswer response)
+    public RedirectStep After(NodeId asked, in RaftResult response)
     {
         switch (response.End)
         {
-            case RaftEnd.Done or RaftEnd.TooLarge:
-            case RaftEnd.Unknown when !isRepeatable:
-            case RaftEnd.Stopped when asked == self:
+            case RaftOutcome.Done or RaftOutcome.TooLarge:
+            case RaftOutcome.Unknown when !isRepeatable:
+            case RaftOutcome.Stopped when asked == self:
                 return RedirectStep.End;
-            case RaftEnd.NotLeader when !response.Leader.IsNone && response.Leader != asked && _hops < Limits.ForwardHopsMax:
+            case RaftOutcome.NotLeader when !response.Leader.IsNone && response.Leader != asked && _hops < Limits.ForwardHopsMax:
                 _named = response.Leader;
                 _hops++;
                 return RedirectStep.Again;

@@ -5,13 +5,13 @@ namespace Walrus.Consensus.Runtime;
 /// <summary>Submits proposals and linearizable reads from any node, forwarding them to the Raft leader if necessary. Thread-safe.</summary>
 /// <remarks>
 /// <para>Requests that were not executed are retried until cancelled. A proposal whose response is lost is not retried and completes with
-/// <see cref="RaftEnd.Unknown"/>.</para>
+/// <see cref="RaftOutcome.Unknown"/>.</para>
 /// <para>Startup order: <see cref="RegisterWith"/>, create the network, start the host, <see cref="Join"/>, start the network.</para>
 /// </remarks>
 /// <param name="channel">A dedicated channel, identical on all nodes, on a lane without bulk traffic.</param>
 /// <param name="codec">Serializes state machine results.</param>
 /// <param name="time">The clock for retry delays.</param>
-public sealed class RaftClient(PeerChannel channel, IAnswerCodec codec, TimeProvider time)
+public sealed class RaftClient(PeerChannel channel, IResultCodec codec, TimeProvider time)
 {
     private readonly ForwardService _service = new(codec);
     private readonly ChangeSignal _news = new();
@@ -49,44 +49,44 @@ public sealed class RaftClient(PeerChannel channel, IAnswerCodec codec, TimeProv
 
     /// <summary>
     /// Proposes a command and waits until it is applied <b>on this node</b>, which gives read-your-writes consistency. Retries until the
-    /// outcome is <see cref="RaftEnd.Done"/>, <see cref="RaftEnd.TooLarge"/>, <see cref="RaftEnd.Stopped"/> (local host) or
-    /// <see cref="RaftEnd.Unknown"/>. The caller must not modify <paramref name="command"/> afterwards.
+    /// outcome is <see cref="RaftOutcome.Done"/>, <see cref="RaftOutcome.TooLarge"/>, <see cref="RaftOutcome.Stopped"/> (local host) or
+    /// <see cref="RaftOutcome.Unknown"/>. The caller must not modify <paramref name="command"/> afterwards.
     /// </summary>
     /// <exception cref="OperationCanceledException">The token was cancelled. The command may still be applied.</exception>
     /// <exception cref="InvalidOperationException"><see cref="Join"/> was not called.</exception>
-    public async ValueTask<RaftAnswer> ProposeAsync(ReadOnlyMemory<byte> command, CancellationToken cancellationToken)
+    public async ValueTask<RaftResult> ProposeAsync(ReadOnlyMemory<byte> command, CancellationToken cancellationToken)
     {
         RaftHost host = Joined();
         if (command.Length > Limits.ProposalBytesMax)
         {
-            return new RaftAnswer(RaftEnd.TooLarge, LogPosition.Zero, host.Status.Leader);
+            return new RaftResult(RaftOutcome.TooLarge, LogPosition.Zero, host.Status.Leader);
         }
 
-        RaftAnswer response = await RunAsync(host, ProposalKind, command, cancellationToken);
-        return response.End == RaftEnd.Done && !await host.WaitAppliedAsync(response.Position.Index, cancellationToken)
-            ? new RaftAnswer(RaftEnd.Unknown, response.Position, NodeId.None)
+        RaftResult response = await RunAsync(host, ProposalKind, command, cancellationToken);
+        return response.End == RaftOutcome.Done && !await host.WaitAppliedAsync(response.Position.Index, cancellationToken)
+            ? new RaftResult(RaftOutcome.Unknown, response.Position, NodeId.None)
             : response;
     }
 
     /// <summary>
-    /// A linearizable read barrier for any node. After <see cref="RaftEnd.Done"/>, the <b>local</b> state machine contains every write
+    /// A linearizable read barrier for any node. After <see cref="RaftOutcome.Done"/>, the <b>local</b> state machine contains every write
     /// acknowledged before this call. Retries until it succeeds or the local host stops.
     /// </summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     /// <exception cref="InvalidOperationException"><see cref="Join"/> was not called.</exception>
-    public async ValueTask<RaftAnswer> ReadIndexAsync(CancellationToken cancellationToken)
+    public async ValueTask<RaftResult> ReadIndexAsync(CancellationToken cancellationToken)
     {
         RaftHost host = Joined();
-        RaftAnswer response = await RunAsync(host, ReadKind, default, cancellationToken);
-        return response.End == RaftEnd.Done && await host.WaitAppliedAsync(response.Position.Index, cancellationToken)
+        RaftResult response = await RunAsync(host, ReadKind, default, cancellationToken);
+        return response.End == RaftOutcome.Done && await host.WaitAppliedAsync(response.Position.Index, cancellationToken)
             ? response
-            : new RaftAnswer(RaftEnd.Stopped);
+            : new RaftResult(RaftOutcome.Stopped);
     }
 
     private RaftHost Joined() => Volatile.Read(ref _host) ?? throw new InvalidOperationException($"Call {nameof(Join)} before proposing or reading.");
 
     /// <summary>Retries until the outcome is final.</summary>
-    private async ValueTask<RaftAnswer> RunAsync(RaftHost host, Peers.MessageKind kind, ReadOnlyMemory<byte> command, CancellationToken cancellationToken)
+    private async ValueTask<RaftResult> RunAsync(RaftHost host, Peers.MessageKind kind, ReadOnlyMemory<byte> command, CancellationToken cancellationToken)
     {
         LeaderRedirect course = new(host.Status.Id, isRepeatable: kind == ReadKind);
         while (true)
@@ -94,7 +94,7 @@ public sealed class RaftClient(PeerChannel channel, IAnswerCodec codec, TimeProv
             cancellationToken.ThrowIfCancellationRequested();
             Task news = _news.Next();
             NodeId to = course.Next(host.Status);
-            RaftAnswer response = to == host.Status.Id
+            RaftResult response = to == host.Status.Id
                 ? await AskHereAsync(host, kind, command, cancellationToken)
                 : await AskAsync(to, kind, command, cancellationToken);
             RedirectStep step = course.After(to, response);
@@ -105,7 +105,7 @@ public sealed class RaftClient(PeerChannel channel, IAnswerCodec codec, TimeProv
 
             if (host.Stopped.IsCompleted)
             {
-                return new RaftAnswer(RaftEnd.Stopped);
+                return new RaftResult(RaftOutcome.Stopped);
             }
 
             if (step == RedirectStep.Pause)
@@ -116,39 +116,39 @@ public sealed class RaftClient(PeerChannel channel, IAnswerCodec codec, TimeProv
         }
     }
 
-    private static ValueTask<RaftAnswer> AskHereAsync(RaftHost host, Peers.MessageKind kind, ReadOnlyMemory<byte> command, CancellationToken cancellationToken) =>
+    private static ValueTask<RaftResult> AskHereAsync(RaftHost host, Peers.MessageKind kind, ReadOnlyMemory<byte> command, CancellationToken cancellationToken) =>
         kind == ReadKind ? host.ReadIndexAsync(cancellationToken) : host.ProposeAsync(command, cancellationToken);
 
-    private async ValueTask<RaftAnswer> AskAsync(NodeId to, Peers.MessageKind kind, ReadOnlyMemory<byte> command, CancellationToken cancellationToken)
+    private async ValueTask<RaftResult> AskAsync(NodeId to, Peers.MessageKind kind, ReadOnlyMemory<byte> command, CancellationToken cancellationToken)
     {
         if (to.IsNone || _network!.Find(RaftMember.NodeOf(to)) is not { } link)
         {
-            return new RaftAnswer(to.IsNone ? RaftEnd.NotLeader : RaftEnd.Busy);
+            return new RaftResult(to.IsNone ? RaftOutcome.NotLeader : RaftOutcome.Busy);
         }
 
-        using PeerAnswer response = await link.RequestAsync(channel, kind, new PeerPayload(ForwardFormat.RequestHead, command), Timeout, cancellationToken);
-        return response.IsAnswered ? Read(response.Payload.Span, to, kind) : new RaftAnswer(EndOf(response));
+        using PeerResponse response = await link.RequestAsync(channel, kind, new PeerPayload(ForwardFormat.RequestHead, command), Timeout, cancellationToken);
+        return response.IsAnswered ? Read(response.Payload.Span, to, kind) : new RaftResult(EndOf(response));
     }
 
-    private RaftAnswer Read(ReadOnlySpan<byte> bytes, NodeId from, Peers.MessageKind kind)
+    private RaftResult Read(ReadOnlySpan<byte> bytes, NodeId from, Peers.MessageKind kind)
     {
         object? decoded = null;
-        if (ForwardFormat.TryReadAnswer(bytes, out RaftAnswer response, out ReadOnlySpan<byte> machine)
-            && (response.End != RaftEnd.Done || kind == ReadKind || codec.TryDecode(machine, out decoded)))
+        if (ForwardFormat.TryReadAnswer(bytes, out RaftResult response, out ReadOnlySpan<byte> machine)
+            && (response.End != RaftOutcome.Done || kind == ReadKind || codec.TryDecode(machine, out decoded)))
         {
             return response with { Answer = decoded };
         }
 
         _host!.ReportUnreadable(from, "an invalid response to a forwarded request");
-        return new RaftAnswer(RaftEnd.Unknown);
+        return new RaftResult(RaftOutcome.Unknown);
     }
 
     /// <summary>Classifies a transport failure. Only a request that was certainly not executed is retriable.</summary>
-    private static RaftEnd EndOf(PeerAnswer response)
+    private static RaftOutcome EndOf(PeerResponse response)
     {
         bool isUndone = response.Outcome is PeerOutcome.LinkDown or PeerOutcome.QueueFull
             || (response.Outcome == PeerOutcome.Refused
-                && (response.Code == RefusalCode.Busy || response.Code == RefusalCode.Stopping || response.Code == RefusalCode.UnknownKind || response.Code == ForwardService.Unreadable));
-        return isUndone ? RaftEnd.Busy : RaftEnd.Unknown;
+                && (response.Code == PeerErrorCode.Busy || response.Code == PeerErrorCode.Stopping || response.Code == PeerErrorCode.UnknownKind || response.Code == ForwardService.Unreadable));
+        return isUndone ? RaftOutcome.Busy : RaftOutcome.Unknown;
     }
 }

@@ -16,13 +16,13 @@ internal sealed class PendingRequests(HostContext parts, RaftNode core)
                 Ask(request);
                 break;
             case TransferRequest transfer:
-                request.Answer(new RaftAnswer(EndOf(core.TransferLeadership(transfer.To))));
+                request.Answer(new RaftResult(EndOf(core.TransferLeadership(transfer.To))));
                 break;
             case ProposeRequest propose when propose.Command.Length > parts.Store.EntryBytesMax:
-                End(request, RaftEnd.TooLarge);
+                End(request, RaftOutcome.TooLarge);
                 break;
             case ProposeRequest or MembershipRequest when _proposals.Count >= Limits.ProposalsPendingMax:
-                End(request, RaftEnd.Busy);
+                End(request, RaftOutcome.Busy);
                 break;
             case MembershipRequest membership:
                 Track(request, core.ProposeMembership(membership.Change));
@@ -39,7 +39,7 @@ internal sealed class PendingRequests(HostContext parts, RaftNode core)
         foreach ((HostRequest proposal, LogPosition position) in _proposals.TakeThrough(committed.Index))
         {
             bool isCommitted = position == committed;
-            End(proposal, isCommitted ? RaftEnd.Done : RaftEnd.Replaced, committed, isCommitted ? response : null);
+            End(proposal, isCommitted ? RaftOutcome.Done : RaftOutcome.Replaced, committed, isCommitted ? response : null);
         }
     }
 
@@ -51,7 +51,7 @@ internal sealed class PendingRequests(HostContext parts, RaftNode core)
     {
         foreach ((HostRequest proposal, _) in _proposals.TakeThrough(through))
         {
-            End(proposal, RaftEnd.Unknown);
+            End(proposal, RaftOutcome.Unknown);
         }
     }
 
@@ -59,7 +59,7 @@ internal sealed class PendingRequests(HostContext parts, RaftNode core)
     {
         for (int i = 0; i < results.Count; i++)
         {
-            _reads.Concluded(results[i])?.Answer(new RaftAnswer(RaftEnd.NotLeader, Leader: core.Leader));
+            _reads.Concluded(results[i])?.Answer(new RaftResult(RaftOutcome.NotLeader, Leader: core.Leader));
         }
     }
 
@@ -68,7 +68,7 @@ internal sealed class PendingRequests(HostContext parts, RaftNode core)
     {
         foreach (HostRequest read in _reads.TakeThrough(applied))
         {
-            read.Answer(new RaftAnswer(RaftEnd.Done, new LogPosition(applied, Term.Zero), core.Leader));
+            read.Answer(new RaftResult(RaftOutcome.Done, new LogPosition(applied, Term.Zero), core.Leader));
         }
     }
 
@@ -84,7 +84,7 @@ internal sealed class PendingRequests(HostContext parts, RaftNode core)
     }
 
     /// <summary>Completes timed-out proposals with an unknown outcome.</summary>
-    public void Tick() => Array.ForEach(_proposals.Expire(++_ticks), expired => End(expired, RaftEnd.Unknown));
+    public void Tick() => Array.ForEach(_proposals.Expire(++_ticks), expired => End(expired, RaftOutcome.Unknown));
 
     /// <summary>Completes all pending requests at shutdown.</summary>
     public void Close()
@@ -117,29 +117,29 @@ internal sealed class PendingRequests(HostContext parts, RaftNode core)
             return;
         }
 
-        read.Answer(new RaftAnswer(outcome == ReadOutcome.NotLeader ? RaftEnd.NotLeader : RaftEnd.Busy, Leader: core.Leader));
+        read.Answer(new RaftResult(outcome == ReadOutcome.NotLeader ? RaftOutcome.NotLeader : RaftOutcome.Busy, Leader: core.Leader));
     }
 
-    private void End(HostRequest proposal, RaftEnd end, LogPosition position = default, object? response = null)
+    private void End(HostRequest proposal, RaftOutcome end, LogPosition position = default, object? response = null)
     {
         parts.Meter.Proposed(end);
-        proposal.Answer(new RaftAnswer(end, position, core.Leader, response));
+        proposal.Answer(new RaftResult(end, position, core.Leader, response));
     }
 
-    private static RaftEnd EndOf(TransferOutcome outcome) => outcome switch
+    private static RaftOutcome EndOf(TransferOutcome outcome) => outcome switch
     {
-        TransferOutcome.Begun => RaftEnd.Done,
-        TransferOutcome.NotLeader => RaftEnd.NotLeader,
-        _ => RaftEnd.Invalid,
+        TransferOutcome.Begun => RaftOutcome.Done,
+        TransferOutcome.NotLeader => RaftOutcome.NotLeader,
+        _ => RaftOutcome.Invalid,
     };
 
-    private static RaftEnd EndOf(ProposalOutcome outcome) => outcome switch
+    private static RaftOutcome EndOf(ProposalOutcome outcome) => outcome switch
     {
-        ProposalOutcome.NotLeader => RaftEnd.NotLeader,
-        ProposalOutcome.TooLarge => RaftEnd.TooLarge,
-        ProposalOutcome.ChangePending => RaftEnd.ChangePending,
-        ProposalOutcome.Invalid => RaftEnd.Invalid,
-        ProposalOutcome.NotCaughtUp => RaftEnd.NotCaughtUp,
-        _ => RaftEnd.Busy,
+        ProposalOutcome.NotLeader => RaftOutcome.NotLeader,
+        ProposalOutcome.TooLarge => RaftOutcome.TooLarge,
+        ProposalOutcome.ChangePending => RaftOutcome.ChangePending,
+        ProposalOutcome.Invalid => RaftOutcome.Invalid,
+        ProposalOutcome.NotCaughtUp => RaftOutcome.NotCaughtUp,
+        _ => RaftOutcome.Busy,
     };
 }

@@ -98,7 +98,7 @@ internal sealed class Snapshotter(HostContext parts, RaftNode core)
                 return;
             }
         }
-        catch (StorageException fault) when (StoreRefusal.Is(fault))
+        catch (StorageException fault) when (StoreCapacityError.Is(fault))
         {
             Failed(fault.Message);
             return;

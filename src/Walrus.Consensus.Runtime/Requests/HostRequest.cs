@@ -4,14 +4,14 @@ namespace Walrus.Consensus.Runtime;
 internal abstract record HostRequest
 {
     // Continuations are callers' code and must not run in the loop.
-    private readonly TaskCompletionSource<RaftAnswer> _response = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<RaftResult> _response = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    public Task<RaftAnswer> Answered => _response.Task;
+    public Task<RaftResult> Answered => _response.Task;
 
-    public void Answer(RaftAnswer response) => _response.TrySetResult(response);
+    public void Answer(RaftResult response) => _response.TrySetResult(response);
 
     /// <summary>Completes the request as not executed because the host has stopped.</summary>
-    public void Stopped() => Answer(new RaftAnswer(RaftEnd.Stopped));
+    public void Stopped() => Answer(new RaftResult(RaftOutcome.Stopped));
 }
 
 internal sealed record ProposeRequest(ReadOnlyMemory<byte> Command) : HostRequest;

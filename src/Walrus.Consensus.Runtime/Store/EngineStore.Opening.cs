@@ -51,7 +51,7 @@ internal sealed partial class EngineStore
                 MemberSet founders = options.Start == RaftStart.Found ? options.InitialMembers : MemberSet.Empty;
                 StateValue fresh = new() { Store = facts.Store, Node = node, Log = 0, Founders = founders };
                 EngineStore begun = await BeginAsync(engine, options, lastNumber, fresh, cancellationToken);
-                await begun.DeleteAllButInForceAsync(facts.Topics, cancellationToken);
+                await begun.DeleteUnreferencedAsync(facts.Topics, cancellationToken);
                 return begun;
         }
     }
@@ -121,11 +121,11 @@ internal sealed partial class EngineStore
 
         if (_state.Loss is null)
         {
-            await DeleteAllButInForceAsync(facts.Topics, cancellationToken);
+            await DeleteUnreferencedAsync(facts.Topics, cancellationToken);
         }
     }
 
-    private async ValueTask DeleteAllButInForceAsync(ImmutableArray<FoundTopic> topics, CancellationToken cancellationToken)
+    private async ValueTask DeleteUnreferencedAsync(ImmutableArray<FoundTopic> topics, CancellationToken cancellationToken)
     {
         foreach (FoundTopic topic in topics)
         {

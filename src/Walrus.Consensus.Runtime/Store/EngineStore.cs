@@ -278,7 +278,7 @@ internal sealed partial class EngineStore : IRaftStore
         {
             await step;
         }
-        catch (StorageException fault) when (StoreRefusal.Is(fault))
+        catch (StorageException fault) when (StoreCapacityError.Is(fault))
         {
             await DropAsync(topic);
             throw;

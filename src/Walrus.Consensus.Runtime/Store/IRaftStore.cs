@@ -4,7 +4,7 @@ namespace Walrus.Consensus.Runtime;
 
 /// <summary>
 /// Persistent Raft state: log, hard state and snapshots. The event loop calls members sequentially; only <see cref="WriteSnapshotAsync"/>
-/// runs concurrently. Any failure stops the host, except lack of space for a local snapshot (<see cref="StoreRefusal"/>).
+/// runs concurrently. Any failure stops the host, except lack of space for a local snapshot (<see cref="StoreCapacityError"/>).
 /// </summary>
 internal interface IRaftStore : ILogReader, IDisposable
 {
@@ -55,7 +55,7 @@ internal interface IWrittenSnapshot
 }
 
 /// <summary>Recognizes storage errors caused by lack of capacity. The failed write had no effect and can be retried.</summary>
-internal static class StoreRefusal
+internal static class StoreCapacityError
 {
     /// <summary>
     /// True if the disk is full or the engine's topic or value limit is reached. Stopping at that limit would stop Raft on all nodes, and

@@ -39,7 +39,7 @@ internal sealed class RuntimeMeter : IDisposable
 
     public void Unreadable() => _unreadable.Add(1);
 
-    public void Proposed(RaftEnd end) => _proposals.Add(1, new KeyValuePair<string, object?>("walrus.raft.end", EndName(end)));
+    public void Proposed(RaftOutcome end) => _proposals.Add(1, new KeyValuePair<string, object?>("walrus.raft.end", EndName(end)));
 
     public void Snapshotted(string fate) => _snapshots.Add(1, new KeyValuePair<string, object?>("walrus.raft.fate", fate));
 
@@ -58,17 +58,17 @@ internal sealed class RuntimeMeter : IDisposable
         _ => "installing",
     };
 
-    private static string EndName(RaftEnd end) => end switch
+    private static string EndName(RaftOutcome end) => end switch
     {
-        RaftEnd.Done => "applied",
-        RaftEnd.NotLeader => "not_leader",
-        RaftEnd.Busy => "busy",
-        RaftEnd.TooLarge => "too_large",
-        RaftEnd.ChangePending => "change_pending",
-        RaftEnd.Invalid => "senseless",
-        RaftEnd.NotCaughtUp => "not_caught_up",
-        RaftEnd.Replaced => "replaced",
-        RaftEnd.Stopped => "stopped",
+        RaftOutcome.Done => "applied",
+        RaftOutcome.NotLeader => "not_leader",
+        RaftOutcome.Busy => "busy",
+        RaftOutcome.TooLarge => "too_large",
+        RaftOutcome.ChangePending => "change_pending",
+        RaftOutcome.Invalid => "senseless",
+        RaftOutcome.NotCaughtUp => "not_caught_up",
+        RaftOutcome.Replaced => "replaced",
+        RaftOutcome.Stopped => "stopped",
         _ => "unknown",
     };
 }

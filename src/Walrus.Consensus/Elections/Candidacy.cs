@@ -19,17 +19,17 @@ internal sealed class Candidacy(NodeContext parts)
     private bool _isTransfer;
 
     /// <summary>Starts the pre-vote phase.</summary>
-    public ElectionState AskBeforeElection()
+    public ElectionState StartPreVote()
     {
-        parts.TermAndRole.AskBeforeElection();
+        parts.TermAndRole.StartPreVote();
         return Ask(parts.TermAndRole.Term.Next, isPreVote: true);
     }
 
     /// <summary>Increments the term and requests votes. <paramref name="isTransfer"/> marks a leadership transfer.</summary>
-    public ElectionState StandForElection(bool isTransfer)
+    public ElectionState BecomeCandidate(bool isTransfer)
     {
         _isTransfer = isTransfer;
-        parts.TermAndRole.StandForElection();
+        parts.TermAndRole.BecomeCandidate();
         return Ask(parts.TermAndRole.Term, isPreVote: false);
     }
 

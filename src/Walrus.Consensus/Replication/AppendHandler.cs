@@ -14,7 +14,7 @@ internal sealed class AppendHandler(NodeContext parts)
             return StepOutcome.Taken;
         }
 
-        bool holdsPrevious = parts.Rules.AcceptsEntriesBehind(log.Holds(request.Previous));
+        bool holdsPrevious = parts.Rules.AcceptsEntriesAfter(log.Holds(request.Previous));
         if (!holdsPrevious || request.Previous.Index > log.Last.Index)
         {
             Reject(request);
@@ -43,7 +43,7 @@ internal sealed class AppendHandler(NodeContext parts)
     /// <summary>Responds to a heartbeat and advances the commit index.</summary>
     public StepOutcome OnHeartbeat(Heartbeat heartbeat)
     {
-        long round = parts.Rules.MayPromise(parts.Options.MayVote) ? heartbeat.Round : 0;
+        long round = parts.Rules.MayAcknowledge(parts.Options.MayVote) ? heartbeat.Round : 0;
         parts.Outbox.Add(new HeartbeatReply(parts.Id, heartbeat.From, parts.TermAndRole.Term, round));
         if (heartbeat.Committed > parts.Log.Last.Index)
         {

@@ -22,7 +22,7 @@ internal sealed record NodeContext(RaftOptions Options, SafetyRules Rules, TermA
     /// </summary>
     public void Acknowledge(NodeId leader, LogIndex index)
     {
-        bool isPromise = Rules.MayPromise(Options.MayVote);
+        bool isPromise = Rules.MayAcknowledge(Options.MayVote);
         Outbox.Add(isPromise
             ? new AppendReply(Id, leader, TermAndRole.Term, index, IsRejected: false, LogPosition.Zero)
             : new AppendReply(Id, leader, TermAndRole.Term, LogIndex.Zero, IsRejected: true, Log.LastAtMost(index, TermAndRole.Term)));

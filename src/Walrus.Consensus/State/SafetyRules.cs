@@ -32,13 +32,13 @@ internal class SafetyRules
     /// A node that lost its state must not acknowledge entries or heartbeats. It may have forgotten a vote for a newer leader, and would
     /// then count in two leaders' quorums.
     /// </summary>
-    public virtual bool MayPromise(bool mayVote) => mayVote;
+    public virtual bool MayAcknowledge(bool mayVote) => mayVote;
 
     /// <summary>A new term begins without a vote; the vote of the old term does not carry over.</summary>
     public virtual NodeId VoteOnNewTerm(NodeId oldVote) => NodeId.None;
 
     /// <summary>The AppendEntries consistency check: the previous entry must match (paper, section 5.3).</summary>
-    public virtual bool AcceptsEntriesBehind(bool holdsPrevious) => holdsPrevious;
+    public virtual bool AcceptsEntriesAfter(bool holdsPrevious) => holdsPrevious;
 
     /// <summary>
     /// An entry that differs from the leader's is replaced, with all that follow it (paper, section 5.3); one that is equal never is.

@@ -20,7 +20,7 @@ internal sealed class TermAndRole(RaftOptions options, SafetyRules rules, Electi
     /// True if the leader was heard from within the election timeout. Vote requests are then ignored, so that a partitioned or removed node
     /// cannot disrupt the cluster (thesis 4.2.3).
     /// </summary>
-    public bool HoldsToLeader => !Leader.IsNone && ElectionTicksElapsed < options.ElectionTicks;
+    public bool HasLiveLeader => !Leader.IsNone && ElectionTicksElapsed < options.ElectionTicks;
 
     /// <summary>True when the randomized election timeout has elapsed.</summary>
     public bool IsElectionDue => ElectionTicksElapsed >= _electionTimeout;
@@ -43,9 +43,9 @@ internal sealed class TermAndRole(RaftOptions options, SafetyRules rules, Electi
         Become(Role.Follower, leader);
     }
 
-    public void AskBeforeElection() => Become(Role.PreCandidate, NodeId.None);
+    public void StartPreVote() => Become(Role.PreCandidate, NodeId.None);
 
-    public void StandForElection()
+    public void BecomeCandidate()
     {
         Enter(Term.Next);
         Vote = options.Id;

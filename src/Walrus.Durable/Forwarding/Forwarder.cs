@@ -16,13 +16,13 @@ internal sealed partial class Forwarder : IAsyncDisposable
     private readonly Lock _gate = new();
     private readonly EntryStore _store;
     private readonly IDurableTarget _target;
-    private readonly ForwarderParts _parts;
+    private readonly ForwarderContext _parts;
     private readonly ILogger _log;
     private readonly CancellationTokenSource _stop = new();
     private readonly CancellationTokenSource _abort = new();
-    private readonly Dictionary<LanePlace, (Lane Lane, Task Running)> _lanes = [];
-    private readonly Dictionary<LanePlace, string> _problems = [];
-    private readonly ArrivedEntries _arrived;
+    private readonly Dictionary<TargetPartition, (Lane Lane, Task Running)> _lanes = [];
+    private readonly Dictionary<TargetPartition, string> _problems = [];
+    private readonly DeliveryTracker _arrived;
     private readonly long _first;
     private readonly Task _running;
     private TaskCompletionSource _progress = New();
@@ -37,9 +37,9 @@ internal sealed partial class Forwarder : IAsyncDisposable
         _store = store;
         _target = target;
         _first = _trimmed = store.Start;
-        _arrived = new ArrivedEntries(_first);
+        _arrived = new DeliveryTracker(_first);
         _log = logging.CreateLogger("Walrus.Durable");
-        _parts = new ForwarderParts(time, Arrived, Report, _stop.Token, _abort.Token);
+        _parts = new ForwarderContext(time, Arrived, Report, _stop.Token, _abort.Token);
         _running = Task.Run(RunAsync);
     }
 
@@ -110,7 +110,7 @@ internal sealed partial class Forwarder : IAsyncDisposable
         {
             await foreach (StoredEntry entry in _store.ReadAsync(_stop.Token).ConfigureAwait(false))
             {
-                LanePlace place = new(entry.Topic, entry.Partition ?? _target.Choose(entry, await CountAsync(entry.Topic).ConfigureAwait(false)));
+                TargetPartition place = new(entry.Topic, entry.Partition ?? _target.Choose(entry, await CountAsync(entry.Topic).ConfigureAwait(false)));
                 if (entry.Number < _store.StateOf(place)?.Next)
                 {
                     Finish([entry]);
@@ -245,7 +245,7 @@ internal sealed partial class Forwarder : IAsyncDisposable
         }
     }
 
-    private void Report(LanePlace place, string? problem)
+    private void Report(TargetPartition place, string? problem)
     {
         lock (_gate)
         {

@@ -19,20 +19,20 @@ internal interface IDurableTarget : IAsyncDisposable
     /// <param name="place">The partition.</param>
     /// <param name="state">The last checkpoint, or null if nothing was sent.</param>
     /// <param name="first">The number of the first entry to send.</param>
-    /// <param name="mustLook">True if a failure invalidated the checkpoint.</param>
+    /// <param name="needsRescan">True if a failure invalidated the checkpoint.</param>
     /// <param name="cancellationToken">Cancels the operation.</param>
     /// <exception cref="TargetException">The broker is unavailable.</exception>
-    Task<LaneState> BeginAsync(LanePlace place, LaneState? state, long first, bool mustLook, CancellationToken cancellationToken);
+    Task<LaneState> BeginAsync(TargetPartition place, LaneState? state, long first, bool needsRescan, CancellationToken cancellationToken);
 
     /// <summary>Sends entries in order and returns the new checkpoint, which may cover only some of them.</summary>
     /// <exception cref="TargetException">Delivery was not confirmed.</exception>
-    Task<LaneState> SendAsync(LanePlace place, LaneState state, IReadOnlyList<StoredEntry> entries, CancellationToken cancellationToken);
+    Task<LaneState> SendAsync(TargetPartition place, LaneState state, IReadOnlyList<StoredEntry> entries, CancellationToken cancellationToken);
 }
 
 /// <summary>
-/// A send failed or has an unknown outcome, and will be retried. <paramref name="mustLook"/> requires a scan of the partition first.
+/// A send failed or has an unknown outcome, and will be retried. <paramref name="needsRescan"/> requires a scan of the partition first.
 /// </summary>
-internal sealed class TargetException(string message, bool mustLook = false, Exception? innerException = null) : Exception(message, innerException)
+internal sealed class TargetException(string message, bool needsRescan = false, Exception? innerException = null) : Exception(message, innerException)
 {
-    public bool MustLook { get; } = mustLook;
+    public bool NeedsRescan { get; } = needsRescan;
 }

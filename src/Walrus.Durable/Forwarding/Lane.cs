@@ -5,7 +5,7 @@ using Walrus.Storage;
 namespace Walrus.Durable.Forwarding;
 
 /// <summary>Forwards one partition's entries, one batch at a time. An unconfirmed batch is retried before any later batch.</summary>
-internal sealed class Lane(LanePlace place, EntryStore store, IDurableTarget target, ForwarderParts parts)
+internal sealed class Lane(TargetPartition place, EntryStore store, IDurableTarget target, ForwarderContext parts)
 {
     private const int EntriesMax = 500;
     private const int BytesMax = 256 * 1024;
@@ -24,7 +24,7 @@ internal sealed class Lane(LanePlace place, EntryStore store, IDurableTarget tar
     public async Task RunAsync()
     {
         bool isReady = false;
-        bool mustLook = false;
+        bool needsRescan = false;
         while (await FillAsync().ConfigureAwait(false))
         {
             Arrived(); // An earlier scan may have found these entries already delivered.
@@ -37,17 +37,17 @@ internal sealed class Lane(LanePlace place, EntryStore store, IDurableTarget tar
             {
                 LaneState reached = isReady
                     ? await target.SendAsync(place, _state!.Value, _batch, parts.Abort).ConfigureAwait(false)
-                    : await target.BeginAsync(place, _state, _batch[0].Number, mustLook, parts.Stop).ConfigureAwait(false);
+                    : await target.BeginAsync(place, _state, _batch[0].Number, needsRescan, parts.Stop).ConfigureAwait(false);
                 await NoteAsync(reached).ConfigureAwait(false);
-                (isReady, mustLook) = (true, false);
+                (isReady, needsRescan) = (true, false);
                 parts.Report(place, null);
                 _failures = 0;
                 Arrived();
             }
             catch (TargetException failure)
             {
-                isReady &= !failure.MustLook;
-                mustLook |= failure.MustLook;
+                isReady &= !failure.NeedsRescan;
+                needsRescan |= failure.NeedsRescan;
                 parts.Report(place, failure.Message);
                 await PauseAsync().ConfigureAwait(false);
             }
@@ -107,7 +107,7 @@ internal sealed class Lane(LanePlace place, EntryStore store, IDurableTarget tar
         }
         catch (StorageException failure)
         {
-            throw new TargetException(failure.Message, mustLook: true, failure);
+            throw new TargetException(failure.Message, needsRescan: true, failure);
         }
     }
 

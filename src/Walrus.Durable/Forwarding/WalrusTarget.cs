@@ -47,9 +47,9 @@ internal sealed class WalrusTarget : IDurableTarget
     public int Choose(StoredEntry entry, int partitions) => (int)((entry.Data.Key is { } key ? Crc32C.Compute(key.Span) : entry.Turn) % (uint)partitions);
 
     /// <inheritdoc/>
-    public async Task<LaneState> BeginAsync(LanePlace place, LaneState? state, long first, bool mustLook, CancellationToken cancellationToken)
+    public async Task<LaneState> BeginAsync(TargetPartition place, LaneState? state, long first, bool needsRescan, CancellationToken cancellationToken)
     {
-        if (state is { } known && !mustLook)
+        if (state is { } known && !needsRescan)
         {
             return known; // The cluster deduplicates resent batches.
         }
@@ -62,12 +62,12 @@ internal sealed class WalrusTarget : IDurableTarget
         }
         catch (WalrusException failure)
         {
-            throw new TargetException(failure.Message, mustLook, failure);
+            throw new TargetException(failure.Message, needsRescan, failure);
         }
     }
 
     /// <inheritdoc/>
-    public async Task<LaneState> SendAsync(LanePlace place, LaneState state, IReadOnlyList<StoredEntry> entries, CancellationToken cancellationToken)
+    public async Task<LaneState> SendAsync(TargetPartition place, LaneState state, IReadOnlyList<StoredEntry> entries, CancellationToken cancellationToken)
     {
         ArrayBufferWriter<byte> frame = new();
         RequestWriter.WriteAppend(frame, place.Topic, place.Partition, RecordBatchWriter.Write([.. entries.Select(entry => entry.ToSend(_log).ToRecord(_time.GetUtcNow()))], state.Producer));
@@ -88,11 +88,11 @@ internal sealed class WalrusTarget : IDurableTarget
             int there = unchecked(expected - state.Producer.First.Value) & int.MaxValue;
             return there is > 0 and < int.MaxValue / 2
                 ? After(state, entries, Math.Min(there, entries.Count))
-                : throw new TargetException($"{place}: the cluster has lost entries, or forgotten this log.", mustLook: true, refusal);
+                : throw new TargetException($"{place}: the cluster has lost entries, or forgotten this log.", needsRescan: true, refusal);
         }
         catch (WalrusException failure)
         {
-            throw new TargetException(failure.Message, AttemptEnd.Of(failure).Fate == AttemptFate.OutOfOrder || IsFenced(failure), failure);
+            throw new TargetException(failure.Message, SendAttemptResult.Of(failure).Fate == SendAttemptOutcome.OutOfOrder || IsFenced(failure), failure);
         }
     }
 
@@ -107,7 +107,7 @@ internal sealed class WalrusTarget : IDurableTarget
         Producer = state.Producer with { First = state.Producer.First + arrived },
     };
 
-    private async Task<long> EndOfAsync(LanePlace place, CancellationToken cancellationToken)
+    private async Task<long> EndOfAsync(TargetPartition place, CancellationToken cancellationToken)
     {
         TopicState topic = await _client.StateAsync(place.Topic.Value, cancellationToken).ConfigureAwait(false);
         return place.Partition < topic.Partitions.Count
@@ -116,7 +116,7 @@ internal sealed class WalrusTarget : IDurableTarget
     }
 
     /// <summary>Scans the partition from the last checkpoint, and uses the entry headers to find the first undelivered entry.</summary>
-    private async Task<(long Next, long From)> LookAsync(LanePlace place, LaneState last, CancellationToken cancellationToken)
+    private async Task<(long Next, long From)> LookAsync(TargetPartition place, LaneState last, CancellationToken cancellationToken)
     {
         (long next, long from) = (last.Next, last.From);
         ReadOptions options = new() { Partition = place.Partition };
@@ -130,7 +130,7 @@ internal sealed class WalrusTarget : IDurableTarget
         }
         catch (OffsetOutOfRangeException gone)
         {
-            return gone.Start > last.From ? await LookAsync(place, last with { From = gone.Start }, cancellationToken).ConfigureAwait(false) : throw new TargetException(gone.Message, mustLook: true, gone);
+            return gone.Start > last.From ? await LookAsync(place, last with { From = gone.Start }, cancellationToken).ConfigureAwait(false) : throw new TargetException(gone.Message, needsRescan: true, gone);
         }
         catch (ServerErrorException refusal) when (refusal.Code == ServerErrorCode.AccessDenied)
         {

@@ -83,10 +83,10 @@ internal sealed class EntryStore : IAsyncDisposable
     public Task SetPartitionsAsync(TopicName topic, int partitions) => NoteAsync(KeyOf(topic), Encoding.ASCII.GetBytes(partitions.ToString(CultureInfo.InvariantCulture)));
 
     /// <summary>The partition's checkpoint, or null if nothing was sent to it.</summary>
-    public LaneState? StateOf(LanePlace place) => _known.TryGetValue(KeyOf(place), out byte[]? text) ? LaneState.Of(text) : null;
+    public LaneState? StateOf(TargetPartition place) => _known.TryGetValue(KeyOf(place), out byte[]? text) ? LaneState.Of(text) : null;
 
     /// <summary>Durably records a checkpoint.</summary>
-    public Task SetStateAsync(LanePlace place, LaneState state) => NoteAsync(KeyOf(place), state.ToBytes());
+    public Task SetStateAsync(TargetPartition place, LaneState state) => NoteAsync(KeyOf(place), state.ToBytes());
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
@@ -97,7 +97,7 @@ internal sealed class EntryStore : IAsyncDisposable
 
     private static string KeyOf(TopicName topic) => "topic " + topic.Value;
 
-    private static string KeyOf(LanePlace place) => string.Create(CultureInfo.InvariantCulture, $"partition {place.Partition} {place.Topic.Value}");
+    private static string KeyOf(TargetPartition place) => string.Create(CultureInfo.InvariantCulture, $"partition {place.Partition} {place.Topic.Value}");
 
     private void Recall()
     {

@@ -4,7 +4,7 @@ using System.Text;
 namespace Walrus.Durable.Outbox;
 
 /// <summary>One partition that entries go to.</summary>
-internal readonly record struct LanePlace(TopicName Topic, int Partition)
+internal readonly record struct TargetPartition(TopicName Topic, int Partition)
 {
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"partition {Partition} of {Topic}");
 }

@@ -12,7 +12,7 @@ internal sealed partial class ClassicGroup
         KafkaError refusal = Judge(request, out GroupMember? member);
         if (refusal != KafkaError.None)
         {
-            effects.Answer(asker, new JoinGroupAnswer(refusal) { MemberId = request.MemberId });
+            effects.Answer(asker, new JoinGroupResponse(refusal) { MemberId = request.MemberId });
             return;
         }
 
@@ -27,7 +27,7 @@ internal sealed partial class ClassicGroup
         {
             // KIP-394: the client must rejoin with its assigned ID. Otherwise each timed-out attempt would leave an orphaned member.
             _expected[id] = now + request.SessionTimeout;
-            effects.Answer(asker, new JoinGroupAnswer(KafkaError.MemberIdRequired) { MemberId = id });
+            effects.Answer(asker, new JoinGroupResponse(KafkaError.MemberIdRequired) { MemberId = id });
             return;
         }
 
@@ -58,7 +58,7 @@ internal sealed partial class ClassicGroup
             : KafkaError.None;
         if (error != KafkaError.None)
         {
-            effects.Answer(asker, SyncGroupAnswer.Failed(error));
+            effects.Answer(asker, SyncGroupResponse.Failed(error));
             return;
         }
 
@@ -156,8 +156,8 @@ internal sealed partial class ClassicGroup
     /// <summary>Gives a restarted static member a new member ID, and fails its previous instance's pending requests.</summary>
     private void Replace(GroupMember member, GroupClient client, GroupEffects effects)
     {
-        effects.Answer(member.Joining, new JoinGroupAnswer(KafkaError.FencedInstanceId) { MemberId = member.Id });
-        effects.Answer(member.Syncing, SyncGroupAnswer.Failed(KafkaError.FencedInstanceId));
+        effects.Answer(member.Joining, new JoinGroupResponse(KafkaError.FencedInstanceId) { MemberId = member.Id });
+        effects.Answer(member.Syncing, SyncGroupResponse.Failed(KafkaError.FencedInstanceId));
         member.Joining = member.Syncing = null;
         _members.Remove(member.Id);
         string id = $"{member.InstanceId}-{newId()}";
@@ -181,7 +181,7 @@ internal sealed partial class ClassicGroup
     {
         foreach (GroupMember member in _members.Values)
         {
-            effects.Answer(member.Syncing, SyncGroupAnswer.Failed(KafkaError.RebalanceInProgress));
+            effects.Answer(member.Syncing, SyncGroupResponse.Failed(KafkaError.RebalanceInProgress));
             member.Syncing = null;
         }
 
@@ -301,9 +301,9 @@ internal sealed partial class ClassicGroup
         }
     }
 
-    private SyncGroupAnswer AssignmentOf(GroupMember member) => new(KafkaError.None, ProtocolType, Protocol, member.Assignment);
+    private SyncGroupResponse AssignmentOf(GroupMember member) => new(KafkaError.None, ProtocolType, Protocol, member.Assignment);
 
-    private JoinGroupAnswer JoinedOf(GroupMember member) => new(KafkaError.None)
+    private JoinGroupResponse JoinedOf(GroupMember member) => new(KafkaError.None)
     {
         Generation = Generation,
         ProtocolType = ProtocolType,
@@ -314,7 +314,7 @@ internal sealed partial class ClassicGroup
     };
 
     /// <summary>Builds the response for a restarted static leader, which must not compute a new assignment.</summary>
-    private ReturnedLeaderAnswer ReturnedLeader(GroupMember member, string formerId) =>
+    private StaticLeaderJoinResponse ReturnedLeader(GroupMember member, string formerId) =>
         new(JoinedOf(member) with { SkipsAssignment = true }, JoinedOf(member) with { Leader = formerId, Members = [] });
 
     private JoinedMember[] AllJoined() => [.. _members.Values.Select(member => new JoinedMember(member.Id, member.InstanceId, member.MetadataFor(Protocol)))];

@@ -244,8 +244,8 @@ internal sealed partial class ClassicGroup(string name, TimeSpan firstDelay, Fun
     private void Remove(GroupMember member, TimeSpan now, GroupEffects effects)
     {
         _members.Remove(member.Id);
-        effects.Answer(member.Joining, new JoinGroupAnswer(KafkaError.UnknownMemberId) { MemberId = member.Id });
-        effects.Answer(member.Syncing, SyncGroupAnswer.Failed(KafkaError.UnknownMemberId));
+        effects.Answer(member.Joining, new JoinGroupResponse(KafkaError.UnknownMemberId) { MemberId = member.Id });
+        effects.Answer(member.Syncing, SyncGroupResponse.Failed(KafkaError.UnknownMemberId));
         if (Phase == GroupPhase.PreparingRebalance)
         {
             CompleteJoinIfAllAreHere(now, effects);

@@ -10,10 +10,10 @@ public sealed class GroupEffects
     public List<GroupRecord> Records { get; } = [];
 
     /// <summary>The responses to send, each with the caller's token for its request.</summary>
-    public List<(object Asker, IKafkaAnswer Answer)> Answers { get; } = [];
+    public List<(object Asker, IKafkaResponse Answer)> Answers { get; } = [];
 
     /// <summary>Adds a response. Does nothing if the request token is null.</summary>
-    public void Answer(object? asker, IKafkaAnswer answer)
+    public void Answer(object? asker, IKafkaResponse answer)
     {
         if (asker is not null)
         {

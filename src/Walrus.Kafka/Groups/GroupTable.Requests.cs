@@ -18,7 +18,7 @@ public sealed partial class GroupTable
             : KafkaError.None;
         if (refusal != KafkaError.None)
         {
-            effects.Answer(asker, new JoinGroupAnswer(refusal) { MemberId = request.MemberId });
+            effects.Answer(asker, new JoinGroupResponse(refusal) { MemberId = request.MemberId });
             return;
         }
 
@@ -37,7 +37,7 @@ public sealed partial class GroupTable
             : KafkaError.UnknownMemberId;
         if (refusal != KafkaError.None)
         {
-            effects.Answer(asker, SyncGroupAnswer.Failed(refusal));
+            effects.Answer(asker, SyncGroupResponse.Failed(refusal));
             return;
         }
 
@@ -60,18 +60,18 @@ public sealed partial class GroupTable
     }
 
     /// <summary>Handles LeaveGroup.</summary>
-    public LeaveGroupAnswer Leave(LeaveGroupRequest request, TimeSpan now, GroupEffects effects)
+    public LeaveGroupResponse Leave(LeaveGroupRequest request, TimeSpan now, GroupEffects effects)
     {
         if (!_groups.TryGetValue(request.Group, out Entry? entry))
         {
-            return new LeaveGroupAnswer(
+            return new LeaveGroupResponse(
                 request.Group.Length == 0 ? KafkaError.InvalidGroupId : KafkaError.None,
                 [.. request.Members.Select(member => new LeftMember(member, KafkaError.UnknownMemberId))]);
         }
 
         LeftMember[] left = [.. request.Members.Select(member => new LeftMember(member, entry.Group.Leave(member, now, effects)))];
         Touch(entry, now);
-        return new LeaveGroupAnswer(KafkaError.None, left);
+        return new LeaveGroupResponse(KafkaError.None, left);
     }
 
     /// <summary>

@@ -38,7 +38,7 @@ public sealed record DescribeAclsRequest(AclFilter Filter)
 }
 
 /// <summary>The DescribeAcls response.</summary>
-public sealed record DescribeAclsAnswer(KafkaError Error, IReadOnlyList<AclEntry> Entries) : IKafkaAnswer
+public sealed record DescribeAclsResponse(KafkaError Error, IReadOnlyList<AclEntry> Entries) : IKafkaResponse
 {
     /// <inheritdoc/>
     public void Write(KafkaWriter to)
@@ -76,7 +76,7 @@ public sealed record CreateAclsRequest(IReadOnlyList<AclEntry> Entries)
 }
 
 /// <summary>The CreateAcls response.</summary>
-public sealed record CreateAclsAnswer(IReadOnlyList<(KafkaError Error, string? Reason)> Results) : IKafkaAnswer
+public sealed record CreateAclsResponse(IReadOnlyList<(KafkaError Error, string? Reason)> Results) : IKafkaResponse
 {
     /// <inheritdoc/>
     public void Write(KafkaWriter to)
@@ -104,7 +104,7 @@ public sealed record DeleteAclsRequest(IReadOnlyList<AclFilter> Filters)
 }
 
 /// <summary>The DeleteAcls response. It lists the deleted ACLs for each filter.</summary>
-public sealed record DeleteAclsAnswer(IReadOnlyList<(KafkaError Error, IReadOnlyList<AclEntry> Entries)> Results) : IKafkaAnswer
+public sealed record DeleteAclsResponse(IReadOnlyList<(KafkaError Error, IReadOnlyList<AclEntry> Entries)> Results) : IKafkaResponse
 {
     /// <inheritdoc/>
     public void Write(KafkaWriter to)

@@ -23,10 +23,10 @@ public readonly record struct ConfigChange(string Name, ConfigOperation Operatio
 public sealed record ConfigChanges(ConfigResource Type, string Name, IReadOnlyList<ConfigChange> Changes);
 
 /// <summary>
-/// The AlterConfigs (API key 33) or IncrementalAlterConfigs (44) request. <c>OnlyChecks</c> is <c>validate_only</c>. <c>ReplacesAll</c> is
+/// The AlterConfigs (API key 33) or IncrementalAlterConfigs (44) request. <c>ValidateOnly</c> is <c>validate_only</c>. <c>ReplacesAll</c> is
 /// true for AlterConfigs, which resets omitted configs.
 /// </summary>
-public sealed record AlterConfigsRequest(IReadOnlyList<ConfigChanges> Resources, bool OnlyChecks, bool ReplacesAll)
+public sealed record AlterConfigsRequest(IReadOnlyList<ConfigChanges> Resources, bool ValidateOnly, bool ReplacesAll)
 {
     /// <summary>Reads the fields of AlterConfigs.</summary>
     public static AlterConfigsRequest Read(ref KafkaReader from) => Read(ref from, replacesAll: true, static (ref KafkaReader at) =>
@@ -49,7 +49,7 @@ public sealed record AlterConfigsRequest(IReadOnlyList<ConfigChanges> Resources,
 public sealed record AlteredResource(ConfigResource Type, string Name, KafkaError Error, string? Reason = null);
 
 /// <summary>The AlterConfigs or IncrementalAlterConfigs response.</summary>
-public sealed record AlterConfigsAnswer(IReadOnlyList<AlteredResource> Resources) : IKafkaAnswer
+public sealed record AlterConfigsResponse(IReadOnlyList<AlteredResource> Resources) : IKafkaResponse
 {
     /// <inheritdoc/>
     public void Write(KafkaWriter to)

@@ -20,7 +20,7 @@ public sealed record ApiVersionsRequest(string? Software, string? SoftwareVersio
 }
 
 /// <summary>The ApiVersions response. With UNSUPPORTED_VERSION, it is encoded as version 0.</summary>
-public sealed record ApiVersionsAnswer(KafkaError Error, IReadOnlyList<ApiRange> Ranges) : IKafkaAnswer
+public sealed record ApiVersionsResponse(KafkaError Error, IReadOnlyList<ApiRange> Ranges) : IKafkaResponse
 {
     /// <inheritdoc/>
     public void Write(KafkaWriter to)

@@ -5,8 +5,8 @@ namespace Walrus.Kafka;
 /// </summary>
 public sealed record GrowingTopic(string Name, int Count, IReadOnlyList<IReadOnlyList<int>>? Assignments);
 
-/// <summary>The CreatePartitions request (API key 37). <c>OnlyChecks</c> is <c>validate_only</c>.</summary>
-public sealed record CreatePartitionsRequest(IReadOnlyList<GrowingTopic> Topics, TimeSpan Timeout, bool OnlyChecks)
+/// <summary>The CreatePartitions request (API key 37). <c>ValidateOnly</c> is <c>validate_only</c>.</summary>
+public sealed record CreatePartitionsRequest(IReadOnlyList<GrowingTopic> Topics, TimeSpan Timeout, bool ValidateOnly)
 {
     /// <summary>Decodes the request body.</summary>
     public static CreatePartitionsRequest Read(ref KafkaReader from)
@@ -25,7 +25,7 @@ public sealed record CreatePartitionsRequest(IReadOnlyList<GrowingTopic> Topics,
 public sealed record TopicOutcome(string Name, KafkaError Error, string? Reason = null);
 
 /// <summary>The CreatePartitions response.</summary>
-public sealed record CreatePartitionsAnswer(IReadOnlyList<TopicOutcome> Topics) : IKafkaAnswer
+public sealed record CreatePartitionsResponse(IReadOnlyList<TopicOutcome> Topics) : IKafkaResponse
 {
     /// <inheritdoc/>
     public void Write(KafkaWriter to)

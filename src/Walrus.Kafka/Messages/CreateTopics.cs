@@ -14,8 +14,8 @@ public sealed record ReplicaAssignment(int Partition, IReadOnlyList<int> Nodes);
 /// </summary>
 public sealed record NewTopic(string Name, int Partitions, short Replicas, IReadOnlyList<ReplicaAssignment> Assignments, IReadOnlyList<NamedValue> Configs);
 
-/// <summary>The CreateTopics request (API key 19). <c>OnlyChecks</c> is <c>validate_only</c>.</summary>
-public sealed record CreateTopicsRequest(IReadOnlyList<NewTopic> Topics, TimeSpan Timeout, bool OnlyChecks)
+/// <summary>The CreateTopics request (API key 19). <c>ValidateOnly</c> is <c>validate_only</c>.</summary>
+public sealed record CreateTopicsRequest(IReadOnlyList<NewTopic> Topics, TimeSpan Timeout, bool ValidateOnly)
 {
     /// <summary>Decodes the request body.</summary>
     public static CreateTopicsRequest Read(ref KafkaReader from)
@@ -54,7 +54,7 @@ public sealed record CreatedTopic(string Name, KafkaError Error)
 }
 
 /// <summary>The CreateTopics response.</summary>
-public sealed record CreateTopicsAnswer(IReadOnlyList<CreatedTopic> Topics) : IKafkaAnswer
+public sealed record CreateTopicsResponse(IReadOnlyList<CreatedTopic> Topics) : IKafkaResponse
 {
     /// <inheritdoc/>
     public void Write(KafkaWriter to)

@@ -23,13 +23,13 @@ public sealed record DeleteGroupsRequest(IReadOnlyList<string> Groups) : IKafkaR
 public readonly record struct DeletedGroup(string Group, KafkaError Error);
 
 /// <summary>The DeleteGroups response.</summary>
-public sealed record DeleteGroupsAnswer(IReadOnlyList<DeletedGroup> Groups) : IKafkaAnswer
+public sealed record DeleteGroupsResponse(IReadOnlyList<DeletedGroup> Groups) : IKafkaResponse
 {
     /// <summary>Decodes the response body.</summary>
-    public static DeleteGroupsAnswer Read(ref KafkaReader from)
+    public static DeleteGroupsResponse Read(ref KafkaReader from)
     {
         _ = from.Int32();
-        DeleteGroupsAnswer answer = new(from.Structs(static (ref KafkaReader at) => new DeletedGroup(at.Text(), (KafkaError)at.Int16())));
+        DeleteGroupsResponse answer = new(from.Structs(static (ref KafkaReader at) => new DeletedGroup(at.Text(), (KafkaError)at.Int16())));
         from.EndStruct();
         return answer;
     }

@@ -20,7 +20,7 @@ public sealed record DeleteRecordsRequest(IReadOnlyList<TopicItems<RecordsBefore
 public readonly record struct NewStart(int Partition, long Start, KafkaError Error);
 
 /// <summary>The DeleteRecords response.</summary>
-public sealed record DeleteRecordsAnswer(IReadOnlyList<TopicItems<NewStart>> Topics) : IKafkaAnswer
+public sealed record DeleteRecordsResponse(IReadOnlyList<TopicItems<NewStart>> Topics) : IKafkaResponse
 {
     /// <inheritdoc/>
     public void Write(KafkaWriter to)

@@ -23,7 +23,7 @@ public sealed record DeleteTopicsRequest(IReadOnlyList<TopicReference> Topics, T
 public sealed record DeletedTopic(TopicReference Topic, KafkaError Error, string? Reason = null);
 
 /// <summary>The DeleteTopics response.</summary>
-public sealed record DeleteTopicsAnswer(IReadOnlyList<DeletedTopic> Topics) : IKafkaAnswer
+public sealed record DeleteTopicsResponse(IReadOnlyList<DeletedTopic> Topics) : IKafkaResponse
 {
     /// <inheritdoc/>
     public void Write(KafkaWriter to)

@@ -19,8 +19,8 @@ public sealed record DescribeClusterRequest(bool WantsRights, sbyte Endpoints)
 }
 
 /// <summary>The DescribeCluster response. <c>Rights</c> is the authorized-operations bit field.</summary>
-public sealed record DescribeClusterAnswer(
-    KafkaError Error, sbyte Endpoints, string ClusterId, int Controller, IReadOnlyList<KafkaBroker> Brokers, int Rights) : IKafkaAnswer
+public sealed record DescribeClusterResponse(
+    KafkaError Error, sbyte Endpoints, string ClusterId, int Controller, IReadOnlyList<KafkaBroker> Brokers, int Rights) : IKafkaResponse
 {
     /// <inheritdoc/>
     public void Write(KafkaWriter to)

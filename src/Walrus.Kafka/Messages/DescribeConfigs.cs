@@ -78,7 +78,7 @@ public sealed record DescribedConfig(string Name, string? Value, ConfigSource So
 public sealed record DescribedResource(KafkaError Error, ConfigResource Type, string Name, IReadOnlyList<DescribedConfig> Configs, string? Reason = null);
 
 /// <summary>The DescribeConfigs response.</summary>
-public sealed record DescribeConfigsAnswer(IReadOnlyList<DescribedResource> Resources, bool HasSynonyms) : IKafkaAnswer
+public sealed record DescribeConfigsResponse(IReadOnlyList<DescribedResource> Resources, bool HasSynonyms) : IKafkaResponse
 {
     /// <inheritdoc/>
     public void Write(KafkaWriter to)

@@ -36,18 +36,18 @@ public sealed record DescribedGroup(
     KafkaError Error, string Group, string State, string ProtocolType, string Protocol, IReadOnlyList<DescribedMember> Members, int Rights);
 
 /// <summary>The DescribeGroups response.</summary>
-public sealed record DescribeGroupsAnswer(IReadOnlyList<DescribedGroup> Groups) : IKafkaAnswer
+public sealed record DescribeGroupsResponse(IReadOnlyList<DescribedGroup> Groups) : IKafkaResponse
 {
     /// <summary>Decodes the response body. Member metadata and assignments are slices of the input buffer.</summary>
-    public static DescribeGroupsAnswer Read(ref KafkaReader from)
+    public static DescribeGroupsResponse Read(ref KafkaReader from)
     {
         if (from.Version >= 1)
         {
             _ = from.Int32();
         }
 
-        DescribeGroupsAnswer answer = new(from.Structs(static (ref KafkaReader at) => new DescribedGroup(
-            (KafkaError)at.Int16(), at.Text(), at.Text(), at.Text(), at.Text(), at.Structs(ReadMember), at.Version >= 3 ? at.Int32() : MetadataAnswer.RightsNotAsked)));
+        DescribeGroupsResponse answer = new(from.Structs(static (ref KafkaReader at) => new DescribedGroup(
+            (KafkaError)at.Int16(), at.Text(), at.Text(), at.Text(), at.Text(), at.Structs(ReadMember), at.Version >= 3 ? at.Int32() : MetadataResponse.RightsNotRequested)));
         from.EndStruct();
         return answer;
     }

@@ -16,8 +16,8 @@ public sealed record DescribeLogDirsRequest(IReadOnlyList<TopicPartitions>? Topi
 public readonly record struct PartitionSize(int Partition, long Bytes);
 
 /// <summary>The DescribeLogDirs response. A node has one log directory. The volume sizes are -1 if unknown.</summary>
-public sealed record DescribeLogDirsAnswer(
-    KafkaError Error, string Path, IReadOnlyList<TopicItems<PartitionSize>> Topics, long TotalBytes, long UsableBytes) : IKafkaAnswer
+public sealed record DescribeLogDirsResponse(
+    KafkaError Error, string Path, IReadOnlyList<TopicItems<PartitionSize>> Topics, long TotalBytes, long UsableBytes) : IKafkaResponse
 {
     /// <inheritdoc/>
     public void Write(KafkaWriter to)

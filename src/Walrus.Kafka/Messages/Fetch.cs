@@ -84,9 +84,9 @@ public sealed record FetchedPartition(int Partition, KafkaError Error)
 public sealed record FetchedTopic(TopicReference Topic, IReadOnlyList<FetchedPartition> Partitions);
 
 /// <summary>The Fetch response. With <c>IsReadCommitted</c>, the list of aborted transactions is empty instead of null.</summary>
-public sealed record FetchAnswer(KafkaError Error, IReadOnlyList<FetchedTopic> Topics, bool IsReadCommitted) : IKafkaAnswer
+public sealed record FetchResponse(KafkaError Error, IReadOnlyList<FetchedTopic> Topics, bool IsReadCommitted) : IKafkaResponse
 {
-    /// <inheritdoc cref="ProduceAnswer.HeldBack"/>
+    /// <inheritdoc cref="ProduceResponse.HeldBack"/>
     public TimeSpan HeldBack { get; init; }
 
     private const int DivergingBytes = sizeof(int) + sizeof(long) + 1; // The epoch, the end offset and an empty tag buffer.

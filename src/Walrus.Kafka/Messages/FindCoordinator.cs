@@ -24,7 +24,7 @@ public sealed record FindCoordinatorRequest(sbyte Kind, IReadOnlyList<string> Ke
 public sealed record FoundCoordinator(string Key, KafkaError Error, KafkaBroker? Node, string? Reason = null);
 
 /// <summary>The FindCoordinator response.</summary>
-public sealed record FindCoordinatorAnswer(IReadOnlyList<FoundCoordinator> Found) : IKafkaAnswer
+public sealed record FindCoordinatorResponse(IReadOnlyList<FoundCoordinator> Found) : IKafkaResponse
 {
     /// <inheritdoc/>
     public void Write(KafkaWriter to)

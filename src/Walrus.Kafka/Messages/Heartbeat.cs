@@ -18,7 +18,7 @@ public sealed record HeartbeatRequest(string Group, MemberReference Member)
 }
 
 /// <summary>The Heartbeat response. REBALANCE_IN_PROGRESS tells the member to rejoin.</summary>
-public sealed record HeartbeatAnswer(KafkaError Error) : IKafkaAnswer
+public sealed record HeartbeatResponse(KafkaError Error) : IKafkaResponse
 {
     /// <inheritdoc/>
     public void Write(KafkaWriter to)

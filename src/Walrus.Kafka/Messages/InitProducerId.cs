@@ -20,7 +20,7 @@ public sealed record InitProducerIdRequest(string? TransactionalId)
 }
 
 /// <summary>The InitProducerId response. The producer ID and epoch are -1 on error.</summary>
-public sealed record InitProducerIdAnswer(KafkaError Error, long Producer = -1, short Epoch = -1) : IKafkaAnswer
+public sealed record InitProducerIdResponse(KafkaError Error, long Producer = -1, short Epoch = -1) : IKafkaResponse
 {
     /// <inheritdoc/>
     public void Write(KafkaWriter to)

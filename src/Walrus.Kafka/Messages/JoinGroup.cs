@@ -35,7 +35,7 @@ public sealed record JoinGroupRequest(
 public readonly record struct JoinedMember(string MemberId, string? InstanceId, ReadOnlyMemory<byte> Metadata);
 
 /// <summary>The JoinGroup response.</summary>
-public sealed record JoinGroupAnswer(KafkaError Error) : IKafkaAnswer
+public sealed record JoinGroupResponse(KafkaError Error) : IKafkaResponse
 {
     /// <summary>The generation ID, or -1 on error.</summary>
     public int Generation { get; init; } = -1;

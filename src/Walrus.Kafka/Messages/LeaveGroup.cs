@@ -29,7 +29,7 @@ public sealed record LeaveGroupRequest(string Group, IReadOnlyList<LeavingMember
 public readonly record struct LeftMember(LeavingMember Member, KafkaError Error);
 
 /// <summary>The LeaveGroup response.</summary>
-public sealed record LeaveGroupAnswer(KafkaError Error, IReadOnlyList<LeftMember> Members) : IKafkaAnswer
+public sealed record LeaveGroupResponse(KafkaError Error, IReadOnlyList<LeftMember> Members) : IKafkaResponse
 {
     /// <inheritdoc/>
     public void Write(KafkaWriter to)

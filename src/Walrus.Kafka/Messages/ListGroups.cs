@@ -18,7 +18,7 @@ public sealed record ListGroupsRequest(IReadOnlyList<string> States, IReadOnlyLi
 public readonly record struct ListedGroup(string Group, string ProtocolType, string State);
 
 /// <summary>The ListGroups response. It contains only the groups that the responding node coordinates.</summary>
-public sealed record ListGroupsAnswer(KafkaError Error, IReadOnlyList<ListedGroup> Groups) : IKafkaAnswer
+public sealed record ListGroupsResponse(KafkaError Error, IReadOnlyList<ListedGroup> Groups) : IKafkaResponse
 {
     /// <summary>The group type of the classic rebalance protocol.</summary>
     public const string ClassicType = "classic";

@@ -42,7 +42,7 @@ public sealed record ListOffsetsRequest(IReadOnlyList<TopicItems<OffsetQuery>> T
 public readonly record struct FoundOffset(int Partition, KafkaError Error, long Time = -1, long Offset = -1, int LeaderEpoch = -1);
 
 /// <summary>The ListOffsets response.</summary>
-public sealed record ListOffsetsAnswer(IReadOnlyList<TopicItems<FoundOffset>> Topics) : IKafkaAnswer
+public sealed record ListOffsetsResponse(IReadOnlyList<TopicItems<FoundOffset>> Topics) : IKafkaResponse
 {
     /// <inheritdoc/>
     public void Write(KafkaWriter to)

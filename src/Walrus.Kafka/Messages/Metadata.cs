@@ -42,11 +42,11 @@ public sealed record MetadataPartition(
 public sealed record MetadataTopic(KafkaError Error, string? Name, Guid Id, bool IsInternal, IReadOnlyList<MetadataPartition> Partitions, int Rights);
 
 /// <summary>The Metadata response.</summary>
-public sealed record MetadataAnswer(
-    IReadOnlyList<KafkaBroker> Brokers, string? ClusterId, int Controller, IReadOnlyList<MetadataTopic> Topics, int ClusterRights) : IKafkaAnswer
+public sealed record MetadataResponse(
+    IReadOnlyList<KafkaBroker> Brokers, string? ClusterId, int Controller, IReadOnlyList<MetadataTopic> Topics, int ClusterRights) : IKafkaResponse
 {
     /// <summary>The value of an authorized-operations field that the client did not request.</summary>
-    public const int RightsNotAsked = int.MinValue;
+    public const int RightsNotRequested = int.MinValue;
 
     /// <inheritdoc/>
     public void Write(KafkaWriter to)

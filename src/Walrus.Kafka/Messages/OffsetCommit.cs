@@ -62,17 +62,17 @@ public sealed record OffsetCommitRequest(string Group, MemberReference Member, I
 }
 
 /// <summary>The OffsetCommit response.</summary>
-public sealed record OffsetCommitAnswer(IReadOnlyList<TopicItems<PartitionError>> Topics) : IKafkaAnswer
+public sealed record OffsetCommitResponse(IReadOnlyList<TopicItems<PartitionError>> Topics) : IKafkaResponse
 {
     /// <summary>Decodes the response body.</summary>
-    public static OffsetCommitAnswer Read(ref KafkaReader from)
+    public static OffsetCommitResponse Read(ref KafkaReader from)
     {
         if (from.Version >= 3)
         {
             _ = from.Int32();
         }
 
-        OffsetCommitAnswer answer = new(TopicItems<PartitionError>.ReadAll(ref from, static (ref KafkaReader at) => new PartitionError(at.Int32(), (KafkaError)at.Int16())));
+        OffsetCommitResponse answer = new(TopicItems<PartitionError>.ReadAll(ref from, static (ref KafkaReader at) => new PartitionError(at.Int32(), (KafkaError)at.Int16())));
         from.EndStruct();
         return answer;
     }

@@ -21,14 +21,14 @@ public sealed record OffsetDeleteRequest(string Group, IReadOnlyList<TopicItems<
 }
 
 /// <summary>The OffsetDelete response.</summary>
-public sealed record OffsetDeleteAnswer(KafkaError Error, IReadOnlyList<TopicItems<PartitionError>> Topics) : IKafkaAnswer
+public sealed record OffsetDeleteResponse(KafkaError Error, IReadOnlyList<TopicItems<PartitionError>> Topics) : IKafkaResponse
 {
     /// <summary>Decodes the response body.</summary>
-    public static OffsetDeleteAnswer Read(ref KafkaReader from)
+    public static OffsetDeleteResponse Read(ref KafkaReader from)
     {
         KafkaError error = (KafkaError)from.Int16();
         _ = from.Int32();
-        OffsetDeleteAnswer response = new(error, TopicItems<PartitionError>.ReadAll(
+        OffsetDeleteResponse response = new(error, TopicItems<PartitionError>.ReadAll(
             ref from, static (ref KafkaReader at) => new PartitionError(at.Int32(), (KafkaError)at.Int16())));
         from.EndStruct();
         return response;

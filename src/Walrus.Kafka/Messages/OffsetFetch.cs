@@ -58,13 +58,13 @@ public sealed record OffsetFetchRequest(IReadOnlyList<GroupPositionsQuery> Group
 public sealed record GroupPositions(string Group, KafkaError Error, IReadOnlyList<TopicItems<CommittedPosition>> Topics);
 
 /// <summary>The OffsetFetch response.</summary>
-public sealed record OffsetFetchAnswer(IReadOnlyList<GroupPositions> Groups) : IKafkaAnswer
+public sealed record OffsetFetchResponse(IReadOnlyList<GroupPositions> Groups) : IKafkaResponse
 {
     /// <summary>Decodes the response body. Supports only version 8 and later.</summary>
-    public static OffsetFetchAnswer Read(ref KafkaReader from)
+    public static OffsetFetchResponse Read(ref KafkaReader from)
     {
         _ = from.Int32();
-        OffsetFetchAnswer answer = new(from.Structs(static (ref KafkaReader at) =>
+        OffsetFetchResponse answer = new(from.Structs(static (ref KafkaReader at) =>
         {
             string group = at.Text();
             TopicItems<CommittedPosition>[] topics = TopicItems<CommittedPosition>.ReadAll(ref at, ReadPosition);

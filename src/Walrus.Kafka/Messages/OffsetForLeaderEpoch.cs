@@ -28,7 +28,7 @@ public sealed record OffsetForLeaderEpochRequest(IReadOnlyList<TopicItems<EpochQ
 public readonly record struct EpochEnd(int Partition, KafkaError Error, int Epoch = -1, long End = -1);
 
 /// <summary>The OffsetForLeaderEpoch response.</summary>
-public sealed record OffsetForLeaderEpochAnswer(IReadOnlyList<TopicItems<EpochEnd>> Topics) : IKafkaAnswer
+public sealed record OffsetForLeaderEpochResponse(IReadOnlyList<TopicItems<EpochEnd>> Topics) : IKafkaResponse
 {
     /// <inheritdoc/>
     public void Write(KafkaWriter to)

@@ -42,7 +42,7 @@ public sealed record ProducedPartition(int Partition, KafkaError Error)
 }
 
 /// <summary>The Produce response. It is not sent for acks=0.</summary>
-public sealed record ProduceAnswer(IReadOnlyList<TopicItems<ProducedPartition>> Topics) : IKafkaAnswer
+public sealed record ProduceResponse(IReadOnlyList<TopicItems<ProducedPartition>> Topics) : IKafkaResponse
 {
     /// <summary>The throttle time (<c>throttle_time_ms</c>) for a user that has exceeded its quota.</summary>
     public TimeSpan HeldBack { get; init; }

@@ -13,7 +13,7 @@ public sealed record SaslAuthenticateRequest(ReadOnlyMemory<byte> Token)
 }
 
 /// <summary>The SaslAuthenticate response.</summary>
-public sealed record SaslAuthenticateAnswer(KafkaError Error, ReadOnlyMemory<byte> Token, string? Reason = null) : IKafkaAnswer
+public sealed record SaslAuthenticateResponse(KafkaError Error, ReadOnlyMemory<byte> Token, string? Reason = null) : IKafkaResponse
 {
     /// <summary>The session lifetime, within which the client must re-authenticate (KIP-368). Zero means unlimited.</summary>
     public TimeSpan Lasts { get; init; }

@@ -10,7 +10,7 @@ public sealed record SaslHandshakeRequest(string Mechanism, bool IsBare)
 }
 
 /// <summary>The SaslHandshake response. It lists the enabled mechanisms.</summary>
-public sealed record SaslHandshakeAnswer(KafkaError Error, IReadOnlyList<string> Mechanisms) : IKafkaAnswer
+public sealed record SaslHandshakeResponse(KafkaError Error, IReadOnlyList<string> Mechanisms) : IKafkaResponse
 {
     /// <inheritdoc/>
     public void Write(KafkaWriter to)

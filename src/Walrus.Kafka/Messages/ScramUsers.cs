@@ -16,7 +16,7 @@ public sealed record DescribeScramUsersRequest(IReadOnlyList<string>? Users)
 public sealed record ScramUser(string User, KafkaError Error, IReadOnlyList<(sbyte Mechanism, int Iterations)> Credentials);
 
 /// <summary>The DescribeUserScramCredentials response.</summary>
-public sealed record DescribeScramUsersAnswer(KafkaError Error, IReadOnlyList<ScramUser> Users) : IKafkaAnswer
+public sealed record DescribeScramUsersResponse(KafkaError Error, IReadOnlyList<ScramUser> Users) : IKafkaResponse
 {
     /// <inheritdoc/>
     public void Write(KafkaWriter to)
@@ -60,7 +60,7 @@ public sealed record AlterScramUsersRequest(IReadOnlyList<ScramDeletion> Deletio
 }
 
 /// <summary>The AlterUserScramCredentials response.</summary>
-public sealed record AlterScramUsersAnswer(IReadOnlyList<(string User, KafkaError Error, string? Reason)> Users) : IKafkaAnswer
+public sealed record AlterScramUsersResponse(IReadOnlyList<(string User, KafkaError Error, string? Reason)> Users) : IKafkaResponse
 {
     /// <inheritdoc/>
     public void Write(KafkaWriter to)

@@ -28,10 +28,10 @@ public sealed record SyncGroupRequest(
 }
 
 /// <summary>The SyncGroup response.</summary>
-public sealed record SyncGroupAnswer(KafkaError Error, string? ProtocolType, string? Protocol, ReadOnlyMemory<byte> Assignment) : IKafkaAnswer
+public sealed record SyncGroupResponse(KafkaError Error, string? ProtocolType, string? Protocol, ReadOnlyMemory<byte> Assignment) : IKafkaResponse
 {
     /// <summary>Creates an error response.</summary>
-    public static SyncGroupAnswer Failed(KafkaError error) => new(error, null, null, default);
+    public static SyncGroupResponse Failed(KafkaError error) => new(error, null, null, default);
 
     /// <inheritdoc/>
     public void Write(KafkaWriter to)

@@ -87,12 +87,12 @@ public readonly ref struct KafkaWriter(IBufferWriter<byte> into, short version, 
     }
 
     /// <summary>
-    /// Writes a length-prefixed byte field. An <see cref="AnswerBuffer"/> may reference the memory instead of copying it.
+    /// Writes a length-prefixed byte field. An <see cref="ResponseBuffer"/> may reference the memory instead of copying it.
     /// </summary>
     public void Lent(ReadOnlyMemory<byte> value)
     {
         BytesLength(value.Length);
-        if (into is AnswerBuffer answer)
+        if (into is ResponseBuffer answer)
         {
             answer.Borrow(value);
         }

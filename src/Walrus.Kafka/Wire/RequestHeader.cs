@@ -48,7 +48,7 @@ public readonly record struct RequestHeader(ApiRange Range, short Version, int C
     /// <summary>
     /// Encodes the response header. ApiVersions always uses header version 0, because versions have not been negotiated yet.
     /// </summary>
-    public void WriteAnswerHead(System.Buffers.IBufferWriter<byte> into)
+    public void WriteResponseHeader(System.Buffers.IBufferWriter<byte> into)
     {
         KafkaWriter to = new(into, Version, Range.IsFlexible(Version) && Range.Key != ApiKey.ApiVersions);
         to.Int32(Correlation);

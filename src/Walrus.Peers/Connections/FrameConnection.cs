@@ -96,13 +96,13 @@ internal abstract class FrameConnection(IDuplexPipe transport, PeerIdentity peer
     {
         switch (_liveness.Judge(Volatile.Read(ref _waitingSince), Volatile.Read(ref _sentAt), now, context.Time))
         {
-            case LivenessDuty.GiveUp:
+            case LivenessAction.GiveUp:
                 Close(_isMidFrame ? LinkEndReason.HalfFrame : LinkEndReason.Silent);
                 break;
-            case LivenessDuty.Ping when IsStuck(now):
+            case LivenessAction.Ping when IsStuck(now):
                 Close(LinkEndReason.NotReading);
                 break;
-            case LivenessDuty.Ping when Queue.Frames == 0: // Queued frames already act as a keep-alive.
+            case LivenessAction.Ping when Queue.Frames == 0: // Queued frames already act as a keep-alive.
                 Queue.TryAdd(new FrameHeader(FrameKind.Ping), PeerPayload.Empty);
                 break;
         }

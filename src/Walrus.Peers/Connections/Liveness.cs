@@ -1,6 +1,6 @@
 namespace Walrus.Peers;
 
-internal enum LivenessDuty
+internal enum LivenessAction
 {
     None,
 
@@ -31,14 +31,14 @@ internal readonly record struct Liveness(TimeSpan KeepAlive, TimeSpan Idle)
     /// <summary>Adds a duration to a <see cref="TimeProvider"/> timestamp.</summary>
     public static long After(long timestamp, TimeSpan by, TimeProvider time) => timestamp + (long)(by.TotalSeconds * time.TimestampFrequency);
 
-    public LivenessDuty Judge(long waitingSince, long sentAt, long now, TimeProvider time)
+    public LivenessAction Judge(long waitingSince, long sentAt, long now, TimeProvider time)
     {
         if (waitingSince != NotWaiting && time.GetElapsedTime(waitingSince, now) >= Idle)
         {
-            return LivenessDuty.GiveUp;
+            return LivenessAction.GiveUp;
         }
 
-        return time.GetElapsedTime(sentAt, now) >= KeepAlive - Early ? LivenessDuty.Ping : LivenessDuty.None;
+        return time.GetElapsedTime(sentAt, now) >= KeepAlive - Early ? LivenessAction.Ping : LivenessAction.None;
     }
 
     /// <summary>Returns the idle deadline, or the maximum value if no read is pending.</summary>

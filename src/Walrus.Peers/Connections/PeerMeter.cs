@@ -34,7 +34,7 @@ internal sealed class PeerMeter(Meter meter) : IDisposable
     }
 
     /// <summary>Counts a failed handshake. <paramref name="isOurs"/> is true if this node rejected the peer.</summary>
-    public void Refused(HandshakeRefusal reason, bool isOurs) => _refused.Add(
+    public void Refused(HandshakeError reason, bool isOurs) => _refused.Add(
         1, new KeyValuePair<string, object?>("reason", Words(reason.ToString())), new KeyValuePair<string, object?>("by", isOurs ? "us" : "them"));
 
     public void Sent(PeerLane lane, int frames, long bytes)

@@ -10,7 +10,7 @@ internal static class HandshakeIo
         SendAsync(output, new FrameHeader(kind), payload, cancellationToken);
 
     public static ValueTask<FlushResult> RejectAsync(PipeWriter output, Verdict verdict, CancellationToken cancellationToken) =>
-        SendAsync(output, new FrameHeader(FrameKind.Reject, Code: (ushort)verdict.Refusal), RefusalText.Write(verdict.Text), cancellationToken);
+        SendAsync(output, new FrameHeader(FrameKind.Reject, Code: (ushort)verdict.Refusal), PeerErrorText.Write(verdict.Text), cancellationToken);
 
     /// <summary>Receives one frame. Bytes after it stay in the pipe.</summary>
     /// <exception cref="IOException">The connection broke.</exception>
@@ -30,8 +30,8 @@ internal static class HandshakeIo
             Verdict? failure = status switch
             {
                 FrameStatus.Frame => null,
-                FrameStatus.NeedMore when buffer.IsEmpty => new Verdict(HandshakeRefusal.Unreachable, "the other side closed the connection"),
-                _ => Verdict.Refuse(HandshakeRefusal.NoPeer, $"the other side does not speak the peer protocol ({status})"),
+                FrameStatus.NeedMore when buffer.IsEmpty => new Verdict(HandshakeError.Unreachable, "the other side closed the connection"),
+                _ => Verdict.Refuse(HandshakeError.NoPeer, $"the other side does not speak the peer protocol ({status})"),
             };
             HandshakeFrame result = failure is null ? new(frame.Header, frame.Payload.ToArray(), null) : new(default, [], failure);
             input.AdvanceTo(buffer.Start);
@@ -63,16 +63,16 @@ internal readonly record struct HandshakeFrame(FrameHeader Header, byte[] Payloa
         ReadOnlySequence<byte> payload = new(Payload);
         if (Header.Kind == FrameKind.Reject && expected == FrameKind.Welcome && Header.Code != 0)
         {
-            return new Verdict((HandshakeRefusal)Header.Code, RefusalText.Read(payload));
+            return new Verdict((HandshakeError)Header.Code, PeerErrorText.Read(payload));
         }
 
         if (Header.Kind != expected)
         {
-            return Verdict.Refuse(HandshakeRefusal.NoPeer, $"expected a {expected} frame but received {Header.Kind}");
+            return Verdict.Refuse(HandshakeError.NoPeer, $"expected a {expected} frame but received {Header.Kind}");
         }
 
         return IntroductionCodec.TryRead(payload, out Introduction? introduction)
-            ? new Verdict(HandshakeRefusal.None, "", Other: introduction)
-            : Verdict.Refuse(HandshakeRefusal.Malformed, "the handshake frame is invalid");
+            ? new Verdict(HandshakeError.None, "", Other: introduction)
+            : Verdict.Refuse(HandshakeError.Malformed, "the handshake frame is invalid");
     }
 }

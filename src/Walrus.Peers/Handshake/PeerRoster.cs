@@ -18,7 +18,7 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
     {
         lock (_gate)
         {
-            return Remember(hello, JudgeHello(hello, isConnected));
+            return Remember(hello, ValidateHello(hello, isConnected));
         }
     }
 
@@ -27,7 +27,7 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
     {
         lock (_gate)
         {
-            return JudgeHello(hello, static _ => false) is { Refusal: HandshakeRefusal.Level or HandshakeRefusal.WrongCluster } cause
+            return ValidateHello(hello, static _ => false) is { Refusal: HandshakeError.Level or HandshakeError.WrongCluster } cause
                 ? cause
                 : Verdict.Unauthenticated(hello.Identity.Node);
         }
@@ -38,19 +38,19 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
     {
         lock (_gate)
         {
-            return Remember(welcome, JudgeWelcome(welcome, expected, isConnected));
+            return Remember(welcome, ValidateWelcome(welcome, expected, isConnected));
         }
     }
 
     /// <summary>
     /// Validates an inbound peer. <paramref name="isConnected"/> reports whether a node's latest incarnation is connected.
     /// </summary>
-    internal Verdict JudgeHello(Introduction hello, Func<NodeId, bool> isConnected)
+    internal Verdict ValidateHello(Introduction hello, Func<NodeId, bool> isConnected)
     {
         if (versions.Common(hello.Versions) is not { } version)
         {
             return Verdict.Refuse(
-                HandshakeRefusal.Version, $"node {own.Node} speaks protocol versions {versions}, node {hello.Identity.Node} speaks {hello.Versions}");
+                HandshakeError.Version, $"node {own.Node} speaks protocol versions {versions}, node {hello.Identity.Node} speaks {hello.Versions}");
         }
 
         if (hello.Identity.Level < _required)
@@ -62,7 +62,7 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
         {
             return takesGuests
                 ? Verdict.Accept(version)
-                : Verdict.Refuse(HandshakeRefusal.NoGuests, $"node {own.Node} does not accept nodes without an id");
+                : Verdict.Refuse(HandshakeError.NoGuests, $"node {own.Node} does not accept nodes without an id");
         }
 
         // Otherwise a more specific error follows.
@@ -70,19 +70,19 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
         if (isFellow && !hello.Expected.IsNone && hello.Expected != own.Node)
         {
             return Verdict.Refuse(
-                HandshakeRefusal.WrongNode, $"this is node {own.Node} at {own.Advertised}; node {hello.Identity.Node} expected node {hello.Expected}");
+                HandshakeError.WrongNode, $"this is node {own.Node} at {own.Advertised}; node {hello.Identity.Node} expected node {hello.Expected}");
         }
 
-        return JudgeIdentity(hello.Identity, version, isConnected);
+        return ValidateIdentity(hello.Identity, version, isConnected);
     }
 
     /// <summary>Validates the server's response to this node's hello.</summary>
-    internal Verdict JudgeWelcome(Introduction welcome, NodeId expected, Func<NodeId, bool> isConnected)
+    internal Verdict ValidateWelcome(Introduction welcome, NodeId expected, Func<NodeId, bool> isConnected)
     {
         if (welcome.Versions.Min != welcome.Versions.Max || versions.Common(welcome.Versions) is not { } version)
         {
             return Verdict.Refuse(
-                HandshakeRefusal.Version, $"node {welcome.Identity.Node} chose protocol version {welcome.Versions}, node {own.Node} speaks {versions}");
+                HandshakeError.Version, $"node {welcome.Identity.Node} chose protocol version {welcome.Versions}, node {own.Node} speaks {versions}");
         }
 
         if (welcome.Identity.Level < _required)
@@ -98,11 +98,11 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
         if (welcome.Identity.Cluster == own.Cluster && welcome.Identity.Node != expected)
         {
             return welcome.Identity.Node == own.Node
-                ? Verdict.Refuse(HandshakeRefusal.SameNode, $"the address of node {expected} leads back to node {own.Node}")
-                : Verdict.Refuse(HandshakeRefusal.WrongNode, $"the address of node {expected} leads to node {welcome.Identity.Node}");
+                ? Verdict.Refuse(HandshakeError.SameNode, $"the address of node {expected} leads back to node {own.Node}")
+                : Verdict.Refuse(HandshakeError.WrongNode, $"the address of node {expected} leads to node {welcome.Identity.Node}");
         }
 
-        return JudgeIdentity(welcome.Identity, version, isConnected);
+        return ValidateIdentity(welcome.Identity, version, isConnected);
     }
 
     /// <summary>Sets the minimum format level for peers. Returns the known nodes below it.</summary>
@@ -162,43 +162,43 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
         verdict.IsAccepted ? verdict with { Other = other, IsNewer = !other.IsGuest && Accept(other.Identity) } : verdict;
 
     private Verdict BelowLevel(PeerIdentity other) => Verdict.Refuse(
-        HandshakeRefusal.Level,
+        HandshakeError.Level,
         $"the cluster is at level {_required}, and the build of {(other.Node.IsNone ? "the node" : $"node {other.Node}")} at {other.Advertised} supports only level {other.Level}: install a newer release there");
 
-    private Verdict JudgeIdentity(PeerIdentity other, ushort version, Func<NodeId, bool> isConnected)
+    private Verdict ValidateIdentity(PeerIdentity other, ushort version, Func<NodeId, bool> isConnected)
     {
         if (other.Cluster != own.Cluster)
         {
             return Verdict.Refuse(
-                HandshakeRefusal.WrongCluster, $"node {own.Node} belongs to cluster {own.Cluster}, node {other.Node} to cluster {other.Cluster}");
+                HandshakeError.WrongCluster, $"node {own.Node} belongs to cluster {own.Cluster}, node {other.Node} to cluster {other.Cluster}");
         }
 
         if (other.Node == own.Node)
         {
-            return Verdict.Refuse(HandshakeRefusal.SameNode, $"{own.Advertised} and {other.Advertised} both claim to be node {own.Node}");
+            return Verdict.Refuse(HandshakeError.SameNode, $"{own.Advertised} and {other.Advertised} both claim to be node {own.Node}");
         }
 
         if (_removed.Contains(other.Node))
         {
-            return Verdict.Refuse(HandshakeRefusal.Removed, $"node {other.Node} was removed from the cluster");
+            return Verdict.Refuse(HandshakeError.Removed, $"node {other.Node} was removed from the cluster");
         }
 
         if (!_newest.TryGetValue(other.Node, out PeerIdentity? known))
         {
             return _newest.Count < Limits.PeersKnownMax
                 ? Verdict.Accept(version)
-                : Verdict.Refuse(HandshakeRefusal.TooMany, $"node {own.Node} knows {Limits.PeersKnownMax} nodes already");
+                : Verdict.Refuse(HandshakeError.TooMany, $"node {own.Node} knows {Limits.PeersKnownMax} nodes already");
         }
 
         if (other.Incarnation < known.Incarnation)
         {
             return Verdict.Refuse(
-                HandshakeRefusal.StaleIncarnation,
+                HandshakeError.StaleIncarnation,
                 $"node {other.Node} connected as stale incarnation {other.Incarnation} from {other.Advertised}; incarnation {known.Incarnation} was seen at {known.Advertised}");
         }
 
         return other.Incarnation == known.Incarnation && other.Advertised != known.Advertised && isConnected(other.Node)
-            ? Verdict.Refuse(HandshakeRefusal.NodeTwice, $"{known.Advertised} and {other.Advertised} both claim to be node {other.Node}, incarnation {other.Incarnation}")
+            ? Verdict.Refuse(HandshakeError.NodeTwice, $"{known.Advertised} and {other.Advertised} both claim to be node {other.Node}, incarnation {other.Incarnation}")
             : Verdict.Accept(version);
     }
 }
@@ -210,18 +210,18 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
 /// <param name="Version">The negotiated protocol version.</param>
 /// <param name="Other">The peer's hello or welcome. Null on failure.</param>
 /// <param name="IsNewer">True if connections of the peer's older incarnation must be closed.</param>
-internal readonly record struct Verdict(HandshakeRefusal Refusal, string Text, bool IsOurs = false, ushort Version = 0, Introduction? Other = null, bool IsNewer = false)
+internal readonly record struct Verdict(HandshakeError Refusal, string Text, bool IsOurs = false, ushort Version = 0, Introduction? Other = null, bool IsNewer = false)
 {
-    public bool IsAccepted => Refusal == HandshakeRefusal.None;
+    public bool IsAccepted => Refusal == HandshakeError.None;
 
     /// <summary>True if both sides proved the cluster secret.</summary>
     public bool IsAuthenticated { get; init; }
 
     public static Verdict Unauthenticated(NodeId node) => Refuse(
-        HandshakeRefusal.Unauthenticated,
+        HandshakeError.Unauthenticated,
         $"node {node} did not prove the cluster secret; to replace that node, start it with an empty data directory and --join");
 
-    public static Verdict Accept(ushort version) => new(HandshakeRefusal.None, "", Version: version);
+    public static Verdict Accept(ushort version) => new(HandshakeError.None, "", Version: version);
 
-    public static Verdict Refuse(HandshakeRefusal reason, string text) => new(reason, text, IsOurs: true);
+    public static Verdict Refuse(HandshakeError reason, string text) => new(reason, text, IsOurs: true);
 }

@@ -10,7 +10,7 @@ internal sealed class CallTable
     /// <summary>
     /// Reserves capacity for a request and returns null, or returns the error code. <see cref="Remove"/> releases the capacity.
     /// </summary>
-    public RefusalCode? Refuses(int bytes) => _places.TryEnter(bytes) ? null : _places.IsClosed ? RefusalCode.Stopping : RefusalCode.Busy;
+    public PeerErrorCode? Refuses(int bytes) => _places.TryEnter(bytes) ? null : _places.IsClosed ? PeerErrorCode.Stopping : PeerErrorCode.Busy;
 
     public void Add(RunningCall call)
     {

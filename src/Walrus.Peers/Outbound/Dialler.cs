@@ -12,7 +12,7 @@ internal sealed class Dialler(IConnectionFactory connections, PeerContext contex
     /// Makes one connection attempt. <see cref="PeerOptions.HandshakeTimeout"/> applies separately to connecting and to the handshake. The
     /// caller runs and releases the connection, which is null on failure.
     /// </summary>
-    public async Task<(DialledConnection? Connection, Verdict Verdict)> ConnectAsync(PeerAddress address, NodeId expected, PeerLane lane, CancellationToken cancellationToken)
+    public async Task<(OutboundConnection? Connection, Verdict Verdict)> ConnectAsync(PeerAddress address, NodeId expected, PeerLane lane, CancellationToken cancellationToken)
     {
         ConnectionContext socket;
         try
@@ -23,11 +23,11 @@ internal sealed class Dialler(IConnectionFactory connections, PeerContext contex
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return (null, new Verdict(HandshakeRefusal.TimedOut, $"the connection to {address} timed out"));
+            return (null, new Verdict(HandshakeError.TimedOut, $"the connection to {address} timed out"));
         }
         catch (Exception broken) when (broken is SocketException or IOException)
         {
-            return (null, new Verdict(HandshakeRefusal.Unreachable, $"{address}: {broken.Message}"));
+            return (null, new Verdict(HandshakeError.Unreachable, $"{address}: {broken.Message}"));
         }
 
         SecuredTransport transport = default;
@@ -38,22 +38,22 @@ internal sealed class Dialler(IConnectionFactory connections, PeerContext contex
             using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
             transport = await PeerTls.DialAsync(context.Options.Tls, socket, expected, either.Token);
             verdict = await ShakeHandsAsync(transport.Pipes, expected, lane, either.Token);
-            DialledConnection? connection = verdict.Other is { } welcome
-                ? new DialledConnection(socket, transport, welcome.Identity, lane, context) { IsAuthenticated = verdict.IsAuthenticated }
+            OutboundConnection? connection = verdict.Other is { } welcome
+                ? new OutboundConnection(socket, transport, welcome.Identity, lane, context) { IsAuthenticated = verdict.IsAuthenticated }
                 : null;
             return (connection, verdict);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return (null, new Verdict(HandshakeRefusal.TimedOut, "the handshake took too long"));
+            return (null, new Verdict(HandshakeError.TimedOut, "the handshake took too long"));
         }
         catch (AuthenticationException problem)
         {
-            return (null, new Verdict(HandshakeRefusal.Tls, problem.InnerException?.Message ?? problem.Message));
+            return (null, new Verdict(HandshakeError.Tls, problem.InnerException?.Message ?? problem.Message));
         }
         catch (IOException broken)
         {
-            return (null, new Verdict(context.Options.Tls is not null && transport.Stream is null ? HandshakeRefusal.Tls : HandshakeRefusal.Unreachable, broken.Message));
+            return (null, new Verdict(context.Options.Tls is not null && transport.Stream is null ? HandshakeError.Tls : HandshakeError.Unreachable, broken.Message));
         }
         finally
         {
@@ -71,7 +71,7 @@ internal sealed class Dialler(IConnectionFactory connections, PeerContext contex
         Verdict verdict = received.Other is { } welcome
             ? context.Roster.AdmitWelcome(welcome, expected, context.Live.IsConnected) with { IsAuthenticated = received.IsAuthenticated }
             : received;
-        if ((received.IsAccepted && !verdict.IsAccepted) || verdict is { IsOurs: true, Refusal: HandshakeRefusal.Unauthenticated })
+        if ((received.IsAccepted && !verdict.IsAccepted) || verdict is { IsOurs: true, Refusal: HandshakeError.Unauthenticated })
         {
             await HandshakeIo.RejectAsync(pipes.Output, verdict, cancellationToken);
         }
@@ -94,7 +94,7 @@ internal sealed class Dialler(IConnectionFactory connections, PeerContext contex
             // The three rejections make this node shut down, so they need the same trust as a welcome.
             Verdict received = frame.ReadIntroduction(FrameKind.Welcome);
             bool needsTrust = received.IsAccepted
-                || received.Refusal is HandshakeRefusal.Removed or HandshakeRefusal.StaleIncarnation or HandshakeRefusal.NodeTwice;
+                || received.Refusal is HandshakeError.Removed or HandshakeError.StaleIncarnation or HandshakeError.NodeTwice;
             return needsTrust && authentication is { IsRequired: true } ? Verdict.Unauthenticated(expected) : received;
         }
 

@@ -9,13 +9,13 @@ internal sealed class LinkLane(NodeId peer, PeerLane lane, PeerAddress first, Di
     private readonly WakeSignal _due = new(); // Ends the current backoff delay, or skips the next one.
     private readonly CancellationTokenSource _stopping = new();
     private PeerAddress _address = first;
-    private volatile DialledConnection? _current;
+    private volatile OutboundConnection? _current;
     private volatile TaskCompletionSource _connected = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private CancellationTokenSource? _attempt;
-    private (HandshakeRefusal Refusal, bool IsOurs) _lastRefusal;
+    private (HandshakeError Refusal, bool IsOurs) _lastRefusal;
 
     /// <summary>The current connection, or null while disconnected.</summary>
-    public DialledConnection? Current => _current;
+    public OutboundConnection? Current => _current;
 
     /// <summary>Completes when there is a connection.</summary>
     public Task Connected => _connected.Task;
@@ -83,7 +83,7 @@ internal sealed class LinkLane(NodeId peer, PeerLane lane, PeerAddress first, Di
     public async Task DrainAsync()
     {
         await _stopping.CancelAsync();
-        DialledConnection? current;
+        OutboundConnection? current;
         lock (_gate)
         {
             current = _current;
@@ -116,7 +116,7 @@ internal sealed class LinkLane(NodeId peer, PeerLane lane, PeerAddress first, Di
             _attempt = attempt;
         }
 
-        DialledConnection? connection;
+        OutboundConnection? connection;
         Verdict verdict;
         try
         {
@@ -151,7 +151,7 @@ internal sealed class LinkLane(NodeId peer, PeerLane lane, PeerAddress first, Di
         return context.Time.GetElapsedTime(since);
     }
 
-    private async Task ServeAsync(DialledConnection connection, PeerAddress address, bool isNewer)
+    private async Task ServeAsync(OutboundConnection connection, PeerAddress address, bool isNewer)
     {
         context.Register(connection);
         if (isNewer)
@@ -176,13 +176,13 @@ internal sealed class LinkLane(NodeId peer, PeerLane lane, PeerAddress first, Di
         }
         else if (lane == PeerLane.Urgent && reason is (LinkEndReason.Silent or LinkEndReason.HalfFrame))
         {
-            context.Live.Close(LinkEndReason.Silent, other => other is DialledConnection && other.Peer.Node == peer);
+            context.Live.Close(LinkEndReason.Silent, other => other is OutboundConnection && other.Peer.Node == peer);
         }
 
         _events.Disconnected(connection);
     }
 
-    private bool TryInstall(DialledConnection connection, PeerAddress address)
+    private bool TryInstall(OutboundConnection connection, PeerAddress address)
     {
         lock (_gate)
         {

@@ -68,7 +68,7 @@ public sealed class PeerLink
     /// </remarks>
     /// <exception cref="ArgumentException">The payload is too large or the timeout is out of range.</exception>
     /// <exception cref="OperationCanceledException">Cancelled. The peer is notified, but may have executed the request.</exception>
-    public async ValueTask<PeerAnswer> RequestAsync(
+    public async ValueTask<PeerResponse> RequestAsync(
         PeerChannel channel, MessageKind kind, PeerPayload payload, TimeSpan timeout, CancellationToken cancellationToken)
     {
         CheckSize(payload);
@@ -76,9 +76,9 @@ public sealed class PeerLink
         ArgumentOutOfRangeException.ThrowIfGreaterThan(timeout, Limits.PeerWaitMax);
         cancellationToken.ThrowIfCancellationRequested();
         FrameHeader header = new(FrameKind.Request, channel.Number, kind.Value);
-        PeerAnswer response = Lane(channel) is { } connection
+        PeerResponse response = Lane(channel) is { } connection
             ? await connection.RequestAsync(header, payload, timeout, cancellationToken)
-            : PeerAnswer.Without(PeerOutcome.LinkDown);
+            : PeerResponse.Without(PeerOutcome.LinkDown);
         _context.Meter.Requested(response.Outcome);
         return response;
     }
@@ -109,5 +109,5 @@ public sealed class PeerLink
         }
     }
 
-    private DialledConnection? Lane(PeerChannel channel) => _lanes[(int)channel.Lane].Current;
+    private OutboundConnection? Lane(PeerChannel channel) => _lanes[(int)channel.Lane].Current;
 }

@@ -22,7 +22,7 @@ public interface IPeerObserver
     /// Called on the first failed connection attempt and whenever the reason changes. <paramref name="isOurs"/> is true if this node
     /// rejected the peer. Removed, StaleIncarnation and NodeTwice mean that the rejected node does not belong in the cluster.
     /// </summary>
-    void Refused(NodeId peer, PeerLane lane, HandshakeRefusal refusal, bool isOurs, string text)
+    void Refused(NodeId peer, PeerLane lane, HandshakeError refusal, bool isOurs, string text)
     {
     }
 }

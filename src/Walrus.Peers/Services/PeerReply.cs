@@ -7,7 +7,7 @@ public readonly struct PeerReply
     public PeerPayload Payload { get; private init; }
 
     /// <summary>The error code, or null on success.</summary>
-    public RefusalCode? Refusal { get; private init; }
+    public PeerErrorCode? Refusal { get; private init; }
 
     /// <summary>The error message. Empty on success.</summary>
     public string Text { get; private init; }
@@ -22,12 +22,12 @@ public readonly struct PeerReply
     public static PeerReply Answer(PeerPayload payload, IDisposable? owner = null) => new() { Payload = payload, Owner = owner, Text = "" };
 
     /// <summary>Creates an error response. The text is truncated to <see cref="Limits.PeerRefusalTextBytesMax"/> bytes.</summary>
-    /// <exception cref="ArgumentOutOfRangeException">The code is below <see cref="RefusalCode.ServicesFrom"/>.</exception>
-    public static PeerReply Refuse(RefusalCode code, string text)
+    /// <exception cref="ArgumentOutOfRangeException">The code is below <see cref="PeerErrorCode.ServicesFrom"/>.</exception>
+    public static PeerReply Refuse(PeerErrorCode code, string text)
     {
-        ArgumentOutOfRangeException.ThrowIfLessThan(code.Value, RefusalCode.ServicesFrom, nameof(code));
+        ArgumentOutOfRangeException.ThrowIfLessThan(code.Value, PeerErrorCode.ServicesFrom, nameof(code));
         return RefuseForLink(code, text);
     }
 
-    internal static PeerReply RefuseForLink(RefusalCode code, string text) => new() { Refusal = code, Text = text };
+    internal static PeerReply RefuseForLink(PeerErrorCode code, string text) => new() { Refusal = code, Text = text };
 }

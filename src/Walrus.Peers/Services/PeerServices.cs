@@ -79,7 +79,7 @@ public interface IPeerRequestHandler
 {
     /// <summary>
     /// Handles a request. Code before the first await runs in the channel's order; the rest runs concurrently. An exception is returned as
-    /// <see cref="RefusalCode.HandlerFailed"/>. The payload is valid until the task completes, and the token is cancelled when the client
+    /// <see cref="PeerErrorCode.HandlerFailed"/>. The payload is valid until the task completes, and the token is cancelled when the client
     /// stops waiting.
     /// </summary>
     ValueTask<PeerReply> HandleAsync(PeerMessage request, CancellationToken cancellationToken);

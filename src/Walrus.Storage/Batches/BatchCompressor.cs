@@ -29,7 +29,7 @@ internal sealed class BatchCompressor(ICodec codec, int level) : IDisposable
     {
         batch = default;
         ReadOnlySpan<byte> entries = plain[BatchHeader.Bytes..];
-        PooledBytes.Grow(ref _compressed, BatchHeader.Bytes + CodecRoom.For(entries.Length));
+        PooledBytes.Grow(ref _compressed, BatchHeader.Bytes + CompressionBound.For(entries.Length));
         int bytes = codec.Compress(entries, _compressed.AsSpan(BatchHeader.Bytes), level);
         if (bytes == 0 || !CompressionPolicy.IsWorthIt(plain.Length, BatchHeader.Bytes + bytes))
         {

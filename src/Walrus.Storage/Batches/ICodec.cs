@@ -20,7 +20,7 @@ internal interface ICodec
     /// <summary>The codec id in the batch attributes.</summary>
     CompressionCode Code { get; }
 
-    /// <summary>Compresses; returns the bytes written, 0 when they do not fit (<see cref="CodecRoom.For"/> always suffices).</summary>
+    /// <summary>Compresses; returns the bytes written, 0 when they do not fit (<see cref="CompressionBound.For"/> always suffices).</summary>
     int Compress(ReadOnlySpan<byte> plain, Span<byte> into, int level);
 
     /// <summary>Returns the uncompressed size declared in the input, or null. The value is untrusted but never negative.</summary>
@@ -29,7 +29,7 @@ internal interface ICodec
     DecompressStatus Decompress(ReadOnlySpan<byte> compressed, Span<byte> into, out int written);
 }
 
-internal static class CodecRoom
+internal static class CompressionBound
 {
     /// <summary>Returns the worst-case compressed size for any codec. gzip at its lowest level can expand data by an eighth.</summary>
     public static int For(int plainBytes) => plainBytes + (plainBytes / 7) + 1024;

@@ -29,11 +29,11 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
     /// <summary>
     /// A new store's identity, from the system's randomness: it must differ between stores, and clients must not know the salt.
     /// </summary>
-    public static StoreIdentity DrawIdentity()
+    public static StoreIdentity CreateStoreIdentity()
     {
         Span<byte> drawn = stackalloc byte[20];
         RandomNumberGenerator.Fill(drawn);
-        return new StoreIdentity(new Guid(drawn[..16]), new FrameSalt(BitConverter.ToUInt32(drawn[16..])));
+        return new StoreIdentity(new Guid(drawn[..16]), new ChecksumSeed(BitConverter.ToUInt32(drawn[16..])));
     }
 
     public LogEngine Open()
@@ -124,7 +124,7 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
     private EngineParts Assemble(RecoveryOutcome outcome, IDisposable directoryLock)
     {
         TimeProvider time = options.Time;
-        var times = new TimeMarks(new StoreClock(time, outcome.Clock));
+        var times = new AppendTimeRecorder(new StoreClock(time, outcome.Clock));
         var ring = new JournalRing(files, _folders.Journal, options.JournalFileBytes, options.JournalFilesMax, [.. outcome.Scan.JournalFiles.Select(file => file.File)], outcome.Scan.NextNumber) { FillsFiles = options.Fsync.IsEach };
         var catalog = new StoreCatalog(options.JournalFileBytes, JournalWriter.ReserveBytes(ring.FilesEverMax, ring.FileBytes)) { Clock = times.Clock };
         JournalStage stage = OpenStage(ring);
@@ -135,7 +135,7 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
             WritesBehind = !options.Fsync.IsEach,
             UnpacedBytesMax = options.UnpacedBytesMax,
         };
-        var health = new EngineHealth(typeof(LogEngine), directoryLock as IHeldPlace);
+        var health = new EngineHealth(typeof(LogEngine), directoryLock as ILockedDirectory);
         var meter = new StorageMeter(_folders.Root);
         var log = new StorageLog(options.Logging.CreateLogger<LogEngine>());
         var flusher = new Flusher(writer, health, meter, time, events);

@@ -12,7 +12,7 @@ namespace Walrus.Storage;
 /// <summary>Owns an engine's components and their shutdown order.</summary>
 internal sealed class EngineParts : IDisposable
 {
-    private readonly HistoryWriter _history;
+    private readonly ArchiveWriter _history;
     private readonly JournalArchiver _archiver;
     private readonly StoreMaintenance _maintenance;
     private readonly BackgroundFlusher? _background;
@@ -22,10 +22,10 @@ internal sealed class EngineParts : IDisposable
     {
         bool compresses = options.PackCompression != PackCompression.None;
         var packer = new Packer(encoding, context.Catalog, context.Packs, context.Meter);
-        var keeper = new FileKeeper(files, context.Catalog, context.Packs, context.Flusher, context.Reads);
+        var keeper = new JournalFileRetainer(files, context.Catalog, context.Packs, context.Flusher, context.Reads);
         var merger = new PackMerger(encoding, context.Catalog, context.Packs, context.Committer);
         Context = context;
-        _history = new HistoryWriter(context, packer, keeper, options.Keeping, compresses);
+        _history = new ArchiveWriter(context, packer, keeper, options.Keeping, compresses);
         _maintenance = new StoreMaintenance(context, merger, files, new MaintenanceOptions(options.Merging, compresses, options.RetentionInterval, options.BackgroundBytesPerSecond));
         _archiver = new JournalArchiver(context, _history);
         _background = context.FlushesEach ? null : new BackgroundFlusher(context.Flusher, context.Writer, context.Committer, context.Workers, options.Fsync.Interval, context.Time);
@@ -57,7 +57,7 @@ internal sealed class EngineParts : IDisposable
 
         _archiver.Notice(isStarved: false);
         _maintenance.Start();
-        _placeWatch = DirectoryLock is IHeldPlace place ? PlaceWatch.Begin(place, Context.Health) : null;
+        _placeWatch = DirectoryLock is ILockedDirectory place ? DirectoryMonitor.Begin(place, Context.Health) : null;
     }
 
     /// <summary>Closes the files; the threads have stopped, or were never started. The directory stays locked.</summary>
@@ -113,7 +113,7 @@ internal sealed class EngineParts : IDisposable
         Context.Committer.Submit(barrier, mayRunHere: false);
         await barrier.Done.ContinueWith(static _ => { }, CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
         _archiver.Stop();
-        Context.Committer.RoomChanged(new EngineClosedException());
+        Context.Committer.SpaceChanged(new EngineClosedException());
         Context.Committer.Stop();
         _background?.Stop();
     }
@@ -156,7 +156,7 @@ internal sealed class EngineParts : IDisposable
         Context.Log.Failed(cause.Message);
         Context.Events.Watched?.Raise(new EngineEvent.Failed(cause));
         EndWaits(new EngineFailedException(cause));
-        Context.Committer.RoomChanged(noRoomBecause: null);
+        Context.Committer.SpaceChanged(noRoomBecause: null);
     }
 
     private void EndWaits(StorageException ended)

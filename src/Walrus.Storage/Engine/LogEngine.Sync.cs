@@ -67,7 +67,7 @@ public sealed partial class LogEngine
     {
         JournalBackendInUse backend = JournalBackends.Choose(options.Backend, options.Fsync, options.MayUseIoUring, OperatingSystem.IsLinux());
         OsFileSystem files = new(backend, UringSupport.TryCreate);
-        return new EngineOpener(options, options.Faults is { } faults ? new FailingFileSystem(files, faults) : files, EngineOpener.DrawIdentity);
+        return new EngineOpener(options, options.Faults is { } faults ? new FailingFileSystem(files, faults) : files, EngineOpener.CreateStoreIdentity);
     }
 
     private static void CheckTopic(TopicName name, int partitions)

@@ -65,10 +65,10 @@ public sealed partial record LogOptions
     public long BackgroundBytesPerSecond { get; init; } = Limits.BackgroundBytesPerSecondDefault;
 
     /// <summary>Thresholds for merging and hole punching. Tests lower them.</summary>
-    internal Packing.Merging.MergeBounds Merging { get; init; } = new();
+    internal Packing.Merging.MergeThresholds Merging { get; init; } = new();
 
     /// <summary>Thresholds for retaining journal files instead of rewriting them. Tests lower them.</summary>
-    internal Packing.HistoryBounds Keeping { get; init; } = new();
+    internal Packing.ArchiveThresholds Keeping { get; init; } = new();
 
     /// <summary>
     /// The bound on unflushed bytes where the engine cannot measure the disk, as on a simulated one. Tests set a small bound.

@@ -60,7 +60,7 @@ internal sealed class FailingFileSystem(IFileSystem inner, DiskFaults faults) : 
 
     /// <inheritdoc/>
     public IJournalFile OpenJournalFile(string path, long length) =>
-        new PositionedJournalFile(Open(path, FileOpening.Existing), length) { MayLackRoom = Volumes.CopiesOnWrite(path) };
+        new PositionedJournalFile(Open(path, FileOpening.Existing), length) { IsCopyOnWrite = Volumes.CopiesOnWrite(path) };
 
     /// <inheritdoc/>
     public IJournalFile? OpenStage(string path, long length) => null;

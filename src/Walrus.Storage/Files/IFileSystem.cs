@@ -88,7 +88,7 @@ internal static class Leftovers
 /// <summary>
 /// A directory that is held open, so that its removal can be noticed; <see cref="IFileSystem.Lock"/> returns one where that can happen.
 /// </summary>
-internal interface IHeldPlace
+internal interface ILockedDirectory
 {
     string Directory { get; }
 

@@ -8,7 +8,7 @@ namespace Walrus.Storage.Files;
 /// One engine per directory, by a lock that the kernel drops with its holder. The file itself stays: removing it would let a second
 /// process lock the new file while a third still waits on the old. It holds the last holder's process id as text.
 /// </summary>
-internal sealed class OsLockFile : IDisposable, IHeldPlace
+internal sealed class OsLockFile : IDisposable, ILockedDirectory
 {
     /// <summary>The process id is padded to a fixed size, so rewriting it needs no new block on a full disk.</summary>
     private const int RecordBytes = 16;

@@ -99,7 +99,7 @@ internal sealed class BatchBuilder(ArrayPool<byte> pool) : IDisposable
     /// Writes the batch and frame headers and returns the unpadded record, valid until the next method call. May be called repeatedly.
     /// </summary>
     /// <exception cref="InvalidOperationException">There is no entry.</exception>
-    public Span<byte> Finish(Offset baseOffset, Generation generation, PartitionId partition, JournalPosition flushedTo, FrameSalt salt)
+    public Span<byte> Finish(Offset baseOffset, Generation generation, PartitionId partition, JournalPosition flushedTo, ChecksumSeed salt)
     {
         ReadOnlySpan<byte> batch = Seal(baseOffset);
         RecordFrame.Write(_buffer.AsSpan(0, RecordFrame.Bytes), batch, RecordKind.Batch, partition, generation, flushedTo, salt);

@@ -50,7 +50,7 @@ internal sealed record Checkpoint(
             yield return new CheckpointItem.Cursor(partition.Id, cursor);
         }
 
-        foreach (StoredSpan span in partition.Times)
+        foreach (AppendTimeRange span in partition.Times)
         {
             yield return new CheckpointItem.Stored(partition.Id, span);
         }
@@ -77,5 +77,5 @@ internal sealed record CheckpointPartition(PartitionId Id, OffsetRange Offsets)
     public IEnumerable<CursorMovedBody> Cursors { get; init; } = [];
 
     /// <summary>Append times, in offset order.</summary>
-    public IEnumerable<StoredSpan> Times { get; init; } = [];
+    public IEnumerable<AppendTimeRange> Times { get; init; } = [];
 }

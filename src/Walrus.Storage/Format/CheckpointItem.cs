@@ -42,7 +42,7 @@ internal abstract record CheckpointItem(CheckpointItem.Tag Kind)
             Tag.TopicConfigured => new TopicConfigured(TopicConfiguredBody.Read(ref reader)),
             Tag.Value => new Value(ValueSetBody.Read(ref reader)),
             Tag.Clock => new Clock(StoreInstant.Read(ref reader)),
-            Tag.Stored => new Stored(new PartitionId(reader.UInt32()), StoredSpan.Read(ref reader)),
+            Tag.Stored => new Stored(new PartitionId(reader.UInt32()), AppendTimeRange.Read(ref reader)),
             _ => null,
         };
         if (item is null or Cursor { Owner.Value: 0 } or Segment { Owner.Value: 0 } or Stored { Owner.Value: 0 } or Value { Body.Value.IsEmpty: true })
@@ -138,9 +138,9 @@ internal abstract record CheckpointItem(CheckpointItem.Tag Kind)
     internal sealed record Clock(StoreInstant Body) : OfStore<StoreInstant>(Tag.Clock, Body);
 
     /// <summary>When entries of a partition were stored, in the order of offsets.</summary>
-    internal sealed record Stored(PartitionId Owner, StoredSpan Body) : OfPartition<StoredSpan>(Tag.Stored, Owner, Body)
+    internal sealed record Stored(PartitionId Owner, AppendTimeRange Body) : OfPartition<AppendTimeRange>(Tag.Stored, Owner, Body)
     {
-        public const int TotalBytes = TagBytes + sizeof(uint) + StoredSpan.FixedBytes;
+        public const int TotalBytes = TagBytes + sizeof(uint) + AppendTimeRange.FixedBytes;
     }
 
     /// <summary>A non-default retention policy. Follows its topic item.</summary>

@@ -10,7 +10,7 @@ internal static class CheckpointWriter
     public const int PartHeaderBytes = sizeof(uint) + sizeof(byte);
 
     /// <summary>Encodes a checkpoint as padded records that must be written directly after the journal file header.</summary>
-    public static IReadOnlyList<byte[]> Records(IReadOnlyList<CheckpointItem> items, Generation generation, JournalPosition flushedTo, FrameSalt salt)
+    public static IReadOnlyList<byte[]> Records(IReadOnlyList<CheckpointItem> items, Generation generation, JournalPosition flushedTo, ChecksumSeed salt)
     {
         List<byte[]> records = [];
         int position = JournalFileHeader.Bytes;

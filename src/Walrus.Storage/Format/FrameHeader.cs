@@ -42,13 +42,13 @@ internal enum RecordKind : byte
     /// <summary><see cref="ValueSetBody"/>.</summary>
     ValueSet = 13,
 
-    /// <summary><see cref="CutBody"/>.</summary>
+    /// <summary><see cref="TruncatedBody"/>.</summary>
     Cut = 14,
 
     /// <summary><see cref="CursorDeletedBody"/>.</summary>
     CursorDeleted = 15,
 
-    /// <summary><see cref="StoredBody"/>.</summary>
+    /// <summary><see cref="AppendTimeBody"/>.</summary>
     Stored = 16,
 }
 

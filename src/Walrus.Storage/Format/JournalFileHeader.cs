@@ -35,7 +35,7 @@ internal readonly record struct JournalFileHeader(
         }
 
         JournalFileHeader read = new(
-            new StoreIdentity(fields.Guid(), new FrameSalt(fields.UInt32())),
+            new StoreIdentity(fields.Guid(), new ChecksumSeed(fields.UInt32())),
             new Generation(fields.UInt64()),
             fields.Int64(),
             new Generation(fields.UInt64()),

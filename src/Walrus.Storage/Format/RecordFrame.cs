@@ -34,12 +34,12 @@ internal static class RecordFrame
 
     /// <summary>Writes the frame header at the start of a complete record. The caller writes the zero padding.</summary>
     public static void Write(
-        Span<byte> record, RecordKind kind, PartitionId partition, Generation generation, JournalPosition flushedTo, FrameSalt salt) =>
+        Span<byte> record, RecordKind kind, PartitionId partition, Generation generation, JournalPosition flushedTo, ChecksumSeed salt) =>
         Write(record[..Bytes], record[Bytes..], kind, partition, generation, flushedTo, salt);
 
     /// <summary>Writes the frame header for a body in a separate buffer.</summary>
     public static void Write(
-        Span<byte> frame, ReadOnlySpan<byte> body, RecordKind kind, PartitionId partition, Generation generation, JournalPosition flushedTo, FrameSalt salt)
+        Span<byte> frame, ReadOnlySpan<byte> body, RecordKind kind, PartitionId partition, Generation generation, JournalPosition flushedTo, ChecksumSeed salt)
     {
         int length = Bytes + body.Length;
         if (length < LengthMin(kind))
@@ -56,7 +56,7 @@ internal static class RecordFrame
     }
 
     /// <summary>Validates a complete record without throwing. A batch body also needs <see cref="BatchCheck.Verify"/>.</summary>
-    public static FrameCheck TryRead(ReadOnlySpan<byte> from, Generation expected, FrameSalt salt, int recordBytesMax, out FrameHeader header)
+    public static FrameCheck TryRead(ReadOnlySpan<byte> from, Generation expected, ChecksumSeed salt, int recordBytesMax, out FrameHeader header)
     {
         FrameCheck check = TryPeek(from, expected, salt, recordBytesMax, out FrameHeader peeked);
         if (check == FrameCheck.Good && peeked.Length > from.Length)
@@ -71,7 +71,7 @@ internal static class RecordFrame
     /// <summary>
     /// Like <see cref="TryRead"/>, but needs only the bytes that the frame CRC covers. Gives a batch's length before it is read.
     /// </summary>
-    public static FrameCheck TryPeek(ReadOnlySpan<byte> from, Generation expected, FrameSalt salt, int recordBytesMax, out FrameHeader header)
+    public static FrameCheck TryPeek(ReadOnlySpan<byte> from, Generation expected, ChecksumSeed salt, int recordBytesMax, out FrameHeader header)
     {
         header = default;
         if (from.Length < Bytes)
@@ -146,7 +146,7 @@ internal static class RecordFrame
 
     private static int CoveredBytes(int bodyBytes, RecordKind kind) => kind == RecordKind.Batch ? BatchHeader.PrefixBytes : bodyBytes;
 
-    private static uint Crc(ReadOnlySpan<byte> frame, ReadOnlySpan<byte> body, RecordKind kind, FrameSalt salt)
+    private static uint Crc(ReadOnlySpan<byte> frame, ReadOnlySpan<byte> body, RecordKind kind, ChecksumSeed salt)
     {
         uint crc = Crc32C.Append(salt.Value, frame[..CrcAt]);
         crc = Crc32C.Append(crc, frame[AfterCrcAt..Bytes]);

@@ -3,11 +3,11 @@ namespace Walrus.Storage.Format;
 /// <summary>
 /// The random per-store seed of frame checksums. Prevents another store's record, or a client payload, from passing as a valid record.
 /// </summary>
-internal readonly record struct FrameSalt(uint Value)
+internal readonly record struct ChecksumSeed(uint Value)
 {
     /// <summary>Mixes the byte position into the seed, so that a record is valid only at its original position.</summary>
-    public FrameSalt At(int position) => new(Value ^ (uint)position);
+    public ChecksumSeed At(int position) => new(Value ^ (uint)position);
 }
 
 /// <summary>The store id and checksum seed, written to every file so that files of different stores cannot be mixed.</summary>
-internal readonly record struct StoreIdentity(Guid Id, FrameSalt Salt);
+internal readonly record struct StoreIdentity(Guid Id, ChecksumSeed Salt);

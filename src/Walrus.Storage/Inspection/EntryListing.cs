@@ -12,7 +12,7 @@ internal sealed class EntryListing(IFileSystem files, StoreFolders folders, IRea
     /// <summary>Yields entries by topic (in the requested order, or by name), partition and offset.</summary>
     public IEnumerable<FoundEntries> Run(CancellationToken cancellation)
     {
-        StoreSurvey survey = StoreSurvey.Run(files, folders, deep: true, keepsTorn: true, cancellation);
+        StoreScanner survey = StoreScanner.Run(files, folders, deep: true, keepsTorn: true, cancellation);
         if (survey.Identity is not { } identity)
         {
             yield break;
@@ -39,7 +39,7 @@ internal sealed class EntryListing(IFileSystem files, StoreFolders folders, IRea
     private static IReadOnlyList<Entry> Entries(in FoundBatch batch, Take take, TopicName topic, BatchDecompressor decompressor)
     {
         using RecordBuffer room = new();
-        var at = new PackedPlace(take.Piece.Path, batch.Position, topic);
+        var at = new BatchLocation(take.Piece.Path, batch.Position, topic);
         return RecordBatches.ReadChecked(PackDecompression.Plain(decompressor, batch.Bytes.Span, batch.Header, room, at), take.From, batch.Next);
     }
 }

@@ -12,7 +12,7 @@ namespace Walrus.Storage.Inspection;
 internal readonly record struct FoundBatch(BatchHeader Header, ReadOnlyMemory<byte> Bytes, long Position, Offset Next);
 
 /// <summary>Reads the batches of partition fragments. Keeps the last file open until disposed.</summary>
-internal sealed class PieceReader(IFileSystem files, FrameSalt salt, BatchDecompressor decompressor, CancellationToken cancellation) : IDisposable
+internal sealed class PieceReader(IFileSystem files, ChecksumSeed salt, BatchDecompressor decompressor, CancellationToken cancellation) : IDisposable
 {
     private IFile? _file;
     private byte[] _record = [];
@@ -63,7 +63,7 @@ internal sealed class PieceReader(IFileSystem files, FrameSalt salt, BatchDecomp
 
     private IEnumerable<FoundBatch> WalkPack(IFile file, Piece piece)
     {
-        RecordSalt salts = piece.Ranges is null ? RecordSalt.OfPack(salt) : RecordSalt.OfJournal(salt);
+        FileChecksumSeed salts = piece.Ranges is null ? FileChecksumSeed.OfPack(salt) : FileChecksumSeed.OfJournal(salt);
         foreach ((long from, long to) in piece.Ranges ?? [(piece.Position, piece.End)])
         {
             using var window = new TolerantWindow(file, to, cancellation);

@@ -28,7 +28,7 @@ internal sealed class ReadOnlyFiles(IFileSystem inner) : IFileSystem
         : new ReadOnlyFile(inner.Open(path, FileOpening.ExistingReadOnly), _written.GetValueOrDefault(path) ?? (_written[path] = []));
 
     /// <summary>Opens a file, or records the error and returns null. A running engine may delete packs during inspection.</summary>
-    public IFile? TryOpen(string path, List<FoundDamage> damages)
+    public IFile? TryOpen(string path, List<FoundCorruption> damages)
     {
         try
         {
@@ -36,7 +36,7 @@ internal sealed class ReadOnlyFiles(IFileSystem inner) : IFileSystem
         }
         catch (FileAccessException gone)
         {
-            damages.Add(new FoundDamage(path, 0, gone.Message));
+            damages.Add(new FoundCorruption(path, 0, gone.Message));
             return null;
         }
     }

@@ -18,7 +18,7 @@ internal enum ScanStep
 }
 
 /// <summary>Scans one generation's records and resynchronizes at the next valid frame after corruption. Terminates on any input.</summary>
-internal sealed class RecordScan(ByteWindow window, long from, Generation generation, RecordSalt salt, EntryCheck? entries = null)
+internal sealed class RecordScan(ByteWindow window, long from, Generation generation, FileChecksumSeed salt, EntryCheck? entries = null)
 {
     private readonly RecordReader _reader = new(window, generation, salt, entries);
 
@@ -112,4 +112,4 @@ internal sealed class RecordScan(ByteWindow window, long from, Generation genera
 }
 
 /// <summary>A <see cref="StoreDamage"/> whose partition id is not yet resolved to a topic.</summary>
-internal sealed record FoundDamage(string Path, long Position, string Reason, PartitionId? Owner = null, Offset? Offset = null);
+internal sealed record FoundCorruption(string Path, long Position, string Reason, PartitionId? Owner = null, Offset? Offset = null);

@@ -8,7 +8,7 @@ namespace Walrus.Storage.Inspection;
 internal static class StagedEnd
 {
     /// <summary>Overlays the buffered records on the newest journal file, in memory.</summary>
-    public static void Lay(ReadOnlyFiles files, string stagePath, SurveyedJournal last, FrameSalt salt, CancellationToken cancellation)
+    public static void Lay(ReadOnlyFiles files, string stagePath, InspectedJournalFile last, ChecksumSeed salt, CancellationToken cancellation)
     {
         if (last.Generation is not { } generation
             || !files.List(Path.GetDirectoryName(stagePath)!).Contains(Path.GetFileName(stagePath), StringComparer.Ordinal)
@@ -19,7 +19,7 @@ internal static class StagedEnd
 
         using IFile file = files.Open(last.Path, FileOpening.ExistingReadOnly);
         using var window = new TolerantWindow(file, last.RecordsEnd, cancellation);
-        var reader = new RecordReader(window, generation, RecordSalt.OfJournal(salt));
+        var reader = new RecordReader(window, generation, FileChecksumSeed.OfJournal(salt));
         long position = HeaderBlock.Bytes;
         while (position < window.End)
         {

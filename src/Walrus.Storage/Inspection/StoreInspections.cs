@@ -19,7 +19,7 @@ public static class StoreInspections
     public static StoreInspection Inspect(InspectionOptions options, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(options);
-        StoreUse use = StoreUse.Take(new StoreFolders(Path.GetFullPath(options.Directory)).Lock);
+        SharedStoreLock use = SharedStoreLock.Take(new StoreFolders(Path.GetFullPath(options.Directory)).Lock);
         use.Dispose(); // Only a probe: do not keep an engine from opening the store meanwhile.
         return new StoreInspector(SystemFiles(), options).Run(use.IsInUse, use.HolderProcessId, cancellationToken);
     }
@@ -52,7 +52,7 @@ public static class StoreInspections
 
     private static IEnumerable<FoundEntries> Read(StoreFolders folders, IReadOnlyList<TopicName>? topics, CancellationToken cancellation)
     {
-        using StoreUse use = StoreUse.TakeUnused(folders.Lock);
+        using SharedStoreLock use = SharedStoreLock.TakeUnused(folders.Lock);
         foreach (FoundEntries found in new EntryListing(SystemFiles(), folders, topics).Run(cancellation))
         {
             yield return found;

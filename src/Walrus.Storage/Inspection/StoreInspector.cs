@@ -34,9 +34,9 @@ internal sealed class StoreInspector(IFileSystem files, InspectionOptions option
 
     private StoreInspection Look(CancellationToken cancellation)
     {
-        StoreSurvey survey = StoreSurvey.Run(files, _folders, options.Verify, keepsTorn: false, cancellation);
+        StoreScanner survey = StoreScanner.Run(files, _folders, options.Verify, keepsTorn: false, cancellation);
         OpeningInspection opening = TryOpen(survey, out StoreDamage? refusal);
-        var view = new SurveyView(survey, options.Topic);
+        var view = new InspectionBuilder(survey, options.Topic);
         List<StoreDamage> damages = [.. survey.Damages, .. view.MissingEntries(_folders.Root)];
         if (refusal is not null && !damages.Exists(damage => damage.Path == refusal.Path && (damage.Position == refusal.Position || damage.Topic is null)))
         {
@@ -59,13 +59,13 @@ internal sealed class StoreInspector(IFileSystem files, InspectionOptions option
     }
 
     /// <summary>Runs the engine's recovery as a dry run.</summary>
-    private OpeningInspection TryOpen(StoreSurvey survey, out StoreDamage? refusal)
+    private OpeningInspection TryOpen(StoreScanner survey, out StoreDamage? refusal)
     {
         refusal = null;
         var open = new LogOptions { Directory = _folders.Root, JournalFileBytes = FileBytes(survey) };
         try
         {
-            return new OpeningInspection(Opens: true, null, new EngineOpener(open, new ReadOnlyFiles(files), EngineOpener.DrawIdentity).Examine());
+            return new OpeningInspection(Opens: true, null, new EngineOpener(open, new ReadOnlyFiles(files), EngineOpener.CreateStoreIdentity).Examine());
         }
         catch (StoreCorruptException corrupt)
         {
@@ -80,7 +80,7 @@ internal sealed class StoreInspector(IFileSystem files, InspectionOptions option
     }
 
     /// <summary>The size of the store's own journal files: it decides how large a checkpoint may be.</summary>
-    private static long FileBytes(StoreSurvey survey)
+    private static long FileBytes(StoreScanner survey)
     {
         long largest = survey.Journals.Where(file => file.Check == HeaderCheck.Good).Select(file => file.Header.FileBytes).DefaultIfEmpty(0).Max();
         return Math.Clamp(largest, Limits.JournalFileBytesDefault, Limits.JournalFileBytesMax);

@@ -61,7 +61,7 @@ internal sealed class TolerantReplay
             case RecordKind.Trimmed when TrimmedBody.TryRead(body, out TrimmedBody trimmed):
                 Reach(frame.Partition, trimmed.Start);
                 break;
-            case RecordKind.Cut when CutBody.TryRead(body, out CutBody cut):
+            case RecordKind.Cut when TruncatedBody.TryRead(body, out TruncatedBody cut):
                 Reach(frame.Partition, cut.End);
                 Truncate(frame, cut.End);
                 break;
@@ -71,7 +71,7 @@ internal sealed class TolerantReplay
     }
 
     /// <summary>Adds a valid journal batch. Returns an error description or null.</summary>
-    public string? AddBatch(SurveyedJournal file, long position, in FrameHeader frame, in BatchHeader batch)
+    public string? AddBatch(InspectedJournalFile file, long position, in FrameHeader frame, in BatchHeader batch)
     {
         string? contradiction = null;
         if (Store.Find(frame.Partition) is { } partition && batch.BaseOffset < partition.End)

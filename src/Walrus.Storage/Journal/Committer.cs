@@ -41,7 +41,7 @@ internal sealed partial class Committer : IDisposable
         _writer = writer;
         _flusher = flusher;
         _health = health;
-        Budget = new StagingBudget(() => writer.QueueBytesMax, () => IsRingShort);
+        Budget = new StagingBudget(() => writer.QueueBytesMax, () => IsJournalNearlyFull);
         _worker = workers.Create("walrus-commit", Round);
     }
 
@@ -52,13 +52,13 @@ internal sealed partial class Committer : IDisposable
     public Action<bool>? AfterGroup { get; set; }
 
     /// <summary>True if no journal file can be allocated, so writes that need one are rejected.</summary>
-    public bool IsOutOfRoom => _noRoomBecause is not null;
+    public bool IsOutOfSpace => _noRoomBecause is not null;
 
     /// <summary>True while work is blocked on journal space.</summary>
     public bool IsStarved => _isStarved;
 
     /// <summary>True if appends should wait for the next journal file. False if they would fail anyway.</summary>
-    public bool IsRingShort => _writer.IsRingShort(Budget.Bytes) && !IsOutOfRoom && MayWrite;
+    public bool IsJournalNearlyFull => _writer.IsJournalNearlyFull(Budget.Bytes) && !IsOutOfSpace && MayWrite;
 
     /// <summary>The sequence number of the flush that callers are waiting for, or null.</summary>
     public int? AwaitedFlush => (_isFlushQueued || _isFlushTaken) && !_isStarved ? _flushes : null;
@@ -155,7 +155,7 @@ internal sealed partial class Committer : IDisposable
     }
 
     /// <summary>Signals that a journal file is ready (null), or passes the error with which blocked work must fail.</summary>
-    public void RoomChanged(StorageException? noRoomBecause)
+    public void SpaceChanged(StorageException? noRoomBecause)
     {
         _noRoomBecause = noRoomBecause;
         _worker.Wake();

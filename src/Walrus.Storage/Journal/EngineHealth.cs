@@ -5,7 +5,7 @@ namespace Walrus.Storage.Journal;
 /// <summary>
 /// Tracks whether the engine is open, failed or closed. The first failure is permanent, because the disk contents are then unknown.
 /// </summary>
-internal sealed class EngineHealth(Type engine, IHeldPlace? place)
+internal sealed class EngineHealth(Type engine, ILockedDirectory? place)
 {
     private readonly TaskCompletionSource<StorageException> _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private StorageException? _failure;

@@ -9,7 +9,7 @@ namespace Walrus.Storage.Journal;
 /// </summary>
 internal sealed class Flusher(JournalWriter writer, EngineHealth health, StorageMeter meter, TimeProvider time, EngineEvents events)
 {
-    private readonly FlushTurns _turns = new();
+    private readonly FlushCoalescer _turns = new();
     private readonly Lock _touchedGate = new();
     private List<FlushedLog> _touched = [];
     private List<FlushedLog> _publishing = [];
@@ -88,7 +88,7 @@ internal sealed class Flusher(JournalWriter writer, EngineHealth health, Storage
     /// <summary>Flushes while holding the committer role. Large flushes update the disk throughput estimate.</summary>
     public void FlushGroup()
     {
-        BehindWriter? paced = VolatileBytes >= Limits.JournalBehindBytesMin ? writer.Current.WritesBehind : null;
+        WritebackPacer? paced = VolatileBytes >= Limits.JournalBehindBytesMin ? writer.Current.WritesBehind : null;
         long since = time.GetTimestamp();
         Flush();
         paced?.CountWait(time.GetElapsedTime(since));

@@ -8,10 +8,10 @@ namespace Walrus.Storage.Journal;
 /// Bytes below <see cref="Written"/> are in the file. Bytes from there to <see cref="End"/> are in the write buffer
 /// (<see cref="JournalStage"/>).
 /// </remarks>
-internal sealed class JournalFile(IJournalFile file, Generation generation, int end, JournalStage? stage = null, PatientWrites? writes = null)
+internal sealed class JournalFile(IJournalFile file, Generation generation, int end, JournalStage? stage = null, DiskFullRetryWriter? writes = null)
 {
     private readonly Lock _drainGate = new();
-    private readonly PatientWrites _writes = writes ?? new PatientWrites();
+    private readonly DiskFullRetryWriter _writes = writes ?? new DiskFullRetryWriter();
     private int _written = end;
     private int _end = end;
     private bool _isClosed;
@@ -31,7 +31,7 @@ internal sealed class JournalFile(IJournalFile file, Generation generation, int 
     public JournalPosition EndPosition => new(Generation, End);
 
     /// <summary>Paces writeback. If null, the kernel decides when to write.</summary>
-    public BehindWriter? WritesBehind { get; init; }
+    public WritebackPacer? WritesBehind { get; init; }
 
     /// <summary>True if the file contains truncated entries.</summary>
     public bool WasCut

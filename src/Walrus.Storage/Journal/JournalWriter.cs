@@ -16,8 +16,8 @@ namespace Walrus.Storage.Journal;
 internal sealed class JournalWriter(
     StoreIdentity identity, JournalRing ring, JournalStage stage, Func<IEnumerable<CheckpointItem>> checkpoint, TimeProvider time, EngineEvents events)
 {
-    private readonly BehindWriter _behind = new(time);
-    private readonly OpenBatchNote _note = new(stage);
+    private readonly WritebackPacer _behind = new(time);
+    private readonly OpenBatchBuffer _note = new(stage);
     private readonly int _reserveBytes = ReserveBytes(ring.FilesEverMax, ring.FileBytes);
     private readonly int _freeingReserveBytes = FreeingReserveBytes(ring.FileBytes);
     private int _next;
@@ -42,7 +42,7 @@ internal sealed class JournalWriter(
     /// <summary>
     /// The oldest generation that recovery may replay after power loss. Retained files from this generation on must not be modified.
     /// </summary>
-    public Generation OldestWalked => Volatile.Read(ref _walk) is var walk && FlushedTo.Generation >= walk.Began ? walk.Oldest : walk.OldestBefore;
+    public Generation OldestReplayable => Volatile.Read(ref _walk) is var walk && FlushedTo.Generation >= walk.Began ? walk.Oldest : walk.OldestBefore;
 
     /// <summary>The store's format level. Changed by <see cref="TryRaise"/>.</summary>
     public FormatLevel Level
@@ -52,7 +52,7 @@ internal sealed class JournalWriter(
     }
 
     /// <summary>The checksum seed for the next record.</summary>
-    public FrameSalt SaltHere => identity.Salt.At(_next);
+    public ChecksumSeed NextChecksumSeed => identity.Salt.At(_next);
 
     /// <summary>True when the next journal file should be prepared.</summary>
     public bool IsNextWanted => Current.End > NextWantedFrom;
@@ -79,16 +79,16 @@ internal sealed class JournalWriter(
     /// <summary>The append queue size at which backpressure starts. Adapts to disk throughput to limit flush latency.</summary>
     public long QueueBytesMax => Current.WritesBehind?.QueueBytes ?? Limits.StagedBytesMax;
 
-    /// <inheritdoc cref="BehindWriter.IsDiskLate"/>
+    /// <inheritdoc cref="WritebackPacer.IsDiskLate"/>
     public bool IsDiskLate => _behind.IsDiskLate;
 
     /// <summary>Crash protection for open batches. Null if the write buffer or format level does not support them.</summary>
-    public OpenBatchNote? Note => stage.IsKept && Level >= StoreLevels.OpenBatches ? _note : null;
+    public OpenBatchBuffer? Note => stage.IsKept && Level >= StoreLevels.OpenBatches ? _note : null;
 
     /// <summary>The files with unflushed data.</summary>
     public DirtyFiles Dirty { get; } = new();
 
-    public PatientWrites Writes { get; } = new();
+    public DiskFullRetryWriter Writes { get; } = new();
 
     public StoreIdentity Store => identity;
 
@@ -117,7 +117,7 @@ internal sealed class JournalWriter(
     /// <summary>
     /// True when no next file is ready, and <paramref name="queuedBytes"/> more would reach the current one's headroom. Any thread.
     /// </summary>
-    public bool IsRingShort(long queuedBytes) =>
+    public bool IsJournalNearlyFull(long queuedBytes) =>
         !ring.IsNextReady && Current.End + queuedBytes + _reserveBytes > ring.FileBytes - (ring.FileBytes / Limits.JournalHeadroomShareOfFile);
 
     /// <summary>Appends a record into reserved space and returns its position. Call <see cref="WriteOut"/> before publishing it.</summary>
@@ -134,7 +134,7 @@ internal sealed class JournalWriter(
             return at;
         }
 
-        MakeStageRoom(bytes);
+        EnsureStageSpace(bytes);
         int padded = RecordFrame.PaddedBytes(bytes);
         Span<byte> record = stage.Place(at, padded);
         frame.CopyTo(record);
@@ -146,7 +146,7 @@ internal sealed class JournalWriter(
     }
 
     /// <summary>Waits for writeback if the disk is lagging, and drains the write buffer if the record would not fit.</summary>
-    public void MakeStageRoom(int recordBytes)
+    public void EnsureStageSpace(int recordBytes)
     {
         Current.WritesBehind?.AwaitWindow(_next);
 
@@ -202,7 +202,7 @@ internal sealed class JournalWriter(
         byte[] buffer = ArrayPool<byte>.Shared.Rent(bytes);
         Span<byte> record = buffer.AsSpan(0, bytes);
         body.Write(record[RecordFrame.Bytes..]);
-        RecordFrame.Write(record, kind, partition, Current.Generation, FlushedTo, SaltHere);
+        RecordFrame.Write(record, kind, partition, Current.Generation, FlushedTo, NextChecksumSeed);
         _ = Append(record);
         ArrayPool<byte>.Shared.Return(buffer);
     }
@@ -216,7 +216,7 @@ internal sealed class JournalWriter(
         }
 
         Span<byte> record = stackalloc byte[RecordFrame.Bytes];
-        RecordFrame.Write(record, kind, default, Current.Generation, FlushedTo, SaltHere);
+        RecordFrame.Write(record, kind, default, Current.Generation, FlushedTo, NextChecksumSeed);
         _ = Append(record);
     }
 

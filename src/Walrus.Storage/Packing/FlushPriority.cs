@@ -15,7 +15,7 @@ internal sealed class FlushPriority(Func<int?> awaitedFlush, Func<TimeSpan, bool
         new(() => context.FlushesEach ? null : context.Committer.AwaitedFlush, worker.Pause, context.Time);
 
     /// <summary>Waits for the pending flush, for at most <see cref="Limits.FlushPriorityMax"/>.</summary>
-    public void GiveWay()
+    public void YieldToFlush()
     {
         if (awaitedFlush() is not { } flush || (_resumedAt is { } since && time.GetElapsedTime(since) < Limits.FlushPriorityBreak))
         {

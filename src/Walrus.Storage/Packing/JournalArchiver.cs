@@ -10,7 +10,7 @@ namespace Walrus.Storage.Packing;
 internal sealed class JournalArchiver : IDisposable
 {
     private readonly EngineContext _context;
-    private readonly HistoryWriter _history;
+    private readonly ArchiveWriter _history;
     private readonly EngineWorker _worker;
     private readonly FlushPriority _flushes;
     private readonly ITimer _retry;
@@ -20,7 +20,7 @@ internal sealed class JournalArchiver : IDisposable
     private bool _keptLast;
     private long _packedAt;
 
-    public JournalArchiver(EngineContext context, HistoryWriter history)
+    public JournalArchiver(EngineContext context, ArchiveWriter history)
     {
         _context = context;
         _history = history;
@@ -96,7 +96,7 @@ internal sealed class JournalArchiver : IDisposable
             }
 
             _context.Events.Watched?.Raise(new EngineEvent.RoomLacking(fault));
-            _context.Committer.RoomChanged(noRoomBecause: fault);
+            _context.Committer.SpaceChanged(noRoomBecause: fault);
             _isPaused = true;
             _ = _retry.Change(Limits.RoomRetryDelay, Timeout.InfiniteTimeSpan);
         }
@@ -107,7 +107,7 @@ internal sealed class JournalArchiver : IDisposable
         catch (Exception fault)
         {
             _context.Health.Fail(fault as StorageException ?? new InternalFaultException(fault));
-            _context.Committer.RoomChanged(noRoomBecause: null);
+            _context.Committer.SpaceChanged(noRoomBecause: null);
             return false;
         }
 
@@ -138,9 +138,9 @@ internal sealed class JournalArchiver : IDisposable
                 throw noRoom;
             }
 
-            if (_context.Committer.IsOutOfRoom)
+            if (_context.Committer.IsOutOfSpace)
             {
-                _context.Committer.RoomChanged(noRoomBecause: null);
+                _context.Committer.SpaceChanged(noRoomBecause: null);
             }
 
             if (_context.Reserve.Refusal is null)
@@ -179,7 +179,7 @@ internal sealed class JournalArchiver : IDisposable
         {
             if (IsNextDue && !Ring.IsNextReady && Ring.TryPrepare())
             {
-                _context.Committer.RoomChanged(noRoomBecause: null);
+                _context.Committer.SpaceChanged(noRoomBecause: null);
             }
 
             return null;
@@ -193,12 +193,12 @@ internal sealed class JournalArchiver : IDisposable
     /// <summary>Runs between pack writes, so that appends need not wait for the whole pack to get a new journal file.</summary>
     private void BetweenPieces()
     {
-        if (_context.Committer.IsRingShort || _context.Committer.IsStarved)
+        if (_context.Committer.IsJournalNearlyFull || _context.Committer.IsStarved)
         {
             _ = PrepareNext(); // Any error is handled by the retry after this pack.
         }
 
-        _flushes.GiveWay();
+        _flushes.YieldToFlush();
         Rest();
     }
 

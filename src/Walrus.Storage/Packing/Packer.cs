@@ -60,7 +60,7 @@ internal sealed class Packer(PackEncoding encoding, StoreCatalog catalog, PackSe
                 if (slot.IsCut && BatchCheck.VerifyHeader(batch, out BatchHeader header) == BatchFault.None)
                 {
                     // Drop the truncated entries, whose offsets the next batch reuses.
-                    batch = encoding.Before(batch, header, slot.Next, new PackedPlace(source.File.Path, slot.Position, log.Topic));
+                    batch = encoding.Before(batch, header, slot.Next, new BatchLocation(source.File.Path, slot.Position, log.Topic));
                 }
 
                 feed.Add(batch);

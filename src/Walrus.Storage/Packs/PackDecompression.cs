@@ -29,7 +29,7 @@ internal static class PackDecompression
     /// Decompresses batches from offset <paramref name="from"/>, up to <paramref name="bytesMax"/> of output but at least one batch.
     /// </summary>
     /// <exception cref="StoreCorruptException">The first batch cannot be decompressed.</exception>
-    public static PlainRecords Decompress(BatchDecompressor decompressor, in PackBatches read, in PackedPlace at, Offset from, int bytesMax)
+    public static PlainRecords Decompress(BatchDecompressor decompressor, in PackBatches read, in BatchLocation at, Offset from, int bytesMax)
     {
         using RecordBuffer records = new();
         int stored = 0;
@@ -66,7 +66,7 @@ internal static class PackDecompression
     /// <summary>
     /// Returns the uncompressed batch, using the empty buffer <paramref name="room"/> if necessary. Throws if the data is corrupt.
     /// </summary>
-    public static ReadOnlySpan<byte> Plain(BatchDecompressor decompressor, ReadOnlySpan<byte> batch, BatchHeader header, RecordBuffer room, PackedPlace at)
+    public static ReadOnlySpan<byte> Plain(BatchDecompressor decompressor, ReadOnlySpan<byte> batch, BatchHeader header, RecordBuffer room, BatchLocation at)
     {
         if (!header.IsCompressed)
         {
@@ -92,12 +92,12 @@ internal static class PackDecompression
         return DecompressFault.None;
     }
 
-    private static StoreCorruptException Fault(DecompressFault fault, in PackedPlace at, in BatchHeader header) => new(
+    private static StoreCorruptException Fault(DecompressFault fault, in BatchLocation at, in BatchHeader header) => new(
         at.Path, at.Position, $"a compressed batch (code {(int)header.Compression}) cannot be decompressed ({fault})", at.Topic, header.BaseOffset);
 }
 
 /// <summary>The location and topic of a batch, for error messages.</summary>
-internal readonly record struct PackedPlace(string Path, long Position, TopicName Topic);
+internal readonly record struct BatchLocation(string Path, long Position, TopicName Topic);
 
 /// <summary>
 /// Decompressed records in a pooled buffer that the receiver must return. <paramref name="StoredBytes"/> is the input size consumed.

@@ -23,7 +23,7 @@ internal sealed class PackEncoding(Codecs codecs, CodecChoice choice, Func<PackP
 
     /// <summary>Returns an uncompressed batch with the entries below <paramref name="end"/>. At least one must exist.</summary>
     /// <exception cref="StoreCorruptException">Its entries cannot be read.</exception>
-    public byte[] Before(ReadOnlySpan<byte> batch, in BatchHeader header, Offset end, in PackedPlace at)
+    public byte[] Before(ReadOnlySpan<byte> batch, in BatchHeader header, Offset end, in BatchLocation at)
     {
         using RecordBuffer records = new();
         return BatchSlicer.TrySlice(PackDecompression.Plain(_decompressor, batch, header, records, at), header.BaseOffset, end)

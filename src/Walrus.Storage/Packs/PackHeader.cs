@@ -31,7 +31,7 @@ internal readonly record struct PackHeader(StoreIdentity Store, PackId Id, Gener
         }
 
         PackHeader read = new(
-            new StoreIdentity(fields.Guid(), new FrameSalt(fields.UInt32())),
+            new StoreIdentity(fields.Guid(), new ChecksumSeed(fields.UInt32())),
             new PackId(fields.UInt64()),
             new Generation(fields.UInt64()))
         {
@@ -43,7 +43,7 @@ internal readonly record struct PackHeader(StoreIdentity Store, PackId Id, Gener
     }
 
     /// <summary>Returns the checksum seed for a frame. In a retained journal file, the seed depends on the position.</summary>
-    public FrameSalt SaltAt(long position) => KeptFile is null ? Store.Salt : Store.Salt.At((int)position);
+    public ChecksumSeed SaltAt(long position) => KeptFile is null ? Store.Salt : Store.Salt.At((int)position);
 
     /// <summary>Writes the block to the first <see cref="Bytes"/> of <paramref name="into"/>.</summary>
     public void Write(Span<byte> into)

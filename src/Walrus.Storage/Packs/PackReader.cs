@@ -7,20 +7,20 @@ namespace Walrus.Storage.Packs;
 /// Reads a pack: an immutable file with one run of batches per partition. Thread-safe. Verifies the header, footer and trailer at open, and
 /// other data on read. Corruption throws <see cref="StoreCorruptException"/>.
 /// </summary>
-/// <remarks>For an index-only pack, batch positions refer to the retained journal file (<see cref="KeptFileReader"/>).</remarks>
+/// <remarks>For an index-only pack, batch positions refer to the retained journal file (<see cref="RetainedFileReader"/>).</remarks>
 internal sealed class PackReader : IDisposable
 {
     private readonly IReadOnlyFile _file;
     private readonly PackHeader _header;
     private readonly PackRun[] _runs;
-    private readonly KeptFileReader? _kept;
+    private readonly RetainedFileReader? _kept;
 
     private PackReader(IReadOnlyFile file, IReadOnlyFile? kept, in PackHeader header, PackRun[] runs)
     {
         _file = file;
         _header = header;
         _runs = runs;
-        _kept = kept is null ? null : new KeptFileReader(file, kept, runs.Length);
+        _kept = kept is null ? null : new RetainedFileReader(file, kept, runs.Length);
     }
 
     public string Path => _file.Path;
@@ -62,7 +62,7 @@ internal sealed class PackReader : IDisposable
         {
             if (kept is not null)
             {
-                KeptFileReader.CheckHeader(kept, header);
+                RetainedFileReader.CheckHeader(kept, header);
             }
 
             return new PackReader(file, kept, header, ReadFooter(file, expectedBytes, expectedFooterCrc, kept?.Length));

@@ -62,7 +62,7 @@ internal struct PackRunWalk(string path, PackHeader pack, PackRun run, long star
     }
 
     /// <summary>Skips interleaved records.</summary>
-    public void GoOnAt(long position) => _position = position;
+    public void SkipToPosition(long position) => _position = position;
 
     private readonly FrameHeader Peek(ReadOnlySpan<byte> from)
     {

@@ -50,7 +50,7 @@ internal sealed class JournalReplay(IReadOnlyList<ChainLink> chain, StoreIdentit
         var file = new JournalFile(scanned.File, generation, end);
         _files.Add(file);
         using var window = new JournalWindow(scanned.File, end);
-        var reader = new RecordReader(window, generation, RecordSalt.OfJournal(identity.Salt));
+        var reader = new RecordReader(window, generation, FileChecksumSeed.OfJournal(identity.Salt));
         int position = JournalFileHeader.Bytes;
         while (position < end)
         {

@@ -7,7 +7,7 @@ namespace Walrus.Storage.Recovery;
 /// Locates and validates one generation's records without throwing on corrupt data. Also validates batch entries if
 /// <paramref name="entries"/> is given.
 /// </summary>
-internal sealed class RecordReader(ByteWindow window, Generation generation, RecordSalt salt, EntryCheck? entries = null)
+internal sealed class RecordReader(ByteWindow window, Generation generation, FileChecksumSeed salt, EntryCheck? entries = null)
 {
     /// <summary>Reads the record at <paramref name="position"/>. Valid until the next read.</summary>
     public FoundRecord At(long position)

@@ -33,7 +33,7 @@ internal sealed class RecoveredPartition(PartitionId id, TopicName topic, int nu
     public List<JournalRun> Runs { get; } = [];
 
     /// <summary>The recorded append times.</summary>
-    public StoredTimes Times { get; set; } = StoredTimes.None;
+    public AppendTimeIndex Times { get; set; } = AppendTimeIndex.None;
 
     /// <summary>The generation that last updated <see cref="Times"/>.</summary>
     public Generation TimedIn { get; set; }
@@ -93,7 +93,7 @@ internal sealed class RecoveredPartition(PartitionId id, TopicName topic, int nu
         return null;
     }
 
-    public string? Apply(in CutBody cut)
+    public string? Apply(in TruncatedBody cut)
     {
         Offset lowest = Offset.Max(Start, SealedEnds.Count > 0 ? SealedEnds[^1] : FirstBase);
         if (cut.End < lowest || cut.End > End)
@@ -133,21 +133,21 @@ internal sealed class RecoveredPartition(PartitionId id, TopicName topic, int nu
         return null;
     }
 
-    public string? Apply(in StoredBody stored, Generation generation)
+    public string? Apply(in AppendTimeBody stored, Generation generation)
     {
         Times = Times.With(stored.From, stored.Time);
         TimedIn = generation;
         return null;
     }
 
-    public string? Apply(in StoredSpan span)
+    public string? Apply(in AppendTimeRange span)
     {
         if (Times.Spans is [.., var before] && before.From >= span.From)
         {
             return $"the checkpoint's append times for partition {Id.Value} are out of order";
         }
 
-        Times = StoredTimes.Of([.. Times.Spans, span]);
+        Times = AppendTimeIndex.Of([.. Times.Spans, span]);
         return null;
     }
 

@@ -26,18 +26,18 @@ internal sealed class StagedTail(byte[] bytes)
     /// Finds the valid buffered record, or open batch, for a journal position and generation. The record must fit before
     /// <paramref name="end"/>. The result includes padding and refers to this object's memory.
     /// </summary>
-    public bool TryTake(int position, int end, Generation generation, FrameSalt salt, out FoundRecord record)
+    public bool TryTake(int position, int end, Generation generation, ChecksumSeed salt, out FoundRecord record)
     {
         ReadOnlySpan<byte> place = bytes.AsSpan(position & (Limits.JournalStageBytes - 1), Limits.JournalStagedRecordBytesMax);
         record = Check(place, generation, salt.At(position));
         if (!record.IsGood)
         {
-            record = Check(OpenBatchNote.Recover(place, generation, salt.At(position)), generation, salt.At(position));
+            record = Check(OpenBatchBuffer.Recover(place, generation, salt.At(position)), generation, salt.At(position));
         }
 
         return record.IsGood && record.Frame.PaddedBytes <= Math.Min(place.Length, end - position);
     }
 
-    private static FoundRecord Check(ReadOnlySpan<byte> place, Generation generation, FrameSalt salt) =>
+    private static FoundRecord Check(ReadOnlySpan<byte> place, Generation generation, ChecksumSeed salt) =>
         new(place, RecordFrame.TryPeek(place, generation, salt, RecordFrame.RecordBytesMax, out FrameHeader frame), frame);
 }

@@ -15,7 +15,7 @@ internal sealed class StoreRecovery(IFileSystem files, StoreFolders folders, Fun
     /// <exception cref="NotAStoreException">The files are of another store or format.</exception>
     public RecoveryOutcome Run()
     {
-        var scan = new StoreScan(files, folders);
+        var scan = new DirectoryScan(files, folders);
         try
         {
             scan.Look();
@@ -28,7 +28,7 @@ internal sealed class StoreRecovery(IFileSystem files, StoreFolders folders, Fun
         }
     }
 
-    private RecoveryOutcome Recover(StoreScan scan)
+    private RecoveryOutcome Recover(DirectoryScan scan)
     {
         IReadOnlyList<ChainLink> chain = JournalChain.Link(folders.Root, scan.JournalFiles);
         if (chain.Count == 0)
@@ -48,7 +48,7 @@ internal sealed class StoreRecovery(IFileSystem files, StoreFolders folders, Fun
     }
 
     /// <summary>Starts a new store after checking that no data exists. Zeroed headers alone could also be corruption.</summary>
-    private RecoveryOutcome BeginEmpty(StoreScan scan)
+    private RecoveryOutcome BeginEmpty(DirectoryScan scan)
     {
         foreach (ScannedFile file in scan.JournalFiles)
         {
@@ -71,7 +71,7 @@ internal sealed class StoreRecovery(IFileSystem files, StoreFolders folders, Fun
     /// Returns an unused generation of at least <paramref name="next"/>. A generation whose header was lost may have left records that
     /// would look valid if its number were reused.
     /// </summary>
-    internal static Generation CheckSuspects(IReadOnlyList<ScannedFile> files, Generation next, FrameSalt salt)
+    internal static Generation CheckSuspects(IReadOnlyList<ScannedFile> files, Generation next, ChecksumSeed salt)
     {
         // Use the highest generation found. Interrupted opens may have overwritten earlier ones.
         ScannedFile[] suspects = [.. files.Where(file => file.Check != HeaderCheck.Good)];
@@ -95,7 +95,7 @@ internal sealed class StoreRecovery(IFileSystem files, StoreFolders folders, Fun
     /// Excludes retained journal files from recycling, because they hold data or punched holes. Returns the paths of those whose pack was
     /// deleted.
     /// </summary>
-    private string[] SetKeptApart(StoreScan scan, ref ReplayResult replay, PackId[] unpublished)
+    private string[] SetKeptApart(DirectoryScan scan, ref ReplayResult replay, PackId[] unpublished)
     {
         var kept = new KeptFiles(files, folders, scan.JournalFiles);
         ScannedFile[] history = [.. replay.Store.Packs.Select(pack => kept.Find(pack.Pack, pack.Generation)).OfType<ScannedFile>()];
@@ -110,7 +110,7 @@ internal sealed class StoreRecovery(IFileSystem files, StoreFolders folders, Fun
         return [.. givenUp.Select(file => file.File.Path)];
     }
 
-    private void CheckPublished(StoreScan scan, RecoveredStore store)
+    private void CheckPublished(DirectoryScan scan, RecoveredStore store)
     {
         foreach (PackPublishedBody pack in store.Packs)
         {
@@ -125,7 +125,7 @@ internal sealed class StoreRecovery(IFileSystem files, StoreFolders folders, Fun
 /// <summary>
 /// The result of recovery. <paramref name="Replay"/> is null for a new store. <paramref name="Next"/> is the generation to start.
 /// </summary>
-internal sealed record RecoveryOutcome(StoreIdentity Identity, ReplayResult? Replay, Generation Next, StoreScan Scan)
+internal sealed record RecoveryOutcome(StoreIdentity Identity, ReplayResult? Replay, Generation Next, DirectoryScan Scan)
 {
     /// <summary>Unreferenced packs, to delete after recovery succeeds.</summary>
     public IReadOnlyList<PackId> Unpublished { get; init; } = [];

@@ -17,7 +17,7 @@ internal sealed class StoreRestore(RecoveredStore store, StoreFolders folders, E
         context.Catalog.RestoreCounters(store.NextPartition, store.NextPack);
         foreach ((ValueName name, ReadOnlyMemory<byte> value) in store.Values)
         {
-            context.Catalog.TakeCheckpointRoom(CheckpointSize.OfValue(name, value.Length));
+            context.Catalog.ReserveCheckpointSpace(CheckpointSize.OfValue(name, value.Length));
             context.Catalog.Values.Set(name, value);
         }
 
@@ -30,7 +30,7 @@ internal sealed class StoreRestore(RecoveredStore store, StoreFolders folders, E
             context.Catalog.Add(Restore(created, packed));
         }
 
-        context.Catalog.CheckCheckpointRoom();
+        context.Catalog.CheckCheckpointSize();
     }
 
     private PackReader OpenPack(PackPublishedBody pack)
@@ -38,13 +38,13 @@ internal sealed class StoreRestore(RecoveredStore store, StoreFolders folders, E
         PackReader reader = context.Packs.Open(pack);
         context.Packs.Add(reader);
         context.Catalog.Add(pack);
-        context.Catalog.TakeCheckpointRoom(CheckpointSize.OfPack);
+        context.Catalog.ReserveCheckpointSpace(CheckpointSize.OfPack);
         return reader;
     }
 
     private Topic Restore(in TopicCreatedBody created, ILookup<PartitionId, PackedRun> packed)
     {
-        context.Catalog.TakeCheckpointRoom(CheckpointSize.OfTopic(created.Name, created.Partitions));
+        context.Catalog.ReserveCheckpointSpace(CheckpointSize.OfTopic(created.Name, created.Partitions));
         var partitions = new PartitionLog[created.Partitions];
         for (int number = 0; number < partitions.Length; number++)
         {
@@ -58,14 +58,14 @@ internal sealed class StoreRestore(RecoveredStore store, StoreFolders folders, E
             var chain = new SegmentChain(recovered.FirstSegment, recovered.FirstBase);
             foreach (Offset end in recovered.SealedEnds)
             {
-                context.Catalog.TakeCheckpointRoom(CheckpointSize.OfSegment);
+                context.Catalog.ReserveCheckpointSpace(CheckpointSize.OfSegment);
                 chain.Seal(end);
             }
 
             partitions[number] = new PartitionLog(created.Name, number, index, chain, context);
             foreach ((CursorName name, Offset position) in recovered.Cursors)
             {
-                context.Catalog.TakeCheckpointRoom(CheckpointSize.OfCursor(name));
+                context.Catalog.ReserveCheckpointSpace(CheckpointSize.OfCursor(name));
                 partitions[number].RestoreCursor(name, position);
             }
         }

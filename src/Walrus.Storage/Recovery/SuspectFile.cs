@@ -8,14 +8,14 @@ internal static class SuspectFile
     private const int BegunBytes = 512;
 
     /// <summary>True if a record proves that <paramref name="generation"/>, and therefore its header, was flushed.</summary>
-    public static bool WasDurable(in ScannedFile suspect, Generation generation, FrameSalt salt)
+    public static bool WasDurable(in ScannedFile suspect, Generation generation, ChecksumSeed salt)
     {
         using var window = new JournalWindow(suspect.File, (int)suspect.File.Length);
         return TailEvidence.Search(window, JournalFileHeader.Bytes, generation, salt).FlushedTo.Generation >= generation;
     }
 
     /// <summary>The newest generation from <paramref name="first"/> on that has left records in the file; default when none has.</summary>
-    public static Generation FindNewest(in ScannedFile suspect, Generation first, FrameSalt salt)
+    public static Generation FindNewest(in ScannedFile suspect, Generation first, ChecksumSeed salt)
     {
         // Read only the bytes that a frame CRC can cover. False candidates are common, and larger reads would keep refilling the buffer.
         const int Covered = RecordFrame.Bytes + Limits.CheckpointPartBytesMax;

@@ -8,11 +8,11 @@ namespace Walrus.Storage.Recovery;
 internal readonly record struct TailEvidence(JournalPosition FlushedTo, int TraceEnd)
 {
     /// <summary>Searches every aligned position from <paramref name="position"/> on for valid frames.</summary>
-    public static TailEvidence Search(JournalWindow window, int position, Generation generation, FrameSalt salt)
+    public static TailEvidence Search(JournalWindow window, int position, Generation generation, ChecksumSeed salt)
     {
         JournalPosition flushedTo = default;
         int traceEnd = position;
-        var reader = new RecordReader(window, generation, RecordSalt.OfJournal(salt));
+        var reader = new RecordReader(window, generation, FileChecksumSeed.OfJournal(salt));
         while ((position = (int)reader.FindFrame(position, out FrameHeader frame)) < window.End)
         {
             if (position + frame.Length <= window.End)

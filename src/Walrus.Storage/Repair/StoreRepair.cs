@@ -16,7 +16,7 @@ internal sealed class StoreRepair(IFileSystem files, RepairOptions options, Func
     public RepairReport Run(CancellationToken cancellation)
     {
         CheckTarget();
-        StoreSurvey survey = StoreSurvey.Run(files, _from, deep: true, keepsTorn: true, cancellation);
+        StoreScanner survey = StoreScanner.Run(files, _from, deep: true, keepsTorn: true, cancellation);
         if (survey.Identity is not { } identity)
         {
             throw new RepairFailedException($"Nothing in '{_from.Root}' can be salvaged: no file header is readable, and no record identifies its store.");
@@ -80,10 +80,10 @@ internal sealed class StoreRepair(IFileSystem files, RepairOptions options, Func
     }
 
     /// <summary>Returns the source's format level, so that the same build can read the repaired store.</summary>
-    private static FormatLevel LevelOf(StoreSurvey survey) =>
+    private static FormatLevel LevelOf(StoreScanner survey) =>
         survey.Journals.Where(file => file.Check == HeaderCheck.Good).Select(file => file.Header.Level).DefaultIfEmpty(FormatLevel.Newest).Max();
 
-    private static long FileBytes(StoreSurvey survey) =>
+    private static long FileBytes(StoreScanner survey) =>
         survey.Journals.Where(file => file.Check == HeaderCheck.Good).Select(file => file.Header.FileBytes).DefaultIfEmpty(Limits.JournalFileBytesDefault).Max();
 
     private void CheckTarget()

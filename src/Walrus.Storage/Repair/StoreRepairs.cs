@@ -25,9 +25,9 @@ public static class StoreRepairs
         ArgumentNullException.ThrowIfNull(options);
         ArgumentNullException.ThrowIfNull(time);
         ArgumentException.ThrowIfNullOrWhiteSpace(options.To);
-        using StoreUse use = StoreUse.TakeUnused(new StoreFolders(Path.GetFullPath(options.Directory)).Lock);
+        using SharedStoreLock use = SharedStoreLock.TakeUnused(new StoreFolders(Path.GetFullPath(options.Directory)).Lock);
         var files = new OsFileSystem(JournalBackend.Positioned);
-        return new StoreRepair(files, options, EngineOpener.DrawIdentity, time).Run(cancellationToken);
+        return new StoreRepair(files, options, EngineOpener.CreateStoreIdentity, time).Run(cancellationToken);
     }
 }
 

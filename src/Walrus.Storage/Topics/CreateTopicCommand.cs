@@ -41,7 +41,7 @@ internal sealed class CreateTopicCommand(TopicName name, int partitions, Offset 
             return false;
         }
 
-        if (!context.Catalog.TryTakeCheckpointRoom(CheckpointSize.OfTopic(name, partitions), isEssential))
+        if (!context.Catalog.TryReserveCheckpointSpace(CheckpointSize.OfTopic(name, partitions), isEssential))
         {
             return Refuse(new TooManyTopicsException(name));
         }

@@ -48,7 +48,7 @@ internal sealed class DeleteTopicCommand(TopicName name, EngineContext context) 
         }
 
         context.Catalog.Forget(_deleted);
-        context.Catalog.ReturnCheckpointRoom(CheckpointSize.Of(_deleted));
+        context.Catalog.ReleaseCheckpointSpace(CheckpointSize.Of(_deleted));
         context.AfterHistoryChanged?.Invoke();
         context.Events.Watched?.Raise(new EngineEvent.TopicDeleted(name));
     }

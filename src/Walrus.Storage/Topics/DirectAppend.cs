@@ -9,11 +9,11 @@ namespace Walrus.Storage.Topics;
 /// other cases use the queue.
 /// </summary>
 /// <remarks>
-/// Consecutive single entries for one partition share an open batch, which <see cref="OpenBatchNote"/> protects against a process crash.
+/// Consecutive single entries for one partition share an open batch, which <see cref="OpenBatchBuffer"/> protects against a process crash.
 /// The batch closes when it is full, before any other write or timed flush, and when the partition is read.
 /// </remarks>
 internal sealed class DirectAppend(
-    Committer committer, JournalWriter writer, Flusher flusher, StageDrainer drainer, StorageMeter meter, TimeMarks times, BatchBuilder builder)
+    Committer committer, JournalWriter writer, Flusher flusher, StageDrainer drainer, StorageMeter meter, AppendTimeRecorder times, BatchBuilder builder)
 {
     private const int SharedEntryBytesMax = Limits.JournalOpenBatchBytesMax / 4;
 
@@ -37,7 +37,7 @@ internal sealed class DirectAppend(
 
         try
         {
-            OpenBatchNote? note = MayShare(index, entries, bytesMax) ? writer.Note : null;
+            OpenBatchBuffer? note = MayShare(index, entries, bytesMax) ? writer.Note : null;
             if (note is null || builder.RecordBytes + bytesMax > Limits.JournalOpenBatchBytesMax || index.IsTimeDue(now))
             {
                 committer.CloseBatch();
@@ -88,13 +88,13 @@ internal sealed class DirectAppend(
         ReferenceEquals(index, _index) && entries.Batch.IsEmpty && bytesMax > BatchBuilder.EntryBytesMax(0) && bytesMax <= SharedEntryBytesMax;
 
     private bool MayWrite(PartitionIndex index, int recordBytes) =>
-        !index.IsDeleted && committer.MayWrite && !flusher.IsOverdue && writer.Fits(TimeMarks.RecordBytes + recordBytes);
+        !index.IsDeleted && committer.MayWrite && !flusher.IsOverdue && writer.Fits(AppendTimeRecorder.RecordBytes + recordBytes);
 
     /// <summary>
     /// Writes the entries added since <paramref name="before"/> to <paramref name="note"/>, or as a journal record, so that they survive a
     /// process crash.
     /// </summary>
-    private void Write(PartitionIndex index, EntryTimestamp now, OpenBatchNote? note, in BatchBuilder.Mark before)
+    private void Write(PartitionIndex index, EntryTimestamp now, OpenBatchBuffer? note, in BatchBuilder.Mark before)
     {
         try
         {
@@ -130,9 +130,9 @@ internal sealed class DirectAppend(
     }
 
     /// <summary>Reserves buffer space now, so that closing the batch never waits for the disk.</summary>
-    private void Open(OpenBatchNote note)
+    private void Open(OpenBatchBuffer note)
     {
-        writer.MakeStageRoom(OpenBatchNote.PlaceBytes);
+        writer.EnsureStageSpace(OpenBatchBuffer.PlaceBytes);
         note.Begin(writer.NextPosition);
         note.Extend(Finish());
         _isOpen = true;
@@ -155,7 +155,7 @@ internal sealed class DirectAppend(
         }
     }
 
-    private Span<byte> Finish() => builder.Finish(_index!.Next, writer.Current.Generation, _index.Partition, writer.FlushedTo, writer.SaltHere);
+    private Span<byte> Finish() => builder.Finish(_index!.Next, writer.Current.Generation, _index.Partition, writer.FlushedTo, writer.NextChecksumSeed);
 
     /// <summary>Makes the record at <paramref name="position"/> visible to readers and wakes background workers if needed.</summary>
     private void Publish(int position)

@@ -44,7 +44,7 @@ internal sealed class EngineContext
 
     public required RecentReads Reads { get; init; }
 
-    public required TimeMarks Times { get; init; }
+    public required AppendTimeRecorder Times { get; init; }
 
     public required ConsistencyMode Consistency { get; init; }
 
@@ -66,9 +66,9 @@ internal sealed class EngineContext
 
     public FreeList<StagedBatch> FreeBatches { get; } = new(Limits.PooledBatchesMax);
 
-    public FreeList<ReadyAppendWork> FreeReadyAppends { get; } = new(Limits.PooledBatchesMax);
+    public FreeList<BatchAppendCommand> FreeReadyAppends { get; } = new(Limits.PooledBatchesMax);
 
-    public FreeList<ReplicaAppendWork> FreeReplicaAppends { get; } = new(Limits.PooledBatchesMax);
+    public FreeList<ReplicaAppendCommand> FreeReplicaAppends { get; } = new(Limits.PooledBatchesMax);
 
     public StagingBudget Budget => Committer.Budget;
 

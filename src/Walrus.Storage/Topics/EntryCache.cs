@@ -16,7 +16,7 @@ internal sealed class EntryCache
     private readonly int[] _kept = new int[Limits.EntryCacheBatches / Ways];
 
     /// <summary>Returns the cached entry at or after the offset, unless the partition was truncated since it was cached.</summary>
-    public Entry? Find(PartitionId partition, CutHistory cuts, Offset at)
+    public Entry? Find(PartitionId partition, TruncationHistory cuts, Offset at)
     {
         int set = SetOf(partition);
         int newest = Volatile.Read(ref _kept[set]);
@@ -33,7 +33,7 @@ internal sealed class EntryCache
     }
 
     /// <summary>Caches a whole batch or a suffix of it.</summary>
-    public void Keep(PartitionId partition, CutHistory cuts, Entry[] entries)
+    public void Keep(PartitionId partition, TruncationHistory cuts, Entry[] entries)
     {
         int set = SetOf(partition);
         Volatile.Write(ref _batches[PlaceOf(set, Interlocked.Increment(ref _kept[set]))], new Batch(partition, cuts, entries));
@@ -43,5 +43,5 @@ internal sealed class EntryCache
 
     private static int PlaceOf(int set, int number) => (set * Ways) + (number & (Ways - 1));
 
-    private sealed record Batch(PartitionId Partition, CutHistory Cuts, Entry[] Entries);
+    private sealed record Batch(PartitionId Partition, TruncationHistory Cuts, Entry[] Entries);
 }

@@ -24,7 +24,7 @@ internal sealed class PartitionIndex(PartitionId partition, Offset start, Offset
     private long _end = end.Value;
     private long _durableEnd = end.Value;
     private long _capturedEnd;
-    private StoredTimes _times = StoredTimes.None;
+    private AppendTimeIndex _times = AppendTimeIndex.None;
 
     public PartitionId Partition { get; } = partition;
 
@@ -61,7 +61,7 @@ internal sealed class PartitionIndex(PartitionId partition, Offset start, Offset
     public PartitionLayout Layout => Volatile.Read(ref _layout);
 
     /// <summary>When the entries were stored.</summary>
-    public StoredTimes Times
+    public AppendTimeIndex Times
     {
         get => Volatile.Read(ref _times);
         init => _times = value;

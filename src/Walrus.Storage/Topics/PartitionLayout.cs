@@ -19,7 +19,7 @@ internal sealed record PartitionLayout(ImmutableArray<PackedRun> Packed, Immutab
     public long Holes => Packed.Sum(packed => packed.Run.Holes) + Journaled.Sum(run => run.Holes);
 
     /// <summary>The truncations applied to this layout.</summary>
-    public CutHistory Cuts { get; init; } = CutHistory.None;
+    public TruncationHistory Cuts { get; init; } = TruncationHistory.None;
 
     public PartitionLayout WithRun(JournalRun run) => this with { Journaled = Journaled.Add(run) };
 
@@ -87,7 +87,7 @@ internal sealed record PartitionLayout(ImmutableArray<PackedRun> Packed, Immutab
 /// <summary>A partition's offset range in a pack, limited by any later truncation.</summary>
 internal sealed class PackedRun(PackReader pack, int row, Offset? cutTo = null)
 {
-    private PackPlace? _lastPlace;
+    private PackReadPosition? _lastPlace;
 
     public PackReader Pack { get; } = pack;
 
@@ -97,7 +97,7 @@ internal sealed class PackedRun(PackReader pack, int row, Offset? cutTo = null)
     public Offset Next { get; } = cutTo is { } end ? Offset.Min(end, pack.RunAt(row).Next) : pack.RunAt(row).Next;
 
     /// <summary>Where the last read ended. Stored here so that readers do not keep a replaced pack alive.</summary>
-    public PackPlace? LastPlace
+    public PackReadPosition? LastPlace
     {
         get => Volatile.Read(ref _lastPlace);
         set => Volatile.Write(ref _lastPlace, value);
@@ -110,4 +110,4 @@ internal sealed class PackedRun(PackReader pack, int row, Offset? cutTo = null)
 }
 
 /// <summary>The next offset and file position of a sequential reader. Avoids an index lookup.</summary>
-internal sealed record PackPlace(Offset Next, long Position);
+internal sealed record PackReadPosition(Offset Next, long Position);

@@ -32,7 +32,7 @@ public sealed partial class PartitionLog
             throw new ArgumentException($"'{name}' is not a valid cursor name for an engine: 1 to {Limits.NameCharsMax} of [a-zA-Z0-9._-], not '.' or '..'.", nameof(name));
         }
 
-        if (_cursors.Count >= Limits.PartitionCursorsMax || !_context.Catalog.TryTakeCheckpointRoom(CheckpointSize.OfCursor(name)))
+        if (_cursors.Count >= Limits.PartitionCursorsMax || !_context.Catalog.TryReserveCheckpointSpace(CheckpointSize.OfCursor(name)))
         {
             throw new TooManyTopicsException(Topic);
         }
@@ -41,7 +41,7 @@ public sealed partial class PartitionLog
         Cursor kept = _cursors.GetOrAdd(name, made);
         if (!ReferenceEquals(kept, made))
         {
-            _context.Catalog.ReturnCheckpointRoom(CheckpointSize.OfCursor(name)); // Another caller was faster.
+            _context.Catalog.ReleaseCheckpointSpace(CheckpointSize.OfCursor(name)); // Another caller was faster.
         }
 
         return kept;

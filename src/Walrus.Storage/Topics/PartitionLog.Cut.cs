@@ -18,12 +18,12 @@ public sealed partial class PartitionLog
     /// </exception>
     /// <exception cref="StorageException">The topic was deleted, the engine has failed or is closed, or the disk is full.</exception>
     public ValueTask<CutResult> CutAsync(Offset end, CancellationToken cancellationToken = default) =>
-        RunAsync(new CutCommand(this, end, _context), cancellationToken);
+        RunAsync(new TruncateCommand(this, end, _context), cancellationToken);
 
     /// <summary>The synchronous version of <see cref="CutAsync"/>.</summary>
     /// <exception cref="CutRefusedException">
     /// <paramref name="end"/> is below the start, in a sealed segment, or directly after an offset without an entry. Nothing was changed.
     /// </exception>
     /// <exception cref="StorageException">The topic was deleted, the engine has failed or is closed, or the disk is full.</exception>
-    public CutResult Cut(Offset end) => Run(new CutCommand(this, end, _context));
+    public CutResult Cut(Offset end) => Run(new TruncateCommand(this, end, _context));
 }

@@ -95,7 +95,7 @@ public sealed partial class PartitionLog
     private ValueTask<AppendResult> Submit(in ReadyBatch batch)
     {
         int recordBytes = TakeRoom(RecordFrame.PaddedBytes(RecordFrame.Bytes + batch.Bytes.Length));
-        ReadyAppendWork work = _context.FreeReadyAppends.Take() ?? new ReadyAppendWork(_context);
+        BatchAppendCommand work = _context.FreeReadyAppends.Take() ?? new BatchAppendCommand(_context);
         work.Take(this, batch, recordBytes);
         ValueTask<AppendResult> task = work.Task; // Read before Submit, after which the object may be reused.
         _context.Committer.Submit(work, mayRunHere: _context.WritesAtOnce);
@@ -112,7 +112,7 @@ public sealed partial class PartitionLog
             throw new BatchRefusedException(Topic, position, reason);
         }
 
-        ReplicaAppendWork work = _context.FreeReplicaAppends.Take() ?? new ReplicaAppendWork(_context);
+        ReplicaAppendCommand work = _context.FreeReplicaAppends.Take() ?? new ReplicaAppendCommand(_context);
         work.Take(this, expected, recordBatches, TakeRoom(recordBytes), origin);
 
         // Read before Submit, after which the object may be reused.

@@ -16,7 +16,7 @@ public sealed partial class PartitionLog
     public Offset Trim(Offset start) => Run(NewTrim(start));
 
     /// <summary>Trims to <paramref name="start"/>, unless the partition was truncated after the <paramref name="cuts"/> snapshot.</summary>
-    internal void Trim(Offset start, CutHistory cuts) => _ = Run(new TrimCommand(this, start, _context, cuts));
+    internal void Trim(Offset start, TruncationHistory cuts) => _ = Run(new TrimCommand(this, start, _context, cuts));
 
     private T Run<T>(JournalCommand<T> command)
     {

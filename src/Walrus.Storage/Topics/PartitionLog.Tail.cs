@@ -47,11 +47,11 @@ public sealed partial class PartitionLog
     public async IAsyncEnumerable<ReadResult> TailBatchesAsync(
         Offset from, int bytesMax, Visibility visibility, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
-        CutHistory seen = Index.Layout.Cuts;
+        TruncationHistory seen = Index.Layout.Cuts;
         while (true)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            CutHistory now = Index.Layout.Cuts;
+            TruncationHistory now = Index.Layout.Cuts;
             using ReadResult read = Read(from, bytesMax, visibility);
             if (!ReferenceEquals(now, Index.Layout.Cuts))
             {

@@ -147,7 +147,7 @@ public sealed partial class PartitionLog
         }
 
         Offset end = End;
-        StoredTimes times = Index.Times;
+        AppendTimeIndex times = Index.Times;
         long limit = clock.Now - (long)age.TotalMilliseconds;
         if (times.Spans is [var first, ..] && Start < first.From && first.Begin > limit)
         {
@@ -176,7 +176,7 @@ public sealed partial class PartitionLog
     {
         ThrowIfDeleted();
         StoreClock clock = _context.Times.Clock;
-        StoredTimes times = Index.Times.From(from);
+        AppendTimeIndex times = Index.Times.From(from);
         if (clock.IsDoubted)
         {
             return [new StoredAge(from, TimeSpan.Zero)];
@@ -192,7 +192,7 @@ public sealed partial class PartitionLog
         return ages;
 
         // Estimates the age of entries without a recorded append time from the last entry's timestamp.
-        TimeSpan AgeOfUnknown(StoredSpan known)
+        TimeSpan AgeOfUnknown(AppendTimeRange known)
         {
             try
             {
@@ -287,7 +287,7 @@ public sealed partial class PartitionLog
         }
     }
 
-    internal CursorMoveWork NewCursorMove(Cursor cursor) => new(cursor, _context.Requests, _context.FlushesEach);
+    internal CursorMoveCommand NewCursorMove(Cursor cursor) => new(cursor, _context.Requests, _context.FlushesEach);
 
     internal void Add(StagedWork work) => _context.Committer.Add(work);
 

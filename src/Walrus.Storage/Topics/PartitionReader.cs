@@ -13,7 +13,7 @@ namespace Walrus.Storage.Topics;
 /// changed, the read is retried. Otherwise the data is corrupt.
 /// </summary>
 internal sealed partial class PartitionReader(
-    PartitionIndex index, TopicName topic, FrameSalt salt, EntryCache cache, BatchDecompressor decompressor, PackReadAhead ahead, RecentReads reads)
+    PartitionIndex index, TopicName topic, ChecksumSeed salt, EntryCache cache, BatchDecompressor decompressor, PackReadAhead ahead, RecentReads reads)
 {
     /// <summary>
     /// Reads from an offset. With <paramref name="mayBeCompressed"/>, batches may stay compressed, so their entries cannot be enumerated.
@@ -47,7 +47,7 @@ internal sealed partial class PartitionReader(
     /// <summary>Returns the first visible entry at or after the offset. Returns null if there is none or the offset was trimmed.</summary>
     public Entry? ReadNext(Offset at, Visibility visibility)
     {
-        CutHistory cuts = index.View(visibility, out Offset end).Cuts;
+        TruncationHistory cuts = index.View(visibility, out Offset end).Cuts;
         if (at >= end || at < index.Start)
         {
             return null;
@@ -131,7 +131,7 @@ internal sealed partial class PartitionReader(
                 return ReadResult.Of(buffer, at, from, next, index.Start, end);
             }
 
-            PlainRecords plain = PackDecompression.Decompress(decompressor, batches, new PackedPlace(run.File.File.Path, slots[first].Position, topic), from, bytesMax);
+            PlainRecords plain = PackDecompression.Decompress(decompressor, batches, new BatchLocation(run.File.File.Path, slots[first].Position, topic), from, bytesMax);
             ArrayPool<byte>.Shared.Return(buffer);
             return ReadResult.Of(plain.Buffer, plain.Bytes, from, Offset.Min(plain.Next, next), index.Start, end);
         }
@@ -230,7 +230,7 @@ internal sealed partial class PartitionReader(
                 Invariant.Holds(read.Batches > 0, "a pack contains the offsets listed in its footer");
                 if (PackDecompression.IsNeeded(read, from, Offset.Min(packed.Next, end), mayBeCompressed))
                 {
-                    PlainRecords plain = PackDecompression.Decompress(decompressor, read, new PackedPlace(packed.Pack.BatchesPath, position, topic), from, bytesMax);
+                    PlainRecords plain = PackDecompression.Decompress(decompressor, read, new BatchLocation(packed.Pack.BatchesPath, position, topic), from, bytesMax);
                     RecordRead(packed, position, packed.Pack.PositionAfter(packed.Run, position, plain.StoredBytes), plain.Next);
                     return ReadResult.Of(plain.Buffer, plain.Bytes, from, Least(plain.Next, packed.Next, end), index.Start, end);
                 }
@@ -269,7 +269,7 @@ internal sealed partial class PartitionReader(
     /// <summary>Caches the next read position and triggers read-ahead.</summary>
     private void RecordRead(PackedRun packed, long position, long nextPosition, Offset next)
     {
-        packed.LastPlace = new PackPlace(next, nextPosition);
+        packed.LastPlace = new PackReadPosition(next, nextPosition);
         long bytesLeftMin = packed.Run.End - nextPosition - packed.Run.Between;
         PackedRun? following = bytesLeftMin < Limits.ReadAheadBytes ? index.Layout.FindPacked(packed.Next) : null;
         ahead.Note(packed, position, nextPosition, following);

@@ -62,7 +62,7 @@ internal abstract class QueuedAppend(EngineContext context) : StagedWork
         context.Flusher.AwaitBound();
         JournalFile file = writer.Current;
         Span<byte> frame = stackalloc byte[RecordFrame.Bytes];
-        RecordFrame.Write(frame, batch, RecordKind.Batch, Log.Id, file.Generation, writer.FlushedTo, writer.SaltHere);
+        RecordFrame.Write(frame, batch, RecordKind.Batch, Log.Id, file.Generation, writer.FlushedTo, writer.NextChecksumSeed);
         var slot = new BatchSlot(header.BaseOffset, header.Span, writer.Append(frame, batch), frame.Length + batch.Length, header.MaxTimestamp);
         Log.Index.Add(file, slot, header.Span - header.Count);
         context.Flusher.CountBytes(slot.RecordBytes);

@@ -35,7 +35,7 @@ internal sealed class SealSegmentCommand(PartitionLog log, SegmentNumber expecte
             return false;
         }
 
-        if (!context.Catalog.TryTakeCheckpointRoom(CheckpointSize.OfSegment))
+        if (!context.Catalog.TryReserveCheckpointSpace(CheckpointSize.OfSegment))
         {
             return Refuse(new TooManyTopicsException(log.Topic));
         }

@@ -68,7 +68,7 @@ internal sealed class Staging(PartitionLog log, EngineContext context)
     private ValueTask<AppendResult> Append(in AppendedEntries entries, int bytes, ProducerStamp? producer, bool blocks)
     {
         long started = StartMeasuring();
-        if (blocks && context.Committer.IsRingShort)
+        if (blocks && context.Committer.IsJournalNearlyFull)
         {
             context.Budget.WaitForRing();
         }

@@ -96,7 +96,7 @@ internal sealed class StoreCatalog(long journalFileBytes, int reserveBytes = 0)
     /// <summary>
     /// Reserves checkpoint space, or returns false at the limit. Essential items may use part of the space reserved for packs.
     /// </summary>
-    public bool TryTakeCheckpointRoom(int bytes, bool isEssential = false)
+    public bool TryReserveCheckpointSpace(int bytes, bool isEssential = false)
     {
         if (Interlocked.Add(ref _checkpointBytes, bytes) <= (isEssential ? (_checkpointBytesMax + _checkpointBytesWithPacksMax) / 2 : _checkpointBytesMax))
         {
@@ -108,24 +108,24 @@ internal sealed class StoreCatalog(long journalFileBytes, int reserveBytes = 0)
     }
 
     /// <summary>Reserves checkpoint space for a pack, or throws <see cref="CheckpointTooLargeException"/>.</summary>
-    public void TakePackRoom()
+    public void ReservePackSpace()
     {
         long bytes = Interlocked.Add(ref _checkpointBytes, CheckpointSize.OfPack);
         if (bytes > _checkpointBytesWithPacksMax)
         {
-            ReturnCheckpointRoom(CheckpointSize.OfPack);
+            ReleaseCheckpointSpace(CheckpointSize.OfPack);
             throw new CheckpointTooLargeException(bytes, _checkpointBytesWithPacksMax);
         }
     }
 
     /// <summary>Releases reserved checkpoint space.</summary>
-    public void ReturnCheckpointRoom(int bytes) => Interlocked.Add(ref _checkpointBytes, -bytes);
+    public void ReleaseCheckpointSpace(int bytes) => Interlocked.Add(ref _checkpointBytes, -bytes);
 
-    /// <summary>Counts recovered items without checking the limit. Call <see cref="CheckCheckpointRoom"/> afterwards.</summary>
-    public void TakeCheckpointRoom(int bytes) => Interlocked.Add(ref _checkpointBytes, bytes);
+    /// <summary>Counts recovered items without checking the limit. Call <see cref="CheckCheckpointSize"/> afterwards.</summary>
+    public void ReserveCheckpointSpace(int bytes) => Interlocked.Add(ref _checkpointBytes, bytes);
 
     /// <summary>Throws <see cref="CheckpointTooLargeException"/> if the checkpoint does not fit in a journal file.</summary>
-    public void CheckCheckpointRoom()
+    public void CheckCheckpointSize()
     {
         long bytes = Interlocked.Read(ref _checkpointBytes);
         if (bytes > _checkpointBytesWithPacksMax)
@@ -148,7 +148,7 @@ internal sealed class StoreCatalog(long journalFileBytes, int reserveBytes = 0)
     /// many files is reopened with a much smaller file size.
     /// </summary>
     private static long BytesWithPacksMax(long fileBytes, int reserveBytes) =>
-        Math.Max(0, (fileBytes / 2) - Math.Max(fileBytes / 8, reserveBytes) - JournalFileHeader.Bytes - TimeMarks.RecordBytes);
+        Math.Max(0, (fileBytes / 2) - Math.Max(fileBytes / 8, reserveBytes) - JournalFileHeader.Bytes - AppendTimeRecorder.RecordBytes);
 
     /// <summary>
     /// Returns the number of append-time ranges per partition that fit in the checkpoint. If 0, retention uses entry timestamps after a

@@ -7,7 +7,7 @@ namespace Walrus.Storage.Topics;
 /// Advances the log start offset. Takes effect only after the flush, so trimmed entries never reappear. If <paramref name="of"/> is given,
 /// does nothing if the log was truncated after that snapshot.
 /// </summary>
-internal sealed class TrimCommand(PartitionLog log, Offset start, EngineContext context, CutHistory? of = null) : JournalCommand<Offset>
+internal sealed class TrimCommand(PartitionLog log, Offset start, EngineContext context, TruncationHistory? of = null) : JournalCommand<Offset>
 {
     /// <inheritdoc/>
     public override bool FreesSpace => true;
@@ -38,7 +38,7 @@ internal sealed class TrimCommand(PartitionLog log, Offset start, EngineContext 
         if (TryAppend(writer, RecordKind.Trimmed, log.Id, new TrimmedBody(start)))
         {
             index.RecordedStart = start;
-            context.Catalog.ReturnCheckpointRoom(log.Chain.TrimTo(start) * CheckpointSize.OfSegment);
+            context.Catalog.ReleaseCheckpointSpace(log.Chain.TrimTo(start) * CheckpointSize.OfSegment);
         }
 
         return IsWritten;

@@ -61,7 +61,7 @@ internal sealed class FolderGraph
     }
 
     /// <summary>The folders that use themselves by way of others.</summary>
-    public IEnumerable<string> InCircles() => _uses.Keys.Select(use => use.From).Distinct().Where(folder => ReachedFrom(folder).Contains(folder));
+    public IEnumerable<string> InCycles() => _uses.Keys.Select(use => use.From).Distinct().Where(folder => ReachedFrom(folder).Contains(folder));
 
     /// <summary>Each use that is part of a circle, the least used first: there it is cut most easily.</summary>
     public IEnumerable<string> Circular() =>

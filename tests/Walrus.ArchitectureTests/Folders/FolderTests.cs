@@ -27,9 +27,9 @@ public sealed class FolderTests
         using AssemblyDefinition own = AssemblyDefinition.ReadAssembly(typeof(FolderTests).Assembly.Location);
         FolderGraph graph = new();
         graph.Add(own, folders);
-        graph.InCircles().ShouldBeEmpty();
+        graph.InCycles().ShouldBeEmpty();
         graph.Add("Graphs", "Tests", "a use that closes the circle");
-        graph.InCircles().ShouldBe(["Graphs", "Tests"]);
+        graph.InCycles().ShouldBe(["Graphs", "Tests"]);
     }
 
     private static IEnumerable<string> Check(string project, AssemblyDefinition assembly)

@@ -9,7 +9,7 @@ namespace Walrus.Cli.Tests.Bounds;
 /// <summary>What an import reads of its source and of its state file: up to the bound, and not a byte more.</summary>
 public sealed class ImportBoundTests
 {
-    private static readonly CliConsole Console = new(Stream.Null, new ByteOutput(Stream.Null), TextWriter.Null, TerminalFacts.None);
+    private static readonly CliConsole Console = new(Stream.Null, new ByteOutput(Stream.Null), TextWriter.Null, TerminalCapabilities.None);
 
     [Fact]
     public async Task SourceIdentity_ByteInsideTheHead_Counts() =>

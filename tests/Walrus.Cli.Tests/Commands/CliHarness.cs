@@ -17,7 +17,7 @@ internal sealed class CliHarness : IDisposable
 
     public Stream? Output { get; set; }
 
-    public TerminalFacts Facts { get; set; } = TerminalFacts.None;
+    public TerminalCapabilities Facts { get; set; } = TerminalCapabilities.None;
 
     public TimeProvider Time { get; set; } = TimeProvider.System;
 
@@ -27,7 +27,7 @@ internal sealed class CliHarness : IDisposable
 
     public SavedAddresses Addresses { get; set; } = new(path: null, fromEnvironment: null);
 
-    public ShellEditorParts? EditorParts { get; private set; }
+    public LineEditorOptions? EditorParts { get; private set; }
 
     public InterruptSignal Interrupts { get; } = new();
 

@@ -79,7 +79,7 @@ public sealed class QuantityTests
     {
         foreach (var length in Enumerable.Range(0, 300).Select(number => (long)number).Append(1_000_000).Append(long.MaxValue / 4))
         {
-            var search = new OpenEndSearch();
+            var search = new SegmentEndSearch();
             var questions = 0;
             while (!search.IsDone)
             {

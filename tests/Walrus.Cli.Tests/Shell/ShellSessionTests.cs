@@ -7,7 +7,7 @@ namespace Walrus.Cli.Tests.Shell;
 
 public sealed class ShellSessionTests
 {
-    private static readonly TerminalFacts Typing = new(InputIsTerminal: true, OutputIsTerminal: false, ErrorIsTerminal: false, ColoursAllowed: false, Width: 80);
+    private static readonly TerminalCapabilities Typing = new(InputIsTerminal: true, OutputIsTerminal: false, ErrorIsTerminal: false, ColoursAllowed: false, Width: 80);
 
     [Fact]
     public async Task Pipe_SeedsExample_Works()
@@ -213,14 +213,14 @@ public sealed class ShellSessionTests
     {
         await using var broker = new FakeBroker();
         broker.Register("logs");
-        var terminal = new TerminalFacts(InputIsTerminal: false, OutputIsTerminal: true, ErrorIsTerminal: true, ColoursAllowed: true, Width: 80);
+        var terminal = new TerminalCapabilities(InputIsTerminal: false, OutputIsTerminal: true, ErrorIsTerminal: true, ColoursAllowed: true, Width: 80);
 
         (await RunOn(terminal)).ShouldContain("\u001b[");
         (await RunOn(terminal, "--no-color")).ShouldNotContain("\u001b[");
         (await RunOn(terminal with { ColoursAllowed = false })).ShouldNotContain("\u001b[");
         (await RunOn(terminal with { OutputIsTerminal = false })).ShouldNotContain("\u001b[");
 
-        async Task<string> RunOn(TerminalFacts facts, params string[] more)
+        async Task<string> RunOn(TerminalCapabilities facts, params string[] more)
         {
             using var harness = new CliHarness { Facts = facts };
             return (await harness.RunAsync(["topics", "--addr", broker.Address, .. more])).Out;

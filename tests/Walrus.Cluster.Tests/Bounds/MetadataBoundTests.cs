@@ -20,8 +20,8 @@ public sealed class MetadataBoundTests
         MetadataTransition third = MetadataRules.Apply(two, Register(3), Small);
         third.Result.IsSuccess.ShouldBeTrue();
         MetadataResult fourth = MetadataRules.Apply(third.State, Register(4), Small).Result;
-        fourth.Refusal.ShouldBe(MetadataRefusal.TooManyNodes);
-        RefusalTexts.Describe(fourth).ShouldContain($"{Limits.ClusterNodesMax}");
+        fourth.Refusal.ShouldBe(MetadataError.TooManyNodes);
+        MetadataErrorTexts.Describe(fourth).ShouldContain($"{Limits.ClusterNodesMax}");
         MetadataRules.Apply(third.State, Register(3, incarnation: 2), Small).Result.IsSuccess.ShouldBeTrue();
     }
 
@@ -29,12 +29,12 @@ public sealed class MetadataBoundTests
     public void CreateTopic_AtTheBounds_IsTakenAndOneMoreIsNot()
     {
         ClusterMetadata state = Scene.Of(1).State;
-        MetadataRules.Apply(state, Create("a", On(1), On(1), On(1), On(1)), Small).Result.Refusal.ShouldBe(MetadataRefusal.TooManySegments);
+        MetadataRules.Apply(state, Create("a", On(1), On(1), On(1), On(1)), Small).Result.Refusal.ShouldBe(MetadataError.TooManySegments);
         state = MetadataRules.Apply(state, Create("a", On(1)), Small).State;
         state = MetadataRules.Apply(state, Create("b", On(1)), Small).State;
         MetadataResult third = MetadataRules.Apply(state, Create("c", On(1)), Small).Result;
-        third.Refusal.ShouldBe(MetadataRefusal.TooManyTopics);
-        RefusalTexts.Describe(third).ShouldContain($"{Limits.ClusterTopicsMax}");
+        third.Refusal.ShouldBe(MetadataError.TooManyTopics);
+        MetadataErrorTexts.Describe(third).ShouldContain($"{Limits.ClusterTopicsMax}");
     }
 
     /// <summary>Clean rollovers end first, so that a partition whose leader died still gets its next segment.</summary>
@@ -45,12 +45,12 @@ public sealed class MetadataBoundTests
         state = MetadataRules.Apply(state, Create("a", On(1), On(1)), Small).State;
         state = MetadataRules.Apply(state, Complete(Partition(1), 1, 1, Life(1), 1, On(1)), Small).State;
         state.SegmentCount.ShouldBe(3);
-        MetadataRules.Apply(state, Complete(Partition(1), 2, 2, Life(1), 2, On(1)), Small).Result.Refusal.ShouldBe(MetadataRefusal.TooManySegments);
+        MetadataRules.Apply(state, Complete(Partition(1), 2, 2, Life(1), 2, On(1)), Small).Result.Refusal.ShouldBe(MetadataError.TooManySegments);
         state = MetadataRules.Apply(state, new BeginSeal(Partition(1), Segment(2), Epoch(2), Life(2)), Small).State;
         state = MetadataRules.Apply(state, Complete(Partition(1), 2, 3, Life(2), 2, On(1)), Small).State;
         state.SegmentCount.ShouldBe(4);
         state = MetadataRules.Apply(state, new BeginSeal(Partition(1), Segment(3), Epoch(4), Life(2)), Small).State;
-        MetadataRules.Apply(state, Complete(Partition(1), 3, 5, Life(2), 2, On(1)), Small).Result.Refusal.ShouldBe(MetadataRefusal.TooManySegments);
+        MetadataRules.Apply(state, Complete(Partition(1), 3, 5, Life(2), 2, On(1)), Small).Result.Refusal.ShouldBe(MetadataError.TooManySegments);
     }
 
     [Fact]
@@ -61,7 +61,7 @@ public sealed class MetadataBoundTests
         SegmentMetadata last = state.FindPartition(Partition(1))!.Last with { Number = new SegmentNumber(Limits.SegmentNumberMax), LeaderEpoch = new LeaderEpoch(Limits.SegmentNumberMax) };
         state = state.With(Partition(1), new PartitionMetadata([last]));
         MetadataInvariants.Check(state).ShouldBeEmpty();
-        MetadataRules.Apply(state, Complete(Partition(1), Limits.SegmentNumberMax, 1, Life(1), 1, On(1))).Result.Refusal.ShouldBe(MetadataRefusal.TooManySegments);
+        MetadataRules.Apply(state, Complete(Partition(1), Limits.SegmentNumberMax, 1, Life(1), 1, On(1))).Result.Refusal.ShouldBe(MetadataError.TooManySegments);
         RoundTrip(state).ShouldNotBeNull();
     }
 
@@ -124,8 +124,8 @@ public sealed class MetadataBoundTests
             Status = number == segments ? SegmentStatus.Open : SegmentStatus.Sealed,
             SealedLength = number == segments ? 0 : 1_000_000,
             Facts = number == segments || scene.State.Level == FormatLevel.First
-                ? SegmentFacts.Unknown
-                : new SegmentFacts(900_000_000 + number, new SegmentTimes(new EntryTimestamp(1_800_000_000_000 + (number * 60_000L)), new EntryTimestamp(1_800_000_059_000 + (number * 60_000L)))),
+                ? SealedSegmentStats.Unknown
+                : new SealedSegmentStats(900_000_000 + number, new SegmentTimes(new EntryTimestamp(1_800_000_000_000 + (number * 60_000L)), new EntryTimestamp(1_800_000_059_000 + (number * 60_000L)))),
         });
         return scene.State.With(Partition(1), new PartitionMetadata(chain.ToImmutableList())) with { SegmentCount = segments, NextSerial = scene.State.NextSerial.After(segments * 10) };
     }

@@ -43,10 +43,10 @@ public sealed class CursorBoundTests
         }
 
         FakeNode node = cluster[1];
-        OwnerContext parts = new(node.View, node.Reader, new ReadAheadBudget(), cluster.Time, new CursorLog(NullLogger.Instance, new NodeId(1)));
-        using CursorOwnership ownership = new(new OwnedSegment(Moves, cluster.Scene.Chain(2).Last, node.View, node.Appender), table, parts);
-        (await Ask(ownership, "one-too-many")).Fate.ShouldBe(CursorFate.Refused);
-        (await Ask(ownership, "cursor-0")).Fate.ShouldBe(CursorFate.Done);
+        CoordinatorContext parts = new(node.View, node.Reader, new ReadAheadBudget(), cluster.Time, new CursorLog(NullLogger.Instance, new NodeId(1)));
+        using CursorCoordinator ownership = new(new OwnedSegment(Moves, cluster.Scene.Chain(2).Last, node.View, node.Appender), table, parts);
+        (await Ask(ownership, "one-too-many")).Fate.ShouldBe(CursorStatus.Refused);
+        (await Ask(ownership, "cursor-0")).Fate.ShouldBe(CursorStatus.Done);
         parts.Budget.Bytes.ShouldBeGreaterThan(0, "what the refused cursor had read is still there");
     });
 
@@ -56,19 +56,19 @@ public sealed class CursorBoundTests
     {
         cluster.Put(Logs, 1, 2, 3);
         FakeNode node = cluster[1];
-        OwnerContext parts = new(node.View, node.Reader, new ReadAheadBudget(), cluster.Time, new CursorLog(NullLogger.Instance, new NodeId(1)));
-        CursorOwnership ownership = new(new OwnedSegment(Moves, cluster.Scene.Chain(2).Last, node.View, node.Appender), new CursorTable(isWhole: true), parts);
-        (await Ask(ownership, "idle")).Fate.ShouldBe(CursorFate.Done);
+        CoordinatorContext parts = new(node.View, node.Reader, new ReadAheadBudget(), cluster.Time, new CursorLog(NullLogger.Instance, new NodeId(1)));
+        CursorCoordinator ownership = new(new OwnedSegment(Moves, cluster.Scene.Chain(2).Last, node.View, node.Appender), new CursorTable(isWhole: true), parts);
+        (await Ask(ownership, "idle")).Fate.ShouldBe(CursorStatus.Done);
         parts.Budget.Bytes.ShouldBeGreaterThan(0, "two entries are left");
         TaskCompletionSource reading = new();
         node.Reader.Before = () => reading.Task;
-        Task<CursorAnswer> busy = Ask(ownership, "busy");
+        Task<CursorRpcResponse> busy = Ask(ownership, "busy");
 
         ownership.Dispose();
 
         parts.Budget.Bytes.ShouldBe(0);
         reading.SetResult();
-        (await busy).Fate.ShouldBe(CursorFate.Unavailable);
+        (await busy).Fate.ShouldBe(CursorStatus.Unavailable);
         parts.Budget.Bytes.ShouldBe(0);
     });
 
@@ -77,11 +77,11 @@ public sealed class CursorBoundTests
     {
         TaskCompletionSource reading = new();
         cluster[1].Reader.Before = () => reading.Task;
-        CursorTurn[] turns = [.. Enumerable.Range(0, Limits.CursorTurnsMax + 1).Select(_ => new CursorTurn(new CursorQuestion(CursorVerb.Next, new CursorKey(Logs, CursorName.Shared)), default))];
+        QueuedCursorRequest[] turns = [.. Enumerable.Range(0, Limits.CursorTurnsMax + 1).Select(_ => new QueuedCursorRequest(new CursorRpcRequest(CursorVerb.Next, new CursorKey(Logs, CursorName.Shared)), default))];
         turns.ToList().ForEach(turn => cluster[1].Host.Take(turn));
-        (await turns[^1].End).Fate.ShouldBe(CursorFate.Unavailable);
+        (await turns[^1].End).Fate.ShouldBe(CursorStatus.Unavailable);
         reading.SetResult();
-        (await Task.WhenAll(turns[..^1].Select(turn => turn.End))).ShouldAllBe(answer => answer.Fate == CursorFate.Empty);
+        (await Task.WhenAll(turns[..^1].Select(turn => turn.End))).ShouldAllBe(answer => answer.Fate == CursorStatus.Empty);
     });
 
     [Fact]
@@ -103,7 +103,7 @@ public sealed class CursorBoundTests
         cluster[2].Reader.BytesMax.ShouldBe(Limits.CursorLoadReadBytes);
         cluster.Entries(new SegmentId(Moves, Segment(2))).Count.ShouldBe(Limits.CursorSnapshotPiecesInFlight);
         acknowledged.SetResult();
-        CursorAnswer place = await cluster[1].Cursors.PositionAsync(Logs, new CursorName(new string('n', 100) + 77), CancellationToken.None);
+        CursorRpcResponse place = await cluster[1].Cursors.PositionAsync(Logs, new CursorName(new string('n', 100) + 77), CancellationToken.None);
         place.Position.ShouldBe(new Offset(77));
     });
 
@@ -114,7 +114,7 @@ public sealed class CursorBoundTests
         proposer.Hangs = true;
         cluster.Roll(Moves, 2);
         cluster.TellAll();
-        (await cluster[2].Cursors.PositionAsync(Logs, CursorName.Shared, CancellationToken.None)).Fate.ShouldBe(CursorFate.Done);
+        (await cluster[2].Cursors.PositionAsync(Logs, CursorName.Shared, CancellationToken.None)).Fate.ShouldBe(CursorStatus.Done);
         cluster.TellAll();
         await Task.Delay(Limits.CursorTrimMax, cluster.Time);
         cluster.TellAll();
@@ -128,9 +128,9 @@ public sealed class CursorBoundTests
 
     private static void Run(Func<FakeCluster, Task> test) => FakeCluster.Run(() => FakeCluster.WithCursors(2), test);
 
-    private static Task<CursorAnswer> Ask(CursorOwnership ownership, string name)
+    private static Task<CursorRpcResponse> Ask(CursorCoordinator ownership, string name)
     {
-        CursorTurn turn = new(new CursorQuestion(CursorVerb.Next, new CursorKey(Logs, new CursorName(name))), default);
+        QueuedCursorRequest turn = new(new CursorRpcRequest(CursorVerb.Next, new CursorKey(Logs, new CursorName(name))), default);
         ownership.Take(turn);
         return turn.End;
     }

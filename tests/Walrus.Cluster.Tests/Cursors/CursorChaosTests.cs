@@ -22,7 +22,7 @@ public sealed class CursorChaosTests
         async cluster =>
         {
             System.Random chance = new(seed);
-            List<Task<List<CursorAnswer>>> consumers = [];
+            List<Task<List<CursorRpcResponse>>> consumers = [];
             Trouble trouble = new(cluster, chance);
             for (int consumer = 0; consumer < 4; consumer++)
             {
@@ -42,36 +42,36 @@ public sealed class CursorChaosTests
             }
 
             trouble.End();
-            List<CursorAnswer> reads = [.. (await Task.WhenAll(consumers)).SelectMany(list => list)];
-            CursorAnswer last;
+            List<CursorRpcResponse> reads = [.. (await Task.WhenAll(consumers)).SelectMany(list => list)];
+            CursorRpcResponse last;
             do
             {
                 trouble.TellAll();
                 last = await cluster[1].Cursors.NextAsync(Logs, CursorName.Shared, CancellationToken.None);
                 reads.Add(last);
-                last.Fate.ShouldBeOneOf(CursorFate.Done, CursorFate.Empty);
+                last.Fate.ShouldBeOneOf(CursorStatus.Done, CursorStatus.Empty);
             }
-            while (last.Fate == CursorFate.Done);
+            while (last.Fate == CursorStatus.Done);
 
-            long[] handedOut = [.. reads.Where(read => read.Fate == CursorFate.Done).Select(read => read.Entry!.Offset.Value)];
+            long[] handedOut = [.. reads.Where(read => read.Fate == CursorStatus.Done).Select(read => read.Entry!.Offset.Value)];
             handedOut.ShouldNotBeEmpty();
             handedOut.ShouldBeUnique();
-            int unknown = reads.Count(read => read.Fate == CursorFate.Unknown);
+            int unknown = reads.Count(read => read.Fate == CursorStatus.Unknown);
             (written - handedOut.Length).ShouldBeInRange(0, unknown, "an entry is missing only where a call ended unknown");
             (await cluster[2].Cursors.PositionAsync(Logs, CursorName.Shared, CancellationToken.None)).Position.ShouldBe(new Offset(written));
         }));
 
     /// <summary>One call after another, or four at once; what one consumer gets only goes forwards.</summary>
-    private static async Task<List<CursorAnswer>> ConsumeAsync(FakeCluster cluster, Trouble trouble, int node)
+    private static async Task<List<CursorRpcResponse>> ConsumeAsync(FakeCluster cluster, Trouble trouble, int node)
     {
-        List<CursorAnswer> reads = [];
+        List<CursorRpcResponse> reads = [];
         long last = -1;
         while (!trouble.IsOver)
         {
-            Task<CursorAnswer>[] calls = [.. Enumerable.Range(0, 1 + trouble.Next(4)).Select(_ => cluster[node].Cursors.NextAsync(Logs, CursorName.Shared, CancellationToken.None).AsTask())];
-            CursorAnswer[] some = await Task.WhenAll(calls);
+            Task<CursorRpcResponse>[] calls = [.. Enumerable.Range(0, 1 + trouble.Next(4)).Select(_ => cluster[node].Cursors.NextAsync(Logs, CursorName.Shared, CancellationToken.None).AsTask())];
+            CursorRpcResponse[] some = await Task.WhenAll(calls);
             reads.AddRange(some);
-            long[] offsets = [.. some.Where(read => read.Fate == CursorFate.Done).Select(read => read.Entry!.Offset.Value)];
+            long[] offsets = [.. some.Where(read => read.Fate == CursorStatus.Done).Select(read => read.Entry!.Offset.Value)];
             offsets.ShouldAllBe(offset => offset > last, "the cursor never goes back");
             last = offsets.Append(last).Max();
             await Task.Delay(TimeSpan.FromMilliseconds(trouble.Next(20)), cluster.Time);
@@ -141,7 +141,7 @@ public sealed class CursorChaosTests
         private void Upset(FakeNode node)
         {
             node.Calls.Fault = _ => chance.Next(40) switch { 0 => LinkFault.Down, 1 => LinkFault.Busy, 2 => LinkFault.LostAfter, 3 => LinkFault.LostBefore, _ => LinkFault.None };
-            node.Appender.Refuse = _ => chance.Next(30) switch { 0 => new AppendOutcome(AppendFate.Busy), 1 => new AppendOutcome(AppendFate.RollingOver), _ => null };
+            node.Appender.Refuse = _ => chance.Next(30) switch { 0 => new AppendOutcome(AppendStatus.Busy), 1 => new AppendOutcome(AppendStatus.RollingOver), _ => null };
             node.Appender.LosesAnswer = _ => chance.Next(60) == 0;
             node.Appender.Delay = _ => chance.Next(3) == 0 ? Task.Delay(TimeSpan.FromMilliseconds(chance.Next(80)), cluster.Time) : Task.CompletedTask;
             node.Reader.Fails = _ => chance.Next(30) == 0;

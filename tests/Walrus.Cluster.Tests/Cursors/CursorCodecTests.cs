@@ -29,12 +29,12 @@ public sealed class CursorCodecTests
     public void Question_OfAnyKind_ComesBack() => ForAnything(random =>
     {
         CursorVerb verb = (CursorVerb)random.Next(1, 4);
-        CursorQuestion question = new(verb, Some(random), verb == CursorVerb.Place ? At(random) : default);
-        byte[] bytes = CursorQuestionCodec.Encode(question);
-        CursorQuestionCodec.TryDecode(bytes, out CursorQuestion read).ShouldBeTrue();
+        CursorRpcRequest question = new(verb, Some(random), verb == CursorVerb.Place ? At(random) : default);
+        byte[] bytes = CursorRequestCodec.Encode(question);
+        CursorRequestCodec.TryDecode(bytes, out CursorRpcRequest read).ShouldBeTrue();
         read.ShouldBe(question);
-        CursorQuestionCodec.TryDecode(bytes.AsSpan(0, random.Next(bytes.Length)), out _).ShouldBeFalse();
-        CursorQuestionCodec.TryDecode([.. bytes, 0], out _).ShouldBeFalse();
+        CursorRequestCodec.TryDecode(bytes.AsSpan(0, random.Next(bytes.Length)), out _).ShouldBeFalse();
+        CursorRequestCodec.TryDecode([.. bytes, 0], out _).ShouldBeFalse();
     });
 
     [Fact]
@@ -43,8 +43,8 @@ public sealed class CursorCodecTests
         byte[] value = new byte[random.Next(20)];
         random.NextBytes(value);
         Entry? entry = random.Next(2) == 0 ? new Entry(At(random), new EntryTimestamp(random.NextInt64()), value) : null;
-        CursorAnswer answer = new((CursorFate)random.Next(6), random.Next(2) == 0 ? At(random) : null, entry, entry is null && random.Next(2) == 0 ? "grün" : null);
-        CursorAnswerCodec.TryDecode([.. CursorAnswerCodec.EncodeHead(answer), .. entry is null ? [] : value], out CursorAnswer read).ShouldBeTrue();
+        CursorRpcResponse answer = new((CursorStatus)random.Next(6), random.Next(2) == 0 ? At(random) : null, entry, entry is null && random.Next(2) == 0 ? "grün" : null);
+        CursorResponseCodec.TryDecode([.. CursorResponseCodec.EncodeHead(answer), .. entry is null ? [] : value], out CursorRpcResponse read).ShouldBeTrue();
         (read with { Entry = null }).ShouldBe(answer with { Entry = null });
         read.Entry?.Offset.ShouldBe(entry!.Offset);
         read.Entry?.Timestamp.ShouldBe(entry!.Timestamp);
@@ -60,13 +60,13 @@ public sealed class CursorCodecTests
             byte[] begun = [1, kind, .. some];
             _ = CursorRecordCodec.Decode(begun);
             _ = CursorRecordCodec.Decode([2, kind, .. some]);
-            _ = CursorQuestionCodec.TryDecode(begun, out _);
-            _ = CursorAnswerCodec.TryDecode(begun, out _);
+            _ = CursorRequestCodec.TryDecode(begun, out _);
+            _ = CursorResponseCodec.TryDecode(begun, out _);
         }
 
         _ = CursorRecordCodec.Decode(some);
-        _ = CursorQuestionCodec.TryDecode(some, out _);
-        _ = CursorAnswerCodec.TryDecode(some, out _);
+        _ = CursorRequestCodec.TryDecode(some, out _);
+        _ = CursorResponseCodec.TryDecode(some, out _);
     }).ShouldHold();
 
     /// <summary>Code and documented bytes stay together. A difference is a change of format and needs a new version.</summary>
@@ -100,13 +100,13 @@ public sealed class CursorCodecTests
         Compare("cursor-messages.hex",
         [
             [.. append, .. "hi"u8],
-            AppendAnswerCodec.Encode(new AppendAnswer(AppendFate.Acknowledged, new Offset(258), Segment(3), Epoch(4), "")),
-            AppendAnswerCodec.Encode(new AppendAnswer(AppendFate.Failed, default, Segment(3), Epoch(4), "full")),
-            CursorQuestionCodec.Encode(new CursorQuestion(CursorVerb.Next, shared)),
-            CursorQuestionCodec.Encode(new CursorQuestion(CursorVerb.Place, shared, new Offset(128))),
-            [.. CursorAnswerCodec.EncodeHead(new CursorAnswer(CursorFate.Done, null, new Entry(new Offset(258), new EntryTimestamp(1_700_000_000_000), default))), .. "hi"u8],
-            CursorAnswerCodec.EncodeHead(new CursorAnswer(CursorFate.Done, new Offset(128))),
-            CursorAnswerCodec.EncodeHead(CursorAnswer.Unmoved("busy")),
+            AppendResponseCodec.Encode(new ForwardedAppendResponse(AppendStatus.Acknowledged, new Offset(258), Segment(3), Epoch(4), "")),
+            AppendResponseCodec.Encode(new ForwardedAppendResponse(AppendStatus.Failed, default, Segment(3), Epoch(4), "full")),
+            CursorRequestCodec.Encode(new CursorRpcRequest(CursorVerb.Next, shared)),
+            CursorRequestCodec.Encode(new CursorRpcRequest(CursorVerb.Place, shared, new Offset(128))),
+            [.. CursorResponseCodec.EncodeHead(new CursorRpcResponse(CursorStatus.Done, null, new Entry(new Offset(258), new EntryTimestamp(1_700_000_000_000), default))), .. "hi"u8],
+            CursorResponseCodec.EncodeHead(new CursorRpcResponse(CursorStatus.Done, new Offset(128))),
+            CursorResponseCodec.EncodeHead(CursorRpcResponse.Unmoved("busy")),
         ]);
     }
 

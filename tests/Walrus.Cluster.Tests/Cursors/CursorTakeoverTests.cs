@@ -28,16 +28,16 @@ public sealed class CursorTakeoverTests
     public void HandOn_EndsTheOwnerAtOnce_AndTellsNobodyBeforeItIsDisposed() => Run(cluster =>
     {
         FakeNode node = cluster[1];
-        OwnerContext parts = new(node.View, node.Reader, new ReadAheadBudget(), cluster.Time, new CursorLog(NullLogger.Instance, new NodeId(1)));
+        CoordinatorContext parts = new(node.View, node.Reader, new ReadAheadBudget(), cluster.Time, new CursorLog(NullLogger.Instance, new NodeId(1)));
         SegmentMetadata segment = cluster.Scene.Chain(2).Last;
         CursorTable table = new(isWhole: true);
-        CursorOwnership owner = new(new OwnedSegment(Moves, segment, node.View, node.Appender), table, parts);
+        CursorCoordinator owner = new(new OwnedSegment(Moves, segment, node.View, node.Appender), table, parts);
 
-        owner.TryHandOn(segment.Base).ShouldBeSameAs(table);
+        owner.TryTransferState(segment.Base).ShouldBeSameAs(table);
 
         owner.IsOver.ShouldBeTrue();
         owner.Over.IsCancellationRequested.ShouldBeFalse();
-        owner.TryHandOn(segment.Base).ShouldBeNull("once");
+        owner.TryTransferState(segment.Base).ShouldBeNull("once");
         owner.Dispose();
         owner.Over.IsCancellationRequested.ShouldBeTrue();
         return Task.CompletedTask;
@@ -71,8 +71,8 @@ public sealed class CursorTakeoverTests
         cluster[2].Reader.Fails = partition => partition == Moves;
         cluster.Roll(Moves, 2);
         cluster.TellAll();
-        CursorAnswer read = await Next(cluster[3]);
-        read.Fate.ShouldBe(CursorFate.Unavailable);
+        CursorRpcResponse read = await Next(cluster[3]);
+        read.Fate.ShouldBe(CursorStatus.Unavailable);
         read.Reason.ShouldNotBeNull().ShouldContain("does not own the cursor, or has not loaded it yet");
         cluster[2].Reader.Fails = _ => false;
         cluster[2].Learn(cluster.Scene.State);
@@ -89,10 +89,10 @@ public sealed class CursorTakeoverTests
         byte[] last = sealedMoves[^1];
         sealedMoves.RemoveAt(sealedMoves.Count - 1);
         cluster.TellAll();
-        (await Next(cluster[3])).Fate.ShouldBe(CursorFate.Unavailable, "a sealed segment that reads shorter than it is");
+        (await Next(cluster[3])).Fate.ShouldBe(CursorStatus.Unavailable, "a sealed segment that reads shorter than it is");
         sealedMoves.Add([99, 99]);
         cluster.TellAll();
-        (await Next(cluster[3])).Fate.ShouldBe(CursorFate.Unavailable, "a record that nobody understands");
+        (await Next(cluster[3])).Fate.ShouldBe(CursorStatus.Unavailable, "a record that nobody understands");
         sealedMoves[^1] = last;
         cluster.TellAll();
         await Expect(cluster, 2);
@@ -106,7 +106,7 @@ public sealed class CursorTakeoverTests
         cluster.Roll(Moves, 2);
         cluster.Entries(new SegmentId(Moves, Segment(1))).Clear();
         cluster.TellAll();
-        (await Next(cluster[3])).Fate.ShouldBe(CursorFate.Unavailable, "all of its copies are lost, or will come back");
+        (await Next(cluster[3])).Fate.ShouldBe(CursorStatus.Unavailable, "all of its copies are lost, or will come back");
         cluster.Scene.Does(new TrimSegments(Moves, Segment(1)));
         cluster.TellAll();
         await Pause(cluster, Limits.CursorLoadPause);
@@ -127,7 +127,7 @@ public sealed class CursorTakeoverTests
 
         // The next owner begins its snapshot and gets no further.
         int appends = 0;
-        cluster[3].Appender.Refuse = _ => appends++ < 1 ? null : new AppendOutcome(AppendFate.RollingOver);
+        cluster[3].Appender.Refuse = _ => appends++ < 1 ? null : new AppendOutcome(AppendStatus.RollingOver);
         cluster.Roll(Moves, 3);
         cluster.TellAll();
         FirstRecords(cluster, 3).ShouldBe(["CursorsBegin"]);
@@ -161,7 +161,7 @@ public sealed class CursorTakeoverTests
         cluster.Put(Logs, 1, 2, 3);
         await Expect(cluster, 1);
         cluster[1].Appender.LosesAnswer = _ => true;
-        (await Next(cluster[2])).Fate.ShouldBe(CursorFate.Unknown);
+        (await Next(cluster[2])).Fate.ShouldBe(CursorStatus.Unknown);
         cluster[1].Appender.LosesAnswer = _ => false;
         if (isCommitted)
         {
@@ -170,7 +170,7 @@ public sealed class CursorTakeoverTests
         }
 
         cluster[1].Learn(cluster.Scene.State);
-        Task<CursorAnswer> next = Next(cluster[2]);
+        Task<CursorRpcResponse> next = Next(cluster[2]);
         await Pause(cluster, Limits.CursorLoadPause);
         cluster[1].Learn(cluster.Scene.State);
         (await next).Entry!.Value.ToArray().ShouldBe([expected]);
@@ -185,7 +185,7 @@ public sealed class CursorTakeoverTests
         cluster[2].Learn(cluster.Scene.State);
         cluster[3].Learn(cluster.Scene.State);
         (await Next(cluster[3])).Entry!.Value.ToArray().ShouldBe([2]);
-        (await Next(cluster[1])).Fate.ShouldBe(CursorFate.Unknown, "its replicas are sealed");
+        (await Next(cluster[1])).Fate.ShouldBe(CursorStatus.Unknown, "its replicas are sealed");
         (await Next(cluster[3])).Entry!.Value.ToArray().ShouldBe([3]);
     });
 
@@ -201,7 +201,7 @@ public sealed class CursorTakeoverTests
         (await Next(cluster[3])).Entry!.Value.ToArray().ShouldBe([2]);
         cluster.Roll(Moves, 1);
         cluster[1].View.Learn(cluster.Scene.State);
-        (await Next(cluster[1])).Fate.ShouldBe(CursorFate.Unknown);
+        (await Next(cluster[1])).Fate.ShouldBe(CursorStatus.Unknown);
         cluster.TellAll();
         await Pause(cluster, Limits.CursorLoadPause);
         cluster.TellAll();
@@ -232,7 +232,7 @@ public sealed class CursorTakeoverTests
         cluster.Put(Logs, 1);
         for (int i = 0; i < Count; i++)
         {
-            (await cluster[1].Cursors.NextAsync(Logs, new CursorName($"cursor-{i}"), CancellationToken.None)).Fate.ShouldBe(CursorFate.Done);
+            (await cluster[1].Cursors.NextAsync(Logs, new CursorName($"cursor-{i}"), CancellationToken.None)).Fate.ShouldBe(CursorStatus.Done);
         }
 
         cluster.Roll(Moves, 2);
@@ -240,7 +240,7 @@ public sealed class CursorTakeoverTests
         Records(cluster, 2).OfType<CursorsPiece>().Count().ShouldBeGreaterThan(1);
         for (int i = 0; i < Count; i += 100)
         {
-            (await cluster[3].Cursors.NextAsync(Logs, new CursorName($"cursor-{i}"), CancellationToken.None)).Fate.ShouldBe(CursorFate.Empty);
+            (await cluster[3].Cursors.NextAsync(Logs, new CursorName($"cursor-{i}"), CancellationToken.None)).Fate.ShouldBe(CursorStatus.Empty);
         }
     });
 
@@ -249,22 +249,22 @@ public sealed class CursorTakeoverTests
     {
         cluster.Put(Logs, 1);
         cluster[1].Reader.Before = () => new TaskCompletionSource().Task;
-        Task<CursorAnswer> waiting = Next(cluster[1]);
+        Task<CursorRpcResponse> waiting = Next(cluster[1]);
         await cluster[1].Host.DisposeAsync();
         await cluster[1].Cursors.DisposeAsync();
-        (await waiting).Fate.ShouldBe(CursorFate.Unavailable);
+        (await waiting).Fate.ShouldBe(CursorStatus.Unavailable);
     });
 
     private static void Run(Func<FakeCluster, Task> test) => FakeCluster.Run(() => FakeCluster.WithCursors(3), test);
 
-    private static Task<CursorAnswer> Next(FakeNode node) => node.Cursors.NextAsync(Logs, CursorName.Shared, CancellationToken.None).AsTask();
+    private static Task<CursorRpcResponse> Next(FakeNode node) => node.Cursors.NextAsync(Logs, CursorName.Shared, CancellationToken.None).AsTask();
 
     private static async Task Expect(FakeCluster cluster, params byte[] values)
     {
         foreach (byte value in values)
         {
-            CursorAnswer read = await Next(cluster[(value % 3) + 1]);
-            read.Fate.ShouldBe(CursorFate.Done, read.Reason);
+            CursorRpcResponse read = await Next(cluster[(value % 3) + 1]);
+            read.Fate.ShouldBe(CursorStatus.Done, read.Reason);
             read.Entry!.Value.ToArray().ShouldBe([value]);
         }
     }

@@ -16,11 +16,11 @@ public sealed class HoleTests
     {
         foreach (byte expected in (byte[])[0, 4, 8, 12, 16, 20])
         {
-            CursorAnswer read = await cluster[(expected % 3) + 1].Cursors.NextAsync(Logs, CursorName.Shared, CancellationToken.None);
+            CursorRpcResponse read = await cluster[(expected % 3) + 1].Cursors.NextAsync(Logs, CursorName.Shared, CancellationToken.None);
             read.Entry.ShouldNotBeNull(read.Reason).Value.ToArray().ShouldBe([expected]);
         }
 
-        (await cluster[2].Cursors.NextAsync(Logs, CursorName.Shared, CancellationToken.None)).Fate.ShouldBe(CursorFate.Empty);
+        (await cluster[2].Cursors.NextAsync(Logs, CursorName.Shared, CancellationToken.None)).Fate.ShouldBe(CursorStatus.Empty);
     });
 
     [Fact]
@@ -28,20 +28,20 @@ public sealed class HoleTests
     {
         Values(await cluster[1].Groups.TakeAsync(Topic, Billing, 2, TimeSpan.Zero, CancellationToken.None)).ShouldBe([0, 4]);
         Values(await cluster[2].Groups.TakeAsync(Topic, Billing, 9, TimeSpan.Zero, CancellationToken.None)).ShouldBe([8, 12, 16, 20]);
-        (await Place(cluster[3])).ShouldBe(new GroupPlace(PartitionNumber.First, new Offset(21), 0, 0));
+        (await Place(cluster[3])).ShouldBe(new GroupPartitionProgress(PartitionNumber.First, new Offset(21), 0, 0));
     });
 
     [Fact]
     public void AcknowledgeAsync_OverHoles_MovesThePositionPastThem() => Run(async cluster =>
     {
-        GroupAnswer first = await Receive(cluster[1], 2);
-        GroupAnswer others = await Receive(cluster[2], 9);
+        GroupRpcResponse first = await Receive(cluster[1], 2);
+        GroupRpcResponse others = await Receive(cluster[2], 9);
         Values(first).ShouldBe([0, 4]);
         Values(others).ShouldBe([8, 12, 16, 20]);
         (await cluster[1].Groups.AcknowledgeAsync(Topic, Billing, Receipts(others), CancellationToken.None)).Late.ShouldBeEmpty();
         (await Place(cluster[1])).Position.ShouldBe(Offset.Zero, "the first is still under way");
         (await cluster[3].Groups.AcknowledgeAsync(Topic, Billing, Receipts(first), CancellationToken.None)).Late.ShouldBeEmpty();
-        (await Place(cluster[2])).ShouldBe(new GroupPlace(PartitionNumber.First, new Offset(21), 0, 0));
+        (await Place(cluster[2])).ShouldBe(new GroupPartitionProgress(PartitionNumber.First, new Offset(21), 0, 0));
     });
 
     private static void Run(Func<FakeCluster, Task> test) => FakeCluster.Run(
@@ -57,12 +57,12 @@ public sealed class HoleTests
             return test(cluster);
         });
 
-    private static Task<GroupAnswer> Receive(FakeNode node, int max) =>
+    private static Task<GroupRpcResponse> Receive(FakeNode node, int max) =>
         node.Groups.ReceiveAsync(Topic, Billing, max, TimeSpan.FromSeconds(12), TimeSpan.Zero, CancellationToken.None).AsTask();
 
-    private static async Task<GroupPlace> Place(FakeNode node) => (await node.Groups.DescribeAsync(Topic, Billing, CancellationToken.None)).Places.ShouldHaveSingleItem();
+    private static async Task<GroupPartitionProgress> Place(FakeNode node) => (await node.Groups.DescribeAsync(Topic, Billing, CancellationToken.None)).Places.ShouldHaveSingleItem();
 
-    private static int[] Values(GroupAnswer read) => [.. read.Deliveries.Select(delivery => (int)delivery.Entry.Value.Span[0])];
+    private static int[] Values(GroupRpcResponse read) => [.. read.Deliveries.Select(delivery => (int)delivery.Entry.Value.Span[0])];
 
-    private static ImmutableArray<DeliveryReceipt> Receipts(GroupAnswer read) => [.. read.Deliveries.Select(delivery => delivery.Receipt)];
+    private static ImmutableArray<DeliveryReceipt> Receipts(GroupRpcResponse read) => [.. read.Deliveries.Select(delivery => delivery.Receipt)];
 }

@@ -39,5 +39,5 @@ public sealed class OwnershipRulesTests
         Held(scene, Life(1, 2)).ShouldBeNull();
     }
 
-    private static SegmentNumber? Held(Scene scene, NodeLife own) => OwnershipRules.Held(scene.State, scene.Chain(1), own)?.Number;
+    private static SegmentNumber? Held(Scene scene, NodeIncarnation own) => OwnershipRules.Held(scene.State, scene.Chain(1), own)?.Number;
 }

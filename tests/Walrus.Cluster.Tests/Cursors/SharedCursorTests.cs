@@ -15,15 +15,15 @@ public sealed class SharedCursorTests
         cluster.Put(Logs, 1, 2, 3, 4, 5);
         foreach (byte expected in (byte[])[1, 2, 3, 4, 5])
         {
-            CursorAnswer read = await Next(cluster[(expected % 3) + 1]);
-            read.Fate.ShouldBe(CursorFate.Done, read.Reason);
+            CursorRpcResponse read = await Next(cluster[(expected % 3) + 1]);
+            read.Fate.ShouldBe(CursorStatus.Done, read.Reason);
             read.Entry!.Value.ToArray().ShouldBe([expected]);
             read.Entry.Offset.ShouldBe(new Offset(expected - 1));
         }
 
         foreach (FakeNode node in cluster.Nodes)
         {
-            (await Next(node)).Fate.ShouldBe(CursorFate.Empty);
+            (await Next(node)).Fate.ShouldBe(CursorStatus.Empty);
         }
 
         cluster.Put(Logs, 6);
@@ -36,13 +36,13 @@ public sealed class SharedCursorTests
         cluster.Put(Logs, [.. Enumerable.Range(0, 64).Select(i => (byte)i)]);
         TaskCompletionSource flushed = new();
         cluster[1].Appender.Delay = _ => flushed.Task;
-        Task<CursorAnswer>[] here = [.. Enumerable.Range(0, 32).Select(_ => Next(cluster[1]))];
-        Task<CursorAnswer>[] there = [.. Enumerable.Range(0, 32).Select(_ => Next(cluster[2]))];
+        Task<CursorRpcResponse>[] here = [.. Enumerable.Range(0, 32).Select(_ => Next(cluster[1]))];
+        Task<CursorRpcResponse>[] there = [.. Enumerable.Range(0, 32).Select(_ => Next(cluster[2]))];
         await Pause(cluster, TimeSpan.FromMilliseconds(100));
         here.Concat(there).ShouldAllBe(read => !read.IsCompleted, "nothing is answered before its move is acknowledged");
         MovesIn(cluster).Last().To.Position.ShouldBe(new Offset(64), "all moves are under way");
         flushed.SetResult();
-        CursorAnswer[] reads = await Task.WhenAll(here.Concat(there));
+        CursorRpcResponse[] reads = await Task.WhenAll(here.Concat(there));
         reads.Select(read => (int)read.Entry!.Value.Span[0]).ShouldBe(Enumerable.Range(0, 64));
     });
 
@@ -52,7 +52,7 @@ public sealed class SharedCursorTests
         cluster.Put(Logs, 1, 2);
         foreach (string name in (string[])["shared", "a", "b"])
         {
-            CursorAnswer read = await cluster[2].Cursors.NextAsync(Logs, new CursorName(name), CancellationToken.None);
+            CursorRpcResponse read = await cluster[2].Cursors.NextAsync(Logs, new CursorName(name), CancellationToken.None);
             read.Entry!.Value.ToArray().ShouldBe([1]);
         }
     });
@@ -62,7 +62,7 @@ public sealed class SharedCursorTests
     {
         cluster.Put(Logs, 1, 2, 3);
         cluster.GiveUpFirst(Logs, 4, 5);
-        CursorAnswer read = await Next(cluster[2]);
+        CursorRpcResponse read = await Next(cluster[2]);
         read.Entry!.Value.ToArray().ShouldBe([4]);
         MovesIn(cluster).Last().To.Position.ShouldBe(new Offset(4));
     });
@@ -82,7 +82,7 @@ public sealed class SharedCursorTests
         (await Next(cluster[2])).Entry.ShouldNotBeNull().Value.ToArray().ShouldBe([4]);
 
         cluster.All(Moves).Select(bytes => CursorRecordCodec.Decode(bytes)).OfType<CursorPlaced>().ShouldBeEmpty();
-        PositionSurvey survey = new(new StateSurvey(cluster[3].Reader, cluster[3].View), cluster[3].View);
+        OffsetSnapshotReader survey = new(new CoordinatorStateReader(cluster[3].Reader, cluster[3].View), cluster[3].View);
         (await survey.ReadAsync(0, CancellationToken.None)).Cursors.ShouldHaveSingleItem().Position.ShouldBe(new Offset(4));
         cluster.Roll(Moves, 3);
         cluster.TellAll();
@@ -105,7 +105,7 @@ public sealed class SharedCursorTests
         (await Next(cluster[2])).Entry.ShouldNotBeNull().Value.ToArray().ShouldBe([5]);
         cluster.Roll(Moves, 2);
         cluster.TellAll();
-        (await Next(cluster[3])).Fate.ShouldBe(CursorFate.Empty);
+        (await Next(cluster[3])).Fate.ShouldBe(CursorStatus.Empty);
         cluster.Put(Logs, 6);
         (await Next(cluster[3])).Entry!.Value.ToArray().ShouldBe([6]);
     });
@@ -135,7 +135,7 @@ public sealed class SharedCursorTests
             (await Next(cluster[2])).Entry.ShouldNotBeNull().Value.ToArray().ShouldBe([expected]);
         }
 
-        (await Next(cluster[2])).Fate.ShouldBe(CursorFate.Empty);
+        (await Next(cluster[2])).Fate.ShouldBe(CursorStatus.Empty);
     });
 
     [Fact]
@@ -170,13 +170,13 @@ public sealed class SharedCursorTests
             isFirst = false;
             return pause;
         };
-        Task<CursorAnswer> early = Next(cluster[1]);
+        Task<CursorRpcResponse> early = Next(cluster[1]);
         cluster.Put(Logs, 1);
-        Task<CursorAnswer> late = Next(cluster[1]);
+        Task<CursorRpcResponse> late = Next(cluster[1]);
         cluster[1].Reader.EmptyOnce = true;
         reading.SetResult(true);
-        (await early).Fate.ShouldBe(CursorFate.Empty);
-        (await late).Fate.ShouldBe(CursorFate.Done);
+        (await early).Fate.ShouldBe(CursorStatus.Empty);
+        (await late).Fate.ShouldBe(CursorStatus.Done);
     });
 
     [Fact]
@@ -184,8 +184,8 @@ public sealed class SharedCursorTests
     {
         cluster.Put(Logs, 1);
         cluster[1].Reader.Fails = partition => partition == Logs;
-        CursorAnswer read = await Next(cluster[2]);
-        read.Fate.ShouldBe(CursorFate.Unavailable);
+        CursorRpcResponse read = await Next(cluster[2]);
+        read.Fate.ShouldBe(CursorStatus.Unavailable);
         read.Reason.ShouldNotBeNull().ShouldContain("the fake does not read now");
         cluster[1].Reader.Fails = _ => false;
         (await Next(cluster[2])).Entry!.Value.ToArray().ShouldBe([1]);
@@ -196,8 +196,8 @@ public sealed class SharedCursorTests
     {
         cluster.Put(Logs, 1);
         bool isBusy = true;
-        cluster[1].Appender.Refuse = _ => isBusy ? new AppendOutcome(AppendFate.Busy) : null;
-        Task<CursorAnswer> waiting = Next(cluster[2]);
+        cluster[1].Appender.Refuse = _ => isBusy ? new AppendOutcome(AppendStatus.Busy) : null;
+        Task<CursorRpcResponse> waiting = Next(cluster[2]);
         await Pause(cluster, TimeSpan.FromSeconds(1));
         waiting.IsCompleted.ShouldBeFalse();
         isBusy = false;
@@ -209,8 +209,8 @@ public sealed class SharedCursorTests
     {
         cluster.Put(Logs, 1, 2);
         cluster[2].Calls.Fault = _ => LinkFault.LostAfter;
-        CursorAnswer read = await Next(cluster[2]);
-        read.Fate.ShouldBe(CursorFate.Unknown);
+        CursorRpcResponse read = await Next(cluster[2]);
+        read.Fate.ShouldBe(CursorStatus.Unknown);
         read.Reason.ShouldNotBeNull().ShouldContain("no response from node 1");
         (await Next(cluster[3])).Entry!.Value.ToArray().ShouldBe([2]);
     });
@@ -220,8 +220,8 @@ public sealed class SharedCursorTests
     {
         cluster.Put(Logs, 1);
         cluster[1].Appender.Delay = _ => new TaskCompletionSource().Task;
-        CursorAnswer read = await Next(cluster[1]);
-        read.Fate.ShouldBe(CursorFate.Unknown);
+        CursorRpcResponse read = await Next(cluster[1]);
+        read.Fate.ShouldBe(CursorStatus.Unknown);
         read.Reason.ShouldNotBeNull().ShouldContain("did not finish in time");
     });
 
@@ -230,7 +230,7 @@ public sealed class SharedCursorTests
     {
         cluster[1].Reader.Fails = partition => partition == Logs;
         using CancellationTokenSource cancellation = new();
-        Task<CursorAnswer> waiting = cluster[2].Cursors.NextAsync(Logs, CursorName.Shared, cancellation.Token).AsTask();
+        Task<CursorRpcResponse> waiting = cluster[2].Cursors.NextAsync(Logs, CursorName.Shared, cancellation.Token).AsTask();
         await Pause(cluster, TimeSpan.FromMilliseconds(50));
         await cancellation.CancelAsync();
         await Should.ThrowAsync<OperationCanceledException>(() => waiting);
@@ -245,8 +245,8 @@ public sealed class SharedCursorTests
     {
         cluster.Scene.Does(new DeleteTopic(new TopicId(1)));
         cluster[1].Learn(cluster.Scene.State);
-        (await Next(cluster[1])).Fate.ShouldBe(CursorFate.TopicGone);
-        (await Next(cluster[2])).Fate.ShouldBe(CursorFate.TopicGone, "the owner knows");
+        (await Next(cluster[1])).Fate.ShouldBe(CursorStatus.TopicGone);
+        (await Next(cluster[2])).Fate.ShouldBe(CursorStatus.TopicGone, "the owner knows");
     });
 
     [Fact]
@@ -260,10 +260,10 @@ public sealed class SharedCursorTests
         async cluster =>
         {
             cluster.Put(Logs, 1);
-            Task<CursorAnswer> waiting = Next(cluster[1]);
+            Task<CursorRpcResponse> waiting = Next(cluster[1]);
             await Pause(cluster, TimeSpan.FromSeconds(1));
             cluster.Create(CursorTopic.Name.Value, 1);
-            (await waiting).Fate.ShouldBe(CursorFate.Done);
+            (await waiting).Fate.ShouldBe(CursorStatus.Done);
         });
 
     [Fact]
@@ -271,13 +271,13 @@ public sealed class SharedCursorTests
     {
         cluster.Put(Logs, 1, 2, 3, 4);
         CursorName group = new("group");
-        (await cluster[2].Cursors.PositionAsync(Logs, group, CancellationToken.None)).ShouldBe(new CursorAnswer(CursorFate.Done));
-        (await cluster[2].Cursors.CommitAsync(Logs, group, new Offset(3), CancellationToken.None)).ShouldBe(new CursorAnswer(CursorFate.Done, new Offset(3)));
+        (await cluster[2].Cursors.PositionAsync(Logs, group, CancellationToken.None)).ShouldBe(new CursorRpcResponse(CursorStatus.Done));
+        (await cluster[2].Cursors.CommitAsync(Logs, group, new Offset(3), CancellationToken.None)).ShouldBe(new CursorRpcResponse(CursorStatus.Done, new Offset(3)));
         (await cluster[3].Cursors.NextAsync(Logs, group, CancellationToken.None)).Entry!.Value.ToArray().ShouldBe([4]);
-        (await cluster[1].Cursors.CommitAsync(Logs, group, new Offset(1), CancellationToken.None)).Fate.ShouldBe(CursorFate.Done);
+        (await cluster[1].Cursors.CommitAsync(Logs, group, new Offset(1), CancellationToken.None)).Fate.ShouldBe(CursorStatus.Done);
         (await cluster[3].Cursors.NextAsync(Logs, group, CancellationToken.None)).Entry!.Value.ToArray().ShouldBe([2]);
         (await cluster[3].Cursors.PositionAsync(Logs, group, CancellationToken.None)).Position.ShouldBe(new Offset(2));
-        (await cluster[1].Cursors.CommitAsync(Logs, group, new Offset(4), CancellationToken.None)).Fate.ShouldBe(CursorFate.Done, "the end itself");
+        (await cluster[1].Cursors.CommitAsync(Logs, group, new Offset(4), CancellationToken.None)).Fate.ShouldBe(CursorStatus.Done, "the end itself");
     });
 
     [Theory]
@@ -286,8 +286,8 @@ public sealed class SharedCursorTests
     public void CommitAsync_BeyondTheEnd_IsRefusedAndMovesNothing(long position) => Run(async cluster =>
     {
         cluster.Put(Logs, 1, 2, 3, 4);
-        CursorAnswer place = await cluster[2].Cursors.CommitAsync(Logs, CursorName.Shared, new Offset(position), CancellationToken.None);
-        place.Fate.ShouldBe(CursorFate.Refused);
+        CursorRpcResponse place = await cluster[2].Cursors.CommitAsync(Logs, CursorName.Shared, new Offset(position), CancellationToken.None);
+        place.Fate.ShouldBe(CursorStatus.Refused);
         place.Reason.ShouldNotBeNull().ShouldContain("beyond the committed end");
         (await Next(cluster[1])).Entry!.Value.ToArray().ShouldBe([1]);
     });
@@ -333,18 +333,18 @@ public sealed class SharedCursorTests
         cluster.Time.GetElapsedTime(began).ShouldBeLessThan(2 * Limits.PartitionReadPatience);
 
         began = cluster.Time.GetTimestamp();
-        CursorAnswer none = await Any();
-        none.Fate.ShouldBe(CursorFate.Unavailable, "there may be entries");
+        CursorRpcResponse none = await Any();
+        none.Fate.ShouldBe(CursorStatus.Unavailable, "there may be entries");
         none.Reason.ShouldNotBeNull();
         cluster.Time.GetElapsedTime(began).ShouldBeInRange(Limits.RouteWaitMax, Limits.RouteWaitMax + TimeSpan.FromSeconds(1));
 
-        Task<CursorAnswer> waiting = Any();
+        Task<CursorRpcResponse> waiting = Any();
         await Pause(cluster, TimeSpan.FromSeconds(1));
         reader.Fails = _ => false;
         (await waiting).Entry.ShouldNotBeNull().Value.ToArray().ShouldBe([1]);
-        (await Any()).Fate.ShouldBe(CursorFate.Empty);
+        (await Any()).Fate.ShouldBe(CursorStatus.Empty);
 
-        Task<CursorAnswer> Any() => cluster[2].Cursors.NextOfAnyAsync(wide, 0, CursorName.Shared).AsTask();
+        Task<CursorRpcResponse> Any() => cluster[2].Cursors.NextOfAnyAsync(wide, 0, CursorName.Shared).AsTask();
     });
 
     /// <summary>What each has is known only after the time for which one of several is waited for. The first call leaves a read of the second partition behind, so that they are never late together.</summary>
@@ -357,7 +357,7 @@ public sealed class SharedCursorTests
         cluster.Put(wide.PartitionId(0), 1);
 
         (await cluster[2].Cursors.NextOfAnyAsync(wide, 0, CursorName.Shared)).Entry.ShouldNotBeNull().Value.ToArray().ShouldBe([1]);
-        (await cluster[2].Cursors.NextOfAnyAsync(wide, 0, CursorName.Shared)).Fate.ShouldBe(CursorFate.Empty);
+        (await cluster[2].Cursors.NextOfAnyAsync(wide, 0, CursorName.Shared)).Fate.ShouldBe(CursorStatus.Empty);
     });
 
     /// <summary>It was waited for until its read gave up, seconds later, because it had answered late before.</summary>
@@ -368,7 +368,7 @@ public sealed class SharedCursorTests
         TopicMetadata wide = cluster.Scene.State.FindTopic(new TopicId(3))!;
         FakeReader reader = cluster[1].Reader;
         reader.BeforeOf = partition => partition == wide.PartitionId(0) ? Task.Delay(Limits.PartitionReadPatience + TimeSpan.FromMilliseconds(50), cluster.Time) : Task.CompletedTask;
-        (await Any()).Fate.ShouldBe(CursorFate.Empty);
+        (await Any()).Fate.ShouldBe(CursorStatus.Empty);
         reader.BeforeOf = partition => partition == wide.PartitionId(0) ? Task.Delay(Limits.ReadWaitMax, cluster.Time) : Task.CompletedTask;
         cluster.Put(wide.PartitionId(1), 1);
         long began = cluster.Time.GetTimestamp();
@@ -377,12 +377,12 @@ public sealed class SharedCursorTests
 
         cluster.Time.GetElapsedTime(began).ShouldBeInRange(Limits.PartitionReadPatience, Limits.SlowPartitionReadPatience + Limits.PartitionReadPatience);
 
-        Task<CursorAnswer> Any() => cluster[2].Cursors.NextOfAnyAsync(wide, 0, CursorName.Shared).AsTask();
+        Task<CursorRpcResponse> Any() => cluster[2].Cursors.NextOfAnyAsync(wide, 0, CursorName.Shared).AsTask();
     });
 
     private static void Run(Func<FakeCluster, Task> test) => FakeCluster.Run(() => FakeCluster.WithCursors(3), test);
 
-    private static Task<CursorAnswer> Next(FakeNode node) => node.Cursors.NextAsync(Logs, CursorName.Shared, CancellationToken.None).AsTask();
+    private static Task<CursorRpcResponse> Next(FakeNode node) => node.Cursors.NextAsync(Logs, CursorName.Shared, CancellationToken.None).AsTask();
 
     private static Task Pause(FakeCluster cluster, TimeSpan time) => Task.Delay(time, cluster.Time);
 

@@ -10,7 +10,7 @@ public sealed class SnapshotWriteTests
         FakeNode node = cluster[1];
         PartitionId partition = Scene.Partition(1);
         int appends = 0;
-        node.Appender.Refuse = to => to == partition && ++appends == 2 ? new AppendOutcome(AppendFate.Busy) : null;
+        node.Appender.Refuse = to => to == partition && ++appends == 2 ? new AppendOutcome(AppendStatus.Busy) : null;
         StateLoader<ThreeRecords> loader = new(node.Reader, node.View, _ => new ThreeRecords());
         OwnedSegment segment = new(partition, cluster.Scene.Chain(1).Last, node.View, node.Appender);
 
@@ -27,7 +27,7 @@ public sealed class SnapshotWriteTests
 
         public bool TryApply(SegmentNumber segment, ReadOnlyMemory<byte> record) => true;
 
-        public void ForgetGone(ClusterMetadata metadata)
+        public void RemoveDeletedTopics(ClusterMetadata metadata)
         {
         }
 

@@ -20,8 +20,8 @@ public sealed class StaleOwnerTests
     [InlineData(nameof(GroupVerb.Acknowledge))]
     public void GroupRequest_AtAStaleOwner_IsUnavailable(string verb) => Check(async owner =>
     {
-        GroupQuestion request = new(Enum.Parse<GroupVerb>(verb), new GroupKey(Logs.Topic, new CursorName("billing"))) { EntriesMax = 1 };
-        GroupTurn turn = new(request, new NodeId(1), CancellationToken.None);
+        GroupRpcRequest request = new(Enum.Parse<GroupVerb>(verb), new GroupKey(Logs.Topic, new CursorName("billing"))) { EntriesMax = 1 };
+        QueuedGroupRequest turn = new(request, new NodeId(1), CancellationToken.None);
         owner.Groups.Take(turn);
         return (await turn.End).Fate;
     });
@@ -29,33 +29,33 @@ public sealed class StaleOwnerTests
     [Fact]
     public void CursorPosition_AtAStaleOwner_IsUnavailable() => Check(async owner =>
     {
-        CursorQuestion request = new(CursorVerb.Position, new CursorKey(Logs, CursorName.Shared), default);
-        CursorTurn turn = new(request, CancellationToken.None);
+        CursorRpcRequest request = new(CursorVerb.Position, new CursorKey(Logs, CursorName.Shared), default);
+        QueuedCursorRequest turn = new(request, CancellationToken.None);
         owner.Take(turn);
         return (await turn.End).Fate;
     });
 
     private static FakeCluster ThreeNodes() => FakeCluster.WithCursors(3);
 
-    private static void Check(Func<CursorOwnership, Task<CursorFate>> send) => FakeCluster.Run(ThreeNodes, async cluster =>
+    private static void Check(Func<CursorCoordinator, Task<CursorStatus>> send) => FakeCluster.Run(ThreeNodes, async cluster =>
     {
         FakeNode node = cluster[1];
         bool hasQuorum = true;
         CursorLog log = new(NullLogger.Instance, new NodeId(1));
-        OwnerContext parts = new(node.View, node.Reader, new ReadAheadBudget(), cluster.Time, log)
+        CoordinatorContext parts = new(node.View, node.Reader, new ReadAheadBudget(), cluster.Time, log)
         {
             IsLed = (_, _) => new ValueTask<bool>(hasQuorum),
         };
         OwnedSegment segment = new(Moves, cluster.Scene.Chain(2).Last, node.View, node.Appender);
-        using CursorOwnership owner = new(segment, new CursorTable(isWhole: true), parts);
-        (await send(owner)).ShouldBeOneOf(CursorFate.Done, CursorFate.Empty);
+        using CursorCoordinator owner = new(segment, new CursorTable(isWhole: true), parts);
+        (await send(owner)).ShouldBeOneOf(CursorStatus.Done, CursorStatus.Empty);
 
         hasQuorum = false;
-        (await send(owner)).ShouldBe(CursorFate.Unavailable);
+        (await send(owner)).ShouldBe(CursorStatus.Unavailable);
 
         hasQuorum = true;
         cluster.Roll(Moves, leader: 2);
         cluster.TellAll();
-        (await send(owner)).ShouldBe(CursorFate.Unavailable, "the quorum confirms the successor");
+        (await send(owner)).ShouldBe(CursorStatus.Unavailable, "the quorum confirms the successor");
     });
 }

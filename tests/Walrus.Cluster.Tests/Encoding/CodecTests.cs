@@ -15,7 +15,7 @@ public sealed class CodecTests
         foreach (MetadataCommand command in new[] { draw.Wild(), draw.Next(Busy.State) })
         {
             byte[] bytes = CommandCodec.Encode(command);
-            CommandCodec.Decode(bytes, out MetadataCommand? decoded).ShouldBe(MetadataRefusal.None);
+            CommandCodec.Decode(bytes, out MetadataCommand? decoded).ShouldBe(MetadataError.None);
             decoded.ShouldBeOfType(command.GetType());
             CommandCodec.Encode(decoded!).ShouldBe(bytes);
             if (command is not (CreateTopic or AdvanceStarts or AddPartitions or ChangeAccess))
@@ -42,8 +42,8 @@ public sealed class CodecTests
     {
         System.Random random = new(seed);
         byte[] bytes = Damage(CommandCodec.Encode(new CommandDraw(random).Next(Busy.State)), random);
-        MetadataRefusal refusal = CommandCodec.Decode(bytes, out MetadataCommand? command);
-        (command is null).ShouldBe(refusal != MetadataRefusal.None);
+        MetadataError refusal = CommandCodec.Decode(bytes, out MetadataCommand? command);
+        (command is null).ShouldBe(refusal != MetadataError.None);
         if (command is not null)
         {
             // One form only: what can be read is written the same again.
@@ -86,12 +86,12 @@ public sealed class CodecTests
     {
         Scene scene = Scene.Of(1);
         byte[] sound = CommandCodec.Encode(new DeleteTopic(new TopicId(1)));
-        scene.Do([99, 1, 1]).Refusal.ShouldBe(MetadataRefusal.UnknownCommand);
-        scene.Do([sound[0], 2, sound[2]]).Refusal.ShouldBe(MetadataRefusal.UnknownCommandVersion);
-        scene.Do([.. sound, 0]).Refusal.ShouldBe(MetadataRefusal.Malformed);
-        scene.Do([]).Refusal.ShouldBe(MetadataRefusal.Malformed);
-        scene.Do([sound[0], 1, 0x81, 0x00]).Refusal.ShouldBe(MetadataRefusal.Malformed, "a number longer than it needs to be");
-        scene.Do(new byte[Limits.ProposalBytesMax + 1]).Refusal.ShouldBe(MetadataRefusal.Malformed);
+        scene.Do([99, 1, 1]).Refusal.ShouldBe(MetadataError.UnknownCommand);
+        scene.Do([sound[0], 2, sound[2]]).Refusal.ShouldBe(MetadataError.UnknownCommandVersion);
+        scene.Do([.. sound, 0]).Refusal.ShouldBe(MetadataError.Malformed);
+        scene.Do([]).Refusal.ShouldBe(MetadataError.Malformed);
+        scene.Do([sound[0], 1, 0x81, 0x00]).Refusal.ShouldBe(MetadataError.Malformed, "a number longer than it needs to be");
+        scene.Do(new byte[Limits.ProposalBytesMax + 1]).Refusal.ShouldBe(MetadataError.Malformed);
     }
 
     [Fact]
@@ -117,13 +117,13 @@ public sealed class CodecTests
     public void Encode_NumbersAtTheBound_AreTakenAndOneMoreIsNot()
     {
         byte[] bytes = CommandCodec.Encode(new DeleteTopic(new TopicId(Limits.MetadataNumberMax)));
-        CommandCodec.Decode(bytes, out MetadataCommand? command).ShouldBe(MetadataRefusal.None);
+        CommandCodec.Decode(bytes, out MetadataCommand? command).ShouldBe(MetadataError.None);
         command.ShouldBe(new DeleteTopic(new TopicId(Limits.MetadataNumberMax)));
         Should.Throw<ArgumentOutOfRangeException>(() => CommandCodec.Encode(new DeleteTopic(new TopicId(Limits.MetadataNumberMax + 1))));
         Should.Throw<ArgumentOutOfRangeException>(() => CommandCodec.Encode(new DeleteTopic(new TopicId(-1))));
 
         // The bound is 2^60: eight bytes of zero bits and a last one of 16. With 17 it is passed.
-        CommandCodec.Decode([bytes[0], 1, 0x81, .. Enumerable.Repeat((byte)0x80, 7), 16], out _).ShouldBe(MetadataRefusal.Malformed);
+        CommandCodec.Decode([bytes[0], 1, 0x81, .. Enumerable.Repeat((byte)0x80, 7), 16], out _).ShouldBe(MetadataError.Malformed);
     }
 
     private static Scene MakeBusy()

@@ -19,7 +19,7 @@ public sealed class GoldenTests
 
     private static MetadataCommand[] Commands =>
     [
-        new FoundCluster(Home, ClusterConfiguration.Default),
+        new BootstrapCluster(Home, ClusterConfiguration.Default),
         new SetClusterConfiguration(ConfigurationVersion.First, ClusterConfiguration.Default),
         Register(2, incarnation: 300),
         new ActivateNode(Life(2, 300)),
@@ -38,13 +38,13 @@ public sealed class GoldenTests
 
     private static MetadataCommand[] CommandsOfLevel1 =>
     [
-        new FoundCluster(Home, ClusterConfiguration.Default) { Level = new FormatLevel(1), Seed = Seed },
+        new BootstrapCluster(Home, ClusterConfiguration.Default) { Level = new FormatLevel(1), Seed = Seed },
         new RaiseLevel(new FormatLevel(1), Seed),
         Create("logs", On(1, 2)) with { Uuid = TopicUuid.Of(Seed) },
         Complete(Partition(7, 1), 3, 5, Life(2, 300), 128, On(1, 2)) with { Holes = 3, Facts = Facts(300, 1_000, 1_005) },
         new AdvanceStarts([new PartitionStart(Partition(7), new Offset(300)), new PartitionStart(Partition(7, 1), new Offset(5))]),
         new AddPartitions(new TopicId(7), 2, [On(1, 2)]),
-        new ConfigureTopic(new TopicId(7), new ConfigurationVersion(3), TopicConfiguration.Default with { Kept = KeptSettings.TryParse("a.b=c\n")! }),
+        new ConfigureTopic(new TopicId(7), new ConfigurationVersion(3), TopicConfiguration.Default with { Kept = ExtraTopicSettings.TryParse("a.b=c\n")! }),
         new ChangeAccess(2,
         [
             new SetUser(new User("shop") { SentBytesMax = 1_000_000 }.With(ScramCredential.OfStretched(ScramMechanism.Sha256, "stretched"u8, "salt"u8, 8192))),
@@ -67,7 +67,7 @@ public sealed class GoldenTests
 
     private static Grant Write => new("shop", Grant.Any, ResourceKind.Topic, "orders", NamePattern.Prefix, Operation.Write, IsDenied: false);
 
-    private static SegmentFacts Facts(long bytes, long first, long last) => new(bytes, new SegmentTimes(new EntryTimestamp(first), new EntryTimestamp(last)));
+    private static SealedSegmentStats Facts(long bytes, long first, long last) => new(bytes, new SegmentTimes(new EntryTimestamp(first), new EntryTimestamp(last)));
 
     [Fact]
     public void Commands_OfEveryKind_AreTheDocumentedBytes()

@@ -140,7 +140,7 @@ public sealed class FailoverControllerTests
         cluster.Do(Register(1, incarnation: 2));
         int refused = 0;
         cluster.Intercept = command => command is CompleteSeal && Interlocked.Increment(ref refused) == 1
-            ? new ProposalOutcome(ProposalFate.Applied, new MetadataResult(MetadataOutcome.Refused) { Refusal = MetadataRefusal.StaleIncarnation })
+            ? new ProposalOutcome(ProposalStatus.Applied, new MetadataResult(MetadataOutcome.Refused) { Refusal = MetadataError.StaleIncarnation })
             : null;
         await RunUntilAsync(Instant(cluster), () => Chain(cluster).First.IsSealed);
         cluster.Proposed.Count(command => command is CompleteSeal).ShouldBe(2);
@@ -162,7 +162,7 @@ public sealed class FailoverControllerTests
             }
 
             cluster.Do(command); // It was applied, but nobody heard.
-            return new ProposalOutcome(ProposalFate.Unknown, null);
+            return new ProposalOutcome(ProposalStatus.Unknown, null);
         };
         await RunUntilAsync(Instant(cluster), () => cluster.Proposed.Count(command => command is CompleteSeal) == 2);
         Chain(cluster).Segments.Count.ShouldBe(2, "rolled over once");
@@ -175,12 +175,12 @@ public sealed class FailoverControllerTests
         Scene scene = Of(2);
         FakeCluster cluster = new(scene);
         int told = 0;
-        NodeSilence silence = new(cluster.ViewOf(1), new ManualTime()) { Changed = () => told++ };
+        FailureDetector silence = new(cluster.ViewOf(1), new ManualTime()) { Changed = () => told++ };
         NodeId other = new(2);
-        silence.Refused(other, Walrus.Peers.PeerLane.Bulk, Walrus.Peers.HandshakeRefusal.Unreachable, isOurs: false, "");
-        silence.Refused(other, Walrus.Peers.PeerLane.Urgent, Walrus.Peers.HandshakeRefusal.TimedOut, isOurs: false, "");
+        silence.Refused(other, Walrus.Peers.PeerLane.Bulk, Walrus.Peers.HandshakeError.Unreachable, isOurs: false, "");
+        silence.Refused(other, Walrus.Peers.PeerLane.Urgent, Walrus.Peers.HandshakeError.TimedOut, isOurs: false, "");
         silence.Of(other).ShouldBe(TimeSpan.Zero);
-        silence.Refused(other, Walrus.Peers.PeerLane.Urgent, Walrus.Peers.HandshakeRefusal.Unreachable, isOurs: false, "");
+        silence.Refused(other, Walrus.Peers.PeerLane.Urgent, Walrus.Peers.HandshakeError.Unreachable, isOurs: false, "");
         silence.Of(other).ShouldBe(TimeSpan.MaxValue);
         silence.Connected(
             new Walrus.Peers.PeerIdentity(Home, other, new Incarnation(1), new Walrus.Peers.PeerAddress("127.0.0.1", 1)), Walrus.Peers.PeerLane.Urgent);
@@ -196,7 +196,7 @@ public sealed class FailoverControllerTests
     public void Silence_OfANodeWhoseLinkEnded_CountsAtOnceOnlyWhenNothingCame(Walrus.Peers.LinkEndReason reason, bool isGone)
     {
         FakeCluster cluster = new(Of(2));
-        NodeSilence silence = new(cluster.ViewOf(1), new ManualTime());
+        FailureDetector silence = new(cluster.ViewOf(1), new ManualTime());
         NodeId other = new(2);
         silence.Disconnected(other, Walrus.Peers.PeerLane.Bulk, reason, 0);
         silence.Of(other).ShouldBe(TimeSpan.Zero);

@@ -10,27 +10,27 @@ public sealed class ClusterCommandTests
     public void FoundCluster_Twice_IsAlreadySo_AndAnotherIdIsRefused()
     {
         Scene scene = new();
-        scene.Does(new FoundCluster(Home, Other)).ShouldBe([new ClusterFounded(Home)]);
-        scene.IsAlreadyApplied(new FoundCluster(Home, ClusterConfiguration.Default));
+        scene.Does(new BootstrapCluster(Home, Other)).ShouldBe([new ClusterFounded(Home)]);
+        scene.IsAlreadyApplied(new BootstrapCluster(Home, ClusterConfiguration.Default));
         scene.State.Configuration.ShouldBe(Other);
-        scene.Refuses(new FoundCluster(new ClusterId(new Guid(1, 0, 0, new byte[8])), Other), MetadataRefusal.WrongCluster);
+        scene.Refuses(new BootstrapCluster(new ClusterId(new Guid(1, 0, 0, new byte[8])), Other), MetadataError.WrongCluster);
     }
 
     [Fact]
     public void FoundCluster_WithoutAnIdOrWithABadConfiguration_IsRefused()
     {
         Scene scene = new();
-        scene.Refuses(new FoundCluster(ClusterId.None, Other), MetadataRefusal.InvalidValue);
-        scene.Refuses(new FoundCluster(Home, new ClusterConfiguration(TopicSettings.Default with { ReplicationFactor = 0 })), MetadataRefusal.InvalidConfiguration);
+        scene.Refuses(new BootstrapCluster(ClusterId.None, Other), MetadataError.InvalidValue);
+        scene.Refuses(new BootstrapCluster(Home, new ClusterConfiguration(TopicSettings.Default with { ReplicationFactor = 0 })), MetadataError.InvalidConfiguration);
     }
 
     [Fact]
     public void AnyCommand_BeforeTheClusterIsFounded_IsRefused()
     {
         Scene scene = new();
-        scene.Refuses(Register(1), MetadataRefusal.NotFounded);
-        scene.Refuses(Create("logs", On(1)), MetadataRefusal.NotFounded);
-        scene.Refuses(new TrimSegments(Partition(1), Segment(1)), MetadataRefusal.NotFounded);
+        scene.Refuses(Register(1), MetadataError.NotFounded);
+        scene.Refuses(Create("logs", On(1)), MetadataError.NotFounded);
+        scene.Refuses(new TrimSegments(Partition(1), Segment(1)), MetadataError.NotFounded);
     }
 
     [Fact]
@@ -39,11 +39,11 @@ public sealed class ClusterCommandTests
         Scene scene = Scene.Of(1);
         scene.Does(new SetClusterConfiguration(ConfigurationVersion.First, Other)).ShouldHaveSingleItem().ShouldBeOfType<ClusterConfigured>();
         scene.IsAlreadyApplied(new SetClusterConfiguration(ConfigurationVersion.First, Other)).Version.ShouldBe(new ConfigurationVersion(2));
-        scene.Refuses(new SetClusterConfiguration(ConfigurationVersion.First, ClusterConfiguration.Default), MetadataRefusal.ConfigurationChanged)
+        scene.Refuses(new SetClusterConfiguration(ConfigurationVersion.First, ClusterConfiguration.Default), MetadataError.ConfigurationChanged)
             .Version.ShouldBe(new ConfigurationVersion(2));
         scene.Refuses(
             new SetClusterConfiguration(new ConfigurationVersion(2), new ClusterConfiguration(TopicSettings.Default with { SegmentBytesMax = 0 })),
-            MetadataRefusal.InvalidConfiguration);
+            MetadataError.InvalidConfiguration);
     }
 
     [Fact]

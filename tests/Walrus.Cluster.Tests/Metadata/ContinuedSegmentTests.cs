@@ -18,7 +18,7 @@ public sealed class ContinuedSegmentTests
         (open.Number, open.Status, open.Epoch, open.Leader, open.LeaderEpoch).ShouldBe((Segment(1), SegmentStatus.Open, Epoch(3), Life(1, 2), new LeaderEpoch(2)));
         events.ShouldBe([new SegmentOpened(Partition(1), open)]);
         _scene.IsAlreadyApplied(Proposal);
-        _scene.Refuses(Complete(Partition(1), 1, 2, Life(2), 0, On(2)), MetadataRefusal.WrongEpoch);
+        _scene.Refuses(Complete(Partition(1), 1, 2, Life(2), 0, On(2)), MetadataError.WrongEpoch);
         _scene.Does(Complete(Partition(1), 1, 3, Life(1, 2), 7, new SegmentAssignment(Life(1, 2), Nodes(1))));
         _scene.Chain(1).Last.Number.ShouldBe(Segment(2));
     }
@@ -27,11 +27,11 @@ public sealed class ContinuedSegmentTests
     public void Continue_ByAnybodyElseOrWithAnotherLeader_IsRefused()
     {
         Begin(On(1));
-        _scene.Refuses(Proposal with { Coordinator = Life(3) }, MetadataRefusal.NotTheCoordinator);
-        _scene.Refuses(Proposal with { Epoch = Epoch(1) }, MetadataRefusal.WrongEpoch);
-        _scene.Refuses(Proposal with { Leader = Life(1) }, MetadataRefusal.InvalidValue);
-        _scene.Refuses(Proposal with { Leader = Life(2) }, MetadataRefusal.InvalidValue);
-        _scene.Refuses(Proposal with { Leader = Life(1, 3) }, MetadataRefusal.StaleIncarnation);
+        _scene.Refuses(Proposal with { Coordinator = Life(3) }, MetadataError.NotTheCoordinator);
+        _scene.Refuses(Proposal with { Epoch = Epoch(1) }, MetadataError.WrongEpoch);
+        _scene.Refuses(Proposal with { Leader = Life(1) }, MetadataError.InvalidValue);
+        _scene.Refuses(Proposal with { Leader = Life(2) }, MetadataError.InvalidValue);
+        _scene.Refuses(Proposal with { Leader = Life(1, 3) }, MetadataError.StaleIncarnation);
     }
 
     /// <summary>Another replica may hold what was acknowledged, and producers may have been promised that it is known what they wrote.</summary>
@@ -48,7 +48,7 @@ public sealed class ContinuedSegmentTests
 
         _scene.Does(Register(1, incarnation: 2));
         _scene.Does(new BeginSeal(Partition(1), Segment(1), Epoch(1), Life(2)));
-        _scene.Refuses(Proposal, MetadataRefusal.InvalidValue);
+        _scene.Refuses(Proposal, MetadataError.InvalidValue);
     }
 
     [Fact]
@@ -56,7 +56,7 @@ public sealed class ContinuedSegmentTests
     {
         Begin(On(1));
         _scene.Does(Complete(Partition(1), 1, 2, Life(2), 0, On(2)));
-        _scene.Refuses(Proposal, MetadataRefusal.SegmentSealed);
+        _scene.Refuses(Proposal, MetadataError.SegmentSealed);
     }
 
     private void Begin(SegmentAssignment on)

@@ -22,9 +22,9 @@ public sealed class KafkaTopicTests
     {
         _scene.Does(Create("logs", On(1)));
         _scene.Does(new AddPartitions(new TopicId(1), 1, [On(2)]));
-        _scene.Refuses(new AddPartitions(new TopicId(1), 1, [On(2)]), MetadataRefusal.PartitionCountDiffers).Count.ShouldBe(2);
-        _scene.Refuses(new AddPartitions(new TopicId(1), 2, []), MetadataRefusal.InvalidPartitionCount);
-        _scene.Refuses(new AddPartitions(new TopicId(9), 2, [On(1)]), MetadataRefusal.UnknownTopic);
+        _scene.Refuses(new AddPartitions(new TopicId(1), 1, [On(2)]), MetadataError.PartitionCountDiffers).Count.ShouldBe(2);
+        _scene.Refuses(new AddPartitions(new TopicId(1), 2, []), MetadataError.InvalidPartitionCount);
+        _scene.Refuses(new AddPartitions(new TopicId(9), 2, [On(1)]), MetadataError.UnknownTopic);
     }
 
     [Theory]
@@ -32,7 +32,7 @@ public sealed class KafkaTopicTests
     [InlineData("compact,delete", false)]
     public void Retention_OfACompactedTopic_AppliesOnlyWithDelete(string policy, bool keepsAll)
     {
-        KeptSettings compact = KeptSettings.TryCreate([KeyValuePair.Create(KeptSettings.CleanupPolicy, policy)])!;
+        ExtraTopicSettings compact = ExtraTopicSettings.TryCreate([KeyValuePair.Create(ExtraTopicSettings.CleanupPolicy, policy)])!;
         _scene.Does(Create("logs", On(1)) with { Configuration = new TopicConfiguration { Retention = new RetentionBounds(TimeSpan.FromHours(1), null), Kept = compact } });
         _scene.State.SettingsOf(_scene.State.FindTopic(new TopicId(1))!).Retention
             .ShouldBe(keepsAll ? RetentionBounds.Keep : new RetentionBounds(TimeSpan.FromHours(1), null));
@@ -46,11 +46,11 @@ public sealed class KafkaTopicTests
     [InlineData("a", "ü", false)]
     public void KeptSettings_OfANameAndAValue_AreThoseThatComeBack(string name, string value, bool isKept)
     {
-        KeptSettings? kept = KeptSettings.TryCreate([KeyValuePair.Create(name, value)]);
+        ExtraTopicSettings? kept = ExtraTopicSettings.TryCreate([KeyValuePair.Create(name, value)]);
         (kept is not null).ShouldBe(isKept);
         if (kept is not null)
         {
-            KeptSettings.TryParse(kept.Text).ShouldBe(kept);
+            ExtraTopicSettings.TryParse(kept.Text).ShouldBe(kept);
             kept.Find(name).ShouldBe(value);
         }
     }

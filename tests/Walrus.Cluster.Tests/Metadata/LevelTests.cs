@@ -24,7 +24,7 @@ public sealed class LevelTests
     public void FoundCluster_WithALevel_BeginsThere()
     {
         Scene scene = new();
-        scene.Does(new FoundCluster(Home, ClusterConfiguration.Default) { Level = FormatLevel.Newest, Seed = Seed });
+        scene.Does(new BootstrapCluster(Home, ClusterConfiguration.Default) { Level = FormatLevel.Newest, Seed = Seed });
         (scene.State.Level, scene.State.Seed).ShouldBe((FormatLevel.Newest, Seed));
     }
 
@@ -47,7 +47,7 @@ public sealed class LevelTests
         ids.Distinct().Count().ShouldBe(4);
         scene.State.Partitions().SelectMany(item => item.Partition.Segments).Select(segment => segment.Serial.Value).ShouldBe([1, 2, 3, 4]);
         SegmentMetadata old = scene.Chain(1).First;
-        (old.SealedEntries, old.Facts, old.LeaderEpoch.Value).ShouldBe((300, SegmentFacts.Unknown, 1));
+        (old.SealedEntries, old.Facts, old.LeaderEpoch.Value).ShouldBe((300, SealedSegmentStats.Unknown, 1));
         scene.Do(new ReserveProducers(1)).Count.ShouldBeGreaterThan(1L << 40);
         scene.Do(new ReserveProducers(1)).Count.ShouldNotBe(other.Do(new ReserveProducers(1)).Count);
         scene.Does(Complete(Partition(1), 2, 2, Life(2), 301, On(1))).Count.ShouldBe(2);
@@ -147,7 +147,7 @@ public sealed class LevelTests
         Scene scene = Scene.Of(1);
         ClusterMetadata before = scene.State;
         Should.Throw<MetadataLevelException>(() => scene.Do(new RaiseLevel(Unknown, Seed))).Message.ShouldContain($"format level {Unknown}");
-        Should.Throw<MetadataLevelException>(() => new Scene().Do(new FoundCluster(Home, ClusterConfiguration.Default) { Level = Unknown }));
+        Should.Throw<MetadataLevelException>(() => new Scene().Do(new BootstrapCluster(Home, ClusterConfiguration.Default) { Level = Unknown }));
         scene.State.ShouldBeSameAs(before);
     }
 

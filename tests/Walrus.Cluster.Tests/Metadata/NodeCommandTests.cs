@@ -8,7 +8,7 @@ public sealed class NodeCommandTests
     public void RegisterNode_ANewOne_JoinsAndIsActivatedOnce()
     {
         Scene scene = new();
-        scene.Does(new FoundCluster(Home, ClusterConfiguration.Default));
+        scene.Does(new BootstrapCluster(Home, ClusterConfiguration.Default));
         NodeRegistered registered = scene.Does(Register(3)).ShouldHaveSingleItem().ShouldBeOfType<NodeRegistered>();
         (registered.IsNew, registered.HasNewStore, registered.Node.Status).ShouldBe((true, false, NodeStatus.Joining));
         scene.State.NextNode.ShouldBe(new NodeId(4));
@@ -35,17 +35,17 @@ public sealed class NodeCommandTests
         RegisterNode moved = Register(2, incarnation: 5) with { ClientAddress = new NodeAddress("other", 1) };
         NodeRegistered registered = scene.Does(moved).ShouldHaveSingleItem().ShouldBeOfType<NodeRegistered>();
         (registered.IsNew, registered.Node.Status, registered.Node.ClientAddress.ToString()).ShouldBe((false, NodeStatus.Draining, "other:1"));
-        scene.Refuses(Register(2, incarnation: 4), MetadataRefusal.StaleIncarnation).Node.ShouldBe(Life(2, 5));
-        scene.Refuses(moved with { Name = "another" }, MetadataRefusal.StaleIncarnation);
-        scene.Refuses(new ActivateNode(Life(2)), MetadataRefusal.StaleIncarnation);
+        scene.Refuses(Register(2, incarnation: 4), MetadataError.StaleIncarnation).Node.ShouldBe(Life(2, 5));
+        scene.Refuses(moved with { Name = "another" }, MetadataError.StaleIncarnation);
+        scene.Refuses(new ActivateNode(Life(2)), MetadataError.StaleIncarnation);
     }
 
     [Fact]
     public void RegisterNode_TwoNodesWithOneId_TheSecondIsRefusedUnlessItReplacesTheStore()
     {
         Scene scene = Scene.Of(2);
-        scene.Refuses(Register(2, incarnation: 9, store: 50), MetadataRefusal.NodeIdTaken);
-        scene.Refuses(Register(2, incarnation: 1, store: 50) with { ReplacesStore = true }, MetadataRefusal.StaleIncarnation).Node.ShouldBe(Life(2));
+        scene.Refuses(Register(2, incarnation: 9, store: 50), MetadataError.NodeIdTaken);
+        scene.Refuses(Register(2, incarnation: 1, store: 50) with { ReplacesStore = true }, MetadataError.StaleIncarnation).Node.ShouldBe(Life(2));
         scene.Does(Register(2, incarnation: 2, store: 50) with { ReplacesStore = true }).ShouldHaveSingleItem()
             .ShouldBeOfType<NodeRegistered>().HasNewStore.ShouldBeTrue();
     }
@@ -62,7 +62,7 @@ public sealed class NodeCommandTests
         scene.IsAlreadyApplied(replaced);
         scene.Does(Register(2, incarnation: 3, store: 50));
         scene.State.FindNode(new NodeId(2))!.StoreNumber.ShouldBe(1, "a start is not a loss");
-        scene.Refuses(Register(2, incarnation: 9), MetadataRefusal.NodeIdTaken).Node.ShouldBe(Life(2, 3));
+        scene.Refuses(Register(2, incarnation: 9), MetadataError.NodeIdTaken).Node.ShouldBe(Life(2, 3));
         scene.Does(new ActivateNode(Life(2, 3)));
         scene.State.FindNode(new NodeId(2))!.Status.ShouldBe(NodeStatus.Alive);
         Reread(scene.State).FindNode(new NodeId(2)).ShouldBe(scene.State.FindNode(new NodeId(2)));
@@ -82,7 +82,7 @@ public sealed class NodeCommandTests
     {
         Scene scene = Scene.Of(1);
         RegisterNode highest = Register(2) with { Node = new NodeId(Limits.NodeIdMax) };
-        scene.Refuses(highest with { Node = new NodeId(Limits.NodeIdMax + 1) }, MetadataRefusal.InvalidValue);
+        scene.Refuses(highest with { Node = new NodeId(Limits.NodeIdMax + 1) }, MetadataError.InvalidValue);
         scene.Does(highest);
         NodeMetadata node = scene.State.FindNode(highest.Node)! with { StoreNumber = Limits.NodeStoresMax - 1 };
         RegisterNode replaced = highest with { Incarnation = new Incarnation(2), Store = Store(60), ReplacesStore = true };
@@ -90,7 +90,7 @@ public sealed class NodeCommandTests
         MetadataTransition last = MetadataRules.Apply(scene.State.With(node), replaced);
         last.State.FindNode(highest.Node)!.StoreNumber.ShouldBe(Limits.NodeStoresMax);
         Reread(last.State).FindNode(highest.Node)!.StoreNumber.ShouldBe(Limits.NodeStoresMax);
-        MetadataRules.Apply(last.State, replaced with { Incarnation = new Incarnation(3), Store = Store(61) }).Result.Refusal.ShouldBe(MetadataRefusal.InvalidValue);
+        MetadataRules.Apply(last.State, replaced with { Incarnation = new Incarnation(3), Store = Store(61) }).Result.Refusal.ShouldBe(MetadataError.InvalidValue);
     }
 
     private static ClusterMetadata Reread(ClusterMetadata state)
@@ -102,19 +102,19 @@ public sealed class NodeCommandTests
 
     [Fact]
     public void RegisterNode_OfAnotherCluster_IsRefused() =>
-        Scene.Of(1).Refuses(Register(2) with { Cluster = new ClusterId(new Guid(9, 9, 9, new byte[8])) }, MetadataRefusal.WrongCluster);
+        Scene.Of(1).Refuses(Register(2) with { Cluster = new ClusterId(new Guid(9, 9, 9, new byte[8])) }, MetadataError.WrongCluster);
 
     [Fact]
     public void RegisterNode_WithValuesOutOfRange_IsRefused()
     {
         Scene scene = Scene.Of(1);
-        scene.Refuses(Register(2) with { Incarnation = default }, MetadataRefusal.InvalidValue);
-        scene.Refuses(Register(2) with { Store = default }, MetadataRefusal.InvalidValue);
-        scene.Refuses(Register(2) with { Node = new NodeId(Limits.NodeIdMax + 1) }, MetadataRefusal.InvalidValue);
+        scene.Refuses(Register(2) with { Incarnation = default }, MetadataError.InvalidValue);
+        scene.Refuses(Register(2) with { Store = default }, MetadataError.InvalidValue);
+        scene.Refuses(Register(2) with { Node = new NodeId(Limits.NodeIdMax + 1) }, MetadataError.InvalidValue);
         scene.Does(Register(2) with { Node = new NodeId(Limits.NodeIdMax) });
-        scene.Refuses(Register(0, store: 9), MetadataRefusal.TooManyNodes);
-        MetadataRules.Apply(scene.State, Register(2) with { Name = "two words" }).Result.Refusal.ShouldBe(MetadataRefusal.InvalidValue);
-        MetadataRules.Apply(scene.State, Register(-2)).Result.Refusal.ShouldBe(MetadataRefusal.InvalidValue);
+        scene.Refuses(Register(0, store: 9), MetadataError.TooManyNodes);
+        MetadataRules.Apply(scene.State, Register(2) with { Name = "two words" }).Result.Refusal.ShouldBe(MetadataError.InvalidValue);
+        MetadataRules.Apply(scene.State, Register(-2)).Result.Refusal.ShouldBe(MetadataError.InvalidValue);
     }
 
     [Fact]
@@ -127,8 +127,8 @@ public sealed class NodeCommandTests
         scene.State.FindNode(new NodeId(2))!.Status.ShouldBe(NodeStatus.Draining);
         scene.Does(new DrainNode(new NodeId(2), false));
         scene.Does(Register(3));
-        scene.Refuses(new DrainNode(new NodeId(3), true), MetadataRefusal.NodeNotActive);
-        scene.Refuses(new DrainNode(new NodeId(8), true), MetadataRefusal.UnknownNode);
+        scene.Refuses(new DrainNode(new NodeId(3), true), MetadataError.NodeNotActive);
+        scene.Refuses(new DrainNode(new NodeId(8), true), MetadataError.UnknownNode);
     }
 
     [Fact]
@@ -136,13 +136,13 @@ public sealed class NodeCommandTests
     {
         Scene scene = Scene.Of(3);
         scene.Does(Create("logs", On(1, 2), On(2, 3)));
-        scene.Refuses(new RemoveNode(new NodeId(2), false), MetadataRefusal.NodeInUse).Count.ShouldBe(2);
+        scene.Refuses(new RemoveNode(new NodeId(2), false), MetadataError.NodeInUse).Count.ShouldBe(2);
         scene.Does(new RemoveNode(new NodeId(2), true)).ShouldBe([new NodeRemoved(new NodeId(2))]);
         scene.IsAlreadyApplied(new RemoveNode(new NodeId(2), false));
-        scene.Refuses(Register(2, incarnation: 9), MetadataRefusal.NodeRemoved);
-        scene.Refuses(new ActivateNode(Life(2)), MetadataRefusal.NodeRemoved);
-        scene.Refuses(new DrainNode(new NodeId(2), true), MetadataRefusal.NodeRemoved);
-        scene.Refuses(Create("more", On(1, 2)), MetadataRefusal.NodeRemoved);
+        scene.Refuses(Register(2, incarnation: 9), MetadataError.NodeRemoved);
+        scene.Refuses(new ActivateNode(Life(2)), MetadataError.NodeRemoved);
+        scene.Refuses(new DrainNode(new NodeId(2), true), MetadataError.NodeRemoved);
+        scene.Refuses(Create("more", On(1, 2)), MetadataError.NodeRemoved);
     }
 
     [Fact]
@@ -150,8 +150,8 @@ public sealed class NodeCommandTests
     {
         Scene scene = Scene.Of(1);
         scene.Does(Register(2));
-        scene.Refuses(new RemoveNode(new NodeId(1), true), MetadataRefusal.LastNode);
-        scene.Refuses(new RemoveNode(new NodeId(7), true), MetadataRefusal.UnknownNode).Node.Node.ShouldBe(new NodeId(7));
+        scene.Refuses(new RemoveNode(new NodeId(1), true), MetadataError.LastNode);
+        scene.Refuses(new RemoveNode(new NodeId(7), true), MetadataError.UnknownNode).Node.Node.ShouldBe(new NodeId(7));
         scene.Does(new RemoveNode(new NodeId(2), false));
     }
 
@@ -161,7 +161,7 @@ public sealed class NodeCommandTests
         Scene scene = Scene.Of(2);
         scene.Does(Create("logs", On(1, 2)));
         scene.Does(Complete(Partition(1), 1, 1, Life(1), 5, On(2)));
-        scene.Refuses(new RemoveNode(new NodeId(1), false), MetadataRefusal.NodeInUse).Count.ShouldBe(1);
+        scene.Refuses(new RemoveNode(new NodeId(1), false), MetadataError.NodeInUse).Count.ShouldBe(1);
         scene.Does(new SetReplicas(Partition(1), Segment(1), Nodes(1, 2), Nodes(2)));
         scene.Does(new RemoveNode(new NodeId(1), false));
     }

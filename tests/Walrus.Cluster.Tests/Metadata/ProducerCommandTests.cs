@@ -20,11 +20,11 @@ public sealed class ProducerCommandTests
     [InlineData(0)]
     [InlineData(Limits.ProducerIdBlock + 1)]
     public void ReserveProducers_OfAnotherCountThanThereIs_IsRefused(int count) =>
-        MetadataRules.Apply(_scene.State, new ReserveProducers(count)).Result.Refusal.ShouldBe(MetadataRefusal.InvalidValue);
+        MetadataRules.Apply(_scene.State, new ReserveProducers(count)).Result.Refusal.ShouldBe(MetadataError.InvalidValue);
 
     [Fact]
     public void ReserveProducers_AtTheEndOfAllNumbers_IsRefused() => MetadataRules
-        .Apply(_scene.State with { NextProducer = new ProducerId(Limits.MetadataNumberMax) }, new ReserveProducers(1)).Result.Refusal.ShouldBe(MetadataRefusal.InvalidValue);
+        .Apply(_scene.State with { NextProducer = new ProducerId(Limits.MetadataNumberMax) }, new ReserveProducers(1)).Result.Refusal.ShouldBe(MetadataError.InvalidValue);
 
     [Fact]
     public void MarkSequenced_ByTheLeader_StaysWithTheSegment()
@@ -43,13 +43,13 @@ public sealed class ProducerCommandTests
     {
         _scene.Does(Create("logs", On(1, 2)));
         MarkSequenced mark = new(Partition(1), Segment(1), Epoch(1), Life(1));
-        _scene.Refuses(mark with { Leader = Life(2) }, MetadataRefusal.NotTheLeader);
-        _scene.Refuses(mark with { Epoch = Epoch(2) }, MetadataRefusal.WrongEpoch);
-        _scene.Refuses(mark with { Segment = Segment(2) }, MetadataRefusal.UnknownSegment);
-        _scene.Refuses(mark with { Partition = Partition(9) }, MetadataRefusal.UnknownTopic);
+        _scene.Refuses(mark with { Leader = Life(2) }, MetadataError.NotTheLeader);
+        _scene.Refuses(mark with { Epoch = Epoch(2) }, MetadataError.WrongEpoch);
+        _scene.Refuses(mark with { Segment = Segment(2) }, MetadataError.UnknownSegment);
+        _scene.Refuses(mark with { Partition = Partition(9) }, MetadataError.UnknownTopic);
         _scene.Does(new BeginSeal(Partition(1), Segment(1), Epoch(1), Life(2)));
-        _scene.Refuses(mark, MetadataRefusal.WrongEpoch);
+        _scene.Refuses(mark, MetadataError.WrongEpoch);
         _scene.Does(Complete(Partition(1), 1, 2, Life(2), 10, On(2, 3)));
-        _scene.Refuses(mark, MetadataRefusal.SegmentSealed);
+        _scene.Refuses(mark, MetadataError.SegmentSealed);
     }
 }

@@ -23,11 +23,11 @@ public sealed class SealTests
     {
         Scene scene = Of(3, level: 1);
         scene.Does(Create("logs", On(1, 2)));
-        scene.Refuses(Complete(Partition(1), 1, 1, Life(1), 10, On(2, 3)) with { Spare = new NodeId(3) }, MetadataRefusal.InvalidValue);
+        scene.Refuses(Complete(Partition(1), 1, 1, Life(1), 10, On(2, 3)) with { Spare = new NodeId(3) }, MetadataError.InvalidValue);
         scene.Does(new BeginSeal(Partition(1), Segment(1), Epoch(1), Life(2)));
         CompleteSeal seal = Complete(Partition(1), 1, 2, Life(2), 10, On(2, 3));
-        scene.Refuses(seal with { Spare = new NodeId(1) }, MetadataRefusal.InvalidValue);
-        scene.Refuses(seal with { Spare = new NodeId(4) }, MetadataRefusal.UnknownNode);
+        scene.Refuses(seal with { Spare = new NodeId(1) }, MetadataError.InvalidValue);
+        scene.Refuses(seal with { Spare = new NodeId(4) }, MetadataError.UnknownNode);
         scene.Does(seal with { Spare = new NodeId(3) });
         scene.Chain(1).First.Replicas.ShouldBe(Nodes(1, 2, 3));
         CommandLevels.Fit(seal with { Spare = new NodeId(3) }, FormatLevel.First).ShouldBeNull("left out, the copy would be deleted");
@@ -47,16 +47,16 @@ public sealed class SealTests
     public void CompleteSeal_OfARivalWithAnotherEnd_IsRefusedWithWhatIsSo()
     {
         _scene.Does(Complete(Partition(1), 1, 1, Life(1), 10, On(2)));
-        MetadataResult late = _scene.Refuses(Complete(Partition(1), 1, 1, Life(1), 12, On(3)), MetadataRefusal.SegmentSealed);
+        MetadataResult late = _scene.Refuses(Complete(Partition(1), 1, 1, Life(1), 12, On(3)), MetadataError.SegmentSealed);
         (late.Segment!.SealedEnd, late.Open!.Leader).ShouldBe((new Offset(10), Life(2)));
     }
 
     [Fact]
     public void CompleteSeal_OfAnOpenSegmentByAnybodyElse_IsRefused()
     {
-        _scene.Refuses(Complete(Partition(1), 1, 1, Life(2), 10, On(2)), MetadataRefusal.NotTheLeader);
-        _scene.Refuses(Complete(Partition(1), 1, 1, Life(1, 2), 10, On(2)), MetadataRefusal.NotTheLeader);
-        _scene.Refuses(Complete(Partition(1), 1, 2, Life(1), 10, On(2)), MetadataRefusal.WrongEpoch);
+        _scene.Refuses(Complete(Partition(1), 1, 1, Life(2), 10, On(2)), MetadataError.NotTheLeader);
+        _scene.Refuses(Complete(Partition(1), 1, 1, Life(1, 2), 10, On(2)), MetadataError.NotTheLeader);
+        _scene.Refuses(Complete(Partition(1), 1, 2, Life(1), 10, On(2)), MetadataError.WrongEpoch);
     }
 
     [Fact]
@@ -70,8 +70,8 @@ public sealed class SealTests
     public void CompleteSeal_WithAnEndThatCannotBe_IsRefused()
     {
         _scene.Does(Complete(Partition(1), 1, 1, Life(1), 10, On(1, 2)));
-        _scene.Refuses(Complete(Partition(1), 2, 2, Life(1), 9, On(2)), MetadataRefusal.EndBeforeBase);
-        MetadataRules.Apply(_scene.State, Complete(Partition(1), 2, 2, Life(1), long.MaxValue, On(2))).Result.Refusal.ShouldBe(MetadataRefusal.InvalidValue);
+        _scene.Refuses(Complete(Partition(1), 2, 2, Life(1), 9, On(2)), MetadataError.EndBeforeBase);
+        MetadataRules.Apply(_scene.State, Complete(Partition(1), 2, 2, Life(1), long.MaxValue, On(2))).Result.Refusal.ShouldBe(MetadataError.InvalidValue);
         _scene.Does(Complete(Partition(1), 2, 2, Life(1), 10, On(2)));
         _scene.Chain(1).Find(Segment(2))!.SealedLength.ShouldBe(0);
     }
@@ -80,20 +80,20 @@ public sealed class SealTests
     public void CompleteSeal_WithANextThatCannotBe_IsRefused()
     {
         _scene.Does(Register(3, incarnation: 2));
-        MetadataResult stale = _scene.Refuses(Complete(Partition(1), 1, 1, Life(1), 10, On(3, 1)), MetadataRefusal.StaleIncarnation);
+        MetadataResult stale = _scene.Refuses(Complete(Partition(1), 1, 1, Life(1), 10, On(3, 1)), MetadataError.StaleIncarnation);
         (stale.Node, stale.Open!.Number).ShouldBe((Life(3, 2), Segment(1)));
-        _scene.Refuses(Complete(Partition(1), 1, 1, Life(1), 10, new SegmentAssignment(Life(2), Nodes(1))), MetadataRefusal.LeaderNotReplica);
+        _scene.Refuses(Complete(Partition(1), 1, 1, Life(1), 10, new SegmentAssignment(Life(2), Nodes(1))), MetadataError.LeaderNotReplica);
     }
 
     [Fact]
     public void BeginSeal_OfAnOpenSegment_TakesItFromItsLeader()
     {
         _scene.Does(new BeginSeal(Partition(1), Segment(1), Epoch(1), Life(2))).ShouldBe([new SealBegan(Partition(1), Segment(1), Epoch(2), Life(2))]);
-        _scene.Refuses(Complete(Partition(1), 1, 1, Life(1), 10, On(2)), MetadataRefusal.WrongEpoch);
-        _scene.Refuses(Complete(Partition(1), 1, 2, Life(1), 10, On(2)), MetadataRefusal.NotTheCoordinator);
+        _scene.Refuses(Complete(Partition(1), 1, 1, Life(1), 10, On(2)), MetadataError.WrongEpoch);
+        _scene.Refuses(Complete(Partition(1), 1, 2, Life(1), 10, On(2)), MetadataError.NotTheCoordinator);
         IReadOnlyList<MetadataEvent> events = _scene.Does(Complete(Partition(1), 1, 2, Life(2), 10, On(2, 3)));
         events[0].ShouldBeOfType<SegmentSealed>().IsClean.ShouldBeFalse();
-        (_scene.Chain(1).First.Epoch, _scene.Chain(1).Last.Epoch, _scene.Chain(1).First.Coordinator).ShouldBe((Epoch(2), Epoch(3), NodeLife.None));
+        (_scene.Chain(1).First.Epoch, _scene.Chain(1).Last.Epoch, _scene.Chain(1).First.Coordinator).ShouldBe((Epoch(2), Epoch(3), NodeIncarnation.None));
     }
 
     /// <summary>Scenario 13: a second coordinator takes over; the first can no longer complete.</summary>
@@ -103,34 +103,34 @@ public sealed class SealTests
         BeginSeal first = new(Partition(1), Segment(1), Epoch(1), Life(2));
         _scene.Does(first);
         _scene.IsAlreadyApplied(first).Segment!.Epoch.ShouldBe(Epoch(2));
-        _scene.Refuses(first with { Coordinator = Life(3) }, MetadataRefusal.WrongEpoch).Segment!.Coordinator.ShouldBe(Life(2));
+        _scene.Refuses(first with { Coordinator = Life(3) }, MetadataError.WrongEpoch).Segment!.Coordinator.ShouldBe(Life(2));
         _scene.Does(new BeginSeal(Partition(1), Segment(1), Epoch(2), Life(3)));
-        _scene.Refuses(Complete(Partition(1), 1, 2, Life(2), 8, On(2)), MetadataRefusal.WrongEpoch);
-        _scene.Refuses(first, MetadataRefusal.WrongEpoch);
+        _scene.Refuses(Complete(Partition(1), 1, 2, Life(2), 8, On(2)), MetadataError.WrongEpoch);
+        _scene.Refuses(first, MetadataError.WrongEpoch);
         _scene.Does(Complete(Partition(1), 1, 3, Life(3), 9, On(2)));
-        _scene.Refuses(Complete(Partition(1), 1, 2, Life(2), 8, On(2)), MetadataRefusal.SegmentSealed).Segment!.SealedEnd.ShouldBe(new Offset(9));
-        _scene.Refuses(first, MetadataRefusal.SegmentSealed);
+        _scene.Refuses(Complete(Partition(1), 1, 2, Life(2), 8, On(2)), MetadataError.SegmentSealed).Segment!.SealedEnd.ShouldBe(new Offset(9));
+        _scene.Refuses(first, MetadataError.SegmentSealed);
     }
 
     [Fact]
     public void BeginSeal_ByANodeThatIsNotOfNow_IsRefused()
     {
         _scene.Does(Register(2, incarnation: 2));
-        _scene.Refuses(new BeginSeal(Partition(1), Segment(1), Epoch(1), Life(2)), MetadataRefusal.StaleIncarnation).Node.ShouldBe(Life(2, 2));
-        _scene.Refuses(new BeginSeal(Partition(1), Segment(1), Epoch(1), Life(9)), MetadataRefusal.UnknownNode);
+        _scene.Refuses(new BeginSeal(Partition(1), Segment(1), Epoch(1), Life(2)), MetadataError.StaleIncarnation).Node.ShouldBe(Life(2, 2));
+        _scene.Refuses(new BeginSeal(Partition(1), Segment(1), Epoch(1), Life(9)), MetadataError.UnknownNode);
         _scene.Does(new RemoveNode(new NodeId(3), true));
-        _scene.Refuses(new BeginSeal(Partition(1), Segment(1), Epoch(1), Life(3)), MetadataRefusal.NodeRemoved);
+        _scene.Refuses(new BeginSeal(Partition(1), Segment(1), Epoch(1), Life(3)), MetadataError.NodeRemoved);
     }
 
     [Fact]
     public void AnySegmentCommand_OfWhatIsNotThere_SaysWhatIsMissing()
     {
-        _scene.Refuses(new BeginSeal(Partition(2), Segment(1), Epoch(1), Life(1)), MetadataRefusal.UnknownTopic);
-        _scene.Refuses(new BeginSeal(Partition(1, 1), Segment(1), Epoch(1), Life(1)), MetadataRefusal.UnknownPartition);
-        _scene.Refuses(new BeginSeal(Partition(1), Segment(2), Epoch(1), Life(1)), MetadataRefusal.UnknownSegment);
-        _scene.Refuses(new BeginSeal(Partition(1), Segment(0), Epoch(1), Life(1)), MetadataRefusal.UnknownSegment);
-        _scene.Refuses(Complete(Partition(1), 5, 1, Life(1), 1, On(1)), MetadataRefusal.UnknownSegment);
-        _scene.Refuses(new SetReplicas(Partition(3), Segment(1), Nodes(1), Nodes(2)), MetadataRefusal.UnknownTopic);
-        _scene.Refuses(new TrimSegments(Partition(1, 4), Segment(1)), MetadataRefusal.UnknownPartition);
+        _scene.Refuses(new BeginSeal(Partition(2), Segment(1), Epoch(1), Life(1)), MetadataError.UnknownTopic);
+        _scene.Refuses(new BeginSeal(Partition(1, 1), Segment(1), Epoch(1), Life(1)), MetadataError.UnknownPartition);
+        _scene.Refuses(new BeginSeal(Partition(1), Segment(2), Epoch(1), Life(1)), MetadataError.UnknownSegment);
+        _scene.Refuses(new BeginSeal(Partition(1), Segment(0), Epoch(1), Life(1)), MetadataError.UnknownSegment);
+        _scene.Refuses(Complete(Partition(1), 5, 1, Life(1), 1, On(1)), MetadataError.UnknownSegment);
+        _scene.Refuses(new SetReplicas(Partition(3), Segment(1), Nodes(1), Nodes(2)), MetadataError.UnknownTopic);
+        _scene.Refuses(new TrimSegments(Partition(1, 4), Segment(1)), MetadataError.UnknownPartition);
     }
 }

@@ -21,17 +21,17 @@ public sealed class SealedSegmentTests
         _scene.Does(repair).ShouldBe([new ReplicasChanged(Partition(1), Segment(1), Nodes(1, 2), Nodes(2, 4))]);
         _scene.IsAlreadyApplied(repair);
         _scene.Chain(1).First.Leader.ShouldBe(Life(1));
-        _scene.Refuses(repair with { Replicas = Nodes(1) }, MetadataRefusal.ReplicasChanged).Segment!.Replicas.ShouldBe(Nodes(2, 4));
+        _scene.Refuses(repair with { Replicas = Nodes(1) }, MetadataError.ReplicasChanged).Segment!.Replicas.ShouldBe(Nodes(2, 4));
     }
 
     [Fact]
     public void SetReplicas_ThatCannotBe_IsRefused()
     {
-        _scene.Refuses(new SetReplicas(Partition(1), Segment(4), Nodes(1, 2), Nodes(1)), MetadataRefusal.SegmentNotSealed);
-        _scene.Refuses(new SetReplicas(Partition(1), Segment(1), Nodes(1, 2), Nodes(3, 4)), MetadataRefusal.ReplicasDisjoint);
-        _scene.Refuses(new SetReplicas(Partition(1), Segment(1), Nodes(1, 2), Nodes(1, 9)), MetadataRefusal.UnknownNode);
+        _scene.Refuses(new SetReplicas(Partition(1), Segment(4), Nodes(1, 2), Nodes(1)), MetadataError.SegmentNotSealed);
+        _scene.Refuses(new SetReplicas(Partition(1), Segment(1), Nodes(1, 2), Nodes(3, 4)), MetadataError.ReplicasDisjoint);
+        _scene.Refuses(new SetReplicas(Partition(1), Segment(1), Nodes(1, 2), Nodes(1, 9)), MetadataError.UnknownNode);
         _scene.Does(new RemoveNode(new NodeId(4), false));
-        _scene.Refuses(new SetReplicas(Partition(1), Segment(1), Nodes(1, 2), Nodes(1, 4)), MetadataRefusal.NodeRemoved);
+        _scene.Refuses(new SetReplicas(Partition(1), Segment(1), Nodes(1, 2), Nodes(1, 4)), MetadataError.NodeRemoved);
     }
 
     [Fact]
@@ -40,11 +40,11 @@ public sealed class SealedSegmentTests
         _scene.Does(new TrimSegments(Partition(1), Segment(2))).ShouldBe([new SegmentsTrimmed(Partition(1), Segment(1), Segment(2), new Offset(10))]);
         _scene.IsAlreadyApplied(new TrimSegments(Partition(1), Segment(1)));
         _scene.State.SegmentCount.ShouldBe(2);
-        _scene.Refuses(new TrimSegments(Partition(1), Segment(4)), MetadataRefusal.SegmentNotSealed);
-        _scene.Refuses(new TrimSegments(Partition(1), Segment(5)), MetadataRefusal.UnknownSegment);
-        _scene.Refuses(new TrimSegments(Partition(1), Segment(0)), MetadataRefusal.UnknownSegment);
-        _scene.Refuses(Complete(Partition(1), 1, 1, Life(1), 10, On(2, 3)), MetadataRefusal.SegmentTrimmed);
-        _scene.Refuses(new SetReplicas(Partition(1), Segment(2), Nodes(2, 3), Nodes(2)), MetadataRefusal.SegmentTrimmed);
+        _scene.Refuses(new TrimSegments(Partition(1), Segment(4)), MetadataError.SegmentNotSealed);
+        _scene.Refuses(new TrimSegments(Partition(1), Segment(5)), MetadataError.UnknownSegment);
+        _scene.Refuses(new TrimSegments(Partition(1), Segment(0)), MetadataError.UnknownSegment);
+        _scene.Refuses(Complete(Partition(1), 1, 1, Life(1), 10, On(2, 3)), MetadataError.SegmentTrimmed);
+        _scene.Refuses(new SetReplicas(Partition(1), Segment(2), Nodes(2, 3), Nodes(2)), MetadataError.SegmentTrimmed);
         _scene.Does(Complete(Partition(1), 4, 4, Life(1), 30, On(2)));
     }
 

@@ -24,7 +24,7 @@ public sealed class TopicCommandTests
         CreateTopic restored = Create("logs", On(1, 2), On(2)) with { Uuid = TopicUuid.Of(new Guid("11111111-2222-3333-4444-555555000100")), Starts = [new Offset(300), Offset.Zero] };
         CommandLevels.LevelOf(restored).ShouldBe(new FormatLevel(1));
         CommandLevels.Fit(restored, FormatLevel.First).ShouldBeNull();
-        scene.Refuses(restored with { Starts = [new Offset(300)] }, MetadataRefusal.Malformed);
+        scene.Refuses(restored with { Starts = [new Offset(300)] }, MetadataError.Malformed);
         scene.Does(restored);
         const int id = 1 + 0x100;
         (scene.Chain(id).Start, scene.Chain(id).Last.Base, scene.Chain(id, 1).Start).ShouldBe((new Offset(300), new Offset(300), Offset.Zero));
@@ -37,7 +37,7 @@ public sealed class TopicCommandTests
         Scene scene = Scene.Of(1);
         scene.Does(Create("logs", On(1), On(1)));
         scene.IsAlreadyApplied(Create("logs", On(1), On(1))).Topic.ShouldBe(new TopicId(1));
-        scene.Refuses(Create("logs", On(1)), MetadataRefusal.PartitionCountDiffers).Count.ShouldBe(2);
+        scene.Refuses(Create("logs", On(1)), MetadataError.PartitionCountDiffers).Count.ShouldBe(2);
         scene.IsAlreadyApplied(Create("logs", On(1)) with { AcceptsAnyCount = true }).Topic.ShouldBe(new TopicId(1));
     }
 
@@ -50,7 +50,7 @@ public sealed class TopicCommandTests
         scene.Does(Create("logs", On(1)));
         scene.IsAlreadyApplied(new DeleteTopic(new TopicId(1)));
         scene.State.FindTopic(new TopicName("logs"))!.Id.ShouldBe(new TopicId(2));
-        scene.Refuses(new DeleteTopic(new TopicId(3)), MetadataRefusal.UnknownTopic);
+        scene.Refuses(new DeleteTopic(new TopicId(3)), MetadataError.UnknownTopic);
         scene.State.SegmentCount.ShouldBe(1);
     }
 
@@ -60,7 +60,7 @@ public sealed class TopicCommandTests
         Scene scene = Scene.Of(1);
         scene.Does(Create("__walrus_cursors", On(1)));
         scene.State.FindTopic(new TopicId(1))!.IsInternal.ShouldBeTrue();
-        scene.Refuses(new DeleteTopic(new TopicId(1)), MetadataRefusal.InternalTopic);
+        scene.Refuses(new DeleteTopic(new TopicId(1)), MetadataError.InternalTopic);
     }
 
     [Fact]
@@ -68,10 +68,10 @@ public sealed class TopicCommandTests
     {
         Scene scene = Scene.Of(2);
         scene.Does(Register(3));
-        scene.Refuses(Create("a", On(4)), MetadataRefusal.UnknownNode).Node.Node.ShouldBe(new NodeId(4));
-        scene.Refuses(Create("a", On(1, 3)), MetadataRefusal.NodeNotActive).Node.Node.ShouldBe(new NodeId(3));
-        scene.Refuses(Create("a", new SegmentAssignment(Life(1), Nodes(2))), MetadataRefusal.LeaderNotReplica);
-        scene.Refuses(Create("a", On(1), new SegmentAssignment(Life(2, 7), Nodes(2))), MetadataRefusal.StaleIncarnation).Node.ShouldBe(Life(2));
+        scene.Refuses(Create("a", On(4)), MetadataError.UnknownNode).Node.Node.ShouldBe(new NodeId(4));
+        scene.Refuses(Create("a", On(1, 3)), MetadataError.NodeNotActive).Node.Node.ShouldBe(new NodeId(3));
+        scene.Refuses(Create("a", new SegmentAssignment(Life(1), Nodes(2))), MetadataError.LeaderNotReplica);
+        scene.Refuses(Create("a", On(1), new SegmentAssignment(Life(2, 7), Nodes(2))), MetadataError.StaleIncarnation).Node.ShouldBe(Life(2));
         scene.State.Topics.ShouldBeEmpty();
     }
 
@@ -81,13 +81,13 @@ public sealed class TopicCommandTests
         Scene scene = Scene.Of(1);
         SegmentAssignment[] most = [.. Enumerable.Repeat(On(1), Limits.TopicPartitionsMax)];
         scene.Does(Create("many", most));
-        scene.Refuses(Create("none"), MetadataRefusal.InvalidPartitionCount);
-        MetadataRules.Apply(scene.State, Create("more", [.. most, On(1)])).Result.Refusal.ShouldBe(MetadataRefusal.InvalidPartitionCount);
+        scene.Refuses(Create("none"), MetadataError.InvalidPartitionCount);
+        MetadataRules.Apply(scene.State, Create("more", [.. most, On(1)])).Result.Refusal.ShouldBe(MetadataError.InvalidPartitionCount);
     }
 
     [Fact]
     public void CreateTopic_WithABadConfiguration_IsRefused() =>
-        Scene.Of(1).Refuses(Create("a", On(1)) with { Configuration = new TopicConfiguration { ReplicationFactor = 99 } }, MetadataRefusal.InvalidConfiguration);
+        Scene.Of(1).Refuses(Create("a", On(1)) with { Configuration = new TopicConfiguration { ReplicationFactor = 99 } }, MetadataError.InvalidConfiguration);
 
     [Fact]
     public void ConfigureTopic_OfAnOldVersion_IsRefusedWithThePresentOne()
@@ -97,9 +97,9 @@ public sealed class TopicCommandTests
         TopicConfiguration wanted = new() { SegmentEntriesMax = 10 };
         scene.Does(new ConfigureTopic(new TopicId(1), ConfigurationVersion.First, wanted)).ShouldBe([new TopicConfigured(new TopicId(1), new ConfigurationVersion(2), wanted)]);
         scene.IsAlreadyApplied(new ConfigureTopic(new TopicId(1), ConfigurationVersion.First, wanted));
-        scene.Refuses(new ConfigureTopic(new TopicId(1), ConfigurationVersion.First, new TopicConfiguration()), MetadataRefusal.ConfigurationChanged)
+        scene.Refuses(new ConfigureTopic(new TopicId(1), ConfigurationVersion.First, new TopicConfiguration()), MetadataError.ConfigurationChanged)
             .Version.ShouldBe(new ConfigurationVersion(2));
-        scene.Refuses(new ConfigureTopic(new TopicId(2), ConfigurationVersion.First, wanted), MetadataRefusal.UnknownTopic);
-        scene.Refuses(new ConfigureTopic(new TopicId(1), new ConfigurationVersion(2), new TopicConfiguration { SegmentBytesMax = 0 }), MetadataRefusal.InvalidConfiguration);
+        scene.Refuses(new ConfigureTopic(new TopicId(2), ConfigurationVersion.First, wanted), MetadataError.UnknownTopic);
+        scene.Refuses(new ConfigureTopic(new TopicId(1), new ConfigurationVersion(2), new TopicConfiguration { SegmentBytesMax = 0 }), MetadataError.InvalidConfiguration);
     }
 }

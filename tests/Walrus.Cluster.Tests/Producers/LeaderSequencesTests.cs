@@ -15,7 +15,7 @@ public sealed class LeaderSequencesTests : IDisposable
     private readonly LeaderSequences _sequences;
     private readonly List<ProducerStamp> _appended = [];
 
-    public LeaderSequencesTests() => _sequences = new LeaderSequences(new ProducerTable(), new CopyProducers(_time), _meter, _time);
+    public LeaderSequencesTests() => _sequences = new LeaderSequences(new ProducerTable(), new ReplicaProducers(_time), _meter, _time);
 
     public void Dispose() => _meter.Dispose();
 
@@ -39,7 +39,7 @@ public sealed class LeaderSequencesTests : IDisposable
             (SequenceVerdict verdict, TaskCompletionSource<AppendOutcome>? own, _) = Decide(stamp);
             verdict.ShouldBe(SequenceVerdict.Append);
             _sequences.Stored(stamp, 3, new Offset(3 * stamp.Id.Value));
-            _sequences.Finish(stamp, 3, own!, new AppendOutcome(AppendFate.Acknowledged, new Offset(3 * stamp.Id.Value)));
+            _sequences.Finish(stamp, 3, own!, new AppendOutcome(AppendStatus.Acknowledged, new Offset(3 * stamp.Id.Value)));
         }
     }
 
@@ -52,7 +52,7 @@ public sealed class LeaderSequencesTests : IDisposable
         (_, TaskCompletionSource<AppendOutcome>? first, _) = Decide(First);
         (_, TaskCompletionSource<AppendOutcome>? second, _) = Decide(Second);
         _sequences.Failed(First, 3);
-        _sequences.Finish(First, 3, first!, new AppendOutcome(AppendFate.Failed));
+        _sequences.Finish(First, 3, first!, new AppendOutcome(AppendStatus.Failed));
 
         Task<AppendOutcome>? end = null;
         if (isOnItsWay)
@@ -62,7 +62,7 @@ public sealed class LeaderSequencesTests : IDisposable
         }
 
         _sequences.Stored(Second, 3, new Offset(10));
-        _sequences.Finish(Second, 3, second!, new AppendOutcome(AppendFate.Acknowledged, new Offset(10)));
+        _sequences.Finish(Second, 3, second!, new AppendOutcome(AppendStatus.Acknowledged, new Offset(10)));
 
         Decide(First).Verdict.ShouldBe(SequenceVerdict.OutOfOrder);
         Decide(Second).Verdict.ShouldBe(SequenceVerdict.Duplicate);
@@ -80,9 +80,9 @@ public sealed class LeaderSequencesTests : IDisposable
         (_, TaskCompletionSource<AppendOutcome>? first, _) = Decide(First);
         (_, TaskCompletionSource<AppendOutcome>? second, _) = Decide(Second);
         _sequences.Failed(First, 3);
-        _sequences.Finish(First, 3, first!, new AppendOutcome(AppendFate.Failed));
+        _sequences.Finish(First, 3, first!, new AppendOutcome(AppendStatus.Failed));
         _sequences.Failed(Second, 3);
-        _sequences.Finish(Second, 3, second!, new AppendOutcome(AppendFate.Failed));
+        _sequences.Finish(Second, 3, second!, new AppendOutcome(AppendStatus.Failed));
 
         Decide(First).Verdict.ShouldBe(SequenceVerdict.Append);
         Decide(Second).Verdict.ShouldBe(SequenceVerdict.Append);

@@ -72,12 +72,12 @@ public sealed class ProducerCodecTests
     public void Pieces_OfALargeState_ComeToItAgainAndNotWithoutAllOfThem()
     {
         byte[] state = [.. Enumerable.Range(0, 1_000).Select(number => (byte)number)];
-        byte[][] pieces = [.. StatePieces.Cut(new SegmentNumber(4), state, 300)];
+        byte[][] pieces = [.. ProducerSnapshotChunks.Cut(new SegmentNumber(4), state, 300)];
         pieces.Length.ShouldBe(4);
         pieces.ShouldAllBe(piece => piece.Length <= 300);
 
-        StatePieces read = new();
-        byte[] old = StatePieces.Cut(new SegmentNumber(3), state.AsMemory(0, 10), 300).ShouldHaveSingleItem();
+        ProducerSnapshotChunks read = new();
+        byte[] old = ProducerSnapshotChunks.Cut(new SegmentNumber(3), state.AsMemory(0, 10), 300).ShouldHaveSingleItem();
         read.Add(old);
         Array.ForEach(pieces[..3], piece => read.Add(piece)); // The node stopped here,
         read.Last!.Value.Segment.ShouldBe(new SegmentNumber(3));
@@ -101,10 +101,10 @@ public sealed class ProducerCodecTests
                 _ = ProducerTableCodec.Encode(table, FormatLevel.Newest, Now); // Whatever was read can be written.
             }
 
-            new StatePieces().Add(bytes);
-            _ = ProducerAnswer.TryDecode(bytes, Now.Elapsed, out _);
-            _ = ProducerAsk.TryDecode(bytes, out _);
-            _ = ProducerKeep.TryDecode(bytes, out _);
+            new ProducerSnapshotChunks().Add(bytes);
+            _ = ProducerStateResponse.TryDecode(bytes, Now.Elapsed, out _);
+            _ = FetchProducerStateRequest.TryDecode(bytes, out _);
+            _ = StoreProducerStateRequest.TryDecode(bytes, out _);
             _ = SequencedRequestCodec.TryRead(bytes, out _, out _);
         }).ShouldHold();
     }
@@ -130,17 +130,17 @@ public sealed class ProducerCodecTests
     {
         foreach (FormatLevel level in new[] { FormatLevel.First, FormatLevel.One })
         {
-            ProducerAsk ask = new(Segment, new Offset(77)) { Level = level };
-            ProducerAsk.TryDecode(ask.Encode(), out ProducerAsk asked).ShouldBeTrue();
+            FetchProducerStateRequest ask = new(Segment, new Offset(77)) { Level = level };
+            FetchProducerStateRequest.TryDecode(ask.Encode(), out FetchProducerStateRequest asked).ShouldBeTrue();
             asked.ShouldBe(ask);
         }
 
-        ProducerKeep.TryDecode([.. new ProducerKeep(Segment).Encode(), .. SoundTable()], out ProducerKeep keep).ShouldBeTrue();
+        StoreProducerStateRequest.TryDecode([.. new StoreProducerStateRequest(Segment).Encode(), .. SoundTable()], out StoreProducerStateRequest keep).ShouldBeTrue();
         keep.Segment.ShouldBe(Segment);
-        ProducerKeep.TryDecode(new ProducerKeep(Segment).Encode(), out _).ShouldBeFalse("there is no table");
-        ProducerAnswer answer = new(ProducerKnowledge.Base, ProducerTableCodec.Decode(SoundTable(), Now.Elapsed)!);
-        ProducerAnswer.TryDecode(answer.Encode(FormatLevel.Newest, Now), Now.Elapsed, out ProducerAnswer answered).ShouldBeTrue();
-        answered.Knowledge.ShouldBe(ProducerKnowledge.Base);
+        StoreProducerStateRequest.TryDecode(new StoreProducerStateRequest(Segment).Encode(), out _).ShouldBeFalse("there is no table");
+        ProducerStateResponse answer = new(ProducerStateCoverage.Base, ProducerTableCodec.Decode(SoundTable(), Now.Elapsed)!);
+        ProducerStateResponse.TryDecode(answer.Encode(FormatLevel.Newest, Now), Now.Elapsed, out ProducerStateResponse answered).ShouldBeTrue();
+        answered.Knowledge.ShouldBe(ProducerStateCoverage.Base);
         ProducerTableCodec.Encode(answered.Table, FormatLevel.Newest, Now).ShouldBe(SoundTable());
     }
 

@@ -13,7 +13,7 @@ internal sealed class CommandDraw(System.Random random)
     /// <summary>One command for <paramref name="state"/>.</summary>
     public MetadataCommand Next(ClusterMetadata state) => random.Next(28) switch
     {
-        0 => new FoundCluster(Chance(90) ? Home : new ClusterId(new Guid(7, 7, 7, new byte[8])), Configuration()),
+        0 => new BootstrapCluster(Chance(90) ? Home : new ClusterId(new Guid(7, 7, 7, new byte[8])), Configuration()),
         1 => new SetClusterConfiguration(Version(state.ConfigurationVersion), Configuration()),
         2 or 3 => Register(state),
         4 => new ActivateNode(AnyLife(state)),
@@ -44,7 +44,7 @@ internal sealed class CommandDraw(System.Random random)
     public MetadataCommand Wild() => Next(ClusterMetadata.Empty) switch
     {
         DeleteTopic => new DeleteTopic(new TopicId(OddNumber())),
-        BeginSeal begin => begin with { Expected = new SegmentEpoch(OddNumber()), Coordinator = new NodeLife(new NodeId(OddNumber()), new Incarnation(OddNumber())) },
+        BeginSeal begin => begin with { Expected = new SegmentEpoch(OddNumber()), Coordinator = new NodeIncarnation(new NodeId(OddNumber()), new Incarnation(OddNumber())) },
         CompleteSeal complete => complete with { End = new Offset(OddNumber()), Epoch = new SegmentEpoch(OddNumber()) },
         RegisterNode register => register with { Incarnation = new Incarnation(OddNumber()), ReplacesStore = Chance(50) },
         MetadataCommand other => other,
@@ -73,10 +73,10 @@ internal sealed class CommandDraw(System.Random random)
             id, new Offset(Math.Clamp((state.FindPartition(id)?.Last.Base.Value ?? 0) + random.Next(-8, 6), 0, Limits.MetadataNumberMax)))),
     ]);
 
-    private SegmentFacts Facts()
+    private SealedSegmentStats Facts()
     {
         long first = random.Next(1_000_000);
-        return new SegmentFacts(Chance(70) ? random.Next(100_000) : null, Chance(70) ? new SegmentTimes(new EntryTimestamp(first), new EntryTimestamp(first + random.Next(5_000))) : null);
+        return new SealedSegmentStats(Chance(70) ? random.Next(100_000) : null, Chance(70) ? new SegmentTimes(new EntryTimestamp(first), new EntryTimestamp(first + random.Next(5_000))) : null);
     }
 
     private MarkSequenced Mark(ClusterMetadata state)
@@ -94,11 +94,11 @@ internal sealed class CommandDraw(System.Random random)
 
     private NodeId AnyNode() => new(random.Next(1, 7));
 
-    private NodeLife AnyLife(ClusterMetadata state)
+    private NodeIncarnation AnyLife(ClusterMetadata state)
     {
         NodeId node = AnyNode();
         Incarnation known = state.FindNode(node)?.Incarnation ?? new Incarnation(1);
-        return new NodeLife(node, Chance(90) ? known : new Incarnation(random.Next(1, 5)));
+        return new NodeIncarnation(node, Chance(90) ? known : new Incarnation(random.Next(1, 5)));
     }
 
     private ConfigurationVersion Version(ConfigurationVersion present) => Chance(80) ? present : new ConfigurationVersion(random.Next(4));
@@ -134,12 +134,12 @@ internal sealed class CommandDraw(System.Random random)
         PartitionId partition = AnyPartition(state);
         SegmentNumber number = AnySegment(state, partition);
         SegmentMetadata? segment = state.FindPartition(partition)?.Find(number);
-        NodeLife proposer = segment is null || Chance(10) ? AnyLife(state) : segment.Coordinator.IsNone ? segment.Leader : segment.Coordinator;
+        NodeIncarnation proposer = segment is null || Chance(10) ? AnyLife(state) : segment.Coordinator.IsNone ? segment.Leader : segment.Coordinator;
         long end = Math.Clamp((segment?.Base.Value ?? 0) + random.Next(Chance(10) ? -5 : 0, 10), 0, Limits.MetadataNumberMax);
         return Scene.Complete(partition, number.Value, (int)AnyEpoch(state, partition, number).Value, proposer, end, Assignment(state)) with
         {
             Holes = Chance(10) ? random.Next(4) : 0,
-            Facts = Chance(50) ? Facts() : SegmentFacts.Unknown,
+            Facts = Chance(50) ? Facts() : SealedSegmentStats.Unknown,
             Spare = Chance(10) ? new NodeId(random.Next(1, 6)) : null,
         };
     }
@@ -184,7 +184,7 @@ internal sealed class CommandDraw(System.Random random)
     {
         ReplicaSet replicas = Replicas();
         NodeId leader = Chance(95) ? replicas.Nodes[random.Next(replicas.Count)] : AnyNode();
-        return new SegmentAssignment(new NodeLife(leader, state.FindNode(leader)?.Incarnation ?? new Incarnation(1)), replicas);
+        return new SegmentAssignment(new NodeIncarnation(leader, state.FindNode(leader)?.Incarnation ?? new Incarnation(1)), replicas);
     }
 
     private ReplicaSet Replicas() => ReplicaSet.TryCreate(Enumerable.Range(0, random.Next(1, 4)).Select(_ => AnyNode()).Distinct())!;
@@ -200,7 +200,7 @@ internal sealed class CommandDraw(System.Random random)
         Retention = Chance(50)
             ? new RetentionBounds(Chance(50) ? TimeSpan.FromMilliseconds(random.Next(1, 100_000)) : null, Chance(50) ? random.Next(1, 100) : null)
             : null,
-        Kept = Chance(20) ? KeptSettings.TryCreate([KeyValuePair.Create(KeptSettings.CleanupPolicy, "compact")])! : KeptSettings.None,
+        Kept = Chance(20) ? ExtraTopicSettings.TryCreate([KeyValuePair.Create(ExtraTopicSettings.CleanupPolicy, "compact")])! : ExtraTopicSettings.None,
     };
 
     private AddPartitions AddPartitions(ClusterMetadata state)

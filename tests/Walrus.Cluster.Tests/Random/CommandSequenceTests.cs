@@ -25,20 +25,20 @@ public sealed class CommandSequenceTests
         if (Environment.GetEnvironmentVariable(Seeds.Variable) is null)
         {
             missing.ShouldBeEmpty();
-            foreach (MetadataRefusal refusal in Reachable)
+            foreach (MetadataError refusal in Reachable)
             {
                 outcomes.ShouldContainKey(refusal.ToString());
             }
         }
     }
 
-    private static IEnumerable<MetadataRefusal> Reachable => Enum.GetValues<MetadataRefusal>().Except(
+    private static IEnumerable<MetadataError> Reachable => Enum.GetValues<MetadataError>().Except(
     [
         // Malformed bytes and the bounds of everything together have tests of their own.
-        MetadataRefusal.Malformed, MetadataRefusal.UnknownCommand, MetadataRefusal.UnknownCommandVersion,
-        MetadataRefusal.TooManyNodes, MetadataRefusal.TooManyTopics, MetadataRefusal.TooManySegments, MetadataRefusal.TooManyGrants, MetadataRefusal.InvalidPartitionCount,
-        MetadataRefusal.InvalidValue,
-        MetadataRefusal.LevelTooLow, // Said by proposers.
+        MetadataError.Malformed, MetadataError.UnknownCommand, MetadataError.UnknownCommandVersion,
+        MetadataError.TooManyNodes, MetadataError.TooManyTopics, MetadataError.TooManySegments, MetadataError.TooManyGrants, MetadataError.InvalidPartitionCount,
+        MetadataError.InvalidValue,
+        MetadataError.LevelTooLow, // Said by proposers.
     ]);
 
     private static Scene Run(int seed, Dictionary<string, int> outcomes)

@@ -43,7 +43,7 @@ public sealed class EntryLookupTests
         EntryLookup lookup = new(reader);
         Task<EntryRead> first = FindAsync(lookup, 0).AsTask();
         reader.Arrival = Task.CompletedTask;
-        (await FindAsync(lookup, Limits.ClientReadAheadEntriesMax)).Fate.ShouldBe(ReadFate.Entries);
+        (await FindAsync(lookup, Limits.ClientReadAheadEntriesMax)).Fate.ShouldBe(PartitionReadStatus.Entries);
         first.IsCompleted.ShouldBeFalse();
         arrival.SetResult();
         (await first).Entry!.Offset.ShouldBe(Offset.Zero);
@@ -58,11 +58,11 @@ public sealed class EntryLookupTests
         Task<EntryRead>[] asked = [.. Enumerable.Range(10, 5).Select(at => FindAsync(lookup, at).AsTask())];
         reader.Reads.ShouldBe(1);
         arrival.SetResult();
-        (await Task.WhenAll(asked)).ShouldAllBe(read => read.Fate == ReadFate.AtEnd);
+        (await Task.WhenAll(asked)).ShouldAllBe(read => read.Fate == PartitionReadStatus.AtEnd);
         reader.Reads.ShouldBe(5, "entries may have been acknowledged since the first read began");
 
         reader.End = 11;
-        (await FindAsync(lookup, 10)).Fate.ShouldBe(ReadFate.Entries);
+        (await FindAsync(lookup, 10)).Fate.ShouldBe(PartitionReadStatus.Entries);
     }
 
     [Fact]
@@ -73,7 +73,7 @@ public sealed class EntryLookupTests
         EntryLookup lookup = new(reader);
         Task<EntryRead>[] asked = [.. Enumerable.Range(5, 5).Select(at => FindAsync(lookup, at).AsTask())];
         arrival.SetResult();
-        (await Task.WhenAll(asked)).ShouldAllBe(read => read.Fate == ReadFate.Unavailable && read.Reason == "away");
+        (await Task.WhenAll(asked)).ShouldAllBe(read => read.Fate == PartitionReadStatus.Unavailable && read.Reason == "away");
         reader.Reads.ShouldBe(1);
     }
 
@@ -82,11 +82,11 @@ public sealed class EntryLookupTests
     {
         BatchReader reader = new(batchEntries: 10, end: 10);
         EntryLookup lookup = new(reader);
-        (await FindAsync(lookup, 0)).Fate.ShouldBe(ReadFate.Entries);
+        (await FindAsync(lookup, 0)).Fate.ShouldBe(PartitionReadStatus.Entries);
         SegmentMetadata shorter = Open with { Status = SegmentStatus.Sealed, SealedLength = 4 };
         reader.End = 4;
-        (await lookup.FindAsync(Logs, shorter, new Offset(3), CancellationToken.None)).Fate.ShouldBe(ReadFate.Entries);
-        (await lookup.FindAsync(Logs, shorter, new Offset(4), CancellationToken.None)).Fate.ShouldBe(ReadFate.AtEnd);
+        (await lookup.FindAsync(Logs, shorter, new Offset(3), CancellationToken.None)).Fate.ShouldBe(PartitionReadStatus.Entries);
+        (await lookup.FindAsync(Logs, shorter, new Offset(4), CancellationToken.None)).Fate.ShouldBe(PartitionReadStatus.AtEnd);
     }
 
     [Fact]
@@ -160,17 +160,17 @@ public sealed class EntryLookupTests
             await Arrival;
             if (IsAway)
             {
-                return new PartitionRead(ReadFate.Unavailable, [], default, "away");
+                return new PartitionRead(PartitionReadStatus.Unavailable, [], default, "away");
             }
 
             if (from.Value >= End)
             {
-                return new PartitionRead(ReadFate.AtEnd, [], default);
+                return new PartitionRead(PartitionReadStatus.AtEnd, [], default);
             }
 
             int count = (int)Math.Min(batchEntries - (from.Value % batchEntries), End - from.Value);
             EntriesTakenApart += count;
-            return new PartitionRead(ReadFate.Entries, Entries(from.Value, count, 10), default);
+            return new PartitionRead(PartitionReadStatus.Entries, Entries(from.Value, count, 10), default);
         }
 
         public ValueTask<PartitionRead> ReadAsync(PartitionId partition, Offset from, int bytesMax, CancellationToken cancellationToken) => throw new NotSupportedException();

@@ -17,7 +17,7 @@ public sealed class LongQuestionTests
         SegmentId logs = new(Partition(1), Segment(1));
         nodes[1].Replicas.Make(logs, Offset.Zero, new Offset(5));
         ISegmentPeers peers = nodes[2].Peers;
-        Task<CopyHeader?> question = peers.WaitAsync(new NodeId(1), new WaitRequest(logs, new Offset(5), Limits.SegmentWaitMax), CancellationToken.None).AsTask();
+        Task<ReplicaReadHeader?> question = peers.WaitAsync(new NodeId(1), new WaitRequest(logs, new Offset(5), Limits.SegmentWaitMax), CancellationToken.None).AsTask();
 
         nodes[2].Peers.StopWaiting();
 

@@ -26,7 +26,7 @@ public sealed class PartitionReaderTests
         await using TestNodes nodes = await ThreeAsync();
         for (int i = 0; i < 6; i++)
         {
-            (await nodes[4].Reader.ReadAsync(Logs, new Offset(3), 1, CancellationToken.None)).Fate.ShouldBe(ReadFate.Entries);
+            (await nodes[4].Reader.ReadAsync(Logs, new Offset(3), 1, CancellationToken.None)).Fate.ShouldBe(PartitionReadStatus.Entries);
         }
 
         nodes[1].Replicas.Reads.ShouldBe(3);
@@ -41,7 +41,7 @@ public sealed class PartitionReaderTests
         {
             PartitionRead read = await nodes[node].Reader.ReadAsync(Logs, new Offset(14), 1 << 20, CancellationToken.None);
             read.Entries.Select(entry => entry.Offset.Value).ShouldBe([14, 15]);
-            (await nodes[node].Reader.ReadAsync(Logs, new Offset(16), 1 << 20, CancellationToken.None)).Fate.ShouldBe(ReadFate.AtEnd);
+            (await nodes[node].Reader.ReadAsync(Logs, new Offset(16), 1 << 20, CancellationToken.None)).Fate.ShouldBe(PartitionReadStatus.AtEnd);
         }
     }
 
@@ -76,7 +76,7 @@ public sealed class PartitionReaderTests
         nodes.Cluster.SetAway(1, isAway: false);
         time.Advance(Limits.ReadPause);
 
-        (await read.Soon()).Fate.ShouldBe(ReadFate.AtEnd);
+        (await read.Soon()).Fate.ShouldBe(PartitionReadStatus.AtEnd);
     }
 
     /// <summary>Found on real processes: a leader that had been cut off and replaced, and did not know it yet, told readers that there was nothing, while others read what its successor had acknowledged.</summary>
@@ -111,7 +111,7 @@ public sealed class PartitionReaderTests
         read.IsCompleted.ShouldBeFalse("the proposal may have been accepted, and its successor may have acknowledged more");
         nodes[1].Replicas[Id(4)].IsClosed = false;
         time.Advance(Limits.ReadPause);
-        (await read.Soon()).Fate.ShouldBe(ReadFate.AtEnd);
+        (await read.Soon()).Fate.ShouldBe(PartitionReadStatus.AtEnd);
     }
 
     [Fact]
@@ -122,7 +122,7 @@ public sealed class PartitionReaderTests
         nodes[1].Replicas[Id(1)].Committed = new Offset(15);
         PartitionRead read = await nodes[1].Reader.ReadSegmentAsync(Id(1), new Offset(7), 1 << 20, CancellationToken.None);
         read.Entries.Select(entry => entry.Offset.Value).ShouldBe([7, 8, 9]);
-        (await nodes[1].Reader.ReadSegmentAsync(Id(1), new Offset(10), 1 << 20, CancellationToken.None)).Fate.ShouldBe(ReadFate.AtEnd);
+        (await nodes[1].Reader.ReadSegmentAsync(Id(1), new Offset(10), 1 << 20, CancellationToken.None)).Fate.ShouldBe(PartitionReadStatus.AtEnd);
     }
 
     [Fact]
@@ -135,7 +135,7 @@ public sealed class PartitionReaderTests
         nodes[1].Peers.Log.Damages.ShouldBe(1);
         nodes[2].Replicas[Id(1)].IsDamaged = true;
         read = await nodes[1].Reader.ReadAsync(Logs, new Offset(2), 1 << 20, CancellationToken.None);
-        read.Fate.ShouldBe(ReadFate.Unavailable);
+        read.Fate.ShouldBe(PartitionReadStatus.Unavailable);
         read.Reason.ShouldNotBeNullOrEmpty();
     }
 
@@ -155,15 +155,15 @@ public sealed class PartitionReaderTests
     {
         await using TestNodes nodes = await ThreeAsync();
         PartitionReader reader = nodes[1].Reader;
-        (await reader.ReadAsync(Partition(9), Offset.Zero, 1, CancellationToken.None)).Fate.ShouldBe(ReadFate.Gone);
-        (await reader.ReadSegmentAsync(new SegmentId(Logs, Segment(9)), new Offset(20), 1, CancellationToken.None)).Fate.ShouldBe(ReadFate.Gone);
+        (await reader.ReadAsync(Partition(9), Offset.Zero, 1, CancellationToken.None)).Fate.ShouldBe(PartitionReadStatus.Gone);
+        (await reader.ReadSegmentAsync(new SegmentId(Logs, Segment(9)), new Offset(20), 1, CancellationToken.None)).Fate.ShouldBe(PartitionReadStatus.Gone);
         nodes.Cluster.Do(new TrimSegments(Logs, Segment(1)));
         PartitionRead read = await reader.ReadAsync(Logs, new Offset(9), 1, CancellationToken.None);
-        (read.Fate, read.Start).ShouldBe((ReadFate.OutOfRange, new Offset(10)));
-        (await reader.ReadSegmentAsync(Id(1), new Offset(9), 1, CancellationToken.None)).Fate.ShouldBe(ReadFate.OutOfRange);
+        (read.Fate, read.Start).ShouldBe((PartitionReadStatus.OutOfRange, new Offset(10)));
+        (await reader.ReadSegmentAsync(Id(1), new Offset(9), 1, CancellationToken.None)).Fate.ShouldBe(PartitionReadStatus.OutOfRange);
         nodes.Cluster.SetAway(2);
         nodes.Cluster.SetAway(3);
-        (await nodes[4].Reader.ReadAsync(Logs, new Offset(12), 1, CancellationToken.None)).Fate.ShouldBe(ReadFate.Unavailable);
+        (await nodes[4].Reader.ReadAsync(Logs, new Offset(12), 1, CancellationToken.None)).Fate.ShouldBe(PartitionReadStatus.Unavailable);
     }
 
     [Fact]
@@ -186,7 +186,7 @@ public sealed class PartitionReaderTests
         Task waiting = nodes[node].Reader.WaitAsync(Logs, new Offset(16), CancellationToken.None).AsTask();
         nodes[1].Replicas.Commit(Id(4), new Offset(17));
         await waiting.Soon();
-        (await nodes[node].Reader.ReadAsync(Logs, new Offset(16), 1, CancellationToken.None)).Fate.ShouldBe(ReadFate.Entries);
+        (await nodes[node].Reader.ReadAsync(Logs, new Offset(16), 1, CancellationToken.None)).Fate.ShouldBe(PartitionReadStatus.Entries);
     }
 
     [Fact]
@@ -213,7 +213,7 @@ public sealed class PartitionReaderTests
     private static async Task<List<long>> ReadAllAsync(PartitionReader reader)
     {
         List<long> offsets = [];
-        while (await reader.ReadAsync(Logs, new Offset(offsets.Count), 200, CancellationToken.None) is { Fate: ReadFate.Entries } read)
+        while (await reader.ReadAsync(Logs, new Offset(offsets.Count), 200, CancellationToken.None) is { Fate: PartitionReadStatus.Entries } read)
         {
             foreach (Entry entry in read.Entries)
             {

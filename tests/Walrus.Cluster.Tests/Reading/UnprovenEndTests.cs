@@ -20,25 +20,25 @@ public sealed class UnprovenEndTests : IAsyncLifetime
     public async Task DisposeAsync() => await _replicas.DisposeAsync();
 
     [Theory]
-    [InlineData(CopyFate.Unreadable, AckPolicy.Quorum)]
-    [InlineData(CopyFate.Unreadable, AckPolicy.Leader)]
-    [InlineData(CopyFate.NoCopy, AckPolicy.Quorum)]
-    [InlineData(CopyFate.NoCopy, AckPolicy.Leader)]
-    [InlineData(CopyFate.Batches, AckPolicy.Quorum)]
-    internal async Task Read_OnALeaderThatCannotReadItsCopy_IsUnavailableAndNotAtTheEnd(CopyFate fate, AckPolicy acks)
+    [InlineData(ReplicaReadStatus.Unreadable, AckPolicy.Quorum)]
+    [InlineData(ReplicaReadStatus.Unreadable, AckPolicy.Leader)]
+    [InlineData(ReplicaReadStatus.NoCopy, AckPolicy.Quorum)]
+    [InlineData(ReplicaReadStatus.NoCopy, AckPolicy.Leader)]
+    [InlineData(ReplicaReadStatus.Batches, AckPolicy.Quorum)]
+    internal async Task Read_OnALeaderThatCannotReadItsCopy_IsUnavailableAndNotAtTheEnd(ReplicaReadStatus fate, AckPolicy acks)
     {
         HashSet<NodeId> asked = [];
         _peers.Read = (node, _) =>
         {
             asked.Add(node);
-            return node.Value != 1 ? SegmentPiece.Without(CopyFate.AtEnd)
-                : fate == CopyFate.Batches ? new SegmentPiece(new CopyHeader(fate, new Offset(5), new Offset(5)), new byte[100], null)
-                : SegmentPiece.Without(fate, problem: "the disk does not give it");
+            return node.Value != 1 ? SegmentChunk.Without(ReplicaReadStatus.AtEnd)
+                : fate == ReplicaReadStatus.Batches ? new SegmentChunk(new ReplicaReadHeader(fate, new Offset(5), new Offset(5)), new byte[100], null)
+                : SegmentChunk.Without(fate, problem: "the disk does not give it");
         };
 
         PartitionRead read = await ReadAsync(reader: 1, acks);
 
-        read.Fate.ShouldBe(ReadFate.Unavailable);
+        read.Fate.ShouldBe(PartitionReadStatus.Unavailable);
         read.Reason.ShouldNotBeNullOrEmpty();
         asked.Count.ShouldBe(3, "the others may have it");
     }
@@ -48,12 +48,12 @@ public sealed class UnprovenEndTests : IAsyncLifetime
     [InlineData(2)]
     public async Task Read_WhereAcksDoNotWaitForAQuorum_BelievesTheLeaderWhileItLeads(int reader)
     {
-        _peers.Read = (_, _) => SegmentPiece.Without(CopyFate.AtEnd);
+        _peers.Read = (_, _) => SegmentChunk.Without(ReplicaReadStatus.AtEnd);
         _peers.Stand = node => Task.FromResult<bool?>(node.Value == 1);
-        (await ReadAsync(reader, AckPolicy.Leader)).Fate.ShouldBe(ReadFate.AtEnd);
+        (await ReadAsync(reader, AckPolicy.Leader)).Fate.ShouldBe(PartitionReadStatus.AtEnd);
 
         _peers.Stand = node => Task.FromResult<bool?>(node.Value != 1);
-        (await ReadAsync(reader, AckPolicy.Leader)).Fate.ShouldBe(ReadFate.Unavailable, "it started again, and does not know what readers have seen");
+        (await ReadAsync(reader, AckPolicy.Leader)).Fate.ShouldBe(PartitionReadStatus.Unavailable, "it started again, and does not know what readers have seen");
     }
 
     [Theory]
@@ -63,7 +63,7 @@ public sealed class UnprovenEndTests : IAsyncLifetime
     public async Task CommittedEnd_WhenTheLeaderCannotShowThatItLeads_IsUnknownUntilItCan(int asking)
     {
         bool leads = true;
-        _peers.Read = (node, _) => SegmentPiece.Without(CopyFate.AtEnd, new ReplicaExtent(Offset.Zero, new Offset(9), new Offset(node.Value == 1 ? 7 : 3)));
+        _peers.Read = (node, _) => SegmentChunk.Without(ReplicaReadStatus.AtEnd, new ReplicaExtent(Offset.Zero, new Offset(9), new Offset(node.Value == 1 ? 7 : 3)));
         _peers.Stand = _ => Task.FromResult<bool?>(Volatile.Read(ref leads));
         CommittedEnds ends = new(ClusterOf(AckPolicy.Quorum).ViewOf(asking), _peers, _time);
         (await FindAsync(ends)).ShouldBe(new Offset(7));
@@ -84,7 +84,7 @@ public sealed class UnprovenEndTests : IAsyncLifetime
     public async Task CommittedEnd_AfterAWaitInVain_IsNotWaitedForUntilTheLeaderCanTellAgain()
     {
         bool leads = false;
-        _peers.Read = (_, _) => SegmentPiece.Without(CopyFate.AtEnd, new ReplicaExtent(Offset.Zero, new Offset(9), new Offset(7)));
+        _peers.Read = (_, _) => SegmentChunk.Without(ReplicaReadStatus.AtEnd, new ReplicaExtent(Offset.Zero, new Offset(9), new Offset(7)));
         _peers.Stand = _ => Task.FromResult<bool?>(Volatile.Read(ref leads));
         CommittedEnds ends = new(ClusterOf(AckPolicy.Quorum).ViewOf(4), _peers, _time);
         (await FindAsync(ends)).ShouldBeNull();
@@ -107,7 +107,7 @@ public sealed class UnprovenEndTests : IAsyncLifetime
     [InlineData(2)]
     public async Task CommittedEnd_OfASegmentThatAFormerLifeLed_IsKnownOnceItIsSealed(int asking)
     {
-        _peers.Read = (_, _) => SegmentPiece.Without(CopyFate.AtEnd, new ReplicaExtent(Offset.Zero, new Offset(9), Offset.Zero));
+        _peers.Read = (_, _) => SegmentChunk.Without(ReplicaReadStatus.AtEnd, new ReplicaExtent(Offset.Zero, new Offset(9), Offset.Zero));
         FakeCluster cluster = ClusterOf(AckPolicy.Quorum);
         cluster.Do(Register(1, 2)).IsSuccess.ShouldBeTrue();
         CommittedEnds ends = new(cluster.ViewOf(asking, asking == 1 ? 2 : 1), _peers, _time);
@@ -115,13 +115,13 @@ public sealed class UnprovenEndTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData(true, true, ReadFate.Entries)]
-    [InlineData(false, true, ReadFate.AtEnd)]
-    [InlineData(false, false, ReadFate.Unavailable)]
-    public async Task FindTime_OnAFollowerWithoutAMatch_DependsOnTheConfirmedLeader(bool leaderHasMatch, bool isConfirmed, ReadFate fate)
+    [InlineData(true, true, PartitionReadStatus.Entries)]
+    [InlineData(false, true, PartitionReadStatus.AtEnd)]
+    [InlineData(false, false, PartitionReadStatus.Unavailable)]
+    public async Task FindTime_OnAFollowerWithoutAMatch_DependsOnTheConfirmedLeader(bool leaderHasMatch, bool isConfirmed, PartitionReadStatus fate)
     {
         EntryTimestamp timestamp = new(1_000);
-        _peers.FindTime = node => new TimeAnswer(node.Value == 1 && leaderHasMatch ? (new Offset(7), timestamp) : null);
+        _peers.FindTime = node => new TimeResponse(node.Value == 1 && leaderHasMatch ? (new Offset(7), timestamp) : null);
         _peers.Stand = _ => Task.FromResult<bool?>(isConfirmed);
         using ReadLog log = ReadLog.Of(new NodeId(2), NullLoggerFactory.Instance);
         PartitionReader reader = new(ClusterOf(AckPolicy.Quorum).ViewOf(2), _peers, _replicas, log, _time);

@@ -32,7 +32,7 @@ public sealed class OriginalAgesTests
         }
 
         IReadOnlyList<StoredAge>? taken = null;
-        CopyAnswer answer = await nodes[1].Peers.Fill.RunAsync(
+        CopyResponse answer = await nodes[1].Peers.Fill.RunAsync(
             First,
             new NodeId(2),
             (Offset.Zero, new Offset(10)),

@@ -105,7 +105,7 @@ public sealed class RepairTests
         await using TestNodes nodes = await TestNodes.StartAsync(new FakeCluster(scene), 3);
         nodes[3].Replicas.GapList.Add(new ReplicaGap(Id, Offset.Zero, new Offset(60)));
 
-        CopyReport? report = null;
+        ReplicaRepairReport? report = null;
         await RunUntilAsync(
             async stop =>
             {
@@ -224,7 +224,7 @@ public sealed class RepairTests
         nodes[3].Replicas.Make(Id, Offset.Zero, new Offset(60));
         cluster.Do(new DrainNode(new NodeId(3), true));
         using RepairLog log = new(NullLogger.Instance, new NodeId(1), "test.moves", "");
-        MoveRun run = new(nodes[1].View, cluster, nodes[1].Peers, log, TimeProvider.System);
+        ReassignmentOperation run = new(nodes[1].View, cluster, nodes[1].Peers, log, TimeProvider.System);
         ReplicaMove move = new(Id, new Offset(60), Nodes(1, 2, 3), Nodes(1, 2));
 
         cluster.SetAway(2);
@@ -246,10 +246,10 @@ public sealed class RepairTests
         await using TestNodes nodes = await TestNodes.StartAsync(new FakeCluster(scene), 2);
         nodes[1].Replicas.Make(Id, Offset.Zero, new Offset(60));
         ManualTime time = new();
-        SegmentFill fill = new(nodes[2].View, nodes[2].Replicas, nodes[2].Peers, new RepairPace(long.MaxValue, time), nodes[2].Peers.Log, time);
+        SegmentFill fill = new(nodes[2].View, nodes[2].Replicas, nodes[2].Peers, new RepairThrottle(long.MaxValue, time), nodes[2].Peers.Log, time);
         using CopyWork work = new(nodes[2].Replicas, fill, time);
-        CopyAnswer answer = await work.RunTurnAsync(new CopyRequest(Id, new NodeId(1), new Offset(60)), Offset.Zero, CancellationToken.None).Soon();
-        answer.ShouldBe(new CopyAnswer(CopyProgress.Whole, new Offset(60)));
+        CopyResponse answer = await work.RunTurnAsync(new CopyRequest(Id, new NodeId(1), new Offset(60)), Offset.Zero, CancellationToken.None).Soon();
+        answer.ShouldBe(new CopyResponse(CopyProgress.Whole, new Offset(60)));
         nodes[2].Replicas.Kept[Id].ShouldBe(2);
         await work.RunTurnAsync(new CopyRequest(Id, new NodeId(1), new Offset(60)), Offset.Zero, CancellationToken.None).Soon();
         nodes[2].Replicas.Kept[Id].ShouldBe(4);
@@ -262,7 +262,7 @@ public sealed class RepairTests
         scene.Does(Create("logs", On(1)));
         await using TestNodes nodes = await TestNodes.StartAsync(new FakeCluster(scene), 2);
         ISegmentPeers peers = nodes[1].Peers;
-        CopyAnswer? answer = await peers.CopyAsync(new NodeId(2), new CopyRequest(Id, new NodeId(1), new Offset(60)), CancellationToken.None).Soon();
+        CopyResponse? answer = await peers.CopyAsync(new NodeId(2), new CopyRequest(Id, new NodeId(1), new Offset(60)), CancellationToken.None).Soon();
         answer!.Value.Progress.ShouldBe(CopyProgress.NotNow);
         nodes[2].Replicas.Kept.ShouldBeEmpty();
     }
@@ -271,7 +271,7 @@ public sealed class RepairTests
     public void Pace_MoreThanTheRate_WaitsItsTurnAndRestsAreNotSaved()
     {
         ManualTime time = new();
-        RepairPace pace = new(1_000, time);
+        RepairThrottle pace = new(1_000, time);
         pace.Take(500).ShouldBe(TimeSpan.Zero);
         pace.Take(1_000).ShouldBe(TimeSpan.FromMilliseconds(500));
         pace.Take(1).ShouldBe(TimeSpan.FromMilliseconds(1_500));

@@ -20,7 +20,7 @@ public sealed class RetentionTests
     [InlineData(5, new long[] { 100, 90, 80, 0 }, 80)]
     [InlineData(3, new long[] { }, 0)]
     public void Agreed_IsWhatMostReplicasCallOld(int replicas, long[] young, long start) =>
-        RetentionLook.Agreed(replicas, young.Select(static at => new Offset(at)), Offset.Zero).ShouldBe(new Offset(start));
+        RetentionScan.Agreed(replicas, young.Select(static at => new Offset(at)), Offset.Zero).ShouldBe(new Offset(start));
 
     [Fact]
     public async Task Run_TopicWithABytesBound_TrimsByWhatReplicasSay()

@@ -101,10 +101,10 @@ public sealed class RolloverMonitorTests
 
     /// <summary>A look waits for all rollovers: one without an end kept a node from rolling anything over, and from being removed (seed 33,735 of the simulated cluster).</summary>
     [Theory]
-    [InlineData(MetadataRefusal.SegmentTrimmed)]
-    [InlineData(MetadataRefusal.UnknownTopic)]
-    [InlineData(MetadataRefusal.WrongEpoch)]
-    internal async Task Look_AProposalOfWhichNobodyKnowsAndThenTheSegmentIsGoneOrAnothers_Ends(MetadataRefusal refusal)
+    [InlineData(MetadataError.SegmentTrimmed)]
+    [InlineData(MetadataError.UnknownTopic)]
+    [InlineData(MetadataError.WrongEpoch)]
+    internal async Task Look_AProposalOfWhichNobodyKnowsAndThenTheSegmentIsGoneOrAnothers_Ends(MetadataError refusal)
     {
         Setting setting = new();
         setting.Proposer.Unknown = 1;
@@ -126,7 +126,7 @@ public sealed class RolloverMonitorTests
     public async Task Look_ARefusalThatHasNothingToDoWithThePlace_OpensTheSegmentAgain()
     {
         Setting setting = new();
-        setting.Proposer.Answer = MetadataResult.Refuse(MetadataRefusal.TooManySegments);
+        setting.Proposer.Answer = MetadataResult.Refuse(MetadataError.TooManySegments);
 
         await setting.Monitor.LookAsync(CancellationToken.None);
 
@@ -206,7 +206,7 @@ public sealed class RolloverMonitorTests
 
         public ValueTask<ProposalOutcome> ProposeAsync(MetadataCommand command, CancellationToken cancellationToken) => new(
             ++Proposals <= Unknown
-                ? new ProposalOutcome(ProposalFate.Unknown, null)
-                : new ProposalOutcome(ProposalFate.Applied, Answer ?? cluster.Do(command)));
+                ? new ProposalOutcome(ProposalStatus.Unknown, null)
+                : new ProposalOutcome(ProposalStatus.Applied, Answer ?? cluster.Do(command)));
     }
 }

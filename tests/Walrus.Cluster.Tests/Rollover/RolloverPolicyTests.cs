@@ -208,7 +208,7 @@ public sealed class RolloverPolicyTests
         FullView view = new(scene.State, full);
         OpenSegmentFacts[] open = [.. Enumerable.Range(1, 9).Select(topic => Facts(topic, 1))];
         RolloverPolicy.Decide(scene.State, Life(1), open, All, isFull: view.IsFull).Length.ShouldBe(isHandedOn ? 9 : 0);
-        RolloverPolicy.HasHeir(view, Partition(1)).ShouldBe(isHandedOn, "writers wait for just that");
+        RolloverPolicy.HasSuccessor(view, Partition(1)).ShouldBe(isHandedOn, "writers wait for just that");
     }
 
     [Fact]
@@ -250,7 +250,7 @@ public sealed class RolloverPolicyTests
     /// <summary>What node 1 knows when all answer, and the first so many have full disks.</summary>
     private sealed class FullView(ClusterMetadata state, int full) : IClusterView
     {
-        public NodeLife Own => Life(1);
+        public NodeIncarnation Own => Life(1);
 
         public ClusterMetadata State => state;
 

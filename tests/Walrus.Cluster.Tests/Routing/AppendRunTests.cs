@@ -12,17 +12,17 @@ public sealed class AppendRunTests
     private static readonly TimeSpan Way = TimeSpan.FromMilliseconds(20);
 
     [Theory]
-    [InlineData(AppendFate.Busy)]
-    [InlineData(AppendFate.RollingOver)]
-    [InlineData(AppendFate.NotLeader)]
-    public void Entries_BehindOneThatTheLeaderRefused_AreNotTakenBeforeIt(AppendFate refusal) => Run(async cluster =>
+    [InlineData(AppendStatus.Busy)]
+    [InlineData(AppendStatus.RollingOver)]
+    [InlineData(AppendStatus.NotLeader)]
+    public void Entries_BehindOneThatTheLeaderRefused_AreNotTakenBeforeIt(AppendStatus refusal) => Run(async cluster =>
     {
         int calls = 0;
         cluster[1].Appender.Refuse = _ => ++calls == 2 ? new AppendOutcome(refusal) : null;
 
         Task<RoutedAppend>[] puts = [.. Enumerable.Range(0, 5).Select(value => Put(cluster[2], value))];
 
-        (await Task.WhenAll(puts)).ShouldAllBe(end => end.Fate == RouteFate.Acknowledged);
+        (await Task.WhenAll(puts)).ShouldAllBe(end => end.Fate == RoutingOutcome.Acknowledged);
         Values(cluster).ShouldBe([0, 1, 2, 3, 4]);
     });
 
@@ -35,7 +35,7 @@ public sealed class AppendRunTests
 
         Task<RoutedAppend>[] puts = [.. Enumerable.Range(0, 5).Select(value => Put(cluster[2], value))];
 
-        (await Task.WhenAll(puts)).ShouldAllBe(end => end.Fate == RouteFate.Acknowledged);
+        (await Task.WhenAll(puts)).ShouldAllBe(end => end.Fate == RoutingOutcome.Acknowledged);
         Values(cluster).ShouldBe([0, 1, 2, 3, 4]);
     });
 
@@ -44,13 +44,13 @@ public sealed class AppendRunTests
     [InlineData(3)]
     public void Entries_ForTheNextSegment_WaitForThoseThatAreOnTheirWayToTheLastLeader(int leader) => Run(async cluster =>
     {
-        cluster[1].Appender.Refuse = _ => new AppendOutcome(AppendFate.RollingOver);
+        cluster[1].Appender.Refuse = _ => new AppendOutcome(AppendStatus.RollingOver);
         Task<RoutedAppend> first = Put(cluster[2], 0);
         cluster.Roll(Logs, leader);
         cluster.TellAll(); // The refusal is still on its way.
         Task<RoutedAppend> second = Put(cluster[2], 1);
 
-        (await Task.WhenAll(first, second)).ShouldAllBe(end => end.Fate == RouteFate.Acknowledged);
+        (await Task.WhenAll(first, second)).ShouldAllBe(end => end.Fate == RoutingOutcome.Acknowledged);
         Values(cluster).ShouldBe([0, 1]);
     });
 
@@ -61,7 +61,7 @@ public sealed class AppendRunTests
     public void Entries_BehindOnesThatACutOffLeaderDoesNotAnswer_GoToTheNextLeaderSoon(int leader) => Run(async cluster =>
     {
         TaskCompletionSource silence = new();
-        cluster[1].Appender.Refuse = _ => new AppendOutcome(AppendFate.RollingOver);
+        cluster[1].Appender.Refuse = _ => new AppendOutcome(AppendStatus.RollingOver);
         cluster[2].Calls.Answering = silence.Task;
         Task<RoutedAppend> first = Put(cluster[2], 0);
         cluster[2].Calls.Answering = Task.CompletedTask;
@@ -69,11 +69,11 @@ public sealed class AppendRunTests
         cluster.TellAll();
         DateTimeOffset began = cluster.Time.GetUtcNow();
 
-        (await Put(cluster[2], 1)).Fate.ShouldBe(RouteFate.Acknowledged);
+        (await Put(cluster[2], 1)).Fate.ShouldBe(RoutingOutcome.Acknowledged);
 
         (cluster.Time.GetUtcNow() - began).ShouldBeLessThan(Limits.RouteWaitMax / 4);
         silence.SetResult();
-        (await first).Fate.ShouldBe(RouteFate.Unavailable);
+        (await first).Fate.ShouldBe(RoutingOutcome.Unavailable);
         Values(cluster).ShouldBe([1]);
     });
 
@@ -84,7 +84,7 @@ public sealed class AppendRunTests
     public void Entries_BehindOneThatACutOffLeaderRefusedAndOneThatItDoesNotAnswer_GoToTheNextLeaderSoon(int leader) => Run(async cluster =>
     {
         TaskCompletionSource silence = new();
-        cluster[1].Appender.Refuse = _ => new AppendOutcome(AppendFate.RollingOver);
+        cluster[1].Appender.Refuse = _ => new AppendOutcome(AppendStatus.RollingOver);
         cluster[2].Calls.Answering = silence.Task;
         Task<RoutedAppend> unanswered = Put(cluster[2], 0);
         cluster[2].Calls.Answering = Task.CompletedTask;
@@ -95,12 +95,12 @@ public sealed class AppendRunTests
         cluster.TellAll();
         DateTimeOffset began = cluster.Time.GetUtcNow();
 
-        (await Put(cluster[2], 2)).Fate.ShouldBe(RouteFate.Acknowledged);
+        (await Put(cluster[2], 2)).Fate.ShouldBe(RoutingOutcome.Acknowledged);
 
         (cluster.Time.GetUtcNow() - began).ShouldBeLessThan(Limits.RouteWaitMax / 4);
-        (await refused).Fate.ShouldBe(RouteFate.Acknowledged);
+        (await refused).Fate.ShouldBe(RoutingOutcome.Acknowledged);
         silence.SetResult();
-        (await unanswered).Fate.ShouldBe(RouteFate.Unavailable);
+        (await unanswered).Fate.ShouldBe(RoutingOutcome.Unavailable);
         Values(cluster).ShouldBe([1, 2]);
     });
 
@@ -112,7 +112,7 @@ public sealed class AppendRunTests
         cluster.Create("logs", 1);
         TaskCompletionSource refused = new(TaskCreationOptions.RunContinuationsAsynchronously);
         int calls = 0;
-        cluster[1].Appender.Refuse = _ => ++calls == 1 ? new AppendOutcome(AppendFate.Busy) : null;
+        cluster[1].Appender.Refuse = _ => ++calls == 1 ? new AppendOutcome(AppendStatus.Busy) : null;
         cluster[2].Calls.Answering = refused.Task;
         Task<RoutedAppend> first = Put(cluster[2], 0);
         cluster[2].View.Looking = () =>
@@ -139,7 +139,7 @@ public sealed class AppendRunTests
     public void Entry_ThatIsTriedAgainWhileAnEarlierOneComesBack_StaysBehindIt(int leader) => Run(async cluster =>
     {
         TaskCompletionSource late = new();
-        cluster[1].Appender.Refuse = _ => new AppendOutcome(AppendFate.RollingOver);
+        cluster[1].Appender.Refuse = _ => new AppendOutcome(AppendStatus.RollingOver);
         cluster[2].Calls.AnswerTakes = () => TimeSpan.Zero;
         cluster[2].Calls.Answering = late.Task;
         Task<RoutedAppend> first = AtOnce(() => Put(cluster[2], 0));
@@ -153,7 +153,7 @@ public sealed class AppendRunTests
             AtOnce(late.TrySetResult).ShouldBeTrue();
         };
 
-        (await Task.WhenAll(first, second)).ShouldAllBe(end => end.Fate == RouteFate.Acknowledged);
+        (await Task.WhenAll(first, second)).ShouldAllBe(end => end.Fate == RoutingOutcome.Acknowledged);
         Values(cluster).ShouldBe([0, 1]);
     });
 
@@ -161,18 +161,18 @@ public sealed class AppendRunTests
     public void Refusals_OfLongAgo_AreForgottenOnceThereAreMany()
     {
         ManualTime time = new();
-        BrokenRuns broken = new(time);
+        RejectedAppendRuns broken = new(time);
         for (int topic = 1; topic < Limits.BrokenRunsKept; topic++)
         {
-            broken.Add(Life(2), Partition(topic), run: 7, AppendFate.Busy);
+            broken.Add(Life(2), Partition(topic), run: 7, AppendStatus.Busy);
         }
 
         time.Advance(TimeSpan.FromMinutes(1));
-        broken.Find(Life(2), Partition(1), run: 7).ShouldBe(AppendFate.Busy);
-        broken.Add(Life(2), Partition(Limits.BrokenRunsKept), run: 7, AppendFate.RollingOver);
+        broken.Find(Life(2), Partition(1), run: 7).ShouldBe(AppendStatus.Busy);
+        broken.Add(Life(2), Partition(Limits.BrokenRunsKept), run: 7, AppendStatus.RollingOver);
 
         broken.Find(Life(2), Partition(1), run: 7).ShouldBeNull();
-        broken.Find(Life(2), Partition(Limits.BrokenRunsKept), run: 7).ShouldBe(AppendFate.RollingOver);
+        broken.Find(Life(2), Partition(Limits.BrokenRunsKept), run: 7).ShouldBe(AppendStatus.RollingOver);
         broken.Find(Life(2), Partition(Limits.BrokenRunsKept), run: 8).ShouldBeNull();
         broken.Find(Life(3), Partition(Limits.BrokenRunsKept), run: 7).ShouldBeNull();
     }
@@ -181,12 +181,12 @@ public sealed class AppendRunTests
     [Fact]
     public void Refusal_OfAnEarlierRunThatComesLate_DoesNotHideThatOfTheLast()
     {
-        BrokenRuns broken = new(new ManualTime());
-        broken.Add(Life(2), Logs, run: 8, AppendFate.Busy);
-        broken.Add(Life(2), Logs, run: 7, AppendFate.NotLeader);
-        broken.Find(Life(2), Logs, run: 8).ShouldBe(AppendFate.Busy);
-        broken.Add(Life(2, 2), Logs, run: 1, AppendFate.RollingOver);
-        broken.Find(Life(2, 2), Logs, run: 1).ShouldBe(AppendFate.RollingOver, "a node that has started again counts anew");
+        RejectedAppendRuns broken = new(new ManualTime());
+        broken.Add(Life(2), Logs, run: 8, AppendStatus.Busy);
+        broken.Add(Life(2), Logs, run: 7, AppendStatus.NotLeader);
+        broken.Find(Life(2), Logs, run: 8).ShouldBe(AppendStatus.Busy);
+        broken.Add(Life(2, 2), Logs, run: 1, AppendStatus.RollingOver);
+        broken.Find(Life(2, 2), Logs, run: 1).ShouldBe(AppendStatus.RollingOver, "a node that has started again counts anew");
     }
 
     private static void Run(Func<FakeCluster, Task> test) => FakeCluster.Run(

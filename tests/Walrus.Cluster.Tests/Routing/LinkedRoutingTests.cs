@@ -23,7 +23,7 @@ public sealed class LinkedRoutingTests : IAsyncLifetime
         for (int id = 1; id <= 2; id++)
         {
             FakeNode node = _cluster[id];
-            PeerCalls calls = new();
+            PeerRpcClient calls = new();
             PartitionRouter router = new(node.View, node.Appender, node.WaitForRoomAsync, calls, TimeProvider.System, NullLoggerFactory.Instance);
             SharedCursors cursors = new(node.View, node.Host, calls, TimeProvider.System, NullLoggerFactory.Instance);
             PeerServices services = new();
@@ -57,12 +57,12 @@ public sealed class LinkedRoutingTests : IAsyncLifetime
     {
         Task<RoutedAppend>[] appends = [.. Enumerable.Range(0, 20).Select(i => _routers[1].AppendAsync(Logs, new ReadOnlySequence<byte>([(byte)i])).AsTask())];
         Connect();
-        (await Task.WhenAll(appends)).Select(end => (end.Fate, end.Offset.Value)).ShouldBe(Enumerable.Range(0, 20).Select(i => (RouteFate.Acknowledged, (long)i)));
+        (await Task.WhenAll(appends)).Select(end => (end.Fate, end.Offset.Value)).ShouldBe(Enumerable.Range(0, 20).Select(i => (RoutingOutcome.Acknowledged, (long)i)));
         _cluster.All(Logs).Select(value => (int)value[0]).ShouldBe(Enumerable.Range(0, 20));
 
-        Task<CursorAnswer>[] reads = [.. Enumerable.Range(0, 20).Select(_ => _cursors[1].NextAsync(Logs, CursorName.Shared, CancellationToken.None).AsTask())];
+        Task<CursorRpcResponse>[] reads = [.. Enumerable.Range(0, 20).Select(_ => _cursors[1].NextAsync(Logs, CursorName.Shared, CancellationToken.None).AsTask())];
         (await Task.WhenAll(reads)).Select(read => (int)read.Entry!.Value.Span[0]).ShouldBe(Enumerable.Range(0, 20));
-        (await _cursors[1].NextAsync(Logs, CursorName.Shared, CancellationToken.None)).Fate.ShouldBe(CursorFate.Empty);
+        (await _cursors[1].NextAsync(Logs, CursorName.Shared, CancellationToken.None)).Fate.ShouldBe(CursorStatus.Empty);
     }
 
     [Fact]
@@ -82,7 +82,7 @@ public sealed class LinkedRoutingTests : IAsyncLifetime
         _cluster.All(Logs).ShouldBeEmpty();
         room.SetResult();
 
-        (await Task.WhenAll(appends)).ShouldAllBe(end => end.Fate == RouteFate.Acknowledged);
+        (await Task.WhenAll(appends)).ShouldAllBe(end => end.Fate == RoutingOutcome.Acknowledged);
         _cluster.All(Logs).Select(value => (int)value[0]).ShouldBe(Enumerable.Range(0, 20));
     }
 
@@ -101,7 +101,7 @@ public sealed class LinkedRoutingTests : IAsyncLifetime
         await appended.Task.WaitAsync(TimeSpan.FromMinutes(1));
 
         _memory.CutAll();
-        (await append).Fate.ShouldBe(RouteFate.Unknown);
+        (await append).Fate.ShouldBe(RoutingOutcome.Unknown);
         acknowledged.SetResult();
         _cluster.All(Logs).Length.ShouldBe(1);
     }
@@ -114,7 +114,7 @@ public sealed class LinkedRoutingTests : IAsyncLifetime
         await link.WaitConnectedAsync(PeerLane.Normal, CancellationToken.None);
         foreach (PeerChannel channel in (PeerChannel[])[ClusterChannels.Appends, ClusterChannels.Cursors])
         {
-            using PeerAnswer answer = await link.RequestAsync(channel, new MessageKind(1), new byte[] { 9, 9 }, TimeSpan.FromSeconds(30), CancellationToken.None);
+            using PeerResponse answer = await link.RequestAsync(channel, new MessageKind(1), new byte[] { 9, 9 }, TimeSpan.FromSeconds(30), CancellationToken.None);
             answer.Outcome.ShouldBe(PeerOutcome.Refused);
             answer.Code.ShouldBe(AppendService.Malformed);
         }

@@ -16,7 +16,7 @@ public sealed class PartitionRouterTests
     public void AppendAsync_AtTheLeader_GoesToTheAppenderWithoutAHop() => Run(async cluster =>
     {
         RoutedAppend end = await Put(cluster[1], 7);
-        end.ShouldBe(new RoutedAppend(RouteFate.Acknowledged, Offset.Zero));
+        end.ShouldBe(new RoutedAppend(RoutingOutcome.Acknowledged, Offset.Zero));
         cluster[1].Calls.Questions.ShouldBe(0);
         Values(cluster).ShouldBe([7]);
     });
@@ -25,7 +25,7 @@ public sealed class PartitionRouterTests
     public void AppendAsync_AtTheLeader_AllocatesNothing() => Run(cluster =>
     {
         ReadOnlySequence<byte> value = new(new byte[100]);
-        AppendOutcome acknowledged = new(AppendFate.Acknowledged, new Offset(5));
+        AppendOutcome acknowledged = new(AppendStatus.Acknowledged, new Offset(5));
         cluster[1].Appender.Refuse = _ => acknowledged;
         for (int i = 0; i < 100; i++)
         {
@@ -46,7 +46,7 @@ public sealed class PartitionRouterTests
     public void AppendAsync_AtAnotherNode_GoesToTheLeader() => Run(async cluster =>
     {
         RoutedAppend[] ends = await Task.WhenAll(Enumerable.Range(0, 20).Select(i => Put(cluster[2], (byte)i)));
-        ends.Select(end => end.Fate).Distinct().ShouldBe([RouteFate.Acknowledged]);
+        ends.Select(end => end.Fate).Distinct().ShouldBe([RoutingOutcome.Acknowledged]);
         ends.Select(end => end.Offset.Value).ShouldBe(Enumerable.Range(0, 20).Select(i => (long)i));
         Values(cluster).ShouldBe(Enumerable.Range(0, 20).Select(i => (byte)i));
     });
@@ -55,7 +55,7 @@ public sealed class PartitionRouterTests
     public void AppendAsync_WhileTheLeaderRollsOver_WaitsAndKeepsTheOrder() => Run(async cluster =>
     {
         bool isRolling = true;
-        cluster[1].Appender.Refuse = _ => isRolling ? new AppendOutcome(AppendFate.RollingOver) : null;
+        cluster[1].Appender.Refuse = _ => isRolling ? new AppendOutcome(AppendStatus.RollingOver) : null;
         Task<RoutedAppend>[] here = [.. Enumerable.Range(0, 10).Select(i => Put(cluster[1], (byte)i))];
         Task<RoutedAppend>[] there = [.. Enumerable.Range(100, 10).Select(i => Put(cluster[2], (byte)i))];
         await Pause(cluster, TimeSpan.FromSeconds(1));
@@ -64,7 +64,7 @@ public sealed class PartitionRouterTests
         isRolling = false;
         cluster.TellAll();
         RoutedAppend[] ends = await Task.WhenAll(here.Concat(there));
-        ends.ShouldAllBe(end => end.Fate == RouteFate.Acknowledged);
+        ends.ShouldAllBe(end => end.Fate == RoutingOutcome.Acknowledged);
         Values(cluster).Where(value => value < 100).ShouldBe(Enumerable.Range(0, 10).Select(i => (byte)i));
         Values(cluster).Where(value => value >= 100).ShouldBe(Enumerable.Range(100, 10).Select(i => (byte)i));
         cluster.Entries(new SegmentId(Logs, Segment(2))).Count.ShouldBe(20);
@@ -81,7 +81,7 @@ public sealed class PartitionRouterTests
         waiting.IsCompleted.ShouldBeFalse();
         Values(cluster).ShouldBeEmpty();
         cluster.TellAll();
-        (await waiting).Fate.ShouldBe(RouteFate.Acknowledged);
+        (await waiting).Fate.ShouldBe(RoutingOutcome.Acknowledged);
         Values(cluster).ShouldBe([1]);
     });
 
@@ -94,7 +94,7 @@ public sealed class PartitionRouterTests
         await Pause(cluster, TimeSpan.FromSeconds(7));
         isDown = false;
         cluster[2].Calls.Reconnect();
-        (await waiting).Fate.ShouldBe(RouteFate.Acknowledged);
+        (await waiting).Fate.ShouldBe(RoutingOutcome.Acknowledged);
     });
 
     [Theory]
@@ -106,7 +106,7 @@ public sealed class PartitionRouterTests
         DateTimeOffset began = cluster.Time.GetUtcNow();
         RoutedAppend end = await Put(cluster[2], 1);
         TimeSpan took = cluster.Time.GetUtcNow() - began;
-        end.Fate.ShouldBe(RouteFate.Unavailable);
+        end.Fate.ShouldBe(RoutingOutcome.Unavailable);
         end.Reason.ShouldNotBeNull().ShouldContain(reason);
         took.ShouldBeGreaterThanOrEqualTo(Limits.RouteWaitMax);
         took.ShouldBeLessThan(Limits.RouteWaitMax + Limits.RouteAnswerMin);
@@ -120,7 +120,7 @@ public sealed class PartitionRouterTests
     {
         cluster[2].Calls.Fault = _ => (LinkFault)fault;
         RoutedAppend end = await Put(cluster[2], 1);
-        end.Fate.ShouldBe(RouteFate.Unknown);
+        end.Fate.ShouldBe(RoutingOutcome.Unknown);
         end.Reason.ShouldNotBeNull().ShouldContain("no response from node 1");
         cluster[2].Calls.Questions.ShouldBe(1);
         Values(cluster).Length.ShouldBe(stored);
@@ -130,15 +130,15 @@ public sealed class PartitionRouterTests
     public void AppendAsync_SealedWhileItWaits_IsUnknownAndNotRepeated() => Run(async cluster =>
     {
         cluster[1].Appender.LosesAnswer = _ => true;
-        (await Put(cluster[1], 1)).Fate.ShouldBe(RouteFate.Unknown);
-        (await Put(cluster[2], 2)).Fate.ShouldBe(RouteFate.Unknown);
+        (await Put(cluster[1], 1)).Fate.ShouldBe(RoutingOutcome.Unknown);
+        (await Put(cluster[2], 2)).Fate.ShouldBe(RoutingOutcome.Unknown);
         Values(cluster).ShouldBe([1, 2]);
     });
 
     [Theory]
-    [InlineData(AppendFate.Failed, RouteFate.Failed)]
-    [InlineData(AppendFate.Unknown, RouteFate.Unknown)]
-    public void AppendAsync_WhenTheStoreFails_SaysWhy(AppendFate there, RouteFate here) => Run(async cluster =>
+    [InlineData(AppendStatus.Failed, RoutingOutcome.Failed)]
+    [InlineData(AppendStatus.Unknown, RoutingOutcome.Unknown)]
+    public void AppendAsync_WhenTheStoreFails_SaysWhy(AppendStatus there, RoutingOutcome here) => Run(async cluster =>
     {
         cluster[1].Appender.Refuse = _ => new AppendOutcome(there, default, new Walrus.Storage.DiskFullException("/somewhere"));
         foreach (FakeNode node in cluster.Nodes)
@@ -154,8 +154,8 @@ public sealed class PartitionRouterTests
     {
         cluster.Scene.Does(new DeleteTopic(new TopicId(1)));
         cluster.TellAll();
-        (await Put(cluster[1], 1)).Fate.ShouldBe(RouteFate.TopicGone);
-        (await Put(cluster[2], 1)).Fate.ShouldBe(RouteFate.TopicGone);
+        (await Put(cluster[1], 1)).Fate.ShouldBe(RoutingOutcome.TopicGone);
+        (await Put(cluster[2], 1)).Fate.ShouldBe(RoutingOutcome.TopicGone);
     });
 
     [Fact]
@@ -167,7 +167,7 @@ public sealed class PartitionRouterTests
         Task<RoutedAppend>[] waiting = [.. Enumerable.Range(0, fitting + 1).Select(_ => cluster[2].Router.AppendAsync(Logs, new ReadOnlySequence<byte>(large)).AsTask())];
         await Pause(cluster, TimeSpan.FromSeconds(1));
         RoutedAppend refused = await waiting.Single(append => append.IsCompleted);
-        refused.Fate.ShouldBe(RouteFate.Unavailable);
+        refused.Fate.ShouldBe(RoutingOutcome.Unavailable);
         refused.Reason.ShouldNotBeNull().ShouldContain("too many requests are already waiting");
         waiting.Length.ShouldBeLessThan(Limits.RouteWaitersMax);
     });
@@ -180,9 +180,9 @@ public sealed class PartitionRouterTests
         await Pause(cluster, Limits.RoutePauseMax);
         await cluster[2].Router.DisposeAsync();
         RoutedAppend end = await waiting;
-        end.Fate.ShouldBe(RouteFate.Unavailable);
+        end.Fate.ShouldBe(RoutingOutcome.Unavailable);
         end.Reason.ShouldBe("this node is stopping");
-        (await Put(cluster[2], 1)).Fate.ShouldBe(RouteFate.Unavailable);
+        (await Put(cluster[2], 1)).Fate.ShouldBe(RoutingOutcome.Unavailable);
     });
 
     /// <summary>Rollovers, refusals, links that go and come back, lost answers: what each client got in is in its order, and once.</summary>
@@ -194,7 +194,7 @@ public sealed class PartitionRouterTests
         {
             node.Calls.Fault = _ => chance.Next(40) switch { 0 => LinkFault.Down, 1 => LinkFault.Busy, 2 => LinkFault.LostAfter, 3 => LinkFault.LostBefore, _ => LinkFault.None };
             node.Calls.AnswerTakes = () => TimeSpan.FromMilliseconds(chance.Next(30));
-            node.Appender.Refuse = _ => chance.Next(30) switch { 0 => new AppendOutcome(AppendFate.Busy), 1 => new AppendOutcome(AppendFate.RollingOver), _ => null };
+            node.Appender.Refuse = _ => chance.Next(30) switch { 0 => new AppendOutcome(AppendStatus.Busy), 1 => new AppendOutcome(AppendStatus.RollingOver), _ => null };
         }
 
         List<(byte Value, Task<RoutedAppend> End)>[] clients = [[], [], []];
@@ -230,9 +230,9 @@ public sealed class PartitionRouterTests
             {
                 int times = stored.Count(value => value == clients[client][i].Value);
                 times.ShouldBeLessThanOrEqualTo(1);
-                ends[i].Fate.ShouldBeOneOf(RouteFate.Acknowledged, RouteFate.Unknown);
-                times.ShouldBeGreaterThanOrEqualTo(ends[i].Fate == RouteFate.Acknowledged ? 1 : 0);
-                if (ends[i].Fate == RouteFate.Acknowledged)
+                ends[i].Fate.ShouldBeOneOf(RoutingOutcome.Acknowledged, RoutingOutcome.Unknown);
+                times.ShouldBeGreaterThanOrEqualTo(ends[i].Fate == RoutingOutcome.Acknowledged ? 1 : 0);
+                if (ends[i].Fate == RoutingOutcome.Acknowledged)
                 {
                     stored[ends[i].Offset.Value].ShouldBe(clients[client][i].Value);
                 }
@@ -249,7 +249,7 @@ public sealed class PartitionRouterTests
         cluster[1].Appender.RefuseBatch = LeaderThatIsNotReady();
         cluster[2].Calls.AnswerTakes = () => TimeSpan.FromMilliseconds(10);
         RoutedAppend[] ends = await Task.WhenAll(Enumerable.Range(0, 4).Select(number => Produce(cluster[2], number, areReady)));
-        ends.ShouldAllBe(end => end.Fate == RouteFate.Acknowledged);
+        ends.ShouldAllBe(end => end.Fate == RoutingOutcome.Acknowledged);
         ends.Select(end => end.Offset.Value).ShouldBe([0, 1, 2, 3]);
         cluster.All(Logs).Select(value => value[^1]).ShouldBe([0, 1, 2, 3]);
     }, level: 1);
@@ -258,13 +258,13 @@ public sealed class PartitionRouterTests
     public void AppendAsync_OfABatchBehindOneThatWasLost_IsRefused() => Run(async cluster =>
     {
         cluster[1].Appender.RefuseBatch = LeaderThatIsNotReady();
-        (await Produce(cluster[2], 0, isReady: false)).Fate.ShouldBe(RouteFate.Acknowledged);
+        (await Produce(cluster[2], 0, isReady: false)).Fate.ShouldBe(RoutingOutcome.Acknowledged);
         int questions = 0;
         cluster[2].Calls.Fault = _ => questions++ == 0 ? LinkFault.LostBefore : LinkFault.None;
         Task<RoutedAppend> lost = Produce(cluster[2], 1, isReady: false);
         Task<RoutedAppend> next = Produce(cluster[2], 2, isReady: false);
-        (await lost).Fate.ShouldBe(RouteFate.Unknown);
-        (await next).ShouldBe(new RoutedAppend(RouteFate.OutOfOrder) { Number = 1 });
+        (await lost).Fate.ShouldBe(RoutingOutcome.Unknown);
+        (await next).ShouldBe(new RoutedAppend(RoutingOutcome.OutOfOrder) { Number = 1 });
         cluster.All(Logs).Length.ShouldBe(1);
     });
 
@@ -277,12 +277,12 @@ public sealed class PartitionRouterTests
             if (next < 0)
             {
                 next = 0;
-                return new AppendOutcome(AppendFate.Unprepared);
+                return new AppendOutcome(AppendStatus.Unprepared);
             }
 
             if (stamp.First.Value != next && !(next == 0 && takesUnknown))
             {
-                return next == 0 ? new AppendOutcome(AppendFate.UnknownProducer) : new AppendOutcome(AppendFate.OutOfOrder) { Number = next };
+                return next == 0 ? new AppendOutcome(AppendStatus.UnknownProducer) : new AppendOutcome(AppendStatus.OutOfOrder) { Number = next };
             }
 
             next = stamp.First.Value + 1;

@@ -12,8 +12,8 @@ public sealed class RoutingBoundTests
     [Fact]
     public void AppendAsync_WhileItIsRefused_IsTriedLessAndLessOften() => Run(async cluster =>
     {
-        cluster[1].Appender.Refuse = _ => new AppendOutcome(AppendFate.RollingOver);
-        (await Put(cluster[1])).Fate.ShouldBe(RouteFate.Unavailable);
+        cluster[1].Appender.Refuse = _ => new AppendOutcome(AppendStatus.RollingOver);
+        (await Put(cluster[1])).Fate.ShouldBe(RoutingOutcome.Unavailable);
         int doublings = (int)Math.Ceiling(Math.Log2(Limits.RoutePauseMax / Limits.RoutePauseMin));
         int most = (int)(Limits.RouteWaitMax / Limits.RoutePauseMax) + doublings + 2;
         cluster[1].Appender.Calls.ShouldBeInRange(most / 2, most);
@@ -23,7 +23,7 @@ public sealed class RoutingBoundTests
     public void AppendAsync_AfterOneThatIsTakenButSlow_FollowsAfterAProbe() => Run(async cluster =>
     {
         bool isRolling = true;
-        cluster[1].Appender.Refuse = _ => isRolling ? new AppendOutcome(AppendFate.RollingOver) : null;
+        cluster[1].Appender.Refuse = _ => isRolling ? new AppendOutcome(AppendStatus.RollingOver) : null;
         Task<RoutedAppend>[] waiting = [Put(cluster[1]), Put(cluster[1]), Put(cluster[1])];
         TaskCompletionSource acknowledged = new();
         List<DateTimeOffset> taken = [];

@@ -22,17 +22,17 @@ public sealed class RoutingCodecTests
     public void Answer_OfAnyKind_ComesBack() => Prop.ForAll<int, long, string>((fate, offset, reason) =>
     {
         string text = new([.. (reason ?? "").Where(letter => !char.IsSurrogate(letter)).Take(100)]);
-        AppendAnswer answer = new(
-            (AppendFate)Math.Abs(fate % 6), new Offset(Math.Abs(offset % 1_000_000)), new SegmentNumber(Math.Abs(fate % 1000)), new SegmentEpoch(Math.Abs(offset % 77)), text);
-        AppendAnswerCodec.TryDecode(AppendAnswerCodec.Encode(answer), out AppendAnswer read).ShouldBeTrue();
+        ForwardedAppendResponse answer = new(
+            (AppendStatus)Math.Abs(fate % 6), new Offset(Math.Abs(offset % 1_000_000)), new SegmentNumber(Math.Abs(fate % 1000)), new SegmentEpoch(Math.Abs(offset % 77)), text);
+        AppendResponseCodec.TryDecode(AppendResponseCodec.Encode(answer), out ForwardedAppendResponse read).ShouldBeTrue();
         read.ShouldBe(answer);
     }).ShouldHold();
 
     [Fact]
     public void Answer_WithALongReason_IsCutBetweenCharacters()
     {
-        AppendAnswer answer = new(AppendFate.Failed, default, default, default, new string('ü', Limits.PeerRefusalTextBytesMax));
-        AppendAnswerCodec.TryDecode(AppendAnswerCodec.Encode(answer), out AppendAnswer read).ShouldBeTrue();
+        ForwardedAppendResponse answer = new(AppendStatus.Failed, default, default, default, new string('ü', Limits.PeerRefusalTextBytesMax));
+        AppendResponseCodec.TryDecode(AppendResponseCodec.Encode(answer), out ForwardedAppendResponse read).ShouldBeTrue();
         read.Reason.ShouldBe(new string('ü', Limits.PeerRefusalTextBytesMax / 2));
     }
 
@@ -41,9 +41,9 @@ public sealed class RoutingCodecTests
     {
         byte[] some = bytes ?? [];
         _ = AppendRequestCodec.TryRead(some, out _);
-        _ = AppendAnswerCodec.TryDecode(some, out _);
+        _ = AppendResponseCodec.TryDecode(some, out _);
         _ = AppendRequestCodec.TryRead([2, .. some], out _);
-        _ = AppendAnswerCodec.TryDecode([1, .. some], out _);
+        _ = AppendResponseCodec.TryDecode([1, .. some], out _);
     }).ShouldHold();
 
     /// <summary>Its header was shorter: what follows would be taken for a part of the header, and the rest for the entry.</summary>

@@ -44,11 +44,11 @@ public sealed class ScrubberTests
         Limits.ScrubEveryMin.ShouldBeLessThan(Limits.ScrubPauseMax);
     }
 
-    private static Scrubber Make(ISealedCopies copies, ScrubOptions options) =>
+    private static Scrubber Make(ISealedReplicas copies, ScrubOptions options) =>
         new(new NodeId(1), copies, options, TimeProvider.System, new System.Random(1), NullLoggerFactory.Instance);
 
     /// <summary>One copy of three pieces, and one whose second piece is damaged.</summary>
-    private sealed class Copies : ISealedCopies
+    private sealed class Copies : ISealedReplicas
     {
         public TaskCompletionSource<SegmentId> Condemned { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 

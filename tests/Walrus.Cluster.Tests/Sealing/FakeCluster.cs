@@ -56,7 +56,7 @@ internal sealed class FakeCluster : IMetadataProposer
         await Task.Yield();
         cancellationToken.ThrowIfCancellationRequested();
         Proposed.Enqueue(command);
-        return Intercept(command) ?? new ProposalOutcome(ProposalFate.Applied, Do(command));
+        return Intercept(command) ?? new ProposalOutcome(ProposalStatus.Applied, Do(command));
     }
 
     public Task ChangedAsync(ClusterMetadata seen, CancellationToken cancellationToken)
@@ -69,9 +69,9 @@ internal sealed class FakeCluster : IMetadataProposer
 }
 
 /// <summary>What one node of it knows.</summary>
-internal sealed class FakeView(FakeCluster cluster, NodeLife own) : IClusterView
+internal sealed class FakeView(FakeCluster cluster, NodeIncarnation own) : IClusterView
 {
-    public NodeLife Own { get; } = own;
+    public NodeIncarnation Own { get; } = own;
 
     public ClusterMetadata State => cluster.State;
 

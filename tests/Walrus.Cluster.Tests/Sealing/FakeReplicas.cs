@@ -5,7 +5,7 @@ using Walrus.Testing;
 namespace Walrus.Cluster.Tests.Sealing;
 
 /// <summary>A node's copies of segments over a real store, with the rules of <see cref="ISegmentReplicas"/> and faults that a test wants.</summary>
-internal sealed class FakeReplicas : ISegmentReplicas, ISealedCopies, IAsyncDisposable
+internal sealed class FakeReplicas : ISegmentReplicas, ISealedReplicas, IAsyncDisposable
 {
     private readonly TempDirectory _directory = new();
     private readonly ConcurrentDictionary<SegmentId, Copy> _copies = new();
@@ -177,26 +177,26 @@ internal sealed class FakeReplicas : ISegmentReplicas, ISealedCopies, IAsyncDisp
         }
     }
 
-    public ValueTask<SealAnswer> SealAsync(SegmentId segment, SegmentEpoch epoch, CancellationToken cancellationToken)
+    public ValueTask<SealResponse> SealAsync(SegmentId segment, SegmentEpoch epoch, CancellationToken cancellationToken)
     {
         lock (_gate)
         {
             if (!_copies.TryGetValue(segment, out Copy? copy) || copy.MaybeTruncated)
             {
-                return new(new SealAnswer(copy is null ? SealFate.NotSealing : SealFate.MaybeTruncated, Offset.Zero, default));
+                return new(new SealResponse(copy is null ? SealStatus.NotSealing : SealStatus.MaybeTruncated, Offset.Zero, default));
             }
 
             if (epoch < copy.Promised)
             {
-                return new(new SealAnswer(SealFate.Fenced, Offset.Zero, copy.Promised));
+                return new(new SealResponse(SealStatus.Fenced, Offset.Zero, copy.Promised));
             }
 
             copy.Promised = epoch;
-            return new(new SealAnswer(SealFate.Sealed, copy.Log.End, epoch));
+            return new(new SealResponse(SealStatus.Sealed, copy.Log.End, epoch));
         }
     }
 
-    public ValueTask<SealAnswer> CompleteAsync(
+    public ValueTask<SealResponse> CompleteAsync(
         SegmentId segment, SegmentEpoch epoch, Offset expected, ReadOnlyMemory<byte> batches, CancellationToken cancellationToken)
     {
         lock (_gate)
@@ -204,11 +204,11 @@ internal sealed class FakeReplicas : ISegmentReplicas, ISealedCopies, IAsyncDisp
             Copy copy = _copies[segment];
             if (copy.Promised != epoch)
             {
-                return new(new SealAnswer(SealFate.Fenced, Offset.Zero, copy.Promised));
+                return new(new SealResponse(SealStatus.Fenced, Offset.Zero, copy.Promised));
             }
 
             copy.Log.AppendReplica(expected, batches.Span);
-            return new(new SealAnswer(SealFate.Sealed, copy.Log.End, epoch));
+            return new(new SealResponse(SealStatus.Sealed, copy.Log.End, epoch));
         }
     }
 
@@ -233,10 +233,10 @@ internal sealed class FakeReplicas : ISegmentReplicas, ISealedCopies, IAsyncDisp
 
     public void KeepDuringCopy(SegmentId segment) => Kept.AddOrUpdate(segment, 1, static (_, count) => count + 1);
 
-    public CopyContent? Describe(SegmentId segment) => _copies.TryGetValue(segment, out Copy? copy) ? new CopyContent(copy.Log.End, copy.Log.Statistics.Entries, copy.Log.Statistics.Bytes, null) : null;
+    public ReplicaStats? Describe(SegmentId segment) => _copies.TryGetValue(segment, out Copy? copy) ? new ReplicaStats(copy.Log.End, copy.Log.Statistics.Entries, copy.Log.Statistics.Bytes, null) : null;
 
-    public CopyAges? AgesOf(SegmentId segment, long bytesKept) => _copies.TryGetValue(segment, out Copy? copy)
-        ? new CopyAges(copy.Committed, copy.Log.Statistics.Bytes, Offset.Min(copy.Log.FindWithin(bytesKept), copy.Committed), [.. copy.Ages ?? copy.Log.AgesOf(copy.Log.Start, copy.Committed)])
+    public ReplicaAges? AgesOf(SegmentId segment, long bytesKept) => _copies.TryGetValue(segment, out Copy? copy)
+        ? new ReplicaAges(copy.Committed, copy.Log.Statistics.Bytes, Offset.Min(copy.Log.FindWithin(bytesKept), copy.Committed), [.. copy.Ages ?? copy.Log.AgesOf(copy.Log.Start, copy.Committed)])
         : null;
 
     public (Offset Offset, EntryTimestamp Time)? FindTime(SegmentId segment, EntryTimestamp time, Offset end) =>

@@ -102,7 +102,7 @@ public sealed class SealCoordinatorTests
     {
         SealCoordinator coordinator = new(Scene.Nodes(1, 2, 3), Scene.Epoch(2), TimeSpan.Zero, node => node.Value != 3);
         coordinator.Tick(TimeSpan.Zero);
-        coordinator.TakeEffects().ShouldBe([new AskSeal(new NodeId(3))]);
+        coordinator.TakeEffects().ShouldBe([new FenceReplica(new NodeId(3))]);
         coordinator.Sealed(new NodeId(3), Promise(7), TimeSpan.Zero);
         coordinator.TakeEffects().ShouldContain(new ProposeEnd(new Offset(7)));
         coordinator.IsDoubtful.ShouldBeTrue();
@@ -175,8 +175,8 @@ public sealed class SealCoordinatorTests
     {
         SealCoordinator coordinator = new(Scene.Nodes(1, 2, 3), Scene.Epoch(2), TimeSpan.Zero);
         coordinator.Tick(TimeSpan.Zero);
-        coordinator.TakeEffects().ShouldBe([new AskSeal(new NodeId(1)), new AskSeal(new NodeId(2)), new AskSeal(new NodeId(3))]);
-        coordinator.Sealed(new NodeId(2), new SealAnswer(SealFate.Fenced, Offset.Zero, Scene.Epoch(3)), TimeSpan.Zero);
+        coordinator.TakeEffects().ShouldBe([new FenceReplica(new NodeId(1)), new FenceReplica(new NodeId(2)), new FenceReplica(new NodeId(3))]);
+        coordinator.Sealed(new NodeId(2), new SealResponse(SealStatus.Fenced, Offset.Zero, Scene.Epoch(3)), TimeSpan.Zero);
         coordinator.TakeEffects().ShouldHaveSingleItem().ShouldBeOfType<GiveUp>();
         coordinator.IsDone.ShouldBeTrue();
         coordinator.End.ShouldBeNull();
@@ -237,7 +237,7 @@ public sealed class SealCoordinatorTests
         coordinator.Tick(late);
         (coordinator.IsDone, coordinator.WantsSpare).ShouldBe((false, true));
         coordinator.AddSpare(spare, late);
-        coordinator.TakeEffects().ShouldContain(new AskSeal(spare));
+        coordinator.TakeEffects().ShouldContain(new FenceReplica(spare));
         coordinator.Sealed(spare, Promise(0), late);
         coordinator.KnownLengths.ShouldBe(1, "the spare has no say in the end");
         CopyPart part = coordinator.TakeEffects().ShouldHaveSingleItem().ShouldBeOfType<CopyPart>();
@@ -262,7 +262,7 @@ public sealed class SealCoordinatorTests
     [Fact]
     public void Sealed_ByAReplicaThatCannotVouchWhereAnAckQuorumIsNeeded_CompletesIt()
     {
-        SealCoordinator coordinator = HalfSealed(new SealAnswer(SealFate.MaybeTruncated, new Offset(4), Scene.Epoch(2)));
+        SealCoordinator coordinator = HalfSealed(new SealResponse(SealStatus.MaybeTruncated, new Offset(4), Scene.Epoch(2)));
         CopyPart part = coordinator.TakeEffects().OfType<CopyPart>().ShouldHaveSingleItem();
         part.ShouldBe(new CopyPart(new NodeId(2), new NodeId(1), new Offset(4), new Offset(7)));
         coordinator.Copied(part, Promise(7), TimeSpan.Zero);
@@ -281,7 +281,7 @@ public sealed class SealCoordinatorTests
     }
 
     /// <summary>Of nodes 1 and 2, which both have to hold it, node 2 has promised 7 entries.</summary>
-    private static SealCoordinator HalfSealed(SealAnswer? other)
+    private static SealCoordinator HalfSealed(SealResponse? other)
     {
         SealCoordinator coordinator = new(Scene.Nodes(1, 2), Scene.Epoch(2), TimeSpan.Zero) { NeedsAckQuorum = true };
         coordinator.Tick(TimeSpan.Zero);
@@ -290,7 +290,7 @@ public sealed class SealCoordinatorTests
         return coordinator;
     }
 
-    private static SealAnswer Promise(long end) => new(SealFate.Sealed, new Offset(end), Scene.Epoch(2));
+    private static SealResponse Promise(long end) => new(SealStatus.Sealed, new Offset(end), Scene.Epoch(2));
 
     /// <summary>Up to as many as may be lost: fewer than half.</summary>
     private static NodeId[] Minority(ReplicaSet set, System.Random random) =>

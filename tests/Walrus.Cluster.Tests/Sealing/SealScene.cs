@@ -178,7 +178,7 @@ internal sealed class SealScene
 
     private static Action<SealCoordinator, TimeSpan> NoAnswer(SealEffect effect) => effect switch
     {
-        AskSeal ask => (to, now) => to.Sealed(ask.Replica, null, now),
+        FenceReplica ask => (to, now) => to.Sealed(ask.Replica, null, now),
         CopyPart part => (to, now) => to.Copied(part, null, now),
         _ => throw new InvalidOperationException(),
     };
@@ -187,14 +187,14 @@ internal sealed class SealScene
     {
         switch (effect)
         {
-            case AskSeal ask:
+            case FenceReplica ask:
                 Replica replica = At(ask.Replica);
                 if (replica.IsAway)
                 {
                     return NoAnswer(effect);
                 }
 
-                SealAnswer promise = replica.Seal(epoch);
+                SealResponse promise = replica.Seal(epoch);
                 return (to, now) => to.Sealed(ask.Replica, promise, now);
             case CopyPart part:
                 Replica source = At(part.Source);
@@ -214,7 +214,7 @@ internal sealed class SealScene
                     return NoAnswer(effect);
                 }
 
-                SealAnswer answer = At(part.Target).Complete(epoch, part.From.Value, next);
+                SealResponse answer = At(part.Target).Complete(epoch, part.From.Value, next);
                 return (to, now) => to.Copied(part, answer, now);
             default:
                 throw new InvalidOperationException($"{effect} is not for performing.");
@@ -275,31 +275,31 @@ internal sealed class SealScene
             Answered = end;
         }
 
-        public SealAnswer Seal(SegmentEpoch epoch)
+        public SealResponse Seal(SegmentEpoch epoch)
         {
             if (epoch.Value < Promised)
             {
-                return new SealAnswer(SealFate.Fenced, Offset.Zero, new SegmentEpoch(Promised));
+                return new SealResponse(SealStatus.Fenced, Offset.Zero, new SegmentEpoch(Promised));
             }
 
             Promised = epoch.Value;
             if (IsLost)
             {
-                return new SealAnswer(SealFate.MaybeTruncated, new Offset(End), epoch);
+                return new SealResponse(SealStatus.MaybeTruncated, new Offset(End), epoch);
             }
 
-            return new SealAnswer(SealFate.Sealed, new Offset(End), epoch);
+            return new SealResponse(SealStatus.Sealed, new Offset(End), epoch);
         }
 
-        public SealAnswer Complete(SegmentEpoch epoch, long from, long next)
+        public SealResponse Complete(SegmentEpoch epoch, long from, long next)
         {
             if (epoch.Value != Promised)
             {
-                return new SealAnswer(SealFate.Fenced, Offset.Zero, new SegmentEpoch(Promised));
+                return new SealResponse(SealStatus.Fenced, Offset.Zero, new SegmentEpoch(Promised));
             }
 
             End = End == from ? next : End;
-            return new SealAnswer(SealFate.Sealed, new Offset(End), epoch);
+            return new SealResponse(SealStatus.Sealed, new Offset(End), epoch);
         }
     }
 }

@@ -28,7 +28,7 @@ public sealed class SegmentBoundTests
     {
         TaskCompletionSource<bool> go = new(TaskCreationOptions.RunContinuationsAsynchronously);
         using SemaphoreSlim ended = new(0);
-        using SegmentRuns runs = new(2, Limits.RepairRest, TimeProvider.System) { Ended = () => ended.Release() };
+        using SegmentJobs runs = new(2, Limits.RepairRest, TimeProvider.System) { Ended = () => ended.Release() };
         runs.TryBegin(Id, _ => go.Task).ShouldBeTrue();
         runs.TryBegin(Id, _ => go.Task).ShouldBeFalse("it has work already");
         runs.TryBegin(Id with { Number = Segment(2) }, _ => go.Task).ShouldBeTrue();
@@ -48,7 +48,7 @@ public sealed class SegmentBoundTests
         Walrus.Testing.ManualTime time = new();
         List<Exception> failed = [];
         TaskCompletionSource ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        using SegmentRuns runs = new(2, Limits.RepairRest, time) { Failed = (_, defect) => failed.Add(defect), Ended = () => ended.TrySetResult() };
+        using SegmentJobs runs = new(2, Limits.RepairRest, time) { Failed = (_, defect) => failed.Add(defect), Ended = () => ended.TrySetResult() };
         runs.TryBegin(Id, _ => throw new InvalidOperationException("a test's")).ShouldBeTrue();
         await ended.Task.Soon();
         (await runs.SweepAsync()).ShouldBeTrue();
@@ -63,7 +63,7 @@ public sealed class SegmentBoundTests
     [Fact]
     public async Task Questions_ForTheSame_ShareOneAndAreBounded()
     {
-        TaskCompletionSource<CopyHeader?> answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        TaskCompletionSource<ReplicaReadHeader?> answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
         int asked = 0;
         WaitingPeers peers = new(() =>
         {
@@ -77,7 +77,7 @@ public sealed class SegmentBoundTests
         Task<bool>[] open = AskAll();
 
         (await new ValueTask<bool>(questions.AskAsync(new NodeId(1), request with { Seen = Offset.Zero })).Soon()).ShouldBeFalse("too many are open");
-        answer.SetResult(new CopyHeader(CopyFate.AtEnd, new Offset(6), new Offset(6)));
+        answer.SetResult(new ReplicaReadHeader(ReplicaReadStatus.AtEnd, new Offset(6), new Offset(6)));
         (await new ValueTask<bool>(first).Soon()).ShouldBeTrue();
         await new ValueTask<bool[]>(Task.WhenAll(open)).Soon();
         asked.ShouldBe(Limits.SegmentWaitsMax);
@@ -87,27 +87,27 @@ public sealed class SegmentBoundTests
         Task<bool>[] AskAll() => [.. Enumerable.Range(5, Limits.SegmentWaitsMax).Select(seen => questions.AskAsync(new NodeId(1), request with { Seen = new Offset(seen) }))];
     }
 
-    private sealed class WaitingPeers(Func<Task<CopyHeader?>> answer) : ISegmentPeers
+    private sealed class WaitingPeers(Func<Task<ReplicaReadHeader?>> answer) : ISegmentPeers
     {
         private readonly InstantPeers _others = new();
 
-        public ValueTask<CopyHeader?> WaitAsync(NodeId node, WaitRequest request, CancellationToken cancellationToken) => new(answer());
+        public ValueTask<ReplicaReadHeader?> WaitAsync(NodeId node, WaitRequest request, CancellationToken cancellationToken) => new(answer());
 
-        public ValueTask<CopyContent?> DescribeAsync(NodeId node, ContentRequest request, CancellationToken cancellationToken) => _others.DescribeAsync(node, request, cancellationToken);
+        public ValueTask<ReplicaStats?> DescribeAsync(NodeId node, ContentRequest request, CancellationToken cancellationToken) => _others.DescribeAsync(node, request, cancellationToken);
 
-        public ValueTask<bool?> StandAsync(NodeId node, StandRequest request, CancellationToken cancellationToken) => _others.StandAsync(node, request, cancellationToken);
+        public ValueTask<bool?> ConfirmLeaderAsync(NodeId node, ConfirmLeaderRequest request, CancellationToken cancellationToken) => _others.ConfirmLeaderAsync(node, request, cancellationToken);
 
-        public ValueTask<SegmentPiece?> ReadAsync(NodeId node, ReadRequest request, CancellationToken cancellationToken) => _others.ReadAsync(node, request, cancellationToken);
+        public ValueTask<SegmentChunk?> ReadAsync(NodeId node, ReadRequest request, CancellationToken cancellationToken) => _others.ReadAsync(node, request, cancellationToken);
 
-        public ValueTask<CopyAges?> AgesAsync(NodeId node, AgesRequest request, CancellationToken cancellationToken) => _others.AgesAsync(node, request, cancellationToken);
+        public ValueTask<ReplicaAges?> AgesAsync(NodeId node, AgesRequest request, CancellationToken cancellationToken) => _others.AgesAsync(node, request, cancellationToken);
 
-        public ValueTask<TimeAnswer?> FindTimeAsync(NodeId node, TimeRequest request, CancellationToken cancellationToken) => _others.FindTimeAsync(node, request, cancellationToken);
+        public ValueTask<TimeResponse?> FindTimeAsync(NodeId node, TimeRequest request, CancellationToken cancellationToken) => _others.FindTimeAsync(node, request, cancellationToken);
 
-        public ValueTask<SealAnswer?> SealAsync(NodeId node, SealRequest request, CancellationToken cancellationToken) => _others.SealAsync(node, request, cancellationToken);
+        public ValueTask<SealResponse?> SealAsync(NodeId node, SealRequest request, CancellationToken cancellationToken) => _others.SealAsync(node, request, cancellationToken);
 
-        public ValueTask<SealAnswer?> CompleteAsync(NodeId node, CompleteHeader header, ReadOnlyMemory<byte> batches, CancellationToken cancellationToken) =>
+        public ValueTask<SealResponse?> CompleteAsync(NodeId node, CompleteHeader header, ReadOnlyMemory<byte> batches, CancellationToken cancellationToken) =>
             _others.CompleteAsync(node, header, batches, cancellationToken);
 
-        public ValueTask<CopyAnswer?> CopyAsync(NodeId node, CopyRequest request, CancellationToken cancellationToken) => _others.CopyAsync(node, request, cancellationToken);
+        public ValueTask<CopyResponse?> CopyAsync(NodeId node, CopyRequest request, CancellationToken cancellationToken) => _others.CopyAsync(node, request, cancellationToken);
     }
 }

@@ -11,7 +11,7 @@ public sealed class SegmentContentsTests
     public void Describe_WithAClockThatIsWrong_GoesByTheMiddleOne()
     {
         CompleteSeal described = Describe(Copy(110, 1_000, 2_000), Copy(110, 9_000_000, 9_000_001), Copy(105, 1_010, 2_010));
-        described.Facts.ShouldBe(new SegmentFacts(500, new SegmentTimes(new EntryTimestamp(1_010), new EntryTimestamp(2_010))));
+        described.Facts.ShouldBe(new SealedSegmentStats(500, new SegmentTimes(new EntryTimestamp(1_010), new EntryTimestamp(2_010))));
         described.Holes.ShouldBe(0);
     }
 
@@ -23,14 +23,14 @@ public sealed class SegmentContentsTests
     [Fact]
     public void Describe_WhatNobodyKnows_StaysUnknown()
     {
-        Describe().Facts.ShouldBe(SegmentFacts.Unknown);
-        Describe(Copy(105, 1_000, 2_000) with { Times = null }).Facts.ShouldBe(SegmentFacts.Unknown);
+        Describe().Facts.ShouldBe(SealedSegmentStats.Unknown);
+        Describe(Copy(105, 1_000, 2_000) with { Times = null }).Facts.ShouldBe(SealedSegmentStats.Unknown);
     }
 
     [Fact]
     public void Describe_ACopyWithFewerEntriesThanOffsets_CountsTheHoles() => Describe(Copy(110, 1, 2) with { Entries = 97 }).Holes.ShouldBe(3);
 
-    private static CompleteSeal Describe(params CopyContent[] copies) => SegmentContents.Describe(Seal, new Offset(10), copies);
+    private static CompleteSeal Describe(params ReplicaStats[] copies) => SegmentContents.Describe(Seal, new Offset(10), copies);
 
-    private static CopyContent Copy(long end, long first, long last) => new(new Offset(end), end - 10, 500, new SegmentTimes(new EntryTimestamp(first), new EntryTimestamp(last)));
+    private static ReplicaStats Copy(long end, long first, long last) => new(new Offset(end), end - 10, 500, new SegmentTimes(new EntryTimestamp(first), new EntryTimestamp(last)));
 }

@@ -31,7 +31,7 @@ public sealed class ClusterViewTests
         Eligible(view).ShouldBe([Life(1), Life(2, incarnation: 2), Life(3)]);
     }
 
-    private static IEnumerable<NodeLife> Eligible(ClusterView view) => PlacementFacts.From(view.State, view.CanLead).Candidates.Select(candidate => candidate.Life);
+    private static IEnumerable<NodeIncarnation> Eligible(ClusterView view) => PlacementFacts.From(view.State, view.CanLead).Candidates.Select(candidate => candidate.Life);
 
-    private static PeerIdentity Identity(NodeLife life) => new(Home, life.Node, life.Incarnation, new PeerAddress("127.0.0.1", 6000));
+    private static PeerIdentity Identity(NodeIncarnation life) => new(Home, life.Node, life.Incarnation, new PeerAddress("127.0.0.1", 6000));
 }

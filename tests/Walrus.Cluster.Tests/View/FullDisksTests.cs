@@ -141,7 +141,7 @@ public sealed class FullDisksTests
             JournalFilesMax = 3,
             Time = _time,
         };
-        LogEngine engine = new EngineOpener(options, disk, EngineOpener.DrawIdentity).Open();
+        LogEngine engine = new EngineOpener(options, disk, EngineOpener.CreateStoreIdentity).Open();
         FullDisks disks = new(engine, new NodeId(number), _time);
         PeerServices services = new();
         disks.RegisterWith(services);

@@ -164,7 +164,7 @@ internal sealed class World : IAsyncDisposable
     {
         Ledger.Sending(value);
         RoutedAppend end = await this[node].Router.AppendAsync(partition, new ReadOnlySequence<byte>(System.Text.Encoding.UTF8.GetBytes(value)));
-        if (end.Fate == RouteFate.Acknowledged)
+        if (end.Fate == RoutingOutcome.Acknowledged)
         {
             Ledger.Acknowledge(partition, end.Offset, value);
         }
@@ -247,7 +247,7 @@ internal sealed class World : IAsyncDisposable
     }
 
     /// <summary>In the place of Raft's leader: the first that runs and is not cut off.</summary>
-    private bool Leads(NodeLife life)
+    private bool Leads(NodeIncarnation life)
     {
         lock (_gate)
         {
@@ -279,19 +279,19 @@ internal sealed class World : IAsyncDisposable
             Ledger.Sending(value);
             RoutedAppend end = await node.Router.AppendAsync(partition, new ReadOnlySequence<byte>(System.Text.Encoding.UTF8.GetBytes(value)));
             bool isHeard = !node.IsDead;
-            if (isHeard && end.Fate == RouteFate.Acknowledged)
+            if (isHeard && end.Fate == RoutingOutcome.Acknowledged)
             {
                 Ledger.Acknowledge(partition, end.Offset, value);
             }
 
             // What certainly had no effect is sent again under the same number: were it there, it would be there twice.
-            if (isHeard && end.Fate == RouteFate.Unavailable)
+            if (isHeard && end.Fate == RoutingOutcome.Unavailable)
             {
                 continue;
             }
 
             number++;
-            if (!isHeard || end.Fate != RouteFate.Acknowledged)
+            if (!isHeard || end.Fate != RoutingOutcome.Acknowledged)
             {
                 Ledger.Unheard(value);
             }
@@ -314,7 +314,7 @@ internal sealed class World : IAsyncDisposable
             {
                 Offset from = new(random.Next(Ledger.Acknowledged + 1));
                 PartitionRead read = await node.Reader.ReadAsync(partition, from, random.Next(1, 500), _stop.Token);
-                if (read.Fate == ReadFate.Entries && !node.IsDead)
+                if (read.Fate == PartitionReadStatus.Entries && !node.IsDead)
                 {
                     foreach (Entry entry in read.Entries)
                     {
@@ -334,7 +334,7 @@ internal sealed class World : IAsyncDisposable
     {
         long began = TimeProvider.System.GetTimestamp();
         RoutedAppend end;
-        while ((end = await AppendAsync(node, partition, $"{1_000 + node}:{_tries++}")).Fate != RouteFate.Acknowledged)
+        while ((end = await AppendAsync(node, partition, $"{1_000 + node}:{_tries++}")).Fate != RoutingOutcome.Acknowledged)
         {
             (TimeProvider.System.GetElapsedTime(began) < Patience).ShouldBeTrue($"{partition} takes nothing through node {node}: {end}. {Describe(partition)}");
         }
@@ -353,7 +353,7 @@ internal sealed class World : IAsyncDisposable
                 log.Add(System.Text.Encoding.UTF8.GetString(entry.Value.Span));
             }
 
-            if (read.Fate == ReadFate.AtEnd)
+            if (read.Fate == PartitionReadStatus.AtEnd)
             {
                 return log;
             }

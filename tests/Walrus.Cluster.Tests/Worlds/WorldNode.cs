@@ -18,10 +18,10 @@ internal sealed class WorldNode : IAsyncDisposable
     private readonly FailoverController _failover;
     private readonly GapFiller _gaps;
     private readonly RolloverMonitor _rollover;
-    private readonly PeerCalls _calls = new();
+    private readonly PeerRpcClient _calls = new();
     private Task _running = Task.CompletedTask;
 
-    private WorldNode(WorldPlan plan, NodeLife own, SimFileSystem disk, Func<NodeLife, bool> leads)
+    private WorldNode(WorldPlan plan, NodeIncarnation own, SimFileSystem disk, Func<NodeIncarnation, bool> leads)
     {
         int node = (int)own.Node.Value;
         Disk = disk;
@@ -30,7 +30,7 @@ internal sealed class WorldNode : IAsyncDisposable
         Clock = new SkewedClock(plan.Time);
         View = new WorldView(own, plan.Metadata, liveness, Clock, plan.Draw());
         LogOptions options = new() { Directory = "/data", Fsync = FsyncSchedule.SyncEach, JournalFileBytes = 1024 * 1024, JournalFilesMax = 4, Time = Clock };
-        _engine = new EngineOpener(options, disk, EngineOpener.DrawIdentity).Open();
+        _engine = new EngineOpener(options, disk, EngineOpener.CreateStoreIdentity).Open();
         NullLoggerFactory logs = NullLoggerFactory.Instance;
         Segments = new SegmentHost(_engine, own, new SegmentHostOptions { Fsync = FsyncSchedule.SyncEach, BootId = $"boot-{own}", Time = Clock });
         Router = new PartitionRouter(View, Segments, _engine.WaitForRoomAsync, _calls, Clock, logs);
@@ -65,7 +65,7 @@ internal sealed class WorldNode : IAsyncDisposable
     /// <summary>Set before the power goes: what the node says from here on nobody hears.</summary>
     public bool IsDead { get; private set; }
 
-    public static async Task<WorldNode> StartAsync(WorldPlan plan, NodeLife own, SimFileSystem disk, Func<NodeLife, bool> leads)
+    public static async Task<WorldNode> StartAsync(WorldPlan plan, NodeIncarnation own, SimFileSystem disk, Func<NodeIncarnation, bool> leads)
     {
         WorldNode node = new(plan, own, disk, leads);
         await node.Segments.StartAsync(node._network, CancellationToken.None);

@@ -1,14 +1,14 @@
 namespace Walrus.Cluster.Tests.Worlds;
 
 /// <summary>What a node knows, and its way to propose: neither while it is cut off.</summary>
-internal sealed class WorldView(NodeLife own, WorldMetadata metadata, PeerLiveness liveness, TimeProvider time, int seed) : IClusterView, IMetadataProposer
+internal sealed class WorldView(NodeIncarnation own, WorldMetadata metadata, PeerLiveness liveness, TimeProvider time, int seed) : IClusterView, IMetadataProposer
 {
     private readonly Lock _gate = new();
     private readonly System.Random _random = new(seed);
     private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile bool _isCutOff;
 
-    public NodeLife Own => own;
+    public NodeIncarnation Own => own;
 
     public ClusterMetadata State { get; private set; } = ClusterMetadata.Empty;
 
@@ -65,10 +65,10 @@ internal sealed class WorldView(NodeLife own, WorldMetadata metadata, PeerLivene
 
         if (dice < 3)
         {
-            return new ProposalOutcome(ProposalFate.Unknown, null); // It never arrived.
+            return new ProposalOutcome(ProposalStatus.Unknown, null); // It never arrived.
         }
 
         MetadataResult result = metadata.Do(command);
-        return dice < 6 ? new ProposalOutcome(ProposalFate.Unknown, null) : new ProposalOutcome(ProposalFate.Applied, result);
+        return dice < 6 ? new ProposalOutcome(ProposalStatus.Unknown, null) : new ProposalOutcome(ProposalStatus.Applied, result);
     }
 }

@@ -3,7 +3,7 @@ using System.Buffers.Binary;
 namespace Walrus.Consensus.Runtime.Tests.Bench;
 
 /// <summary>The answers of <see cref="MapMachine"/> as bytes: none, one for whether, eight for a number.</summary>
-internal sealed class MapAnswerCodec : IAnswerCodec
+internal sealed class MapAnswerCodec : IResultCodec
 {
     /// <summary>Called when an answer is on its way; what it gives goes instead, unless it is null.</summary>
     public Func<byte[]?>? OnEncode { get; set; }

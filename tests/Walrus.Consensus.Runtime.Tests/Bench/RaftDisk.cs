@@ -20,5 +20,5 @@ internal static class RaftDisk
                 Time = time,
             },
             files,
-            EngineOpener.DrawIdentity).Open();
+            EngineOpener.CreateStoreIdentity).Open();
 }

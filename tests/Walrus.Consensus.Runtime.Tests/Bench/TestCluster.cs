@@ -84,14 +84,14 @@ internal sealed class TestCluster : IAsyncDisposable
         for (int tries = 0; tries < 50; tries++)
         {
             ClusterNode leader = await LeaderAsync();
-            RaftAnswer answer = await UntilAsync(leader.Host!.ProposeAsync(MapMachine.Put(name, value)).AsTask(), $"the end of put {name} {value}");
-            if (answer.End == RaftEnd.Done)
+            RaftResult answer = await UntilAsync(leader.Host!.ProposeAsync(MapMachine.Put(name, value)).AsTask(), $"the end of put {name} {value}");
+            if (answer.End == RaftOutcome.Done)
             {
                 Acknowledged.Add($"put {name} {value}");
                 return;
             }
 
-            if (answer.End == RaftEnd.Unknown)
+            if (answer.End == RaftOutcome.Unknown)
             {
                 return;
             }
@@ -100,13 +100,13 @@ internal sealed class TestCluster : IAsyncDisposable
         throw new InvalidOperationException($"put {name} {value} was refused too often");
     }
 
-    public async Task<RaftAnswer> ChangeAsync(MembershipChangeKind kind, int node)
+    public async Task<RaftResult> ChangeAsync(MembershipChangeKind kind, int node)
     {
         for (int tries = 0; tries < 200; tries++)
         {
             ClusterNode leader = await LeaderAsync();
-            RaftAnswer answer = await UntilAsync(leader.Host!.ChangeMembershipAsync(new MembershipChange(kind, new NodeId(node))).AsTask(), $"{kind} {node}");
-            if (answer.End is not (RaftEnd.ChangePending or RaftEnd.NotCaughtUp or RaftEnd.NotLeader or RaftEnd.Busy))
+            RaftResult answer = await UntilAsync(leader.Host!.ChangeMembershipAsync(new MembershipChange(kind, new NodeId(node))).AsTask(), $"{kind} {node}");
+            if (answer.End is not (RaftOutcome.ChangePending or RaftOutcome.NotCaughtUp or RaftOutcome.NotLeader or RaftOutcome.Busy))
             {
                 return answer;
             }

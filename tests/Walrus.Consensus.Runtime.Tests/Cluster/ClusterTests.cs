@@ -12,9 +12,9 @@ public sealed class ClusterTests
     {
         await using TestCluster cluster = await TestCluster.StartAsync(3);
         ClusterNode leader = await cluster.LeaderAsync();
-        Task<RaftAnswer[]>[] tasks = [.. Enumerable.Range(0, 4).Select(task => Task.Run(() => ProposeAsync(leader.Host!, task)))];
-        RaftAnswer[][] answers = await cluster.UntilAsync(Task.WhenAll(tasks), "all proposals");
-        answers.SelectMany(each => each).ShouldAllBe(answer => answer.End == RaftEnd.Done);
+        Task<RaftResult[]>[] tasks = [.. Enumerable.Range(0, 4).Select(task => Task.Run(() => ProposeAsync(leader.Host!, task)))];
+        RaftResult[][] answers = await cluster.UntilAsync(Task.WhenAll(tasks), "all proposals");
+        answers.SelectMany(each => each).ShouldAllBe(answer => answer.End == RaftOutcome.Done);
         answers.SelectMany(each => each).Select(answer => answer.Position).Distinct().Count().ShouldBe(100);
         await cluster.ConvergeAsync();
         leader.Machine.History.Count.ShouldBe(100);
@@ -45,14 +45,14 @@ public sealed class ClusterTests
         await cluster.PutAsync("x", 1);
         ClusterNode old = await cluster.LeaderAsync();
         cluster.Network.Cut(old.Id, isCut: true);
-        Task<RaftAnswer> lost = old.Host!.ProposeAsync(MapMachine.Put("x", 2)).AsTask();
+        Task<RaftResult> lost = old.Host!.ProposeAsync(MapMachine.Put("x", 2)).AsTask();
         await old.Host.SettleAsync();
         await cluster.UntilAsync(() => cluster.Leader is { } leader && leader != old, "another leader");
         await cluster.PutAsync("x", 3);
         lost.IsCompleted.ShouldBeFalse();
         cluster.Network.Cut(old.Id, isCut: false);
-        RaftAnswer answer = await cluster.UntilAsync(lost, "the end of the lost proposal");
-        answer.End.ShouldBeOneOf(RaftEnd.Replaced, RaftEnd.Unknown);
+        RaftResult answer = await cluster.UntilAsync(lost, "the end of the lost proposal");
+        answer.End.ShouldBeOneOf(RaftOutcome.Replaced, RaftOutcome.Unknown);
         await cluster.ConvergeAsync();
         old.IsUp.ShouldBeTrue();
         old.Machine.History.ShouldNotContain("put x 2");
@@ -94,10 +94,10 @@ public sealed class ClusterTests
         await cluster.PutAsync("x", 1);
         ClusterNode four = cluster.Add(4);
         await four.StartAsync(RaftStart.Join, MemberSet.Empty);
-        (await cluster.ChangeAsync(MembershipChangeKind.AddLearner, 4)).End.ShouldBe(RaftEnd.Done);
+        (await cluster.ChangeAsync(MembershipChangeKind.AddLearner, 4)).End.ShouldBe(RaftOutcome.Done);
         await cluster.UntilAsync(() => four.Machine["x"] == 1 && four.Host!.Status.Members.IsLearner(four.Id), "the learner to learn");
-        (await cluster.ChangeAsync(MembershipChangeKind.Promote, 4)).End.ShouldBe(RaftEnd.Done);
-        (await cluster.ChangeAsync(MembershipChangeKind.Remove, 1)).End.ShouldBe(RaftEnd.Done);
+        (await cluster.ChangeAsync(MembershipChangeKind.Promote, 4)).End.ShouldBe(RaftOutcome.Done);
+        (await cluster.ChangeAsync(MembershipChangeKind.Remove, 1)).End.ShouldBe(RaftOutcome.Done);
         await cluster[1].StopAsync();
         await cluster.PutAsync("x", 2);
         (await cluster.LeaderAsync()).Host!.Status.Members.Voters.Select(voter => voter.Value).ShouldBe([2L, 3L, 4L]);
@@ -111,7 +111,7 @@ public sealed class ClusterTests
         ClusterNode old = await cluster.LeaderAsync();
         ClusterNode next = cluster.Nodes.First(node => node != old);
         await cluster.UntilAsync(() => old.Host!.Status.Followers.All(follower => follower.Matched == old.Host.Status.Last.Index), "all caught up");
-        (await old.Host!.TransferLeadershipAsync(next.Id).Soon()).End.ShouldBe(RaftEnd.Done);
+        (await old.Host!.TransferLeadershipAsync(next.Id).Soon()).End.ShouldBe(RaftOutcome.Done);
         await cluster.UntilAsync(() => cluster.Leader == next, "the other to lead");
         await cluster.PutAsync("x", 1);
         await cluster.ConvergeAsync();
@@ -123,11 +123,11 @@ public sealed class ClusterTests
         await using TestCluster cluster = await TestCluster.StartAsync(3);
         await cluster.PutAsync("x", 7);
         ClusterNode leader = await cluster.LeaderAsync();
-        RaftAnswer answer = await cluster.UntilAsync(leader.Host!.ReadIndexAsync().AsTask(), "a read");
-        answer.End.ShouldBe(RaftEnd.Done);
+        RaftResult answer = await cluster.UntilAsync(leader.Host!.ReadIndexAsync().AsTask(), "a read");
+        answer.End.ShouldBe(RaftOutcome.Done);
         leader.Machine["x"].ShouldBe(7);
         ClusterNode follower = cluster.Nodes.First(node => node != leader);
-        (await follower.Host!.ReadIndexAsync().Soon()).ShouldBe(new RaftAnswer(RaftEnd.NotLeader, LogPosition.Zero, leader.Id));
+        (await follower.Host!.ReadIndexAsync().Soon()).ShouldBe(new RaftResult(RaftOutcome.NotLeader, LogPosition.Zero, leader.Id));
     }
 
     [Fact]
@@ -139,12 +139,12 @@ public sealed class ClusterTests
         int before = node.Files.Calls.Count(call => call.Kind == IoKind.Flush);
         for (int value = 0; value < 20; value++)
         {
-            (await node.Host!.ProposeAsync(MapMachine.Put("x", value)).Soon()).End.ShouldBe(RaftEnd.Done);
+            (await node.Host!.ProposeAsync(MapMachine.Put("x", value)).Soon()).End.ShouldBe(RaftOutcome.Done);
         }
 
         (node.Files.Calls.Count(call => call.Kind == IoKind.Flush) - before).ShouldBe(20, "entry, term and vote are durable together");
     }
 
-    private static async Task<RaftAnswer[]> ProposeAsync(RaftHost host, int task) =>
+    private static async Task<RaftResult[]> ProposeAsync(RaftHost host, int task) =>
         await Task.WhenAll(Enumerable.Range(0, 25).Select(value => host.ProposeAsync(MapMachine.Put($"task{task}", value)).AsTask()));
 }

@@ -64,15 +64,15 @@ public sealed class DiskFaultTests
         node.Files.Fail(new FaultPlan(InjectedFault.DiskFull, 1, Persistent: true, call => call.Kind is IoKind.Create or IoKind.Allocate));
         for (int value = 2; node.IsUp; value++)
         {
-            Task<RaftAnswer> proposal = node.Host!.ProposeAsync(MapMachine.Put("x" + new string('y', 10_000), value)).AsTask();
-            RaftAnswer answer = await proposal.Soon();
-            if (answer.End == RaftEnd.Done)
+            Task<RaftResult> proposal = node.Host!.ProposeAsync(MapMachine.Put("x" + new string('y', 10_000), value)).AsTask();
+            RaftResult answer = await proposal.Soon();
+            if (answer.End == RaftOutcome.Done)
             {
                 cluster.Acknowledged.Add($"put x{new string('y', 10_000)} {value}");
             }
             else
             {
-                answer.End.ShouldBe(RaftEnd.Unknown);
+                answer.End.ShouldBe(RaftOutcome.Unknown);
                 await node.Host.Stopped.Soon();
             }
         }
@@ -100,8 +100,8 @@ public sealed class DiskFaultTests
         for (int value = 0; value < 12 && node.IsUp; value++)
         {
             byte[] command = MapMachine.Put("x", value);
-            RaftAnswer answer = await node.Host!.ProposeAsync(command).Soon();
-            if (answer.End == RaftEnd.Done)
+            RaftResult answer = await node.Host!.ProposeAsync(command).Soon();
+            if (answer.End == RaftOutcome.Done)
             {
                 cluster.Acknowledged.Add($"put x {value}");
             }

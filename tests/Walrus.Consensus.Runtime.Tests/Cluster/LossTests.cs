@@ -90,7 +90,7 @@ public sealed class LossTests
         await using TestCluster cluster = await StartAsync();
         ClusterNode lost = await StopAFollowerAsync(cluster);
         RepairOptions repair = new() { Directory = RaftDisk.Root, To = "/repaired" };
-        _ = new StoreRepair(lost.Disk, repair, EngineOpener.DrawIdentity, cluster.Time).Run(CancellationToken.None);
+        _ = new StoreRepair(lost.Disk, repair, EngineOpener.CreateStoreIdentity, cluster.Time).Run(CancellationToken.None);
         lost.Root = repair.To;
         await lost.StartAsync(RaftStart.Resume, MemberSet.Empty);
         lost.Host!.Status.Loss!.ShouldContain("repair");
@@ -165,14 +165,14 @@ public sealed class LossTests
 
     private static async Task ComeBackAsync(TestCluster cluster, ClusterNode lost)
     {
-        (await cluster.ChangeAsync(MembershipChangeKind.Remove, (int)lost.Id.Value)).End.ShouldBe(RaftEnd.Done);
+        (await cluster.ChangeAsync(MembershipChangeKind.Remove, (int)lost.Id.Value)).End.ShouldBe(RaftOutcome.Done);
         await lost.StopAsync();
         ClusterNode back = cluster.Add(7);
         back.Disk = lost.Disk;
         await back.StartAsync(RaftStart.Join, MemberSet.Empty);
         back.Host!.Status.Loss.ShouldBeNull();
-        (await cluster.ChangeAsync(MembershipChangeKind.AddLearner, 7)).End.ShouldBe(RaftEnd.Done);
-        (await cluster.ChangeAsync(MembershipChangeKind.Promote, 7)).End.ShouldBe(RaftEnd.Done);
+        (await cluster.ChangeAsync(MembershipChangeKind.AddLearner, 7)).End.ShouldBe(RaftOutcome.Done);
+        (await cluster.ChangeAsync(MembershipChangeKind.Promote, 7)).End.ShouldBe(RaftOutcome.Done);
         await cluster.ConvergeAsync();
         back.Host!.Status.Members.IsVoter(back.Id).ShouldBeTrue();
         back.Engine.Topics.Count(topic => StoreNames.TryParse(topic.Name, out StoreTopicKind kind, out _) && kind == StoreTopicKind.Log).ShouldBe(1, "what was lost is gone");

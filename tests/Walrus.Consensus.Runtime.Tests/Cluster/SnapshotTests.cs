@@ -55,8 +55,8 @@ public sealed class SnapshotTests
         await cluster.UntilAsync(() => cluster.Nodes.All(node => Base(node) > 20), "compacted logs");
         ClusterNode four = cluster.Add(4);
         await four.StartAsync(RaftStart.Join, MemberSet.Empty);
-        (await cluster.ChangeAsync(MembershipChangeKind.AddLearner, 4)).End.ShouldBe(RaftEnd.Done);
-        (await cluster.ChangeAsync(MembershipChangeKind.Promote, 4)).End.ShouldBe(RaftEnd.Done);
+        (await cluster.ChangeAsync(MembershipChangeKind.AddLearner, 4)).End.ShouldBe(RaftOutcome.Done);
+        (await cluster.ChangeAsync(MembershipChangeKind.Promote, 4)).End.ShouldBe(RaftOutcome.Done);
         await cluster.ConvergeAsync();
         four.Machine.Restores.ShouldBeGreaterThan(0);
         four.Host!.Status.Members.IsVoter(four.Id).ShouldBeTrue();

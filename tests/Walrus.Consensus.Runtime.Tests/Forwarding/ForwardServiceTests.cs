@@ -26,16 +26,16 @@ public sealed class ForwardServiceTests
     [Fact]
     public async Task NodeWithoutAHostOrWithoutLeadership_SaysSoAndNamesTheLeader()
     {
-        Read(await AskAsync(1, [1])).ShouldBe(new RaftAnswer(RaftEnd.NotLeader));
+        Read(await AskAsync(1, [1])).ShouldBe(new RaftResult(RaftOutcome.NotLeader));
         await using SoloHost solo = await StartAsync(3);
         _service.Join(solo.Host);
         solo.Host.Receive(new Heartbeat(Node(2), Node(1), new Term(1), LogIndex.Zero, 0)).ShouldBeTrue();
         await solo.UntilAsync(() => solo.Host.Status.Leader == Node(2), "following");
-        Read(await AskAsync(1, [1, 7])).ShouldBe(new RaftAnswer(RaftEnd.NotLeader, Leader: Node(2)));
-        Read(await AskAsync(2, [1])).ShouldBe(new RaftAnswer(RaftEnd.NotLeader, Leader: Node(2)));
+        Read(await AskAsync(1, [1, 7])).ShouldBe(new RaftResult(RaftOutcome.NotLeader, Leader: Node(2)));
+        Read(await AskAsync(2, [1])).ShouldBe(new RaftResult(RaftOutcome.NotLeader, Leader: Node(2)));
         await solo.DisposeAsync();
-        Read(await AskAsync(1, [1, 7])).End.ShouldBe(RaftEnd.Stopped);
-        Read(await AskAsync(2, [1])).End.ShouldBe(RaftEnd.Stopped);
+        Read(await AskAsync(1, [1, 7])).End.ShouldBe(RaftOutcome.Stopped);
+        Read(await AskAsync(2, [1])).End.ShouldBe(RaftOutcome.Stopped);
     }
 
     [Fact]
@@ -47,7 +47,7 @@ public sealed class ForwardServiceTests
         Task<PeerReply> taken = AskAsync(1, [1, .. new byte[Limits.ProposalBytesMax]]);
         await solo.Host.SettleAsync();
         taken.IsCompleted.ShouldBeFalse();
-        Read(await AskAsync(1, [1, .. new byte[Limits.ProposalBytesMax + 1]])).End.ShouldBe(RaftEnd.TooLarge);
+        Read(await AskAsync(1, [1, .. new byte[Limits.ProposalBytesMax + 1]])).End.ShouldBe(RaftOutcome.TooLarge);
     }
 
     [Fact]
@@ -63,8 +63,8 @@ public sealed class ForwardServiceTests
             open.Add(AskAsync(1, [1, .. MapMachine.Put("x", i)], givenUp.Token));
         }
 
-        Read(await AskAsync(1, [1])).ShouldBe(new RaftAnswer(RaftEnd.Busy, Leader: Node(1)));
-        Read(await AskAsync(2, [1])).End.ShouldBe(RaftEnd.Busy);
+        Read(await AskAsync(1, [1])).ShouldBe(new RaftResult(RaftOutcome.Busy, Leader: Node(1)));
+        Read(await AskAsync(2, [1])).End.ShouldBe(RaftOutcome.Busy);
         open.ShouldAllBe(each => !each.IsCompleted);
         await givenUp.CancelAsync();
         await Should.ThrowAsync<OperationCanceledException>(Task.WhenAll(open).Soon());
@@ -88,10 +88,10 @@ public sealed class ForwardServiceTests
         room.TryEnter(int.MaxValue).ShouldBeTrue();
     }
 
-    private static RaftAnswer Read(PeerReply reply)
+    private static RaftResult Read(PeerReply reply)
     {
         reply.Refusal.ShouldBeNull();
-        ForwardFormat.TryReadAnswer(reply.Payload.Head.Span, out RaftAnswer answer, out _).ShouldBeTrue();
+        ForwardFormat.TryReadAnswer(reply.Payload.Head.Span, out RaftResult answer, out _).ShouldBeTrue();
         return answer;
     }
 

@@ -69,7 +69,7 @@ internal sealed class ForwardingCluster : IAsyncDisposable
     {
         ClusterNode node = Cluster.Add(id);
         await node.StartAsync(RaftStart.Join, MemberSet.Empty);
-        (await Cluster.ChangeAsync(MembershipChangeKind.AddLearner, id)).End.ShouldBe(RaftEnd.Done);
+        (await Cluster.ChangeAsync(MembershipChangeKind.AddLearner, id)).End.ShouldBe(RaftOutcome.Done);
         await JoinAsync(node);
         await Cluster.UntilAsync(() => node.Host!.Status.Leader == Cluster.Leader!.Id, "the learner to follow");
         return node;

@@ -14,9 +14,9 @@ public sealed class ForwardingTests
         ClusterNode follower = await cluster.FollowerAsync();
         for (int value = 1; value <= 5; value++)
         {
-            RaftAnswer answer = await cluster.UntilAsync(cluster[follower].ProposeAsync(MapMachine.Put("x", value), Never).AsTask());
+            RaftResult answer = await cluster.UntilAsync(cluster[follower].ProposeAsync(MapMachine.Put("x", value), Never).AsTask());
             follower.Machine["x"].ShouldBe(value, "its own write");
-            (answer.End, answer.Answer).ShouldBe((RaftEnd.Done, value - 1L));
+            (answer.End, answer.Answer).ShouldBe((RaftOutcome.Done, value - 1L));
             (answer.Leader, answer.Position.Term).ShouldBe((cluster.Cluster.Leader!.Id, cluster.Cluster.Leader.Host!.Status.Term));
             follower.Host!.Status.Applied.ShouldBeGreaterThanOrEqualTo(answer.Position.Index);
         }
@@ -31,7 +31,7 @@ public sealed class ForwardingTests
         ClusterNode leader = await cluster.Cluster.LeaderAsync();
         cluster.Codec.OnEncode = () => throw new InvalidOperationException("nothing is to be sent");
         (await cluster.UntilAsync(cluster[leader].ProposeAsync(MapMachine.Put("x", 1), Never).AsTask())).Answer.ShouldBe(0L);
-        (await cluster.UntilAsync(cluster[leader].ReadIndexAsync(Never).AsTask())).End.ShouldBe(RaftEnd.Done);
+        (await cluster.UntilAsync(cluster[leader].ReadIndexAsync(Never).AsTask())).End.ShouldBe(RaftOutcome.Done);
     }
 
     [Fact]
@@ -40,15 +40,15 @@ public sealed class ForwardingTests
         await using ForwardingCluster cluster = await ForwardingCluster.StartAsync(3);
         ClusterNode learner = await cluster.AddLearnerAsync(4);
         ClusterNode follower = await cluster.FollowerAsync();
-        (await cluster.UntilAsync(cluster[learner].ProposeAsync(MapMachine.Put("x", 1), Never).AsTask())).End.ShouldBe(RaftEnd.Done);
+        (await cluster.UntilAsync(cluster[learner].ProposeAsync(MapMachine.Put("x", 1), Never).AsTask())).End.ShouldBe(RaftOutcome.Done);
         learner.Machine["x"].ShouldBe(1);
         learner.Host!.Status.Members.IsLearner(learner.Id).ShouldBeTrue();
         for (int value = 2; value < 6; value++)
         {
             await cluster.UntilAsync(cluster[follower].ProposeAsync(MapMachine.Put("x", value), Never).AsTask());
-            RaftAnswer read = await cluster.UntilAsync(cluster[learner].ReadIndexAsync(Never).AsTask());
+            RaftResult read = await cluster.UntilAsync(cluster[learner].ReadIndexAsync(Never).AsTask());
             learner.Machine["x"].ShouldBe(value, "a read sees what was answered anywhere before it");
-            (read.End, read.Leader).ShouldBe((RaftEnd.Done, cluster.Cluster.Leader!.Id));
+            (read.End, read.Leader).ShouldBe((RaftOutcome.Done, cluster.Cluster.Leader!.Id));
         }
     }
 
@@ -57,7 +57,7 @@ public sealed class ForwardingTests
     {
         await using ForwardingCluster cluster = await ForwardingCluster.StartAsync(3);
         ClusterNode learner = await cluster.AddLearnerAsync(4);
-        List<Task<RaftAnswer>> proposals = [];
+        List<Task<RaftResult>> proposals = [];
         for (int round = 0; round < 4; round++)
         {
             ClusterNode old = await cluster.Cluster.LeaderAsync();
@@ -71,9 +71,9 @@ public sealed class ForwardingTests
             await cluster.UntilAsync(Task.WhenAll(proposals));
         }
 
-        foreach (Task<RaftAnswer> proposal in proposals)
+        foreach (Task<RaftResult> proposal in proposals)
         {
-            (await proposal).End.ShouldBe(RaftEnd.Done);
+            (await proposal).End.ShouldBe(RaftOutcome.Done);
         }
 
         await cluster.Cluster.ConvergeAsync();
@@ -89,7 +89,7 @@ public sealed class ForwardingTests
         ClusterNode old = cluster.Cluster.Leader!;
         cluster.Cluster.Network.Cut(old.Id, isCut: true);
         LogIndex before = old.Host!.Status.Last.Index; // Before it is proposed: it may be in the log as soon as the call returns.
-        Task<RaftAnswer> proposal = cluster[follower].ProposeAsync(MapMachine.Put("x", 1), Never).AsTask();
+        Task<RaftResult> proposal = cluster[follower].ProposeAsync(MapMachine.Put("x", 1), Never).AsTask();
         using CancellationTokenSource patience = new(TimeSpan.FromMinutes(2));
         while (old.Host.Status.Last.Index == before)
         {
@@ -99,8 +99,8 @@ public sealed class ForwardingTests
 
         await cluster.Cluster.UntilAsync(() => cluster.Cluster.Leader is { } leader && leader != old, "another leader");
         cluster.Cluster.Network.Cut(old.Id, isCut: false);
-        RaftAnswer answer = await cluster.UntilAsync(proposal);
-        (answer.End, answer.Answer).ShouldBe((RaftEnd.Done, 0L));
+        RaftResult answer = await cluster.UntilAsync(proposal);
+        (answer.End, answer.Answer).ShouldBe((RaftOutcome.Done, 0L));
         await cluster.Cluster.ConvergeAsync();
         follower.Machine.History.ShouldBe(["put x 1"]);
     }
@@ -115,14 +115,14 @@ public sealed class ForwardingTests
             cluster.Memory.CutAll();
             return null;
         };
-        RaftAnswer answer = await cluster.UntilAsync(cluster[follower].ProposeAsync(MapMachine.Put("x", 1), Never).AsTask());
-        answer.End.ShouldBe(RaftEnd.Unknown);
+        RaftResult answer = await cluster.UntilAsync(cluster[follower].ProposeAsync(MapMachine.Put("x", 1), Never).AsTask());
+        answer.End.ShouldBe(RaftOutcome.Unknown);
         cluster.Codec.OnEncode = null;
 
         // The links come back by themselves, and a read is not afraid of being repeated.
-        (await cluster.UntilAsync(cluster[follower].ReadIndexAsync(Never).AsTask())).End.ShouldBe(RaftEnd.Done);
+        (await cluster.UntilAsync(cluster[follower].ReadIndexAsync(Never).AsTask())).End.ShouldBe(RaftOutcome.Done);
         follower.Machine.History.ShouldBe(["put x 1"]);
-        (await cluster.UntilAsync(cluster[follower].ProposeAsync(MapMachine.Put("x", 2), Never).AsTask())).End.ShouldBe(RaftEnd.Done);
+        (await cluster.UntilAsync(cluster[follower].ProposeAsync(MapMachine.Put("x", 2), Never).AsTask())).End.ShouldBe(RaftOutcome.Done);
         await cluster.Cluster.ConvergeAsync();
         cluster.Cluster.Nodes.ShouldAllBe(node => node.Machine.History.SequenceEqual(new[] { "put x 1", "put x 2" }));
     }
@@ -141,7 +141,7 @@ public sealed class ForwardingTests
         for (int value = 0; value < broken.Length; value++)
         {
             cluster.Codec.OnEncode = broken[value];
-            (await cluster.UntilAsync(cluster[follower].ProposeAsync(MapMachine.Put("x", value), Never).AsTask())).End.ShouldBe(RaftEnd.Unknown);
+            (await cluster.UntilAsync(cluster[follower].ProposeAsync(MapMachine.Put("x", value), Never).AsTask())).End.ShouldBe(RaftOutcome.Unknown);
         }
 
         cluster.Codec.OnEncode = () => new byte[sizeof(long)];
@@ -161,9 +161,9 @@ public sealed class ForwardingTests
 
         await cluster.Cluster.UntilAsync(() => cluster.Cluster.Nodes.All(node => node.Host!.Status.Leader.IsNone), "no leader");
         using CancellationTokenSource bound = new();
-        Task<RaftAnswer> given = cluster[follower].ProposeAsync(MapMachine.Put("x", 1), bound.Token).AsTask();
-        Task<RaftAnswer> read = cluster[follower].ReadIndexAsync(bound.Token).AsTask();
-        Task<RaftAnswer> kept = cluster[follower].ProposeAsync(MapMachine.Put("x", 2), Never).AsTask();
+        Task<RaftResult> given = cluster[follower].ProposeAsync(MapMachine.Put("x", 1), bound.Token).AsTask();
+        Task<RaftResult> read = cluster[follower].ReadIndexAsync(bound.Token).AsTask();
+        Task<RaftResult> kept = cluster[follower].ProposeAsync(MapMachine.Put("x", 2), Never).AsTask();
         for (int tick = 0; tick < 100; tick++)
         {
             cluster.Cluster.Time.Advance(Limits.ForwardPause);
@@ -179,7 +179,7 @@ public sealed class ForwardingTests
             cluster.Cluster.Network.Cut(node.Id, isCut: false);
         }
 
-        (await cluster.UntilAsync(kept)).End.ShouldBe(RaftEnd.Done);
+        (await cluster.UntilAsync(kept)).End.ShouldBe(RaftOutcome.Done);
         follower.Machine.History.ShouldBe(["put x 2"]);
     }
 
@@ -194,12 +194,12 @@ public sealed class ForwardingTests
         }
 
         await cluster.Cluster.UntilAsync(() => cluster.Cluster.Nodes.All(node => node.Host!.Status.Leader.IsNone), "no leader");
-        Task<RaftAnswer> proposal = cluster[follower].ProposeAsync(MapMachine.Put("x", 1), Never).AsTask();
-        Task<RaftAnswer> read = cluster[follower].ReadIndexAsync(Never).AsTask();
+        Task<RaftResult> proposal = cluster[follower].ProposeAsync(MapMachine.Put("x", 1), Never).AsTask();
+        Task<RaftResult> read = cluster[follower].ReadIndexAsync(Never).AsTask();
         await follower.StopAsync();
-        (await proposal.Soon()).End.ShouldBe(RaftEnd.Stopped);
-        (await read.Soon()).End.ShouldBe(RaftEnd.Stopped);
-        (await cluster[follower].ProposeAsync(MapMachine.Put("x", 1), Never).Soon()).End.ShouldBe(RaftEnd.Stopped);
+        (await proposal.Soon()).End.ShouldBe(RaftOutcome.Stopped);
+        (await read.Soon()).End.ShouldBe(RaftOutcome.Stopped);
+        (await cluster[follower].ProposeAsync(MapMachine.Put("x", 1), Never).Soon()).End.ShouldBe(RaftOutcome.Stopped);
     }
 
     [Fact]
@@ -207,7 +207,7 @@ public sealed class ForwardingTests
     {
         await using ForwardingCluster cluster = await ForwardingCluster.StartAsync(3);
         ClusterNode follower = await cluster.FollowerAsync();
-        RaftAnswer answer = await cluster[follower].ProposeAsync(new byte[Limits.ProposalBytesMax + 1], Never).Soon();
-        (answer.End, answer.Leader).ShouldBe((RaftEnd.TooLarge, cluster.Cluster.Leader!.Id));
+        RaftResult answer = await cluster[follower].ProposeAsync(new byte[Limits.ProposalBytesMax + 1], Never).Soon();
+        (answer.End, answer.Leader).ShouldBe((RaftOutcome.TooLarge, cluster.Cluster.Leader!.Id));
     }
 }

@@ -25,7 +25,7 @@ public sealed class LeaderRedirectTests
     [InlineData(6, RedirectStep.End, RedirectStep.Pause)]
     internal void After_AnEndAtAnotherNode_RepeatsOnlyWhatWasNotDone(int end, RedirectStep ofProposal, RedirectStep ofRead)
     {
-        RaftAnswer answer = new((RaftEnd)end, new LogPosition(new LogIndex(1), new Term(1)));
+        RaftResult answer = new((RaftOutcome)end, new LogPosition(new LogIndex(1), new Term(1)));
         new LeaderRedirect(Node(1), isRepeatable: false).After(Node(2), answer).ShouldBe(ofProposal);
         new LeaderRedirect(Node(1), isRepeatable: true).After(Node(2), answer).ShouldBe(ofRead);
     }
@@ -33,7 +33,7 @@ public sealed class LeaderRedirectTests
     [Fact]
     public void After_ThisNodesOwnStop_Ends()
     {
-        new LeaderRedirect(Node(1), isRepeatable: true).After(Node(1), new RaftAnswer(RaftEnd.Stopped)).ShouldBe(RedirectStep.End);
+        new LeaderRedirect(Node(1), isRepeatable: true).After(Node(1), new RaftResult(RaftOutcome.Stopped)).ShouldBe(RedirectStep.End);
     }
 
     [Fact]
@@ -45,18 +45,18 @@ public sealed class LeaderRedirectTests
         for (int hop = 0; hop < Limits.ForwardHopsMax; hop++)
         {
             NodeId other = asked == Node(2) ? Node(3) : Node(2);
-            course.After(asked, new RaftAnswer(RaftEnd.NotLeader, Leader: other)).ShouldBe(RedirectStep.Again);
+            course.After(asked, new RaftResult(RaftOutcome.NotLeader, Leader: other)).ShouldBe(RedirectStep.Again);
             asked = course.Next(status);
             asked.ShouldBe(other);
         }
 
-        course.After(asked, new RaftAnswer(RaftEnd.NotLeader, Leader: Node(2))).ShouldBe(RedirectStep.Pause);
+        course.After(asked, new RaftResult(RaftOutcome.NotLeader, Leader: Node(2))).ShouldBe(RedirectStep.Pause);
         course.Next(status).ShouldBe(Node(2), "after the pause, who leads as this node knows");
     }
 
     [Fact]
     public void After_ANodeThatNamesItself_Pauses() =>
-        new LeaderRedirect(Node(1), isRepeatable: false).After(Node(2), new RaftAnswer(RaftEnd.NotLeader, Leader: Node(2))).ShouldBe(RedirectStep.Pause);
+        new LeaderRedirect(Node(1), isRepeatable: false).After(Node(2), new RaftResult(RaftOutcome.NotLeader, Leader: Node(2))).ShouldBe(RedirectStep.Pause);
 
     private static RaftStatus Status(Role role, int leader) =>
         new(Node(1), role, Node(leader), new Term(1), LogPosition.Zero, LogIndex.Zero, LogIndex.Zero, MemberSet.Empty, [], null);

@@ -21,7 +21,7 @@ public sealed class ScriptedLeaderTests : IAsyncLifetime, IDisposable
     {
         RaftClient client = await StartAsync((node, _) => NotLeader(named: node == Node(2) ? Node(3) : Node(2)));
         using CancellationTokenSource bound = new();
-        Task<RaftAnswer> proposal = client.ProposeAsync(MapMachine.Put("x", 1), bound.Token).AsTask();
+        Task<RaftResult> proposal = client.ProposeAsync(MapMachine.Put("x", 1), bound.Token).AsTask();
         await UntilAsync(() => _asked.Count >= Limits.ForwardHopsMax + 1);
         await _solo!.Time.WaitForArmedAsync(2).Soon(); // The ticks' and the pause's.
         _asked.ShouldBe([Node(2), Node(3), Node(2), Node(3)]);
@@ -35,27 +35,27 @@ public sealed class ScriptedLeaderTests : IAsyncLifetime, IDisposable
     public async Task Leader_ThatIsBusyAndThenDone_IsAskedAgainAndItsIndexWaitedFor()
     {
         RaftClient client = await StartAsync((_, count) => count <= 2
-            ? Reply(new RaftAnswer(count == 1 ? RaftEnd.Busy : RaftEnd.Replaced, Leader: Node(2)))
-            : Reply(new RaftAnswer(RaftEnd.Done, new LogPosition(new LogIndex(1), new Term(1)), Node(2)), [1]));
-        Task<RaftAnswer> proposal = client.ProposeAsync(MapMachine.Put("x", 1), CancellationToken.None).AsTask();
+            ? Reply(new RaftResult(count == 1 ? RaftOutcome.Busy : RaftOutcome.Replaced, Leader: Node(2)))
+            : Reply(new RaftResult(RaftOutcome.Done, new LogPosition(new LogIndex(1), new Term(1)), Node(2)), [1]));
+        Task<RaftResult> proposal = client.ProposeAsync(MapMachine.Put("x", 1), CancellationToken.None).AsTask();
         await UntilAsync(() => _asked.Count == 3, advances: true);
         await _solo!.Host.SettleAsync();
         proposal.IsCompleted.ShouldBeFalse("it is not applied here");
         LogEntry entry = new(new LogIndex(1), new Term(1), EntryKind.Command, MapMachine.Put("x", 1));
         _solo.Host.Receive(new AppendRequest(Node(2), Node(1), new Term(1), LogPosition.Zero, [entry], entry.Index)).ShouldBeTrue();
-        RaftAnswer answer = await proposal.Soon();
-        (answer.End, answer.Answer).ShouldBe((RaftEnd.Done, true));
+        RaftResult answer = await proposal.Soon();
+        (answer.End, answer.Answer).ShouldBe((RaftOutcome.Done, true));
         _solo.Machine["x"].ShouldBe(1);
     }
 
     [Fact]
     public async Task Leader_ThatIsDoneWhileThisNodeStops_LeavesTheProposalUnknown()
     {
-        RaftClient client = await StartAsync((_, _) => Reply(new RaftAnswer(RaftEnd.Done, new LogPosition(new LogIndex(9), new Term(1)), Node(2)), [1]));
-        Task<RaftAnswer> proposal = client.ProposeAsync(MapMachine.Put("x", 1), CancellationToken.None).AsTask();
+        RaftClient client = await StartAsync((_, _) => Reply(new RaftResult(RaftOutcome.Done, new LogPosition(new LogIndex(9), new Term(1)), Node(2)), [1]));
+        Task<RaftResult> proposal = client.ProposeAsync(MapMachine.Put("x", 1), CancellationToken.None).AsTask();
         await UntilAsync(() => _asked.Count == 1);
         await _solo!.DisposeAsync();
-        (await proposal.Soon()).End.ShouldBe(RaftEnd.Unknown);
+        (await proposal.Soon()).End.ShouldBe(RaftOutcome.Unknown);
     }
 
     [Fact]
@@ -63,14 +63,14 @@ public sealed class ScriptedLeaderTests : IAsyncLifetime, IDisposable
     {
         ManualTime wire = new();
         RaftClient client = await StartAsync(
-            (_, count) => count <= 2 ? null : Reply(new RaftAnswer(RaftEnd.Stopped)), Limits.PeerSweepInterval, wire);
-        Task<RaftAnswer> proposal = client.ProposeAsync(MapMachine.Put("x", 1), CancellationToken.None).AsTask();
+            (_, count) => count <= 2 ? null : Reply(new RaftResult(RaftOutcome.Stopped)), Limits.PeerSweepInterval, wire);
+        Task<RaftResult> proposal = client.ProposeAsync(MapMachine.Put("x", 1), CancellationToken.None).AsTask();
         await UntilAsync(() => _asked.Count == 1);
         wire.Advance(2 * Limits.PeerSweepIntervalMax);
-        (await proposal.Soon()).End.ShouldBe(RaftEnd.Unknown);
+        (await proposal.Soon()).End.ShouldBe(RaftOutcome.Unknown);
         _asked.Count.ShouldBe(1);
         using CancellationTokenSource bound = new();
-        Task<RaftAnswer> read = client.ReadIndexAsync(bound.Token).AsTask();
+        Task<RaftResult> read = client.ReadIndexAsync(bound.Token).AsTask();
         await UntilAsync(() => _asked.Count == 2);
         wire.Advance(2 * Limits.PeerSweepIntervalMax);
         await UntilAsync(() => _asked.Count >= 3, advances: true);
@@ -84,13 +84,13 @@ public sealed class ScriptedLeaderTests : IAsyncLifetime, IDisposable
     [InlineData(257, true)]
     public async Task Leader_ThatRefuses_IsAskedAgainOnlyWhenNothingWasDone(int code, bool isUnknown)
     {
-        RaftClient client = await StartAsync((_, _) => PeerReply.Refuse(new RefusalCode((ushort)code), "no"));
+        RaftClient client = await StartAsync((_, _) => PeerReply.Refuse(new PeerErrorCode((ushort)code), "no"));
         using CancellationTokenSource bound = new();
-        Task<RaftAnswer> proposal = client.ProposeAsync(MapMachine.Put("x", 1), bound.Token).AsTask();
+        Task<RaftResult> proposal = client.ProposeAsync(MapMachine.Put("x", 1), bound.Token).AsTask();
         await UntilAsync(() => _asked.Count >= (isUnknown ? 1 : 2), advances: true);
         if (isUnknown)
         {
-            (await proposal.Soon()).End.ShouldBe(RaftEnd.Unknown);
+            (await proposal.Soon()).End.ShouldBe(RaftOutcome.Unknown);
             _asked.Count.ShouldBe(1);
         }
 
@@ -100,14 +100,14 @@ public sealed class ScriptedLeaderTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task Leader_WithoutALink_IsLookedForAgainWhenAnotherLeads()
     {
-        RaftClient client = await StartAsync((node, _) => Reply(new RaftAnswer(RaftEnd.TooLarge, Leader: node)));
+        RaftClient client = await StartAsync((node, _) => Reply(new RaftResult(RaftOutcome.TooLarge, Leader: node)));
         _networks[0].RemovePeer(Node(2)).ShouldBeTrue();
-        Task<RaftAnswer> proposal = client.ProposeAsync(MapMachine.Put("x", 1), CancellationToken.None).AsTask();
+        Task<RaftResult> proposal = client.ProposeAsync(MapMachine.Put("x", 1), CancellationToken.None).AsTask();
         await _solo!.Host.SettleAsync();
         _solo.Host.Receive(new Heartbeat(Node(3), Node(1), new Term(2), LogIndex.Zero, 0)).ShouldBeTrue();
 
         // No time passes: the news wakes it.
-        (await proposal.Soon()).End.ShouldBe(RaftEnd.TooLarge);
+        (await proposal.Soon()).End.ShouldBe(RaftOutcome.TooLarge);
         _asked.ShouldBe([Node(3)]);
     }
 
@@ -140,10 +140,10 @@ public sealed class ScriptedLeaderTests : IAsyncLifetime, IDisposable
 
     public void Dispose() => _over.Dispose();
 
-    private static PeerReply? NotLeader(NodeId named) => Reply(new RaftAnswer(RaftEnd.NotLeader, Leader: named));
+    private static PeerReply? NotLeader(NodeId named) => Reply(new RaftResult(RaftOutcome.NotLeader, Leader: named));
 
-    private static PeerReply? Reply(RaftAnswer answer, byte[]? machine = null) =>
-        PeerReply.Answer(new PeerPayload(ForwardFormat.WriteAnswerHead(answer), machine));
+    private static PeerReply? Reply(RaftResult answer, byte[]? machine = null) =>
+        PeerReply.Answer(new PeerPayload(ForwardFormat.WriteResponseHeader(answer), machine));
 
     /// <summary>Node 1 follows node 2; nodes 2 and 3 answer as <paramref name="script"/> says, which gets who is asked and the how many-th question that is; null is no answer.
     /// Requests of node 1 time out by the clock <paramref name="wire"/>.</summary>

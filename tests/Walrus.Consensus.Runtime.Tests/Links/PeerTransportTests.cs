@@ -27,16 +27,16 @@ public sealed class PeerTransportTests
         await UntilAsync(() => Leader is { Host.Status.Applied.Value: > 0 }, "a leader");
         for (int value = 0; value < 60; value++)
         {
-            Task<RaftAnswer> proposal = Leader!.Host.ProposeAsync(MapMachine.Put("x" + new string('y', 100), value)).AsTask();
+            Task<RaftResult> proposal = Leader!.Host.ProposeAsync(MapMachine.Put("x" + new string('y', 100), value)).AsTask();
             await UntilAsync(() => proposal.IsCompleted, $"proposal {value}");
-            (await proposal).End.ShouldBe(RaftEnd.Done);
+            (await proposal).End.ShouldBe(RaftOutcome.Done);
         }
 
         await UntilAsync(() => _nodes.TrueForAll(node => node.IsCompacted), "compacted logs");
         LinkedNode four = await StartAsync(4, options => options with { Start = RaftStart.Join });
-        Task<RaftAnswer> added = Leader!.Host.ChangeMembershipAsync(new MembershipChange(MembershipChangeKind.AddLearner, four.Id)).AsTask();
+        Task<RaftResult> added = Leader!.Host.ChangeMembershipAsync(new MembershipChange(MembershipChangeKind.AddLearner, four.Id)).AsTask();
         await UntilAsync(() => added.IsCompleted, "the learner to be added");
-        (await added).End.ShouldBe(RaftEnd.Done);
+        (await added).End.ShouldBe(RaftOutcome.Done);
         await UntilAsync(() => _nodes.All(node => node.Machine.History.Count == 60), "all to have all");
         four.Machine.Restores.ShouldBeGreaterThan(0);
         foreach (LinkedNode node in _nodes)
@@ -68,9 +68,9 @@ public sealed class PeerTransportTests
                 await UntilAsync(() => heir.Host.Status is { IsLeader: true } status && status.Applied == status.Last.Index, $"member {next} to lead");
             }
 
-            Task<RaftAnswer> proposal = heir.Host.ProposeAsync(MapMachine.Put("x", next.Value)).AsTask();
+            Task<RaftResult> proposal = heir.Host.ProposeAsync(MapMachine.Put("x", next.Value)).AsTask();
             await UntilAsync(() => proposal.IsCompleted, "the proposal");
-            (await proposal).End.ShouldBe(RaftEnd.Done);
+            (await proposal).End.ShouldBe(RaftOutcome.Done);
         }
 
         await UntilAsync(() => _nodes.TrueForAll(node => node.Machine["x"] == members[0].Value), "all to have it");

@@ -31,14 +31,14 @@ public sealed class OrderTests
         await solo.UntilAsync(() => solo.Host.Status.Applied.Value == 1, "the first commit");
         TaskCompletionSource hold = new();
         solo.Store.Hold = hold;
-        Task<RaftAnswer> proposal = solo.Host.ProposeAsync(MapMachine.Put("x", 1)).AsTask();
+        Task<RaftResult> proposal = solo.Host.ProposeAsync(MapMachine.Put("x", 1)).AsTask();
         await solo.Store.Held.Task.Soon();
         solo.Sent.OfType<AppendRequest>().ShouldContain(append => append.To == Node(2) && append.Entries.Any(entry => entry.Kind == EntryKind.Command));
         proposal.IsCompleted.ShouldBeFalse();
         solo.Store.Hold = null;
         hold.SetResult();
         solo.Host.Receive(new AppendReply(Node(2), Node(1), solo.Host.Status.Term, new LogIndex(2), IsRejected: false, LogPosition.Zero)).ShouldBeTrue();
-        (await proposal.Soon()).End.ShouldBe(RaftEnd.Done);
+        (await proposal.Soon()).End.ShouldBe(RaftOutcome.Done);
     }
 
     [Fact]

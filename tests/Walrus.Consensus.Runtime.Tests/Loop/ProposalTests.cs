@@ -10,8 +10,8 @@ public sealed class ProposalTests
     {
         await using SoloHost solo = await StartLeaderAsync();
         (await solo.Host.ProposeAsync(MapMachine.Put("x", 5)).Soon()).Answer.ShouldBe(0L);
-        RaftAnswer answer = await solo.Host.ProposeAsync(MapMachine.CompareAndSet("x", 5, 6)).Soon();
-        answer.End.ShouldBe(RaftEnd.Done);
+        RaftResult answer = await solo.Host.ProposeAsync(MapMachine.CompareAndSet("x", 5, 6)).Soon();
+        answer.End.ShouldBe(RaftOutcome.Done);
         answer.Answer.ShouldBe(true);
         answer.Position.Term.ShouldBe(solo.Host.Status.Term);
         solo.Machine["x"].ShouldBe(6);
@@ -23,10 +23,10 @@ public sealed class ProposalTests
         await using SoloHost solo = await StartLeaderAsync();
         TaskCompletionSource hold = new();
         solo.Store.Hold = hold;
-        Task<RaftAnswer> first = solo.Host.ProposeAsync(MapMachine.Put("x", 0)).AsTask();
+        Task<RaftResult> first = solo.Host.ProposeAsync(MapMachine.Put("x", 0)).AsTask();
         await solo.Store.Held.Task.Soon();
         int before = solo.Store.Persisted.Count;
-        Task<RaftAnswer>[] rest = [.. Enumerable.Range(1, 100).Select(value => solo.Host.ProposeAsync(MapMachine.Put("x", value)).AsTask())];
+        Task<RaftResult>[] rest = [.. Enumerable.Range(1, 100).Select(value => solo.Host.ProposeAsync(MapMachine.Put("x", value)).AsTask())];
         solo.Store.Hold = null;
         hold.SetResult();
         await first.Soon();
@@ -39,21 +39,21 @@ public sealed class ProposalTests
     public async Task Propose_OnAFollower_NamesTheLeader()
     {
         await using SoloHost solo = await StartAsync(3);
-        (await solo.Host.ProposeAsync(new byte[1]).Soon()).ShouldBe(new RaftAnswer(RaftEnd.NotLeader, LogPosition.Zero, NodeId.None));
+        (await solo.Host.ProposeAsync(new byte[1]).Soon()).ShouldBe(new RaftResult(RaftOutcome.NotLeader, LogPosition.Zero, NodeId.None));
         solo.Host.Receive(new Heartbeat(Node(2), Node(1), new Term(1), LogIndex.Zero, 0)).ShouldBeTrue();
         await solo.UntilAsync(() => solo.Host.Status.Leader == Node(2), "following");
-        RaftAnswer answer = await solo.Host.ProposeAsync(new byte[1]).Soon();
-        (answer.End, answer.Leader).ShouldBe((RaftEnd.NotLeader, Node(2)));
+        RaftResult answer = await solo.Host.ProposeAsync(new byte[1]).Soon();
+        (answer.End, answer.Leader).ShouldBe((RaftOutcome.NotLeader, Node(2)));
     }
 
     [Fact]
     public async Task Propose_TooLargeForTheCoreOrTheStore_IsRefused()
     {
         await using SoloHost solo = await StartLeaderAsync();
-        (await solo.Host.ProposeAsync(new byte[Limits.ProposalBytesMax + 1]).Soon()).End.ShouldBe(RaftEnd.TooLarge);
+        (await solo.Host.ProposeAsync(new byte[Limits.ProposalBytesMax + 1]).Soon()).End.ShouldBe(RaftOutcome.TooLarge);
         await using SoloHost tight = await LeaderWithSmallEntriesAsync();
-        (await tight.Host.ProposeAsync(new byte[101]).Soon()).End.ShouldBe(RaftEnd.TooLarge);
-        (await tight.Host.ProposeAsync(MapMachine.Put("x", 1)).Soon()).End.ShouldBe(RaftEnd.Done);
+        (await tight.Host.ProposeAsync(new byte[101]).Soon()).End.ShouldBe(RaftOutcome.TooLarge);
+        (await tight.Host.ProposeAsync(MapMachine.Put("x", 1)).Soon()).End.ShouldBe(RaftOutcome.Done);
     }
 
     [Fact]
@@ -61,11 +61,11 @@ public sealed class ProposalTests
     {
         await using SoloHost solo = await StartAsync(3, (_, options) => options with { Raft = options.Raft with { UncommittedBytes = 100 } });
         await ElectAsync(solo);
-        Task<RaftAnswer> waiting = solo.Host.ProposeAsync(MapMachine.Put("x", 1)).AsTask();
-        (await solo.Host.ProposeAsync(new byte[200]).Soon()).End.ShouldBe(RaftEnd.Busy);
+        Task<RaftResult> waiting = solo.Host.ProposeAsync(MapMachine.Put("x", 1)).AsTask();
+        (await solo.Host.ProposeAsync(new byte[200]).Soon()).End.ShouldBe(RaftOutcome.Busy);
         waiting.IsCompleted.ShouldBeFalse();
         await solo.UntilAsync(() => waiting.IsCompleted, "the end of a proposal that nobody acknowledges");
-        (await waiting).End.ShouldBe(RaftEnd.Unknown);
+        (await waiting).End.ShouldBe(RaftOutcome.Unknown);
     }
 
     [Fact]
@@ -73,13 +73,13 @@ public sealed class ProposalTests
     {
         await using SoloHost solo = await StartAsync(3);
         await ElectAsync(solo);
-        List<Task<RaftAnswer>> proposals = [];
+        List<Task<RaftResult>> proposals = [];
         for (int i = 0; i <= Limits.ProposalsPendingMax; i++)
         {
             proposals.Add(solo.Host.ProposeAsync(ReadOnlyMemory<byte>.Empty).AsTask());
         }
 
-        (await proposals[^1].Soon()).End.ShouldBe(RaftEnd.Busy);
+        (await proposals[^1].Soon()).End.ShouldBe(RaftOutcome.Busy);
         proposals[0].IsCompleted.ShouldBeFalse();
     }
 
@@ -88,7 +88,7 @@ public sealed class ProposalTests
     {
         await using SoloHost solo = await StartAsync(3);
         await ElectAsync(solo);
-        Task<RaftAnswer> waiting = solo.Host.ProposeAsync(MapMachine.Put("x", 1)).AsTask();
+        Task<RaftResult> waiting = solo.Host.ProposeAsync(MapMachine.Put("x", 1)).AsTask();
         await solo.Host.SettleAsync();
         Term term = new(solo.Host.Status.Term.Value + 1);
         LogEntry[] others =
@@ -97,8 +97,8 @@ public sealed class ProposalTests
             new LogEntry(new LogIndex(2), term, EntryKind.NoOp, default),
         ];
         solo.Host.Receive(new AppendRequest(Node(2), Node(1), term, LogPosition.Zero, others, new LogIndex(2))).ShouldBeTrue();
-        RaftAnswer answer = await waiting.Soon();
-        (answer.End, answer.Leader).ShouldBe((RaftEnd.Replaced, Node(2)));
+        RaftResult answer = await waiting.Soon();
+        (answer.End, answer.Leader).ShouldBe((RaftOutcome.Replaced, Node(2)));
         solo.Machine.History.ShouldBeEmpty();
     }
 
@@ -107,12 +107,12 @@ public sealed class ProposalTests
     {
         await using SoloHost solo = await StartAsync(3);
         await ElectAsync(solo);
-        Task<RaftAnswer> waiting = solo.Host.ProposeAsync(MapMachine.Put("x", 1)).AsTask();
+        Task<RaftResult> waiting = solo.Host.ProposeAsync(MapMachine.Put("x", 1)).AsTask();
         await solo.Host.SettleAsync();
         Term term = new(solo.Host.Status.Term.Value + 1);
         Snapshot snapshot = new(new LogPosition(new LogIndex(50), term), MemberSet.OfVoters(Node(1), Node(2), Node(3)), 0, Crc32C.Compute([]));
         solo.Host.Receive(new SnapshotChunk(Node(2), Node(1), term, snapshot, 0, default)).ShouldBeTrue();
-        (await waiting.Soon()).End.ShouldBe(RaftEnd.Unknown);
+        (await waiting.Soon()).End.ShouldBe(RaftOutcome.Unknown);
         solo.Machine.Restores.ShouldBe(1);
     }
 
@@ -123,7 +123,7 @@ public sealed class ProposalTests
         TaskCompletionSource hold = new();
         solo.Store.Hold = hold;
         using CancellationTokenSource cancel = new();
-        Task<RaftAnswer> waiting = solo.Host.ProposeAsync(MapMachine.Put("x", 1), cancel.Token).AsTask();
+        Task<RaftResult> waiting = solo.Host.ProposeAsync(MapMachine.Put("x", 1), cancel.Token).AsTask();
         await solo.Store.Held.Task.Soon();
         await cancel.CancelAsync();
         await Should.ThrowAsync<OperationCanceledException>(() => waiting.Soon());
@@ -136,14 +136,14 @@ public sealed class ProposalTests
     public async Task ChangeMembership_SenselessOrTooEarly_SaysSo()
     {
         await using SoloHost solo = await StartLeaderAsync();
-        (await solo.Host.ChangeMembershipAsync(new MembershipChange(MembershipChangeKind.Promote, Node(7))).Soon()).End.ShouldBe(RaftEnd.Invalid);
-        (await solo.Host.ChangeMembershipAsync(new MembershipChange(MembershipChangeKind.AddLearner, Node(2))).Soon()).End.ShouldBe(RaftEnd.Done);
+        (await solo.Host.ChangeMembershipAsync(new MembershipChange(MembershipChangeKind.Promote, Node(7))).Soon()).End.ShouldBe(RaftOutcome.Invalid);
+        (await solo.Host.ChangeMembershipAsync(new MembershipChange(MembershipChangeKind.AddLearner, Node(2))).Soon()).End.ShouldBe(RaftOutcome.Done);
         solo.Host.Status.Members.IsLearner(Node(2)).ShouldBeTrue();
         await using SoloHost three = await StartAsync(3);
         await ElectAsync(three);
-        (await three.Host.ChangeMembershipAsync(new MembershipChange(MembershipChangeKind.AddLearner, Node(4))).Soon()).End.ShouldBe(RaftEnd.ChangePending);
-        (await three.Host.TransferLeadershipAsync(Node(9)).Soon()).End.ShouldBe(RaftEnd.Invalid);
-        (await three.Host.TransferLeadershipAsync(Node(2)).Soon()).End.ShouldBe(RaftEnd.Done);
+        (await three.Host.ChangeMembershipAsync(new MembershipChange(MembershipChangeKind.AddLearner, Node(4))).Soon()).End.ShouldBe(RaftOutcome.ChangePending);
+        (await three.Host.TransferLeadershipAsync(Node(9)).Soon()).End.ShouldBe(RaftOutcome.Invalid);
+        (await three.Host.TransferLeadershipAsync(Node(2)).Soon()).End.ShouldBe(RaftOutcome.Done);
     }
 
     [Fact]
@@ -151,15 +151,15 @@ public sealed class ProposalTests
     {
         await using SoloHost solo = await StartLeaderAsync();
         await solo.Host.ProposeAsync(MapMachine.Put("x", 1)).Soon();
-        RaftAnswer answer = await solo.Host.ReadIndexAsync().Soon();
-        answer.End.ShouldBe(RaftEnd.Done);
+        RaftResult answer = await solo.Host.ReadIndexAsync().Soon();
+        answer.End.ShouldBe(RaftOutcome.Done);
         answer.Position.Index.ShouldBe(solo.Host.Status.Applied);
         await using SoloHost three = await StartAsync(3);
-        (await three.Host.ReadIndexAsync().Soon()).End.ShouldBe(RaftEnd.NotLeader);
+        (await three.Host.ReadIndexAsync().Soon()).End.ShouldBe(RaftOutcome.NotLeader);
         await ElectAsync(three);
-        Task<RaftAnswer> read = three.Host.ReadIndexAsync().AsTask();
+        Task<RaftResult> read = three.Host.ReadIndexAsync().AsTask();
         await three.UntilAsync(() => read.IsCompleted, "a read that nobody confirms");
-        (await read).End.ShouldBe(RaftEnd.NotLeader);
+        (await read).End.ShouldBe(RaftOutcome.NotLeader);
     }
 
     /// <summary>Makes node 1 of three the leader, by a vote of node 2.</summary>

@@ -60,7 +60,7 @@ public sealed class SnapshotTests
     {
         for (int value = 0; value < count; value++)
         {
-            (await solo.Host.ProposeAsync(MapMachine.Put("x", value)).Soon()).End.ShouldBe(RaftEnd.Done);
+            (await solo.Host.ProposeAsync(MapMachine.Put("x", value)).Soon()).End.ShouldBe(RaftOutcome.Done);
         }
     }
 }

@@ -19,12 +19,12 @@ public sealed class SharedEngineTests
         await UntilLeaderAsync(first, time);
         AlreadyClaimedException refusal = await Should.ThrowAsync<AlreadyClaimedException>(() => StartAsync(engine, time, RaftStart.Resume));
         refusal.Message.ShouldContain("in use by another owner in this process");
-        (await first.ProposeAsync(MapMachine.Put("x", 1)).Soon()).End.ShouldBe(RaftEnd.Done);
+        (await first.ProposeAsync(MapMachine.Put("x", 1)).Soon()).End.ShouldBe(RaftOutcome.Done);
         await first.DisposeAsync();
         await using RaftHost second = await StartAsync(engine, time, RaftStart.Resume);
         await first.DisposeAsync();
         await UntilLeaderAsync(second, time);
-        (await second.ProposeAsync(MapMachine.Put("x", 2)).Soon()).End.ShouldBe(RaftEnd.Done);
+        (await second.ProposeAsync(MapMachine.Put("x", 2)).Soon()).End.ShouldBe(RaftOutcome.Done);
         await Should.ThrowAsync<AlreadyClaimedException>(() => StartAsync(engine, time, RaftStart.Resume));
     }
 
@@ -60,7 +60,7 @@ public sealed class SharedEngineTests
         await using RaftHost host = await StartAsync(engine, time, RaftStart.Found);
         await UntilLeaderAsync(host, time);
         await engine.SetValueAsync(StoreNames.State, new byte[] { 1 });
-        (await host.ProposeAsync(MapMachine.Put("x", 1)).Soon()).End.ShouldBe(RaftEnd.Unknown);
+        (await host.ProposeAsync(MapMachine.Put("x", 1)).Soon()).End.ShouldBe(RaftOutcome.Unknown);
         Exception cause = (await host.Stopped.Soon())!;
         cause.ShouldBeOfType<BrokenInvariantException>().Message.ShouldContain("an engine can have only one Raft host");
     }

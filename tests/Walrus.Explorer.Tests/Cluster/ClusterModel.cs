@@ -6,7 +6,7 @@ namespace Walrus.Explorer.Tests.Cluster;
 
 /// <summary>
 /// The data plane of a small cluster with one partition. Deciding is the product's: <see cref="MetadataRules"/>, LeaseSet, WriteFence, LeaderReplica, FollowerReplica, FailoverPolicy and
-/// SealCoordinator. What performs it there (SegmentHost, SegmentCopy, SegmentLeader, SealRun, RolloverMonitor, over an engine and links) is done here step by step, so that anything can come between:
+/// SealCoordinator. What performs it there (SegmentHost, LocalReplica, SegmentLeader, SealOperation, RolloverMonitor, over an engine and links) is done here step by step, so that anything can come between:
 /// each of these methods names what it stands for.
 /// </summary>
 internal sealed partial class ClusterModel : IModel<ClusterState>
@@ -107,14 +107,14 @@ internal sealed partial class ClusterModel : IModel<ClusterState>
     {
         ClusterMetadata state = ClusterMetadata.Empty;
         ClusterId home = new(new Guid(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11));
-        Do(new FoundCluster(home, ClusterConfiguration.Default));
+        Do(new BootstrapCluster(home, ClusterConfiguration.Default));
         for (int node = 1; node <= _setting.Nodes; node++)
         {
             Do(RegisterOf(home, node, 1));
-            Do(new ActivateNode(new NodeLife(new NodeId(node), new Incarnation(1))));
+            Do(new ActivateNode(new NodeIncarnation(new NodeId(node), new Incarnation(1))));
         }
 
-        Do(new CreateTopic { Name = new TopicName("t"), Partitions = [new SegmentAssignment(new NodeLife(new NodeId(1), new Incarnation(1)), Everybody())] });
+        Do(new CreateTopic { Name = new TopicName("t"), Partitions = [new SegmentAssignment(new NodeIncarnation(new NodeId(1), new Incarnation(1)), Everybody())] });
         ClusterState begin = new()
         {
             History = [_metadata.NumberOf(state with { Version = new MetadataVersion(1) })],
@@ -124,7 +124,7 @@ internal sealed partial class ClusterModel : IModel<ClusterState>
             Ghost = new Ghost
             {
                 Order = [.. Enumerable.Range(0, Places).Select(_ => EntryLog.From(0))],
-                Writers = [.. new NodeLife[Places]],
+                Writers = [.. new NodeIncarnation[Places]],
                 Shown = [.. new int[Places]],
             },
             Budget = _setting.Budget,

@@ -85,7 +85,7 @@ internal sealed class Draft(ClusterState before, MessageBook messages, MetadataB
 
     public void Break(string what) => Ghost = Ghost.Broken is null ? Ghost with { Broken = what } : Ghost;
 
-    private int LinkOf(NodeLife from, int to) => ((((int)from.Node.Value) - 1) * _nodes.Length) + to - 1;
+    private int LinkOf(NodeIncarnation from, int to) => ((((int)from.Node.Value) - 1) * _nodes.Length) + to - 1;
 
     public ClusterState Finish() => new() { History = History, Nodes = [.. _nodes], Mail = [.. _mail], Links = [.. _links], Ghost = Ghost, Budget = Budget };
 }

@@ -3,7 +3,7 @@ using Walrus.Explorer.Tests.Search;
 
 namespace Walrus.Explorer.Tests.Cursors;
 
-/// <content>Handing out: LiveCursor.HandOutAsync and FinishAsync, CursorOwnership.Finish.</content>
+/// <content>Handing out: ActiveCursor.HandOutAsync and FinishAsync, CursorCoordinator.Finish.</content>
 internal sealed partial class CursorModel
 {
     private void AddMoves(CursorState state, CursorNode node, List<Step<CursorState>> into)

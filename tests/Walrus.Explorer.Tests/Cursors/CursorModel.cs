@@ -7,7 +7,7 @@ namespace Walrus.Explorer.Tests.Cursors;
 /// One shared cursor, moved through the cursor topic by whoever leads its open segment (docs/cluster.md). The product's: <see cref="OwnershipRules"/>, <see cref="CursorTable"/>, <see cref="CursorSnapshot"/>
 /// and the records. The log is what replication makes of it, which the other model explores: appended records become acknowledged in order, and a seal keeps all that are, and any number of those behind them.
 /// </summary>
-/// <remarks>Performed here step by step: CursorHost, StateLoader, LiveCursor, CursorOwnership.Finish and CursorSegment.</remarks>
+/// <remarks>Performed here step by step: CursorHost, StateLoader, ActiveCursor, CursorCoordinator.Finish and CursorSegment.</remarks>
 internal sealed partial class CursorModel(int entries, int changes, int calls, int failures, CursorMistake mistake = CursorMistake.None) : IModel<CursorState>
 {
     private const int NodeCount = 2;

@@ -10,7 +10,7 @@ internal static class SingleWriterPerSegment
         PartitionMetadata chain = ClusterInvariants.Chain(agreed);
         for (int number = 1; number <= state.Ghost.Writers.Length; number++)
         {
-            NodeLife writer = state.Ghost.Writers[number - 1];
+            NodeIncarnation writer = state.Ghost.Writers[number - 1];
             if (!writer.IsNone && chain.Find(new SegmentNumber(number))?.Leader != writer)
             {
                 return $"SingleWriterPerSegment: {writer} has written segment {number}";

@@ -30,7 +30,7 @@ internal sealed class Bench(TimeSpan firstDelay = default)
         }
     }
 
-    public Dictionary<string, IKafkaAnswer> Do(Action<GroupTable, GroupEffects> what)
+    public Dictionary<string, IKafkaResponse> Do(Action<GroupTable, GroupEffects> what)
     {
         GroupEffects effects = new();
         what(Table, effects);
@@ -38,7 +38,7 @@ internal sealed class Bench(TimeSpan firstDelay = default)
         return effects.Answers.ToDictionary(answer => (string)answer.Asker, answer => answer.Answer);
     }
 
-    public Dictionary<string, IKafkaAnswer> Join(
+    public Dictionary<string, IKafkaResponse> Join(
         string asker, string member = "", string? instance = null, short version = 3, string protocols = "range", string data = "", double rebalanceSeconds = 60) =>
         Do((table, effects) => table.Join(
             new JoinGroupRequest(
@@ -55,7 +55,7 @@ internal sealed class Bench(TimeSpan firstDelay = default)
             Now,
             effects));
 
-    public Dictionary<string, IKafkaAnswer> Sync(string asker, string member, int generation, params string[] assigned) => Do((table, effects) => table.Sync(
+    public Dictionary<string, IKafkaResponse> Sync(string asker, string member, int generation, params string[] assigned) => Do((table, effects) => table.Sync(
         new SyncGroupRequest(
             "billing", new MemberReference(member, null, generation), null, null, ChecksProtocol: false, [.. assigned.Select(to => new MemberAssignment(to, System.Text.Encoding.ASCII.GetBytes("for " + to)))]),
         asker,
@@ -65,7 +65,7 @@ internal sealed class Bench(TimeSpan firstDelay = default)
     public KafkaError Heartbeat(string member, int generation, string? instance = null) =>
         Table.Heartbeat(new HeartbeatRequest("billing", new MemberReference(member, instance, generation)), Now);
 
-    public Dictionary<string, IKafkaAnswer> Pass(double seconds)
+    public Dictionary<string, IKafkaResponse> Pass(double seconds)
     {
         Now += TimeSpan.FromSeconds(seconds);
         return Do((table, effects) => table.Advance(Now, effects));
@@ -74,11 +74,11 @@ internal sealed class Bench(TimeSpan firstDelay = default)
     /// <summary>Two members that know what they read: the first leads.</summary>
     public (string Leader, string Follower) Settle()
     {
-        string leader = ((JoinGroupAnswer)Join("a")["a"]).MemberId;
+        string leader = ((JoinGroupResponse)Join("a")["a"]).MemberId;
         Sync("a", leader, 1, leader);
         Join("b").ShouldBeEmpty();
-        Dictionary<string, IKafkaAnswer> joined = Join("a", leader);
-        string follower = ((JoinGroupAnswer)joined["b"]).MemberId;
+        Dictionary<string, IKafkaResponse> joined = Join("a", leader);
+        string follower = ((JoinGroupResponse)joined["b"]).MemberId;
         Sync("b", follower, 2).ShouldBeEmpty();
         Sync("a", leader, 2, leader, follower).Count.ShouldBe(2);
         return (leader, follower);

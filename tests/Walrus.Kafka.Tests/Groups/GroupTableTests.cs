@@ -9,9 +9,9 @@ public sealed class GroupTableTests
     [Fact]
     public void Join_ByAClientThatAsksTwice_GivesAnIdFirst()
     {
-        JoinGroupAnswer first = (JoinGroupAnswer)_bench.Join("a", version: 4)["a"];
+        JoinGroupResponse first = (JoinGroupResponse)_bench.Join("a", version: 4)["a"];
         first.Error.ShouldBe(KafkaError.MemberIdRequired);
-        JoinGroupAnswer second = (JoinGroupAnswer)_bench.Join("a", first.MemberId, version: 4)["a"];
+        JoinGroupResponse second = (JoinGroupResponse)_bench.Join("a", first.MemberId, version: 4)["a"];
         (second.Error, second.Generation, second.Leader, second.Members.Count).ShouldBe((KafkaError.None, 1, first.MemberId, 1));
     }
 
@@ -39,7 +39,7 @@ public sealed class GroupTableTests
     [Fact]
     public void Advance_OfAGroupThatGivesItsMembersNoTimeToJoin_ComesToAnEnd()
     {
-        string away = ((JoinGroupAnswer)_bench.Join("a", instance: "a", rebalanceSeconds: 0)["a"]).MemberId;
+        string away = ((JoinGroupResponse)_bench.Join("a", instance: "a", rebalanceSeconds: 0)["a"]).MemberId;
         _bench.Do((table, effects) => table.Sync(new SyncGroupRequest("billing", new MemberReference(away, "a", 1), null, null, ChecksProtocol: false, []), "a", _bench.Now, effects));
         _bench.Join("b", rebalanceSeconds: 0).ShouldBeEmpty();
         string leaving = _bench.Table.Describe("billing", 0).Members.Single(member => member.InstanceId is null).MemberId;
@@ -54,7 +54,7 @@ public sealed class GroupTableTests
     public void Join_WithoutAProtocolInCommon_IsRefusedAndDisturbsNobody()
     {
         (string leader, _) = _bench.Settle();
-        ((JoinGroupAnswer)_bench.Join("c", protocols: "roundrobin")["c"]).Error.ShouldBe(KafkaError.InconsistentGroupProtocol);
+        ((JoinGroupResponse)_bench.Join("c", protocols: "roundrobin")["c"]).Error.ShouldBe(KafkaError.InconsistentGroupProtocol);
         _bench.Heartbeat(leader, 2).ShouldBe(KafkaError.None);
     }
 
@@ -62,7 +62,7 @@ public sealed class GroupTableTests
     public void Join_OfAFollowerWithTheSameData_GetsThePresentGeneration()
     {
         (string leader, string follower) = _bench.Settle();
-        ((JoinGroupAnswer)_bench.Join("b", follower)["b"]).Generation.ShouldBe(2);
+        ((JoinGroupResponse)_bench.Join("b", follower)["b"]).Generation.ShouldBe(2);
         _bench.Join("a", leader).ShouldBeEmpty("a leader that joins again wants to assign anew");
         _bench.Heartbeat(follower, 2).ShouldBe(KafkaError.RebalanceInProgress);
     }
@@ -70,10 +70,10 @@ public sealed class GroupTableTests
     [Fact]
     public void Advance_AMemberThatDoesNotJoinInTime_IsLeftOut()
     {
-        string slow = ((JoinGroupAnswer)_bench.Join("a", rebalanceSeconds: 5)["a"]).MemberId;
+        string slow = ((JoinGroupResponse)_bench.Join("a", rebalanceSeconds: 5)["a"]).MemberId;
         _bench.Sync("a", slow, 1, slow);
         _bench.Join("b", rebalanceSeconds: 5).ShouldBeEmpty();
-        JoinGroupAnswer joined = (JoinGroupAnswer)_bench.Pass(5)["b"];
+        JoinGroupResponse joined = (JoinGroupResponse)_bench.Pass(5)["b"];
         (joined.Generation, joined.Leader).ShouldBe((2, joined.MemberId));
         _bench.Heartbeat(slow, 1).ShouldBe(KafkaError.UnknownMemberId);
     }
@@ -81,7 +81,7 @@ public sealed class GroupTableTests
     [Fact]
     public void Advance_ASilentMember_IsGone()
     {
-        string alone = ((JoinGroupAnswer)_bench.Join("a")["a"]).MemberId;
+        string alone = ((JoinGroupResponse)_bench.Join("a")["a"]).MemberId;
         _bench.Sync("a", alone, 1, alone);
         _bench.Pass(9);
         _bench.Heartbeat(alone, 1).ShouldBe(KafkaError.None);
@@ -95,20 +95,20 @@ public sealed class GroupTableTests
     [Fact]
     public void Advance_ALeaderThatBringsNoAssignments_IsLeftOut()
     {
-        string leader = ((JoinGroupAnswer)_bench.Join("a")["a"]).MemberId;
+        string leader = ((JoinGroupResponse)_bench.Join("a")["a"]).MemberId;
         _bench.Sync("a", leader, 1, leader);
         _bench.Join("b");
-        string follower = ((JoinGroupAnswer)_bench.Join("a", leader)["b"]).MemberId;
+        string follower = ((JoinGroupResponse)_bench.Join("a", leader)["b"]).MemberId;
         _bench.Sync("b", follower, 2).ShouldBeEmpty();
         _bench.Now += TimeSpan.FromSeconds(9);
         _bench.Heartbeat(leader, 2);
-        ((SyncGroupAnswer)_bench.Pass(60)["b"]).Error.ShouldBe(KafkaError.RebalanceInProgress);
+        ((SyncGroupResponse)_bench.Pass(60)["b"]).Error.ShouldBe(KafkaError.RebalanceInProgress);
     }
 
     [Fact]
     public void Join_OfAStaticMemberAfterARestart_KeepsGenerationAndAssignment()
     {
-        string before = ((JoinGroupAnswer)_bench.Join("a", instance: "one")["a"]).MemberId;
+        string before = ((JoinGroupResponse)_bench.Join("a", instance: "one")["a"]).MemberId;
         _bench.Do((table, effects) => table.Sync(
             new SyncGroupRequest("billing", new MemberReference(before, "one", 1), null, null, ChecksProtocol: false, [new MemberAssignment(before, new byte[] { 5 })]), "a", _bench.Now, effects));
         _bench.Join("b", instance: "one", data: "other topics")["b"].ShouldNotBeNull();
@@ -130,9 +130,9 @@ public sealed class GroupTableTests
         _bench.Heartbeat(leader, 2).ShouldBe(KafkaError.None);
         _bench.Heartbeat(follower, 2).ShouldBe(KafkaError.None);
         _bench.Table.PositionsOf("billing")[new PositionKey(new TopicId(7), 1)].ShouldBe(new GroupPosition(5, 3, "note"));
-        SyncGroupAnswer assignment = (SyncGroupAnswer)_bench.Sync("b", follower, 2)["b"];
+        SyncGroupResponse assignment = (SyncGroupResponse)_bench.Sync("b", follower, 2)["b"];
         System.Text.Encoding.ASCII.GetString(assignment.Assignment.Span).ShouldBe("for " + follower);
-        ((JoinGroupAnswer)_bench.Join("b", follower)["b"]).Generation.ShouldBe(2, "the same data is no reason to balance");
+        ((JoinGroupResponse)_bench.Join("b", follower)["b"]).Generation.ShouldBe(2, "the same data is no reason to balance");
     }
 
     [Fact]
@@ -151,7 +151,7 @@ public sealed class GroupTableTests
     [Fact]
     public void Advance_AGroupWithoutMembers_IsForgottenAfterAWeek()
     {
-        string alone = ((JoinGroupAnswer)_bench.Join("a")["a"]).MemberId;
+        string alone = ((JoinGroupResponse)_bench.Join("a")["a"]).MemberId;
         _bench.Do((table, effects) => table.Leave(new LeaveGroupRequest("billing", [new LeavingMember(alone, null)]), _bench.Now, effects));
         _bench.Pass(TimeSpan.FromDays(6.9).TotalSeconds);
         _bench.Table.Count.ShouldBe(1);

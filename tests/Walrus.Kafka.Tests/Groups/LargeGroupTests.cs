@@ -11,7 +11,7 @@ public sealed class LargeGroupTests
     public void Member_AfterACoordinatorChange_RejoinsOnlyIfTheGroupExceedsOneRecord(int bytes, KafkaError afterChange)
     {
         Bench bench = new Bench().Begin();
-        string member = ((JoinGroupAnswer)bench.Join("a", data: new string('x', bytes))["a"]).MemberId;
+        string member = ((JoinGroupResponse)bench.Join("a", data: new string('x', bytes))["a"]).MemberId;
         bench.Sync("a", member, 1, member);
         bench.Heartbeat(member, 1).ShouldBe(KafkaError.None);
 
@@ -56,7 +56,7 @@ public sealed class LargeGroupTests
         Bench bench = new Bench().Begin();
         bench.Table.Apply(Stored("billing", members: KafkaLimits.GroupBytesMax >> 20), bench.Now);
 
-        ((JoinGroupAnswer)bench.Join("late")["late"]).Error.ShouldBe(KafkaError.GroupMaxSizeReached);
+        ((JoinGroupResponse)bench.Join("late")["late"]).Error.ShouldBe(KafkaError.GroupMaxSizeReached);
     }
 
     /// <summary>A group with a subscription of 1 MiB for each member.</summary>

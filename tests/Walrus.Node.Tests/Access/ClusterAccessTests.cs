@@ -55,11 +55,11 @@ public sealed class ClusterAccessTests : IAsyncLifetime
             (await FetchAsync(app, [new("logs", [0]), new("secret", [0])])).ShouldBe(["logs 2 None", $"secret -1 {TopicDenied}"]);
 
             DescribeGroupsRequest describe = new(["mine", "other"], WantsRights: true);
-            (await app.CallAsync(ApiKey.DescribeGroups, 5, describe.Write, DescribeGroupsAnswer.Read)).Groups.Select(group => group.Error)
+            (await app.CallAsync(ApiKey.DescribeGroups, 5, describe.Write, DescribeGroupsResponse.Read)).Groups.Select(group => group.Error)
                 .ShouldBe([KafkaError.None, KafkaError.GroupAuthorizationFailed]);
 
             OffsetDeleteRequest delete = new("mine", [new("logs", [0]), new("secret", [0])]);
-            (await app.CallAsync(ApiKey.OffsetDelete, 0, delete.Write, OffsetDeleteAnswer.Read)).Topics
+            (await app.CallAsync(ApiKey.OffsetDelete, 0, delete.Write, OffsetDeleteResponse.Read)).Topics
                 .Select(topic => topic.Partitions[0].Error).ShouldBe([KafkaError.None, TopicDenied]);
             (await FetchAsync(admin, null)).ShouldBe(["secret 1 None"]);
         }
@@ -124,14 +124,14 @@ public sealed class ClusterAccessTests : IAsyncLifetime
     {
         CommittedPosition[] positions = [new(0, offset, -1, "")];
         OffsetCommitRequest commit = new("mine", new MemberReference("", null, -1), [new("logs", positions), new("secret", positions)]);
-        OffsetCommitAnswer response = await client.CallAsync(ApiKey.OffsetCommit, 8, commit.Write, OffsetCommitAnswer.Read);
+        OffsetCommitResponse response = await client.CallAsync(ApiKey.OffsetCommit, 8, commit.Write, OffsetCommitResponse.Read);
         return response.Topics.Select(topic => topic.Partitions[0].Error);
     }
 
     private static async Task<IEnumerable<string>> FetchAsync(SaslConnection client, TopicPartitions[]? topics)
     {
         OffsetFetchRequest fetch = new([new GroupPositionsQuery("mine", topics)]);
-        return (await client.CallAsync(ApiKey.OffsetFetch, 8, fetch.Write, OffsetFetchAnswer.Read)).Groups[0].Topics
+        return (await client.CallAsync(ApiKey.OffsetFetch, 8, fetch.Write, OffsetFetchResponse.Read)).Groups[0].Topics
             .Select(topic => $"{topic.Topic} {topic.Partitions[0].Offset} {topic.Partitions[0].Error}").Order(StringComparer.Ordinal);
     }
 }

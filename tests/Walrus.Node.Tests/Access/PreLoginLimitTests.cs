@@ -25,7 +25,7 @@ public sealed class PreLoginLimitTests : IAsyncLifetime
 
         using SaslConnection admin = await SaslConnection.OpenAsync(_node, "admin");
         DescribeGroupsRequest large = new([.. Enumerable.Range(0, 20).Select(number => number + new string('g', 30_000))], false);
-        (await admin.CallAsync(ApiKey.DescribeGroups, 0, large.Write, DescribeGroupsAnswer.Read)).Groups.Count.ShouldBe(20);
+        (await admin.CallAsync(ApiKey.DescribeGroups, 0, large.Write, DescribeGroupsResponse.Read)).Groups.Count.ShouldBe(20);
     }
 
     [Fact]

@@ -117,7 +117,7 @@ public sealed class RightTests
         DeleteTopicsRequest request = new([new TopicReference(Guid.AllBitsSet, null)], default);
         FilteredRequest filtered = KafkaRequestFilter.Split(request, new(Client(), Table([])), new TopicIds(null, KafkaError.UnknownTopicId));
         ItemsOf(filtered.Request).ShouldBeEmpty();
-        ((DeleteTopicsAnswer)filtered.Add!(new DeleteTopicsAnswer([]))).Topics.Single().Error.ShouldBe(KafkaError.UnknownTopicId);
+        ((DeleteTopicsResponse)filtered.Add!(new DeleteTopicsResponse([]))).Topics.Single().Error.ShouldBe(KafkaError.UnknownTopicId);
     }
 
     private static IEnumerable<object> ItemsOf(object? request) => (request?.GetType().GetProperties() ?? [])

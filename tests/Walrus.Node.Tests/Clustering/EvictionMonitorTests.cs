@@ -11,12 +11,12 @@ public sealed class EvictionMonitorTests
 {
     /// <summary>An old data directory of node 3, started at node 3's address, was refused by the others, who then stopped as if they were old.</summary>
     [Theory]
-    [InlineData(HandshakeRefusal.StaleIncarnation)]
-    [InlineData(HandshakeRefusal.NodeTwice)]
-    [InlineData(HandshakeRefusal.Removed)]
-    public void Refusal_ByThisNodeAndByAnother_DismissesWhoWasRefused(HandshakeRefusal refusal)
+    [InlineData(HandshakeError.StaleIncarnation)]
+    [InlineData(HandshakeError.NodeTwice)]
+    [InlineData(HandshakeError.Removed)]
+    public void Refusal_ByThisNodeAndByAnother_DismissesWhoWasRefused(HandshakeError refusal)
     {
-        EvictionMonitor dismissal = new(new NodeLife(new NodeId(1), new Incarnation(5)));
+        EvictionMonitor dismissal = new(new NodeIncarnation(new NodeId(1), new Incarnation(5)));
 
         dismissal.Refused(new NodeId(3), PeerLane.Urgent, refusal, isOurs: true, "it is old");
         dismissal.Evicted.IsCompleted.ShouldBeFalse();

@@ -90,7 +90,7 @@ public sealed class JoinClientTests : IAsyncLifetime
     [Fact]
     public async Task Find_ANodeThatDoesNotAnswer_IsNotTakenForAMemberOfAnotherCluster()
     {
-        JoinClient client = Client(Node(2, new ClusterId(Guid.NewGuid()), new Handler(() => Task.FromResult(PeerReply.Refuse(new RefusalCode(RefusalCode.ServicesFrom), "gone")))));
+        JoinClient client = Client(Node(2, new ClusterId(Guid.NewGuid()), new Handler(() => Task.FromResult(PeerReply.Refuse(new PeerErrorCode(PeerErrorCode.ServicesFrom), "gone")))));
 
         (await client.FindAsync(Cluster, "/data", CancellationToken.None).WaitAsync(Patience)).Asked.ShouldBeEmpty();
     }
@@ -98,7 +98,7 @@ public sealed class JoinClientTests : IAsyncLifetime
     private JoinClient Client(params PeerAddress[] members)
     {
         PeerOptions guest = new() { Identity = new PeerIdentity(ClusterId.None, NodeId.None, default, new PeerAddress("10.0.0.1", 6000)) };
-        return new JoinClient(new PeerGuest(guest, _memory, _time), [.. members], _time, NullLogger<JoinClient>.Instance);
+        return new JoinClient(new BootstrapClient(guest, _memory, _time), [.. members], _time, NullLogger<JoinClient>.Instance);
     }
 
     private PeerAddress Node(int node, ClusterId cluster, IPeerRequestHandler service)

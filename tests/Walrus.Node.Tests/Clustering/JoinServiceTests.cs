@@ -86,11 +86,11 @@ public sealed class JoinServiceTests
     {
         MetadataFeed feed = new();
         Machine machine = new(feed);
-        machine.Do(new FoundCluster(machine.Cluster, ClusterConfiguration.Default) { Level = FormatLevel.Two });
+        machine.Do(new BootstrapCluster(machine.Cluster, ClusterConfiguration.Default) { Level = FormatLevel.Two });
         machine.Do(new CreateSecret(ClusterSecret.Generate()));
         machine.Do(machine.Register(1, Guid.NewGuid(), 1));
         User admin = new User("admin") { IsAdministrator = true }.With(ScramCredential.Of(ScramMechanism.Sha512, "password", "salt"u8));
-        ClusterView view = new(new NodeLife(new NodeId(1), new Incarnation(1)), feed, new PeerLiveness());
+        ClusterView view = new(new NodeIncarnation(new NodeId(1), new Incarnation(1)), feed, new PeerLiveness());
         JoinService service = new(
             view,
             new NoProposer(),
@@ -110,7 +110,7 @@ public sealed class JoinServiceTests
     {
         MetadataFeed feed = new();
         Machine machine = new(feed);
-        machine.Do(new FoundCluster(machine.Cluster, ClusterConfiguration.Default));
+        machine.Do(new BootstrapCluster(machine.Cluster, ClusterConfiguration.Default));
         machine.Do(machine.Register(1, Guid.NewGuid(), 1));
         machine.Do(machine.Register(2, Guid.NewGuid(), 7));
         PeerLiveness liveness = new();
@@ -119,7 +119,7 @@ public sealed class JoinServiceTests
             liveness.Connected(new PeerIdentity(machine.Cluster, new NodeId(2), new Incarnation(7), new PeerAddress("127.0.0.1", 6002)), PeerLane.Urgent);
         }
 
-        ClusterView view = new(new NodeLife(new NodeId(1), new Incarnation(1)), feed, liveness);
+        ClusterView view = new(new NodeIncarnation(new NodeId(1), new Incarnation(1)), feed, liveness);
         JoinService service = new(view, machine, () => [], static _ => new(true), TimeProvider.System, NullLoggerFactory.Instance);
         JoinRequest question = new()
         {
@@ -158,12 +158,12 @@ public sealed class JoinServiceTests
         };
 
         public ValueTask<ProposalOutcome> ProposeAsync(MetadataCommand command, CancellationToken cancellationToken) =>
-            new(new ProposalOutcome(ProposalFate.Applied, Do(command)));
+            new(new ProposalOutcome(ProposalStatus.Applied, Do(command)));
     }
 
     private static async Task<PeerReply> AskAsync(byte[] question)
     {
-        ClusterView view = new(new NodeLife(new NodeId(1), new Incarnation(1)), new MetadataFeed(), new PeerLiveness());
+        ClusterView view = new(new NodeIncarnation(new NodeId(1), new Incarnation(1)), new MetadataFeed(), new PeerLiveness());
         JoinService service = new(view, new NoProposer(), () => [], static _ => new(true), TimeProvider.System, NullLoggerFactory.Instance);
         PeerIdentity guest = new(ClusterId.None, NodeId.None, default, new PeerAddress("127.0.0.1", 6002));
         return await service.HandleAsync(new PeerMessage(guest, 9, JoinClient.Kind, question), CancellationToken.None);

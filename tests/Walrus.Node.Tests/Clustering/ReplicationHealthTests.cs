@@ -32,7 +32,7 @@ public sealed class ReplicationHealthTests
         Strength(Reports(Report() with { Done = 9 }, Report(), Report())).Repair.ShouldBeNull();
     }
 
-    private static long Lacking(Dictionary<NodeId, CopyReport> reports, NodeStatus ofTwo = NodeStatus.Alive)
+    private static long Lacking(Dictionary<NodeId, ReplicaRepairReport> reports, NodeStatus ofTwo = NodeStatus.Alive)
     {
         ReplicationHealth strength = Strength(reports, ofTwo);
         ReplicaSet all = ReplicaSet.Of([new NodeId(1), new NodeId(2), new NodeId(3)]);
@@ -41,7 +41,7 @@ public sealed class ReplicationHealthTests
         return strength.Lacking;
     }
 
-    private static ReplicationHealth Strength(Dictionary<NodeId, CopyReport> reports, NodeStatus ofTwo = NodeStatus.Alive)
+    private static ReplicationHealth Strength(Dictionary<NodeId, ReplicaRepairReport> reports, NodeStatus ofTwo = NodeStatus.Alive)
     {
         ClusterMetadata state = ClusterMetadata.Empty with
         {
@@ -50,9 +50,9 @@ public sealed class ReplicationHealthTests
         return new ReplicationHealth(state, _ => true, reports);
     }
 
-    private static Dictionary<NodeId, CopyReport> Reports(params CopyReport?[] reports) =>
+    private static Dictionary<NodeId, ReplicaRepairReport> Reports(params ReplicaRepairReport?[] reports) =>
         reports.Select((report, index) => (report, Node: new NodeId(index + 1))).Where(item => item.report is not null).ToDictionary(item => item.Node, item => item.report!);
 
-    private static CopyReport Report(params SegmentId[] lacks) =>
+    private static ReplicaRepairReport Report(params SegmentId[] lacks) =>
         new(IsSettled: true, Lacking: lacks.Length, Waiting: 0, UnderWay: 0, Done: 0, Bytes: 0, Damaged: 0, Segments: [.. lacks]);
 }

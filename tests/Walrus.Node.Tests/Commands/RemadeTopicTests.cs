@@ -161,7 +161,7 @@ public sealed class RemadeTopicTests
     {
         private ClusterMetadata? _before = now.State;
 
-        public NodeLife Own => now.Own;
+        public NodeIncarnation Own => now.Own;
 
         public ClusterMetadata State => Interlocked.Exchange(ref _before, null) ?? now.State;
 

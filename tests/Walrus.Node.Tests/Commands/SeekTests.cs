@@ -40,7 +40,7 @@ public sealed class SeekTests
     /// <summary>Partition 1 is being sealed, for ever.</summary>
     private sealed class HalfLedView(IClusterView all, TopicName name) : IClusterView
     {
-        public NodeLife Own => all.Own;
+        public NodeIncarnation Own => all.Own;
 
         public ClusterMetadata State { get; } = Seal(all.State, name);
 

@@ -46,7 +46,7 @@ public sealed class TopicLookupTests
 
     private sealed class EmptyView : IClusterView
     {
-        public NodeLife Own => default;
+        public NodeIncarnation Own => default;
 
         public ClusterMetadata State => ClusterMetadata.Empty;
 

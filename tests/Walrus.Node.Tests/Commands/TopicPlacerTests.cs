@@ -50,7 +50,7 @@ public sealed class TopicPlacerTests
     {
         public int Live { get; set; }
 
-        public NodeLife Own => new(new NodeId(1), new Incarnation(1));
+        public NodeIncarnation Own => new(new NodeId(1), new Incarnation(1));
 
         public ClusterMetadata State { get; } = ClusterMetadata.Empty with
         {

@@ -30,7 +30,7 @@ public sealed partial class NameResolvingLoggerFactoryTests
     }
 
     [LoggerMessage(1, LogLevel.Information, "Segment {Segment} is led by {Node} for {Seconds:F1} s")]
-    private static partial void LogSealed(ILogger logger, SegmentId segment, NodeLife node, double seconds);
+    private static partial void LogSealed(ILogger logger, SegmentId segment, NodeIncarnation node, double seconds);
 
     [LoggerMessage(2, LogLevel.Information, "For {Seconds:F1} s")]
     private static partial void LogRate(ILogger logger, double seconds);

@@ -4,13 +4,13 @@ namespace Walrus.Peers.Tests.Connections;
 public sealed class DecisionTests
 {
     [Theory]
-    [InlineData(0, 0, 900, LivenessDuty.None)]
-    [InlineData(0, 0, 1000, LivenessDuty.Ping)]
-    [InlineData(4000, 4500, 5000, LivenessDuty.None)]
-    [InlineData(0, 4900, 5000, LivenessDuty.GiveUp)]
-    [InlineData(Liveness.NotWaiting, 0, 90_000, LivenessDuty.Ping)]
-    [InlineData(Liveness.NotWaiting, 89_500, 90_000, LivenessDuty.None)]
-    internal void Liveness_ByWhatPassed_SaysWhatToDo(long waitingSinceMs, long sentAtMs, long nowMs, LivenessDuty duty)
+    [InlineData(0, 0, 900, LivenessAction.None)]
+    [InlineData(0, 0, 1000, LivenessAction.Ping)]
+    [InlineData(4000, 4500, 5000, LivenessAction.None)]
+    [InlineData(0, 4900, 5000, LivenessAction.GiveUp)]
+    [InlineData(Liveness.NotWaiting, 0, 90_000, LivenessAction.Ping)]
+    [InlineData(Liveness.NotWaiting, 89_500, 90_000, LivenessAction.None)]
+    internal void Liveness_ByWhatPassed_SaysWhatToDo(long waitingSinceMs, long sentAtMs, long nowMs, LivenessAction duty)
     {
         Liveness liveness = new(Limits.PeerKeepAliveDefault, Limits.PeerIdleDefault);
         long waiting = waitingSinceMs == Liveness.NotWaiting ? waitingSinceMs : Ticks(waitingSinceMs);
@@ -24,10 +24,10 @@ public sealed class DecisionTests
         Liveness urgent = Liveness.Of(TestNode.Options(1), PeerLane.Urgent);
         urgent.Deadline(Ticks(500), time).ShouldBe(Ticks(5_500));
         urgent.Deadline(Liveness.NotWaiting, time).ShouldBe(long.MaxValue);
-        urgent.Judge(Ticks(0), Ticks(0), Ticks(950), time).ShouldBe(LivenessDuty.Ping);
+        urgent.Judge(Ticks(0), Ticks(0), Ticks(950), time).ShouldBe(LivenessAction.Ping);
         Liveness bulk = Liveness.Of(TestNode.Options(1), PeerLane.Bulk);
         bulk.Deadline(Ticks(0), time).ShouldBe(Ticks(5_000 * Limits.PeerQuietLaneFactor));
-        bulk.Judge(Ticks(0), Ticks(0), Ticks(950), time).ShouldBe(LivenessDuty.None);
+        bulk.Judge(Ticks(0), Ticks(0), Ticks(950), time).ShouldBe(LivenessAction.None);
     }
 
     [Fact]
@@ -35,8 +35,8 @@ public sealed class DecisionTests
     {
         Liveness liveness = new(Limits.PeerKeepAliveDefault, Limits.PeerIdleDefault);
         long excused = Liveness.After(0, TimeSpan.FromSeconds(2), new ManualTime());
-        liveness.Judge(excused, Ticks(6_900), Ticks(6_999), new ManualTime()).ShouldBe(LivenessDuty.None);
-        liveness.Judge(excused, Ticks(6_900), Ticks(7_000), new ManualTime()).ShouldBe(LivenessDuty.GiveUp);
+        liveness.Judge(excused, Ticks(6_900), Ticks(6_999), new ManualTime()).ShouldBe(LivenessAction.None);
+        liveness.Judge(excused, Ticks(6_900), Ticks(7_000), new ManualTime()).ShouldBe(LivenessAction.GiveUp);
     }
 
     [Fact]
@@ -90,10 +90,10 @@ public sealed class DecisionTests
     [Fact]
     public void RefusalText_TooLongOrSpoilt_IsCutBetweenCharactersAndCleaned()
     {
-        byte[] cut = RefusalText.Write(new string('x', Limits.PeerRefusalTextBytesMax - 1) + "ä");
+        byte[] cut = PeerErrorText.Write(new string('x', Limits.PeerRefusalTextBytesMax - 1) + "ä");
         cut.Length.ShouldBe(Limits.PeerRefusalTextBytesMax - 1);
-        RefusalText.Read(new System.Buffers.ReadOnlySequence<byte>([65, 10, 0xFF, 27])).ShouldBe("A?\uFFFD?");
-        RefusalText.Read(new System.Buffers.ReadOnlySequence<byte>(new byte[10_000])).Length.ShouldBe(Limits.PeerRefusalTextBytesMax);
+        PeerErrorText.Read(new System.Buffers.ReadOnlySequence<byte>([65, 10, 0xFF, 27])).ShouldBe("A?\uFFFD?");
+        PeerErrorText.Read(new System.Buffers.ReadOnlySequence<byte>(new byte[10_000])).Length.ShouldBe(Limits.PeerRefusalTextBytesMax);
     }
 
     private static long Ticks(long milliseconds) => TimeSpan.FromMilliseconds(milliseconds).Ticks;

@@ -11,12 +11,12 @@ internal static class GoldenFrames
     [
         (new FrameHeader(FrameKind.Hello), IntroductionCodec.Write(Hello)),
         (new FrameHeader(FrameKind.Welcome), IntroductionCodec.Write(Welcome)),
-        (new FrameHeader(FrameKind.Reject, Code: (ushort)HandshakeRefusal.WrongCluster), "no"u8.ToArray()),
+        (new FrameHeader(FrameKind.Reject, Code: (ushort)HandshakeError.WrongCluster), "no"u8.ToArray()),
         (new FrameHeader(FrameKind.Ping), []),
         (new FrameHeader(FrameKind.Message, 7, 3), "abc"u8.ToArray()),
         (new FrameHeader(FrameKind.Request, 7, 4, 1), "?"u8.ToArray()),
         (new FrameHeader(FrameKind.Answer, Correlation: 1), "!"u8.ToArray()),
-        (new FrameHeader(FrameKind.Refusal, Code: RefusalCode.Busy.Value, Correlation: 2), Encoding.UTF8.GetBytes("später")),
+        (new FrameHeader(FrameKind.Refusal, Code: PeerErrorCode.Busy.Value, Correlation: 2), Encoding.UTF8.GetBytes("später")),
         (new FrameHeader(FrameKind.Cancel, Correlation: 3), []),
     ];
 

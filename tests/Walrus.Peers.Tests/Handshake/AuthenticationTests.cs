@@ -61,7 +61,7 @@ public sealed class AuthenticationTests
 
         client.Network.SetPeer(server.Id, server.Address);
 
-        (await client.Recorder.RefusedAsync()).Refusal.ShouldBe(HandshakeRefusal.Unauthenticated);
+        (await client.Recorder.RefusedAsync()).Refusal.ShouldBe(HandshakeError.Unauthenticated);
     }
 
     [Fact]
@@ -73,9 +73,9 @@ public sealed class AuthenticationTests
         {
             client.Network.SetPeer(new NodeId(2), address);
             using RawPeer stranger = await RawPeer.AcceptAsync(listener);
-            await stranger.SendAsync(Bytes.Of(new FrameHeader(FrameKind.Reject, Code: (ushort)HandshakeRefusal.Removed), "no"u8.ToArray()));
+            await stranger.SendAsync(Bytes.Of(new FrameHeader(FrameKind.Reject, Code: (ushort)HandshakeError.Removed), "no"u8.ToArray()));
 
-            (await client.Recorder.RefusedAsync()).Refusal.ShouldBe(HandshakeRefusal.Unauthenticated);
+            (await client.Recorder.RefusedAsync()).Refusal.ShouldBe(HandshakeError.Unauthenticated);
         }
     }
 
@@ -88,7 +88,7 @@ public sealed class AuthenticationTests
 
         server.Network.Authenticate(Required);
 
-        (await stranger.Recorder.RefusedAsync()).Refusal.ShouldBe(HandshakeRefusal.Unauthenticated);
+        (await stranger.Recorder.RefusedAsync()).Refusal.ShouldBe(HandshakeError.Unauthenticated);
     }
 
     private static TestNode Start(int id, PeerAuthentication? authentication)
@@ -112,5 +112,5 @@ public sealed class AuthenticationTests
     }
 
     private static async Task ShouldBeRejectedAsync(RawPeer peer) =>
-        (await peer.ReceiveAsync()).Header.ShouldBe(new FrameHeader(FrameKind.Reject, Code: (ushort)HandshakeRefusal.Unauthenticated));
+        (await peer.ReceiveAsync()).Header.ShouldBe(new FrameHeader(FrameKind.Reject, Code: (ushort)HandshakeError.Unauthenticated));
 }

@@ -22,8 +22,8 @@ public sealed class HandshakeTests
         b.Network.Start();
         a.Network.SetPeer(b.Id, b.Address);
 
-        (_, HandshakeRefusal refusal, bool isOurs, string text) = await a.Recorder.RefusedAsync();
-        refusal.ShouldBe(HandshakeRefusal.WrongCluster);
+        (_, HandshakeError refusal, bool isOurs, string text) = await a.Recorder.RefusedAsync();
+        refusal.ShouldBe(HandshakeError.WrongCluster);
         isOurs.ShouldBeFalse();
         text.ShouldContain("ffffffff");
         await counters.SeenAsync("handshakes.refused reason=wrong_cluster by=us");
@@ -37,7 +37,7 @@ public sealed class HandshakeTests
         a.Network.Start();
         b.Network.Start();
         a.Network.SetPeer(new NodeId(3), b.Address);
-        (await a.Recorder.RefusedAsync()).Refusal.ShouldBe(HandshakeRefusal.WrongNode);
+        (await a.Recorder.RefusedAsync()).Refusal.ShouldBe(HandshakeError.WrongNode);
     }
 
     [Fact]
@@ -46,7 +46,7 @@ public sealed class HandshakeTests
         await using TestNode a = TestNode.InMemory(_memory, TestNode.Options(1));
         a.Network.Start();
         a.Network.SetPeer(new NodeId(2), a.Address); // Wrong entry: leads back to itself.
-        (await a.Recorder.RefusedAsync()).Refusal.ShouldBe(HandshakeRefusal.SameNode);
+        (await a.Recorder.RefusedAsync()).Refusal.ShouldBe(HandshakeError.SameNode);
         Should.Throw<ArgumentException>(() => a.Network.SetPeer(a.Id, a.Address));
     }
 
@@ -57,7 +57,7 @@ public sealed class HandshakeTests
         node.Network.Start();
         using RawPeer twin = await RawPeer.ConnectAsync(node.Address);
         await twin.SendAsync(RawPeer.HelloOf(1, node.Id));
-        (await twin.ReceiveAsync()).Header.ShouldBe(new FrameHeader(FrameKind.Reject, Code: (ushort)HandshakeRefusal.SameNode));
+        (await twin.ReceiveAsync()).Header.ShouldBe(new FrameHeader(FrameKind.Reject, Code: (ushort)HandshakeError.SameNode));
     }
 
     [Fact]
@@ -76,9 +76,9 @@ public sealed class HandshakeTests
         introduction.Expected.ShouldBe(new NodeId(2));
 
         await peer.SendAsync(RawPeer.WelcomeOf(3, introduction.Lane));
-        (await peer.ReceiveAsync()).Header.ShouldBe(new FrameHeader(FrameKind.Reject, Code: (ushort)HandshakeRefusal.WrongNode));
-        (_, HandshakeRefusal refusal, bool isOurs, _) = await node.Recorder.RefusedAsync();
-        (refusal, isOurs).ShouldBe((HandshakeRefusal.WrongNode, true));
+        (await peer.ReceiveAsync()).Header.ShouldBe(new FrameHeader(FrameKind.Reject, Code: (ushort)HandshakeError.WrongNode));
+        (_, HandshakeError refusal, bool isOurs, _) = await node.Recorder.RefusedAsync();
+        (refusal, isOurs).ShouldBe((HandshakeError.WrongNode, true));
     }
 
     [Fact]
@@ -88,7 +88,7 @@ public sealed class HandshakeTests
         await using TestNode node = TestNode.OnSockets(TestNode.Options(83));
         node.Network.Start();
         using RawPeer peer = await RawPeer.WelcomedAsync(node);
-        await peer.SendAsync(Bytes.Of(new FrameHeader(FrameKind.Reject, Code: (ushort)HandshakeRefusal.StaleIncarnation)));
+        await peer.SendAsync(Bytes.Of(new FrameHeader(FrameKind.Reject, Code: (ushort)HandshakeError.StaleIncarnation)));
         await peer.ClosedAsync();
         await counters.SeenAsync("handshakes.refused reason=stale_incarnation by=them");
         await counters.SeenAsync("connections.ended reason=rejected");
@@ -124,7 +124,7 @@ public sealed class HandshakeTests
         using RawPeer first = await RawPeer.AcceptAsync(listener);
         await first.ReceiveAsync();
 
-        (await Wait.AdvancingAsync(node.Recorder.RefusedAsync(), time, Limits.PeerSweepInterval)).Refusal.ShouldBe(HandshakeRefusal.TimedOut);
+        (await Wait.AdvancingAsync(node.Recorder.RefusedAsync(), time, Limits.PeerSweepInterval)).Refusal.ShouldBe(HandshakeError.TimedOut);
         await first.ClosedAsync();
     }
 
@@ -138,7 +138,7 @@ public sealed class HandshakeTests
         node.Network.SetPeer(new NodeId(2), address);
         using RawPeer web = await RawPeer.AcceptAsync(listener);
         await web.SendAsync("HTTP/1.1 400 Bad Request\r\n\r\n"u8.ToArray());
-        (await node.Recorder.RefusedAsync()).Refusal.ShouldBe(HandshakeRefusal.NoPeer);
+        (await node.Recorder.RefusedAsync()).Refusal.ShouldBe(HandshakeError.NoPeer);
     }
 
     [Fact]
@@ -156,7 +156,7 @@ public sealed class HandshakeTests
 
         using RawPeer again = await RawPeer.ConnectAsync(node.Address);
         await again.SendAsync(RawPeer.HelloOf(9, node.Id, incarnation: 1));
-        (await again.ReceiveAsync()).Header.ShouldBe(new FrameHeader(FrameKind.Reject, Code: (ushort)HandshakeRefusal.StaleIncarnation));
+        (await again.ReceiveAsync()).Header.ShouldBe(new FrameHeader(FrameKind.Reject, Code: (ushort)HandshakeError.StaleIncarnation));
     }
 
     [Fact]

@@ -22,17 +22,17 @@ public sealed class LevelTests
     public void Judge_ANodeBelowTheRequiredLevel_IsRefusedByNameInBothDirections()
     {
         Introduction old = Hello(Identity(2, FormatLevel.First));
-        _roster.JudgeHello(old, static _ => false).IsAccepted.ShouldBeTrue();
+        _roster.ValidateHello(old, static _ => false).IsAccepted.ShouldBeTrue();
         _roster.Accept(old.Identity);
         _roster.Accept(Identity(3, FormatLevel.Newest));
 
         _roster.Require(FormatLevel.Newest).ShouldBe([new NodeId(2)]);
 
-        Verdict verdict = _roster.JudgeHello(old, static _ => false);
-        verdict.Refusal.ShouldBe(HandshakeRefusal.Level);
+        Verdict verdict = _roster.ValidateHello(old, static _ => false);
+        verdict.Refusal.ShouldBe(HandshakeError.Level);
         verdict.Text.ShouldBe($"the cluster is at level {FormatLevel.Newest}, and the build of node 2 at node2:6000 supports only level 0: install a newer release there");
-        _roster.JudgeWelcome(old, new NodeId(2), static _ => false).Refusal.ShouldBe(HandshakeRefusal.Level);
-        _roster.JudgeHello(Hello(Identity(3, FormatLevel.Newest)), static _ => false).IsAccepted.ShouldBeTrue();
+        _roster.ValidateWelcome(old, new NodeId(2), static _ => false).Refusal.ShouldBe(HandshakeError.Level);
+        _roster.ValidateHello(Hello(Identity(3, FormatLevel.Newest)), static _ => false).IsAccepted.ShouldBeTrue();
     }
 
     [Fact]
@@ -40,7 +40,7 @@ public sealed class LevelTests
     {
         _roster.Require(FormatLevel.Newest);
         PeerIdentity guest = new(ClusterId.None, NodeId.None, default, new PeerAddress("new", 6000)) { Level = FormatLevel.First };
-        _roster.JudgeHello(Hello(guest), static _ => false).Refusal.ShouldBe(HandshakeRefusal.Level);
+        _roster.ValidateHello(Hello(guest), static _ => false).Refusal.ShouldBe(HandshakeError.Level);
     }
 
     private static PeerIdentity Identity(long node, FormatLevel level) =>

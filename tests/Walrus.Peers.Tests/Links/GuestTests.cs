@@ -35,7 +35,7 @@ public sealed class GuestTests : IAsyncLifetime
     [Fact]
     public async Task Ask_AnOpenService_IsAnsweredByANamedMember()
     {
-        (PeerAnswer answer, PeerIdentity? member) = await AskAsync(_open, Kind);
+        (PeerResponse answer, PeerIdentity? member) = await AskAsync(_open, Kind);
         answer.Payload.ToArray().ShouldBe([0, 7]);
         answer.Dispose();
         member.ShouldBe(_open.Network.Options.Identity);
@@ -44,23 +44,23 @@ public sealed class GuestTests : IAsyncLifetime
     [Fact]
     public async Task Ask_AServiceOfMembers_IsRefused()
     {
-        (PeerAnswer answer, _) = await AskAsync(_open, SecondKind);
-        (answer.Outcome, answer.Code).ShouldBe((PeerOutcome.Refused, RefusalCode.UnknownKind));
+        (PeerResponse answer, _) = await AskAsync(_open, SecondKind);
+        (answer.Outcome, answer.Code).ShouldBe((PeerOutcome.Refused, PeerErrorCode.UnknownKind));
     }
 
     [Fact]
     public async Task Ask_ANodeThatTakesNoGuests_SaysWhy()
     {
-        HandshakeRefusal refusal = HandshakeRefusal.None;
-        (PeerAnswer answer, PeerIdentity? member) = await AskAsync(_closed, Kind, (why, _) => refusal = why);
-        (answer.Outcome, member, refusal).ShouldBe((PeerOutcome.LinkDown, null, HandshakeRefusal.NoGuests));
+        HandshakeError refusal = HandshakeError.None;
+        (PeerResponse answer, PeerIdentity? member) = await AskAsync(_closed, Kind, (why, _) => refusal = why);
+        (answer.Outcome, member, refusal).ShouldBe((PeerOutcome.LinkDown, null, HandshakeError.NoGuests));
     }
 
     [Fact]
     public void Guest_WithAName_IsRefused() =>
-        Should.Throw<ArgumentException>(() => new PeerGuest(TestNode.Options(1), _memory, TimeProvider.System));
+        Should.Throw<ArgumentException>(() => new BootstrapClient(TestNode.Options(1), _memory, TimeProvider.System));
 
-    private Task<(PeerAnswer Answer, PeerIdentity? Member)> AskAsync(TestNode node, MessageKind kind, Action<HandshakeRefusal, string>? unreached = null) =>
-        new PeerGuest(Options, _memory, TimeProvider.System)
+    private Task<(PeerResponse Answer, PeerIdentity? Member)> AskAsync(TestNode node, MessageKind kind, Action<HandshakeError, string>? unreached = null) =>
+        new BootstrapClient(Options, _memory, TimeProvider.System)
             .AskAsync(node.Address, Normal, kind, new byte[] { 7 }, Long, unreached ?? ((_, _) => { }), CancellationToken.None).Soon();
 }

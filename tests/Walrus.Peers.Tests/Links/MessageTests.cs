@@ -68,7 +68,7 @@ public sealed class MessageTests : IAsyncLifetime
         _b.Services.OnRequest(Normal, Kind, Echo);
         PeerLink link = await ConnectAsync();
 
-        using PeerAnswer answer = await link.RequestAsync(Normal, Kind, new byte[] { 1, 2, 3 }, Long, CancellationToken.None).Soon();
+        using PeerResponse answer = await link.RequestAsync(Normal, Kind, new byte[] { 1, 2, 3 }, Long, CancellationToken.None).Soon();
 
         answer.Outcome.ShouldBe(PeerOutcome.Answered);
         answer.Payload.ToArray().ShouldBe([1, 2, 3]);
@@ -82,7 +82,7 @@ public sealed class MessageTests : IAsyncLifetime
         byte[] payload = new byte[Limits.PeerFrameBytesMax];
         new Random(7).NextBytes(payload);
 
-        using PeerAnswer answer = await link.RequestAsync(Bulk, Kind, payload, Long, CancellationToken.None).Soon();
+        using PeerResponse answer = await link.RequestAsync(Bulk, Kind, payload, Long, CancellationToken.None).Soon();
 
         answer.Payload.Span.SequenceEqual(payload).ShouldBeTrue();
         Should.Throw<ArgumentException>(() => link.TrySend(Bulk, Kind, new byte[Limits.PeerFrameBytesMax + 1]));

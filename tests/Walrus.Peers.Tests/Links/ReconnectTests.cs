@@ -23,7 +23,7 @@ public sealed class ReconnectTests
         a.Network.Start();
         b.Network.Start();
         PeerLink link = a.Network.SetPeer(b.Id, b.Address);
-        (await a.Recorder.RefusedAsync()).Refusal.ShouldBe(HandshakeRefusal.Unreachable);
+        (await a.Recorder.RefusedAsync()).Refusal.ShouldBe(HandshakeError.Unreachable);
 
         long before = time.GetTimestamp();
         await Wait.AdvancingAsync(manyTimes.Task, time, Limits.PeerBackoffMin / 4);
@@ -185,7 +185,7 @@ public sealed class ReconnectTests
         a.Network.Peers.ShouldBeEmpty();
         (await a.Recorder.EndedAsync()).Reason.ShouldBe(LinkEndReason.Removed);
         link.TrySend(Urgent, Kind, PeerPayload.Empty).ShouldBe(SendOutcome.LinkDown);
-        (await b.Recorder.RefusedAsync()).Refusal.ShouldBe(HandshakeRefusal.Removed);
+        (await b.Recorder.RefusedAsync()).Refusal.ShouldBe(HandshakeError.Removed);
 
         PeerLink again = await a.DialAsync(b);
         again.ShouldNotBeSameAs(link);
@@ -364,6 +364,6 @@ public sealed class ReconnectTests
 
     private static async Task AskAsync(PeerLink link, PeerChannel channel)
     {
-        using PeerAnswer answer = await link.RequestAsync(channel, Kind, PeerPayload.Empty, Limits.PeerWaitMax, CancellationToken.None).Soon();
+        using PeerResponse answer = await link.RequestAsync(channel, Kind, PeerPayload.Empty, Limits.PeerWaitMax, CancellationToken.None).Soon();
     }
 }

@@ -34,17 +34,17 @@ public sealed class RequestTests : IAsyncLifetime
     [Fact]
     public async Task Request_TheHandlerRefuses_CodeAndTextArrive()
     {
-        _b.Services.OnRequest(Normal, Kind, Request((_, _) => ValueTask.FromResult(PeerReply.Refuse(new RefusalCode(300), "not the leader"))));
-        using PeerAnswer answer = await AskAsync();
+        _b.Services.OnRequest(Normal, Kind, Request((_, _) => ValueTask.FromResult(PeerReply.Refuse(new PeerErrorCode(300), "not the leader"))));
+        using PeerResponse answer = await AskAsync();
         (answer.Outcome, answer.Code.Value, answer.Text, answer.IsOutcomeUnknown).ShouldBe((PeerOutcome.Refused, (ushort)300, "not the leader", false));
-        Should.Throw<ArgumentOutOfRangeException>(() => PeerReply.Refuse(new RefusalCode(255), ""));
+        Should.Throw<ArgumentOutOfRangeException>(() => PeerReply.Refuse(new PeerErrorCode(255), ""));
     }
 
     [Fact]
     public async Task Request_NobodyHandlesTheKind_IsRefused()
     {
-        using PeerAnswer answer = await AskAsync();
-        (answer.Outcome, answer.Code, answer.IsOutcomeUnknown).ShouldBe((PeerOutcome.Refused, RefusalCode.UnknownKind, false));
+        using PeerResponse answer = await AskAsync();
+        (answer.Outcome, answer.Code, answer.IsOutcomeUnknown).ShouldBe((PeerOutcome.Refused, PeerErrorCode.UnknownKind, false));
     }
 
     [Theory]
@@ -67,8 +67,8 @@ public sealed class RequestTests : IAsyncLifetime
         node.Network.Start();
         PeerLink link = await _a.DialAsync(node);
 
-        using PeerAnswer answer = await link.RequestAsync(Normal, Kind, PeerPayload.Empty, Second, CancellationToken.None).Soon();
-        (answer.Outcome, answer.Code, answer.IsOutcomeUnknown).ShouldBe((PeerOutcome.Refused, RefusalCode.HandlerFailed, true));
+        using PeerResponse answer = await link.RequestAsync(Normal, Kind, PeerPayload.Empty, Second, CancellationToken.None).Soon();
+        (answer.Outcome, answer.Code, answer.IsOutcomeUnknown).ShouldBe((PeerOutcome.Refused, PeerErrorCode.HandlerFailed, true));
         answer.Text.ShouldNotContain("boom"); // What is inside a node stays there.
         (await link.RequestAsync(Normal, SecondKind, PeerPayload.Empty, Second, CancellationToken.None).Soon()).IsAnswered.ShouldBeTrue();
         failures["handlers.failed"].ShouldBe(1);
@@ -99,13 +99,13 @@ public sealed class RequestTests : IAsyncLifetime
             return PeerReply.Answer(PeerPayload.Empty);
         })).OnRequest(Normal, SecondKind, Echo);
         PeerLink link = await StartAsync();
-        Task<PeerAnswer> asking = link.RequestAsync(Normal, Kind, PeerPayload.Empty, Second, CancellationToken.None).AsTask();
+        Task<PeerResponse> asking = link.RequestAsync(Normal, Kind, PeerPayload.Empty, Second, CancellationToken.None).AsTask();
         await called.Task.Soon();
 
         _time.Advance(Second - TimeSpan.FromMilliseconds(1));
         asking.IsCompleted.ShouldBeFalse();
         _time.Advance(Limits.PeerSweepInterval);
-        using PeerAnswer answer = await asking.Soon();
+        using PeerResponse answer = await asking.Soon();
         (answer.Outcome, answer.IsOutcomeUnknown).ShouldBe((PeerOutcome.TimedOut, true));
         await cancelled.Task.Soon();
         (await link.RequestAsync(Normal, SecondKind, PeerPayload.Empty, Second, CancellationToken.None).Soon()).IsAnswered.ShouldBeTrue(); // The late refusal harms nobody.
@@ -126,7 +126,7 @@ public sealed class RequestTests : IAsyncLifetime
         }));
         PeerLink link = await StartAsync();
         using CancellationTokenSource cancel = new();
-        Task<PeerAnswer> asking = link.RequestAsync(Normal, Kind, PeerPayload.Empty, Second, cancel.Token).AsTask();
+        Task<PeerResponse> asking = link.RequestAsync(Normal, Kind, PeerPayload.Empty, Second, cancel.Token).AsTask();
         await called.Task.Soon();
         await cancel.CancelAsync();
         await Should.ThrowAsync<OperationCanceledException>(() => asking.Soon());
@@ -146,10 +146,10 @@ public sealed class RequestTests : IAsyncLifetime
             return PeerReply.Answer(PeerPayload.Empty);
         }));
         PeerLink link = await StartAsync();
-        Task<PeerAnswer> asking = link.RequestAsync(Normal, Kind, PeerPayload.Empty, Second, CancellationToken.None).AsTask();
+        Task<PeerResponse> asking = link.RequestAsync(Normal, Kind, PeerPayload.Empty, Second, CancellationToken.None).AsTask();
         await called.Task.Soon();
         _memory.CutAll();
-        using PeerAnswer answer = await asking.Soon();
+        using PeerResponse answer = await asking.Soon();
         (answer.Outcome, answer.IsOutcomeUnknown).ShouldBe((PeerOutcome.LinkLost, true));
         await cancelled.Task.Soon();
     }
@@ -162,7 +162,7 @@ public sealed class RequestTests : IAsyncLifetime
         link.IsConnected(PeerLane.Normal).ShouldBeFalse();
         link.TrySend(Normal, Kind, PeerPayload.Empty).ShouldBe(SendOutcome.LinkDown);
         (await link.SendAsync(Normal, Kind, PeerPayload.Empty, CancellationToken.None)).ShouldBe(SendOutcome.LinkDown);
-        using PeerAnswer answer = await link.RequestAsync(Normal, Kind, PeerPayload.Empty, Second, CancellationToken.None);
+        using PeerResponse answer = await link.RequestAsync(Normal, Kind, PeerPayload.Empty, Second, CancellationToken.None);
         (answer.Outcome, answer.IsOutcomeUnknown).ShouldBe((PeerOutcome.LinkDown, false));
     }
 
@@ -173,8 +173,8 @@ public sealed class RequestTests : IAsyncLifetime
         node.Services.OnRequest(Normal, Kind, Request((_, _) => ValueTask.FromResult(PeerReply.Answer(new byte[2001]))));
         node.Network.Start();
         PeerLink link = await _a.DialAsync(node);
-        using PeerAnswer answer = await link.RequestAsync(Normal, Kind, PeerPayload.Empty, Second, CancellationToken.None).Soon();
-        (answer.Outcome, answer.Code).ShouldBe((PeerOutcome.Refused, RefusalCode.AnswerTooLong));
+        using PeerResponse answer = await link.RequestAsync(Normal, Kind, PeerPayload.Empty, Second, CancellationToken.None).Soon();
+        (answer.Outcome, answer.Code).ShouldBe((PeerOutcome.Refused, PeerErrorCode.ResponseTooLarge));
     }
 
     [Fact]
@@ -182,7 +182,7 @@ public sealed class RequestTests : IAsyncLifetime
     {
         Owner owner = new();
         _b.Services.OnRequest(Normal, Kind, Request((_, _) => ValueTask.FromResult(PeerReply.Answer(new byte[] { 4 }, owner))));
-        using PeerAnswer answer = await AskAsync();
+        using PeerResponse answer = await AskAsync();
         answer.Payload.ToArray().ShouldBe([4]);
         await owner.Disposed.Task.Soon();
     }
@@ -208,17 +208,17 @@ public sealed class RequestTests : IAsyncLifetime
             return ValueTask.CompletedTask;
         }));
         PeerLink link = await StartAsync();
-        List<Task<PeerAnswer>> asking = [];
+        List<Task<PeerResponse>> asking = [];
         for (int i = 0; i < 200; i += 2)
         {
             asking.Add(link.RequestAsync(Normal, Kind, BitConverter.GetBytes(i), Second, CancellationToken.None).AsTask());
             link.TrySend(Normal, SecondKind, BitConverter.GetBytes(i + 1));
         }
 
-        PeerAnswer[] answers = await Task.WhenAll(asking).Soon();
+        PeerResponse[] answers = await Task.WhenAll(asking).Soon();
         answers.Select(answer => BitConverter.ToInt32(answer.Payload.Span)).ShouldBe(Enumerable.Range(0, 100).Select(i => 2 * i));
         started.ShouldBe(Enumerable.Range(0, 200));
-        foreach (PeerAnswer answer in answers)
+        foreach (PeerResponse answer in answers)
         {
             answer.Dispose();
             answer.Dispose(); // Twice does no harm.
@@ -240,7 +240,7 @@ public sealed class RequestTests : IAsyncLifetime
         return await _a.DialAsync(_b);
     }
 
-    private async Task<PeerAnswer> AskAsync()
+    private async Task<PeerResponse> AskAsync()
     {
         PeerLink link = await StartAsync();
         return await link.RequestAsync(Normal, Kind, PeerPayload.Empty, Second, CancellationToken.None).Soon();

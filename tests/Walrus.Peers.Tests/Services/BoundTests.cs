@@ -84,7 +84,7 @@ public sealed class BoundTests : IAsyncLifetime
     public Task Requests_MoreThanMayBeInFlight_AreRefusedBeforeTheyAreSent() => Task.Run(async () => // xunit's context takes its time with thousands of continuations.
     {
         PeerLink link = await _a.DialAsync(_b);
-        Task<PeerAnswer>[] waiting =
+        Task<PeerResponse>[] waiting =
             [.. Enumerable.Range(0, Limits.PeerRequestsInFlightMax).Select(_ => link.RequestAsync(Normal, SecondKind, PeerPayload.Empty, Limits.PeerWaitMax, CancellationToken.None).AsTask())];
 
         (await link.RequestAsync(Normal, SecondKind, PeerPayload.Empty, Limits.PeerWaitMax, CancellationToken.None).Soon()).Outcome.ShouldBe(PeerOutcome.QueueFull);
@@ -101,16 +101,16 @@ public sealed class BoundTests : IAsyncLifetime
             calls.Refuses(1).ShouldBeNull();
         }
 
-        calls.Refuses(1).ShouldBe(RefusalCode.Busy);
+        calls.Refuses(1).ShouldBe(PeerErrorCode.Busy);
 
         calls = new CallTable();
         calls.Refuses(Limits.PeerRequestBytesHandledMax).ShouldBeNull();
-        calls.Refuses(1).ShouldBe(RefusalCode.Busy);
+        calls.Refuses(1).ShouldBe(PeerErrorCode.Busy);
 
         calls = new CallTable();
         calls.Refuses(1).ShouldBeNull();
         calls.CloseAsync().IsCompleted.ShouldBeFalse();
-        calls.Refuses(1).ShouldBe(RefusalCode.Stopping);
+        calls.Refuses(1).ShouldBe(PeerErrorCode.Stopping);
     }
 
     [Fact]
@@ -136,7 +136,7 @@ public sealed class BoundTests : IAsyncLifetime
     public async Task Accepted_MoreThanMayBe_AreTurnedAway()
     {
         using PeerContext context = IdleConnection.NewContext(new ManualTime());
-        using PeerReception reception = new(context, (_, _) => { });
+        using PeerAcceptor reception = new(context, (_, _) => { });
         for (int i = 0; i < Limits.PeerConnectionsMax; i++)
         {
             reception.Places.TryEnter().ShouldBeTrue();
@@ -147,7 +147,7 @@ public sealed class BoundTests : IAsyncLifetime
         await reception.ServeAsync(caller).Soon();
         ReadOnlySequence<byte> bytes = new(said.ToArray());
         FrameCodec.TryRead(ref bytes, Limits.PeerHandshakeBytesMax, out Frame refusal).ShouldBe(FrameStatus.Frame);
-        refusal.Header.ShouldBe(new FrameHeader(FrameKind.Reject, Code: (ushort)HandshakeRefusal.TooMany));
+        refusal.Header.ShouldBe(new FrameHeader(FrameKind.Reject, Code: (ushort)HandshakeError.TooMany));
         reception.Places.Leave();
         reception.Places.TryEnter().ShouldBeTrue();
         reception.Places.Count.ShouldBe(Limits.PeerConnectionsMax);
@@ -165,7 +165,7 @@ public sealed class BoundTests : IAsyncLifetime
             .Select(number => Bytes.Of(new FrameHeader(FrameKind.Request, Normal.Number, Kind.Value, (ulong)number), BitConverter.GetBytes(number)))]);
 
         Frame refusal = await peer.ReceiveAsync();
-        (refusal.Header.Kind, refusal.Header.Code).ShouldBe((FrameKind.Refusal, RefusalCode.Busy.Value));
+        (refusal.Header.Kind, refusal.Header.Code).ShouldBe((FrameKind.Refusal, PeerErrorCode.Busy.Value));
         handler.Missed.ShouldBe([Limits.PeerRequestsInFlightMax + 1]);
         _gate.SetResult();
     }
@@ -199,7 +199,7 @@ public sealed class BoundTests : IAsyncLifetime
         while (ended.Count < Requests)
         {
             Frame frame = await peer.ReceiveAsync();
-            (frame.Header.Kind == FrameKind.Answer || frame.Header.Code == RefusalCode.Busy.Value).ShouldBeTrue();
+            (frame.Header.Kind == FrameKind.Answer || frame.Header.Code == PeerErrorCode.Busy.Value).ShouldBeTrue();
             ended.Add(frame.Header.Correlation).ShouldBeTrue();
         }
 

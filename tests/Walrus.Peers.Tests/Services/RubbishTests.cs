@@ -112,7 +112,7 @@ public sealed class RubbishTests : IAsyncLifetime, IDisposable
         using RawPeer peer = await RawPeer.ConnectAsync(_node.Address);
         await peer.SendAsync(Bytes.Of(new FrameHeader(FrameKind.Hello), new byte[60]));
         Frame frame = await peer.ReceiveAsync();
-        frame.Header.ShouldBe(new FrameHeader(FrameKind.Reject, Code: (ushort)HandshakeRefusal.Malformed));
+        frame.Header.ShouldBe(new FrameHeader(FrameKind.Reject, Code: (ushort)HandshakeError.Malformed));
         await peer.ClosedAsync();
     }
 

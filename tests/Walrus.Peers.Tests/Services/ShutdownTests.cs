@@ -28,14 +28,14 @@ public sealed class ShutdownTests
         a.Network.Start();
         b.Network.Start();
         PeerLink link = await a.DialAsync(b);
-        Task<PeerAnswer> asking = link.RequestAsync(Normal, Kind, PeerPayload.Empty, Second, CancellationToken.None).AsTask();
+        Task<PeerResponse> asking = link.RequestAsync(Normal, Kind, PeerPayload.Empty, Second, CancellationToken.None).AsTask();
         await called.Task.Soon();
 
         Task stopping = (stopsTheCaller ? a : b).Network.StopAsync(CancellationToken.None);
         PeerOutcome later;
         do
         {
-            using PeerAnswer answer = await link.RequestAsync(Normal, SecondKind, PeerPayload.Empty, Second, CancellationToken.None).Soon();
+            using PeerResponse answer = await link.RequestAsync(Normal, SecondKind, PeerPayload.Empty, Second, CancellationToken.None).Soon();
             later = answer.Outcome; // Until the stop has come that far.
         }
         while (later == PeerOutcome.Answered);
@@ -43,7 +43,7 @@ public sealed class ShutdownTests
         later.ShouldBe(stopsTheCaller ? PeerOutcome.LinkDown : PeerOutcome.Refused);
         stopping.IsCompleted.ShouldBeFalse();
         gate.SetResult();
-        using PeerAnswer last = await asking.Soon();
+        using PeerResponse last = await asking.Soon();
         last.IsAnswered.ShouldBeTrue(last.Text);
         await stopping.Soon();
         await (stopsTheCaller ? a : b).Network.StopAsync(CancellationToken.None).Soon(); // Again does no harm.
@@ -85,7 +85,7 @@ public sealed class ShutdownTests
         a.Network.Start();
         b.Network.Start();
         PeerLink link = await a.DialAsync(b);
-        Task<PeerAnswer> asking = link.RequestAsync(Normal, Kind, PeerPayload.Empty, Limits.PeerWaitMax, CancellationToken.None).AsTask();
+        Task<PeerResponse> asking = link.RequestAsync(Normal, Kind, PeerPayload.Empty, Limits.PeerWaitMax, CancellationToken.None).AsTask();
         await called.Task.Soon();
 
         Task stopping = b.Network.StopAsync(CancellationToken.None);
@@ -95,7 +95,7 @@ public sealed class ShutdownTests
         _time.Advance(TimeSpan.FromTicks(1));
         await stopping.Soon();
         b.Network.Counts.ShouldBe((0, 0, 0));
-        using PeerAnswer answer = await asking.Soon();
+        using PeerResponse answer = await asking.Soon();
         answer.Outcome.ShouldBe(PeerOutcome.LinkLost);
     }
 
@@ -127,7 +127,7 @@ public sealed class ShutdownTests
         node.Network.Start();
         await node.Network.StopAsync(CancellationToken.None);
         using RawPeer peer = await RawPeer.ConnectAsync(node.Address);
-        (await peer.ReceiveAsync()).Header.ShouldBe(new FrameHeader(FrameKind.Reject, Code: (ushort)HandshakeRefusal.Stopping));
+        (await peer.ReceiveAsync()).Header.ShouldBe(new FrameHeader(FrameKind.Reject, Code: (ushort)HandshakeError.Stopping));
         Should.Throw<InvalidOperationException>(() => node.Network.SetPeer(new NodeId(2), node.Address));
     }
 }

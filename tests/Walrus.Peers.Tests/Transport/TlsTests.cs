@@ -29,7 +29,7 @@ public sealed class TlsTests : IDisposable
         PeerLink link = await a.DialAsync(b);
         byte[] payload = new byte[3_000_000];
         new Random(1).NextBytes(payload);
-        using PeerAnswer answer = await link.RequestAsync(Bulk, Kind, payload, Long, CancellationToken.None).Soon();
+        using PeerResponse answer = await link.RequestAsync(Bulk, Kind, payload, Long, CancellationToken.None).Soon();
         answer.Payload.Span.SequenceEqual(payload).ShouldBeTrue();
     }
 
@@ -48,7 +48,7 @@ public sealed class TlsTests : IDisposable
         a.Network.Start();
         b.Network.Start();
         PeerLink link = await a.DialAsync(b);
-        using PeerAnswer answer = await link.RequestAsync(Bulk, Kind, new byte[] { 7 }, Long, CancellationToken.None).Soon();
+        using PeerResponse answer = await link.RequestAsync(Bulk, Kind, new byte[] { 7 }, Long, CancellationToken.None).Soon();
         answer.Payload.ToArray().ShouldBe([7]);
     }
 
@@ -57,7 +57,7 @@ public sealed class TlsTests : IDisposable
     {
         using PeerTls first = _ours.For(1);
         using PeerTls second = _others.For(2, trusts: _ours);
-        (await RefusalAsync(first, second)).ShouldBe(HandshakeRefusal.Tls);
+        (await RefusalAsync(first, second)).ShouldBe(HandshakeError.Tls);
     }
 
     [Fact]
@@ -80,7 +80,7 @@ public sealed class TlsTests : IDisposable
     {
         using PeerTls first = _ours.For(1);
         using PeerTls second = _ours.For(3);
-        (await RefusalAsync(first, second)).ShouldBe(HandshakeRefusal.Tls);
+        (await RefusalAsync(first, second)).ShouldBe(HandshakeError.Tls);
     }
 
     [Fact]
@@ -88,24 +88,24 @@ public sealed class TlsTests : IDisposable
     {
         using PeerTls first = _ours.For(3);
         using PeerTls second = _ours.For(2);
-        (await RefusalAsync(first, second)).ShouldBe(HandshakeRefusal.Certificate);
+        (await RefusalAsync(first, second)).ShouldBe(HandshakeError.Certificate);
     }
 
     [Fact]
     public async Task Dial_WithTls_OneWithout_FailsAtBothSides()
     {
         using PeerTls first = _ours.For(1);
-        (await RefusalAsync(first, null)).ShouldBe(HandshakeRefusal.Tls);
+        (await RefusalAsync(first, null)).ShouldBe(HandshakeError.Tls);
     }
 
     [Fact]
     public async Task Dial_WithoutTls_OneWith_Fails()
     {
         using PeerTls second = _ours.For(2);
-        (await RefusalAsync(null, second)).ShouldBeOneOf(HandshakeRefusal.NoPeer, HandshakeRefusal.Unreachable);
+        (await RefusalAsync(null, second)).ShouldBeOneOf(HandshakeError.NoPeer, HandshakeError.Unreachable);
     }
 
-    private static async Task<HandshakeRefusal> RefusalAsync(PeerTls? first, PeerTls? second)
+    private static async Task<HandshakeError> RefusalAsync(PeerTls? first, PeerTls? second)
     {
         await using TestNode a = TestNode.OnSockets(TestNode.Options(1) with { Tls = first });
         await using TestNode b = TestNode.OnSockets(TestNode.Options(2) with { Tls = second });

@@ -130,7 +130,7 @@ public class JournalBackendsTests
         using TempDirectory directory = new();
         LogOptions options = new() { Directory = directory.File("store"), Backend = (JournalBackend)99 };
 
-        Should.Throw<ArgumentOutOfRangeException>(() => new EngineOpener(options, new OsFileSystem(JournalBackend.Mapped), EngineOpener.DrawIdentity).Open());
+        Should.Throw<ArgumentOutOfRangeException>(() => new EngineOpener(options, new OsFileSystem(JournalBackend.Mapped), EngineOpener.CreateStoreIdentity).Open());
     }
 
     private static FsyncSchedule Schedule(bool syncsEach) => syncsEach ? FsyncSchedule.SyncEach : FsyncSchedule.NoFsync;

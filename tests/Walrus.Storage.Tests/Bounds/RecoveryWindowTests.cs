@@ -10,7 +10,7 @@ public sealed class RecoveryWindowTests
     private const int FileBytes = (3 * Limits.RecoveryWindowBytes) + 4096;
 
     private static readonly Generation Generation = new(7);
-    private static readonly FrameSalt Salt = new(0xC0FFEE);
+    private static readonly ChecksumSeed Salt = new(0xC0FFEE);
 
     public static TheoryData<int> RecordsAroundAWindowsEnd
     {

@@ -76,5 +76,5 @@ public sealed class RetentionBoundTests
             Time = time,
         },
         new SimFileSystem(),
-        TestStore.DrawIdentity).Open();
+        TestStore.CreateStoreIdentity).Open();
 }

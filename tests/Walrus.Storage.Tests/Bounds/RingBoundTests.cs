@@ -67,7 +67,7 @@ public sealed class RingBoundTests
         ManualTime time = new();
         RecordedTime recorded = new(time);
         LogOptions options = new() { Directory = "/store", JournalFileBytes = Limits.JournalFileBytesMin, JournalFilesMax = 3, Time = recorded };
-        await using LogEngine engine = new EngineOpener(options, disk, TestStore.DrawIdentity).Open();
+        await using LogEngine engine = new EngineOpener(options, disk, TestStore.CreateStoreIdentity).Open();
         PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Soon()).Partitions[0];
         disk.Fail(new FaultPlan(InjectedFault.DiskFull, disk.CallCount + 1, Persistent: true, Only: call =>
         {

@@ -48,7 +48,7 @@ public sealed class CodecTests : IDisposable
         {
             codec.Compress(noise, new byte[1000], level).ShouldBe(0);
             codec.Compress(noise, [], level).ShouldBe(0);
-            codec.Compress(noise, new byte[CodecRoom.For(noise.Length)], level).ShouldBeGreaterThan(noise.Length);
+            codec.Compress(noise, new byte[CompressionBound.For(noise.Length)], level).ShouldBeGreaterThan(noise.Length);
         }
     }
 
@@ -167,7 +167,7 @@ public sealed class CodecTests : IDisposable
 
     internal static byte[] Compress(ICodec codec, byte[] plain, int level)
     {
-        byte[] room = new byte[CodecRoom.For(plain.Length)];
+        byte[] room = new byte[CompressionBound.For(plain.Length)];
         int bytes = codec.Compress(plain, room, level);
         bytes.ShouldBePositive();
         return room[..bytes];

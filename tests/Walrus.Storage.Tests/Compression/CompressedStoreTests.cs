@@ -127,9 +127,9 @@ public sealed class CompressedStoreTests
 
         const string to = "/repaired";
         RepairReport report = new StoreRepair(
-            store.Place.Files, new RepairOptions { Directory = store.Place.Root, To = to }, TestStore.DrawIdentity, store.Time).Run(default);
+            store.Place.Files, new RepairOptions { Directory = store.Place.Root, To = to }, TestStore.CreateStoreIdentity, store.Time).Run(default);
         report.Entries.ShouldBe(Entries);
-        LogEngine engine = new EngineOpener(store.Options() with { Directory = to }, store.Place.Files, TestStore.DrawIdentity).Open();
+        LogEngine engine = new EngineOpener(store.Options() with { Directory = to }, store.Place.Files, TestStore.CreateStoreIdentity).Open();
         await using (engine)
         {
             engine.Topics.Single().Partitions[0].ShouldHold(Entries, Length);

@@ -38,7 +38,7 @@ internal sealed class TestStore(Place place, IFileSystem? files = null) : IDispo
 
     public ConsistencyMode Consistency { get; set; } = ConsistencyMode.AtMostOnce;
 
-    public static StoreIdentity DrawIdentity() => EngineOpener.DrawIdentity();
+    public static StoreIdentity CreateStoreIdentity() => EngineOpener.CreateStoreIdentity();
 
     public LogOptions Options() => new()
     {
@@ -53,7 +53,7 @@ internal sealed class TestStore(Place place, IFileSystem? files = null) : IDispo
         Time = Time,
     };
 
-    public LogEngine Open() => new EngineOpener(Options(), files ?? Place.Files, DrawIdentity).Open();
+    public LogEngine Open() => new EngineOpener(Options(), files ?? Place.Files, CreateStoreIdentity).Open();
 
     /// <summary>Opens, and makes the topic when it is not there.</summary>
     public async Task<(LogEngine Engine, PartitionLog Log)> OpenLogAsync()

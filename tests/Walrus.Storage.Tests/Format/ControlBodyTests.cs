@@ -149,15 +149,15 @@ public sealed class ControlBodyTests
     {
         foreach (long end in (long[])[0, 17, long.MaxValue])
         {
-            CutBody body = new(new Offset(end));
+            TruncatedBody body = new(new Offset(end));
             byte[] bytes = new byte[body.Bytes];
             body.Write(bytes);
-            CutBody.TryRead(bytes, out CutBody read).ShouldBeTrue();
+            TruncatedBody.TryRead(bytes, out TruncatedBody read).ShouldBeTrue();
             read.ShouldBe(body);
-            CutBody.TryRead([.. bytes, 0], out _).ShouldBeFalse();
-            CutBody.TryRead(bytes.AsSpan(1), out _).ShouldBeFalse();
+            TruncatedBody.TryRead([.. bytes, 0], out _).ShouldBeFalse();
+            TruncatedBody.TryRead(bytes.AsSpan(1), out _).ShouldBeFalse();
             bytes[^1] = 0x80;
-            CutBody.TryRead(bytes, out _).ShouldBeFalse("an end is not negative");
+            TruncatedBody.TryRead(bytes, out _).ShouldBeFalse("an end is not negative");
         }
     }
 

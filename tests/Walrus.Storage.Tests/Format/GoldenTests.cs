@@ -24,7 +24,7 @@ public sealed class GoldenTests
     private static readonly TopicCreatedBody Created = Topic with { Start = new Offset(900) };
     private static readonly ValueSetBody Set = new(new ValueName("raft"), new byte[] { 1, 2, 3 });
     private static readonly ValueSetBody Removed = new(new ValueName("raft"), ReadOnlyMemory<byte>.Empty);
-    private static readonly CutBody Cut = new(new Offset(1002));
+    private static readonly TruncatedBody Cut = new(new Offset(1002));
     private static readonly CursorDeletedBody CursorGone = new(new CursorName("audit"));
 
     private static readonly PacksReplacedBody Merged = new([new PackId(7), new PackId(8)], Pack);
@@ -201,7 +201,7 @@ public sealed class GoldenTests
                 set.ShouldBe(set.Value.IsEmpty ? Removed : Set);
                 break;
             case RecordKind.Cut:
-                CutBody.TryRead(body, out CutBody cut).ShouldBeTrue();
+                TruncatedBody.TryRead(body, out TruncatedBody cut).ShouldBeTrue();
                 cut.ShouldBe(Cut);
                 break;
             case RecordKind.CursorDeleted:

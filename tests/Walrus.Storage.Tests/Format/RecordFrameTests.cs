@@ -28,7 +28,7 @@ public sealed class RecordFrameTests
         Read(record.AsSpan(0, 31), out _).ShouldBe(FrameCheck.Truncated);
         Read(record.AsSpan(0, record.Length - 1), out _).ShouldBe(FrameCheck.Truncated);
         RecordFrame.TryRead(record, Samples.Generation.Next, Samples.Store.Salt, record.Length, out _).ShouldBe(FrameCheck.WrongGeneration);
-        RecordFrame.TryRead(record, Samples.Generation, new FrameSalt(1), record.Length, out _).ShouldBe(FrameCheck.BadCrc);
+        RecordFrame.TryRead(record, Samples.Generation, new ChecksumSeed(1), record.Length, out _).ShouldBe(FrameCheck.BadCrc);
         RecordFrame.TryRead(record, Samples.Generation, Samples.Store.Salt, record.Length - 1, out _).ShouldBe(FrameCheck.BadLength);
         RecordFrame.TryRead(record, Samples.Generation, Samples.Store.Salt, -1, out _).ShouldBe(FrameCheck.BadLength);
         Read(Changed(record, 4, 17), out _).ShouldBe(FrameCheck.BadKind);

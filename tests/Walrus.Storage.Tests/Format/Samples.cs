@@ -9,7 +9,7 @@ internal static class Samples
 {
     public const long Time = 1_700_000_000_000;
 
-    public static readonly StoreIdentity Store = new(Guid.Parse("00112233-4455-6677-8899-aabbccddeeff"), new FrameSalt(0xC0FFEE42));
+    public static readonly StoreIdentity Store = new(Guid.Parse("00112233-4455-6677-8899-aabbccddeeff"), new ChecksumSeed(0xC0FFEE42));
 
     public static readonly Generation Generation = new(7);
 
@@ -50,7 +50,7 @@ internal static class Samples
     /// <summary>The batch as a client that compresses would send it, whether that makes it smaller or not.</summary>
     public static byte[] Gzipped(ReadOnlySpan<byte> plain)
     {
-        byte[] room = new byte[BatchHeader.Bytes + CodecRoom.For(plain.Length)];
+        byte[] room = new byte[BatchHeader.Bytes + CompressionBound.For(plain.Length)];
         int bytes = new GzipCodec().Compress(plain[BatchHeader.Bytes..], room.AsSpan(BatchHeader.Bytes), level: 1);
         byte[] batch = room[..(BatchHeader.Bytes + bytes)];
         _ = BatchHeader.TryRead(plain, out BatchHeader header);

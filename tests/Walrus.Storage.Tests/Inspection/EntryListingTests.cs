@@ -42,7 +42,7 @@ public sealed class EntryListingTests
             var damage = Damage.Do(disk, random);
             try
             {
-                _ = new StoreRepair(disk, new RepairOptions { Directory = RandomStore.Root, To = To }, TestStore.DrawIdentity, TimeProvider.System).Run(default);
+                _ = new StoreRepair(disk, new RepairOptions { Directory = RandomStore.Root, To = To }, TestStore.CreateStoreIdentity, TimeProvider.System).Run(default);
             }
             catch (RepairFailedException)
             {

@@ -54,7 +54,7 @@ public sealed class InspectionTests
     public async Task Inspect_BitInTheLastRecord_IsATornEndAndNoDamage()
     {
         SimFileSystem disk = new();
-        LogEngine engine = new EngineOpener(DamagedStore.Options() with { Fsync = FsyncSchedule.NoFsync, JournalFileBytes = 1024 * 1024 }, disk, TestStore.DrawIdentity).Open();
+        LogEngine engine = new EngineOpener(DamagedStore.Options() with { Fsync = FsyncSchedule.NoFsync, JournalFileBytes = 1024 * 1024 }, disk, TestStore.CreateStoreIdentity).Open();
         PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Soon()).Partitions[0];
         const int Length = 2 * Limits.JournalStagedRecordBytesMax; // Not in the stage, which would have what the file lacks.
         await log.FillAsync(5, Length);
@@ -78,7 +78,7 @@ public sealed class InspectionTests
     public async Task Inspect_NewestEntriesOnlyInTheStage_AreSeenAsOpeningWouldTakeThem()
     {
         SimFileSystem disk = new();
-        LogEngine engine = new EngineOpener(DamagedStore.Options() with { Fsync = FsyncSchedule.NoFsync }, disk, TestStore.DrawIdentity).Open();
+        LogEngine engine = new EngineOpener(DamagedStore.Options() with { Fsync = FsyncSchedule.NoFsync }, disk, TestStore.CreateStoreIdentity).Open();
         PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Soon()).Partitions[0];
         await log.FillAsync(5, 60);
         SimFileSystem left = disk.Kill();

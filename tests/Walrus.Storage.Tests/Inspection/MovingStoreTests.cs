@@ -60,14 +60,14 @@ public sealed class MovingStoreTests
     /// <summary>A store with many packs, of which most give way to one as soon as their headers were read.</summary>
     private static async Task<(MovingFiles Files, Func<bool> AreMerged)> MergingAsync()
     {
-        TendedStore store = new() { Merging = new MergeBounds(PacksMin: 1_000) };
+        TendedStore store = new() { Merging = new MergeThresholds(PacksMin: 1_000) };
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await log.FillAsync(Entries, TendedStore.Length);
         await engine.DisposeAsync().Soon();
         SimFileSystem before = store.Disk.Kill();
         int packs = store.Packs.Count;
 
-        store.Merging = new MergeBounds(PacksMin: 2);
+        store.Merging = new MergeThresholds(PacksMin: 2);
         engine = store.Open();
         await TendedStore.UntilAsync(() => store.Packs.Count < packs / 2, "packs are merged");
         await engine.DisposeAsync().Soon();

@@ -75,7 +75,7 @@ internal sealed class RandomStore
         Time = new ManualTime(),
     };
 
-    public static LogEngine Open(SimFileSystem disk, string root = Root) => new EngineOpener(Options(root), disk, TestStore.DrawIdentity).Open();
+    public static LogEngine Open(SimFileSystem disk, string root = Root) => new EngineOpener(Options(root), disk, TestStore.CreateStoreIdentity).Open();
 
     public static StoreInspection Inspect(SimFileSystem disk, bool verify = true, string root = Root) =>
         new StoreInspector(disk, new InspectionOptions { Directory = root, Verify = verify }).Run(isInUse: false, null, default);
@@ -127,10 +127,10 @@ internal sealed class RandomStore
 
     private LogEngine Open() => new EngineOpener(
         _keepsFiles
-            ? Options(Root) with { Fsync = FsyncSchedule.NoFsync, Keeping = new HistoryBounds(StretchBytesMin: 1, BatchBytesMin: 1) { LivePercentMin = 2 } }
+            ? Options(Root) with { Fsync = FsyncSchedule.NoFsync, Keeping = new ArchiveThresholds(StretchBytesMin: 1, BatchBytesMin: 1) { LivePercentMin = 2 } }
             : Options(Root, _compression),
         _disk,
-        TestStore.DrawIdentity).Open();
+        TestStore.CreateStoreIdentity).Open();
 
     private async Task<LogEngine> ActAsync(LogEngine engine)
     {

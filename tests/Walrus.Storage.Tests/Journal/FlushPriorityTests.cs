@@ -40,7 +40,7 @@ public sealed class FlushPriorityTests
     public void GiveWay_TheWorkerIsToStop_PausesOnce()
     {
         int pauses = 0;
-        new FlushPriority(static () => 7, _ => ++pauses > 0, _time).GiveWay();
+        new FlushPriority(static () => 7, _ => ++pauses > 0, _time).YieldToFlush();
         pauses.ShouldBe(1);
     }
 
@@ -55,7 +55,7 @@ public sealed class FlushPriorityTests
     private TimeSpan PauseOf(FlushPriority priority)
     {
         TimeSpan before = Now;
-        priority.GiveWay();
+        priority.YieldToFlush();
         return Now - before;
     }
 }

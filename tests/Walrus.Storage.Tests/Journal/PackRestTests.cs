@@ -22,7 +22,7 @@ public sealed class PackRestTests
     {
         ManualTime time = new();
         using SteppedWorkers workers = new();
-        LogEngine engine = new EngineOpener(Options(time), new SimFileSystem(), TestStore.DrawIdentity, workers: workers).Open();
+        LogEngine engine = new EngineOpener(Options(time), new SimFileSystem(), TestStore.CreateStoreIdentity, workers: workers).Open();
         PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Soon()).Partitions[0];
         time.Advance(Limits.PackRest * (Pieces + 1));
         await FillFileAsync(log);
@@ -41,7 +41,7 @@ public sealed class PackRestTests
     {
         ManualTime time = new();
         CountingWorkers workers = new();
-        await using LogEngine engine = new EngineOpener(Options(time), new SimFileSystem(), TestStore.DrawIdentity, workers: workers).Open();
+        await using LogEngine engine = new EngineOpener(Options(time), new SimFileSystem(), TestStore.CreateStoreIdentity, workers: workers).Open();
         await using IAsyncEnumerator<EngineEvent> events = engine.WatchAsync().GetAsyncEnumerator();
         (await events.MoveNextAsync().AsTask().Soon()).ShouldBeTrue(); // It watches from its first step on.
         PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Soon()).Partitions[0];

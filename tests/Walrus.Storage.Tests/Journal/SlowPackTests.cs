@@ -27,7 +27,7 @@ public sealed class SlowPackTests : IAsyncLifetime, IDisposable
     public SlowPackTests()
     {
         _gate = new GateFileSystem(_disk);
-        _engine = new EngineOpener(Options, _gate, TestStore.DrawIdentity, _workers).Open();
+        _engine = new EngineOpener(Options, _gate, TestStore.CreateStoreIdentity, _workers).Open();
         _log = _engine.CreateTopic(TestStore.Topic).Partitions[0];
     }
 
@@ -36,7 +36,7 @@ public sealed class SlowPackTests : IAsyncLifetime, IDisposable
         Directory = "/store",
         JournalFileBytes = FileBytes,
         Fsync = FsyncSchedule.NoFsync,
-        Keeping = new HistoryBounds { LivePercentMin = 101 },
+        Keeping = new ArchiveThresholds { LivePercentMin = 101 },
         Time = _time,
     };
 
@@ -101,7 +101,7 @@ public sealed class SlowPackTests : IAsyncLifetime, IDisposable
         await _engine.FlushAsync().Soon();
         foreach (SimFileSystem left in Enumerable.Range(1, 3).Select(seed => _disk.Crash(new Random(seed))).Append(_disk.CrashLosingUnflushed()))
         {
-            await using LogEngine again = new EngineOpener(Options with { Time = new ManualTime() }, left, TestStore.DrawIdentity).Open();
+            await using LogEngine again = new EngineOpener(Options with { Time = new ManualTime() }, left, TestStore.CreateStoreIdentity).Open();
             again.Topics[0].Partitions[0].ShouldHold(_count + (EntriesOfFile / 2), Length);
         }
     }

@@ -19,7 +19,7 @@ public sealed class WriteBehindTests
     public void Journal_WrittenAsFastAsItGoes_HasUnder100MillisecondsOfTheDiskOnItsWay(int megabytesPerSecond)
     {
         using SteadyFile file = new(_time, megabytesPerSecond);
-        (JournalFile journal, BehindWriter behind) = Open(file);
+        (JournalFile journal, WritebackPacer behind) = Open(file);
         Burst(journal, behind, until: 10_000_000);
         while (journal.End < 200_000_000)
         {
@@ -42,7 +42,7 @@ public sealed class WriteBehindTests
     {
         const int FlushedBytes = 2_000_000;
         using SteadyFile file = new(_time, megabytesPerSecond: 100_000);
-        (JournalFile journal, BehindWriter behind) = Open(file);
+        (JournalFile journal, WritebackPacer behind) = Open(file);
         behind.CountFlush(TimeSpan.FromMilliseconds(1));
         TimeSpan flush = TimeSpan.FromSeconds(FlushedBytes / (megabytesPerSecond * 1e6));
         while (journal.End < 400_000_000)
@@ -58,7 +58,7 @@ public sealed class WriteBehindTests
     [Fact]
     public void UnflushedBytesMax_UntilOneFlushWasQuick_DoesNotShrink()
     {
-        BehindWriter behind = new(_time);
+        WritebackPacer behind = new(_time);
         behind.CountFlush(TimeSpan.FromMilliseconds(15));
         behind.UnflushedBytesMax.ShouldBe(Limits.UnflushedBytesMax);
         behind.CountFlush(TimeSpan.FromMilliseconds(3));
@@ -71,7 +71,7 @@ public sealed class WriteBehindTests
     public void AwaitWindow_AgainWithTheSameEnd_DoesNotWait()
     {
         using SteadyFile file = new(_time, megabytesPerSecond: 5);
-        (JournalFile journal, BehindWriter behind) = Open(file);
+        (JournalFile journal, WritebackPacer behind) = Open(file);
         while (journal.End < 10_000_000)
         {
             journal.Append(new byte[RecordBytes]);
@@ -88,7 +88,7 @@ public sealed class WriteBehindTests
     public void Execute_OnThePool_BeginsWhatIsWrittenAndNeverWaits()
     {
         using SteadyFile file = new(_time, megabytesPerSecond: 20);
-        (JournalFile journal, BehindWriter behind) = Open(file);
+        (JournalFile journal, WritebackPacer behind) = Open(file);
         journal.Append(new byte[50_000_000]);
         behind.Execute();
         (journal.Written - file.Begun).ShouldBeLessThan(behind.WindowBytes / 5);
@@ -104,7 +104,7 @@ public sealed class WriteBehindTests
         file.Begun.ShouldBe(0);
     }
 
-    private static void Burst(JournalFile journal, BehindWriter behind, int until)
+    private static void Burst(JournalFile journal, WritebackPacer behind, int until)
     {
         byte[] record = new byte[RecordBytes];
         while (journal.End < until)
@@ -114,9 +114,9 @@ public sealed class WriteBehindTests
         }
     }
 
-    private (JournalFile Journal, BehindWriter Behind) Open(SteadyFile file)
+    private (JournalFile Journal, WritebackPacer Behind) Open(SteadyFile file)
     {
-        BehindWriter behind = new(_time);
+        WritebackPacer behind = new(_time);
         var journal = new JournalFile(file, new Generation(1), JournalFileHeader.Bytes) { WritesBehind = behind };
         behind.Follow(journal);
         return (journal, behind);

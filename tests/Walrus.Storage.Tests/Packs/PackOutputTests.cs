@@ -16,7 +16,7 @@ public sealed class PackOutputTests
         SimFileSystem disk = new(SectorBytes);
         disk.CreateDirectory("/packs");
         using IFile file = disk.Open("/packs/1.pack", FileOpening.NewOutput);
-        using PackOutput output = new(file, new PackHeader(TestStore.DrawIdentity(), new PackId(1), new Generation(1)));
+        using PackOutput output = new(file, new PackHeader(TestStore.CreateStoreIdentity(), new PackId(1), new Generation(1)));
         byte[] piece = new byte[Limits.PackWriteBytes];
         int most = 0;
         while (output.Position < 3L * Limits.PackFlushBytes)

@@ -67,8 +67,8 @@ public sealed class KeptReadAheadTests
         {
             Fsync = FsyncSchedule.NoFsync,
             FileBytes = FileBytes,
-            Keeping = new HistoryBounds(StretchBytesMin: 1, BatchBytesMin: 1),
-            Merging = new MergeBounds(PacksMin: 1_000),
+            Keeping = new ArchiveThresholds(StretchBytesMin: 1, BatchBytesMin: 1),
+            Merging = new MergeThresholds(PacksMin: 1_000),
         };
         await using LogEngine engine = store.Open();
         IReadOnlyList<PartitionLog> logs = (await engine.CreateTopicAsync(TestStore.Topic, Partitions).Soon()).Partitions;

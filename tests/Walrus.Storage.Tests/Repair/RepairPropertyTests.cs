@@ -19,7 +19,7 @@ public sealed class RepairPropertyTests
     {
         RandomStore store = await RandomStore.MakeAsync(seed, actions: 90);
         SimFileSystem disk = store.Disk.Kill();
-        RepairReport report = new StoreRepair(disk, new RepairOptions { Directory = RandomStore.Root, To = To }, TestStore.DrawIdentity, TimeProvider.System).Run(default);
+        RepairReport report = new StoreRepair(disk, new RepairOptions { Directory = RandomStore.Root, To = To }, TestStore.CreateStoreIdentity, TimeProvider.System).Run(default);
         (report.EntriesLost, report.Damages.Count).ShouldBe((0, 0));
         LogEngine source = RandomStore.Open(store.Disk.Kill());
         LogEngine made = RandomStore.Open(disk, To);
@@ -69,7 +69,7 @@ public sealed class RepairPropertyTests
             HashSet<(long, string)> held;
             try
             {
-                var report = new StoreRepair(disk, new RepairOptions { Directory = RandomStore.Root, To = To, Keep = keep }, TestStore.DrawIdentity, TimeProvider.System).Run(default);
+                var report = new StoreRepair(disk, new RepairOptions { Directory = RandomStore.Root, To = To, Keep = keep }, TestStore.CreateStoreIdentity, TimeProvider.System).Run(default);
                 held = await ReadAsync(disk, store, what);
                 report.Entries.ShouldBe(held.Count, what);
             }

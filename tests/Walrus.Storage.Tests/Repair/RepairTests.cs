@@ -195,7 +195,7 @@ public sealed class RepairTests
         (Limits.RepairPackBytes / Limits.PackIndexStrideBytes * 24).ShouldBeLessThan(1024 * 1024);
 
     private static RepairReport Repair(SimFileSystem disk, RepairKeep keep, string to = To, string from = DamagedStore.Root) =>
-        new StoreRepair(disk, new RepairOptions { Directory = from, To = to, Keep = keep }, TestStore.DrawIdentity, new ManualTime()).Run(default);
+        new StoreRepair(disk, new RepairOptions { Directory = from, To = to, Keep = keep }, TestStore.CreateStoreIdentity, new ManualTime()).Run(default);
 
     private static OffsetRange Range(long from, long to) => new(new Offset(from), new Offset(to));
 

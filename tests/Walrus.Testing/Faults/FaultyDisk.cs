@@ -10,7 +10,7 @@ public sealed class FaultyDisk
 
     /// <summary>Like <see cref="LogEngine.OpenAsync"/>.</summary>
     public Task<LogEngine> OpenAsync(LogOptions options, CancellationToken cancellationToken) =>
-        Task.Run(new EngineOpener(options, _files, EngineOpener.DrawIdentity).Open, cancellationToken);
+        Task.Run(new EngineOpener(options, _files, EngineOpener.CreateStoreIdentity).Open, cancellationToken);
 
     /// <summary>From now on no flush succeeds.</summary>
     public void FailFlushes() => _files.Fail(new FaultPlan(InjectedFault.FlushFailure, _files.CallCount + 1, Persistent: true));

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Walrus.Client;
+using Walrus.Testing.Assertions;
 
 namespace Walrus.Testing.Network;
 
@@ -29,7 +30,7 @@ public sealed class FakeServer : IAsyncDisposable
 
     public async Task<FakePeer> AcceptAsync()
     {
-        FakePeer peer = new(await _listener.AcceptAsync().WaitAsync(TimeSpan.FromMinutes(1)));
+        FakePeer peer = new(await _listener.AcceptAsync().Soon());
         lock (_peers)
         {
             _peers.Add(peer);
@@ -74,7 +75,7 @@ public sealed class FakeServer : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _listener.Dispose();
-        await _serving.WaitAsync(TimeSpan.FromMinutes(1));
+        await _serving.Soon();
         lock (_peers)
         {
             _peers.ForEach(peer => peer.Dispose());

@@ -101,7 +101,7 @@ internal sealed class HttpLogin(SecurityContext security, SubjectRules? certific
 
     private ValueTask<bool> TryHeaderAsync(ClientSession session, string header)
     {
-        if (BearerText.OfHeader(header) is { } token)
+        if (OAuthBearerMessage.OfHeader(header) is { } token)
         {
             return security.Authenticator.LogInAsync(session, "HTTP Bearer", token);
         }

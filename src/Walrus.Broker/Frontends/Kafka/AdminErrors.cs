@@ -9,17 +9,17 @@ internal static class AdminErrors
 {
     public static KafkaError Of(BrokerError? error) => error is null ? KafkaError.None : Of(error.Refusal);
 
-    private static KafkaError Of(MetadataRefusal refusal) => refusal switch
+    private static KafkaError Of(MetadataError refusal) => refusal switch
     {
-        MetadataRefusal.None => KafkaError.RequestTimedOut, // The change was not rejected, but it was not confirmed either.
-        MetadataRefusal.UnknownTopic or MetadataRefusal.UnknownPartition => KafkaError.UnknownTopicOrPartition,
-        MetadataRefusal.InternalTopic => KafkaError.InvalidTopic,
-        MetadataRefusal.PartitionCountDiffers => KafkaError.TopicAlreadyExists,
-        MetadataRefusal.InvalidPartitionCount => KafkaError.InvalidPartitions,
-        MetadataRefusal.TooManyTopics or MetadataRefusal.TooManySegments => KafkaError.PolicyViolation,
-        MetadataRefusal.InvalidConfiguration => KafkaError.InvalidConfig,
+        MetadataError.None => KafkaError.RequestTimedOut, // The change was not rejected, but it was not confirmed either.
+        MetadataError.UnknownTopic or MetadataError.UnknownPartition => KafkaError.UnknownTopicOrPartition,
+        MetadataError.InternalTopic => KafkaError.InvalidTopic,
+        MetadataError.PartitionCountDiffers => KafkaError.TopicAlreadyExists,
+        MetadataError.InvalidPartitionCount => KafkaError.InvalidPartitions,
+        MetadataError.TooManyTopics or MetadataError.TooManySegments => KafkaError.PolicyViolation,
+        MetadataError.InvalidConfiguration => KafkaError.InvalidConfig,
         // These conflicts are transient, so the client should retry.
-        MetadataRefusal.ConfigurationChanged or MetadataRefusal.UnknownNode or MetadataRefusal.NodeNotActive or MetadataRefusal.StaleIncarnation => KafkaError.RequestTimedOut,
+        MetadataError.ConfigurationChanged or MetadataError.UnknownNode or MetadataError.NodeNotActive or MetadataError.StaleIncarnation => KafkaError.RequestTimedOut,
         _ => KafkaError.InvalidRequest,
     };
 }

@@ -36,20 +36,20 @@ internal sealed class ControlledShutdown(IClusterView view, Func<Task> handOver,
     /// During shutdown, returns NOT_COORDINATOR for group membership requests; otherwise null. This applies even if this node is the
     /// coordinator, because leadership can move back to it before it stops.
     /// </summary>
-    public IKafkaAnswer? FindRefusal(object request) => !_hasBegun ? null : request switch
+    public IKafkaResponse? FindRefusal(object request) => !_hasBegun ? null : request switch
     {
-        JoinGroupRequest join => new JoinGroupAnswer(KafkaError.NotCoordinator) { MemberId = join.MemberId },
-        SyncGroupRequest => SyncGroupAnswer.Failed(KafkaError.NotCoordinator),
-        HeartbeatRequest => new HeartbeatAnswer(KafkaError.NotCoordinator),
+        JoinGroupRequest join => new JoinGroupResponse(KafkaError.NotCoordinator) { MemberId = join.MemberId },
+        SyncGroupRequest => SyncGroupResponse.Failed(KafkaError.NotCoordinator),
+        HeartbeatRequest => new HeartbeatResponse(KafkaError.NotCoordinator),
         _ => null,
     };
 
     /// <summary>Tracks from a response whether its connection belongs to a group member.</summary>
-    public void Answered(ClientSession session, ApiKey key, IKafkaAnswer? response)
+    public void Answered(ClientSession session, ApiKey key, IKafkaResponse? response)
     {
         if (key is ApiKey.SyncGroup or ApiKey.Heartbeat or ApiKey.LeaveGroup)
         {
-            _connections[session] = key != ApiKey.LeaveGroup && response is not (HeartbeatAnswer { Error: KafkaError.NotCoordinator } or SyncGroupAnswer { Error: KafkaError.NotCoordinator });
+            _connections[session] = key != ApiKey.LeaveGroup && response is not (HeartbeatResponse { Error: KafkaError.NotCoordinator } or SyncGroupResponse { Error: KafkaError.NotCoordinator });
         }
     }
 

@@ -35,8 +35,8 @@ internal sealed class KafkaDispatcher
     public ValueTask<KafkaReply> HandleAsync(KafkaCall call) => call.Fields switch
     {
         UnsupportedApiVersions => new ValueTask<KafkaReply>(new KafkaReply(
-            new ApiVersionsAnswer(KafkaError.UnsupportedVersion, [ApiVersionTable.Find((short)ApiKey.ApiVersions)!.Value]))),
-        ApiVersionsRequest { HasValidNames: false } => new ValueTask<KafkaReply>(new KafkaReply(new ApiVersionsAnswer(KafkaError.InvalidRequest, []))),
+            new ApiVersionsResponse(KafkaError.UnsupportedVersion, [ApiVersionTable.Find((short)ApiKey.ApiVersions)!.Value]))),
+        ApiVersionsRequest { HasValidNames: false } => new ValueTask<KafkaReply>(new KafkaReply(new ApiVersionsResponse(KafkaError.InvalidRequest, []))),
         ApiVersionsRequest request => new ValueTask<KafkaReply>(ListVersions(request, call)),
         _ => _handlers[call.Header.Range.Key].HandleAsync(call),
     };
@@ -44,6 +44,6 @@ internal sealed class KafkaDispatcher
     private static KafkaReply ListVersions(ApiVersionsRequest request, KafkaCall call)
     {
         call.EpochRequestGuard?.Software = request.Software;
-        return new KafkaReply(new ApiVersionsAnswer(KafkaError.None, ApiVersionTable.All));
+        return new KafkaReply(new ApiVersionsResponse(KafkaError.None, ApiVersionTable.All));
     }
 }

@@ -34,7 +34,7 @@ internal sealed partial class ClusterNode : IAsyncDisposable
 
     private ClusterNode(NodeDependencies parts, NodeRecord record)
     {
-        NodeLife own = new(new NodeId(record.Node), new Incarnation(record.Starts));
+        NodeIncarnation own = new(new NodeId(record.Node), new Incarnation(record.Starts));
         _parts = parts;
         _log = parts.Logging.CreateLogger<ClusterNode>();
         _loops = new TaskSupervisor(parts.Logging.CreateLogger<TaskSupervisor>());
@@ -94,11 +94,11 @@ internal sealed partial class ClusterNode : IAsyncDisposable
     public long SilentNodes => View.State.Nodes.Values.LongCount(node => node.Status is NodeStatus.Alive or NodeStatus.Draining && !View.IsLive(node.Id));
 
     /// <summary>The report on this node's missing and corrupt replicas. Null if it is not available yet.</summary>
-    public CopyReport? Copies
+    public ReplicaRepairReport? Copies
     {
         get
         {
-            ValueTask<CopyReport?> own = Data.ReportAsync(View.Own.Node, CancellationToken.None);
+            ValueTask<ReplicaRepairReport?> own = Data.ReportAsync(View.Own.Node, CancellationToken.None);
             return own.IsCompletedSuccessfully ? own.Result : null;
         }
     }
@@ -131,7 +131,7 @@ internal sealed partial class ClusterNode : IAsyncDisposable
 
     /// <summary>Waits until this node has applied all committed metadata changes (Raft ReadIndex). Returns false if that fails.</summary>
     public async ValueTask<bool> CatchUpAsync(CancellationToken cancellationToken) =>
-        (await _raft.ReadIndexAsync(cancellationToken)).End == RaftEnd.Done;
+        (await _raft.ReadIndexAsync(cancellationToken)).End == RaftOutcome.Done;
 
     /// <summary>Transfers the leadership of one partition to another node.</summary>
     public Task HandOverAsync(PartitionId partition, CancellationToken cancellationToken) => _rollover.HandOverAsync(cancellationToken, partition);

@@ -13,7 +13,7 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
     private readonly SegmentPeers _peers;
     private readonly SegmentMaintenance _maintenance;
     private readonly ProducerHost _producers;
-    private readonly PeerCalls _calls = new();
+    private readonly PeerRpcClient _calls = new();
     private ClusterMetadata? _seen;
 
     /// <summary>
@@ -27,7 +27,7 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
             Fsync = parts.Options.Fsync,
             BootId = BootId.Read(),
             ReplacesStore = replacesStore,
-            HasHeir = partition => RolloverPolicy.HasHeir(view, partition),
+            HasSuccessor = partition => RolloverPolicy.HasSuccessor(view, partition),
             Time = parts.Time,
             Logging = parts.Logging,
         });
@@ -43,7 +43,7 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
         Groups = new ConsumerGroups(view, _cursorHost, _calls, parts.Time, parts.Logging);
         KafkaRelay = new GroupRelay(_calls);
         KafkaGroups = new GroupHost(
-            new CoordinationParts(view, Segments, Reader, proposer, parts.Time, parts.Logging.CreateLogger<GroupHost>()),
+            new CoordinatorDependencies(view, Segments, Reader, proposer, parts.Time, parts.Logging.CreateLogger<GroupHost>()),
             _calls,
             Ends.IsLedAsync,
             parts.Options.FirstRebalanceDelay);
@@ -68,13 +68,13 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
     public SharedCursors Cursors { get; }
 
     /// <summary>Queries a node's missing replicas and repair progress. Returns null on timeout.</summary>
-    public ValueTask<CopyReport?> ReportAsync(NodeId node, CancellationToken cancellationToken) => _peers.ReportAsync(node, cancellationToken);
+    public ValueTask<ReplicaRepairReport?> ReportAsync(NodeId node, CancellationToken cancellationToken) => _peers.ReportAsync(node, cancellationToken);
 
     /// <summary>Routes native consumer group requests to their coordinator.</summary>
     public ConsumerGroups Groups { get; }
 
     /// <summary>The native consumer groups that this node coordinates.</summary>
-    public IEnumerable<GroupStanding> OwnedGroups => _cursorHost.Groups;
+    public IEnumerable<GroupProgressSummary> OwnedGroups => _cursorHost.Groups;
 
     /// <summary>The Kafka consumer groups that this node coordinates.</summary>
     public GroupHost KafkaGroups { get; }

@@ -10,7 +10,7 @@ namespace Walrus.Broker.Node.Clustering;
 /// Detects that this node was removed, or that another process uses its ID. The node must then stop. Handshake rejections count too,
 /// because an evicted node no longer receives metadata updates.
 /// </summary>
-internal sealed class EvictionMonitor(NodeLife own) : IPeerObserver
+internal sealed class EvictionMonitor(NodeIncarnation own) : IPeerObserver
 {
     private readonly TaskCompletionSource<Exception> _told = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -18,9 +18,9 @@ internal sealed class EvictionMonitor(NodeLife own) : IPeerObserver
     public Task<Exception> Evicted => _told.Task;
 
     /// <inheritdoc/>
-    public void Refused(NodeId peer, PeerLane lane, HandshakeRefusal refusal, bool isOurs, string text)
+    public void Refused(NodeId peer, PeerLane lane, HandshakeError refusal, bool isOurs, string text)
     {
-        if (!isOurs && refusal is HandshakeRefusal.Removed or HandshakeRefusal.StaleIncarnation or HandshakeRefusal.NodeTwice)
+        if (!isOurs && refusal is HandshakeError.Removed or HandshakeError.StaleIncarnation or HandshakeError.NodeTwice)
         {
             Evict($"Node {peer} rejected this node: {text}.");
         }

@@ -23,7 +23,7 @@ internal sealed partial class NodeRegistration(NodeDependencies parts, IClusterV
         ClusterId cluster = new(record.Cluster);
         if (record.Phase == NodePhase.Founding)
         {
-            await ProposeAsync(new FoundCluster(cluster, Defaults()) { Level = FormatLevel.Newest, Seed = Guid.NewGuid() }, cancellationToken);
+            await ProposeAsync(new BootstrapCluster(cluster, Defaults()) { Level = FormatLevel.Newest, Seed = Guid.NewGuid() }, cancellationToken);
             if (record.Secret?.ToAuthentication() is { } authentication)
             {
                 await ProposeAsync(new CreateSecret(authentication.Secret), cancellationToken);
@@ -123,7 +123,7 @@ internal sealed partial class NodeRegistration(NodeDependencies parts, IClusterV
                 return;
             }
 
-            if (outcome.Result is { Refusal: MetadataRefusal.NodeRemoved } removed && removed.Node.Node == view.Own.Node)
+            if (outcome.Result is { Refusal: MetadataError.NodeRemoved } removed && removed.Node.Node == view.Own.Node)
             {
                 // The others may need this node's vote for a majority, so it keeps running until it is evicted.
                 LogRemoved(view.Own.Node);
@@ -135,7 +135,7 @@ internal sealed partial class NodeRegistration(NodeDependencies parts, IClusterV
                 throw new NodeStartException($"The cluster rejected node {view.Own.Node}: {Advice(refused)}");
             }
 
-            if (outcome.Fate == ProposalFate.Rejected)
+            if (outcome.Fate == ProposalStatus.Rejected)
             {
                 throw new NodeStartException("The metadata group of this node has stopped; see the log for the cause.");
             }
@@ -144,15 +144,15 @@ internal sealed partial class NodeRegistration(NodeDependencies parts, IClusterV
 
     private string Advice(MetadataResult refused) => refused.Refusal switch
     {
-        MetadataRefusal.StaleIncarnation => $"{RefusalTexts.Describe(refused)}, and this is incarnation {view.Own.Incarnation}. The data directory {parts.Directory} is an old copy, or a copy of it runs "
+        MetadataError.StaleIncarnation => $"{MetadataErrorTexts.Describe(refused)}, and this is incarnation {view.Own.Incarnation}. The data directory {parts.Directory} is an old copy, or a copy of it runs "
             + "elsewhere. If no other instance is running, delete the directory and restart with --join and a member's address; the replicas are restored from the other nodes.",
-        MetadataRefusal.NodeIdTaken => $"{RefusalTexts.Describe(refused)}. If {parts.Directory} was created by walrus-cli repair, it is not needed: the other nodes have replicas of the data. Start "
+        MetadataError.NodeIdTaken => $"{MetadataErrorTexts.Describe(refused)}. If {parts.Directory} was created by walrus-cli repair, it is not needed: the other nodes have replicas of the data. Start "
             + "with an empty directory instead, and with --join and a member's address.",
-        _ => $"{RefusalTexts.Describe(refused)}.",
+        _ => $"{MetadataErrorTexts.Describe(refused)}.",
     };
 
     [LoggerMessage(1320, LogLevel.Information, "Node {Life} is active in cluster {Cluster}")]
-    private partial void LogEntered(NodeLife life, ClusterId cluster);
+    private partial void LogEntered(NodeIncarnation life, ClusterId cluster);
 
     [LoggerMessage(1321, LogLevel.Warning, "Node {Node} was removed from the cluster. It serves no clients, and will exit when the quorum no longer needs its vote")]
     private partial void LogRemoved(NodeId node);

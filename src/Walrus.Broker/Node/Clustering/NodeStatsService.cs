@@ -31,7 +31,7 @@ internal sealed class NodeStatsService(IClusterView view, DataPlane data, string
             return null;
         }
 
-        using PeerAnswer response = await link.RequestAsync(ClusterChannels.Figures, Kind, PeerPayload.Empty, Limits.FiguresPatience, CancellationToken.None);
+        using PeerResponse response = await link.RequestAsync(ClusterChannels.Figures, Kind, PeerPayload.Empty, Limits.FiguresPatience, CancellationToken.None);
         try
         {
             return response.IsAnswered ? JsonSerializer.Deserialize(response.Payload.Span, NodeStatsJson.Default.NodeStats) : null;
@@ -70,7 +70,7 @@ internal sealed class NodeStatsService(IClusterView view, DataPlane data, string
         };
     }
 
-    private static GroupStats Describe(GroupStanding group) => new(
+    private static GroupStats Describe(GroupProgressSummary group) => new(
         group.Name.Value, group.Topic.Value, IsKafka: false, Members: null, [.. group.Places.SelectMany(static place => new[] { place.Partition.Value, place.Position.Value, place.DoneAbove, place.InFlight })]);
 
     /// <summary>Returns one item for each Kafka group and topic.</summary>

@@ -10,7 +10,7 @@ using Walrus.Security;
 namespace Walrus.Broker.Node.Joining;
 
 /// <summary>Sends join and discovery requests to seed members, before this node has regular peer connections.</summary>
-internal sealed partial class JoinClient(PeerGuest guest, ImmutableArray<PeerAddress> members, TimeProvider time, ILogger<JoinClient> log)
+internal sealed partial class JoinClient(BootstrapClient guest, ImmutableArray<PeerAddress> members, TimeProvider time, ILogger<JoinClient> log)
 {
     private readonly Dictionary<PeerAddress, string> _said = [];
 
@@ -212,13 +212,13 @@ internal sealed partial class JoinClient(PeerGuest guest, ImmutableArray<PeerAdd
     {
         string problem = "";
         bool isNoPeer = false;
-        (PeerAnswer response, PeerIdentity? identity) = await guest.AskAsync(
+        (PeerResponse response, PeerIdentity? identity) = await guest.AskAsync(
             member,
             ClusterChannels.Joining,
             Kind,
             JsonSerializer.SerializeToUtf8Bytes(joinRequest, JoinJson.Default.JoinRequest),
             Limits.JoinAnswerMax,
-            (refusal, text) => (isNoPeer, problem) = (refusal == HandshakeRefusal.NoPeer, text),
+            (refusal, text) => (isNoPeer, problem) = (refusal == HandshakeError.NoPeer, text),
             cancellationToken);
         using (response)
         {

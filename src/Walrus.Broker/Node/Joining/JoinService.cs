@@ -37,7 +37,7 @@ internal sealed partial class JoinService(
     {
         if (request.Payload.Length > Limits.JoinQuestionBytesMax || Read(request.Payload.Span) is not { } joinRequest)
         {
-            return PeerReply.Refuse(new RefusalCode(RefusalCode.ServicesFrom), "the join request is malformed");
+            return PeerReply.Refuse(new PeerErrorCode(PeerErrorCode.ServicesFrom), "the join request is malformed");
         }
 
         JoinResponse response = new() { Cluster = view.State.Cluster.Value };
@@ -166,16 +166,16 @@ internal sealed partial class JoinService(
     /// </summary>
     private JoinResponse Refused(JoinResponse response, JoinRegistration asked, MetadataResult refused)
     {
-        bool isKnownOtherwise = refused.Refusal == MetadataRefusal.NodeIdTaken
-            || (refused.Refusal == MetadataRefusal.StaleIncarnation && asked.Replaces && IsOfAnotherStore(asked));
+        bool isKnownOtherwise = refused.Refusal == MetadataError.NodeIdTaken
+            || (refused.Refusal == MetadataError.StaleIncarnation && asked.Replaces && IsOfAnotherStore(asked));
         if (!isKnownOtherwise)
         {
-            return Refuse(response, RefusalTexts.Describe(refused));
+            return Refuse(response, MetadataErrorTexts.Describe(refused));
         }
 
         return view.IsLive(refused.Node.Node)
             ? InUse(response, asked.Node)
-            : Refuse(response, RefusalTexts.Describe(refused), mayPass: true) with { ComeAs = refused.Node.Incarnation.Value + 1 };
+            : Refuse(response, MetadataErrorTexts.Describe(refused), mayPass: true) with { ComeAs = refused.Node.Incarnation.Value + 1 };
     }
 
     private JoinResponse InUse(JoinResponse response, long node)

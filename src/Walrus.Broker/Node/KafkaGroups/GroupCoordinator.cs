@@ -10,13 +10,13 @@ namespace Walrus.Broker.Node.KafkaGroups;
 /// Applies a request to the group table. Returns the response, or null if a later state change will complete it. <paramref name="asker"/>
 /// identifies the pending request.
 /// </summary>
-internal delegate IKafkaAnswer? GroupDecision(GroupTable table, TimeSpan now, GroupEffects effects, object asker);
+internal delegate IKafkaResponse? GroupDecision(GroupTable table, TimeSpan now, GroupEffects effects, object asker);
 
 /// <summary>
 /// The Kafka group coordinator for one partition of the group topic. It persists the state machine's changes, and releases a response only
 /// after all earlier changes are committed. If an append fails, the coordinator stops and its successor reloads the log.
 /// </summary>
-internal sealed class GroupCoordinator : IPartitionOwner<GroupLog>
+internal sealed class GroupCoordinator : ICoordinator<GroupLog>
 {
     private readonly Lock _gate = new();
     private readonly OwnedSegment _segment;
@@ -69,14 +69,14 @@ internal sealed class GroupCoordinator : IPartitionOwner<GroupLog>
     /// <summary>
     /// Applies a request and returns its response once the changes are committed. Returns null if the coordinator stops first.
     /// </summary>
-    public Task<IKafkaAnswer?> AskAsync(GroupDecision decide)
+    public Task<IKafkaResponse?> AskAsync(GroupDecision decide)
     {
-        TaskCompletionSource<IKafkaAnswer?> asker = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        TaskCompletionSource<IKafkaResponse?> asker = new(TaskCreationOptions.RunContinuationsAsynchronously);
         lock (_gate)
         {
             if (_isOver)
             {
-                return Task.FromResult<IKafkaAnswer?>(null);
+                return Task.FromResult<IKafkaResponse?>(null);
             }
 
             _log.Waiting.Add(asker);
@@ -129,7 +129,7 @@ internal sealed class GroupCoordinator : IPartitionOwner<GroupLog>
     }
 
     /// <inheritdoc/>
-    public GroupLog? TryHandOn(Offset end)
+    public GroupLog? TryTransferState(Offset end)
     {
         lock (_gate)
         {
@@ -202,9 +202,9 @@ internal sealed class GroupCoordinator : IPartitionOwner<GroupLog>
             _stored = StoreAsync(_stored, _segment.AppendAsync(entry));
         }
 
-        foreach ((object asker, IKafkaAnswer response) in effects.Answers)
+        foreach ((object asker, IKafkaResponse response) in effects.Answers)
         {
-            TaskCompletionSource<IKafkaAnswer?> request = (TaskCompletionSource<IKafkaAnswer?>)asker;
+            TaskCompletionSource<IKafkaResponse?> request = (TaskCompletionSource<IKafkaResponse?>)asker;
             _log.Waiting.Remove(request);
             _ = RespondAsync(_stored, request, response);
         }
@@ -245,7 +245,7 @@ internal sealed class GroupCoordinator : IPartitionOwner<GroupLog>
         }
     }
 
-    private async Task RespondAsync(Task stored, TaskCompletionSource<IKafkaAnswer?> asker, IKafkaAnswer response)
+    private async Task RespondAsync(Task stored, TaskCompletionSource<IKafkaResponse?> asker, IKafkaResponse response)
     {
         await stored.Quietly();
         lock (_gate)

@@ -18,13 +18,13 @@ internal sealed class GroupHost : IAsyncDisposable
     private readonly TimeProvider _time;
     private readonly LeadershipCheck _isLed;
     private readonly SessionTransfer _sessions;
-    private readonly PartitionOwners<GroupLog, GroupCoordinator> _owners;
+    private readonly CoordinatorRuntime<GroupLog, GroupCoordinator> _owners;
 
-    public GroupHost(CoordinationParts parts, INodeCalls calls, LeadershipCheck isLed, TimeSpan firstDelay)
+    public GroupHost(CoordinatorDependencies parts, INodeRpcClient calls, LeadershipCheck isLed, TimeSpan firstDelay)
     {
         (_view, _time, _isLed) = (parts.View, parts.Time, isLed);
         _sessions = new SessionTransfer(_view, calls, partition => _owners!.Find(partition)?.PublishSessions());
-        _owners = new PartitionOwners<GroupLog, GroupCoordinator>(
+        _owners = new CoordinatorRuntime<GroupLog, GroupCoordinator>(
             GroupTopic.Name,
             parts,
             isWhole => new GroupLog(isWhole, () => new GroupTable(firstDelay, Guid.NewGuid), () => GroupCoordinator.Now(_time)),
@@ -35,12 +35,12 @@ internal sealed class GroupHost : IAsyncDisposable
     public IEnumerable<GroupCoordinator> Serving => _owners.Serving;
 
     /// <summary>The node that coordinates a group; null while no reachable node does.</summary>
-    public static NodeLife? LeaderOf(IClusterView view, string group) =>
+    public static NodeIncarnation? LeaderOf(IClusterView view, string group) =>
         PartitionOf(view, group) is { } partition ? LeaderOf(view, partition) : null;
 
     public void RegisterWith(PeerServices services) => _sessions.RegisterWith(services);
 
-    /// <inheritdoc cref="PartitionOwners{TState, TOwner}.Reconcile(ClusterMetadata)"/>
+    /// <inheritdoc cref="CoordinatorRuntime{TState, TOwner}.Reconcile(ClusterMetadata)"/>
     public void Reconcile(ClusterMetadata state) => _owners.Reconcile(state);
 
     /// <inheritdoc/>
@@ -91,8 +91,8 @@ internal sealed class GroupHost : IAsyncDisposable
     /// <param name="decide">Applies the request.</param>
     /// <param name="refuse">Creates the response for an error.</param>
     /// <param name="stopWaiting">Ends the wait.</param>
-    public async Task<IKafkaAnswer> AskAsync(
-        string group, GroupDecision decide, Func<KafkaError, IKafkaAnswer> refuse, CancellationToken stopWaiting)
+    public async Task<IKafkaResponse> AskAsync(
+        string group, GroupDecision decide, Func<KafkaError, IKafkaResponse> refuse, CancellationToken stopWaiting)
     {
         if (Find(group) is not { } coordinator)
         {
@@ -100,7 +100,7 @@ internal sealed class GroupHost : IAsyncDisposable
         }
 
         // A JoinGroup can wait for minutes, which must not hold its client at a node that has been cut off.
-        Task<IKafkaAnswer?> response = coordinator.AskAsync(decide);
+        Task<IKafkaResponse?> response = coordinator.AskAsync(decide);
         do
         {
             await response.WaitAsync(RecheckInterval, _time, stopWaiting).Quietly();
@@ -114,7 +114,7 @@ internal sealed class GroupHost : IAsyncDisposable
         ? topic.PartitionId(GroupTopic.PartitionOf(group, topic.Partitions.Length).Value)
         : null;
 
-    private static NodeLife? LeaderOf(IClusterView view, PartitionId partition) =>
+    private static NodeIncarnation? LeaderOf(IClusterView view, PartitionId partition) =>
         CoordinatorRouter.Find(view.State.FindPartition(partition)) is { } leader && view.IsLive(leader.Node) ? leader : null;
 
     /// <summary>Waits through a rollover or a load, which take milliseconds: kafkajs leaves its group when it gets an error.</summary>

@@ -18,7 +18,7 @@ internal sealed class GroupLog(bool isWhole, Func<GroupTable> newTable, Func<Tim
     public GroupTable Table { get; private set; } = newTable();
 
     /// <summary>The JoinGroup and SyncGroup requests that wait for other members.</summary>
-    public HashSet<TaskCompletionSource<IKafkaAnswer?>> Waiting { get; } = [];
+    public HashSet<TaskCompletionSource<IKafkaResponse?>> Waiting { get; } = [];
 
     /// <inheritdoc/>
     public bool TryApply(SegmentNumber segment, ReadOnlyMemory<byte> record)
@@ -60,7 +60,7 @@ internal sealed class GroupLog(bool isWhole, Func<GroupTable> newTable, Func<Tim
     /// <inheritdoc/>
     public void Abandon()
     {
-        foreach (TaskCompletionSource<IKafkaAnswer?> request in Waiting)
+        foreach (TaskCompletionSource<IKafkaResponse?> request in Waiting)
         {
             request.TrySetResult(null);
         }
@@ -69,7 +69,7 @@ internal sealed class GroupLog(bool isWhole, Func<GroupTable> newTable, Func<Tim
     }
 
     /// <inheritdoc/>
-    public void ForgetGone(ClusterMetadata metadata) => Table.ForgetTopics(topic => topic < metadata.NextTopic && metadata.FindTopic(topic) is null);
+    public void RemoveDeletedTopics(ClusterMetadata metadata) => Table.ForgetTopics(topic => topic < metadata.NextTopic && metadata.FindTopic(topic) is null);
 
     /// <inheritdoc/>
     public IEnumerable<byte[]> Snapshot(SegmentNumber segment, long number)

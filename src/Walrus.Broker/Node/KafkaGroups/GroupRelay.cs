@@ -10,10 +10,10 @@ namespace Walrus.Broker.Node.KafkaGroups;
 /// Forwards Kafka group requests between nodes, so that a client can send them to any node. The payload is the client's host followed by
 /// its unchanged request. The reply is the encoded Kafka response.
 /// </summary>
-internal sealed class GroupRelay(INodeCalls calls) : IPeerRequestHandler
+internal sealed class GroupRelay(INodeRpcClient calls) : IPeerRequestHandler
 {
     private static readonly MessageKind Kind = new(3);
-    public static readonly RefusalCode NotReady = new(RefusalCode.ServicesFrom);
+    public static readonly PeerErrorCode NotReady = new(PeerErrorCode.ServicesFrom);
 
     private IRelayTarget? _target;
 
@@ -23,13 +23,13 @@ internal sealed class GroupRelay(INodeCalls calls) : IPeerRequestHandler
     public void Serve(IRelayTarget target) => Volatile.Write(ref _target, target);
 
     /// <summary>Sends the client's request frame to another node.</summary>
-    public async ValueTask<NodeAnswer> ForwardAsync(NodeId node, string clientHost, ReadOnlyMemory<byte> frame, TimeSpan timeout, CancellationToken cancellationToken)
+    public async ValueTask<NodeResponse> ForwardAsync(NodeId node, string clientHost, ReadOnlyMemory<byte> frame, TimeSpan timeout, CancellationToken cancellationToken)
     {
         byte[] host = Encoding.UTF8.GetBytes(clientHost);
         PeerPayload request = new((byte[])[(byte)host.Length, .. host], frame);
         if (request.Length > Limits.PeerFrameBytesMax)
         {
-            return new NodeAnswer(NodeAnswerFate.NotTaken, default, "the request is too large to forward");
+            return new NodeResponse(NodeResponseStatus.NotTaken, default, "the request is too large to forward");
         }
 
         try
@@ -38,7 +38,7 @@ internal sealed class GroupRelay(INodeCalls calls) : IPeerRequestHandler
         }
         catch (OperationCanceledException)
         {
-            return new NodeAnswer(NodeAnswerFate.Lost, default, "the request was cancelled");
+            return new NodeResponse(NodeResponseStatus.Lost, default, "the request was cancelled");
         }
     }
 

@@ -15,17 +15,17 @@ namespace Walrus.Broker.Node.KafkaGroups;
 /// <param name="view">The metadata.</param>
 /// <param name="calls">Reaches the previous coordinator.</param>
 /// <param name="refresh">Makes a coordinator that has not seen the rollover yet publish its sessions.</param>
-internal sealed class SessionTransfer(IClusterView view, INodeCalls calls, Action<PartitionNumber> refresh) : IPeerRequestHandler
+internal sealed class SessionTransfer(IClusterView view, INodeRpcClient calls, Action<PartitionNumber> refresh) : IPeerRequestHandler
 {
     private static readonly MessageKind Kind = new(4);
 
-    private readonly ConcurrentDictionary<PartitionId, (StandRequest Source, MemberSession[] Sessions)> _published = new();
+    private readonly ConcurrentDictionary<PartitionId, (ConfirmLeaderRequest Source, MemberSession[] Sessions)> _published = new();
 
     public void RegisterWith(PeerServices services) => services.OnRequest(ClusterChannels.Groups, Kind, this);
 
     /// <summary>Keeps the sessions of a segment's coordinator for its successor.</summary>
     public void Publish(OwnedSegment segment, MemberSession[] sessions) =>
-        _published[segment.Partition] = (new StandRequest(new SegmentId(segment.Partition, segment.Number), segment.Epoch), sessions);
+        _published[segment.Partition] = (new ConfirmLeaderRequest(new SegmentId(segment.Partition, segment.Number), segment.Epoch), sessions);
 
     /// <summary>The sessions of the last coordinator before <paramref name="next"/>, as far as they are available.</summary>
     public async Task<MemberSession[]> FetchAsync(OwnedSegment next)
@@ -34,7 +34,7 @@ internal sealed class SessionTransfer(IClusterView view, INodeCalls calls, Actio
         PartitionMetadata? chain = view.State.FindPartition(next.Partition);
         for (int number = next.Number.Value - 1; chain?.Find(new SegmentNumber(number)) is { } earlier; number--)
         {
-            StandRequest request = new(new SegmentId(next.Partition, earlier.Number), earlier.Epoch);
+            ConfirmLeaderRequest request = new(new SegmentId(next.Partition, earlier.Number), earlier.Epoch);
             if ((earlier.Leader.Node == view.Own.Node ? Find(request) : await RequestAsync(earlier.Leader.Node, request)) is { } sessions)
             {
                 return sessions;
@@ -48,7 +48,7 @@ internal sealed class SessionTransfer(IClusterView view, INodeCalls calls, Actio
     public ValueTask<PeerReply> HandleAsync(PeerMessage request, CancellationToken cancellationToken)
     {
         MemberSession[]? sessions = [];
-        if (StandRequest.TryDecode(request.Payload.Span) is { } segment)
+        if (ConfirmLeaderRequest.TryDecode(request.Payload.Span) is { } segment)
         {
             refresh(segment.Segment.Partition.Number);
             sessions = Find(segment);
@@ -57,15 +57,15 @@ internal sealed class SessionTransfer(IClusterView view, INodeCalls calls, Actio
         return new ValueTask<PeerReply>(PeerReply.Answer(sessions is null ? PeerPayload.Empty : Encode(sessions)));
     }
 
-    private async Task<MemberSession[]?> RequestAsync(NodeId node, StandRequest request)
+    private async Task<MemberSession[]?> RequestAsync(NodeId node, ConfirmLeaderRequest request)
     {
-        using NodeAnswer response =
+        using NodeResponse response =
             await calls.AskAsync(node, ClusterChannels.Groups, Kind, request.Encode(), Limits.EndWaitMax, CancellationToken.None);
-        return response.Fate != NodeAnswerFate.Answered ? [] : response.Payload.IsEmpty ? null : Decode(response.Payload);
+        return response.Fate != NodeResponseStatus.Answered ? [] : response.Payload.IsEmpty ? null : Decode(response.Payload);
     }
 
     /// <summary>Null if no coordinator published sessions for the segment here. Empty after a failover.</summary>
-    private MemberSession[]? Find(StandRequest request) =>
+    private MemberSession[]? Find(ConfirmLeaderRequest request) =>
         !_published.TryGetValue(request.Segment.Partition, out var published) || published.Source.Segment != request.Segment ? null
         : published.Source == request ? published.Sessions
         : [];

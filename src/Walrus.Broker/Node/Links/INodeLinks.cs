@@ -7,7 +7,7 @@ namespace Walrus.Broker.Node.Links;
 internal interface INodeLinks
 {
     /// <summary>Creates a client for contacting members before this node has joined.</summary>
-    PeerGuest Guest(PeerAddress advertised);
+    BootstrapClient Guest(PeerAddress advertised);
 
     /// <summary>Serves join requests while this node has no cluster. Dispose the result before calling <see cref="Start"/>.</summary>
     IAsyncDisposable Wait(NodeId node, PeerAddress advertised, IPeerRequestHandler service);

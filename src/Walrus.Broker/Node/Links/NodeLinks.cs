@@ -59,7 +59,7 @@ internal sealed class NodeLinks : INodeLinks, IAsyncDisposable
     public void RereadCertificates() => _certificates?.Reread();
 
     /// <inheritdoc/>
-    public PeerGuest Guest(PeerAddress advertised) =>
+    public BootstrapClient Guest(PeerAddress advertised) =>
         new(Options(new PeerIdentity(ClusterId.None, NodeId.None, default, advertised)), _connections, _time);
 
     /// <inheritdoc/>

@@ -78,8 +78,8 @@ internal sealed partial class MembershipReconciler(RaftHost raft, IClusterView v
             return;
         }
 
-        RaftAnswer response = await raft.ChangeMembershipAsync(change, cancellationToken);
-        if (response.End == RaftEnd.Done)
+        RaftResult response = await raft.ChangeMembershipAsync(change, cancellationToken);
+        if (response.End == RaftOutcome.Done)
         {
             LogChanged(change.Kind, RaftMember.NodeOf(change.Node), RaftMember.StoreOf(change.Node), string.Join(", ", GroupMembers.NodesOf(raft.Status.Members.Voters)));
         }

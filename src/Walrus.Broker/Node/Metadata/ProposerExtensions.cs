@@ -11,7 +11,7 @@ internal static class ProposerExtensions
     public static async Task ProposeOrWaitAsync(
         this IMetadataProposer proposer, MetadataCommand command, IClusterView view, ClusterMetadata seen, CancellationToken cancellationToken)
     {
-        if ((await proposer.ProposeAsync(command, cancellationToken)).Fate != ProposalFate.Unknown)
+        if ((await proposer.ProposeAsync(command, cancellationToken)).Fate != ProposalStatus.Unknown)
         {
             await view.ChangedAsync(seen, cancellationToken);
         }

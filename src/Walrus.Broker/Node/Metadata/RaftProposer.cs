@@ -15,12 +15,12 @@ internal sealed class RaftProposer(RaftClient raft, MetadataFeed feed) : IMetada
             return ProposalOutcome.LevelTooLow;
         }
 
-        RaftAnswer response = await raft.ProposeAsync(CommandCodec.Encode(fitting), cancellationToken);
+        RaftResult response = await raft.ProposeAsync(CommandCodec.Encode(fitting), cancellationToken);
         return response.End switch
         {
-            RaftEnd.Done => new ProposalOutcome(ProposalFate.Applied, (MetadataResult?)response.Answer),
-            RaftEnd.Unknown => new ProposalOutcome(ProposalFate.Unknown, null),
-            _ => new ProposalOutcome(ProposalFate.Rejected, null),
+            RaftOutcome.Done => new ProposalOutcome(ProposalStatus.Applied, (MetadataResult?)response.Answer),
+            RaftOutcome.Unknown => new ProposalOutcome(ProposalStatus.Unknown, null),
+            _ => new ProposalOutcome(ProposalStatus.Rejected, null),
         };
     }
 }

@@ -33,9 +33,9 @@ internal sealed class AccessService(
                 ClusterMetadata state = view.State;
                 ImmutableArray<AccessChange> changes = plan(state);
                 BrokerError? error = changes.IsEmpty ? null
-                    : LocksOut(session, state.Access, changes) ? BrokerError.Rejected(MetadataResult.Refuse(MetadataRefusal.NoAdministrator))
+                    : LocksOut(session, state.Access, changes) ? BrokerError.Rejected(MetadataResult.Refuse(MetadataError.NoAdministrator))
                     : (await metadata.ProposeAsync(new ChangeAccess(state.Access.Version, changes), timeout.Token)).Error;
-                if (error?.Refusal != MetadataRefusal.AccessChanged)
+                if (error?.Refusal != MetadataError.AccessChanged)
                 {
                     return error;
                 }

@@ -9,7 +9,7 @@ namespace Walrus.Broker.Services;
 
 /// <summary>Reports the status of the nodes, the metadata Raft group and replication.</summary>
 internal sealed class ClusterStatusService(
-    RaftHost group, IClusterView view, Func<NodeId, CancellationToken, ValueTask<CopyReport?>> report, Func<NodeId, FormatLevel?> levelOf)
+    RaftHost group, IClusterView view, Func<NodeId, CancellationToken, ValueTask<ReplicaRepairReport?>> report, Func<NodeId, FormatLevel?> levelOf)
 {
     /// <summary>Returns the current security warning, or null.</summary>
     public Func<string?>? Warning { get; init; }
@@ -17,11 +17,11 @@ internal sealed class ClusterStatusService(
     /// <summary>Queries every reachable node for its missing replicas, and builds the status document.</summary>
     public async Task<ClusterDocument> DescribeAsync()
     {
-        IEnumerable<Task<(NodeId Node, CopyReport? Report)>> asked = view.State.Nodes.Values
+        IEnumerable<Task<(NodeId Node, ReplicaRepairReport? Report)>> asked = view.State.Nodes.Values
             .Where(node => node.Status != NodeStatus.Removed && view.IsLive(node.Id))
             .Select(node => AskAsync(node.Id));
-        Dictionary<NodeId, CopyReport> reports = [];
-        foreach ((NodeId node, CopyReport? told) in await Task.WhenAll(asked))
+        Dictionary<NodeId, ReplicaRepairReport> reports = [];
+        foreach ((NodeId node, ReplicaRepairReport? told) in await Task.WhenAll(asked))
         {
             if (told is not null)
             {
@@ -34,7 +34,7 @@ internal sealed class ClusterStatusService(
 
     /// <summary>Builds the status document from the nodes' reports. Visits every segment.</summary>
     internal static ClusterDocument Describe(
-        IClusterView view, RaftStatus status, IReadOnlyDictionary<NodeId, CopyReport> reports, Func<NodeId, FormatLevel?> levelOf)
+        IClusterView view, RaftStatus status, IReadOnlyDictionary<NodeId, ReplicaRepairReport> reports, Func<NodeId, FormatLevel?> levelOf)
     {
         ClusterMetadata state = view.State;
         ReplicationHealth health = new(state, view.IsLive, reports);
@@ -74,9 +74,9 @@ internal sealed class ClusterStatusService(
         };
     }
 
-    private async Task<(NodeId Node, CopyReport? Report)> AskAsync(NodeId node) => (node, await report(node, CancellationToken.None));
+    private async Task<(NodeId Node, ReplicaRepairReport? Report)> AskAsync(NodeId node) => (node, await report(node, CancellationToken.None));
 
-    private static ClusterNodeDocument Describe(NodeMetadata node, bool isLive, MemberSet members, (long Led, long Held) segments, CopyReport? report) => new()
+    private static ClusterNodeDocument Describe(NodeMetadata node, bool isLive, MemberSet members, (long Led, long Held) segments, ReplicaRepairReport? report) => new()
     {
         Id = node.Id.Value,
         Name = node.Name,

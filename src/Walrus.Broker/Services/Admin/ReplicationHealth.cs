@@ -9,15 +9,15 @@ namespace Walrus.Broker.Services;
 internal sealed class ReplicationHealth
 {
     private readonly Dictionary<NodeId, HashSet<SegmentId>> _holders = [];
-    private readonly IReadOnlyDictionary<NodeId, CopyReport> _reports;
+    private readonly IReadOnlyDictionary<NodeId, ReplicaRepairReport> _reports;
 
-    public ReplicationHealth(ClusterMetadata state, Func<NodeId, bool> isLive, IReadOnlyDictionary<NodeId, CopyReport> reports)
+    public ReplicationHealth(ClusterMetadata state, Func<NodeId, bool> isLive, IReadOnlyDictionary<NodeId, ReplicaRepairReport> reports)
     {
         _reports = reports;
         foreach (NodeMetadata node in state.Nodes.Values)
         {
             bool counts = node.Status is NodeStatus.Alive or NodeStatus.Draining && isLive(node.Id);
-            if (counts && reports.TryGetValue(node.Id, out CopyReport? report) && report.IsSettled)
+            if (counts && reports.TryGetValue(node.Id, out ReplicaRepairReport? report) && report.IsSettled)
             {
                 _holders.Add(node.Id, [.. report.Segments]);
             }

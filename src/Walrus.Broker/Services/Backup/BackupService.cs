@@ -11,8 +11,8 @@ namespace Walrus.Broker.Services;
 /// <summary>Reads the cluster's metadata and its consumers' offsets for a backup.</summary>
 internal sealed class BackupService(IClusterView view, TopicLookup topics, IPartitionReader reader, TimeProvider time)
 {
-    private readonly StateSurvey _survey = new(reader, view);
-    private readonly PositionSurvey _positions = new(new StateSurvey(reader, view), view);
+    private readonly CoordinatorStateReader _survey = new(reader, view);
+    private readonly OffsetSnapshotReader _positions = new(new CoordinatorStateReader(reader, view), view);
 
     private int KafkaShares => view.State.FindTopic(GroupTopic.Name)?.Partitions.Length ?? 0;
 
@@ -48,7 +48,7 @@ internal sealed class BackupService(IClusterView view, TopicLookup topics, IPart
 
     private async ValueTask<Result<PositionsDocument>> CursorsAsync(int share)
     {
-        (IReadOnlyList<CursorStanding> cursors, IReadOnlyList<GroupReach> groups, string? problem) = await _positions.ReadAsync(share, CancellationToken.None);
+        (IReadOnlyList<CursorOffset> cursors, IReadOnlyList<GroupAcknowledgements> groups, string? problem) = await _positions.ReadAsync(share, CancellationToken.None);
         ClusterMetadata state = view.State;
         return problem is not null ? BrokerError.Unavailable(problem) : new PositionsDocument(
             [

@@ -27,7 +27,7 @@ internal sealed class RestoreService(IClusterView view, TopicLookup topics, Topi
         string? problem = null;
         if (topic.Starts.Count > Limits.TopicPartitionsMax || topic.Starts.Any(static start => start is < 0 or > Limits.MetadataNumberMax)
             || !SettingsPatchJson.TryRead(new ReadOnlySequence<byte>(JsonSerializer.SerializeToUtf8Bytes(topic.Settings, ProtocolJson.Default.OwnSettingsDocument)), out SettingsPatch? settings, out problem)
-            || KeptSettings.TryParse(topic.Kept) is not { } kept)
+            || ExtraTopicSettings.TryParse(topic.Kept) is not { } kept)
         {
             return BrokerError.Invalid(SavingErrors.Invalid(problem ?? $"topic {name} has invalid partitions or settings"));
         }
@@ -62,8 +62,8 @@ internal sealed class RestoreService(IClusterView view, TopicLookup topics, Topi
                 return notThere;
             }
 
-            CursorAnswer place = await data.Cursors.CommitAsync(partition, name, new Offset(cursor.Position), CancellationToken.None);
-            if (place.Fate != CursorFate.Done)
+            CursorRpcResponse place = await data.Cursors.CommitAsync(partition, name, new Offset(cursor.Position), CancellationToken.None);
+            if (place.Fate != CursorStatus.Done)
             {
                 return GroupAdminService.ErrorOf(place.Fate, new TopicName(cursor.Topic), place.Reason);
             }
@@ -82,8 +82,8 @@ internal sealed class RestoreService(IClusterView view, TopicLookup topics, Topi
                 return notThere;
             }
 
-            GroupAnswer change = await data.Groups.ResumeAsync(partition, name, new Offset(group.Position), done, CancellationToken.None);
-            if (change.Fate != CursorFate.Done)
+            GroupRpcResponse change = await data.Groups.ResumeAsync(partition, name, new Offset(group.Position), done, CancellationToken.None);
+            if (change.Fate != CursorStatus.Done)
             {
                 return GroupAdminService.ErrorOf(change, new TopicName(group.Topic));
             }

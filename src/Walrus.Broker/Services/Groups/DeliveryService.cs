@@ -23,19 +23,19 @@ internal sealed class DeliveryService(
             return error;
         }
 
-        CursorAnswer read = await cursors.NextOfAnyAsync(topic.Value, _rotation.Next(topic.Value), CursorName.Shared);
+        CursorRpcResponse read = await cursors.NextOfAnyAsync(topic.Value, _rotation.Next(topic.Value), CursorName.Shared);
         return read.Fate switch
         {
-            CursorFate.Done => read.Entry,
-            CursorFate.Empty => (Entry?)null,
-            CursorFate.Refused => BrokerError.Unavailable(read.Reason),
+            CursorStatus.Done => read.Entry,
+            CursorStatus.Empty => (Entry?)null,
+            CursorStatus.Refused => BrokerError.Unavailable(read.Reason),
             _ => GroupAdminService.ErrorOf(read.Fate, name, read.Reason),
         };
     }
 
     /// <summary>Reads for a consumer group (TAKE or RECEIVE). If records were delivered, the caller must dispose <c>Read</c>.</summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    public async ValueTask<Result<(TopicId Topic, GroupAnswer Read)>> ReadAsync(RequestKind kind, TopicName name, GroupRequest group, CancellationToken left)
+    public async ValueTask<Result<(TopicId Topic, GroupRpcResponse Read)>> ReadAsync(RequestKind kind, TopicName name, GroupRequest group, CancellationToken left)
     {
         Result<TopicMetadata> topic = resolver.TryResolve(name) ?? await resolver.ResolveAsync(name, TopicId.None);
         if (topic.Error is { } error)
@@ -46,8 +46,8 @@ internal sealed class DeliveryService(
         try
         {
             TopicId id = topic.Value.Id;
-            GroupAnswer read = await (group.Wait == TimeSpan.Zero ? CallAsync(kind, id, group, CancellationToken.None) : WaitAsync(kind, id, group, left));
-            return read.Fate is CursorFate.Done or CursorFate.Empty ? (id, read) : GroupAdminService.ErrorOf(read.Fate, name, read.Reason);
+            GroupRpcResponse read = await (group.Wait == TimeSpan.Zero ? CallAsync(kind, id, group, CancellationToken.None) : WaitAsync(kind, id, group, left));
+            return read.Fate is CursorStatus.Done or CursorStatus.Empty ? (id, read) : GroupAdminService.ErrorOf(read.Fate, name, read.Reason);
         }
         catch (OperationCanceledException)
         {
@@ -71,7 +71,7 @@ internal sealed class DeliveryService(
             RequestKind.Release => await groups.ReleaseAsync(topic.Id, group.Group, receipts, CancellationToken.None),
             _ => await groups.ExtendAsync(topic.Id, group.Group, receipts, group.Visibility, CancellationToken.None),
         };
-        if (settled.Fate != CursorFate.Done)
+        if (settled.Fate != CursorStatus.Done)
         {
             return GroupAdminService.ErrorOf(settled.Fate, name, settled.Reason);
         }
@@ -84,7 +84,7 @@ internal sealed class DeliveryService(
     /// Long-polls until the client disconnects, because later deliveries would be lost (TAKE) or delayed (RECEIVE). A short grace period
     /// lets a client that half-closes its connection still receive the available records.
     /// </summary>
-    private async ValueTask<GroupAnswer> WaitAsync(RequestKind kind, TopicId topic, GroupRequest group, CancellationToken left)
+    private async ValueTask<GroupRpcResponse> WaitAsync(RequestKind kind, TopicId topic, GroupRequest group, CancellationToken left)
     {
         long began = time.GetTimestamp();
         using CancellationTokenSource over = new(Timeout.InfiniteTimeSpan, time);
@@ -105,7 +105,7 @@ internal sealed class DeliveryService(
         return await CallAsync(kind, topic, group, over.Token);
     }
 
-    private ValueTask<GroupAnswer> CallAsync(RequestKind kind, TopicId topic, GroupRequest group, CancellationToken cancellationToken) => kind == RequestKind.Take
+    private ValueTask<GroupRpcResponse> CallAsync(RequestKind kind, TopicId topic, GroupRequest group, CancellationToken cancellationToken) => kind == RequestKind.Take
         ? groups.TakeAsync(topic, group.Group, group.EntriesMax, group.Wait, cancellationToken)
         : groups.ReceiveAsync(topic, group.Group, group.EntriesMax, group.Visibility, group.Wait, cancellationToken);
 }

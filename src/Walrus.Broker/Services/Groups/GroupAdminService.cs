@@ -12,16 +12,16 @@ internal sealed class GroupAdminService(TopicLookup topics, ConsumerGroups group
         group is { Value.Length: > 0, IsPlain: false } && level == FormatLevel.First ? BrokerError.Invalid(GroupErrors.NameNeedsLevel(group)) : null;
 
     /// <summary>Converts a failed coordinator call to an error.</summary>
-    public static BrokerError ErrorOf(CursorFate fate, TopicName topic, string? reason) => fate switch
+    public static BrokerError ErrorOf(CursorStatus fate, TopicName topic, string? reason) => fate switch
     {
-        CursorFate.TopicGone => BrokerError.TopicGone(topic),
-        CursorFate.Unknown => BrokerError.OutcomeUnknown(reason),
-        CursorFate.Refused => BrokerError.Invalid(reason ?? "refused"),
+        CursorStatus.TopicGone => BrokerError.TopicGone(topic),
+        CursorStatus.Unknown => BrokerError.OutcomeUnknown(reason),
+        CursorStatus.Refused => BrokerError.Invalid(reason ?? "refused"),
         _ => BrokerError.Unavailable(reason),
     };
 
     /// <summary>Returns the error of a coordinator call, or null on success.</summary>
-    public static BrokerError? ErrorOf(GroupAnswer change, TopicName topic) => change.Fate == CursorFate.Done ? null : ErrorOf(change.Fate, topic, change.Reason);
+    public static BrokerError? ErrorOf(GroupRpcResponse change, TopicName topic) => change.Fate == CursorStatus.Done ? null : ErrorOf(change.Fate, topic, change.Reason);
 
     public async ValueTask<Result<CursorName[]>> ListAsync(TopicName name)
     {
@@ -31,7 +31,7 @@ internal sealed class GroupAdminService(TopicLookup topics, ConsumerGroups group
             return search.Error;
         }
 
-        GroupAnswer list = await groups.ListAsync(topic.Id, CancellationToken.None);
+        GroupRpcResponse list = await groups.ListAsync(topic.Id, CancellationToken.None);
         return ErrorOf(list, name) is { } error ? error : list.Names.ToArray();
     }
 
@@ -43,13 +43,13 @@ internal sealed class GroupAdminService(TopicLookup topics, ConsumerGroups group
             return search.Error;
         }
 
-        GroupAnswer description = await groups.DescribeAsync(topic.Id, group, CancellationToken.None);
-        if (description.Fate == CursorFate.Empty)
+        GroupRpcResponse description = await groups.DescribeAsync(topic.Id, group, CancellationToken.None);
+        if (description.Fate == CursorStatus.Empty)
         {
             return BrokerError.NotFound(GroupErrors.UnknownGroup(name, group));
         }
 
-        if (description.Fate != CursorFate.Done)
+        if (description.Fate != CursorStatus.Done)
         {
             return ErrorOf(description.Fate, name, description.Reason);
         }
@@ -57,7 +57,7 @@ internal sealed class GroupAdminService(TopicLookup topics, ConsumerGroups group
         List<GroupPartitionDocument> partitions = [];
         for (int number = 0; number < topic.Partitions.Length; number++)
         {
-            GroupPlace known = description.Places.FirstOrDefault(place => place.Partition.Value == number, new GroupPlace(new PartitionNumber(number), Offset.Zero, 0, 0));
+            GroupPartitionProgress known = description.Places.FirstOrDefault(place => place.Partition.Value == number, new GroupPartitionProgress(new PartitionNumber(number), Offset.Zero, 0, 0));
             Offset position = Offset.Max(known.Position, topic.Partitions[number].Start);
             if (await ends.FindAsync(topic.PartitionId(number), CancellationToken.None) is not { } committed)
             {
@@ -129,11 +129,11 @@ internal sealed class GroupAdminService(TopicLookup topics, ConsumerGroups group
     {
         for (int index = 0; index < positions.Length; index++)
         {
-            GroupAnswer change = await groups.SeekAsync(topic.PartitionId(first + index), group, positions[index], CancellationToken.None);
-            if (change.Fate != CursorFate.Done)
+            GroupRpcResponse change = await groups.SeekAsync(topic.PartitionId(first + index), group, positions[index], CancellationToken.None);
+            if (change.Fate != CursorStatus.Done)
             {
-                bool isPartDone = index > 0 && change.Fate == CursorFate.Unavailable;
-                return ErrorOf(isPartDone ? change with { Fate = CursorFate.Unknown } : change, topic.Name);
+                bool isPartDone = index > 0 && change.Fate == CursorStatus.Unavailable;
+                return ErrorOf(isPartDone ? change with { Fate = CursorStatus.Unknown } : change, topic.Name);
             }
         }
 

@@ -67,7 +67,7 @@ internal sealed class FetchService(IClusterView view, ITopicResolver resolver, P
             : await reader.ReadSegmentBatchesAsync(new SegmentId(partition, at.Segment), from, bytesMax, CancellationToken.None);
         return ErrorOf(read.Fate, read.Reason, at, partition) is { } error
             ? error
-            : (segment?.Base ?? Offset.Zero, read.Fate == ReadFate.Entries ? read : default(PartitionRead?));
+            : (segment?.Base ?? Offset.Zero, read.Fate == PartitionReadStatus.Entries ? read : default(PartitionRead?));
     }
 
     /// <summary>Reads one record and returns it with its segment's base offset. <c>Entry</c> is null at the end of the segment.</summary>
@@ -88,7 +88,7 @@ internal sealed class FetchService(IClusterView view, ITopicResolver resolver, P
         EntryRead read = await _entries.FindAsync(partition, segment, from, CancellationToken.None);
         return ErrorOf(read.Fate, read.Reason, at, partition) is { } error
             ? error
-            : (segment.Base, read.Fate == ReadFate.Entries ? read.Entry : null);
+            : (segment.Base, read.Fate == PartitionReadStatus.Entries ? read.Entry : null);
     }
 
     private async ValueTask<Result<Location>> LocateAsync(SegmentPosition at, bool isAbsolute)
@@ -108,11 +108,11 @@ internal sealed class FetchService(IClusterView view, ITopicResolver resolver, P
             : new Location(topic.Value.PartitionId(at.Partition), segment, from);
     }
 
-    private BrokerError? ErrorOf(ReadFate outcome, string? reason, in SegmentPosition at, PartitionId partition) => outcome switch
+    private BrokerError? ErrorOf(PartitionReadStatus outcome, string? reason, in SegmentPosition at, PartitionId partition) => outcome switch
     {
-        ReadFate.Entries or ReadFate.AtEnd => null,
-        ReadFate.Gone when view.State.FindTopic(at.Topic)?.Id != partition.Topic => BrokerError.TopicGone(at.Topic),
-        ReadFate.Unavailable => BrokerError.Unavailable(reason),
+        PartitionReadStatus.Entries or PartitionReadStatus.AtEnd => null,
+        PartitionReadStatus.Gone when view.State.FindTopic(at.Topic)?.Id != partition.Topic => BrokerError.TopicGone(at.Topic),
+        PartitionReadStatus.Unavailable => BrokerError.Unavailable(reason),
         _ => BrokerError.UnknownSegment(at.Topic, at.Segment),
     };
 

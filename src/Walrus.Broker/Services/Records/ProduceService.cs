@@ -21,13 +21,13 @@ internal sealed class ProduceService(
     /// <summary>Converts an append that was not acknowledged to an error.</summary>
     public static BrokerError ErrorOf(TopicName name, in RoutedAppend end) => end.Fate switch
     {
-        RouteFate.TopicGone => BrokerError.TopicGone(name),
-        RouteFate.Unknown => BrokerError.OutcomeUnknown(end.Reason),
-        RouteFate.Failed => BrokerError.Invalid(end.Reason ?? "the store failed"),
-        RouteFate.OutOfOrder => BrokerError.Invalid(ProducerTexts.OutOfOrder(end.Number)),
-        RouteFate.Fenced => BrokerError.Invalid(ProducerTexts.Fenced(end.Number)),
-        RouteFate.UnknownProducer => BrokerError.OutcomeUnknown(ProducerTexts.UnknownProducer),
-        RouteFate.TooManyProducers => BrokerError.Invalid(ProducerTexts.TooManyProducers),
+        RoutingOutcome.TopicGone => BrokerError.TopicGone(name),
+        RoutingOutcome.Unknown => BrokerError.OutcomeUnknown(end.Reason),
+        RoutingOutcome.Failed => BrokerError.Invalid(end.Reason ?? "the store failed"),
+        RoutingOutcome.OutOfOrder => BrokerError.Invalid(ProducerTexts.OutOfOrder(end.Number)),
+        RoutingOutcome.Fenced => BrokerError.Invalid(ProducerTexts.Fenced(end.Number)),
+        RoutingOutcome.UnknownProducer => BrokerError.OutcomeUnknown(ProducerTexts.UnknownProducer),
+        RoutingOutcome.TooManyProducers => BrokerError.Invalid(ProducerTexts.TooManyProducers),
         _ => BrokerError.Unavailable(end.Reason),
     };
 
@@ -92,7 +92,7 @@ internal sealed class ProduceService(
             await routed.WaitAsync(CutOffCheckInterval, time, CancellationToken.None).Quietly();
             if (!routed.IsCompleted && IsCutOffFrom(partition))
             {
-                return new RoutedAppend(RouteFate.Unknown, default, Reachability.CutOffReason);
+                return new RoutedAppend(RoutingOutcome.Unknown, default, Reachability.CutOffReason);
             }
         }
 

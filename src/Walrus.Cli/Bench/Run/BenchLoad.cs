@@ -38,7 +38,7 @@ internal sealed class BenchLoad
     public Pace Pace => _pace;
 
     /// <summary>Runs until the measurement ends and in-flight operations complete, or until cancelled.</summary>
-    public async Task RunAsync(BenchLinks links, CancellationToken stop)
+    public async Task RunAsync(BenchConnections links, CancellationToken stop)
     {
         var putting = Task.WhenAll(
         [

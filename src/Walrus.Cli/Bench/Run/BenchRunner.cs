@@ -19,7 +19,7 @@ internal sealed class BenchRunner(CommandSession session, BenchPlan plan, bool i
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         session.Context.Interrupts.SendTo(() => (stop.IsCancellationRequested ? _leave : stop).Cancel());
-        await using var client = BenchLinks.NewClient(plan, plan.Nodes[0], session.Time);
+        await using var client = BenchConnections.NewClient(plan, plan.Nodes[0], session.Time);
         await client.ConnectAsync(stop.Token);
         var topics = new BenchTopics(plan, client);
         try
@@ -52,11 +52,11 @@ internal sealed class BenchRunner(CommandSession session, BenchPlan plan, bool i
             await topics.FillAsync(stop);
         }
 
-        await using var links = new BenchLinks(plan, session.Time);
+        await using var links = new BenchConnections(plan, session.Time);
         await links.ConnectAsync(stop);
         var window = new BenchWindow(session.Time, plan.WarmUp, plan.Duration);
         var load = new BenchLoad(plan, session.Time, window);
-        using var nodes = new NodesWatch(plan.Http, session.Time);
+        using var nodes = new ClusterUsageMonitor(plan.Http, session.Time);
         using var displayed = new CancellationTokenSource();
         var display = isQuiet ? Task.CompletedTask : new BenchDisplay(session.Context.Console, window, load, session.Time).RunAsync(displayed.Token);
         await using (stop.Register(window.Close))
@@ -72,7 +72,7 @@ internal sealed class BenchRunner(CommandSession session, BenchPlan plan, bool i
     }
 
     /// <summary>Waits for the workers, and closes their connections after the drain timeout.</summary>
-    private async Task EndAsync(Task load, BenchLinks links, BenchWindow window)
+    private async Task EndAsync(Task load, BenchConnections links, BenchWindow window)
     {
         var time = session.Time;
         while (!load.IsCompleted && !window.IsDrained(time.GetTimestamp()) && !_leave.IsCancellationRequested)
@@ -88,7 +88,7 @@ internal sealed class BenchRunner(CommandSession session, BenchPlan plan, bool i
         await load;
     }
 
-    private BenchReport Report(BenchWindow window, BenchLoad load, NodesWatch nodes, bool wasStopped)
+    private BenchReport Report(BenchWindow window, BenchLoad load, ClusterUsageMonitor nodes, bool wasStopped)
     {
         LoadRecorder[] loads = plan.Workload switch
         {

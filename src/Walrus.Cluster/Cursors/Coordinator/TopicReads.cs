@@ -6,7 +6,7 @@ namespace Walrus.Cluster;
 /// Reads a topic's partitions for a cursor or group, so that a slow partition does not block the others. A timed-out read continues in the
 /// background and the next call uses its result. A slow but responsive partition gets a longer timeout. Not thread-safe.
 /// </summary>
-internal sealed class TopicReads(CursorOwnership owner, TopicId topic, bool areLent)
+internal sealed class TopicReads(CursorCoordinator owner, TopicId topic, bool areLent)
 {
     private readonly Dictionary<PartitionNumber, (Offset At, Task<PartitionRead> Read)> _late = [];
     private readonly HashSet<PartitionNumber> _slow = []; // Partitions that get the longer timeout.
@@ -23,12 +23,12 @@ internal sealed class TopicReads(CursorOwnership owner, TopicId topic, bool areL
 
             _late.Remove(partition);
             PartitionRead brought = await late.Read;
-            if (brought.Fate != ReadFate.Unavailable)
+            if (brought.Fate != PartitionReadStatus.Unavailable)
             {
                 _slow.Add(partition);
             }
 
-            if (late.At == at && brought.Fate != ReadFate.AtEnd)
+            if (late.At == at && brought.Fate != PartitionReadStatus.AtEnd)
             {
                 return brought; // An old end-of-log result is not reused. Callers detect truncation with PartitionRead.Newest.
             }
@@ -72,7 +72,7 @@ internal sealed class TopicReads(CursorOwnership owner, TopicId topic, bool areL
         }
         catch (StorageException e)
         {
-            return new PartitionRead(ReadFate.Unavailable, [], default, e.Message);
+            return new PartitionRead(PartitionReadStatus.Unavailable, [], default, e.Message);
         }
     }
 
@@ -87,7 +87,7 @@ internal sealed class TopicReads(CursorOwnership owner, TopicId topic, bool areL
         _late.Clear();
     }
 
-    private static PartitionRead IsLate(PartitionNumber partition) => new(ReadFate.Unavailable, [], default, $"partition {partition} has not responded yet");
+    private static PartitionRead IsLate(PartitionNumber partition) => new(PartitionReadStatus.Unavailable, [], default, $"partition {partition} has not responded yet");
 
     private static async Task LetGoAsync(Task<PartitionRead> read)
     {

@@ -16,16 +16,16 @@ namespace Walrus.Cluster;
 /// </remarks>
 internal sealed class ConsumerGroups : IAsyncDisposable
 {
-    private readonly OwnerRoute _route;
-    private readonly RouteGates<GroupGate> _gates;
-    private readonly GroupWaits _waits;
+    private readonly CoordinatorRoute _route;
+    private readonly RetryQueues<GroupGate> _gates;
+    private readonly GroupLongPolls _waits;
 
-    public ConsumerGroups(IClusterView view, CursorHost host, INodeCalls calls, TimeProvider time, ILoggerFactory loggers)
+    public ConsumerGroups(IClusterView view, CursorHost host, INodeRpcClient calls, TimeProvider time, ILoggerFactory loggers)
     {
         ILogger<ConsumerGroups> logger = loggers.CreateLogger<ConsumerGroups>();
-        _gates = new RouteGates<GroupGate>(view, calls, ClusterChannels.Groups.Lane, time, new RoutingLog(logger, view.Own.Node));
-        _route = new OwnerRoute(view, host, calls, time, new CursorLog(logger, view.Own.Node), _gates.Stopping);
-        _waits = new GroupWaits(_route);
+        _gates = new RetryQueues<GroupGate>(view, calls, ClusterChannels.Groups.Lane, time, new RoutingLog(logger, view.Own.Node));
+        _route = new CoordinatorRoute(view, host, calls, time, new CursorLog(logger, view.Own.Node), _gates.Stopping);
+        _waits = new GroupLongPolls(_route);
         Service = new GroupService(host, _route.Log);
     }
 
@@ -39,85 +39,85 @@ internal sealed class ConsumerGroups : IAsyncDisposable
     /// Consumes records at most once: they are acknowledged before delivery, so cancelling can lose them. Long-polls for up to
     /// <paramref name="wait"/>. A new group starts at the beginning of the topic.
     /// </summary>
-    public ValueTask<GroupAnswer> TakeAsync(TopicId topic, CursorName group, int entriesMax, TimeSpan wait, CancellationToken cancellationToken) =>
-        CallAsync(new GroupQuestion(GroupVerb.Take, new GroupKey(topic, group)) { EntriesMax = entriesMax, Wait = wait }, cancellationToken);
+    public ValueTask<GroupRpcResponse> TakeAsync(TopicId topic, CursorName group, int entriesMax, TimeSpan wait, CancellationToken cancellationToken) =>
+        CallAsync(new GroupRpcRequest(GroupVerb.Take, new GroupKey(topic, group)) { EntriesMax = entriesMax, Wait = wait }, cancellationToken);
 
     /// <summary>
     /// Consumes records at least once: those not acknowledged within <paramref name="visibility"/> are redelivered before new records.
     /// Long-polls for up to <paramref name="wait"/>. A new group starts at the beginning of the topic.
     /// </summary>
-    public ValueTask<GroupAnswer> ReceiveAsync(
+    public ValueTask<GroupRpcResponse> ReceiveAsync(
         TopicId topic, CursorName group, int entriesMax, TimeSpan visibility, TimeSpan wait, CancellationToken cancellationToken) => CallAsync(
-        new GroupQuestion(GroupVerb.Receive, new GroupKey(topic, group)) { EntriesMax = entriesMax, Visibility = visibility, Wait = wait },
+        new GroupRpcRequest(GroupVerb.Receive, new GroupKey(topic, group)) { EntriesMax = entriesMax, Visibility = visibility, Wait = wait },
         cancellationToken);
 
     /// <summary>
     /// Durably acknowledges records. A receipt for a record that has since been redelivered is reported as late and ignored.
     /// </summary>
     public ValueTask<GroupSettlement> AcknowledgeAsync(TopicId topic, CursorName group, ImmutableArray<DeliveryReceipt> receipts, CancellationToken cancellationToken) =>
-        SettleAsync(new GroupQuestion(GroupVerb.Acknowledge, new GroupKey(topic, group)) { Receipts = receipts }, cancellationToken);
+        SettleAsync(new GroupRpcRequest(GroupVerb.Acknowledge, new GroupKey(topic, group)) { Receipts = receipts }, cancellationToken);
 
     /// <summary>Releases records for immediate redelivery.</summary>
     public ValueTask<GroupSettlement> ReleaseAsync(TopicId topic, CursorName group, ImmutableArray<DeliveryReceipt> receipts, CancellationToken cancellationToken) =>
-        SettleAsync(new GroupQuestion(GroupVerb.Release, new GroupKey(topic, group)) { Receipts = receipts }, cancellationToken);
+        SettleAsync(new GroupRpcRequest(GroupVerb.Release, new GroupKey(topic, group)) { Receipts = receipts }, cancellationToken);
 
     /// <summary>Resets the records' visibility timeout to <paramref name="visibility"/> from now.</summary>
     public ValueTask<GroupSettlement> ExtendAsync(
         TopicId topic, CursorName group, ImmutableArray<DeliveryReceipt> receipts, TimeSpan visibility, CancellationToken cancellationToken) => SettleAsync(
-        new GroupQuestion(GroupVerb.Extend, new GroupKey(topic, group)) { Receipts = receipts, Visibility = visibility },
+        new GroupRpcRequest(GroupVerb.Extend, new GroupKey(topic, group)) { Receipts = receipts, Visibility = visibility },
         cancellationToken);
 
     /// <summary>
     /// Sets the group's position in a partition and invalidates its in-flight deliveries. Creates the group if needed. The caller must
     /// check that <paramref name="position"/> is not beyond the committed end.
     /// </summary>
-    public ValueTask<GroupAnswer> SeekAsync(PartitionId partition, CursorName group, Offset position, CancellationToken cancellationToken) =>
-        CallAsync(new GroupQuestion(GroupVerb.Place, new GroupKey(partition.Topic, group)) { Partition = partition.Number, Position = position }, cancellationToken);
+    public ValueTask<GroupRpcResponse> SeekAsync(PartitionId partition, CursorName group, Offset position, CancellationToken cancellationToken) =>
+        CallAsync(new GroupRpcRequest(GroupVerb.Place, new GroupKey(partition.Topic, group)) { Partition = partition.Number, Position = position }, cancellationToken);
 
     /// <summary>
     /// Restores a group's progress: seeks to <paramref name="position"/> and acknowledges the ranges in <paramref name="done"/>. Not
     /// atomic.
     /// </summary>
-    public async ValueTask<GroupAnswer> ResumeAsync(PartitionId partition, CursorName group, Offset position, ImmutableArray<OffsetRange> done, CancellationToken cancellationToken)
+    public async ValueTask<GroupRpcResponse> ResumeAsync(PartitionId partition, CursorName group, Offset position, ImmutableArray<OffsetRange> done, CancellationToken cancellationToken)
     {
-        GroupAnswer change = await SeekAsync(partition, group, position, cancellationToken);
+        GroupRpcResponse change = await SeekAsync(partition, group, position, cancellationToken);
         IEnumerable<Offset> offsets = done.SelectMany(static range => Enumerable.Range(0, checked((int)range.Count)).Select(index => range.From + index));
         foreach (Offset[] some in offsets.Chunk(Limits.GroupReceiptsMax))
         {
-            if (change.Fate != CursorFate.Done)
+            if (change.Fate != CursorStatus.Done)
             {
                 break;
             }
 
-            ImmutableArray<DeliveryReceipt> receipts = [.. some.Select(offset => new DeliveryReceipt(partition.Number, offset, HandOutStamp.Last))];
+            ImmutableArray<DeliveryReceipt> receipts = [.. some.Select(offset => new DeliveryReceipt(partition.Number, offset, DeliveryStamp.Last))];
             GroupSettlement settled = await AcknowledgeAsync(partition.Topic, group, receipts, cancellationToken);
-            change = new GroupAnswer(settled.Fate, settled.Reason);
+            change = new GroupRpcResponse(settled.Fate, settled.Reason);
         }
 
         return change;
     }
 
     /// <summary>Returns the group's position in each partition.</summary>
-    public ValueTask<GroupAnswer> DescribeAsync(TopicId topic, CursorName group, CancellationToken cancellationToken) =>
-        CallAsync(new GroupQuestion(GroupVerb.Describe, new GroupKey(topic, group)), cancellationToken);
+    public ValueTask<GroupRpcResponse> DescribeAsync(TopicId topic, CursorName group, CancellationToken cancellationToken) =>
+        CallAsync(new GroupRpcRequest(GroupVerb.Describe, new GroupKey(topic, group)), cancellationToken);
 
     /// <summary>Deletes a group. Succeeds if the group does not exist.</summary>
-    public ValueTask<GroupAnswer> DeleteAsync(TopicId topic, CursorName group, CancellationToken cancellationToken) =>
-        CallAsync(new GroupQuestion(GroupVerb.Drop, new GroupKey(topic, group)), cancellationToken);
+    public ValueTask<GroupRpcResponse> DeleteAsync(TopicId topic, CursorName group, CancellationToken cancellationToken) =>
+        CallAsync(new GroupRpcRequest(GroupVerb.Drop, new GroupKey(topic, group)), cancellationToken);
 
     /// <summary>Lists a topic's groups from all coordinators, sorted by name. Fails if any coordinator is unavailable.</summary>
-    public async ValueTask<GroupAnswer> ListAsync(TopicId topic, CancellationToken cancellationToken)
+    public async ValueTask<GroupRpcResponse> ListAsync(TopicId topic, CancellationToken cancellationToken)
     {
         int shares = _route.View.State.FindTopic(CursorTopic.Name)?.Partitions.Length ?? 0;
         if (shares == 0)
         {
-            return GroupAnswer.Unmoved("the cursor topic has not been created yet");
+            return GroupRpcResponse.Unmoved("the cursor topic has not been created yet");
         }
 
-        GroupAnswer[] responses = await Task.WhenAll(Enumerable.Range(0, shares).Select(share => CallAsync(
-            new GroupQuestion(GroupVerb.List, new GroupKey(topic, default)) { Share = new PartitionNumber(share) }, cancellationToken).AsTask()));
-        int failed = Array.FindIndex(responses, response => response.Fate != CursorFate.Done);
-        return failed >= 0 ? responses[failed] : GroupAnswer.Done with { Names = [.. responses.SelectMany(response => response.Names).OrderBy(name => name.Value, StringComparer.Ordinal)] };
+        GroupRpcResponse[] responses = await Task.WhenAll(Enumerable.Range(0, shares).Select(share => CallAsync(
+            new GroupRpcRequest(GroupVerb.List, new GroupKey(topic, default)) { Share = new PartitionNumber(share) }, cancellationToken).AsTask()));
+        int failed = Array.FindIndex(responses, response => response.Fate != CursorStatus.Done);
+        return failed >= 0 ? responses[failed] : GroupRpcResponse.Done with { Names = [.. responses.SelectMany(response => response.Names).OrderBy(name => name.Value, StringComparer.Ordinal)] };
     }
 
     /// <summary>
@@ -128,12 +128,12 @@ internal sealed class ConsumerGroups : IAsyncDisposable
     /// <summary>Fails queued requests as not executed, and in-flight requests with an unknown outcome.</summary>
     public ValueTask DisposeAsync() => _gates.DisposeAsync();
 
-    private async ValueTask<GroupSettlement> SettleAsync(GroupQuestion request, CancellationToken cancellationToken)
+    private async ValueTask<GroupSettlement> SettleAsync(GroupRpcRequest request, CancellationToken cancellationToken)
     {
-        GroupAnswer response = await CallAsync(request, cancellationToken);
+        GroupRpcResponse response = await CallAsync(request, cancellationToken);
         return new GroupSettlement(response.Fate, [.. response.Late.Where(late => late < request.Receipts.Length).Select(late => request.Receipts[late])], response.Reason);
     }
 
-    private ValueTask<GroupAnswer> CallAsync(GroupQuestion request, CancellationToken cancellationToken) =>
+    private ValueTask<GroupRpcResponse> CallAsync(GroupRpcRequest request, CancellationToken cancellationToken) =>
         new GroupCall(_route, _waits, request, cancellationToken).RunAsync(_gates, new GroupGate(request.Key, request.IsForEntries));
 }

@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Walrus.Cluster;
 
 /// <summary>Identifies one delivery of a record. A consumer passes it back to acknowledge, release or extend the delivery.</summary>
-public readonly record struct DeliveryReceipt(PartitionNumber Partition, Offset Offset, HandOutStamp Stamp)
+public readonly record struct DeliveryReceipt(PartitionNumber Partition, Offset Offset, DeliveryStamp Stamp)
 {
     private const char Separator = '.';
     private const int Parts = 5;
@@ -32,7 +32,7 @@ public readonly record struct DeliveryReceipt(PartitionNumber Partition, Offset 
         }
 
         topic = new TopicId(topicId);
-        receipt = new DeliveryReceipt(new PartitionNumber((int)partition), new Offset(offset), new HandOutStamp(new SegmentNumber((int)segment), number));
+        receipt = new DeliveryReceipt(new PartitionNumber((int)partition), new Offset(offset), new DeliveryStamp(new SegmentNumber((int)segment), number));
         return true;
     }
 

@@ -12,14 +12,14 @@ public readonly record struct GroupDelivery(DeliveryReceipt Receipt, int Count, 
 /// <summary>
 /// The result of an acknowledge, release or extend request. <paramref name="Late"/> lists the stale receipts, which were ignored.
 /// </summary>
-public readonly record struct GroupSettlement(CursorFate Fate, ImmutableArray<DeliveryReceipt> Late, string? Reason = null);
+public readonly record struct GroupSettlement(CursorStatus Fate, ImmutableArray<DeliveryReceipt> Late, string? Reason = null);
 
 /// <summary>A group's progress in one partition.</summary>
 /// <param name="Partition">The partition number.</param>
 /// <param name="Position">The first unacknowledged offset.</param>
 /// <param name="DoneAbove">The number of acknowledged records above the position.</param>
 /// <param name="InFlight">The number of records leased to consumers.</param>
-public readonly record struct GroupPlace(PartitionNumber Partition, Offset Position, long DoneAbove, int InFlight);
+public readonly record struct GroupPartitionProgress(PartitionNumber Partition, Offset Position, long DoneAbove, int InFlight);
 
 /// <summary>A group's committed progress. Partitions missing from <paramref name="Places"/> are at their start.</summary>
-public sealed record GroupStanding(TopicId Topic, CursorName Name, ImmutableArray<GroupPlace> Places);
+public sealed record GroupProgressSummary(TopicId Topic, CursorName Name, ImmutableArray<GroupPartitionProgress> Places);

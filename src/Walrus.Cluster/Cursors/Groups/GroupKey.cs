@@ -3,7 +3,7 @@ namespace Walrus.Cluster;
 /// <summary>
 /// Identifies a native group by topic and name. One coordinator serves all its partitions. Group names are independent of cursor names.
 /// </summary>
-internal readonly record struct GroupKey(TopicId Topic, CursorName Name) : IPeopleNamed
+internal readonly record struct GroupKey(TopicId Topic, CursorName Name) : IHasDisplayName
 {
     /// <inheritdoc/>
     public string NameIn(ClusterMetadata state) => $"{Name} of {state.FindTopic(Topic)?.Name.Value ?? Topic.ToString()}";

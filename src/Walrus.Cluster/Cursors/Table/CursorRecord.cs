@@ -27,7 +27,7 @@ internal sealed record CursorsPiece(SegmentNumber Segment, long Snapshot, Immuta
 internal sealed record CursorsEnd(SegmentNumber Segment, long Snapshot, int Cursors) : CursorRecord(Segment);
 
 /// <summary>Identifies a shared cursor by partition and name.</summary>
-internal readonly record struct CursorKey(PartitionId Partition, CursorName Name) : IPeopleNamed
+internal readonly record struct CursorKey(PartitionId Partition, CursorName Name) : IHasDisplayName
 {
     /// <inheritdoc/>
     public string NameIn(ClusterMetadata state) => $"{Name} of {state.NameOf(Partition)}";
@@ -37,6 +37,6 @@ internal readonly record struct CursorKey(PartitionId Partition, CursorName Name
 
 /// <summary>
 /// A cursor's next offset. <paramref name="Newest"/> is the partition's last segment at that time, or 0, for truncation detection
-/// (<see cref="PartitionMetadata.CutBelow"/>).
+/// (<see cref="PartitionMetadata.FindTruncation"/>).
 /// </summary>
 internal readonly record struct CursorPosition(CursorKey Key, Offset Position, SegmentNumber Newest = default);

@@ -35,7 +35,7 @@ internal sealed class CursorTable(bool isWhole) : IPartitionState
     }
 
     /// <inheritdoc/>
-    public void ForgetGone(ClusterMetadata metadata)
+    public void RemoveDeletedTopics(ClusterMetadata metadata)
     {
         foreach (CursorKey gone in _positions.Keys.Where(key => key.Partition.Topic < metadata.NextTopic && metadata.FindPartition(key.Partition) is null).ToArray())
         {

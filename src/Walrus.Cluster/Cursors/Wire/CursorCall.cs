@@ -1,16 +1,16 @@
 namespace Walrus.Cluster;
 
 /// <summary>A cursor request being routed to its coordinator. Never retried after an unknown outcome.</summary>
-internal sealed class CursorCall(OwnerRoute route, CursorQuestion request, CancellationToken cancellation) : OwnerCall<CursorQuestion, CursorAnswer>(route, request, cancellation)
+internal sealed class CursorCall(CoordinatorRoute route, CursorRpcRequest request, CancellationToken cancellation) : CoordinatorCall<CursorRpcRequest, CursorRpcResponse>(route, request, cancellation)
 {
     protected override string Doubt => "the cursor may have moved";
 
-    protected override Task<CursorAnswer> SubmitLocalAsync(TimeSpan timeout, CancellationToken cancellationToken) =>
-        WaitAsync(Route.Host.Take(new CursorTurn(Question, cancellationToken)), timeout, Doubt);
+    protected override Task<CursorRpcResponse> SubmitLocalAsync(TimeSpan timeout, CancellationToken cancellationToken) =>
+        WaitAsync(Route.Host.Take(new QueuedCursorRequest(Question, cancellationToken)), timeout, Doubt);
 
-    protected override ValueTask<NodeAnswer> SendRemoteAsync(NodeId owner, TimeSpan timeout, CancellationToken cancellationToken) =>
-        Route.Calls.AskAsync(owner, ClusterChannels.Cursors, CursorService.Kind, CursorQuestionCodec.Encode(Question), timeout, cancellationToken);
+    protected override ValueTask<NodeResponse> SendRemoteAsync(NodeId owner, TimeSpan timeout, CancellationToken cancellationToken) =>
+        Route.Calls.AskAsync(owner, ClusterChannels.Cursors, CursorService.Kind, CursorRequestCodec.Encode(Question), timeout, cancellationToken);
 
-    public override CursorAnswer Decode(NodeId coordinator, ReadOnlySpan<byte> payload) =>
-        CursorAnswerCodec.TryDecode(payload, out CursorAnswer read) ? read : Unreadable(coordinator);
+    public override CursorRpcResponse Decode(NodeId coordinator, ReadOnlySpan<byte> payload) =>
+        CursorResponseCodec.TryDecode(payload, out CursorRpcResponse read) ? read : Unreadable(coordinator);
 }

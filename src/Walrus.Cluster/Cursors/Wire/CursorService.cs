@@ -8,18 +8,18 @@ internal sealed class CursorService(CursorHost host, CursorLog log) : IPeerReque
     public static MessageKind Kind { get; } = new(1);
 
     /// <summary>The request could not be decoded.</summary>
-    public static RefusalCode Malformed { get; } = new(RefusalCode.ServicesFrom);
+    public static PeerErrorCode Malformed { get; } = new(PeerErrorCode.ServicesFrom);
 
     /// <summary>Queues the request before the first await, which preserves each sender's order.</summary>
     public async ValueTask<PeerReply> HandleAsync(PeerMessage request, CancellationToken cancellationToken)
     {
-        if (!CursorQuestionCodec.TryDecode(request.Payload.Span, out CursorQuestion question))
+        if (!CursorRequestCodec.TryDecode(request.Payload.Span, out CursorRpcRequest question))
         {
             log.Malformed(request.From.Node, "a cursor request");
             return PeerReply.Refuse(Malformed, "The cursor request is malformed.");
         }
 
-        CursorAnswer response = await host.Take(new CursorTurn(question, cancellationToken)).End;
-        return PeerReply.Answer(new PeerPayload(CursorAnswerCodec.EncodeHead(response), response.Entry?.Value ?? default));
+        CursorRpcResponse response = await host.Take(new QueuedCursorRequest(question, cancellationToken)).End;
+        return PeerReply.Answer(new PeerPayload(CursorResponseCodec.EncodeHead(response), response.Entry?.Value ?? default));
     }
 }

@@ -4,7 +4,7 @@ using Walrus.Security;
 namespace Walrus.Cluster;
 
 /// <summary>Bootstraps a cluster with its ID and initial configuration. Idempotent for the same ID; a different ID is rejected.</summary>
-public sealed record FoundCluster(ClusterId Cluster, ClusterConfiguration Configuration) : MetadataCommand
+public sealed record BootstrapCluster(ClusterId Cluster, ClusterConfiguration Configuration) : MetadataCommand
 {
     /// <summary>The initial format level.</summary>
     public FormatLevel Level { get; init; }

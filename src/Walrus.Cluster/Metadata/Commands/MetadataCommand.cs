@@ -9,7 +9,7 @@ public abstract record MetadataCommand;
 /// <summary>The first byte of an encoded command. Values are never reused.</summary>
 internal enum CommandKind : byte
 {
-    FoundCluster = 1,
+    BootstrapCluster = 1,
     SetClusterConfiguration = 2,
     RegisterNode = 3,
     ActivateNode = 4,

@@ -7,13 +7,13 @@ public static partial class CommandCodec
 {
     private static MetadataCommand? Decode(CommandKind kind, byte version, ref MetadataReader from) => kind switch
     {
-        CommandKind.FoundCluster => ReadFound(version, ref from),
+        CommandKind.BootstrapCluster => ReadFound(version, ref from),
         CommandKind.RaiseLevel => new RaiseLevel(from.ReadLevel(), from.Guid()),
         CommandKind.SetClusterConfiguration => new SetClusterConfiguration(new ConfigurationVersion(from.Number()), new ClusterConfiguration(from.ReadSettings())),
         CommandKind.ChangeAccess => from.ReadChangeAccess(),
         CommandKind.RegisterNode => ReadRegister(ref from),
-        CommandKind.ActivateNode => new ActivateNode(from.ReadLife()),
-        CommandKind.SetListeners => new SetListeners(from.ReadLife(), from.ReadListeners()),
+        CommandKind.ActivateNode => new ActivateNode(from.ReadNodeIncarnation()),
+        CommandKind.SetListeners => new SetListeners(from.ReadNodeIncarnation(), from.ReadListeners()),
         CommandKind.CreateSecret => from.ReadSecret() is { } secret ? new CreateSecret(secret) : null,
         CommandKind.ConfirmSecret => new ConfirmSecret(new NodeId(from.Number())),
         CommandKind.DrainNode => new DrainNode(new NodeId(from.Number()), from.Flag()),
@@ -23,19 +23,19 @@ public static partial class CommandCodec
         CommandKind.DeleteTopic => new DeleteTopic(new TopicId(from.Number())),
         CommandKind.ConfigureTopic => new ConfigureTopic(new TopicId(from.Number()), new ConfigurationVersion(from.Number()), from.ReadConfiguration()),
         CommandKind.AddPartitions => new AddPartitions(new TopicId(from.Number()), from.Number(Limits.TopicPartitionsMax), ReadAssignments(ref from)),
-        CommandKind.BeginSeal => new BeginSeal(from.ReadPartitionId(), from.ReadSegmentNumber(), new SegmentEpoch(from.Number()), from.ReadLife()),
+        CommandKind.BeginSeal => new BeginSeal(from.ReadPartitionId(), from.ReadSegmentNumber(), new SegmentEpoch(from.Number()), from.ReadNodeIncarnation()),
         CommandKind.CompleteSeal => ReadComplete(version, ref from),
         CommandKind.SetReplicas => new SetReplicas(from.ReadPartitionId(), from.ReadSegmentNumber(), from.ReadReplicas(), from.ReadReplicas()),
         CommandKind.TrimSegments => new TrimSegments(from.ReadPartitionId(), from.ReadSegmentNumber()),
         CommandKind.AdvanceStarts => ReadAdvance(ref from),
-        CommandKind.MarkSequenced => new MarkSequenced(from.ReadPartitionId(), from.ReadSegmentNumber(), new SegmentEpoch(from.Number()), from.ReadLife()),
-        CommandKind.ContinueSegment => new ContinueSegment(from.ReadPartitionId(), from.ReadSegmentNumber(), new SegmentEpoch(from.Number()), from.ReadLife(), from.ReadLife()),
+        CommandKind.MarkSequenced => new MarkSequenced(from.ReadPartitionId(), from.ReadSegmentNumber(), new SegmentEpoch(from.Number()), from.ReadNodeIncarnation()),
+        CommandKind.ContinueSegment => new ContinueSegment(from.ReadPartitionId(), from.ReadSegmentNumber(), new SegmentEpoch(from.Number()), from.ReadNodeIncarnation(), from.ReadNodeIncarnation()),
         _ => null,
     };
 
-    private static FoundCluster ReadFound(byte version, ref MetadataReader from)
+    private static BootstrapCluster ReadFound(byte version, ref MetadataReader from)
     {
-        FoundCluster found = new(new ClusterId(from.Guid()), new ClusterConfiguration(from.ReadSettings()));
+        BootstrapCluster found = new(new ClusterId(from.Guid()), new ClusterConfiguration(from.ReadSettings()));
         return version == First ? found : found with { Level = from.ReadLevel(), Seed = from.Guid() };
     }
 
@@ -69,7 +69,7 @@ public static partial class CommandCodec
 
     private static CompleteSeal ReadComplete(byte version, ref MetadataReader from)
     {
-        CompleteSeal complete = new(from.ReadPartitionId(), from.ReadSegmentNumber(), new SegmentEpoch(from.Number()), from.ReadLife(), new Offset(from.Number()), from.ReadAssignment());
+        CompleteSeal complete = new(from.ReadPartitionId(), from.ReadSegmentNumber(), new SegmentEpoch(from.Number()), from.ReadNodeIncarnation(), new Offset(from.Number()), from.ReadAssignment());
         if (version == First)
         {
             return complete;

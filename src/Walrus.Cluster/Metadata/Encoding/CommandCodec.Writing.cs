@@ -5,7 +5,7 @@ public static partial class CommandCodec
 {
     private static MetadataWriter Encode(MetadataCommand command, MetadataWriter into) => command switch
     {
-        FoundCluster found => WriteFound(found, into),
+        BootstrapCluster found => WriteFound(found, into),
         RaiseLevel raise => into.Begin(CommandKind.RaiseLevel).Number(raise.Level.Value).Guid(raise.Seed),
         SetClusterConfiguration set => into.Begin(CommandKind.SetClusterConfiguration).Number(set.Expected.Value).Write(set.Configuration.TopicDefaults),
         ChangeAccess change => into.Begin(CommandKind.ChangeAccess).Write(change),
@@ -31,10 +31,10 @@ public static partial class CommandCodec
         _ => throw new ArgumentException($"{command.GetType().Name} has no encoding.", nameof(command)),
     };
 
-    private static MetadataWriter WriteFound(FoundCluster found, MetadataWriter into)
+    private static MetadataWriter WriteFound(BootstrapCluster found, MetadataWriter into)
     {
         byte version = found.Level > FormatLevel.First ? Second : First;
-        into.Begin(CommandKind.FoundCluster, version)
+        into.Begin(CommandKind.BootstrapCluster, version)
             .Guid(found.Cluster.Value)
             .Write(found.Configuration.TopicDefaults);
         return version == First ? into : into.Number(found.Level.Value).Guid(found.Seed);

@@ -27,37 +27,37 @@ public static partial class CommandCodec
         return bytes.WrittenSpan.ToArray();
     }
 
-    /// <summary>Decodes a command. Returns <see cref="MetadataRefusal.None"/> on success, or the error.</summary>
-    public static MetadataRefusal Decode(ReadOnlySpan<byte> bytes, out MetadataCommand? command)
+    /// <summary>Decodes a command. Returns <see cref="MetadataError.None"/> on success, or the error.</summary>
+    public static MetadataError Decode(ReadOnlySpan<byte> bytes, out MetadataCommand? command)
     {
         command = null;
         if (bytes.Length < 2 || bytes.Length > Limits.ProposalBytesMax)
         {
-            return MetadataRefusal.Malformed;
+            return MetadataError.Malformed;
         }
 
         CommandKind kind = (CommandKind)bytes[0];
         if (!Enum.IsDefined(kind))
         {
-            return MetadataRefusal.UnknownCommand;
+            return MetadataError.UnknownCommand;
         }
 
         byte version = bytes[1];
         if (version < First || version > NewestOf(kind))
         {
-            return MetadataRefusal.UnknownCommandVersion;
+            return MetadataError.UnknownCommandVersion;
         }
 
         MetadataReader from = new(bytes[2..]);
         MetadataCommand? read = Decode(kind, version, ref from);
         command = from.IsAtEnd ? read : null;
-        return command is null ? MetadataRefusal.Malformed : MetadataRefusal.None;
+        return command is null ? MetadataError.Malformed : MetadataError.None;
     }
 
     private static byte NewestOf(CommandKind kind) => kind switch
     {
         CommandKind.CreateTopic or CommandKind.CompleteSeal => Third,
-        CommandKind.FoundCluster => Second,
+        CommandKind.BootstrapCluster => Second,
         _ => First,
     };
 }

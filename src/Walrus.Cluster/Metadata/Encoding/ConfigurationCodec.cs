@@ -41,7 +41,7 @@ internal static class ConfigurationCodec
             | (configuration.SegmentEntriesMax is null ? 0 : HasEntries)
             | (configuration.SegmentBytesMax is null ? 0 : HasBytes)
             | (configuration.Retention is null ? 0 : HasRetention)
-            | (configuration.Kept == KeptSettings.None ? 0 : HasKept)
+            | (configuration.Kept == ExtraTopicSettings.None ? 0 : HasKept)
             | ((int)configuration.InheritedRetention << InheritedShift)));
         into.NumberIfAny(configuration.ReplicationFactor);
         if (configuration.Acks is { } acks)
@@ -56,7 +56,7 @@ internal static class ConfigurationCodec
             into.Write(retention);
         }
 
-        if (configuration.Kept != KeptSettings.None)
+        if (configuration.Kept != ExtraTopicSettings.None)
         {
             into.Text(configuration.Kept.Text);
         }
@@ -77,14 +77,14 @@ internal static class ConfigurationCodec
             SegmentBytesMax = (fields & HasBytes) != 0 ? from.Number() : null,
             Retention = (fields & HasRetention) != 0 ? from.ReadRetention() : null,
             InheritedRetention = inherited,
-            Kept = (fields & HasKept) != 0 ? from.ReadKept() : KeptSettings.None,
+            Kept = (fields & HasKept) != 0 ? from.ReadKept() : ExtraTopicSettings.None,
         };
     }
 
-    private static KeptSettings ReadKept(this ref MetadataReader from)
+    private static ExtraTopicSettings ReadKept(this ref MetadataReader from)
     {
-        KeptSettings kept = KeptSettings.TryParse(from.Text(Limits.KeptSettingsCharsMax)) ?? KeptSettings.None;
-        return from.Checked(kept, kept != KeptSettings.None); // The canonical form omits empty settings.
+        ExtraTopicSettings kept = ExtraTopicSettings.TryParse(from.Text(Limits.KeptSettingsCharsMax)) ?? ExtraTopicSettings.None;
+        return from.Checked(kept, kept != ExtraTopicSettings.None); // The canonical form omits empty settings.
     }
 
     private static void Write(this MetadataWriter into, RetentionBounds retention)

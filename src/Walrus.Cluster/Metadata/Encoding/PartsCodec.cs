@@ -6,9 +6,9 @@ namespace Walrus.Cluster;
 /// <summary>Encodes the field types that commands, results and snapshots share.</summary>
 internal static class PartsCodec
 {
-    public static MetadataWriter Write(this MetadataWriter into, NodeLife life) => into.Number(life.Node.Value).Number(life.Incarnation.Value);
+    public static MetadataWriter Write(this MetadataWriter into, NodeIncarnation life) => into.Number(life.Node.Value).Number(life.Incarnation.Value);
 
-    public static NodeLife ReadLife(this ref MetadataReader from) => new(new NodeId(from.Number()), new Incarnation(from.Number()));
+    public static NodeIncarnation ReadNodeIncarnation(this ref MetadataReader from) => new(new NodeId(from.Number()), new Incarnation(from.Number()));
 
     /// <summary>Reads a format level above 0. Level 0 is implied by encodings without this field.</summary>
     public static FormatLevel ReadLevel(this ref MetadataReader from)
@@ -81,5 +81,5 @@ internal static class PartsCodec
 
     public static MetadataWriter Write(this MetadataWriter into, SegmentAssignment assignment) => into.Write(assignment.Leader).Write(assignment.Replicas);
 
-    public static SegmentAssignment ReadAssignment(this ref MetadataReader from) => new(from.ReadLife(), from.ReadReplicas());
+    public static SegmentAssignment ReadAssignment(this ref MetadataReader from) => new(from.ReadNodeIncarnation(), from.ReadReplicas());
 }

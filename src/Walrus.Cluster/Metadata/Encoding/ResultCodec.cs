@@ -45,12 +45,12 @@ public static class ResultCodec
         }
 
         MetadataOutcome outcome = (MetadataOutcome)from.Byte();
-        MetadataRefusal refusal = (MetadataRefusal)from.Byte();
+        MetadataError refusal = (MetadataError)from.Byte();
         MetadataResult result = new(outcome)
         {
             Refusal = refusal,
             Topic = new TopicId(from.Number()),
-            Node = from.ReadLife(),
+            Node = from.ReadNodeIncarnation(),
             Version = new ConfigurationVersion(from.Number()),
             Count = from.Number(),
         };
@@ -59,7 +59,7 @@ public static class ResultCodec
         SegmentMetadata? open = (segments & HasOpen) != 0 ? Read(version, ref from) : null;
         bool isRefused = outcome == MetadataOutcome.Refused;
         bool isSound = from.IsAtEnd && Enum.IsDefined(outcome) && Enum.IsDefined(refusal)
-            && isRefused == (refusal != MetadataRefusal.None) && version == Second == ((segment ?? open)?.Serial > SegmentSerial.None);
+            && isRefused == (refusal != MetadataError.None) && version == Second == ((segment ?? open)?.Serial > SegmentSerial.None);
         return isSound ? result with { Segment = segment, Open = open } : null;
     }
 

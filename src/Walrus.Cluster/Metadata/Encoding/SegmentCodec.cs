@@ -28,10 +28,10 @@ internal static class SegmentCodec
         byte flags = from.Byte();
         byte status = (byte)(flags & ~SequencedFlag);
         SegmentEpoch epoch = new(from.Number());
-        NodeLife leader = from.ReadLife();
+        NodeIncarnation leader = from.ReadNodeIncarnation();
         ReplicaSet replicas = from.ReadReplicas();
         long count = status == (byte)SegmentStatus.Sealed ? from.Number() : 0;
-        NodeLife coordinator = status == (byte)SegmentStatus.Sealing ? from.ReadLife() : NodeLife.None;
+        NodeIncarnation coordinator = status == (byte)SegmentStatus.Sealing ? from.ReadNodeIncarnation() : NodeIncarnation.None;
         from.Require(status <= (byte)SegmentStatus.Sealed && count <= Limits.MetadataNumberMax - start.Value);
         return from.IsBroken ? null : new SegmentMetadata
         {

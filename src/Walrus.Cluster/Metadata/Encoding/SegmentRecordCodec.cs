@@ -69,15 +69,15 @@ internal static class SegmentRecordCodec
         long gap = (flags & HasGap) != 0 ? from.Number() : 0;
         SegmentSerial serial = new((before?.Serial.Value ?? 0) + from.Number());
         SegmentEpoch epoch = new((before?.Epoch.Value ?? 0) + from.Number());
-        NodeLife leader = from.ReadLife();
+        NodeIncarnation leader = from.ReadNodeIncarnation();
         LeaderEpoch usual = UsualEpoch(number, before);
         LeaderEpoch leaderEpoch = (flags & HasLeaderEpoch) != 0 ? new LeaderEpoch(from.Number(int.MaxValue)) : usual;
         byte places = from.Byte();
         ReplicaSet? replicas = places == OnNodes ? from.ReadReplicas() : before?.Replicas;
-        NodeLife coordinator = status == SegmentStatus.Sealing ? from.ReadLife() : NodeLife.None;
+        NodeIncarnation coordinator = status == SegmentStatus.Sealing ? from.ReadNodeIncarnation() : NodeIncarnation.None;
         long length = status == SegmentStatus.Sealed ? from.Number() : 0;
         long holes = (flags & HasHoles) != 0 ? from.Number() : 0;
-        SegmentFacts facts = (flags & HasFacts) != 0 ? from.ReadFacts(LastOf(before)) : SegmentFacts.Unknown;
+        SealedSegmentStats facts = (flags & HasFacts) != 0 ? from.ReadFacts(LastOf(before)) : SealedSegmentStats.Unknown;
 
         // Enforce the canonical form: an optional field must differ from its default.
         bool isSound = (flags & ~AllFlags) == 0 && status <= SegmentStatus.Sealed && places <= OnNodes
@@ -107,7 +107,7 @@ internal static class SegmentRecordCodec
     }
 
     /// <summary>Optional segment statistics. Times are encoded relative to <paramref name="near"/>.</summary>
-    public static MetadataWriter Write(this MetadataWriter into, SegmentFacts facts, EntryTimestamp near = default)
+    public static MetadataWriter Write(this MetadataWriter into, SealedSegmentStats facts, EntryTimestamp near = default)
     {
         into.Byte((byte)((facts.Bytes is null ? 0 : HasBytes) | (facts.Times is null ? 0 : HasTimes)));
         into.NumberIfAny(facts.Bytes);
@@ -120,8 +120,8 @@ internal static class SegmentRecordCodec
         return into;
     }
 
-    /// <inheritdoc cref="Write(MetadataWriter, SegmentFacts, EntryTimestamp)"/>
-    public static SegmentFacts ReadFacts(this ref MetadataReader from, EntryTimestamp near = default)
+    /// <inheritdoc cref="Write(MetadataWriter, SealedSegmentStats, EntryTimestamp)"/>
+    public static SealedSegmentStats ReadFacts(this ref MetadataReader from, EntryTimestamp near = default)
     {
         byte known = from.Byte(AllFacts);
         long? bytes = (known & HasBytes) != 0 ? from.Number() : null;
@@ -132,9 +132,9 @@ internal static class SegmentRecordCodec
             times = new SegmentTimes(new EntryTimestamp(first), new EntryTimestamp(first + from.Number()));
         }
 
-        SegmentFacts facts = new(bytes, times);
+        SealedSegmentStats facts = new(bytes, times);
         from.Require(facts.IsValid);
-        return from.IsBroken ? SegmentFacts.Unknown : facts;
+        return from.IsBroken ? SealedSegmentStats.Unknown : facts;
     }
 
     /// <summary>The offset gap after the previous segment. Nonzero only if a failover sealed it below the log start offset.</summary>

@@ -148,10 +148,10 @@ public static class MetadataInvariants
         && segment.LeaderEpoch >= LeaderEpoch.First && segment.Facts.IsValid && (segment.Holes == 0 || (segment.Holes > 0 && segment.Holes < segment.SealedLength))
         && (segment.IsSealed || (segment.SealedLength == 0 && segment.Facts.IsUnknown && segment.Replicas.Contains(segment.Leader.Node)))
         && segment.Coordinator.IsNone == (segment.Status != SegmentStatus.Sealing)
-        && HasLived(state, segment.Leader)
-        && (segment.Coordinator.IsNone || HasLived(state, segment.Coordinator))
+        && IsKnownIncarnation(state, segment.Leader)
+        && (segment.Coordinator.IsNone || IsKnownIncarnation(state, segment.Coordinator))
         && segment.Replicas.Nodes.All(state.Nodes.ContainsKey);
 
-    private static bool HasLived(ClusterMetadata state, NodeLife life) =>
+    private static bool IsKnownIncarnation(ClusterMetadata state, NodeIncarnation life) =>
         state.FindNode(life.Node) is { } node && life.Incarnation.Value >= 1 && life.Incarnation <= node.Incarnation;
 }

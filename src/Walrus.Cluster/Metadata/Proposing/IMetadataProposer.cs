@@ -5,14 +5,14 @@ public interface IMetadataProposer
 {
     /// <summary>
     /// Proposes a command and waits until it is applied <b>locally</b>. Follows Raft leader changes until cancelled, and has no other
-    /// timeout. Does not retry after <see cref="ProposalFate.Unknown"/>; the caller may check the state and propose again.
+    /// timeout. Does not retry after <see cref="ProposalStatus.Unknown"/>; the caller may check the state and propose again.
     /// </summary>
     /// <exception cref="OperationCanceledException">The token was cancelled. The command may still be applied.</exception>
     ValueTask<ProposalOutcome> ProposeAsync(MetadataCommand command, CancellationToken cancellationToken);
 }
 
 /// <summary>The status of a metadata proposal.</summary>
-public enum ProposalFate
+public enum ProposalStatus
 {
     /// <summary>Committed. The state machine may still have rejected the command.</summary>
     Applied = 0,
@@ -27,14 +27,14 @@ public enum ProposalFate
 /// <summary>
 /// The result of a proposal. <paramref name="Result"/> is null unless the command was applied or the format level is too low.
 /// </summary>
-public readonly record struct ProposalOutcome(ProposalFate Fate, MetadataResult? Result)
+public readonly record struct ProposalOutcome(ProposalStatus Fate, MetadataResult? Result)
 {
     /// <summary>The command requires a higher format level.</summary>
-    public static ProposalOutcome LevelTooLow { get; } = new(ProposalFate.Rejected, MetadataResult.Refuse(MetadataRefusal.LevelTooLow));
+    public static ProposalOutcome LevelTooLow { get; } = new(ProposalStatus.Rejected, MetadataResult.Refuse(MetadataError.LevelTooLow));
 
     /// <summary>True if the command was applied, now or earlier.</summary>
     public bool IsSuccess => Result is { IsSuccess: true };
 
     /// <summary>Describes the failure for a log message.</summary>
-    public string Describe() => Result is null ? Fate.ToString() : RefusalTexts.Describe(Result);
+    public string Describe() => Result is null ? Fate.ToString() : MetadataErrorTexts.Describe(Result);
 }

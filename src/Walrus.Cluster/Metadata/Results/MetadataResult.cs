@@ -17,13 +17,13 @@ public enum MetadataOutcome
 public sealed record MetadataResult(MetadataOutcome Outcome)
 {
     /// <summary>The reason for a rejection.</summary>
-    public MetadataRefusal Refusal { get; init; }
+    public MetadataError Refusal { get; init; }
 
     /// <summary>The topic that the command created or addressed.</summary>
     public TopicId Topic { get; init; }
 
     /// <summary>The affected node, with its registered incarnation.</summary>
-    public NodeLife Node { get; init; }
+    public NodeIncarnation Node { get; init; }
 
     /// <summary>The current configuration version.</summary>
     public ConfigurationVersion Version { get; init; }
@@ -41,5 +41,5 @@ public sealed record MetadataResult(MetadataOutcome Outcome)
     public bool IsSuccess => Outcome != MetadataOutcome.Refused;
 
     /// <summary>Creates a rejection.</summary>
-    internal static MetadataResult Refuse(MetadataRefusal refusal, NodeLife node = default) => new(MetadataOutcome.Refused) { Refusal = refusal, Node = node };
+    internal static MetadataResult Refuse(MetadataError refusal, NodeIncarnation node = default) => new(MetadataOutcome.Refused) { Refusal = refusal, Node = node };
 }

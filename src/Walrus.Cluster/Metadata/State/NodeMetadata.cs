@@ -52,7 +52,7 @@ public sealed record NodeMetadata
     public bool LacksSecret { get; init; }
 
     /// <summary>The node ID with its latest incarnation.</summary>
-    public NodeLife Life => new(Id, Incarnation);
+    public NodeIncarnation Life => new(Id, Incarnation);
 
     /// <summary>True if the text is a valid node name.</summary>
     public static bool IsName(string name) =>
@@ -62,10 +62,10 @@ public sealed record NodeMetadata
 /// <summary>
 /// One run of a node, between two restarts. Leadership and seal coordination belong to an incarnation and are not inherited by the next.
 /// </summary>
-public readonly record struct NodeLife(NodeId Node, Incarnation Incarnation)
+public readonly record struct NodeIncarnation(NodeId Node, Incarnation Incarnation)
 {
     /// <summary>No node.</summary>
-    public static NodeLife None => default;
+    public static NodeIncarnation None => default;
 
     /// <summary>True for <see cref="None"/>.</summary>
     public bool IsNone => Node.IsNone;

@@ -55,7 +55,7 @@ public sealed record PartitionMetadata(ImmutableList<SegmentMetadata> Segments)
     /// was the last segment. Returns the offset to rewind to, or null. Truncation occurs when a segment's only replica loses records, whose
     /// offsets are then reused.
     /// </summary>
-    public Offset? CutBelow(Offset place, SegmentNumber newest)
+    public Offset? FindTruncation(Offset place, SegmentNumber newest)
     {
         SegmentMetadata? behind = newest.Value < First.Number.Value ? First : Find(newest.Next);
         return newest.Value > 0 && behind is { } next && next.Base < place ? next.Base : null;

@@ -29,7 +29,7 @@ public sealed record SegmentMetadata
     public required SegmentEpoch Epoch { get; init; }
 
     /// <summary>The only node incarnation that may append to the segment.</summary>
-    public required NodeLife Leader { get; init; }
+    public required NodeIncarnation Leader { get; init; }
 
     /// <summary>The replica nodes. Fixed while the segment is open; sealing may add a spare, and repair may then change them.</summary>
     public required ReplicaSet Replicas { get; init; }
@@ -47,10 +47,10 @@ public sealed record SegmentMetadata
     public long Holes { get; init; }
 
     /// <summary>The statistics recorded when the segment was sealed.</summary>
-    public SegmentFacts Facts { get; init; }
+    public SealedSegmentStats Facts { get; init; }
 
     /// <summary>The coordinator of the seal while sealing; otherwise none.</summary>
-    public NodeLife Coordinator { get; init; }
+    public NodeIncarnation Coordinator { get; init; }
 
     /// <summary>True if the segment may contain idempotent batches. Set before the first one, and never cleared.</summary>
     public bool IsSequenced { get; init; }
@@ -66,4 +66,4 @@ public sealed record SegmentMetadata
 }
 
 /// <summary>Leader and replicas of a new segment. The leader is one of the replicas.</summary>
-public sealed record SegmentAssignment(NodeLife Leader, ReplicaSet Replicas);
+public sealed record SegmentAssignment(NodeIncarnation Leader, ReplicaSet Replicas);

@@ -32,7 +32,7 @@ public sealed record TopicConfiguration
     public RetentionLimits InheritedRetention { get; init; }
 
     /// <summary>Additional Kafka topic settings.</summary>
-    public KeptSettings Kept { get; init; } = KeptSettings.None;
+    public ExtraTopicSettings Kept { get; init; } = ExtraTopicSettings.None;
 
     /// <summary>True if all values are in range.</summary>
     public bool IsValid => OverDefaults(TopicSettings.Default).IsValid;

@@ -12,10 +12,10 @@ internal static class AccessTransition
         {
             AccessRefusal.None when ReferenceEquals(after, state.Access) => MetadataTransition.Unchanged(state, new MetadataResult(MetadataOutcome.AlreadyApplied) { Count = after.Version }),
             AccessRefusal.None => MetadataTransition.Done(state with { Access = after }, new MetadataResult(MetadataOutcome.Done) { Count = after.Version }),
-            AccessRefusal.Changed => MetadataTransition.Unchanged(state, MetadataResult.Refuse(MetadataRefusal.AccessChanged) with { Count = state.Access.Version }),
-            AccessRefusal.NoAdministrator => MetadataTransition.Refused(state, MetadataRefusal.NoAdministrator),
-            AccessRefusal.TooMany => MetadataTransition.Refused(state, MetadataRefusal.TooManyGrants),
-            _ => MetadataTransition.Refused(state, MetadataRefusal.InvalidValue),
+            AccessRefusal.Changed => MetadataTransition.Unchanged(state, MetadataResult.Refuse(MetadataError.AccessChanged) with { Count = state.Access.Version }),
+            AccessRefusal.NoAdministrator => MetadataTransition.Refused(state, MetadataError.NoAdministrator),
+            AccessRefusal.TooMany => MetadataTransition.Refused(state, MetadataError.TooManyGrants),
+            _ => MetadataTransition.Refused(state, MetadataError.InvalidValue),
         };
     }
 }

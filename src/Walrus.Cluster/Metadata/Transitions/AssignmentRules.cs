@@ -8,8 +8,8 @@ internal static class AssignmentRules
     /// no others.
     /// </summary>
     public static MetadataResult? Check(ClusterMetadata state, SegmentAssignment assignment) => assignment.Replicas.Contains(assignment.Leader.Node)
-        ? CheckReplicas(state, assignment.Replicas) ?? CheckLife(state, assignment.Leader)
-        : MetadataResult.Refuse(MetadataRefusal.LeaderNotReplica, assignment.Leader);
+        ? CheckReplicas(state, assignment.Replicas) ?? CheckIncarnation(state, assignment.Leader)
+        : MetadataResult.Refuse(MetadataError.LeaderNotReplica, assignment.Leader);
 
     /// <summary>Requires every replica to be active or draining.</summary>
     public static MetadataResult? CheckReplicas(ClusterMetadata state, ReplicaSet replicas) =>
@@ -19,18 +19,18 @@ internal static class AssignmentRules
     public static MetadataResult? CheckNode(ClusterMetadata state, NodeId id) => state.FindNode(id) switch
     {
         null => Unknown(id),
-        { Status: NodeStatus.Removed } node => MetadataResult.Refuse(MetadataRefusal.NodeRemoved, node.Life),
-        { Status: NodeStatus.Joining } node => MetadataResult.Refuse(MetadataRefusal.NodeNotActive, node.Life),
+        { Status: NodeStatus.Removed } node => MetadataResult.Refuse(MetadataError.NodeRemoved, node.Life),
+        { Status: NodeStatus.Joining } node => MetadataResult.Refuse(MetadataError.NodeNotActive, node.Life),
         _ => null,
     };
 
     /// <summary>Requires the current incarnation of a node that was not removed.</summary>
-    public static MetadataResult? CheckLife(ClusterMetadata state, NodeLife life) => state.FindNode(life.Node) switch
+    public static MetadataResult? CheckIncarnation(ClusterMetadata state, NodeIncarnation life) => state.FindNode(life.Node) switch
     {
         null => Unknown(life.Node),
-        { Status: NodeStatus.Removed } node => MetadataResult.Refuse(MetadataRefusal.NodeRemoved, node.Life),
-        var node => node.Life == life ? null : MetadataResult.Refuse(MetadataRefusal.StaleIncarnation, node.Life),
+        { Status: NodeStatus.Removed } node => MetadataResult.Refuse(MetadataError.NodeRemoved, node.Life),
+        var node => node.Life == life ? null : MetadataResult.Refuse(MetadataError.StaleIncarnation, node.Life),
     };
 
-    public static MetadataResult Unknown(NodeId id) => MetadataResult.Refuse(MetadataRefusal.UnknownNode, new NodeLife(id, default));
+    public static MetadataResult Unknown(NodeId id) => MetadataResult.Refuse(MetadataError.UnknownNode, new NodeIncarnation(id, default));
 }

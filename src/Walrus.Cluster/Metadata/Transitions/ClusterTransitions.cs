@@ -3,23 +3,23 @@ namespace Walrus.Cluster;
 /// <summary>Applies cluster bootstrap and configuration commands.</summary>
 internal static class ClusterTransitions
 {
-    public static MetadataTransition Found(ClusterMetadata state, FoundCluster command)
+    public static MetadataTransition Found(ClusterMetadata state, BootstrapCluster command)
     {
         if (command.Cluster == ClusterId.None)
         {
-            return MetadataTransition.Refused(state, MetadataRefusal.InvalidValue);
+            return MetadataTransition.Refused(state, MetadataError.InvalidValue);
         }
 
         if (state.Cluster != ClusterId.None)
         {
             return state.Cluster == command.Cluster
                 ? MetadataTransition.Unchanged(state, Answer(MetadataOutcome.AlreadyApplied, state))
-                : MetadataTransition.Refused(state, MetadataRefusal.WrongCluster);
+                : MetadataTransition.Refused(state, MetadataError.WrongCluster);
         }
 
         if (!command.Configuration.TopicDefaults.IsValid)
         {
-            return MetadataTransition.Refused(state, MetadataRefusal.InvalidConfiguration);
+            return MetadataTransition.Refused(state, MetadataError.InvalidConfiguration);
         }
 
         ClusterMetadata after = state with { Cluster = command.Cluster, Configuration = command.Configuration };
@@ -29,9 +29,9 @@ internal static class ClusterTransitions
 
     public static MetadataTransition Configure(ClusterMetadata state, SetClusterConfiguration command)
     {
-        MetadataResult? unchanged = !command.Configuration.TopicDefaults.IsValid ? MetadataResult.Refuse(MetadataRefusal.InvalidConfiguration)
+        MetadataResult? unchanged = !command.Configuration.TopicDefaults.IsValid ? MetadataResult.Refuse(MetadataError.InvalidConfiguration)
             : state.Configuration == command.Configuration ? Answer(MetadataOutcome.AlreadyApplied, state)
-            : state.ConfigurationVersion != command.Expected ? MetadataResult.Refuse(MetadataRefusal.ConfigurationChanged) with { Version = state.ConfigurationVersion }
+            : state.ConfigurationVersion != command.Expected ? MetadataResult.Refuse(MetadataError.ConfigurationChanged) with { Version = state.ConfigurationVersion }
             : null;
         if (unchanged is not null)
         {

@@ -11,17 +11,17 @@ public static class MetadataRules
     /// <summary>Applies a command with custom limits, for tests.</summary>
     internal static MetadataTransition Apply(ClusterMetadata state, MetadataCommand command, MetadataBounds bounds)
     {
-        if (command is FoundCluster found)
+        if (command is BootstrapCluster found)
         {
             return ClusterTransitions.Found(state, found);
         }
 
         if (CommandLevels.LevelOf(command) > state.Level)
         {
-            return MetadataTransition.Refused(state, MetadataRefusal.UnknownCommand); // Must match the result on older builds.
+            return MetadataTransition.Refused(state, MetadataError.UnknownCommand); // Must match the result on older builds.
         }
 
-        return state.Cluster == ClusterId.None ? MetadataTransition.Refused(state, MetadataRefusal.NotFounded) : command switch
+        return state.Cluster == ClusterId.None ? MetadataTransition.Refused(state, MetadataError.NotFounded) : command switch
         {
             SetClusterConfiguration set => ClusterTransitions.Configure(state, set),
             RaiseLevel raise => LevelTransition.Raise(state, raise),
@@ -41,21 +41,21 @@ public static class MetadataRules
             TrimSegments trim => OnPartition(state, trim.Partition, partition => SegmentTransitions.Trim(state, trim, partition)),
             AdvanceStarts advance => StartTransition.Advance(state, advance),
             ReserveProducers reserve => ProducerTransitions.Reserve(state, reserve),
-            _ => MetadataTransition.Refused(state, MetadataRefusal.UnknownCommand),
+            _ => MetadataTransition.Refused(state, MetadataError.UnknownCommand),
         };
     }
 
     private static MetadataTransition OnPartition(ClusterMetadata state, PartitionId id, Func<PartitionMetadata, MetadataTransition> apply) =>
         state.FindPartition(id) is { } partition
             ? apply(partition)
-            : MetadataTransition.Refused(state, state.FindTopic(id.Topic) is null ? MetadataRefusal.UnknownTopic : MetadataRefusal.UnknownPartition);
+            : MetadataTransition.Refused(state, state.FindTopic(id.Topic) is null ? MetadataError.UnknownTopic : MetadataError.UnknownPartition);
 
     private static MetadataTransition OnSegment(ClusterMetadata state, SegmentCommand command, PartitionMetadata partition, MetadataBounds bounds)
     {
         if (partition.Find(command.Segment) is not { } segment)
         {
             bool wasThere = command.Segment.Value >= SegmentNumber.First.Value && command.Segment.Value < partition.First.Number.Value;
-            return MetadataTransition.Refused(state, wasThere ? MetadataRefusal.SegmentTrimmed : MetadataRefusal.UnknownSegment);
+            return MetadataTransition.Refused(state, wasThere ? MetadataError.SegmentTrimmed : MetadataError.UnknownSegment);
         }
 
         return command switch
@@ -65,7 +65,7 @@ public static class MetadataRules
             ContinueSegment next => SealTransitions.Continue(state, next, partition, segment),
             SetReplicas replicas => SegmentTransitions.SetReplicas(state, replicas, partition, segment),
             MarkSequenced mark => ProducerTransitions.Mark(state, mark, partition, segment),
-            _ => MetadataTransition.Refused(state, MetadataRefusal.UnknownCommand),
+            _ => MetadataTransition.Refused(state, MetadataError.UnknownCommand),
         };
     }
 }
@@ -78,7 +78,7 @@ public sealed record MetadataTransition(ClusterMetadata State, MetadataResult Re
 
     internal static MetadataTransition Unchanged(ClusterMetadata state, MetadataResult result) => new(state, result, []);
 
-    internal static MetadataTransition Refused(ClusterMetadata state, MetadataRefusal refusal, NodeLife node = default) => Unchanged(state, MetadataResult.Refuse(refusal, node));
+    internal static MetadataTransition Refused(ClusterMetadata state, MetadataError refusal, NodeIncarnation node = default) => Unchanged(state, MetadataResult.Refuse(refusal, node));
 }
 
 /// <summary>Metadata size limits, adjustable for tests. All nodes must use the same values, or their states diverge.</summary>

@@ -5,7 +5,7 @@ internal static class NodeTransitions
 {
     public static MetadataTransition Activate(ClusterMetadata state, ActivateNode command)
     {
-        if (AssignmentRules.CheckLife(state, command.Life) is { } refusal)
+        if (AssignmentRules.CheckIncarnation(state, command.Life) is { } refusal)
         {
             return MetadataTransition.Unchanged(state, refusal);
         }
@@ -16,13 +16,13 @@ internal static class NodeTransitions
 
     public static MetadataTransition SetListeners(ClusterMetadata state, SetListeners command)
     {
-        if (AssignmentRules.CheckLife(state, command.Life) is { } refusal)
+        if (AssignmentRules.CheckIncarnation(state, command.Life) is { } refusal)
         {
             return MetadataTransition.Unchanged(state, refusal);
         }
 
         NodeMetadata node = state.Nodes[command.Life.Node];
-        return !command.Listeners.IsValid ? MetadataTransition.Refused(state, MetadataRefusal.InvalidValue)
+        return !command.Listeners.IsValid ? MetadataTransition.Refused(state, MetadataError.InvalidValue)
             : node.Listeners == command.Listeners ? AlreadyApplied(state, node)
             : MetadataTransition.Done(
                 state.With(node with { Listeners = command.Listeners }), new MetadataResult(MetadataOutcome.Done) { Node = node.Life });
@@ -54,12 +54,12 @@ internal static class NodeTransitions
 
         if (!state.Nodes.Values.Any(other => other.Id != node.Id && other.Status is NodeStatus.Alive or NodeStatus.Draining))
         {
-            return MetadataTransition.Refused(state, MetadataRefusal.LastNode, node.Life);
+            return MetadataTransition.Refused(state, MetadataError.LastNode, node.Life);
         }
 
         long uses = command.IsForced ? 0 : NodeUse.Count(state, node.Id);
         return uses > 0
-            ? MetadataTransition.Unchanged(state, MetadataResult.Refuse(MetadataRefusal.NodeInUse, node.Life) with { Count = uses })
+            ? MetadataTransition.Unchanged(state, MetadataResult.Refuse(MetadataError.NodeInUse, node.Life) with { Count = uses })
             : Change(state, node, NodeStatus.Removed, new NodeRemoved(node.Id));
     }
 

@@ -8,7 +8,7 @@ internal static class ProducerTransitions
         ProducerId first = state.NextProducer;
         if (command.Count is < 1 or > Limits.ProducerIdBlock || first.Value > Limits.MetadataNumberMax - command.Count)
         {
-            return MetadataTransition.Refused(state, MetadataRefusal.InvalidValue);
+            return MetadataTransition.Refused(state, MetadataError.InvalidValue);
         }
 
         return MetadataTransition.Done(
@@ -19,11 +19,11 @@ internal static class ProducerTransitions
 
     public static MetadataTransition Mark(ClusterMetadata state, MarkSequenced command, PartitionMetadata partition, SegmentMetadata segment)
     {
-        MetadataRefusal refusal = segment.IsSealed ? MetadataRefusal.SegmentSealed
-            : segment.Status != SegmentStatus.Open || segment.Epoch != command.Epoch ? MetadataRefusal.WrongEpoch
-            : segment.Leader != command.Leader ? MetadataRefusal.NotTheLeader
-            : MetadataRefusal.None;
-        if (refusal != MetadataRefusal.None)
+        MetadataError refusal = segment.IsSealed ? MetadataError.SegmentSealed
+            : segment.Status != SegmentStatus.Open || segment.Epoch != command.Epoch ? MetadataError.WrongEpoch
+            : segment.Leader != command.Leader ? MetadataError.NotTheLeader
+            : MetadataError.None;
+        if (refusal != MetadataError.None)
         {
             return MetadataTransition.Unchanged(state, MetadataResult.Refuse(refusal) with { Segment = segment, Open = partition.Last });
         }

@@ -7,12 +7,12 @@ internal static class RegisterTransition
     {
         if (command.Cluster != state.Cluster)
         {
-            return MetadataTransition.Refused(state, MetadataRefusal.WrongCluster);
+            return MetadataTransition.Refused(state, MetadataError.WrongCluster);
         }
 
         if (!IsValid(command))
         {
-            return MetadataTransition.Refused(state, MetadataRefusal.InvalidValue);
+            return MetadataTransition.Refused(state, MetadataError.InvalidValue);
         }
 
         NodeMetadata? known = command.Node.IsNone ? state.Nodes.Values.FirstOrDefault(node => node.Store == command.Store) : state.FindNode(command.Node);
@@ -31,7 +31,7 @@ internal static class RegisterTransition
         NodeId id = command.Node.IsNone ? state.NextNode : command.Node;
         if (state.Nodes.Count >= bounds.Nodes || id.Value > Limits.NodeIdMax)
         {
-            return MetadataTransition.Refused(state, MetadataRefusal.TooManyNodes);
+            return MetadataTransition.Refused(state, MetadataError.TooManyNodes);
         }
 
         NodeMetadata node = Describe(id, NodeStatus.Joining, storeNumber: 0, command);
@@ -43,11 +43,11 @@ internal static class RegisterTransition
     private static MetadataTransition RegisterKnown(ClusterMetadata state, NodeMetadata known, RegisterNode command)
     {
         bool hasNewStore = known.Store != command.Store;
-        MetadataRefusal refusal = known.Status == NodeStatus.Removed ? MetadataRefusal.NodeRemoved
-            : hasNewStore && !command.ReplacesStore ? MetadataRefusal.NodeIdTaken
-            : hasNewStore && known.StoreNumber >= Limits.NodeStoresMax ? MetadataRefusal.InvalidValue
-            : MetadataRefusal.None;
-        if (refusal != MetadataRefusal.None)
+        MetadataError refusal = known.Status == NodeStatus.Removed ? MetadataError.NodeRemoved
+            : hasNewStore && !command.ReplacesStore ? MetadataError.NodeIdTaken
+            : hasNewStore && known.StoreNumber >= Limits.NodeStoresMax ? MetadataError.InvalidValue
+            : MetadataError.None;
+        if (refusal != MetadataError.None)
         {
             return MetadataTransition.Refused(state, refusal, known.Life);
         }
@@ -65,7 +65,7 @@ internal static class RegisterTransition
         }
 
         return command.Incarnation <= known.Incarnation
-            ? MetadataTransition.Refused(state, MetadataRefusal.StaleIncarnation, known.Life)
+            ? MetadataTransition.Refused(state, MetadataError.StaleIncarnation, known.Life)
             : MetadataTransition.Done(state.With(node), Answer(MetadataOutcome.Done, node), new NodeRegistered(node, IsNew: false, hasNewStore));
     }
 

@@ -15,10 +15,10 @@ internal static class SealTransitions
     {
         if (segment.IsSealed)
         {
-            return Refuse(state, MetadataRefusal.SegmentSealed, partition, segment);
+            return Refuse(state, MetadataError.SegmentSealed, partition, segment);
         }
 
-        if (AssignmentRules.CheckLife(state, command.Coordinator) is { } refusal)
+        if (AssignmentRules.CheckIncarnation(state, command.Coordinator) is { } refusal)
         {
             return MetadataTransition.Unchanged(state, refusal);
         }
@@ -30,12 +30,12 @@ internal static class SealTransitions
 
         if (segment.Epoch != command.Expected)
         {
-            return Refuse(state, MetadataRefusal.WrongEpoch, partition, segment);
+            return Refuse(state, MetadataError.WrongEpoch, partition, segment);
         }
 
         if (segment.Epoch.Value >= Limits.MetadataNumberMax)
         {
-            return Refuse(state, MetadataRefusal.InvalidValue, partition, segment);
+            return Refuse(state, MetadataError.InvalidValue, partition, segment);
         }
 
         SegmentMetadata sealing = segment with { Status = SegmentStatus.Sealing, Epoch = segment.Epoch.Next, Coordinator = command.Coordinator };
@@ -53,11 +53,11 @@ internal static class SealTransitions
             // An epoch has one proposer, so the same epoch and end are the same proposal.
             return segment.Epoch == command.Epoch && segment.SealedEnd == command.End
                 ? MetadataTransition.Unchanged(state, Answer(MetadataOutcome.AlreadyApplied, segment, partition.Last))
-                : Refuse(state, MetadataRefusal.SegmentSealed, partition, segment);
+                : Refuse(state, MetadataError.SegmentSealed, partition, segment);
         }
 
-        MetadataRefusal refusal = Check(state, segment, command, bounds);
-        if (refusal != MetadataRefusal.None)
+        MetadataError refusal = Check(state, segment, command, bounds);
+        if (refusal != MetadataError.None)
         {
             return Refuse(state, refusal, partition, segment);
         }
@@ -79,12 +79,12 @@ internal static class SealTransitions
             return MetadataTransition.Unchanged(state, Answer(MetadataOutcome.AlreadyApplied, segment, segment));
         }
 
-        MetadataRefusal refusal = segment.IsSealed ? MetadataRefusal.SegmentSealed
-            : segment.Epoch != command.Epoch ? MetadataRefusal.WrongEpoch
-            : segment.Status != SegmentStatus.Sealing || segment.Coordinator != command.Coordinator ? MetadataRefusal.NotTheCoordinator
-            : !MayContinue(segment, command.Leader) || partition.Start > segment.Base ? MetadataRefusal.InvalidValue
-            : MetadataRefusal.None;
-        if (refusal != MetadataRefusal.None)
+        MetadataError refusal = segment.IsSealed ? MetadataError.SegmentSealed
+            : segment.Epoch != command.Epoch ? MetadataError.WrongEpoch
+            : segment.Status != SegmentStatus.Sealing || segment.Coordinator != command.Coordinator ? MetadataError.NotTheCoordinator
+            : !MayContinue(segment, command.Leader) || partition.Start > segment.Base ? MetadataError.InvalidValue
+            : MetadataError.None;
+        if (refusal != MetadataError.None)
         {
             return Refuse(state, refusal, partition, segment);
         }
@@ -100,7 +100,7 @@ internal static class SealTransitions
             Epoch = segment.Epoch.Next,
             LeaderEpoch = segment.LeaderEpoch.Next,
             Leader = command.Leader,
-            Coordinator = NodeLife.None,
+            Coordinator = NodeIncarnation.None,
         };
         return MetadataTransition.Done(
             state.With(command.Partition, partition.With(opened)),
@@ -112,23 +112,23 @@ internal static class SealTransitions
     /// True if an empty segment may be reopened: it has one replica and no idempotent writes, and <paramref name="leader"/> is a newer
     /// incarnation of its leader.
     /// </summary>
-    public static bool MayContinue(SegmentMetadata segment, NodeLife leader) =>
+    public static bool MayContinue(SegmentMetadata segment, NodeIncarnation leader) =>
         segment.Replicas.Count == 1 && leader.Node == segment.Leader.Node && leader.Incarnation > segment.Leader.Incarnation && !segment.IsSequenced
         && segment.Epoch.Value < Limits.MetadataNumberMax && segment.LeaderEpoch.Value < Limits.SegmentNumberMax;
 
-    private static MetadataRefusal Check(ClusterMetadata state, SegmentMetadata segment, CompleteSeal command, MetadataBounds bounds)
+    private static MetadataError Check(ClusterMetadata state, SegmentMetadata segment, CompleteSeal command, MetadataBounds bounds)
     {
         bool isClean = segment.Status == SegmentStatus.Open;
         bool isContent = command.Facts.IsValid && (command.Holes == 0 || (command.Holes > 0 && command.Holes < command.End - segment.Base));
         bool hasRoom = state.SegmentCount < (isClean ? bounds.SegmentsForRollover : bounds.Segments) && segment.Number.Value < Limits.SegmentNumberMax;
-        return segment.Epoch != command.Epoch ? MetadataRefusal.WrongEpoch
-            : isClean && command.Proposer != segment.Leader ? MetadataRefusal.NotTheLeader
-            : !isClean && command.Proposer != segment.Coordinator ? MetadataRefusal.NotTheCoordinator
-            : command.End < segment.Base ? MetadataRefusal.EndBeforeBase
-            : (isClean && command.Spare is not null) || Holders(segment, command) is null ? MetadataRefusal.InvalidValue
-            : !isContent || command.End.Value > Limits.MetadataNumberMax || segment.Epoch.Value >= Limits.MetadataNumberMax ? MetadataRefusal.InvalidValue
-            : !hasRoom ? MetadataRefusal.TooManySegments
-            : MetadataRefusal.None;
+        return segment.Epoch != command.Epoch ? MetadataError.WrongEpoch
+            : isClean && command.Proposer != segment.Leader ? MetadataError.NotTheLeader
+            : !isClean && command.Proposer != segment.Coordinator ? MetadataError.NotTheCoordinator
+            : command.End < segment.Base ? MetadataError.EndBeforeBase
+            : (isClean && command.Spare is not null) || Holders(segment, command) is null ? MetadataError.InvalidValue
+            : !isContent || command.End.Value > Limits.MetadataNumberMax || segment.Epoch.Value >= Limits.MetadataNumberMax ? MetadataError.InvalidValue
+            : !hasRoom ? MetadataError.TooManySegments
+            : MetadataError.None;
     }
 
     /// <summary>Returns the replica set including the spare, or null if that set is invalid.</summary>
@@ -144,7 +144,7 @@ internal static class SealTransitions
             Replicas = Holders(segment, command)!,
             Holes = command.Holes,
             Facts = command.Facts,
-            Coordinator = NodeLife.None,
+            Coordinator = NodeIncarnation.None,
         };
         SegmentMetadata opened = new()
         {
@@ -174,6 +174,6 @@ internal static class SealTransitions
 
     private static MetadataResult Answer(MetadataOutcome outcome, SegmentMetadata segment, SegmentMetadata open) => new(outcome) { Segment = segment, Open = open };
 
-    private static MetadataTransition Refuse(ClusterMetadata state, MetadataRefusal refusal, PartitionMetadata partition, SegmentMetadata segment) =>
+    private static MetadataTransition Refuse(ClusterMetadata state, MetadataError refusal, PartitionMetadata partition, SegmentMetadata segment) =>
         MetadataTransition.Unchanged(state, MetadataResult.Refuse(refusal) with { Segment = segment, Open = partition.Last });
 }

@@ -5,10 +5,10 @@ internal static class SegmentTransitions
 {
     public static MetadataTransition SetReplicas(ClusterMetadata state, SetReplicas command, PartitionMetadata partition, SegmentMetadata segment)
     {
-        MetadataResult? unchanged = !segment.IsSealed ? MetadataResult.Refuse(MetadataRefusal.SegmentNotSealed)
+        MetadataResult? unchanged = !segment.IsSealed ? MetadataResult.Refuse(MetadataError.SegmentNotSealed)
             : segment.Replicas.Equals(command.Replicas) ? new MetadataResult(MetadataOutcome.AlreadyApplied)
-            : !segment.Replicas.Equals(command.Expected) ? MetadataResult.Refuse(MetadataRefusal.ReplicasChanged)
-            : !command.Replicas.Overlaps(command.Expected) ? MetadataResult.Refuse(MetadataRefusal.ReplicasDisjoint)
+            : !segment.Replicas.Equals(command.Expected) ? MetadataResult.Refuse(MetadataError.ReplicasChanged)
+            : !command.Replicas.Overlaps(command.Expected) ? MetadataResult.Refuse(MetadataError.ReplicasDisjoint)
             : AssignmentRules.CheckReplicas(state, command.Replicas);
         if (unchanged is not null)
         {
@@ -25,9 +25,9 @@ internal static class SegmentTransitions
     public static MetadataTransition Trim(ClusterMetadata state, TrimSegments command, PartitionMetadata partition)
     {
         int through = command.Through.Value;
-        MetadataResult? unchanged = through < SegmentNumber.First.Value || through > partition.Last.Number.Value ? MetadataResult.Refuse(MetadataRefusal.UnknownSegment)
+        MetadataResult? unchanged = through < SegmentNumber.First.Value || through > partition.Last.Number.Value ? MetadataResult.Refuse(MetadataError.UnknownSegment)
             : through < partition.First.Number.Value ? new MetadataResult(MetadataOutcome.AlreadyApplied) { Segment = partition.First }
-            : through == partition.Last.Number.Value ? MetadataResult.Refuse(MetadataRefusal.SegmentNotSealed) with { Segment = partition.Last }
+            : through == partition.Last.Number.Value ? MetadataResult.Refuse(MetadataError.SegmentNotSealed) with { Segment = partition.Last }
             : null;
         if (unchanged is not null)
         {

@@ -13,7 +13,7 @@ internal static class TopicTransitions
             bool isSame = command.AcceptsAnyCount || known.Partitions.Length == command.Partitions.Length;
             MetadataResult response = isSame
                 ? new MetadataResult(MetadataOutcome.AlreadyApplied)
-                : MetadataResult.Refuse(MetadataRefusal.PartitionCountDiffers) with { Count = known.Partitions.Length };
+                : MetadataResult.Refuse(MetadataError.PartitionCountDiffers) with { Count = known.Partitions.Length };
             return MetadataTransition.Unchanged(state, response with { Topic = known.Id });
         }
 
@@ -29,12 +29,12 @@ internal static class TopicTransitions
             bool wasThere = command.Topic >= TopicId.First && command.Topic < state.NextTopic;
             return wasThere
                 ? MetadataTransition.Unchanged(state, new MetadataResult(MetadataOutcome.AlreadyApplied) { Topic = command.Topic })
-                : MetadataTransition.Refused(state, MetadataRefusal.UnknownTopic);
+                : MetadataTransition.Refused(state, MetadataError.UnknownTopic);
         }
 
         if (topic.IsInternal)
         {
-            return MetadataTransition.Unchanged(state, MetadataResult.Refuse(MetadataRefusal.InternalTopic) with { Topic = topic.Id });
+            return MetadataTransition.Unchanged(state, MetadataResult.Refuse(MetadataError.InternalTopic) with { Topic = topic.Id });
         }
 
         ClusterMetadata after = state with
@@ -51,12 +51,12 @@ internal static class TopicTransitions
     {
         if (state.FindTopic(command.Topic) is not { } topic)
         {
-            return MetadataTransition.Refused(state, MetadataRefusal.UnknownTopic);
+            return MetadataTransition.Refused(state, MetadataError.UnknownTopic);
         }
 
-        MetadataResult? unchanged = !command.Configuration.IsValid ? MetadataResult.Refuse(MetadataRefusal.InvalidConfiguration)
+        MetadataResult? unchanged = !command.Configuration.IsValid ? MetadataResult.Refuse(MetadataError.InvalidConfiguration)
             : topic.Configuration == command.Configuration ? new MetadataResult(MetadataOutcome.AlreadyApplied)
-            : topic.ConfigurationVersion != command.Expected ? MetadataResult.Refuse(MetadataRefusal.ConfigurationChanged)
+            : topic.ConfigurationVersion != command.Expected ? MetadataResult.Refuse(MetadataError.ConfigurationChanged)
             : null;
         if (unchanged is not null)
         {
@@ -74,12 +74,12 @@ internal static class TopicTransitions
     {
         if (state.FindTopic(command.Topic) is not { } topic)
         {
-            return MetadataTransition.Refused(state, MetadataRefusal.UnknownTopic);
+            return MetadataTransition.Refused(state, MetadataError.UnknownTopic);
         }
 
         int present = topic.Partitions.Length;
-        MetadataResult? refusal = topic.IsInternal ? MetadataResult.Refuse(MetadataRefusal.InternalTopic)
-            : present != command.Present ? MetadataResult.Refuse(MetadataRefusal.PartitionCountDiffers) with { Count = present }
+        MetadataResult? refusal = topic.IsInternal ? MetadataResult.Refuse(MetadataError.InternalTopic)
+            : present != command.Present ? MetadataResult.Refuse(MetadataError.PartitionCountDiffers) with { Count = present }
             : CheckAssignments(state, command.Partitions, present, bounds);
         if (refusal is not null)
         {
@@ -97,15 +97,15 @@ internal static class TopicTransitions
     private static MetadataResult? Check(ClusterMetadata state, CreateTopic command, MetadataBounds bounds)
     {
         bool areStartsSound = command.Starts.IsEmpty || (command.Starts.Length == command.Partitions.Length && command.Starts.All(static start => start.Value <= Limits.MetadataNumberMax));
-        return !command.Configuration.IsValid ? MetadataResult.Refuse(MetadataRefusal.InvalidConfiguration)
-            : state.Topics.Count >= bounds.Topics || IdOf(state, command).Value >= Limits.MetadataNumberMax ? MetadataResult.Refuse(MetadataRefusal.TooManyTopics)
-            : !areStartsSound ? MetadataResult.Refuse(MetadataRefusal.InvalidValue)
+        return !command.Configuration.IsValid ? MetadataResult.Refuse(MetadataError.InvalidConfiguration)
+            : state.Topics.Count >= bounds.Topics || IdOf(state, command).Value >= Limits.MetadataNumberMax ? MetadataResult.Refuse(MetadataError.TooManyTopics)
+            : !areStartsSound ? MetadataResult.Refuse(MetadataError.InvalidValue)
             : CheckAssignments(state, command.Partitions, 0, bounds);
     }
 
     private static MetadataResult? CheckAssignments(ClusterMetadata state, ImmutableArray<SegmentAssignment> assignments, int present, MetadataBounds bounds) =>
-        assignments.Length < 1 || present + assignments.Length > Limits.TopicPartitionsMax ? MetadataResult.Refuse(MetadataRefusal.InvalidPartitionCount)
-        : state.SegmentCount + assignments.Length > bounds.SegmentsForRollover ? MetadataResult.Refuse(MetadataRefusal.TooManySegments)
+        assignments.Length < 1 || present + assignments.Length > Limits.TopicPartitionsMax ? MetadataResult.Refuse(MetadataError.InvalidPartitionCount)
+        : state.SegmentCount + assignments.Length > bounds.SegmentsForRollover ? MetadataResult.Refuse(MetadataError.TooManySegments)
         : assignments.Select(assignment => AssignmentRules.Check(state, assignment)).FirstOrDefault(static refusal => refusal is not null);
 
     /// <summary>

@@ -13,7 +13,7 @@ internal sealed class OpeningQueue
     {
         if (_queue.Count >= Limits.ReplicationOpeningAppendsMax || _bytes + value.Length > Limits.ReplicationOpeningBytesMax)
         {
-            return new ValueTask<AppendOutcome>(new AppendOutcome(AppendFate.Busy));
+            return new ValueTask<AppendOutcome>(new AppendOutcome(AppendStatus.Busy));
         }
 
         _bytes += value.Length;

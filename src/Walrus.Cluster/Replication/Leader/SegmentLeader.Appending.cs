@@ -18,11 +18,11 @@ internal sealed partial class SegmentLeader
         {
             if (_fence.IsEnded)
             {
-                return new ValueTask<AppendOutcome>(new AppendOutcome(AppendFate.NotLeader));
+                return new ValueTask<AppendOutcome>(new AppendOutcome(AppendStatus.NotLeader));
             }
 
             return _log is not null ? Append(_log, value)
-                : _unopened is not null ? new ValueTask<AppendOutcome>(new AppendOutcome(AppendFate.Failed, Failure: _unopened))
+                : _unopened is not null ? new ValueTask<AppendOutcome>(new AppendOutcome(AppendStatus.Failed, Failure: _unopened))
                 : _opening.Add(value);
         }
     }
@@ -38,7 +38,7 @@ internal sealed partial class SegmentLeader
 
             // Records are replicated before the local flush, so a failed write can still survive on followers.
             bool isNowhere = failure.IsTransient || failure is TopicDeletedException;
-            Complete(waiter, new AppendOutcome(isNowhere ? AppendFate.Failed : AppendFate.Unknown, Failure: failure));
+            Complete(waiter, new AppendOutcome(isNowhere ? AppendStatus.Failed : AppendStatus.Unknown, Failure: failure));
             return;
         }
 
@@ -107,13 +107,13 @@ internal sealed partial class SegmentLeader
         isForQuorum = _step is not null && policy == AckPolicy.Quorum;
         if (!_fence.TryEnter())
         {
-            return new AppendOutcome(_fence.IsEnded ? AppendFate.NotLeader : AppendFate.RollingOver);
+            return new AppendOutcome(_fence.IsEnded ? AppendStatus.NotLeader : AppendStatus.RollingOver);
         }
 
         if (isForQuorum && !TryPend())
         {
             _fence.Exit();
-            return new AppendOutcome(AppendFate.Busy);
+            return new AppendOutcome(AppendStatus.Busy);
         }
 
         return null;
@@ -128,7 +128,7 @@ internal sealed partial class SegmentLeader
         }
 
         AppendWaiter waiter = _parts.Waiters.Rent(this, isForQuorum, isDetached);
-        ValueTask<AppendOutcome> task = isDetached ? new ValueTask<AppendOutcome>(new AppendOutcome(AppendFate.Acknowledged)) : waiter.Task;
+        ValueTask<AppendOutcome> task = isDetached ? new ValueTask<AppendOutcome>(new AppendOutcome(AppendStatus.Acknowledged)) : waiter.Task;
         waiter.Begin(local);
         return task;
     }
@@ -139,7 +139,7 @@ internal sealed partial class SegmentLeader
         _copy.Arrived();
         _fence.Exit();
         _copy.Moved.Raise();
-        return new AppendOutcome(AppendFate.Acknowledged, result.First);
+        return new AppendOutcome(AppendStatus.Acknowledged, result.First);
     }
 
     /// <summary>Handles an admitted append that the engine rejected synchronously.</summary>
@@ -147,13 +147,13 @@ internal sealed partial class SegmentLeader
     {
         _ = isForQuorum ? Interlocked.Decrement(ref _pending) : 0;
         _fence.Exit();
-        if (failure is DiskFullException && _parts.Options.HasHeir(Lease.Partition))
+        if (failure is DiskFullException && _parts.Options.HasSuccessor(Lease.Partition))
         {
-            return new AppendOutcome(AppendFate.RollingOver);
+            return new AppendOutcome(AppendStatus.RollingOver);
         }
 
         Failed(failure);
-        return new AppendOutcome(AppendFate.Failed, Failure: failure);
+        return new AppendOutcome(AppendStatus.Failed, Failure: failure);
     }
 
     private void Failed(StorageException failure)

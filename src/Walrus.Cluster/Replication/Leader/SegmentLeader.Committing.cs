@@ -38,13 +38,13 @@ internal sealed partial class SegmentLeader
         if (added is not null)
         {
             bool isCommitted = !isOver || (added.IsForQuorum && added.Offset < Committed);
-            Complete(added, new AppendOutcome(isCommitted ? AppendFate.Acknowledged : AppendFate.Unknown, added.Offset));
+            Complete(added, new AppendOutcome(isCommitted ? AppendStatus.Acknowledged : AppendStatus.Unknown, added.Offset));
         }
     }
 
     private void Finish(AppendWaiter? done, bool hasMoved, int wanted)
     {
-        CompleteAll(done, AppendFate.Acknowledged);
+        CompleteAll(done, AppendStatus.Acknowledged);
         if (hasMoved)
         {
             _copy.Moved.Raise();
@@ -74,7 +74,7 @@ internal sealed partial class SegmentLeader
         return first;
     }
 
-    private void CompleteAll(AppendWaiter? first, AppendFate fate)
+    private void CompleteAll(AppendWaiter? first, AppendStatus fate)
     {
         while (first is not null)
         {

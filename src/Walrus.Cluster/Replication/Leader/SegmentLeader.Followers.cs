@@ -6,7 +6,7 @@ namespace Walrus.Cluster.Replication;
 /// <content>Replication to followers.</content>
 internal sealed partial class SegmentLeader
 {
-    private readonly CommitPatience _commitTimeout;
+    private readonly CommitTimeoutTracker _commitTimeout;
     private volatile bool _isStuck;
     private volatile bool _isLate;
 
@@ -23,14 +23,14 @@ internal sealed partial class SegmentLeader
     }
 
     /// <summary>Processes a follower's response.</summary>
-    public void Answered(NodeId from, Incarnation life, in FollowerAnswer response)
+    public void Answered(NodeId from, Incarnation life, in FollowerResponse response)
     {
         if (_step is null)
         {
             return;
         }
 
-        AnswerOutcome outcome;
+        FollowerResponseOutcome outcome;
         AppendWaiter? done;
         bool hasMoved;
         bool pauses;
@@ -61,11 +61,11 @@ internal sealed partial class SegmentLeader
             _copy.Moved.Raise(); // A rollover also waits for follower progress.
         }
 
-        if (outcome == AnswerOutcome.Contradiction)
+        if (outcome == FollowerResponseOutcome.Contradiction)
         {
             _parts.Log.Contradicted(Segment, from);
         }
-        else if (outcome == AnswerOutcome.Refused)
+        else if (outcome == FollowerResponseOutcome.Refused)
         {
             _parts.Log.Refused(Segment, from, response.Promised);
         }
@@ -116,7 +116,7 @@ internal sealed partial class SegmentLeader
             unknown = _isLate ? TakeWaiting() : null;
         }
 
-        CompleteAll(unknown, AppendFate.Unknown);
+        CompleteAll(unknown, AppendStatus.Unknown);
         Finish(null, hasMoved: false, wanted);
         foreach (FollowerLane lane in _lanes)
         {

@@ -40,7 +40,7 @@ internal sealed partial class SegmentLeader
             _needsStableLeader = true;
         }
 
-        return Log is { } log ? Append(log, append) : new ValueTask<AppendOutcome>(new AppendOutcome(_fence.IsEnded ? AppendFate.NotLeader : AppendFate.Unprepared));
+        return Log is { } log ? Append(log, append) : new ValueTask<AppendOutcome>(new AppendOutcome(_fence.IsEnded ? AppendStatus.NotLeader : AppendStatus.Unprepared));
     }
 
     private static NewEntry[] Cut(in SequencedEntries entries)
@@ -62,13 +62,13 @@ internal sealed partial class SegmentLeader
     {
         if (_fence.IsEnded)
         {
-            return new ValueTask<AppendOutcome>(new AppendOutcome(AppendFate.NotLeader));
+            return new ValueTask<AppendOutcome>(new AppendOutcome(AppendStatus.NotLeader));
         }
 
         if (Log is not { } log || Volatile.Read(ref _sequences) is not { } sequences)
         {
             _parts.Preparer?.Prepare(this);
-            return new ValueTask<AppendOutcome>(new AppendOutcome(AppendFate.Unprepared));
+            return new ValueTask<AppendOutcome>(new AppendOutcome(AppendStatus.Unprepared));
         }
 
         if (Enter(acks, out AckPolicy policy, out bool isForQuorum) is { } refused)
@@ -99,10 +99,10 @@ internal sealed partial class SegmentLeader
         return end is not null ? new ValueTask<AppendOutcome>(end) : decision.Verdict switch
         {
             SequenceVerdict.Duplicate => CommittedAsync(decision.Offset, count, policy),
-            SequenceVerdict.OutOfOrder => RefuseAsync(new AppendOutcome(AppendFate.OutOfOrder) { Number = decision.Expected.Value }),
-            SequenceVerdict.UnknownProducer => RefuseAsync(new AppendOutcome(AppendFate.UnknownProducer)),
-            SequenceVerdict.Fenced => new ValueTask<AppendOutcome>(new AppendOutcome(AppendFate.Fenced) { Number = decision.Epoch.Value }),
-            _ => new ValueTask<AppendOutcome>(new AppendOutcome(AppendFate.Busy)), // The producer's in-flight batches must finish first.
+            SequenceVerdict.OutOfOrder => RefuseAsync(new AppendOutcome(AppendStatus.OutOfOrder) { Number = decision.Expected.Value }),
+            SequenceVerdict.UnknownProducer => RefuseAsync(new AppendOutcome(AppendStatus.UnknownProducer)),
+            SequenceVerdict.Fenced => new ValueTask<AppendOutcome>(new AppendOutcome(AppendStatus.Fenced) { Number = decision.Epoch.Value }),
+            _ => new ValueTask<AppendOutcome>(new AppendOutcome(AppendStatus.Busy)), // The producer's in-flight batches must finish first.
         };
     }
 
@@ -116,8 +116,8 @@ internal sealed partial class SegmentLeader
         return isOpen switch
         {
             true => refusal,
-            false => new AppendOutcome(AppendFate.NotLeader),
-            _ => new AppendOutcome(AppendFate.Unprepared),
+            false => new AppendOutcome(AppendStatus.NotLeader),
+            _ => new AppendOutcome(AppendStatus.Unprepared),
         };
     }
 
@@ -135,7 +135,7 @@ internal sealed partial class SegmentLeader
     /// <summary>Acknowledges a duplicate with its original offset, once the original satisfies the ack policy.</summary>
     private ValueTask<AppendOutcome> CommittedAsync(Offset first, int count, AckPolicy policy)
     {
-        AppendOutcome done = new(AppendFate.Acknowledged, first);
+        AppendOutcome done = new(AppendStatus.Acknowledged, first);
         Offset end = first + count;
         if (_step is null || policy != AckPolicy.Quorum || end <= Lease.Base)
         {
@@ -152,7 +152,7 @@ internal sealed partial class SegmentLeader
 
             if (_isOver)
             {
-                return new ValueTask<AppendOutcome>(new AppendOutcome(AppendFate.Unknown));
+                return new ValueTask<AppendOutcome>(new AppendOutcome(AppendStatus.Unknown));
             }
 
             _ = Interlocked.Increment(ref _pending);

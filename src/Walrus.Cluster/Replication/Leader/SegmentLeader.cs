@@ -14,7 +14,7 @@ internal sealed partial class SegmentLeader
 {
     private readonly Lock _gate = new();
     private readonly Lock _openGate = new();
-    private readonly SegmentCopy _copy;
+    private readonly LocalReplica _copy;
     private readonly HostContext _parts;
     private readonly LeaderReplica? _step;
     private readonly FollowerLane[] _lanes;
@@ -29,11 +29,11 @@ internal sealed partial class SegmentLeader
     private bool _isOver;
     private int _pending;
 
-    public SegmentLeader(NodeId own, SegmentCopy copy, Lease lease, AckPolicy policy, HostContext parts)
+    public SegmentLeader(NodeId own, LocalReplica copy, Lease lease, AckPolicy policy, HostContext parts)
     {
         _copy = copy;
         _parts = parts;
-        _commitTimeout = new CommitPatience(parts.Options.AppendWaitMax);
+        _commitTimeout = new CommitTimeoutTracker(parts.Options.AppendWaitMax);
         _policy = policy;
         Lease = lease;
         _step = lease.Replicas.Count > 1 ? new LeaderReplica(own, lease.Replicas, lease.Base) : null;
@@ -52,7 +52,7 @@ internal sealed partial class SegmentLeader
     public PartitionLog? Log => Volatile.Read(ref _log);
 
     /// <summary>True if appends are accepted. False during a rollover and after leadership ends.</summary>
-    public bool IsLettingIn => !_fence.IsClosed;
+    public bool IsAcceptingAppends => !_fence.IsClosed;
 
     /// <summary>The high watermark: the end offset (exclusive) stored on an ack quorum.</summary>
     public Offset Committed
@@ -118,7 +118,7 @@ internal sealed partial class SegmentLeader
         lock (_openGate)
         {
             _unopened = failure;
-            _opening.Refuse(new AppendOutcome(AppendFate.Failed, Failure: failure));
+            _opening.Refuse(new AppendOutcome(AppendStatus.Failed, Failure: failure));
         }
     }
 
@@ -133,7 +133,7 @@ internal sealed partial class SegmentLeader
         AppendWaiter? unknown;
         lock (_openGate)
         {
-            _opening.Refuse(new AppendOutcome(AppendFate.NotLeader));
+            _opening.Refuse(new AppendOutcome(AppendStatus.NotLeader));
         }
 
         lock (_gate)
@@ -143,8 +143,8 @@ internal sealed partial class SegmentLeader
             unknown = TakeWaiting();
         }
 
-        CompleteAll(committed, AppendFate.Acknowledged);
-        CompleteAll(unknown, AppendFate.Unknown);
+        CompleteAll(committed, AppendStatus.Acknowledged);
+        CompleteAll(unknown, AppendStatus.Unknown);
         _copy.Moved.Raise();
         _ = _watch?.CancelAsync();
         return empty;

@@ -10,7 +10,7 @@ internal static class SegmentNames
 {
     private const string Prefix = "__seg.";
 
-    /// <summary>The topic of the <see cref="PromiseLog"/>.</summary>
+    /// <summary>The topic of the <see cref="FenceLog"/>.</summary>
     public static TopicName Promises { get; } = new(Prefix + "promises");
 
     /// <summary>Returns the engine topic name of a replica.</summary>

@@ -101,7 +101,7 @@ internal sealed class FollowerProgress(NodeId node, Offset start)
     public void Stop() => Restart(Durable, FollowerState.Stopped);
 
     /// <summary>Records a new follower incarnation and discards the previous incarnation's progress.</summary>
-    public void BeginLife(Incarnation life, Offset start)
+    public void BeginIncarnation(Incarnation life, Offset start)
     {
         bool isFirst = Life.Value == 0;
         Life = life;

@@ -19,20 +19,20 @@ internal enum TakeOutcome
 /// The header of a replication message. It covers the offsets from <paramref name="Base"/> to <paramref name="Next"/> (exclusive), and
 /// carries the leader's high watermark in <paramref name="Committed"/>.
 /// </summary>
-internal readonly record struct LeaderMessage(NodeLife From, SegmentEpoch Epoch, long Attempt, Offset Base, Offset Next, Offset Committed);
+internal readonly record struct LeaderMessage(NodeIncarnation From, SegmentEpoch Epoch, long Attempt, Offset Base, Offset Next, Offset Committed);
 
 /// <summary>
 /// The follower's replication state machine. Accepts the leader's batches in order until fenced, and reports its log end. The initial range
 /// up to <paramref name="end"/> must be durable. No I/O; not thread-safe.
 /// </summary>
-internal sealed class FollowerReplica(NodeLife leader, SegmentEpoch epoch, Offset start, Offset end)
+internal sealed class FollowerReplica(NodeIncarnation leader, SegmentEpoch epoch, Offset start, Offset end)
 {
     private int _inFlight;
     private bool _isBroken;
-    private FollowerFate _fate;
+    private FollowerResponseStatus _fate;
     private long _attempt;
 
-    public NodeLife Leader { get; } = leader;
+    public NodeIncarnation Leader { get; } = leader;
 
     public SegmentEpoch Epoch { get; } = epoch;
 
@@ -52,7 +52,7 @@ internal sealed class FollowerReplica(NodeLife leader, SegmentEpoch epoch, Offse
     public bool IsSealed { get; private set; }
 
     /// <summary>True if a response is pending.</summary>
-    public bool OwesAnswer { get; private set; }
+    public bool HasPendingResponse { get; private set; }
 
     /// <summary>Fences the replica.</summary>
     public void Seal(SegmentEpoch promised)
@@ -71,7 +71,7 @@ internal sealed class FollowerReplica(NodeLife leader, SegmentEpoch epoch, Offse
 
         if (IsSealed)
         {
-            return Owe(FollowerFate.Sealed, message.Attempt);
+            return Owe(FollowerResponseStatus.Sealed, message.Attempt);
         }
 
         Committed = Offset.Max(Committed, message.Committed);
@@ -82,12 +82,12 @@ internal sealed class FollowerReplica(NodeLife leader, SegmentEpoch epoch, Offse
 
         if (message.Next == message.Base ? message.Base == Expected : message.Next <= Expected)
         {
-            return Owe(FollowerFate.Taken, message.Attempt);
+            return Owe(FollowerResponseStatus.Taken, message.Attempt);
         }
 
         if (message.Base != Expected)
         {
-            return Owe(FollowerFate.OffsetMismatch, message.Attempt);
+            return Owe(FollowerResponseStatus.OffsetMismatch, message.Attempt);
         }
 
         _attempt = Math.Max(_attempt, message.Attempt);
@@ -107,7 +107,7 @@ internal sealed class FollowerReplica(NodeLife leader, SegmentEpoch epoch, Offse
         }
         else
         {
-            _ = Owe(FollowerFate.Taken, _attempt);
+            _ = Owe(FollowerResponseStatus.Taken, _attempt);
         }
     }
 
@@ -120,11 +120,11 @@ internal sealed class FollowerReplica(NodeLife leader, SegmentEpoch epoch, Offse
     }
 
     /// <summary>Returns and clears the pending response.</summary>
-    public FollowerAnswer TakeAnswer()
+    public FollowerResponse TakeAnswer()
     {
-        OwesAnswer = false;
-        FollowerAnswer response = new(_fate, _attempt, Durable, Expected, Promised);
-        _fate = FollowerFate.Taken;
+        HasPendingResponse = false;
+        FollowerResponse response = new(_fate, _attempt, Durable, Expected, Promised);
+        _fate = FollowerResponseStatus.Taken;
         return response;
     }
 
@@ -134,25 +134,25 @@ internal sealed class FollowerReplica(NodeLife leader, SegmentEpoch epoch, Offse
         {
             _isBroken = false;
             Expected = Durable;
-            _ = Owe(FollowerFate.NoRoom, _attempt);
+            _ = Owe(FollowerResponseStatus.NoRoom, _attempt);
         }
     }
 
     /// <summary>Coalesces pending responses. The latest attempt wins, and within an attempt an error wins.</summary>
-    private TakeOutcome Owe(FollowerFate fate, long attempt)
+    private TakeOutcome Owe(FollowerResponseStatus fate, long attempt)
     {
-        if (attempt > _attempt || !OwesAnswer)
+        if (attempt > _attempt || !HasPendingResponse)
         {
-            _fate = FollowerFate.Taken;
+            _fate = FollowerResponseStatus.Taken;
         }
 
-        if (attempt >= _attempt && fate != FollowerFate.Taken)
+        if (attempt >= _attempt && fate != FollowerResponseStatus.Taken)
         {
             _fate = fate;
         }
 
         _attempt = Math.Max(_attempt, attempt);
-        OwesAnswer = true;
+        HasPendingResponse = true;
         return TakeOutcome.Answer;
     }
 }

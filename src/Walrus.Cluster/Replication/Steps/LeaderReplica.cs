@@ -3,7 +3,7 @@ namespace Walrus.Cluster.Replication;
 /// <summary>The next message for a follower. An empty message is a probe or a high watermark update.</summary>
 internal readonly record struct SendPlan(long Attempt, Offset From, bool IsEmpty, Offset Committed);
 
-internal enum AnswerOutcome
+internal enum FollowerResponseOutcome
 {
     /// <summary>The response was processed normally.</summary>
     Noted = 0,
@@ -96,36 +96,36 @@ internal sealed class LeaderReplica(NodeId own, ReplicaSet replicas, Offset star
     public void LinkLost(int follower) => Followers[follower].Leave();
 
     /// <summary>Processes a follower's response. <paramref name="hasCommitted"/> is true if the high watermark advanced.</summary>
-    public AnswerOutcome Answered(int follower, Incarnation life, in FollowerAnswer response, TimeSpan now, out bool hasCommitted)
+    public FollowerResponseOutcome Answered(int follower, Incarnation life, in FollowerResponse response, TimeSpan now, out bool hasCommitted)
     {
         hasCommitted = false;
         FollowerProgress progress = Followers[follower];
         if (life < progress.Life || progress.State == FollowerState.Stopped)
         {
-            return AnswerOutcome.Ignored;
+            return FollowerResponseOutcome.Ignored;
         }
 
         if (response.Durable > Written || response.Expected > Written)
         {
             progress.Stop();
-            return AnswerOutcome.Contradiction;
+            return FollowerResponseOutcome.Contradiction;
         }
 
         if (life > progress.Life)
         {
-            progress.BeginLife(life, _start);
+            progress.BeginIncarnation(life, _start);
         }
 
-        if (response.Fate is FollowerFate.Taken or FollowerFate.OffsetMismatch)
+        if (response.Fate is FollowerResponseStatus.Taken or FollowerResponseStatus.OffsetMismatch)
         {
             progress.Hold(response.Durable);
         }
 
         hasCommitted = Commit();
-        if (response.Fate == FollowerFate.Sealed)
+        if (response.Fate == FollowerResponseStatus.Sealed)
         {
             progress.Stop();
-            return AnswerOutcome.Refused;
+            return FollowerResponseOutcome.Refused;
         }
 
         if (response.Attempt == progress.Attempt)
@@ -133,7 +133,7 @@ internal sealed class LeaderReplica(NodeId own, ReplicaSet replicas, Offset star
             Follow(progress, response, now);
         }
 
-        return AnswerOutcome.Noted;
+        return FollowerResponseOutcome.Noted;
     }
 
     /// <summary>Returns the next message for the follower, or null.</summary>
@@ -186,18 +186,18 @@ internal sealed class LeaderReplica(NodeId own, ReplicaSet replicas, Offset star
     /// <summary>True if any follower has a backoff or response timeout running.</summary>
     public bool WaitsForTime => Followers.Any(static progress => progress.Due is not null);
 
-    private static void Follow(FollowerProgress progress, in FollowerAnswer response, TimeSpan now)
+    private static void Follow(FollowerProgress progress, in FollowerResponse response, TimeSpan now)
     {
         switch (response.Fate)
         {
-            case FollowerFate.Taken when progress.State == FollowerState.Probing:
-            case FollowerFate.OffsetMismatch when progress.State is FollowerState.Probing or FollowerState.Streaming:
+            case FollowerResponseStatus.Taken when progress.State == FollowerState.Probing:
+            case FollowerResponseStatus.OffsetMismatch when progress.State is FollowerState.Probing or FollowerState.Streaming:
                 progress.MoveTo(Offset.Max(response.Expected, progress.Durable));
                 break;
-            case FollowerFate.Unknown:
+            case FollowerResponseStatus.Unknown:
                 progress.Pause(now);
                 break;
-            case FollowerFate.NoRoom:
+            case FollowerResponseStatus.NoRoom:
                 progress.Refuse(now);
                 break;
         }

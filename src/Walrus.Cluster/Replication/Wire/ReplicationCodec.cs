@@ -43,9 +43,9 @@ internal static class ReplicationCodec
     public static void Write(in AppendMessage message, Span<byte> into) =>
         Write(into, message.Segment, 0, message.BatchBytes, [message.Epoch.Value, message.Attempt, message.Base.Value, message.Next.Value, message.Committed.Value]);
 
-    public static void Write(in AnswerMessage message, Span<byte> into)
+    public static void Write(in FollowerResponseMessage message, Span<byte> into)
     {
-        FollowerAnswer response = message.Answer;
+        FollowerResponse response = message.Answer;
         Write(into, message.Segment, (byte)response.Fate, 0, [message.Epoch.Value, response.Attempt, response.Durable.Value, response.Expected.Value, response.Promised.Value]);
     }
 
@@ -59,12 +59,12 @@ internal static class ReplicationCodec
     }
 
     /// <summary>Returns false if the response is malformed.</summary>
-    public static bool TryRead(ReadOnlySpan<byte> bytes, out AnswerMessage message)
+    public static bool TryRead(ReadOnlySpan<byte> bytes, out FollowerResponseMessage message)
     {
         SpanReader from = new(bytes);
         (SegmentId segment, byte fate, int batchBytes, SegmentEpoch epoch) = ReadHead(ref from);
-        FollowerAnswer response = new((FollowerFate)fate, Attempt: from.Number(), Durable: from.Offset(), Expected: from.Offset(), Promised: new SegmentEpoch(from.Number()));
-        message = new AnswerMessage(segment, epoch, response);
+        FollowerResponse response = new((FollowerResponseStatus)fate, Attempt: from.Number(), Durable: from.Offset(), Expected: from.Offset(), Promised: new SegmentEpoch(from.Number()));
+        message = new FollowerResponseMessage(segment, epoch, response);
         return from.IsComplete && batchBytes == 0;
     }
 
@@ -85,7 +85,7 @@ internal static class ReplicationCodec
     private static (SegmentId Segment, byte Fate, int BatchBytes, SegmentEpoch Epoch) ReadHead(ref SpanReader from)
     {
         from.Require(Version);
-        byte fate = from.Byte((byte)FollowerFate.NoRoom);
+        byte fate = from.Byte((byte)FollowerResponseStatus.NoRoom);
         ushort zero = from.UInt16();
         PartitionNumber partition = new(from.Int32(Limits.TopicPartitionsMax - 1));
         TopicId topic = new(from.Number());
@@ -104,4 +104,4 @@ internal readonly record struct AppendMessage(
     SegmentId Segment, SegmentEpoch Epoch, long Attempt, Offset Base, Offset Next, Offset Committed, int BatchBytes);
 
 /// <summary>A follower's response, with the segment and leader epoch that it refers to.</summary>
-internal readonly record struct AnswerMessage(SegmentId Segment, SegmentEpoch Epoch, FollowerAnswer Answer);
+internal readonly record struct FollowerResponseMessage(SegmentId Segment, SegmentEpoch Epoch, FollowerResponse Answer);

@@ -6,7 +6,7 @@ namespace Walrus.Storage.Files.Backends;
 internal interface IJournalFile : IDisposable
 {
     /// <summary>True on copy-on-write file systems, where overwriting preallocated blocks can fail with ENOSPC.</summary>
-    bool MayLackRoom => false;
+    bool IsCopyOnWrite => false;
 
     string Path { get; }
 

@@ -30,7 +30,7 @@ internal sealed class JournalFileOpener(JournalBackendInUse start, SharedUring u
         catch (FileAccessException refusal) when (refusal.InnerException is { } cause && JournalBackends.IsMappingRefused(FileFaults.Classify(cause)))
         {
             Replace(JournalBackend.Positioned, "the file system does not support shared memory mappings");
-            return new PositionedJournalFile(new OsFile(openHandle(), path), length) { MayLackRoom = _copies };
+            return new PositionedJournalFile(new OsFile(openHandle(), path), length) { IsCopyOnWrite = _copies };
         }
     }
 
@@ -61,7 +61,7 @@ internal sealed class JournalFileOpener(JournalBackendInUse start, SharedUring u
             case JournalBackend.Mapped:
                 return new MappedJournalFile(handle, path, length);
             case JournalBackend.MappedReads when OperatingSystem.IsLinux():
-                return new MappedJournalFile(handle, path, length, writesThroughMap: false) { MayLackRoom = _copies };
+                return new MappedJournalFile(handle, path, length, writesThroughMap: false) { IsCopyOnWrite = _copies };
             case JournalBackend.IoUring when OperatingSystem.IsLinux():
                 if (uring.TryAcquire(out UringWriter? writer, out string refusal))
                 {
@@ -71,7 +71,7 @@ internal sealed class JournalFileOpener(JournalBackendInUse start, SharedUring u
                 Replace(JournalBackend.MappedReads, refusal);
                 return Open(handle, path, length, JournalBackend.MappedReads);
             default:
-                return new PositionedJournalFile(new OsFile(handle, path), length) { MayLackRoom = _copies };
+                return new PositionedJournalFile(new OsFile(handle, path), length) { IsCopyOnWrite = _copies };
         }
     }
 

@@ -57,7 +57,7 @@ internal sealed unsafe class MappedJournalFile : IJournalFile
     }
 
     /// <inheritdoc/>
-    public bool MayLackRoom { get; init; }
+    public bool IsCopyOnWrite { get; init; }
 
     /// <inheritdoc/>
     public string Path { get; }

@@ -22,7 +22,7 @@ internal sealed class PositionedJournalFile : IJournalFile
     }
 
     /// <inheritdoc/>
-    public bool MayLackRoom { get; init; }
+    public bool IsCopyOnWrite { get; init; }
 
     /// <inheritdoc/>
     public string Path => _file.Path;

@@ -59,7 +59,7 @@ internal sealed unsafe class UringRing : IDisposable
         int descriptor = UringCalls.Setup(EntriesAtOnce, &layout);
         if (descriptor < 0)
         {
-            refusal = UringRefusal.Of(Marshal.GetLastPInvokeError());
+            refusal = UringErrors.Of(Marshal.GetLastPInvokeError());
             return false;
         }
 
@@ -155,7 +155,7 @@ internal sealed unsafe class UringRing : IDisposable
         }
 
         int errno = Marshal.GetLastPInvokeError();
-        if (!UringRefusal.IsPassing(errno))
+        if (!UringErrors.IsPassing(errno))
         {
             IsBroken = true;
             throw new IOException($"waiting for io_uring failed with error {errno}", errno);

@@ -5,7 +5,7 @@ using Walrus.Storage.Packs;
 namespace Walrus.Storage.Packing.Merging;
 
 /// <summary>Frees the disk blocks of deleted runs in packs that still hold live data. Idempotent, so progress is not persisted.</summary>
-internal sealed class HolePuncher(IFileSystem files, MergeBounds bounds)
+internal sealed class HolePuncher(IFileSystem files, MergeThresholds bounds)
 {
     private readonly HashSet<(PackId Pack, PartitionId Partition)> _done = [];
     private bool _isUnsupported;

@@ -9,15 +9,15 @@ namespace Walrus.Storage.Packing.Merging;
 internal static class MergePlan
 {
     /// <summary>Returns packs without live data, up to the limit of one journal record.</summary>
-    public static IReadOnlyList<PackId> Dead(IReadOnlyList<PackFacts> packs) =>
+    public static IReadOnlyList<PackId> Dead(IReadOnlyList<PackStats> packs) =>
         [.. packs.Where(pack => pack.LiveBytes <= 0).Select(pack => pack.Id).Take(Limits.PacksMergedMax)];
 
     /// <summary>
     /// Returns the next packs to merge or rewrite, if any. <paramref name="packs"/> must be oldest first and contain no fully deleted pack.
     /// </summary>
-    public static IReadOnlyList<PackId> Next(IReadOnlyList<PackFacts> packs, MergeBounds bounds)
+    public static IReadOnlyList<PackId> Next(IReadOnlyList<PackStats> packs, MergeThresholds bounds)
     {
-        foreach (PackFacts pack in packs)
+        foreach (PackStats pack in packs)
         {
             if (!pack.IsSetAside && bounds.IsMostlyDead(pack) && pack.LiveBytes <= bounds.RewrittenBytesMax)
             {
@@ -28,7 +28,7 @@ internal static class MergePlan
         return CheapestMerge(packs, bounds);
     }
 
-    private static IReadOnlyList<PackId> CheapestMerge(IReadOnlyList<PackFacts> packs, MergeBounds bounds)
+    private static IReadOnlyList<PackId> CheapestMerge(IReadOnlyList<PackStats> packs, MergeThresholds bounds)
     {
         (int First, int Count) best = default;
         long bestBytes = long.MaxValue;
@@ -44,14 +44,14 @@ internal static class MergePlan
         return [.. Enumerable.Range(best.First, best.Count).Select(i => packs[i].Id)];
     }
 
-    private static bool HaveShortRuns(IEnumerable<PackFacts> packs, long bytes) =>
+    private static bool HaveShortRuns(IEnumerable<PackStats> packs, long bytes) =>
         (bytes - packs.Sum(pack => pack.LongRunBytes)) * Limits.PackShortRunShare >= bytes;
 
     /// <summary>
     /// Finds the longest mergeable sequence from <paramref name="first"/>. No pack may be larger than all others combined, which limits
     /// write amplification.
     /// </summary>
-    private static (int Count, long Bytes) LongestFrom(IReadOnlyList<PackFacts> packs, int first, long bytesMax)
+    private static (int Count, long Bytes) LongestFrom(IReadOnlyList<PackStats> packs, int first, long bytesMax)
     {
         long bytes = 0;
         long largest = 0;

@@ -110,14 +110,14 @@ internal sealed class PackMerger(PackEncoding encoding, StoreCatalog catalog, Pa
                     continue;
                 }
 
-                copied = AddLive(alive, read, feed, new PackedPlace(pack.BatchesPath, position, log.Topic));
+                copied = AddLive(alive, read, feed, new BatchLocation(pack.BatchesPath, position, log.Topic));
                 throttle(2L * read.BytesUsed);
                 position = read.Next;
             }
         }
     }
 
-    private Offset AddLive(OffsetRange alive, in PackBatches read, PackBatchWriter feed, PackedPlace at)
+    private Offset AddLive(OffsetRange alive, in PackBatches read, PackBatchWriter feed, BatchLocation at)
     {
         Offset next = alive.From;
         foreach (ReadOnlySpan<byte> batch in read)

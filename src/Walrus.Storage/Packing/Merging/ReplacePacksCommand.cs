@@ -24,7 +24,7 @@ internal sealed class ReplacePacksCommand(PacksReplacedBody body, StoreCatalog c
         catalog.Replace(body);
 
         // The merged pack reuses one input's checkpoint space.
-        catalog.ReturnCheckpointRoom((body.Replaced.Count - (body.By is null ? 0 : 1)) * CheckpointSize.OfPack);
+        catalog.ReleaseCheckpointSpace((body.Replaced.Count - (body.By is null ? 0 : 1)) * CheckpointSize.OfPack);
         return true;
     }
 }

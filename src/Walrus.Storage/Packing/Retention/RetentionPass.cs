@@ -19,7 +19,7 @@ internal static class RetentionPass
     {
         try
         {
-            CutHistory cuts = log.Index.Layout.Cuts;
+            TruncationHistory cuts = log.Index.Layout.Cuts;
             Offset start = Facts(log, policy).NewStart;
             if (start > log.Start)
             {
@@ -32,7 +32,7 @@ internal static class RetentionPass
         }
     }
 
-    private static RetentionFacts Facts(PartitionLog log, RetentionPolicy policy) => new(log.Start, log.DurableEnd)
+    private static RetentionInputs Facts(PartitionLog log, RetentionPolicy policy) => new(log.Start, log.DurableEnd)
     {
         FirstYoung = policy.AgeMax is { } age ? log.FindYounger(age) : null,
         FirstWithinBytes = policy.BytesMax is { } bytes ? StoredBytes.FirstWithin(log.Index, bytes) : null,

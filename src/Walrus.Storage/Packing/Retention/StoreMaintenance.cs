@@ -163,7 +163,7 @@ internal sealed class StoreMaintenance : IDisposable
     private void Punch()
     {
         // Never punch holes in a retained journal file that recovery may still replay.
-        foreach (PackReader pack in _context.Packs.Packs.Where(pack => !pack.IsKept || pack.Source < _context.Writer.OldestWalked))
+        foreach (PackReader pack in _context.Packs.Packs.Where(pack => !pack.IsKept || pack.Source < _context.Writer.OldestReplayable))
         {
             Rest(_puncher.Punch(pack, StartOf) / BytesPunchedPerByteMoved);
         }
@@ -177,7 +177,7 @@ internal sealed class StoreMaintenance : IDisposable
             return false;
         }
 
-        MergeBounds room = _options.Bounds with { MergedBytesMax = _context.Reserve.SpareBytes, RewrittenBytesMax = _context.Reserve.SpareBytesToFreeMore };
+        MergeThresholds room = _options.Bounds with { MergedBytesMax = _context.Reserve.SpareBytes, RewrittenBytesMax = _context.Reserve.SpareBytesToFreeMore };
         if (Choose(MergePlan.Next(Facts(), room)) is not { Count: > 0 } next)
         {
             return false;
@@ -216,11 +216,11 @@ internal sealed class StoreMaintenance : IDisposable
         _context.Events.Watched?.Raise(new EngineEvent.PacksReplaced(merged.Packs, merged.BytesBefore, merged.BytesAfter));
     }
 
-    private List<PackFacts> Facts() => [.. _context.Packs.Packs.Select(FactsOf)];
+    private List<PackStats> Facts() => [.. _context.Packs.Packs.Select(FactsOf)];
 
-    private PackFacts FactsOf(PackReader pack)
+    private PackStats FactsOf(PackReader pack)
     {
-        PackFacts facts = PackFacts.Of(pack, AliveIn) with { IsSetAside = _setAside.Contains(pack.Id) };
+        PackStats facts = PackStats.Of(pack, AliveIn) with { IsSetAside = _setAside.Contains(pack.Id) };
         if (pack.IsKept && _options.Compresses)
         {
             facts = facts with { LongRunBytes = 0 }; // The file was retained uncompressed, so it is worth rewriting.
@@ -233,7 +233,7 @@ internal sealed class StoreMaintenance : IDisposable
 
         try
         {
-            return PackFacts.ExactlyOf(pack, AliveIn);
+            return PackStats.ExactlyOf(pack, AliveIn);
         }
         catch (StorageException fault) when (!IsFinal(fault) && !fault.IsTransient)
         {
@@ -261,14 +261,14 @@ internal sealed class StoreMaintenance : IDisposable
     {
         while (_context.Ring.FullCount > 1)
         {
-            if (_context.Committer.IsOutOfRoom || _worker.Pause(Limits.TenderPatience))
+            if (_context.Committer.IsOutOfSpace || _worker.Pause(Limits.TenderPatience))
             {
                 throw new OperationCanceledException();
             }
         }
 
         Rest(bytes);
-        _flushes.GiveWay();
+        _flushes.YieldToFlush();
     }
 
     /// <summary>Applies the rate limit. Throws on shutdown.</summary>
@@ -313,4 +313,4 @@ internal sealed class StoreMaintenance : IDisposable
 }
 
 /// <summary>The engine options that control retention checks and pack merging.</summary>
-internal sealed record MaintenanceOptions(MergeBounds Bounds, bool Compresses, TimeSpan RetentionInterval, long BytesPerSecond);
+internal sealed record MaintenanceOptions(MergeThresholds Bounds, bool Compresses, TimeSpan RetentionInterval, long BytesPerSecond);

@@ -166,7 +166,7 @@ public sealed partial class Cursor
         lock (_gate)
         {
             Offset at = At;
-            return (at, _consistency.IsStrict ? Furthest : CursorPace.Until(at, _confirmed, _consistency.PersistEvery), _cuts);
+            return (at, _consistency.IsStrict ? Furthest : CursorCheckpointPolicy.Until(at, _confirmed, _consistency.PersistEvery), _cuts);
         }
     }
 
@@ -217,7 +217,7 @@ public sealed partial class Cursor
                     return true;
                 }
 
-                if (!CursorPace.IsMoveDue(place.At, _staged, _consistency.PersistEvery))
+                if (!CursorCheckpointPolicy.IsMoveDue(place.At, _staged, _consistency.PersistEvery))
                 {
                     return true;
                 }

@@ -13,7 +13,7 @@ public sealed partial class Cursor
     private readonly Lock _readGate = new();
     private readonly Lock _gate = new();
 
-    private CursorMoveWork? _openMove;
+    private CursorMoveCommand? _openMove;
     private Offset _position;
 
     /// <summary>The last position queued for writing.</summary>
@@ -63,7 +63,7 @@ public sealed partial class Cursor
     }
 
     /// <summary>Stops coalescing further moves into this update.</summary>
-    internal void CloseMove(CursorMoveWork move)
+    internal void CloseMove(CursorMoveCommand move)
     {
         lock (_gate)
         {
@@ -75,7 +75,7 @@ public sealed partial class Cursor
     }
 
     /// <summary>Called when the update is committed.</summary>
-    internal void ConfirmMove(CursorMoveWork move)
+    internal void ConfirmMove(CursorMoveCommand move)
     {
         lock (_gate)
         {
@@ -87,7 +87,7 @@ public sealed partial class Cursor
     /// <summary>
     /// Rolls back a failed update. At-least-once reads are not rolled back, because their entries were already delivered.
     /// </summary>
-    internal void AbandonMove(CursorMoveWork move)
+    internal void AbandonMove(CursorMoveCommand move)
     {
         lock (_gate)
         {
@@ -103,7 +103,7 @@ public sealed partial class Cursor
     /// <summary>Queues a position update without a waiter. Requires the lock.</summary>
     private void Stage(Offset to)
     {
-        if (OpenMove(to, out CursorMoveWork move))
+        if (OpenMove(to, out CursorMoveCommand move))
         {
             _log.Add(move);
         }
@@ -112,7 +112,7 @@ public sealed partial class Cursor
     /// <summary>Queues a position update and returns its task. Requires the lock.</summary>
     private ValueTask<AppendResult> StageAndWait(Offset to, bool isSeek)
     {
-        bool isNew = OpenMove(to, out CursorMoveWork move);
+        bool isNew = OpenMove(to, out CursorMoveCommand move);
         move.IsSeek |= isSeek;
 
         // Join first, because a closed engine fails the update inside Add.
@@ -126,7 +126,7 @@ public sealed partial class Cursor
     }
 
     /// <summary>Retargets the pending update or creates one. Returns true if the caller must queue it.</summary>
-    private bool OpenMove(Offset to, out CursorMoveWork move)
+    private bool OpenMove(Offset to, out CursorMoveCommand move)
     {
         bool isNew = _openMove is null;
         move = _openMove ??= _log.NewCursorMove(this);

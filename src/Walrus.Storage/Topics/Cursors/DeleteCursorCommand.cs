@@ -38,7 +38,7 @@ internal sealed class DeleteCursorCommand(PartitionLog log, CursorName name, Eng
     /// <inheritdoc/>
     protected override void AfterCommit()
     {
-        context.Catalog.ReturnCheckpointRoom(CheckpointSize.OfCursor(name));
+        context.Catalog.ReleaseCheckpointSpace(CheckpointSize.OfCursor(name));
         context.AfterHistoryChanged?.Invoke();
     }
 }

@@ -34,14 +34,14 @@ internal sealed class SetValueCommand(ValueName name, ReadOnlyMemory<byte> value
         int more = (value.IsEmpty ? 0 : CheckpointSize.OfValue(name, value.Length)) - before;
 
         // An existing value may grow into reserved space, so that its owner can keep updating its state.
-        if ((!value.IsEmpty && !values.HasPlaceFor(name)) || (more > 0 && !catalog.TryTakeCheckpointRoom(more, isEssential: before > 0)))
+        if ((!value.IsEmpty && !values.HasPlaceFor(name)) || (more > 0 && !catalog.TryReserveCheckpointSpace(more, isEssential: before > 0)))
         {
             return Refuse(new TooManyValuesException(name));
         }
 
         if (more < 0)
         {
-            catalog.ReturnCheckpointRoom(-more);
+            catalog.ReleaseCheckpointSpace(-more);
         }
 
         _ = TryAppend(writer, RecordKind.ValueSet, default, body);

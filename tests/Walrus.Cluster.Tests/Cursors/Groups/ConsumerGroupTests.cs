@@ -20,10 +20,10 @@ public sealed class ConsumerGroupTests
         Values(await Take(cluster[1], 2)).ShouldBe([1, 2]);
         Values(await Take(cluster[2], 2)).ShouldBe([3, 4]);
         Values(await Take(cluster[3], 2)).ShouldBe([5]);
-        (await Take(cluster[2], 2)).Fate.ShouldBe(CursorFate.Empty);
+        (await Take(cluster[2], 2)).Fate.ShouldBe(CursorStatus.Empty);
         Values(await cluster[2].Groups.TakeAsync(Topic, new CursorName("other"), 9, TimeSpan.Zero, CancellationToken.None)).ShouldBe([1, 2, 3, 4, 5]);
         (await cluster[3].Cursors.NextAsync(Logs, CursorName.Shared, CancellationToken.None)).Entry!.Value.ToArray().ShouldBe([1], "GET has a cursor of its own");
-        GroupPlace place = await Place(cluster[3]);
+        GroupPartitionProgress place = await Place(cluster[3]);
         place.Position.ShouldBe(new Offset(5));
         place.InFlight.ShouldBe(0);
     });
@@ -32,18 +32,18 @@ public sealed class ConsumerGroupTests
     public void ReceiveAsync_ByTwoConsumers_SharesTheEntries() => Run(async cluster =>
     {
         cluster.Put(Logs, 1, 2, 3, 4);
-        GroupAnswer here = await Receive(cluster[1], 2);
-        GroupAnswer there = await Receive(cluster[2], 9);
+        GroupRpcResponse here = await Receive(cluster[1], 2);
+        GroupRpcResponse there = await Receive(cluster[2], 9);
         Values(here).ShouldBe([1, 2]);
         Values(there).ShouldBe([3, 4]);
         here.Deliveries.ShouldAllBe(delivery => delivery.Count == 1);
-        (await Place(cluster[3])).ShouldBe(new GroupPlace(PartitionNumber.First, Offset.Zero, 0, 4));
+        (await Place(cluster[3])).ShouldBe(new GroupPartitionProgress(PartitionNumber.First, Offset.Zero, 0, 4));
 
         // Out of order: the position waits for the first.
         (await Acknowledge(cluster[3], there)).Late.ShouldBeEmpty();
-        (await Place(cluster[1])).ShouldBe(new GroupPlace(PartitionNumber.First, Offset.Zero, 2, 2));
+        (await Place(cluster[1])).ShouldBe(new GroupPartitionProgress(PartitionNumber.First, Offset.Zero, 2, 2));
         (await Acknowledge(cluster[2], here)).Late.ShouldBeEmpty();
-        (await Place(cluster[1])).ShouldBe(new GroupPlace(PartitionNumber.First, new Offset(4), 0, 0));
+        (await Place(cluster[1])).ShouldBe(new GroupPartitionProgress(PartitionNumber.First, new Offset(4), 0, 0));
         (await Acknowledge(cluster[1], here)).Late.ShouldBeEmpty("once more changes nothing");
     });
 
@@ -51,16 +51,16 @@ public sealed class ConsumerGroupTests
     public void ReceiveAsync_AfterItsTime_HandsOutAgainBeforeNewEntries() => Run(async cluster =>
     {
         cluster.Put(Logs, 1, 2, 3);
-        GroupAnswer first = await Receive(cluster[1], 2);
+        GroupRpcResponse first = await Receive(cluster[1], 2);
         await Pause(cluster, Visibility - TimeSpan.FromSeconds(1));
         Values(await Receive(cluster[2], 1)).ShouldBe([3], "its time has not passed");
         await Pause(cluster, TimeSpan.FromSeconds(2));
         cluster.Put(Logs, 4);
-        GroupAnswer again = await Receive(cluster[2], 9);
+        GroupRpcResponse again = await Receive(cluster[2], 9);
         Values(again).ShouldBe([1, 2, 4]);
         again.Deliveries.Select(delivery => delivery.Count).ShouldBe([2, 2, 1]);
         GroupSettlement late = await Acknowledge(cluster[1], first);
-        late.Fate.ShouldBe(CursorFate.Done);
+        late.Fate.ShouldBe(CursorStatus.Done);
         late.Late.ShouldBe(Receipts(first), "they are another consumer's now");
         (await Acknowledge(cluster[2], again)).Late.ShouldBeEmpty();
         (await Acknowledge(cluster[1], first)).Late.ShouldBeEmpty("they are done with, whoever did it");
@@ -70,10 +70,10 @@ public sealed class ConsumerGroupTests
     public void ReleaseAsync_OfEntries_HandsThemOutAtOnce() => Run(async cluster =>
     {
         cluster.Put(Logs, 1, 2, 3);
-        GroupAnswer first = await Receive(cluster[1], 2);
+        GroupRpcResponse first = await Receive(cluster[1], 2);
         GroupSettlement released = await cluster[2].Groups.ReleaseAsync(Topic, Billing, Receipts(first), CancellationToken.None);
         released.Late.ShouldBeEmpty();
-        GroupAnswer again = await Receive(cluster[2], 9);
+        GroupRpcResponse again = await Receive(cluster[2], 9);
         Values(again).ShouldBe([1, 2, 3]);
         again.Deliveries.Select(delivery => delivery.Count).ShouldBe([2, 2, 1]);
         (await cluster[1].Groups.ReleaseAsync(Topic, Billing, Receipts(first), CancellationToken.None)).Late.Length.ShouldBe(2);
@@ -83,11 +83,11 @@ public sealed class ConsumerGroupTests
     public void ExtendAsync_OfAnEntry_KeepsItLonger() => Run(async cluster =>
     {
         cluster.Put(Logs, 1);
-        GroupAnswer first = await Receive(cluster[1], 1);
+        GroupRpcResponse first = await Receive(cluster[1], 1);
         await Pause(cluster, Visibility - TimeSpan.FromSeconds(1));
         (await cluster[2].Groups.ExtendAsync(Topic, Billing, Receipts(first), Visibility, CancellationToken.None)).Late.ShouldBeEmpty();
         await Pause(cluster, TimeSpan.FromSeconds(5));
-        (await Receive(cluster[2], 1)).Fate.ShouldBe(CursorFate.Empty);
+        (await Receive(cluster[2], 1)).Fate.ShouldBe(CursorStatus.Empty);
         await Pause(cluster, Visibility);
         Values(await Receive(cluster[2], 1)).ShouldBe([1]);
         (await cluster[2].Groups.ExtendAsync(Topic, Billing, Receipts(first), Visibility, CancellationToken.None)).Late.Length.ShouldBe(1);
@@ -96,18 +96,18 @@ public sealed class ConsumerGroupTests
     [Fact]
     public void ReceiveAsync_ThatWaits_GetsWhatComesFirst() => Run(async cluster =>
     {
-        Task<GroupAnswer> waiting = Receive(cluster[2], 1, TimeSpan.FromSeconds(8));
-        Task<GroupAnswer> second = Receive(cluster[3], 1, TimeSpan.FromSeconds(8));
+        Task<GroupRpcResponse> waiting = Receive(cluster[2], 1, TimeSpan.FromSeconds(8));
+        Task<GroupRpcResponse> second = Receive(cluster[3], 1, TimeSpan.FromSeconds(8));
         await Pause(cluster, TimeSpan.FromSeconds(1));
         waiting.IsCompleted.ShouldBeFalse();
         cluster.Put(Logs, 1);
-        GroupAnswer got = await waiting;
+        GroupRpcResponse got = await waiting;
         Values(got).ShouldBe([1]);
         second.IsCompleted.ShouldBeFalse("one entry is for one consumer");
         await cluster[1].Groups.ReleaseAsync(Topic, Billing, Receipts(got), CancellationToken.None);
         Values(await second).ShouldBe([1]);
         int reads = cluster[1].Reader.Reads;
-        (await Receive(cluster[2], 1, TimeSpan.FromSeconds(8))).Fate.ShouldBe(CursorFate.Empty);
+        (await Receive(cluster[2], 1, TimeSpan.FromSeconds(8))).Fate.ShouldBe(CursorStatus.Empty);
         (cluster[1].Reader.Reads - reads).ShouldBeLessThan(1_000, "it waited, it did not poll");
     });
 
@@ -116,7 +116,7 @@ public sealed class ConsumerGroupTests
     public void ReceiveAsync_OfAConsumerThatLeft_HoldsNobodyUp() => Run(async cluster =>
     {
         using CancellationTokenSource left = new();
-        Task<GroupAnswer> waiting = cluster[1].Groups.ReceiveAsync(Topic, Billing, 1, Visibility, TimeSpan.FromSeconds(5), left.Token).AsTask();
+        Task<GroupRpcResponse> waiting = cluster[1].Groups.ReceiveAsync(Topic, Billing, 1, Visibility, TimeSpan.FromSeconds(5), left.Token).AsTask();
         await left.CancelAsync();
         await Should.ThrowAsync<OperationCanceledException>(() => waiting);
         cluster.Put(Logs, 1, 2);
@@ -134,14 +134,14 @@ public sealed class ConsumerGroupTests
     public void ReceiveAsync_WhoseOwnerChangesWhileItWaits_WaitsForTheRestOfItsTime(int seconds) => Run(async cluster =>
     {
         long began = cluster.Time.GetTimestamp();
-        Task<GroupAnswer> waiting = Receive(cluster[2], 1, Limits.GroupWaitMax);
+        Task<GroupRpcResponse> waiting = Receive(cluster[2], 1, Limits.GroupWaitMax);
         await Pause(cluster, TimeSpan.FromSeconds(seconds));
         cluster.Roll(Moves, 3);
         cluster.TellAll();
 
-        GroupAnswer read = await waiting;
+        GroupRpcResponse read = await waiting;
 
-        read.Fate.ShouldBe(CursorFate.Empty, read.Reason);
+        read.Fate.ShouldBe(CursorStatus.Empty, read.Reason);
         cluster.Time.GetElapsedTime(began).ShouldBeInRange(Limits.GroupWaitMax, Limits.GroupWaitMax + TimeSpan.FromSeconds(1));
     });
 
@@ -150,7 +150,7 @@ public sealed class ConsumerGroupTests
     {
         cluster.Put(Logs, 1);
         _ = await cluster[1].Groups.ReceiveAsync(Topic, Billing, 1, TimeSpan.FromSeconds(2), TimeSpan.Zero, CancellationToken.None);
-        GroupAnswer again = await Receive(cluster[3], 1, TimeSpan.FromSeconds(6));
+        GroupRpcResponse again = await Receive(cluster[3], 1, TimeSpan.FromSeconds(6));
         Values(again).ShouldBe([1]);
         again.Deliveries[0].Count.ShouldBe(2);
     });
@@ -159,7 +159,7 @@ public sealed class ConsumerGroupTests
     public void Rollover_AtTheSameNode_LeavesConsumersWhatTheyHaveUntilItsTimePasses() => Run(async cluster =>
     {
         cluster.Put(Logs, 1, 2, 3, 4, 5);
-        GroupAnswer first = await Receive(cluster[3], 4);
+        GroupRpcResponse first = await Receive(cluster[3], 4);
         _ = await cluster[3].Groups.AcknowledgeAsync(Topic, Billing, [first.Deliveries[2].Receipt], CancellationToken.None);
         _ = await cluster[3].Groups.ReleaseAsync(Topic, Billing, [first.Deliveries[1].Receipt], CancellationToken.None);
         await Pause(cluster, Visibility / 2);
@@ -170,14 +170,14 @@ public sealed class ConsumerGroupTests
             await Pause(cluster, TimeSpan.FromMilliseconds(1));
         }
 
-        (await Place(cluster[3])).ShouldBe(new GroupPlace(PartitionNumber.First, Offset.Zero, 1, 2));
-        GroupAnswer next = await Receive(cluster[2], 9);
+        (await Place(cluster[3])).ShouldBe(new GroupPartitionProgress(PartitionNumber.First, Offset.Zero, 1, 2));
+        GroupRpcResponse next = await Receive(cluster[2], 9);
         Values(next).ShouldBe([2, 5]);
         next.Deliveries.Select(delivery => delivery.Count).ShouldBe([2, 1]);
         (await cluster[3].Groups.AcknowledgeAsync(Topic, Billing, [first.Deliveries[3].Receipt], CancellationToken.None)).Late.ShouldBeEmpty();
 
         await Pause(cluster, Visibility / 2);
-        GroupAnswer expired = await Receive(cluster[2], 9);
+        GroupRpcResponse expired = await Receive(cluster[2], 9);
         Values(expired).ShouldBe([1]);
         expired.Deliveries[0].Count.ShouldBe(2);
     });
@@ -186,12 +186,12 @@ public sealed class ConsumerGroupTests
     public void Rollover_WhileCallsWaitForTheLog_HandsOutNothingTwiceAndSkipsNothing() => Run(async cluster =>
     {
         cluster.Put(Logs, 1, 2, 3, 4, 5, 6);
-        GroupAnswer first = await Receive(cluster[1], 1);
-        cluster[1].Appender.Refuse = partition => partition == Moves ? new AppendOutcome(AppendFate.RollingOver) : null;
+        GroupRpcResponse first = await Receive(cluster[1], 1);
+        cluster[1].Appender.Refuse = partition => partition == Moves ? new AppendOutcome(AppendStatus.RollingOver) : null;
         using CancellationTokenSource slow = new();
         Task acknowledging = cluster[1].Groups.AcknowledgeAsync(Topic, Billing, Receipts(first), slow.Token).AsTask();
-        Task<GroupAnswer> taking = Take(cluster[2], 2);
-        Task<GroupAnswer> receiving = Receive(cluster[3], 2);
+        Task<GroupRpcResponse> taking = Take(cluster[2], 2);
+        Task<GroupRpcResponse> receiving = Receive(cluster[3], 2);
         await Pause(cluster, TimeSpan.FromSeconds(1));
         await slow.CancelAsync();
         await Should.ThrowAsync<OperationCanceledException>(() => acknowledging);
@@ -209,15 +209,15 @@ public sealed class ConsumerGroupTests
     public void NextOwner_OnAnotherNode_HandsOutOnlyWhatWasNotAcknowledged() => Run(async cluster =>
     {
         cluster.Put(Logs, 1, 2, 3, 4, 5, 6);
-        GroupAnswer first = await Receive(cluster[3], 4);
+        GroupRpcResponse first = await Receive(cluster[3], 4);
         _ = await cluster[3].Groups.AcknowledgeAsync(Topic, Billing, [first.Deliveries[0].Receipt, first.Deliveries[2].Receipt], CancellationToken.None);
         cluster.Roll(Moves, 2);
         cluster.TellAll();
-        (await Place(cluster[3])).ShouldBe(new GroupPlace(PartitionNumber.First, new Offset(1), 1, 0), "it knows of nothing in flight");
+        (await Place(cluster[3])).ShouldBe(new GroupPartitionProgress(PartitionNumber.First, new Offset(1), 1, 0), "it knows of nothing in flight");
 
         // What nobody else was given since is acknowledged by its old receipt.
         (await cluster[3].Groups.AcknowledgeAsync(Topic, Billing, [first.Deliveries[3].Receipt], CancellationToken.None)).Late.ShouldBeEmpty();
-        GroupAnswer again = await Receive(cluster[1], 9);
+        GroupRpcResponse again = await Receive(cluster[1], 9);
         Values(again).ShouldBe([2, 5, 6]);
         (await cluster[3].Groups.AcknowledgeAsync(Topic, Billing, [first.Deliveries[1].Receipt], CancellationToken.None)).Late.Length.ShouldBe(1, "another consumer has it");
         (await Acknowledge(cluster[2], again)).Late.ShouldBeEmpty();
@@ -229,8 +229,8 @@ public sealed class ConsumerGroupTests
     public void AcknowledgeAsync_AgainWhileTheFirstOneWaitsToBeWrittenByAnOwnerThatGoes_IsNotDoneByThat() => Run(async cluster =>
     {
         cluster.Put(Logs, 1, 2);
-        GroupAnswer got = await Receive(cluster[1], 2);
-        cluster[1].Appender.Refuse = partition => partition == Moves ? new AppendOutcome(AppendFate.RollingOver) : null;
+        GroupRpcResponse got = await Receive(cluster[1], 2);
+        cluster[1].Appender.Refuse = partition => partition == Moves ? new AppendOutcome(AppendStatus.RollingOver) : null;
         using CancellationTokenSource first = new();
         Task given = cluster[1].Groups.AcknowledgeAsync(Topic, Billing, Receipts(got), first.Token).AsTask();
         Task<GroupSettlement> again = Acknowledge(cluster[1], got);
@@ -249,7 +249,7 @@ public sealed class ConsumerGroupTests
     public void AcknowledgeAsync_WhoseRecordEndsUnknown_IsRepeatedUntilItHolds() => Run(async cluster =>
     {
         cluster.Put(Logs, 1, 2);
-        GroupAnswer first = await Receive(cluster[2], 1);
+        GroupRpcResponse first = await Receive(cluster[2], 1);
         bool isLost = true;
         cluster[1].Appender.LosesAnswer = partition => partition == Moves && isLost;
         Task<GroupSettlement> settling = Acknowledge(cluster[2], first);
@@ -262,7 +262,7 @@ public sealed class ConsumerGroupTests
         }
 
         GroupSettlement settled = await settling;
-        settled.Fate.ShouldBe(CursorFate.Done, settled.Reason);
+        settled.Fate.ShouldBe(CursorStatus.Done, settled.Reason);
         settled.Late.ShouldBeEmpty();
         Values(await Receive(cluster[3], 9)).ShouldBe([2]);
     });
@@ -273,7 +273,7 @@ public sealed class ConsumerGroupTests
         cluster.Put(Logs, 1, 2);
         _ = await Take(cluster[2], 1);
         cluster[1].Appender.LosesAnswer = partition => partition == Moves;
-        (await Take(cluster[2], 1)).Fate.ShouldBe(CursorFate.Unknown);
+        (await Take(cluster[2], 1)).Fate.ShouldBe(CursorStatus.Unknown);
     });
 
     [Fact]
@@ -282,12 +282,12 @@ public sealed class ConsumerGroupTests
         cluster.Put(Logs, 1, 2, 3);
         int asked = 0;
         cluster[2].Calls.Fault = _ => asked++ == 0 ? LinkFault.LostAfter : LinkFault.None;
-        GroupAnswer read = await Receive(cluster[2], 1);
+        GroupRpcResponse read = await Receive(cluster[2], 1);
         Values(read).ShouldBe([2], "the first is with nobody until its time has passed");
         asked = 0;
-        (await Acknowledge(cluster[2], read)).Fate.ShouldBe(CursorFate.Done);
+        (await Acknowledge(cluster[2], read)).Fate.ShouldBe(CursorStatus.Done);
         asked = 0;
-        (await Take(cluster[2], 1)).Fate.ShouldBe(CursorFate.Unknown);
+        (await Take(cluster[2], 1)).Fate.ShouldBe(CursorStatus.Unknown);
         (await Place(cluster[1])).DoneAbove.ShouldBe(2);
     });
 
@@ -299,10 +299,10 @@ public sealed class ConsumerGroupTests
         _ = await Take(cluster[2], 2);
         int asked = 0;
         cluster[2].Calls.Fault = _ => asked++ == 0 ? LinkFault.LostAfter : LinkFault.None;
-        (await cluster[2].Groups.SeekAsync(Logs, Billing, Offset.Zero, CancellationToken.None)).Fate.ShouldBe(CursorFate.Unknown);
+        (await cluster[2].Groups.SeekAsync(Logs, Billing, Offset.Zero, CancellationToken.None)).Fate.ShouldBe(CursorStatus.Unknown);
         asked.ShouldBe(1);
         asked = 0;
-        (await cluster[2].Groups.DeleteAsync(Topic, Billing, CancellationToken.None)).Fate.ShouldBe(CursorFate.Unknown);
+        (await cluster[2].Groups.DeleteAsync(Topic, Billing, CancellationToken.None)).Fate.ShouldBe(CursorStatus.Unknown);
         asked.ShouldBe(1);
     });
 
@@ -311,21 +311,21 @@ public sealed class ConsumerGroupTests
     public void QuestionsAboutGroups_WhoseAnswersAreLost_ChangedNothing() => Run(async cluster =>
     {
         cluster[2].Calls.Fault = _ => LinkFault.LostAfter;
-        (await cluster[2].Groups.DescribeAsync(Topic, Billing, CancellationToken.None)).Fate.ShouldBe(CursorFate.Unavailable);
-        (await cluster[2].Groups.ListAsync(Topic, CancellationToken.None)).Fate.ShouldBe(CursorFate.Unavailable);
+        (await cluster[2].Groups.DescribeAsync(Topic, Billing, CancellationToken.None)).Fate.ShouldBe(CursorStatus.Unavailable);
+        (await cluster[2].Groups.ListAsync(Topic, CancellationToken.None)).Fate.ShouldBe(CursorStatus.Unavailable);
     });
 
     [Fact]
     public void SeekAsync_BackAndForth_ForgetsWhatConsumersHave() => Run(async cluster =>
     {
         cluster.Put(Logs, 1, 2, 3, 4);
-        GroupAnswer first = await Receive(cluster[2], 3);
-        (await cluster[3].Groups.SeekAsync(Logs, Billing, new Offset(1), CancellationToken.None)).Fate.ShouldBe(CursorFate.Done);
+        GroupRpcResponse first = await Receive(cluster[2], 3);
+        (await cluster[3].Groups.SeekAsync(Logs, Billing, new Offset(1), CancellationToken.None)).Fate.ShouldBe(CursorStatus.Done);
         (await Acknowledge(cluster[2], first)).Late.Length.ShouldBe(3);
         Values(await Take(cluster[2], 9)).ShouldBe([2, 3, 4]);
         cluster.Roll(Moves, 2);
         cluster.TellAll();
-        (await cluster[3].Groups.SeekAsync(Logs, Billing, Offset.Zero, CancellationToken.None)).Fate.ShouldBe(CursorFate.Done);
+        (await cluster[3].Groups.SeekAsync(Logs, Billing, Offset.Zero, CancellationToken.None)).Fate.ShouldBe(CursorStatus.Done);
         (await Acknowledge(cluster[2], first)).Late.Length.ShouldBe(3);
         Values(await Take(cluster[2], 1)).ShouldBe([1]);
     });
@@ -342,10 +342,10 @@ public sealed class ConsumerGroupTests
         (await List(cluster[3])).ShouldBe(["a", "b", "c"]);
         cluster.Roll(Moves, 2);
         cluster.TellAll();
-        (await cluster[1].Groups.DeleteAsync(Topic, new CursorName("b"), CancellationToken.None)).Fate.ShouldBe(CursorFate.Done);
-        (await cluster[1].Groups.DeleteAsync(Topic, new CursorName("never"), CancellationToken.None)).Fate.ShouldBe(CursorFate.Done);
+        (await cluster[1].Groups.DeleteAsync(Topic, new CursorName("b"), CancellationToken.None)).Fate.ShouldBe(CursorStatus.Done);
+        (await cluster[1].Groups.DeleteAsync(Topic, new CursorName("never"), CancellationToken.None)).Fate.ShouldBe(CursorStatus.Done);
         (await List(cluster[3])).ShouldBe(["a", "c"]);
-        (await cluster[3].Groups.DescribeAsync(Topic, new CursorName("b"), CancellationToken.None)).Fate.ShouldBe(CursorFate.Empty);
+        (await cluster[3].Groups.DescribeAsync(Topic, new CursorName("b"), CancellationToken.None)).Fate.ShouldBe(CursorStatus.Empty);
         cluster.Roll(Moves, 3);
         cluster.TellAll();
         (await List(cluster[1])).ShouldBe(["a", "c"]);
@@ -356,7 +356,7 @@ public sealed class ConsumerGroupTests
     {
         cluster.Put(Logs, 1, 2);
         DeliveryReceipt real = (await Receive(cluster[1], 1)).Deliveries[0].Receipt;
-        DeliveryReceipt[] madeUp = [real with { Offset = new Offset(77) }, real with { Partition = new PartitionNumber(3) }, real with { Stamp = new HandOutStamp(Segment(1), 99) }];
+        DeliveryReceipt[] madeUp = [real with { Offset = new Offset(77) }, real with { Partition = new PartitionNumber(3) }, real with { Stamp = new DeliveryStamp(Segment(1), 99) }];
         GroupSettlement settled = await cluster[2].Groups.AcknowledgeAsync(Topic, Billing, [.. madeUp], CancellationToken.None);
         settled.Late.ShouldBe(madeUp);
         (await cluster[2].Groups.AcknowledgeAsync(Topic, new CursorName("none"), [real], CancellationToken.None)).Late.ShouldBe([real]);
@@ -367,12 +367,12 @@ public sealed class ConsumerGroupTests
     public void AnyCall_OfADeletedTopic_IsGone() => Run(async cluster =>
     {
         cluster.Put(Logs, 1);
-        Task<GroupAnswer> waiting = cluster[3].Groups.ReceiveAsync(Topic, new CursorName("w"), 1, Visibility, TimeSpan.FromSeconds(5), CancellationToken.None).AsTask();
+        Task<GroupRpcResponse> waiting = cluster[3].Groups.ReceiveAsync(Topic, new CursorName("w"), 1, Visibility, TimeSpan.FromSeconds(5), CancellationToken.None).AsTask();
         _ = await waiting;
         cluster.Scene.Does(new DeleteTopic(Topic));
         cluster[1].Learn(cluster.Scene.State);
-        (await Receive(cluster[1], 1)).Fate.ShouldBe(CursorFate.TopicGone);
-        (await Receive(cluster[2], 1)).Fate.ShouldBe(CursorFate.TopicGone, "the owner knows");
+        (await Receive(cluster[1], 1)).Fate.ShouldBe(CursorStatus.TopicGone);
+        (await Receive(cluster[2], 1)).Fate.ShouldBe(CursorStatus.TopicGone, "the owner knows");
     });
 
     [Fact]
@@ -380,8 +380,8 @@ public sealed class ConsumerGroupTests
     {
         cluster.Put(Logs, 1);
         cluster[1].Reader.Fails = partition => partition == Logs;
-        GroupAnswer read = await Receive(cluster[2], 1);
-        read.Fate.ShouldBe(CursorFate.Unavailable);
+        GroupRpcResponse read = await Receive(cluster[2], 1);
+        read.Fate.ShouldBe(CursorStatus.Unavailable);
         read.Reason.ShouldNotBeNull().ShouldContain("the fake does not read now");
         cluster[1].Reader.Fails = _ => false;
         Values(await Receive(cluster[2], 1)).ShouldBe([1]);
@@ -398,41 +398,41 @@ public sealed class ConsumerGroupTests
         }
 
         List<byte> got = [];
-        while (await cluster[2].Groups.ReceiveAsync(wide, Billing, 4, Visibility, TimeSpan.Zero, CancellationToken.None) is { Fate: CursorFate.Done } read)
+        while (await cluster[2].Groups.ReceiveAsync(wide, Billing, 4, Visibility, TimeSpan.Zero, CancellationToken.None) is { Fate: CursorStatus.Done } read)
         {
             got.AddRange(Values(read));
             (await cluster[3].Groups.AcknowledgeAsync(wide, Billing, Receipts(read), CancellationToken.None)).Late.ShouldBeEmpty();
         }
 
         got.Order().ToArray().ShouldBe([10, 11, 12, 20, 21, 22]);
-        GroupAnswer description = await cluster[1].Groups.DescribeAsync(wide, Billing, CancellationToken.None);
+        GroupRpcResponse description = await cluster[1].Groups.DescribeAsync(wide, Billing, CancellationToken.None);
         description.Places.Select(place => place.Position).ShouldBe([new Offset(2), new Offset(2), new Offset(2)]);
     });
 
     private static void Run(Func<FakeCluster, Task> test) => FakeCluster.Run(() => FakeCluster.WithCursors(3), test);
 
-    private static Task<GroupAnswer> Take(FakeNode node, int max) => node.Groups.TakeAsync(Topic, Billing, max, TimeSpan.Zero, CancellationToken.None).AsTask();
+    private static Task<GroupRpcResponse> Take(FakeNode node, int max) => node.Groups.TakeAsync(Topic, Billing, max, TimeSpan.Zero, CancellationToken.None).AsTask();
 
-    private static Task<GroupAnswer> Receive(FakeNode node, int max, TimeSpan wait = default) =>
+    private static Task<GroupRpcResponse> Receive(FakeNode node, int max, TimeSpan wait = default) =>
         node.Groups.ReceiveAsync(Topic, Billing, max, Visibility, wait, CancellationToken.None).AsTask();
 
-    private static Task<GroupSettlement> Acknowledge(FakeNode node, GroupAnswer read) =>
+    private static Task<GroupSettlement> Acknowledge(FakeNode node, GroupRpcResponse read) =>
         node.Groups.AcknowledgeAsync(Topic, Billing, Receipts(read), CancellationToken.None).AsTask();
 
-    private static async Task<GroupPlace> Place(FakeNode node) => (await node.Groups.DescribeAsync(Topic, Billing, CancellationToken.None)).Places.ShouldHaveSingleItem();
+    private static async Task<GroupPartitionProgress> Place(FakeNode node) => (await node.Groups.DescribeAsync(Topic, Billing, CancellationToken.None)).Places.ShouldHaveSingleItem();
 
     private static async Task<string[]> List(FakeNode node)
     {
-        GroupAnswer list = await node.Groups.ListAsync(Topic, CancellationToken.None);
-        list.Fate.ShouldBe(CursorFate.Done, list.Reason);
+        GroupRpcResponse list = await node.Groups.ListAsync(Topic, CancellationToken.None);
+        list.Fate.ShouldBe(CursorStatus.Done, list.Reason);
         return [.. list.Names.Select(name => name.Value)];
     }
 
-    private static ImmutableArray<DeliveryReceipt> Receipts(GroupAnswer read) => [.. read.Deliveries.Select(delivery => delivery.Receipt)];
+    private static ImmutableArray<DeliveryReceipt> Receipts(GroupRpcResponse read) => [.. read.Deliveries.Select(delivery => delivery.Receipt)];
 
-    private static byte[] Values(GroupAnswer read)
+    private static byte[] Values(GroupRpcResponse read)
     {
-        read.Fate.ShouldBe(CursorFate.Done, read.Reason);
+        read.Fate.ShouldBe(CursorStatus.Done, read.Reason);
         return [.. read.Deliveries.Select(delivery => delivery.Entry.Value.Span[0])];
     }
 

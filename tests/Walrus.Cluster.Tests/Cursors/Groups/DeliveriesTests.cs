@@ -7,7 +7,7 @@ namespace Walrus.Cluster.Tests.Cursors.Groups;
 public sealed class DeliveriesTests
 {
     private const int Entries = 24;
-    private static readonly HandOutStamp Born = Stamp(1);
+    private static readonly DeliveryStamp Born = Stamp(1);
 
     [Fact]
     public void AnySteps_OverAnyOwners_AreThoseOfTheModel() => ForAnything(random =>
@@ -27,7 +27,7 @@ public sealed class DeliveriesTests
                     HandOut(deliveries, model, Stamp(++stamps), now + TimeSpan.FromMilliseconds(random.Next(1, 12)));
                     break;
                 case 3 or 4:
-                    (Offset At, HandOutStamp Stamp) receipt = model.AnyReceipt(random);
+                    (Offset At, DeliveryStamp Stamp) receipt = model.AnyReceipt(random);
                     ReceiptVerdict verdict = deliveries.Judge(receipt.At, receipt.Stamp);
                     verdict.ShouldBe(model.Judge(receipt.At, receipt.Stamp));
                     if (verdict == ReceiptVerdict.Good)
@@ -38,11 +38,11 @@ public sealed class DeliveriesTests
 
                     break;
                 case 5:
-                    (Offset At, HandOutStamp Stamp) released = model.AnyReceipt(random);
+                    (Offset At, DeliveryStamp Stamp) released = model.AnyReceipt(random);
                     deliveries.Release(released.At, released.Stamp).ShouldBe(model.Release(released.At, released.Stamp));
                     break;
                 case 6:
-                    (Offset At, HandOutStamp Stamp) extended = model.AnyReceipt(random);
+                    (Offset At, DeliveryStamp Stamp) extended = model.AnyReceipt(random);
                     TimeSpan until = now + TimeSpan.FromMilliseconds(random.Next(1, 20));
                     deliveries.Extend(extended.At, extended.Stamp, until).ShouldBe(model.Extend(extended.At, extended.Stamp, until));
                     break;
@@ -111,10 +111,10 @@ public sealed class DeliveriesTests
 
     private static Deliveries New(Offset position) => new(new GroupProgress(Born, new AckedOffsets(position)));
 
-    private static HandOutStamp Stamp(int number) => new(new SegmentNumber(1 + (number / 7)), number);
+    private static DeliveryStamp Stamp(int number) => new(new SegmentNumber(1 + (number / 7)), number);
 
     /// <summary>Hands out as the owner does: what came back first, then the next one.</summary>
-    private static Offset? HandOut(Deliveries deliveries, Model model, HandOutStamp stamp, TimeSpan until)
+    private static Offset? HandOut(Deliveries deliveries, Model model, DeliveryStamp stamp, TimeSpan until)
     {
         Offset? at = deliveries.PeekReturned(1) is [Offset returned] ? returned : null;
         at ??= deliveries.FreshFrom(Offset.Zero) is { } fresh && fresh < new Offset(Entries) ? fresh : null;
@@ -142,8 +142,8 @@ public sealed class DeliveriesTests
     private sealed class Model
     {
         private readonly Item[] _items = [.. Enumerable.Range(0, Entries).Select(_ => new Item())];
-        private readonly List<(Offset At, HandOutStamp Stamp)> _receipts = [];
-        private HandOutStamp _era = Born;
+        private readonly List<(Offset At, DeliveryStamp Stamp)> _receipts = [];
+        private DeliveryStamp _era = Born;
 
         public int InFlight => _items.Count(item => item.State == State.Flying);
 
@@ -168,7 +168,7 @@ public sealed class DeliveriesTests
             return at < 0 ? null : new Offset(at);
         }
 
-        public int HandOut(Offset at, HandOutStamp stamp, TimeSpan until)
+        public int HandOut(Offset at, DeliveryStamp stamp, TimeSpan until)
         {
             Item item = _items[at.Value];
             (item.State, item.Stamp, item.Until) = (State.Flying, stamp, until);
@@ -176,10 +176,10 @@ public sealed class DeliveriesTests
             return ++item.Count;
         }
 
-        public (Offset At, HandOutStamp Stamp) AnyReceipt(System.Random random) =>
+        public (Offset At, DeliveryStamp Stamp) AnyReceipt(System.Random random) =>
             _receipts.Count == 0 ? (Offset.Zero, Born) : _receipts[Math.Max(0, _receipts.Count - 1 - random.Next(12))];
 
-        public ReceiptVerdict Judge(Offset at, HandOutStamp stamp)
+        public ReceiptVerdict Judge(Offset at, DeliveryStamp stamp)
         {
             Item item = _items[at.Value];
             return stamp <= _era ? ReceiptVerdict.Late
@@ -190,7 +190,7 @@ public sealed class DeliveriesTests
 
         public void Acknowledge(Offset at) => _items[at.Value].State = State.Done;
 
-        public ReceiptVerdict Release(Offset at, HandOutStamp stamp)
+        public ReceiptVerdict Release(Offset at, DeliveryStamp stamp)
         {
             ReceiptVerdict verdict = Judge(at, stamp);
             Item item = _items[at.Value];
@@ -202,7 +202,7 @@ public sealed class DeliveriesTests
             return verdict == ReceiptVerdict.Done ? ReceiptVerdict.Late : verdict;
         }
 
-        public ReceiptVerdict Extend(Offset at, HandOutStamp stamp, TimeSpan until)
+        public ReceiptVerdict Extend(Offset at, DeliveryStamp stamp, TimeSpan until)
         {
             Item item = _items[at.Value];
             if (stamp <= _era || item.State != State.Flying || item.Stamp != stamp)
@@ -222,7 +222,7 @@ public sealed class DeliveriesTests
             }
         }
 
-        public void Place(Offset place, HandOutStamp era)
+        public void Place(Offset place, DeliveryStamp era)
         {
             _era = era;
             for (int at = 0; at < Entries; at++)
@@ -251,7 +251,7 @@ public sealed class DeliveriesTests
         {
             public State State { get; set; }
 
-            public HandOutStamp Stamp { get; set; }
+            public DeliveryStamp Stamp { get; set; }
 
             public TimeSpan Until { get; set; }
 

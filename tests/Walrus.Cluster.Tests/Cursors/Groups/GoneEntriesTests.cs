@@ -15,14 +15,14 @@ public sealed class GoneEntriesTests
     public void ReceiveAsync_OfTrimmedEntries_GoesOnAtTheStart() => Run(async cluster =>
     {
         cluster.Put(Logs, 1, 2, 3);
-        GroupAnswer first = await Receive(cluster[1], 3);
+        GroupRpcResponse first = await Receive(cluster[1], 3);
         (await cluster[1].Groups.ReleaseAsync(Topic, Billing, Receipts(first), CancellationToken.None)).Late.ShouldBeEmpty();
         cluster.GiveUpFirst(Logs, 4, 5);
-        GroupAnswer read = await Receive(cluster[2], 9);
+        GroupRpcResponse read = await Receive(cluster[2], 9);
         Values(read).ShouldBe([4, 5]);
         (await Acknowledge(cluster[2], read)).Late.ShouldBeEmpty();
         (await Acknowledge(cluster[2], first)).Late.ShouldBeEmpty("they are done with, because they are gone");
-        (await Place(cluster[2])).ShouldBe(new GroupPlace(PartitionNumber.First, new Offset(5), 0, 0));
+        (await Place(cluster[2])).ShouldBe(new GroupPartitionProgress(PartitionNumber.First, new Offset(5), 0, 0));
     });
 
     /// <summary>
@@ -33,12 +33,12 @@ public sealed class GoneEntriesTests
     public void DescribeAsync_OfAGroupWhoseEntriesWereTrimmed_CountsWhatIsLeft() => Run(async cluster =>
     {
         cluster.Put(Logs, 1, 2, 3);
-        GroupAnswer got = await Receive(cluster[2], 3);
+        GroupRpcResponse got = await Receive(cluster[2], 3);
         (await cluster[2].Groups.AcknowledgeAsync(Topic, Billing, [got.Deliveries[1].Receipt, got.Deliveries[2].Receipt], CancellationToken.None)).Late.ShouldBeEmpty();
 
         cluster.GiveUpFirst(Logs, 4, 5);
 
-        (await Place(cluster[3])).ShouldBe(new GroupPlace(PartitionNumber.First, new Offset(3), 0, 0));
+        (await Place(cluster[3])).ShouldBe(new GroupPartitionProgress(PartitionNumber.First, new Offset(3), 0, 0));
     });
 
     /// <summary>
@@ -53,7 +53,7 @@ public sealed class GoneEntriesTests
         cluster.Roll(Logs, 1);
         cluster.Put(Logs, 3, 4, 5);
         cluster.TellAll();
-        GroupAnswer held = await Receive(cluster[2], 2);
+        GroupRpcResponse held = await Receive(cluster[2], 2);
         Values(held).ShouldBe([3, 4]);
         cluster.Roll(Moves, 2);
         cluster.Scene.Does(new AdvanceStarts([new PartitionStart(Logs, new Offset(3))]));
@@ -70,11 +70,11 @@ public sealed class GoneEntriesTests
     {
         cluster.Put(Logs, 1, 2, 3);
         cluster.GiveUpFirst(Logs, 4, 5);
-        GroupAnswer read = await Receive(cluster[2], 9);
+        GroupRpcResponse read = await Receive(cluster[2], 9);
         Values(read).ShouldBe([4, 5]);
-        (await Place(cluster[2])).ShouldBe(new GroupPlace(PartitionNumber.First, new Offset(3), 0, 2));
+        (await Place(cluster[2])).ShouldBe(new GroupPartitionProgress(PartitionNumber.First, new Offset(3), 0, 2));
         (await Acknowledge(cluster[2], read)).Late.ShouldBeEmpty();
-        (await Place(cluster[2])).ShouldBe(new GroupPlace(PartitionNumber.First, new Offset(5), 0, 0));
+        (await Place(cluster[2])).ShouldBe(new GroupPartitionProgress(PartitionNumber.First, new Offset(5), 0, 0));
     });
 
     /// <summary>As with the shared cursor, <see cref="SharedCursorTests"/>; what is left and was not done with is still handed out, and nothing else of it.</summary>
@@ -82,7 +82,7 @@ public sealed class GoneEntriesTests
     public void ReceiveAsync_AfterEntriesWereLostThatHadBeenHandedOut_HandsOutThoseThatTakeTheirPlace() => Run(async cluster =>
     {
         cluster.Put(Logs, 1, 2, 3, 4, 5, 6);
-        GroupAnswer first = await Receive(cluster[2], 9);
+        GroupRpcResponse first = await Receive(cluster[2], 9);
         DeliveryReceipt[] done = [first.Deliveries[0].Receipt, first.Deliveries[2].Receipt, first.Deliveries[4].Receipt];
         (await cluster[2].Groups.AcknowledgeAsync(Topic, Billing, [.. done], CancellationToken.None)).Late.ShouldBeEmpty();
 
@@ -103,7 +103,7 @@ public sealed class GoneEntriesTests
     public void ReceiveAsync_AfterMoreCameThanWasLost_HandsOutAllOfIt(bool isOwnerNew) => Run(async cluster =>
     {
         cluster.Put(Logs, 1, 2, 3, 4, 5, 6);
-        GroupAnswer first = await Receive(cluster[2], 9);
+        GroupRpcResponse first = await Receive(cluster[2], 9);
         (await cluster[2].Groups.AcknowledgeAsync(Topic, Billing, [.. first.Deliveries.Select(delivery => delivery.Receipt)], CancellationToken.None)).Late.ShouldBeEmpty();
 
         cluster.Lose(Logs, 4);
@@ -133,7 +133,7 @@ public sealed class GoneEntriesTests
     public void ReceiveAsync_AfterEntriesWereLostThatHadBeenReadAhead_HandsOutThoseThatTakeTheirPlace() => Run(async cluster =>
     {
         cluster.Put(Logs, 1, 2, 3, 4, 5, 6);
-        GroupAnswer first = await Receive(cluster[2], 2);
+        GroupRpcResponse first = await Receive(cluster[2], 2);
         cluster.Lose(Logs, 2);
         cluster.Put(Logs, 7, 8, 9);
         (await Acknowledge(cluster[2], first)).Late.ShouldBeEmpty();
@@ -152,7 +152,7 @@ public sealed class GoneEntriesTests
         cluster.Put(late, 1, 2, 3);
         TaskCompletionSource answer = new();
         cluster[1].Reader.AfterOf = partition => partition == late ? answer.Task : Task.CompletedTask;
-        (await Take(cluster[1], 9, late.Topic)).Fate.ShouldBe(CursorFate.Unavailable);
+        (await Take(cluster[1], 9, late.Topic)).Fate.ShouldBe(CursorStatus.Unavailable);
 
         cluster.Lose(late, 3);
         cluster.Put(late, 4, 5);
@@ -190,27 +190,27 @@ public sealed class GoneEntriesTests
         Values(await Receive(cluster[2], 9)).ShouldBe([1, 2]);
         cluster.Roll(Logs, 1);
         cluster.Put(Logs, 3, 4);
-        Task<GroupAnswer> seek = cluster[2].Groups.SeekAsync(Logs, Billing, new Offset(4), CancellationToken.None).AsTask();
+        Task<GroupRpcResponse> seek = cluster[2].Groups.SeekAsync(Logs, Billing, new Offset(4), CancellationToken.None).AsTask();
         await Task.Delay(TimeSpan.FromMilliseconds(50), cluster.Time);
         seek.IsCompleted.ShouldBeFalse();
         cluster.TellAll();
-        (await seek).Fate.ShouldBe(CursorFate.Done);
+        (await seek).Fate.ShouldBe(CursorStatus.Done);
         cluster.Put(Logs, 5);
         Values(await Receive(cluster[2], 9)).ShouldBe([5]);
     });
 
     private static void Run(Func<FakeCluster, Task> test) => FakeCluster.Run(() => FakeCluster.WithCursors(3), test);
 
-    private static Task<GroupAnswer> Receive(FakeNode node, int max) =>
+    private static Task<GroupRpcResponse> Receive(FakeNode node, int max) =>
         node.Groups.ReceiveAsync(Topic, Billing, max, TimeSpan.FromSeconds(12), TimeSpan.Zero, CancellationToken.None).AsTask();
 
-    private static Task<GroupAnswer> Take(FakeNode node, int max, TopicId? topic = null) =>
+    private static Task<GroupRpcResponse> Take(FakeNode node, int max, TopicId? topic = null) =>
         node.Groups.TakeAsync(topic ?? Topic, Billing, max, TimeSpan.Zero, CancellationToken.None).AsTask();
 
     private static async Task<byte[]> TakeAll(FakeNode node, TopicId? topic = null)
     {
         List<byte> values = [];
-        while (await Take(node, 9, topic) is { Fate: not CursorFate.Empty } read)
+        while (await Take(node, 9, topic) is { Fate: not CursorStatus.Empty } read)
         {
             values.AddRange(Values(read));
         }
@@ -218,16 +218,16 @@ public sealed class GoneEntriesTests
         return [.. values];
     }
 
-    private static Task<GroupSettlement> Acknowledge(FakeNode node, GroupAnswer read) =>
+    private static Task<GroupSettlement> Acknowledge(FakeNode node, GroupRpcResponse read) =>
         node.Groups.AcknowledgeAsync(Topic, Billing, Receipts(read), CancellationToken.None).AsTask();
 
-    private static async Task<GroupPlace> Place(FakeNode node) => (await node.Groups.DescribeAsync(Topic, Billing, CancellationToken.None)).Places.ShouldHaveSingleItem();
+    private static async Task<GroupPartitionProgress> Place(FakeNode node) => (await node.Groups.DescribeAsync(Topic, Billing, CancellationToken.None)).Places.ShouldHaveSingleItem();
 
-    private static ImmutableArray<DeliveryReceipt> Receipts(GroupAnswer read) => [.. read.Deliveries.Select(delivery => delivery.Receipt)];
+    private static ImmutableArray<DeliveryReceipt> Receipts(GroupRpcResponse read) => [.. read.Deliveries.Select(delivery => delivery.Receipt)];
 
-    private static byte[] Values(GroupAnswer read)
+    private static byte[] Values(GroupRpcResponse read)
     {
-        read.Fate.ShouldBe(CursorFate.Done, read.Reason);
+        read.Fate.ShouldBe(CursorStatus.Done, read.Reason);
         return [.. read.Deliveries.Select(delivery => delivery.Entry.Value.Span[0])];
     }
 }

@@ -26,21 +26,21 @@ public sealed class GroupBoundTests
         DeliveryReceipt last = default;
         for (int received = 0; received < Limits.GroupInFlightMax;)
         {
-            GroupAnswer read = await Receive(cluster[2], Limits.GroupEntriesMax);
+            GroupRpcResponse read = await Receive(cluster[2], Limits.GroupEntriesMax);
             read.Deliveries.Length.ShouldBeLessThanOrEqualTo(Limits.GroupEntriesMax);
             received += read.Deliveries.Length;
             last = read.Deliveries[^1].Receipt;
         }
 
-        GroupAnswer beyond = await Receive(cluster[2], 1);
-        beyond.Fate.ShouldBe(CursorFate.Refused);
+        GroupRpcResponse beyond = await Receive(cluster[2], 1);
+        beyond.Fate.ShouldBe(CursorStatus.Refused);
         beyond.Reason.ShouldNotBeNull().ShouldContain("too many entries are in flight");
-        (await cluster[2].Groups.TakeAsync(Topic, Billing, 1, TimeSpan.Zero, CancellationToken.None)).Fate.ShouldBe(CursorFate.Done, "what is taken for good is in nobody's hands");
-        Task<GroupAnswer> waiting = cluster[3].Groups.ReceiveAsync(Topic, Billing, 1, Visibility, TimeSpan.FromSeconds(5), CancellationToken.None).AsTask();
+        (await cluster[2].Groups.TakeAsync(Topic, Billing, 1, TimeSpan.Zero, CancellationToken.None)).Fate.ShouldBe(CursorStatus.Done, "what is taken for good is in nobody's hands");
+        Task<GroupRpcResponse> waiting = cluster[3].Groups.ReceiveAsync(Topic, Billing, 1, Visibility, TimeSpan.FromSeconds(5), CancellationToken.None).AsTask();
         await Pause(cluster, TimeSpan.FromSeconds(1));
         waiting.IsCompleted.ShouldBeFalse();
         (await cluster[2].Groups.AcknowledgeAsync(Topic, Billing, [last], CancellationToken.None)).Late.ShouldBeEmpty();
-        (await waiting).Fate.ShouldBe(CursorFate.Done);
+        (await waiting).Fate.ShouldBe(CursorStatus.Done);
     });
 
     [Fact]
@@ -73,10 +73,10 @@ public sealed class GroupBoundTests
     {
         cluster.Put(Logs, 1, 2, 3);
         FakeNode node = cluster[1];
-        OwnerContext parts = new(node.View, node.Reader, new ReadAheadBudget(), cluster.Time, new CursorLog(NullLogger.Instance, new NodeId(1)));
-        using (CursorOwnership ownership = new(new OwnedSegment(Moves, cluster.Scene.Chain(2).Last, node.View, node.Appender), new CursorTable(isWhole: true), parts))
+        CoordinatorContext parts = new(node.View, node.Reader, new ReadAheadBudget(), cluster.Time, new CursorLog(NullLogger.Instance, new NodeId(1)));
+        using (CursorCoordinator ownership = new(new OwnedSegment(Moves, cluster.Scene.Chain(2).Last, node.View, node.Appender), new CursorTable(isWhole: true), parts))
         {
-            (await Ask(ownership, new GroupQuestion(GroupVerb.Receive, new GroupKey(Topic, Billing)) { EntriesMax = 2, Visibility = Visibility })).Deliveries.Length.ShouldBe(2);
+            (await Ask(ownership, new GroupRpcRequest(GroupVerb.Receive, new GroupKey(Topic, Billing)) { EntriesMax = 2, Visibility = Visibility })).Deliveries.Length.ShouldBe(2);
             parts.Groups.Room.ShouldBe(Limits.GroupsInFlightMax - 2);
         }
 
@@ -90,14 +90,14 @@ public sealed class GroupBoundTests
     {
         cluster.Put(Logs, 1);
         FakeNode node = cluster[1];
-        OwnerContext parts = new(node.View, node.Reader, new ReadAheadBudget(), cluster.Time, new CursorLog(NullLogger.Instance, new NodeId(1)));
-        using CursorOwnership ownership = new(new OwnedSegment(Moves, cluster.Scene.Chain(2).Last, node.View, node.Appender), new CursorTable(isWhole: true), parts);
+        CoordinatorContext parts = new(node.View, node.Reader, new ReadAheadBudget(), cluster.Time, new CursorLog(NullLogger.Instance, new NodeId(1)));
+        using CursorCoordinator ownership = new(new OwnedSegment(Moves, cluster.Scene.Chain(2).Last, node.View, node.Appender), new CursorTable(isWhole: true), parts);
         parts.Groups.Add(Limits.GroupsInFlightMax);
         GroupKey key = new(Topic, Billing);
-        Task<GroupAnswer> waiting = Ask(ownership, new GroupQuestion(GroupVerb.Receive, key) { EntriesMax = 1, Visibility = Visibility, Wait = TimeSpan.FromSeconds(5) });
+        Task<GroupRpcResponse> waiting = Ask(ownership, new GroupRpcRequest(GroupVerb.Receive, key) { EntriesMax = 1, Visibility = Visibility, Wait = TimeSpan.FromSeconds(5) });
         await Pause(cluster, TimeSpan.FromSeconds(1));
 
-        (await Ask(ownership, new GroupQuestion(GroupVerb.Take, key) { EntriesMax = 1 })).Deliveries.Length.ShouldBe(1);
+        (await Ask(ownership, new GroupRpcRequest(GroupVerb.Take, key) { EntriesMax = 1 })).Deliveries.Length.ShouldBe(1);
 
         waiting.IsCompleted.ShouldBeFalse();
     });
@@ -108,9 +108,9 @@ public sealed class GroupBoundTests
     {
         cluster.Put(Logs, 1, 2, 3);
         FakeNode node = cluster[1];
-        OwnerContext parts = new(node.View, node.Reader, new ReadAheadBudget(), cluster.Time, new CursorLog(NullLogger.Instance, new NodeId(1)));
-        using CursorOwnership ownership = new(new OwnedSegment(Moves, cluster.Scene.Chain(2).Last, node.View, node.Appender), new CursorTable(isWhole: true), parts);
-        (await Ask(ownership, new GroupQuestion(GroupVerb.Receive, new GroupKey(Topic, Billing)) { EntriesMax = 2, Visibility = Visibility })).Deliveries.Length.ShouldBe(2);
+        CoordinatorContext parts = new(node.View, node.Reader, new ReadAheadBudget(), cluster.Time, new CursorLog(NullLogger.Instance, new NodeId(1)));
+        using CursorCoordinator ownership = new(new OwnedSegment(Moves, cluster.Scene.Chain(2).Last, node.View, node.Appender), new CursorTable(isWhole: true), parts);
+        (await Ask(ownership, new GroupRpcRequest(GroupVerb.Receive, new GroupKey(Topic, Billing)) { EntriesMax = 2, Visibility = Visibility })).Deliveries.Length.ShouldBe(2);
         cluster.Time.Advance(Limits.CursorIdleMax);
         ownership.Sweep();
         parts.Groups.Room.ShouldBe(Limits.GroupsInFlightMax - 2);
@@ -127,17 +127,17 @@ public sealed class GroupBoundTests
     {
         cluster.Put(Logs, 1, 2, 3);
         FakeNode node = cluster[1];
-        OwnerContext parts = new(node.View, node.Reader, new ReadAheadBudget(), cluster.Time, new CursorLog(NullLogger.Instance, new NodeId(1)));
-        CursorOwnership ownership = new(new OwnedSegment(Moves, cluster.Scene.Chain(2).Last, node.View, node.Appender), new CursorTable(isWhole: true), parts);
+        CoordinatorContext parts = new(node.View, node.Reader, new ReadAheadBudget(), cluster.Time, new CursorLog(NullLogger.Instance, new NodeId(1)));
+        CursorCoordinator ownership = new(new OwnedSegment(Moves, cluster.Scene.Chain(2).Last, node.View, node.Appender), new CursorTable(isWhole: true), parts);
         node.Reader.Before = () =>
         {
             ownership.Dispose();
             return Task.CompletedTask;
         };
 
-        GroupAnswer answer = await Ask(ownership, new GroupQuestion(GroupVerb.Take, new GroupKey(Topic, Billing)) { EntriesMax = 1 });
+        GroupRpcResponse answer = await Ask(ownership, new GroupRpcRequest(GroupVerb.Take, new GroupKey(Topic, Billing)) { EntriesMax = 1 });
 
-        answer.Fate.ShouldBe(CursorFate.Unavailable);
+        answer.Fate.ShouldBe(CursorStatus.Unavailable);
         await Pause(cluster, TimeSpan.FromSeconds(1));
         node.Reader.Reads.ShouldBe(1);
         node.Reader.Lent.ShouldBe(0);
@@ -152,17 +152,17 @@ public sealed class GroupBoundTests
     public void Read_ForAnEntryThatCameBack_IsNotKeptWhenNothingElseIsThere() => Run(async cluster =>
     {
         cluster.Put(Logs, 1, 2, 3);
-        using (GroupAnswer first = await Receive(cluster[1], 3))
+        using (GroupRpcResponse first = await Receive(cluster[1], 3))
         {
             await cluster[1].Groups.ReleaseAsync(Topic, Billing, [first.Deliveries[0].Receipt], CancellationToken.None);
         }
 
-        using (GroupAnswer again = await Receive(cluster[1], 1))
+        using (GroupRpcResponse again = await Receive(cluster[1], 1))
         {
             again.Deliveries.Length.ShouldBe(1);
         }
 
-        (await Receive(cluster[1], 1)).Fate.ShouldBe(CursorFate.Empty);
+        (await Receive(cluster[1], 1)).Fate.ShouldBe(CursorStatus.Empty);
 
         cluster[1].Reader.Lent.ShouldBe(0);
     });
@@ -173,42 +173,42 @@ public sealed class GroupBoundTests
         cluster.Put(Logs, 1, 2);
         for (int i = 0; i < Limits.GroupsPerTopicMax; i++)
         {
-            (await cluster[1].Groups.SeekAsync(Logs, new CursorName($"g{i}"), Offset.Zero, CancellationToken.None)).Fate.ShouldBe(CursorFate.Done);
+            (await cluster[1].Groups.SeekAsync(Logs, new CursorName($"g{i}"), Offset.Zero, CancellationToken.None)).Fate.ShouldBe(CursorStatus.Done);
         }
 
-        GroupAnswer read = await Receive(cluster[2], 1);
-        read.Fate.ShouldBe(CursorFate.Refused);
+        GroupRpcResponse read = await Receive(cluster[2], 1);
+        read.Fate.ShouldBe(CursorStatus.Refused);
         read.Reason.ShouldNotBeNull().ShouldContain($"the topic has {Limits.GroupsPerTopicMax} groups");
-        (await cluster[2].Groups.SeekAsync(Logs, Billing, Offset.Zero, CancellationToken.None)).Fate.ShouldBe(CursorFate.Refused);
-        (await cluster[2].Groups.TakeAsync(Topic, new CursorName("g0"), 1, TimeSpan.Zero, CancellationToken.None)).Fate.ShouldBe(CursorFate.Done);
-        (await cluster[2].Groups.DeleteAsync(Topic, new CursorName("g1"), CancellationToken.None)).Fate.ShouldBe(CursorFate.Done);
-        (await Receive(cluster[2], 1)).Fate.ShouldBe(CursorFate.Done);
+        (await cluster[2].Groups.SeekAsync(Logs, Billing, Offset.Zero, CancellationToken.None)).Fate.ShouldBe(CursorStatus.Refused);
+        (await cluster[2].Groups.TakeAsync(Topic, new CursorName("g0"), 1, TimeSpan.Zero, CancellationToken.None)).Fate.ShouldBe(CursorStatus.Done);
+        (await cluster[2].Groups.DeleteAsync(Topic, new CursorName("g1"), CancellationToken.None)).Fate.ShouldBe(CursorStatus.Done);
+        (await Receive(cluster[2], 1)).Fate.ShouldBe(CursorStatus.Done);
     });
 
     [Fact]
     public void Waits_AtAnotherNode_BeyondTheBound_AreAnsweredAtOnce() => Run(async cluster =>
     {
-        Task<GroupAnswer>[] waiting =
+        Task<GroupRpcResponse>[] waiting =
         [
             .. Enumerable.Range(0, Limits.GroupWaitsForwardedMax)
                 .Select(_ => cluster[2].Groups.ReceiveAsync(Topic, Billing, 1, Visibility, Limits.GroupWaitMax, CancellationToken.None).AsTask()),
         ];
-        Task<GroupAnswer> beyond = cluster[2].Groups.ReceiveAsync(Topic, Billing, 1, Visibility, Limits.GroupWaitMax, CancellationToken.None).AsTask();
+        Task<GroupRpcResponse> beyond = cluster[2].Groups.ReceiveAsync(Topic, Billing, 1, Visibility, Limits.GroupWaitMax, CancellationToken.None).AsTask();
         await Pause(cluster, TimeSpan.FromSeconds(1));
-        (await beyond).Fate.ShouldBe(CursorFate.Empty);
+        (await beyond).Fate.ShouldBe(CursorStatus.Empty);
         waiting.ShouldAllBe(wait => !wait.IsCompleted);
         cluster.Put(Logs, 1);
-        (await await Task.WhenAny(waiting)).Fate.ShouldBe(CursorFate.Done);
-        (await Task.WhenAll(waiting)).Count(read => read.Fate == CursorFate.Empty).ShouldBe(Limits.GroupWaitsForwardedMax - 1);
+        (await await Task.WhenAny(waiting)).Fate.ShouldBe(CursorStatus.Done);
+        (await Task.WhenAll(waiting)).Count(read => read.Fate == CursorStatus.Empty).ShouldBe(Limits.GroupWaitsForwardedMax - 1);
     });
 
     [Fact]
     public void Group_ThatNobodyUses_ForgetsHowOftenEntriesWereHandedOut() => Run(async cluster =>
     {
         cluster.Put(Logs, 1);
-        GroupAnswer first = await Receive(cluster[1], 1);
+        GroupRpcResponse first = await Receive(cluster[1], 1);
         await cluster[1].Groups.ReleaseAsync(Topic, Billing, Receipts(first), CancellationToken.None);
-        GroupAnswer second = await Receive(cluster[1], 1);
+        GroupRpcResponse second = await Receive(cluster[1], 1);
         second.Deliveries[0].Count.ShouldBe(2);
         await cluster[1].Groups.ReleaseAsync(Topic, Billing, Receipts(second), CancellationToken.None);
         for (int i = 0; i < 2; i++)
@@ -236,8 +236,8 @@ public sealed class GroupBoundTests
         for (byte value = 1; value < 9; value++)
         {
             cluster.Put(wide.Of(2), value);
-            GroupAnswer read = await ReceiveWide(TimeSpan.Zero);
-            read.Fate.ShouldBe(CursorFate.Done, read.Reason);
+            GroupRpcResponse read = await ReceiveWide(TimeSpan.Zero);
+            read.Fate.ShouldBe(CursorStatus.Done, read.Reason);
         }
 
         cluster.Time.GetElapsedTime(began).ShouldBeLessThan(3 * Limits.PartitionReadPatience, "each of the two is waited for once");
@@ -245,7 +245,7 @@ public sealed class GroupBoundTests
         reader.Fails = _ => false;
         (await ReceiveWide(Limits.GroupWaitMax)).Deliveries.ShouldHaveSingleItem().Entry.Value.ToArray().ShouldBe([9], "one that is back is read");
 
-        Task<GroupAnswer> ReceiveWide(TimeSpan wait) => cluster[2].Groups.ReceiveAsync(wide, Billing, 9, Visibility, wait, CancellationToken.None).AsTask();
+        Task<GroupRpcResponse> ReceiveWide(TimeSpan wait) => cluster[2].Groups.ReceiveAsync(wide, Billing, 9, Visibility, wait, CancellationToken.None).AsTask();
     });
 
     /// <summary>Whoever had entries could not say so while others were told again and again that there may be more, and was told that nobody took it, though the group's owner was well.</summary>
@@ -255,19 +255,19 @@ public sealed class GroupBoundTests
         cluster.Create("wide", 1, 1, 1);
         TopicId wide = new(3);
         cluster.Put(wide.Of(2), 1);
-        GroupAnswer got = await ReceiveWide();
+        GroupRpcResponse got = await ReceiveWide();
         cluster[1].Reader.Fails = partition => partition.Topic == wide && partition.Number.Value < 2;
-        Task<GroupAnswer> waiting = ReceiveWide();
+        Task<GroupRpcResponse> waiting = ReceiveWide();
         await Pause(cluster, TimeSpan.FromSeconds(1));
 
         long began = cluster.Time.GetTimestamp();
         GroupSettlement settled = await cluster[2].Groups.AcknowledgeAsync(wide, Billing, Receipts(got), CancellationToken.None);
 
-        settled.Fate.ShouldBe(CursorFate.Done, settled.Reason);
+        settled.Fate.ShouldBe(CursorStatus.Done, settled.Reason);
         cluster.Time.GetElapsedTime(began).ShouldBeLessThan(TimeSpan.FromMilliseconds(100));
-        (await waiting).Fate.ShouldBe(CursorFate.Unavailable);
+        (await waiting).Fate.ShouldBe(CursorStatus.Unavailable);
 
-        Task<GroupAnswer> ReceiveWide() => cluster[2].Groups.ReceiveAsync(wide, Billing, 9, Visibility, TimeSpan.Zero, CancellationToken.None).AsTask();
+        Task<GroupRpcResponse> ReceiveWide() => cluster[2].Groups.ReceiveAsync(wide, Billing, 9, Visibility, TimeSpan.Zero, CancellationToken.None).AsTask();
     });
 
     [Fact]
@@ -277,7 +277,7 @@ public sealed class GroupBoundTests
         cluster[1].Reader.Hides = true;
         int reads = cluster[1].Reader.Reads;
         TimeSpan wait = TimeSpan.FromSeconds(2);
-        (await cluster[1].Groups.ReceiveAsync(Topic, Billing, 1, Visibility, wait, CancellationToken.None)).Fate.ShouldBe(CursorFate.Empty);
+        (await cluster[1].Groups.ReceiveAsync(Topic, Billing, 1, Visibility, wait, CancellationToken.None)).Fate.ShouldBe(CursorStatus.Empty);
         (cluster[1].Reader.Looks - reads).ShouldBeLessThan((int)(3 * (wait / Limits.GroupWatchPause)));
     });
 
@@ -285,12 +285,12 @@ public sealed class GroupBoundTests
     public void Question_BeyondTheBounds_IsNone()
     {
         GroupKey key = new(Topic, Billing);
-        GroupQuestion[] good =
+        GroupRpcRequest[] good =
         [
             new(GroupVerb.Receive, key) { EntriesMax = Limits.GroupEntriesMax, Wait = Limits.GroupWaitMax, Visibility = Limits.GroupVisibilityMax },
             new(GroupVerb.Acknowledge, key) { Receipts = [.. new DeliveryReceipt[Limits.GroupReceiptsMax]] },
         ];
-        GroupQuestion[] bad =
+        GroupRpcRequest[] bad =
         [
             good[0] with { EntriesMax = Limits.GroupEntriesMax + 1 },
             good[0] with { EntriesMax = 0 },
@@ -298,24 +298,24 @@ public sealed class GroupBoundTests
             good[0] with { Visibility = Limits.GroupVisibilityMax + TimeSpan.FromMilliseconds(1) },
             good[1] with { Receipts = [.. new DeliveryReceipt[Limits.GroupReceiptsMax + 1]] },
         ];
-        good.ShouldAllBe(question => GroupQuestionCodec.Decode(GroupQuestionCodec.Encode(question)) != null);
-        bad.ShouldAllBe(question => GroupQuestionCodec.Decode(GroupQuestionCodec.Encode(question)) == null);
+        good.ShouldAllBe(question => GroupRequestCodec.Decode(GroupRequestCodec.Encode(question)) != null);
+        bad.ShouldAllBe(question => GroupRequestCodec.Decode(GroupRequestCodec.Encode(question)) == null);
         Limits.GroupVisibilityMin.ShouldBeLessThan(Limits.GroupVisibilityMax);
     }
 
     private static void Run(Func<FakeCluster, Task> test) => FakeCluster.Run(() => FakeCluster.WithCursors(3), test);
 
-    private static Task<GroupAnswer> Receive(FakeNode node, int max) =>
+    private static Task<GroupRpcResponse> Receive(FakeNode node, int max) =>
         node.Groups.ReceiveAsync(Topic, Billing, max, Visibility, TimeSpan.Zero, CancellationToken.None).AsTask();
 
-    private static async Task<GroupAnswer> Ask(CursorOwnership ownership, GroupQuestion question)
+    private static async Task<GroupRpcResponse> Ask(CursorCoordinator ownership, GroupRpcRequest question)
     {
-        GroupTurn turn = new(question, new NodeId(1), CancellationToken.None);
+        QueuedGroupRequest turn = new(question, new NodeId(1), CancellationToken.None);
         ownership.Groups.Take(turn);
         return await turn.End;
     }
 
-    private static ImmutableArray<DeliveryReceipt> Receipts(GroupAnswer read) => [.. read.Deliveries.Select(delivery => delivery.Receipt)];
+    private static ImmutableArray<DeliveryReceipt> Receipts(GroupRpcResponse read) => [.. read.Deliveries.Select(delivery => delivery.Receipt)];
 
     private static Task Pause(FakeCluster cluster, TimeSpan time) => Task.Delay(time, cluster.Time);
 }

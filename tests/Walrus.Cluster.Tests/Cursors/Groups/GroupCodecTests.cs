@@ -23,20 +23,20 @@ public sealed class GroupCodecTests
     [Fact]
     public void Question_OfAnyKind_ComesBack() => ForAnything(random =>
     {
-        byte[] bytes = GroupQuestionCodec.Encode(AnyQuestion(random));
-        GroupQuestion read = GroupQuestionCodec.Decode(bytes).ShouldNotBeNull();
-        GroupQuestionCodec.Encode(read).ShouldBe(bytes);
-        GroupQuestionCodec.Decode(bytes.AsSpan(0, random.Next(bytes.Length))).ShouldBeNull();
-        GroupQuestionCodec.Decode([.. bytes, 0]).ShouldBeNull();
+        byte[] bytes = GroupRequestCodec.Encode(AnyQuestion(random));
+        GroupRpcRequest read = GroupRequestCodec.Decode(bytes).ShouldNotBeNull();
+        GroupRequestCodec.Encode(read).ShouldBe(bytes);
+        GroupRequestCodec.Decode(bytes.AsSpan(0, random.Next(bytes.Length))).ShouldBeNull();
+        GroupRequestCodec.Decode([.. bytes, 0]).ShouldBeNull();
     });
 
     [Fact]
     public void Answer_OfAnyKind_ComesBack() => ForAnything(random =>
     {
-        byte[] bytes = GroupAnswerCodec.Encode(AnyAnswer(random)).ToArray();
-        GroupAnswer read = GroupAnswerCodec.Decode(bytes).ShouldNotBeNull();
-        GroupAnswerCodec.Encode(read).ToArray().ShouldBe(bytes);
-        GroupAnswerCodec.Decode(bytes.AsSpan(0, random.Next(bytes.Length))).ShouldBeNull();
+        byte[] bytes = GroupResponseCodec.Encode(AnyAnswer(random)).ToArray();
+        GroupRpcResponse read = GroupResponseCodec.Decode(bytes).ShouldNotBeNull();
+        GroupResponseCodec.Encode(read).ToArray().ShouldBe(bytes);
+        GroupResponseCodec.Decode(bytes.AsSpan(0, random.Next(bytes.Length))).ShouldBeNull();
     });
 
     [Fact]
@@ -47,8 +47,8 @@ public sealed class GroupCodecTests
             byte[] begun = [1, kind, .. bytes ?? []];
             _ = CursorRecordCodec.Decode(begun);
             _ = CursorRecordCodec.Decode([2, .. begun[1..]]);
-            _ = GroupQuestionCodec.Decode(begun);
-            _ = GroupAnswerCodec.Decode(begun);
+            _ = GroupRequestCodec.Decode(begun);
+            _ = GroupResponseCodec.Decode(begun);
         }
     }).ShouldHold();
 
@@ -81,7 +81,7 @@ public sealed class GroupCodecTests
     public void Records_OfEveryKind_AreTheDocumentedBytes()
     {
         GroupKey billing = new(new TopicId(300), new CursorName("billing"));
-        HandOutStamp stamp = new(Segment(3), 200);
+        DeliveryStamp stamp = new(Segment(3), 200);
         AckedPart part = new(new PartitionNumber(2), new Offset(128), [new OffsetRange(new Offset(130), new Offset(131)), new OffsetRange(new Offset(140), new Offset(340))], Segment(4));
         CursorRecord[] records =
         [
@@ -103,8 +103,8 @@ public sealed class GroupCodecTests
     public void Messages_OfEveryKind_AreTheDocumentedBytes()
     {
         GroupKey billing = new(new TopicId(1), new CursorName("b"));
-        ImmutableArray<DeliveryReceipt> receipts = [new DeliveryReceipt(new PartitionNumber(2), new Offset(128), new HandOutStamp(Segment(3), 4))];
-        GroupQuestion[] questions =
+        ImmutableArray<DeliveryReceipt> receipts = [new DeliveryReceipt(new PartitionNumber(2), new Offset(128), new DeliveryStamp(Segment(3), 4))];
+        GroupRpcRequest[] questions =
         [
             new(GroupVerb.Take, billing) { EntriesMax = 10, Wait = TimeSpan.FromMilliseconds(500) },
             new(GroupVerb.Receive, billing) { EntriesMax = 1, Visibility = TimeSpan.FromMilliseconds(30_000) },
@@ -116,14 +116,14 @@ public sealed class GroupCodecTests
             new(GroupVerb.Drop, billing),
             new(GroupVerb.List, new GroupKey(new TopicId(1), default)) { Share = new PartitionNumber(7) },
         ];
-        GroupAnswer answer = new(CursorFate.Done)
+        GroupRpcResponse answer = new(CursorStatus.Done)
         {
             Deliveries = [new GroupDelivery(receipts[0], 2, new Entry(new Offset(128), new EntryTimestamp(1), "hi"u8.ToArray()))],
             Late = [1],
-            Places = [new GroupPlace(new PartitionNumber(2), new Offset(128), 3, 4)],
+            Places = [new GroupPartitionProgress(new PartitionNumber(2), new Offset(128), 3, 4)],
             Names = [new CursorName("b")],
         };
-        byte[][] bytes = [.. questions.Select(GroupQuestionCodec.Encode), GroupAnswerCodec.Encode(answer).ToArray(), GroupAnswerCodec.Encode(GroupAnswer.Unmoved("no")).ToArray()];
+        byte[][] bytes = [.. questions.Select(GroupRequestCodec.Encode), GroupResponseCodec.Encode(answer).ToArray(), GroupResponseCodec.Encode(GroupRpcResponse.Unmoved("no")).ToArray()];
         bytes.Select(Convert.ToHexStringLower).ShouldBe(GoldenFile.Load("group-messages.hex").Select(Convert.ToHexStringLower));
     }
 
@@ -161,7 +161,7 @@ public sealed class GroupCodecTests
         GroupTable groups = new();
         for (int i = 0; i < 5; i++)
         {
-            groups.Apply(new GroupCreated(Segment(1), new GroupKey(new TopicId(1), new CursorName($"g{i}")), new HandOutStamp(Segment(1), 1)));
+            groups.Apply(new GroupCreated(Segment(1), new GroupKey(new TopicId(1), new CursorName($"g{i}")), new DeliveryStamp(Segment(1), 1)));
         }
 
         CursorTable copy = new(isWhole: false);
@@ -181,7 +181,7 @@ public sealed class GroupCodecTests
 
     private static GroupKey AnyKey(System.Random random) => new(new TopicId(random.Next(1, 4)), new CursorName(new string((char)('a' + random.Next(3)), 2)));
 
-    private static HandOutStamp AnyStamp(System.Random random) => new(new SegmentNumber(random.Next(1, 9)), random.NextInt64(1, Limits.MetadataNumberMax));
+    private static DeliveryStamp AnyStamp(System.Random random) => new(new SegmentNumber(random.Next(1, 9)), random.NextInt64(1, Limits.MetadataNumberMax));
 
     private static PartitionNumber AnyPartition(System.Random random) => new(random.Next(3));
 
@@ -204,28 +204,28 @@ public sealed class GroupCodecTests
         };
     }
 
-    private static GroupQuestion AnyQuestion(System.Random random)
+    private static GroupRpcRequest AnyQuestion(System.Random random)
     {
         ImmutableArray<DeliveryReceipt> receipts = [.. Enumerable.Range(0, random.Next(4)).Select(_ => AnyReceipt(random))];
         TimeSpan time = TimeSpan.FromMilliseconds(random.Next(10_000));
         GroupKey key = AnyKey(random);
         return (GroupVerb)random.Next(1, 10) switch
         {
-            GroupVerb.Take => new GroupQuestion(GroupVerb.Take, key) { EntriesMax = random.Next(1, 1_001), Wait = time },
-            GroupVerb.Receive => new GroupQuestion(GroupVerb.Receive, key) { EntriesMax = random.Next(1, 1_001), Wait = time, Visibility = time },
-            GroupVerb.Place => new GroupQuestion(GroupVerb.Place, key) { Partition = AnyPartition(random), Position = new Offset(random.Next()) },
-            GroupVerb.List => new GroupQuestion(GroupVerb.List, key with { Name = default }) { Share = AnyPartition(random) },
-            GroupVerb.Extend => new GroupQuestion(GroupVerb.Extend, key) { Receipts = receipts, Visibility = time },
-            GroupVerb verb => new GroupQuestion(verb, key) { Receipts = verb is GroupVerb.Acknowledge or GroupVerb.Release ? receipts : [] },
+            GroupVerb.Take => new GroupRpcRequest(GroupVerb.Take, key) { EntriesMax = random.Next(1, 1_001), Wait = time },
+            GroupVerb.Receive => new GroupRpcRequest(GroupVerb.Receive, key) { EntriesMax = random.Next(1, 1_001), Wait = time, Visibility = time },
+            GroupVerb.Place => new GroupRpcRequest(GroupVerb.Place, key) { Partition = AnyPartition(random), Position = new Offset(random.Next()) },
+            GroupVerb.List => new GroupRpcRequest(GroupVerb.List, key with { Name = default }) { Share = AnyPartition(random) },
+            GroupVerb.Extend => new GroupRpcRequest(GroupVerb.Extend, key) { Receipts = receipts, Visibility = time },
+            GroupVerb verb => new GroupRpcRequest(verb, key) { Receipts = verb is GroupVerb.Acknowledge or GroupVerb.Release ? receipts : [] },
         };
     }
 
-    private static GroupAnswer AnyAnswer(System.Random random) => new((CursorFate)random.Next(6), random.Next(2) == 0 ? "grün" : null)
+    private static GroupRpcResponse AnyAnswer(System.Random random) => new((CursorStatus)random.Next(6), random.Next(2) == 0 ? "grün" : null)
     {
         Deliveries = [.. Enumerable.Range(0, random.Next(3)).Select(_ => AnyReceipt(random)).Select(receipt =>
             new GroupDelivery(receipt, random.Next(1, 9), new Entry(receipt.Offset, new EntryTimestamp(random.Next()), new byte[random.Next(5)])))],
         Late = [.. Enumerable.Range(0, random.Next(3))],
-        Places = [.. Enumerable.Range(0, random.Next(3)).Select(i => new GroupPlace(new PartitionNumber(i), new Offset(random.Next()), random.Next(), random.Next()))],
+        Places = [.. Enumerable.Range(0, random.Next(3)).Select(i => new GroupPartitionProgress(new PartitionNumber(i), new Offset(random.Next()), random.Next(), random.Next()))],
         Names = [.. Enumerable.Range(0, random.Next(3)).Select(i => new CursorName($"g{i}"))],
     };
 }

@@ -39,13 +39,13 @@ public sealed class PooledValuesTests
     public void TakeAsync_AfterASeekBack_HandsOutWhatAnEarlierAnswerHasGivenBack() => Run(async cluster =>
     {
         cluster.Put(Logs, 1, 2, 3, 4, 5, 6, 7);
-        GroupAnswer first = await Take(cluster[1], 3);
-        (await cluster[1].Groups.SeekAsync(Logs, Billing, Offset.Zero, CancellationToken.None)).Fate.ShouldBe(CursorFate.Done);
-        GroupAnswer again = await Take(cluster[1], 4);
+        GroupRpcResponse first = await Take(cluster[1], 3);
+        (await cluster[1].Groups.SeekAsync(Logs, Billing, Offset.Zero, CancellationToken.None)).Fate.ShouldBe(CursorStatus.Done);
+        GroupRpcResponse again = await Take(cluster[1], 4);
         cluster[1].Reader.Reads.ShouldBe(1, "both are of one read");
         first.Dispose();
         Values(again).ShouldBe([1, 2, 3, 4]);
-        GroupAnswer rest = await Take(cluster[1], 9);
+        GroupRpcResponse rest = await Take(cluster[1], 9);
         again.Dispose();
         Values(rest).ShouldBe([5, 6, 7]);
         rest.Dispose();
@@ -57,8 +57,8 @@ public sealed class PooledValuesTests
     public void ReceiveAsync_OfLittleThatWasRead_KeepsLittle() => Run(async cluster =>
     {
         cluster.Put(Logs, 1, 2, 3, 4, 5, 6, 7);
-        GroupAnswer first = await Receive(cluster[1], 1);
-        GroupAnswer rest = await Receive(cluster[1], 9);
+        GroupRpcResponse first = await Receive(cluster[1], 1);
+        GroupRpcResponse rest = await Receive(cluster[1], 9);
         rest.Dispose();
         cluster[1].Reader.Lent.ShouldBe(0, "the first has a copy of its one entry");
         Values(first).ShouldBe([1]);
@@ -70,7 +70,7 @@ public sealed class PooledValuesTests
     public void TakeAsync_ThroughAnotherNode_GivesTheOwnersMemoryBack() => Run(async cluster =>
     {
         cluster.Put(Logs, 1, 2, 3);
-        using GroupAnswer read = await Take(cluster[3], 9);
+        using GroupRpcResponse read = await Take(cluster[3], 9);
         Values(read).ShouldBe([1, 2, 3]);
         cluster[1].Reader.Lent.ShouldBe(0);
     });
@@ -80,14 +80,14 @@ public sealed class PooledValuesTests
     {
         System.Random random = new(seed);
         cluster.Put(Logs, [.. Enumerable.Range(0, Entries).Select(i => (byte)i)]);
-        List<GroupAnswer> answers = [];
+        List<GroupRpcResponse> answers = [];
         for (int step = 0; step < 60; step++)
         {
             FakeNode node = cluster[random.Next(1, 4)];
             switch (random.Next(8))
             {
                 case 0:
-                    (await node.Groups.SeekAsync(Logs, Billing, new Offset(random.Next(Entries)), CancellationToken.None)).Fate.ShouldBe(CursorFate.Done);
+                    (await node.Groups.SeekAsync(Logs, Billing, new Offset(random.Next(Entries)), CancellationToken.None)).Fate.ShouldBe(CursorStatus.Done);
                     break;
                 case 1:
                     await Task.Delay(Visibility / random.Next(1, 5), cluster.Time);
@@ -106,7 +106,7 @@ public sealed class PooledValuesTests
                     break;
             }
 
-            answers.RemoveAll(answer => answer.Fate == CursorFate.Empty);
+            answers.RemoveAll(answer => answer.Fate == CursorStatus.Empty);
             answers.SelectMany(answer => answer.Deliveries).Select(delivery => (long)delivery.Entry.Value.Span[0])
                 .ShouldBe(answers.SelectMany(answer => answer.Deliveries).Select(delivery => delivery.Entry.Offset.Value));
         }
@@ -117,14 +117,14 @@ public sealed class PooledValuesTests
 
     private static void Run(Func<FakeCluster, Task> test) => FakeCluster.Run(() => FakeCluster.WithCursors(3), test);
 
-    private static Task<GroupAnswer> Take(FakeNode node, int max) => node.Groups.TakeAsync(Topic, Billing, max, TimeSpan.Zero, CancellationToken.None).AsTask();
+    private static Task<GroupRpcResponse> Take(FakeNode node, int max) => node.Groups.TakeAsync(Topic, Billing, max, TimeSpan.Zero, CancellationToken.None).AsTask();
 
-    private static Task<GroupAnswer> Receive(FakeNode node, int max) =>
+    private static Task<GroupRpcResponse> Receive(FakeNode node, int max) =>
         node.Groups.ReceiveAsync(Topic, Billing, max, Visibility, TimeSpan.Zero, CancellationToken.None).AsTask();
 
-    private static byte[] Values(GroupAnswer read)
+    private static byte[] Values(GroupRpcResponse read)
     {
-        read.Fate.ShouldBe(CursorFate.Done, read.Reason);
+        read.Fate.ShouldBe(CursorStatus.Done, read.Reason);
         return [.. read.Deliveries.Select(delivery => delivery.Entry.Value.Span[0])];
     }
 

@@ -26,10 +26,10 @@ public sealed class BoundTests
             waiting.Add(cluster.AppendAsync(1, partition, number).AsTask());
         }
 
-        (await cluster.AppendAsync(1, partition, 0)).Fate.ShouldBe(AppendFate.Busy);
+        (await cluster.AppendAsync(1, partition, 0)).Fate.ShouldBe(AppendStatus.Busy);
         cluster.Rejoin(1);
         await cluster.UntilAsync(() => waiting.TrueForAll(append => append.IsCompleted), "the followers");
-        (await Task.WhenAll(waiting)).ShouldAllBe(outcome => outcome.Fate == AppendFate.Acknowledged);
+        (await Task.WhenAll(waiting)).ShouldAllBe(outcome => outcome.Fate == AppendStatus.Acknowledged);
         Limits.ReplicationPooledWaitersMax.ShouldBeGreaterThanOrEqualTo(Limits.ReplicationWaitersMax, "else a full segment would make new ones all the time");
         await cluster.FillAsync(1, partition, 5, 1 + Limits.ReplicationWaitersMax);
     }
@@ -42,13 +42,13 @@ public sealed class BoundTests
         PartitionId partition = cluster.Create("orders", 1, 2, 3);
         SegmentId segment = new(partition, SegmentNumber.First);
         cluster.Isolate(1);
-        (await cluster.EndAsync(cluster.AppendAsync(1, partition, 0), "the end of patience")).Fate.ShouldBe(AppendFate.Unknown);
-        (await cluster.AppendAsync(1, partition, 1)).Fate.ShouldBe(AppendFate.Busy);
+        (await cluster.EndAsync(cluster.AppendAsync(1, partition, 0), "the end of patience")).Fate.ShouldBe(AppendStatus.Unknown);
+        (await cluster.AppendAsync(1, partition, 1)).Fate.ShouldBe(AppendStatus.Busy);
         cluster[1].Host.Open.ShouldHaveSingleItem().IsStuck.ShouldBeTrue();
 
         cluster.Rejoin(1);
         await cluster.UntilAsync(() => cluster.Extent(2, segment).Committed == new Offset(1), "the followers");
-        await cluster.UntilAsync(() => cluster.AppendAsync(1, partition, 1).AsTask() is not { IsCompletedSuccessfully: true, Result.Fate: AppendFate.Busy }, "the leader to notice");
+        await cluster.UntilAsync(() => cluster.AppendAsync(1, partition, 1).AsTask() is not { IsCompletedSuccessfully: true, Result.Fate: AppendStatus.Busy }, "the leader to notice");
         cluster.Read(1, segment, 0, 1).ShouldBe(["value-0"]);
     }
 
@@ -56,7 +56,7 @@ public sealed class BoundTests
     public void Patience_IsOver_WhenWhatWasWrittenThatLongAgoIsNotCommitted()
     {
         TimeSpan step = Limits.ReplicationRestInterval;
-        CommitPatience patience = new(4 * step);
+        CommitTimeoutTracker patience = new(4 * step);
         patience.IsOver(new Offset(0), new Offset(5), step).ShouldBeFalse();
         patience.IsOver(new Offset(4), new Offset(9), 2 * step).ShouldBeFalse();
         patience.IsOver(new Offset(4), new Offset(9), 100 * step).ShouldBeFalse("this node itself stood still");
@@ -70,7 +70,7 @@ public sealed class BoundTests
     public void Patience_WithFollowersThatAreSlow_IsOverButIsNoStandstill()
     {
         TimeSpan step = Limits.ReplicationRestInterval;
-        CommitPatience patience = new(4 * step);
+        CommitTimeoutTracker patience = new(4 * step);
         bool isOver = false;
         for (int look = 1; look <= 20; look++)
         {
@@ -95,13 +95,13 @@ public sealed class BoundTests
     {
         OpeningQueue entries = new();
         List<Task<AppendOutcome>> waiting = [.. Enumerable.Range(0, Limits.ReplicationOpeningAppendsMax).Select(_ => entries.Add(ReadOnlySequence<byte>.Empty).AsTask())];
-        (await entries.Add(ReadOnlySequence<byte>.Empty)).Fate.ShouldBe(AppendFate.Busy);
+        (await entries.Add(ReadOnlySequence<byte>.Empty)).Fate.ShouldBe(AppendStatus.Busy);
         waiting.ShouldAllBe(append => !append.IsCompleted);
-        entries.Refuse(new AppendOutcome(AppendFate.NotLeader));
-        (await Task.WhenAll(waiting)).ShouldAllBe(outcome => outcome.Fate == AppendFate.NotLeader);
+        entries.Refuse(new AppendOutcome(AppendStatus.NotLeader));
+        (await Task.WhenAll(waiting)).ShouldAllBe(outcome => outcome.Fate == AppendStatus.NotLeader);
         OpeningQueue bytes = new();
         Task<AppendOutcome> fills = bytes.Add(new ReadOnlySequence<byte>(new byte[Limits.ReplicationOpeningBytesMax])).AsTask();
-        (await bytes.Add(new ReadOnlySequence<byte>(new byte[1]))).Fate.ShouldBe(AppendFate.Busy);
+        (await bytes.Add(new ReadOnlySequence<byte>(new byte[1]))).Fate.ShouldBe(AppendStatus.Busy);
         fills.IsCompleted.ShouldBeFalse();
     }
 
@@ -112,7 +112,7 @@ public sealed class BoundTests
         PartitionId partition = cluster.Create("orders", 1, 2, 3);
         await cluster.FillAsync(1, partition, 1);
         AppendOutcome outcome = await cluster[1].Host.AppendAsync(partition, new ReadOnlySequence<byte>(new byte[20_000_000]));
-        outcome.Fate.ShouldBe(AppendFate.Failed);
+        outcome.Fate.ShouldBe(AppendStatus.Failed);
         outcome.Failure.ShouldBeOfType<EntryTooLargeException>();
         await cluster.FillAsync(1, partition, 1, 1);
         (await cluster.EndAsync(cluster[1].Host.DrainAsync(new SegmentId(partition, SegmentNumber.First), SegmentEpoch.First, CancellationToken.None), "the drain")).ShouldBe(new Offset(2));
@@ -130,7 +130,7 @@ public sealed class BoundTests
         ReadOnlySequence<byte> value = new(new byte[100_000]);
         for (int number = 0; number < 150; number++)
         {
-            (await cluster.EndAsync(cluster[1].Host.AppendAsync(partition, value), "an append")).ShouldBe(new AppendOutcome(AppendFate.Acknowledged, new Offset(number)));
+            (await cluster.EndAsync(cluster[1].Host.AppendAsync(partition, value), "an append")).ShouldBe(new AppendOutcome(AppendStatus.Acknowledged, new Offset(number)));
         }
 
         await cluster.UntilAsync(() => cluster.Extent(2, segment).Committed == new Offset(150), "the other follower");
@@ -159,14 +159,14 @@ public sealed class BoundTests
 
         (await cluster[2].Engine.DeleteTopicAsync(other)).ShouldBeTrue();
         await cluster.UntilAsync(() => taken.TrueForAll(append => append.IsCompleted), "the follower that has room again");
-        (await Task.WhenAll(taken)).ShouldAllBe(outcome => outcome.Fate == AppendFate.Acknowledged);
+        (await Task.WhenAll(taken)).ShouldAllBe(outcome => outcome.Fate == AppendStatus.Acknowledged);
         await cluster.FillAsync(1, partition, 5, taken.Count);
         cluster[1].Host.Open.ShouldHaveSingleItem().IsStuck.ShouldBeFalse();
 
         bool TryAppend()
         {
             Task<AppendOutcome> append = cluster.AppendAsync(1, partition, taken.Count).AsTask();
-            if (append is { IsCompletedSuccessfully: true, Result.Fate: AppendFate.Busy })
+            if (append is { IsCompletedSuccessfully: true, Result.Fate: AppendStatus.Busy })
             {
                 return false;
             }
@@ -195,14 +195,14 @@ public sealed class BoundTests
         await FillAsync(small.Engine, other);
 
         SegmentEpoch epoch = new(2);
-        (await cluster.EndAsync(small.Host.SealAsync(segment, epoch, CancellationToken.None), "the promise")).ShouldBe(new SealAnswer(SealFate.Sealed, new Offset(1), epoch));
+        (await cluster.EndAsync(small.Host.SealAsync(segment, epoch, CancellationToken.None), "the promise")).ShouldBe(new SealResponse(SealStatus.Sealed, new Offset(1), epoch));
         using BatchReadResult batches = cluster[1].Host.Read(segment, new Offset(1), new Offset(9), 1 << 20).ShouldNotBeNull();
         await Should.ThrowAsync<DiskFullException>(async () => await cluster.EndAsync(CompleteAsync(), "the refusal"));
         (await small.Engine.DeleteTopicAsync(other)).ShouldBeTrue();
         await cluster.UntilAsync(() => !small.Engine.IsDiskFull, "room");
-        (await cluster.EndAsync(CompleteAsync(), "the copy")).ShouldBe(new SealAnswer(SealFate.Sealed, batches.Next, epoch));
+        (await cluster.EndAsync(CompleteAsync(), "the copy")).ShouldBe(new SealResponse(SealStatus.Sealed, batches.Next, epoch));
 
-        ValueTask<SealAnswer> CompleteAsync() => small.Host.CompleteAsync(segment, epoch, new Offset(1), batches.Batches, CancellationToken.None);
+        ValueTask<SealResponse> CompleteAsync() => small.Host.CompleteAsync(segment, epoch, new Offset(1), batches.Batches, CancellationToken.None);
     }
 
     [Fact]
@@ -221,11 +221,11 @@ public sealed class BoundTests
             outcome = await cluster.EndAsync(small.Host.AppendAsync(partition, value), "an append");
             (++accepted).ShouldBeLessThan(400, "the disk is small");
         }
-        while (outcome.Fate == AppendFate.Acknowledged);
+        while (outcome.Fate == AppendStatus.Acknowledged);
 
         outcome.Failure.ShouldBeOfType<DiskFullException>();
-        small.View.HasHeir = true;
-        (await small.Host.AppendAsync(partition, value)).ShouldBe(new AppendOutcome(AppendFate.RollingOver));
+        small.View.HasSuccessor = true;
+        (await small.Host.AppendAsync(partition, value)).ShouldBe(new AppendOutcome(AppendStatus.RollingOver));
         (await cluster.EndAsync(small.Host.DrainAsync(new SegmentId(partition, SegmentNumber.First), SegmentEpoch.First, CancellationToken.None), "the drain")).ShouldBe(new Offset(accepted));
     }
 
@@ -256,7 +256,7 @@ public sealed class BoundTests
         }
 
         await Wait.UntilAsync(() => node.Host.Open.Count == 1, time, Limits.SegmentWorkRetry);
-        (await node.Host.AppendAsync(Partition(1), value)).Fate.ShouldBe(AppendFate.Acknowledged);
+        (await node.Host.AppendAsync(Partition(1), value)).Fate.ShouldBe(AppendStatus.Acknowledged);
     }
 
     [Fact]

@@ -20,7 +20,7 @@ public sealed class HoleTests
         cluster.Isolate(3);
         foreach (int first in (int[])[10, 40])
         {
-            await using LogEngine other = new EngineOpener(new LogOptions { Directory = $"/other{first}" }, new SimFileSystem(), EngineOpener.DrawIdentity).Open();
+            await using LogEngine other = new EngineOpener(new LogOptions { Directory = $"/other{first}" }, new SimFileSystem(), EngineOpener.CreateStoreIdentity).Open();
             PartitionLog source = (await other.CreateTopicAsync(new TopicName("source"), new Offset(first))).Partitions[0];
             _ = await source.AppendAsync([new NewEntry(HostCluster.Value(first)), new NewEntry(HostCluster.Value(first + 1))]);
             using BatchReadResult read = source.ReadBatches(new Offset(first), 1 << 20, Visibility.Written);
@@ -28,7 +28,7 @@ public sealed class HoleTests
         }
 
         AppendOutcome behind = await cluster.EndAsync(cluster.AppendAsync(1, partition, 42), "an append behind the holes");
-        behind.ShouldBe(new AppendOutcome(AppendFate.Acknowledged, new Offset(42)));
+        behind.ShouldBe(new AppendOutcome(AppendStatus.Acknowledged, new Offset(42)));
         await cluster.UntilAsync(() => cluster.Extent(2, segment).Committed == new Offset(43), "committed at the follower that was there");
         cluster.Rejoin(3);
         await cluster.UntilAsync(() => cluster.Extent(3, segment).Committed == new Offset(43), "committed at the follower that was away");

@@ -118,7 +118,7 @@ internal sealed class HostCluster : IAsyncDisposable
         await UntilAsync(() => appends.TrueForAll(append => append.IsCompleted), "the appends");
         for (int number = 0; number < count; number++)
         {
-            (await appends[number]).ShouldBe(new AppendOutcome(AppendFate.Acknowledged, new Offset(first + number)));
+            (await appends[number]).ShouldBe(new AppendOutcome(AppendStatus.Acknowledged, new Offset(first + number)));
         }
     }
 

@@ -14,7 +14,7 @@ internal sealed class HostNode : IAsyncDisposable
 {
     private readonly MemoryNetwork _memory;
 
-    private HostNode(NodeLife life, SimFileSystem disk, LogEngine engine, PeerNetwork network, (SegmentHost Host, ProducerHost Producers, HostView View) parts, MemoryNetwork memory)
+    private HostNode(NodeIncarnation life, SimFileSystem disk, LogEngine engine, PeerNetwork network, (SegmentHost Host, ProducerHost Producers, HostView View) parts, MemoryNetwork memory)
     {
         _memory = memory;
         Life = life;
@@ -24,7 +24,7 @@ internal sealed class HostNode : IAsyncDisposable
         (Host, Producers, View) = parts;
     }
 
-    public NodeLife Life { get; }
+    public NodeIncarnation Life { get; }
 
     public SimFileSystem Disk { get; }
 
@@ -41,7 +41,7 @@ internal sealed class HostNode : IAsyncDisposable
     public static PeerAddress Address(int node) => new("10.0.0." + node, 7000);
 
     public static async Task<HostNode> StartAsync(
-        NodeLife life,
+        NodeIncarnation life,
         SimFileSystem disk,
         MemoryNetwork memory,
         ManualTime time,
@@ -55,20 +55,20 @@ internal sealed class HostNode : IAsyncDisposable
     {
         FsyncSchedule schedule = fsync ?? FsyncSchedule.SyncEach;
         LogOptions options = new() { Directory = "/data", Fsync = schedule, JournalFileBytes = journalFileBytes, JournalFilesMax = 4, Time = time };
-        LogEngine engine = new EngineOpener(options, faults ?? (IFileSystem)disk, EngineOpener.DrawIdentity).Open();
+        LogEngine engine = new EngineOpener(options, faults ?? (IFileSystem)disk, EngineOpener.CreateStoreIdentity).Open();
         HostView view = new(life);
         SegmentHost host = new(engine, life, new SegmentHostOptions
         {
             Fsync = schedule,
             BootId = boot,
             ReplacesStore = replacesStore,
-            HasHeir = _ => view.HasHeir,
+            HasSuccessor = _ => view.HasSuccessor,
             AppendWaitMax = appendWaitMax ?? TimeSpan.MaxValue, // A test's time runs on while some thread stands still.
             Time = time,
         });
         PeerServices services = new();
         host.RegisterWith(services);
-        PeerCalls calls = new();
+        PeerRpcClient calls = new();
         ProducerHost producers = new(engine, host, view, proposer ?? new HostProposals(), calls, time, NullLoggerFactory.Instance);
         producers.RegisterWith(services);
         PeerIdentity identity = new(Home, life.Node, life.Incarnation, Address((int)life.Node.Value));

@@ -25,7 +25,7 @@ internal sealed class HostProposals : IMetadataProposer
         {
             MetadataResult result = scene.Do(next.Command);
             publish();
-            next.Done.SetResult(new ProposalOutcome(ProposalFate.Applied, result));
+            next.Done.SetResult(new ProposalOutcome(ProposalStatus.Applied, result));
             any = true;
         }
 

@@ -1,19 +1,19 @@
 namespace Walrus.Cluster.Tests.Replication.Hosts;
 
 /// <summary>What one node of a test has been told of the metadata.</summary>
-internal sealed class HostView(NodeLife own) : IClusterView
+internal sealed class HostView(NodeIncarnation own) : IClusterView
 {
     private ClusterMetadata _state = ClusterMetadata.Empty;
     private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    public NodeLife Own => own;
+    public NodeIncarnation Own => own;
 
     public ClusterMetadata State => Volatile.Read(ref _state);
 
     public bool IsLive(NodeId node) => true;
 
     /// <summary>Whether another node could take over what this one leads.</summary>
-    public bool HasHeir { get; set; }
+    public bool HasSuccessor { get; set; }
 
     public Task ChangedAsync(ClusterMetadata seen, CancellationToken cancellationToken)
     {

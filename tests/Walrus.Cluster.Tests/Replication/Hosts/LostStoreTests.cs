@@ -21,18 +21,18 @@ public sealed class LostStoreTests
         await cluster.FillAsync(1, partition, 9);
         SimFileSystem disk = await LoseDiskAsync(cluster, 3);
 
-        SealAnswer before = await SealAsync(cluster, 3, segment);
-        before.Fate.ShouldBe(SealFate.NotSealing, "before it knows the metadata it says nothing, least of all that it is empty");
+        SealResponse before = await SealAsync(cluster, 3, segment);
+        before.Fate.ShouldBe(SealStatus.NotSealing, "before it knows the metadata it says nothing, least of all that it is empty");
         cluster.Publish();
         await cluster.UntilAsync(() => cluster[3].Host.Settled.IsCompleted, "the doubts");
         cluster.Publish();
-        (await SealAsync(cluster, 3, segment)).Fate.ShouldBe(SealFate.MaybeTruncated);
+        (await SealAsync(cluster, 3, segment)).Fate.ShouldBe(SealStatus.MaybeTruncated);
 
         await cluster[3].CrashAsync();
         await cluster.StartNodeAsync(3, disk.CrashLosingUnflushed(), incarnation: 3, replacesStore: true);
         cluster.Scene.Does(Register(3, incarnation: 3, store: 50));
         cluster.Publish();
-        (await SealAsync(cluster, 3, segment)).Fate.ShouldBe(SealFate.MaybeTruncated, "it remembers that it does not know");
+        (await SealAsync(cluster, 3, segment)).Fate.ShouldBe(SealStatus.MaybeTruncated, "it remembers that it does not know");
     }
 
     [Fact]
@@ -49,7 +49,7 @@ public sealed class LostStoreTests
         await cluster.FillAsync(1, later, 5);
         await cluster.UntilAsync(() => cluster.Extent(3, segment).End == new Offset(5), "the follower to have all");
 
-        (await SealAsync(cluster, 3, segment)).ShouldBe(new SealAnswer(SealFate.Sealed, new Offset(5), Two));
+        (await SealAsync(cluster, 3, segment)).ShouldBe(new SealResponse(SealStatus.Sealed, new Offset(5), Two));
     }
 
     [Fact]
@@ -69,7 +69,7 @@ public sealed class LostStoreTests
         await cluster.UntilAsync(() => cluster.Extent(1, segment).End == new Offset(5), "the local append");
         cluster.Isolate(3);
         byte[] late = new byte[ReplicationCodec.AnswerBytes];
-        ReplicationCodec.Write(new AnswerMessage(segment, SegmentEpoch.First, new FollowerAnswer(FollowerFate.Taken, 1, new Offset(5), new Offset(5), new SegmentEpoch(0))), late);
+        ReplicationCodec.Write(new FollowerResponseMessage(segment, SegmentEpoch.First, new FollowerResponse(FollowerResponseStatus.Taken, 1, new Offset(5), new Offset(5), new SegmentEpoch(0))), late);
         PeerIdentity former = new(Home, Life(3).Node, new Incarnation(1), HostNode.Address(3));
         await cluster[1].Host.HandleAsync(
             new PeerMessage(former, ClusterChannels.Replication.Number, ReplicationCodec.AnswerKind, late), CancellationToken.None);
@@ -132,8 +132,8 @@ public sealed class LostStoreTests
         await cluster.UntilAsync(() => cluster[3].Host.Settled.IsCompleted, "the doubts");
         cluster.Publish(3);
 
-        (await SealAsync(cluster, 3, new SegmentId(Partition(1, many - 1), SegmentNumber.First))).Fate.ShouldBe(SealFate.MaybeTruncated);
-        (await SealAsync(cluster, 3, new SegmentId(Partition(1), SegmentNumber.First))).Fate.ShouldBe(SealFate.MaybeTruncated);
+        (await SealAsync(cluster, 3, new SegmentId(Partition(1, many - 1), SegmentNumber.First))).Fate.ShouldBe(SealStatus.MaybeTruncated);
+        (await SealAsync(cluster, 3, new SegmentId(Partition(1), SegmentNumber.First))).Fate.ShouldBe(SealStatus.MaybeTruncated);
     }
 
     /// <summary>The node ends, and starts again with an empty disk, as a life that the metadata knows. Gives the new disk.</summary>
@@ -146,7 +146,7 @@ public sealed class LostStoreTests
         return empty;
     }
 
-    private static Task<SealAnswer> SealAsync(HostCluster cluster, int node, SegmentId segment) =>
+    private static Task<SealResponse> SealAsync(HostCluster cluster, int node, SegmentId segment) =>
         cluster.EndAsync(cluster[node].Host.SealAsync(segment, Two, CancellationToken.None), "the answer");
 
     /// <summary>Is called when the node begins to lead a segment, which is before it has taken the state over.</summary>

@@ -24,7 +24,7 @@ public sealed class ManyTopicsTests
         await cluster.UntilAsync(() => appends.TrueForAll(append => append.IsCompleted), "all appends");
         for (int index = 0; index < appends.Count; index++)
         {
-            (await appends[index]).ShouldBe(new AppendOutcome(AppendFate.Acknowledged, new Offset(index % 5)));
+            (await appends[index]).ShouldBe(new AppendOutcome(AppendStatus.Acknowledged, new Offset(index % 5)));
         }
 
         cluster[1].Host.Open.Count.ShouldBe(Topics / 3);

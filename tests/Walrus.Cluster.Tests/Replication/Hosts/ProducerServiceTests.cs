@@ -20,11 +20,11 @@ public sealed class ProducerServiceTests
         do
         {
             stored = await cluster.EndAsync(cluster[1].Host.AppendAsync(partition, new SequencedEntries(Stamp, new[] { 1 }, "a"u8.ToArray())), "the batch");
-            stored.Fate.ShouldBeOneOf(AppendFate.Acknowledged, AppendFate.Unprepared, AppendFate.NotLeader);
+            stored.Fate.ShouldBeOneOf(AppendStatus.Acknowledged, AppendStatus.Unprepared, AppendStatus.NotLeader);
             int moments = 0;
             await cluster.UntilAsync(() => moments++ > 0, "a moment");
         }
-        while (stored.Fate != AppendFate.Acknowledged);
+        while (stored.Fate != AppendStatus.Acknowledged);
 
         await cluster.RestartAllAsync(); // Now the copy has to be read.
         cluster.Isolate(1);
@@ -43,15 +43,15 @@ public sealed class ProducerServiceTests
             kept += await service.KeepAsync(new SegmentId(partition, Segment(2)), ProducerTableCodec.Encode(known, FormatLevel.First, ProducerClock.Now(cluster.Time)), CancellationToken.None) ? 1 : 0;
         });
 
-        Task<ProducerAnswer> asked = Task.Factory.StartNew(
-            () => service.AnswerAsync(new ProducerAsk(new SegmentId(partition, SegmentNumber.First), new Offset(1)), CancellationToken.None),
+        Task<ProducerStateResponse> asked = Task.Factory.StartNew(
+            () => service.AnswerAsync(new FetchProducerStateRequest(new SegmentId(partition, SegmentNumber.First), new Offset(1)), CancellationToken.None),
             CancellationToken.None,
             TaskCreationOptions.None,
             scheduler).Unwrap();
-        ProducerAnswer answer = await cluster.EndAsync(new ValueTask<ProducerAnswer>(asked), "the answer");
+        ProducerStateResponse answer = await cluster.EndAsync(new ValueTask<ProducerStateResponse>(asked), "the answer");
 
         kept.ShouldBe(1);
-        answer.Knowledge.ShouldBe(ProducerKnowledge.All);
+        answer.Knowledge.ShouldBe(ProducerStateCoverage.All);
         answer.Table.Decide(Stamp, 1, TimeSpan.Zero).Verdict.ShouldBe(SequenceVerdict.Duplicate);
     }
 

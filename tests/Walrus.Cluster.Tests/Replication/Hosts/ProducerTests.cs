@@ -19,9 +19,9 @@ public sealed class ProducerTests
         (await ProduceAsync(cluster, 1, partition, 0, "a", "b")).ShouldBe(Stored(0));
         (await ProduceAsync(cluster, 1, partition, 2, "c")).ShouldBe(Stored(2));
         (await ProduceAsync(cluster, 1, partition, 1, "b")).ShouldBe(Stored(1));
-        (await ProduceAsync(cluster, 1, partition, 9, "x")).ShouldBe(new AppendOutcome(AppendFate.OutOfOrder) { Number = 3 });
+        (await ProduceAsync(cluster, 1, partition, 9, "x")).ShouldBe(new AppendOutcome(AppendStatus.OutOfOrder) { Number = 3 });
         (await ProduceAsync(cluster, 1, partition, 0, epoch: 1, "d")).ShouldBe(Stored(3));
-        (await ProduceAsync(cluster, 1, partition, 3, "x")).ShouldBe(new AppendOutcome(AppendFate.Fenced) { Number = 1 });
+        (await ProduceAsync(cluster, 1, partition, 3, "x")).ShouldBe(new AppendOutcome(AppendStatus.Fenced) { Number = 1 });
         cluster.Read(1, new SegmentId(partition, SegmentNumber.First), 0, 4).ShouldBe(["a", "b", "c", "d"]);
         cluster.Scene.Chain(1).Last.IsSequenced.ShouldBeTrue();
     }
@@ -35,7 +35,7 @@ public sealed class ProducerTests
         (await ProduceAsync(cluster, 1, partition, 0, "a")).ShouldBe(Stored(0));
         SegmentMetadata open = cluster.Scene.Chain(1).Last;
         cluster.Scene.Does(new BeginSeal(partition, open.Number, open.Epoch, Life(2))); // Nobody is told.
-        (await cluster.EndAsync(Send(cluster, 1, partition, Batch(1, 5, "x")), "the batch")).ShouldBe(new AppendOutcome(AppendFate.NotLeader));
+        (await cluster.EndAsync(Send(cluster, 1, partition, Batch(1, 5, "x")), "the batch")).ShouldBe(new AppendOutcome(AppendStatus.NotLeader));
     }
 
     [Fact]
@@ -53,7 +53,7 @@ public sealed class ProducerTests
         }
 
         await cluster.UntilAsync(() => appends.TrueForAll(append => append.IsCompleted), "the appends");
-        appends.ShouldAllBe(append => append.Result.Fate == AppendFate.Acknowledged);
+        appends.ShouldAllBe(append => append.Result.Fate == AppendStatus.Acknowledged);
         SegmentId segment = new(partition, SegmentNumber.First);
         await cluster.UntilAsync(() => cluster.Extent(2, segment).End == new Offset(60), "the follower to have all");
         foreach (int node in new[] { 1, 2 })
@@ -134,7 +134,7 @@ public sealed class ProducerTests
         (await ProduceAsync(cluster, 2, partition, 2, "c")).ShouldBe(Stored(2));
         cluster.Rejoin(1);
         await cluster.UntilAsync(() => lost.IsCompleted, "the old leader's append");
-        (await lost).Fate.ShouldBe(AppendFate.Unknown);
+        (await lost).Fate.ShouldBe(AppendStatus.Unknown);
         await RollAsync(cluster, partition, 2, On(1, 2, 3));
         (await ProduceAsync(cluster, 1, partition, 1, "b")).ShouldBe(Stored(1));
         (await ProduceAsync(cluster, 1, partition, 2, "c")).ShouldBe(Stored(2));
@@ -187,7 +187,7 @@ public sealed class ProducerTests
         cluster.Publish();
         for (int time = 0; time < 50; time++)
         {
-            (await Send(cluster, 4, partition, Batch(1, 0, "a"))).Fate.ShouldBe(AppendFate.Unprepared);
+            (await Send(cluster, 4, partition, Batch(1, 0, "a"))).Fate.ShouldBe(AppendStatus.Unprepared);
             cluster.Time.Advance(Limits.ProducerAskPatience + Limits.ProducerAskPause);
         }
 
@@ -210,7 +210,7 @@ public sealed class ProducerTests
         cluster.Publish();
         cluster.Scene.Does(new BeginSeal(partition, Segment(2), Epoch(2), Life(3, 2)));
         cluster.Publish();
-        SealAnswer answer = await cluster.EndAsync(cluster[3].Host.SealAsync(new SegmentId(partition, Segment(2)), Epoch(3), CancellationToken.None), "the promise");
+        SealResponse answer = await cluster.EndAsync(cluster[3].Host.SealAsync(new SegmentId(partition, Segment(2)), Epoch(3), CancellationToken.None), "the promise");
         answer.End.ShouldBe(new Offset(3));
         cluster.Scene.Does(Complete(partition, 2, 3, Life(3, 2), 3, new SegmentAssignment(Life(3, 2), Nodes(1, 2, 3))));
         cluster.Publish();
@@ -252,7 +252,7 @@ public sealed class ProducerTests
         Task<AppendOutcome>[] appends = [.. Enumerable.Range(1, producers).Select(producer => Send(cluster, 1, partition, Batch(producer, 0, "a")).AsTask())];
         await cluster.UntilAsync(() => Array.TrueForAll(appends, append => append.IsCompleted), "the appends");
         AppendOutcome[] stored = await Task.WhenAll(appends);
-        stored.ShouldAllBe(outcome => outcome.Fate == AppendFate.Acknowledged);
+        stored.ShouldAllBe(outcome => outcome.Fate == AppendStatus.Acknowledged);
 
         await RollAsync(cluster, partition, 1, On(4, 2, 3));
         await ReadyAsync(cluster, 4, partition, producer: producers + 1);
@@ -273,7 +273,7 @@ public sealed class ProducerTests
         cluster.Proposals.HasLeader = false;
         for (int time = 0; time < 20; time++)
         {
-            (await Send(cluster, 1, partition, Batch(1, 0, "a"))).Fate.ShouldBe(AppendFate.Unprepared);
+            (await Send(cluster, 1, partition, Batch(1, 0, "a"))).Fate.ShouldBe(AppendStatus.Unprepared);
             cluster.Time.Advance(Limits.ProducerMarkMax + Limits.ProducerAskPause);
         }
 
@@ -295,7 +295,7 @@ public sealed class ProducerTests
         await cluster.UntilAsync(() => cluster[1].Engine.FindTopic(kept) is null, "the state to go");
     }
 
-    private static AppendOutcome Stored(long offset) => new(AppendFate.Acknowledged, new Offset(offset));
+    private static AppendOutcome Stored(long offset) => new(AppendStatus.Acknowledged, new Offset(offset));
 
     private static SequencedEntries Batch(int producer, int first, params string[] values) => Batch(producer, first, 0, values);
 
@@ -320,7 +320,7 @@ public sealed class ProducerTests
         for (int moment = 0; moment < MomentsMax; moment++)
         {
             outcome = await cluster.EndAsync(Send(cluster, node, partition, batch), "the batch");
-            if (outcome.Fate is not (AppendFate.Unprepared or AppendFate.NotLeader))
+            if (outcome.Fate is not (AppendStatus.Unprepared or AppendStatus.NotLeader))
             {
                 return outcome;
             }
@@ -334,7 +334,7 @@ public sealed class ProducerTests
 
     /// <summary>The leader takes batches from here on, and has none.</summary>
     private static async Task ReadyAsync(HostCluster cluster, int node, PartitionId partition, int producer = 1) =>
-        (await ProduceAsync(cluster, node, partition, Batch(producer, 7, "x"))).Fate.ShouldBe(AppendFate.UnknownProducer);
+        (await ProduceAsync(cluster, node, partition, Batch(producer, 7, "x"))).Fate.ShouldBe(AppendStatus.UnknownProducer);
 
     private static async Task RollAsync(HostCluster cluster, PartitionId partition, int segment, SegmentAssignment next)
     {
@@ -354,7 +354,7 @@ public sealed class ProducerTests
         Offset end = Offset.Zero;
         foreach (int node in replicas)
         {
-            SealAnswer answer = await cluster.EndAsync(cluster[node].Host.SealAsync(new SegmentId(partition, Segment(segment)), Two, CancellationToken.None), "the promise");
+            SealResponse answer = await cluster.EndAsync(cluster[node].Host.SealAsync(new SegmentId(partition, Segment(segment)), Two, CancellationToken.None), "the promise");
             end = Offset.Max(end, answer.End);
         }
 

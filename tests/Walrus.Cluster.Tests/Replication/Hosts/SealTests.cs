@@ -18,8 +18,8 @@ public sealed class SealTests
         await cluster.FillAsync(1, partition, 20);
         for (int node = 2; node <= 3; node++)
         {
-            SealAnswer answer = await cluster.EndAsync(cluster[node].Host.SealAsync(segment, Two, CancellationToken.None), "the promise");
-            answer.Fate.ShouldBe(SealFate.Sealed);
+            SealResponse answer = await cluster.EndAsync(cluster[node].Host.SealAsync(segment, Two, CancellationToken.None), "the promise");
+            answer.Fate.ShouldBe(SealStatus.Sealed);
             answer.Promised.ShouldBe(Two);
         }
 
@@ -32,7 +32,7 @@ public sealed class SealTests
         cluster.Scene.Does(new BeginSeal(partition, SegmentNumber.First, SegmentEpoch.First, Life(2)));
         cluster.Scene.Does(Complete(partition, 1, 2, Life(2), 20, On(2, 1, 3)));
         cluster.Publish();
-        (await cluster.EndAsync(new ValueTask<AppendOutcome>(late), "the late append to end")).Fate.ShouldBe(AppendFate.Unknown);
+        (await cluster.EndAsync(new ValueTask<AppendOutcome>(late), "the late append to end")).Fate.ShouldBe(AppendStatus.Unknown);
         cluster.Extent(1, segment).ShouldBe(new ReplicaExtent(Offset.Zero, new Offset(20), new Offset(20)));
         Topic log = cluster[1].Engine.FindTopic(new TopicName("__seg.1.0.1")).ShouldNotBeNull();
         await cluster.UntilAsync(() => log.Partitions[0].End == new Offset(20), "the longer tail to be cut");
@@ -71,8 +71,8 @@ public sealed class SealTests
         PartitionId partition = cluster.Create("orders", 1, 2, 3);
         SegmentId segment = new(partition, SegmentNumber.First);
         await cluster.FillAsync(1, partition, 7);
-        (await cluster.EndAsync(cluster[1].Host.SealAsync(segment, Two, CancellationToken.None), "the promise")).ShouldBe(new SealAnswer(SealFate.Sealed, new Offset(7), Two));
-        (await cluster.AppendAsync(1, partition, 7)).Fate.ShouldBe(AppendFate.NotLeader);
+        (await cluster.EndAsync(cluster[1].Host.SealAsync(segment, Two, CancellationToken.None), "the promise")).ShouldBe(new SealResponse(SealStatus.Sealed, new Offset(7), Two));
+        (await cluster.AppendAsync(1, partition, 7)).Fate.ShouldBe(AppendStatus.NotLeader);
         (await cluster[1].Host.DrainAsync(segment, SegmentEpoch.First, CancellationToken.None)).ShouldBeNull();
     }
 
@@ -84,12 +84,12 @@ public sealed class SealTests
         SegmentId segment = new(partition, SegmentNumber.First);
         await cluster.FillAsync(1, partition, 7);
         await cluster.UntilAsync(() => cluster.Extent(3, segment).End == new Offset(7), "the follower to have all");
-        SealAnswer first = await cluster.EndAsync(cluster[3].Host.SealAsync(segment, new SegmentEpoch(3), CancellationToken.None), "the promise");
-        first.ShouldBe(new SealAnswer(SealFate.Sealed, new Offset(7), new SegmentEpoch(3)));
+        SealResponse first = await cluster.EndAsync(cluster[3].Host.SealAsync(segment, new SegmentEpoch(3), CancellationToken.None), "the promise");
+        first.ShouldBe(new SealResponse(SealStatus.Sealed, new Offset(7), new SegmentEpoch(3)));
         await cluster.StartNodeAsync(3, await cluster[3].CrashAsync(), incarnation: 2);
         cluster.Scene.Does(Register(3, incarnation: 2));
         cluster.Publish();
-        (await cluster.EndAsync(cluster[3].Host.SealAsync(segment, Two, CancellationToken.None), "the refusal")).Fate.ShouldBe(SealFate.Fenced);
+        (await cluster.EndAsync(cluster[3].Host.SealAsync(segment, Two, CancellationToken.None), "the refusal")).Fate.ShouldBe(SealStatus.Fenced);
         (await cluster.EndAsync(cluster[3].Host.SealAsync(segment, new SegmentEpoch(3), CancellationToken.None), "the same again")).ShouldBe(first);
         await cluster.FillAsync(1, partition, 5, 7);
         cluster.Time.Advance(TimeSpan.FromSeconds(5));
@@ -106,18 +106,18 @@ public sealed class SealTests
         await cluster.FillAsync(1, partition, 9);
         (await cluster.EndAsync(cluster[3].Host.SealAsync(segment, Two, CancellationToken.None), "the promise")).End.ShouldBe(Offset.Zero);
         using BatchReadResult batches = cluster[1].Host.Read(segment, Offset.Zero, new Offset(9), 1 << 20).ShouldNotBeNull();
-        (await cluster.EndAsync(cluster[3].Host.CompleteAsync(segment, SegmentEpoch.First, Offset.Zero, batches.Batches, CancellationToken.None), "a lower epoch")).Fate.ShouldBe(SealFate.Fenced);
-        (await cluster.EndAsync(cluster[3].Host.CompleteAsync(segment, new SegmentEpoch(5), Offset.Zero, batches.Batches, CancellationToken.None), "an epoch without a promise")).Fate.ShouldBe(SealFate.NotSealing);
-        SealAnswer done = await cluster.EndAsync(cluster[3].Host.CompleteAsync(segment, Two, Offset.Zero, batches.Batches, CancellationToken.None), "the copy");
-        done.ShouldBe(new SealAnswer(SealFate.Sealed, batches.Next, Two));
+        (await cluster.EndAsync(cluster[3].Host.CompleteAsync(segment, SegmentEpoch.First, Offset.Zero, batches.Batches, CancellationToken.None), "a lower epoch")).Fate.ShouldBe(SealStatus.Fenced);
+        (await cluster.EndAsync(cluster[3].Host.CompleteAsync(segment, new SegmentEpoch(5), Offset.Zero, batches.Batches, CancellationToken.None), "an epoch without a promise")).Fate.ShouldBe(SealStatus.NotSealing);
+        SealResponse done = await cluster.EndAsync(cluster[3].Host.CompleteAsync(segment, Two, Offset.Zero, batches.Batches, CancellationToken.None), "the copy");
+        done.ShouldBe(new SealResponse(SealStatus.Sealed, batches.Next, Two));
         cluster.Read(3, segment, 0, done.End.Value).ShouldBe(cluster.Read(1, segment, 0, done.End.Value));
         (await cluster.EndAsync(cluster[3].Host.CompleteAsync(segment, Two, Offset.Zero, batches.Batches, CancellationToken.None), "the same again")).End.ShouldBe(done.End);
     }
 
     [Theory]
-    [InlineData("boot-1", false, SealFate.Sealed)]
-    [InlineData("boot-2", true, SealFate.MaybeTruncated)]
-    public async Task Seal_AfterARestartWithoutFsync_IsVouchedForWithinTheSameBootOnly(string boot, bool isPowerCut, SealFate expected)
+    [InlineData("boot-1", false, SealStatus.Sealed)]
+    [InlineData("boot-2", true, SealStatus.MaybeTruncated)]
+    public async Task Seal_AfterARestartWithoutFsync_IsVouchedForWithinTheSameBootOnly(string boot, bool isPowerCut, SealStatus expected)
     {
         await using HostCluster cluster = await HostCluster.StartAsync(3, FsyncSchedule.NoFsync);
         PartitionId partition = cluster.Create("orders", 1, 2, 3);
@@ -127,9 +127,9 @@ public sealed class SealTests
         await cluster.StartNodeAsync(3, await cluster[3].CrashAsync(isPowerCut), incarnation: 2, boot);
         cluster.Scene.Does(Register(3, incarnation: 2));
         cluster.Publish();
-        SealAnswer answer = await cluster.EndAsync(cluster[3].Host.SealAsync(segment, Two, CancellationToken.None), "the answer");
+        SealResponse answer = await cluster.EndAsync(cluster[3].Host.SealAsync(segment, Two, CancellationToken.None), "the answer");
         answer.Fate.ShouldBe(expected);
-        if (expected == SealFate.Sealed)
+        if (expected == SealStatus.Sealed)
         {
             answer.End.ShouldBe(new Offset(12));
             return;
@@ -154,8 +154,8 @@ public sealed class SealTests
         await cluster.StartNodeAsync(1, await cluster[1].CrashAsync(), incarnation: 2, "boot-2");
         cluster.Scene.Does(Register(1, incarnation: 2));
         cluster.Publish();
-        SealAnswer answer = await cluster.EndAsync(cluster[1].Host.SealAsync(segment, Two, CancellationToken.None), "the answer");
-        answer.ShouldBe(new SealAnswer(SealFate.Sealed, new Offset(5), Two), "nobody else could know better, and the schedule allows the loss");
+        SealResponse answer = await cluster.EndAsync(cluster[1].Host.SealAsync(segment, Two, CancellationToken.None), "the answer");
+        answer.ShouldBe(new SealResponse(SealStatus.Sealed, new Offset(5), Two), "nobody else could know better, and the schedule allows the loss");
     }
 
     [Fact]
@@ -167,12 +167,12 @@ public sealed class SealTests
         await cluster.FillAsync(1, partition, 3);
         await cluster.StartNodeAsync(1, await cluster[1].CrashAsync(), incarnation: 2);
         cluster.Publish();
-        (await cluster.AppendAsync(1, partition, 3)).Fate.ShouldBe(AppendFate.NotLeader);
+        (await cluster.AppendAsync(1, partition, 3)).Fate.ShouldBe(AppendStatus.NotLeader);
         cluster.Scene.Does(Register(1, incarnation: 2));
         cluster.Scene.Does(new BeginSeal(partition, SegmentNumber.First, SegmentEpoch.First, Life(1, 2)));
         cluster.Publish();
-        SealAnswer answer = await cluster.EndAsync(cluster[1].Host.SealAsync(segment, Two, CancellationToken.None), "the promise");
-        answer.ShouldBe(new SealAnswer(SealFate.Sealed, new Offset(3), Two));
+        SealResponse answer = await cluster.EndAsync(cluster[1].Host.SealAsync(segment, Two, CancellationToken.None), "the promise");
+        answer.ShouldBe(new SealResponse(SealStatus.Sealed, new Offset(3), Two));
         cluster.Scene.Does(Complete(partition, 1, 2, Life(1, 2), 3, new SegmentAssignment(Life(1, 2), Nodes(1))));
         cluster.Publish();
         await cluster.FillAsync(1, partition, 3, 3);
@@ -195,8 +195,8 @@ public sealed class SealTests
         await cluster.StartNodeAsync(1, await cluster[1].CrashAsync(), incarnation: 3, "boot-2");
         cluster.Scene.Does(Register(1, incarnation: 3));
         cluster.Publish();
-        SealAnswer answer = await cluster.EndAsync(cluster[1].Host.SealAsync(segment, new SegmentEpoch(4), CancellationToken.None), "the answer");
-        answer.ShouldBe(new SealAnswer(SealFate.SealedAsLeft, new Offset(3), new SegmentEpoch(4)));
+        SealResponse answer = await cluster.EndAsync(cluster[1].Host.SealAsync(segment, new SegmentEpoch(4), CancellationToken.None), "the answer");
+        answer.ShouldBe(new SealResponse(SealStatus.SealedAsLeft, new Offset(3), new SegmentEpoch(4)));
 
         async Task GoOnAsync(int incarnation, SegmentEpoch epoch)
         {
@@ -204,7 +204,7 @@ public sealed class SealTests
             cluster.Scene.Does(Register(1, incarnation));
             cluster.Scene.Does(new BeginSeal(partition, SegmentNumber.First, epoch, Life(1, incarnation)));
             cluster.Publish();
-            (await cluster.EndAsync(cluster[1].Host.SealAsync(segment, epoch.Next, CancellationToken.None), "the promise")).ShouldBe(new SealAnswer(SealFate.Sealed, Offset.Zero, epoch.Next));
+            (await cluster.EndAsync(cluster[1].Host.SealAsync(segment, epoch.Next, CancellationToken.None), "the promise")).ShouldBe(new SealResponse(SealStatus.Sealed, Offset.Zero, epoch.Next));
             cluster.Scene.Does(new ContinueSegment(partition, SegmentNumber.First, epoch.Next, Life(1, incarnation), Life(1, incarnation)));
             cluster.Publish();
         }
@@ -238,7 +238,7 @@ public sealed class SealTests
         cluster.Extent(2, segment).End.ShouldBe(new Offset(1));
         cluster.Scene.Does(Register(2, incarnation: 2));
         cluster.Publish();
-        (await append).Fate.ShouldBe(AppendFate.Unknown);
+        (await append).Fate.ShouldBe(AppendStatus.Unknown);
         await cluster.FillAsync(3, partition, 1, 1);
         await cluster.UntilAsync(() => cluster.Extent(2, new SegmentId(partition, new SegmentNumber(2))).Committed == new Offset(2), "node 2 to follow the next segment");
     }

@@ -63,7 +63,7 @@ public sealed class LeaderReplicaTests
         probe.IsEmpty.ShouldBeTrue();
         probe.From.ShouldBe(Offset.Zero);
         leader.Plan(0).ShouldBeNull("one question at a time");
-        leader.Answered(0, First, new FollowerAnswer(FollowerFate.OffsetMismatch, probe.Attempt, new Offset(0), new Offset(1), default), TimeSpan.Zero, out _);
+        leader.Answered(0, First, new FollowerResponse(FollowerResponseStatus.OffsetMismatch, probe.Attempt, new Offset(0), new Offset(1), default), TimeSpan.Zero, out _);
         leader.Plan(0).ShouldNotBeNull().From.ShouldBe(new Offset(1), "what it has taken in need not be sent again");
     }
 
@@ -75,7 +75,7 @@ public sealed class LeaderReplicaTests
         List<TimeSpan> pauses = [];
         for (int round = 0; round < 10; round++)
         {
-            leader.Answered(0, First, new FollowerAnswer(FollowerFate.Unknown, leader.Followers[0].Attempt, Offset.Zero, Offset.Zero, default), now, out _);
+            leader.Answered(0, First, new FollowerResponse(FollowerResponseStatus.Unknown, leader.Followers[0].Attempt, Offset.Zero, Offset.Zero, default), now, out _);
             leader.Followers[0].State.ShouldBe(FollowerState.Paused);
             TimeSpan due = leader.Followers[0].Due.ShouldNotBeNull();
             pauses.Add(due - now);
@@ -111,7 +111,7 @@ public sealed class LeaderReplicaTests
 
         TimeSpan Refuse()
         {
-            leader.Answered(0, First, new FollowerAnswer(FollowerFate.NoRoom, leader.Followers[0].Attempt, Offset.Zero, Offset.Zero, default), now, out _);
+            leader.Answered(0, First, new FollowerResponse(FollowerResponseStatus.NoRoom, leader.Followers[0].Attempt, Offset.Zero, Offset.Zero, default), now, out _);
             TimeSpan due = leader.Followers[0].Due.ShouldNotBeNull();
             (TimeSpan length, now) = (due - now, due);
             return length;
@@ -125,7 +125,7 @@ public sealed class LeaderReplicaTests
         leader.Grow(new Offset(10), new Offset(10));
         leader.Answered(0, new Incarnation(2), Taken(leader, 0, 4), TimeSpan.Zero, out _);
         leader.Committed.ShouldBe(new Offset(4));
-        leader.Answered(0, First, Taken(leader, 0, 10), TimeSpan.Zero, out _).ShouldBe(AnswerOutcome.Ignored);
+        leader.Answered(0, First, Taken(leader, 0, 10), TimeSpan.Zero, out _).ShouldBe(FollowerResponseOutcome.Ignored);
         leader.Committed.ShouldBe(new Offset(4));
         leader.Answered(0, new Incarnation(3), Taken(leader, 0, 2), TimeSpan.Zero, out _);
         leader.Followers[0].Durable.ShouldBe(new Offset(2));
@@ -136,7 +136,7 @@ public sealed class LeaderReplicaTests
     public void Answer_OfAFollowerThatHasMoreThanTheLeader_StopsIt()
     {
         LeaderReplica leader = Streaming(3, written: 10);
-        leader.Answered(0, First, Taken(leader, 0, 11), TimeSpan.Zero, out _).ShouldBe(AnswerOutcome.Contradiction);
+        leader.Answered(0, First, Taken(leader, 0, 11), TimeSpan.Zero, out _).ShouldBe(FollowerResponseOutcome.Contradiction);
         leader.Followers[0].State.ShouldBe(FollowerState.Stopped);
         leader.LinkUp(0);
         leader.Plan(0).ShouldBeNull();
@@ -148,8 +148,8 @@ public sealed class LeaderReplicaTests
     {
         LeaderReplica leader = Streaming(3, written: 10);
         leader.Grow(new Offset(10), new Offset(10));
-        FollowerAnswer refusal = new(FollowerFate.Sealed, 1, new Offset(3), new Offset(3), Epoch(9));
-        leader.Answered(0, First, refusal, TimeSpan.Zero, out _).ShouldBe(AnswerOutcome.Refused);
+        FollowerResponse refusal = new(FollowerResponseStatus.Sealed, 1, new Offset(3), new Offset(3), Epoch(9));
+        leader.Answered(0, First, refusal, TimeSpan.Zero, out _).ShouldBe(FollowerResponseOutcome.Refused);
         leader.Plan(0).ShouldBeNull();
         leader.Answered(1, First, Taken(leader, 1, 10), TimeSpan.Zero, out bool moved);
         moved.ShouldBeTrue();
@@ -175,21 +175,21 @@ public sealed class LeaderReplicaTests
     {
         FollowerReplica follower = new(StepSimulation.Leader, StepSimulation.Epoch, Offset.Zero, new Offset(5));
         follower.Take(Message(0, 3)).ShouldBe(TakeOutcome.Answer);
-        follower.TakeAnswer().Fate.ShouldBe(FollowerFate.Taken, "it is there already");
+        follower.TakeAnswer().Fate.ShouldBe(FollowerResponseStatus.Taken, "it is there already");
         follower.Take(Message(4, 7)).ShouldBe(TakeOutcome.Answer);
-        follower.TakeAnswer().ShouldBe(new FollowerAnswer(FollowerFate.OffsetMismatch, 1, new Offset(5), new Offset(5), default));
+        follower.TakeAnswer().ShouldBe(new FollowerResponse(FollowerResponseStatus.OffsetMismatch, 1, new Offset(5), new Offset(5), default));
         follower.Take(Message(5, 7)).ShouldBe(TakeOutcome.Append);
         follower.Take(Message(7, 9)).ShouldBe(TakeOutcome.Append);
-        follower.OwesAnswer.ShouldBeFalse();
+        follower.HasPendingResponse.ShouldBeFalse();
         follower.Failed();
         follower.Take(Message(9, 10)).ShouldBe(TakeOutcome.Drop);
         follower.Failed();
-        follower.TakeAnswer().ShouldBe(new FollowerAnswer(FollowerFate.NoRoom, 1, new Offset(5), new Offset(5), default));
-        follower.Take(Message(5, 6) with { From = new NodeLife(new NodeId(9), First) }).ShouldBe(TakeOutcome.Drop);
+        follower.TakeAnswer().ShouldBe(new FollowerResponse(FollowerResponseStatus.NoRoom, 1, new Offset(5), new Offset(5), default));
+        follower.Take(Message(5, 6) with { From = new NodeIncarnation(new NodeId(9), First) }).ShouldBe(TakeOutcome.Drop);
         follower.Take(Message(5, 6) with { Epoch = StepSimulation.Epoch.Next }).ShouldBe(TakeOutcome.Drop);
         follower.Seal(StepSimulation.Epoch.Next);
         follower.Take(Message(5, 6)).ShouldBe(TakeOutcome.Answer);
-        follower.TakeAnswer().ShouldBe(new FollowerAnswer(FollowerFate.Sealed, 1, new Offset(5), new Offset(5), StepSimulation.Epoch.Next));
+        follower.TakeAnswer().ShouldBe(new FollowerResponse(FollowerResponseStatus.Sealed, 1, new Offset(5), new Offset(5), StepSimulation.Epoch.Next));
     }
 
     private static LeaderMessage Message(long from, long next) => new(StepSimulation.Leader, StepSimulation.Epoch, 1, new Offset(from), new Offset(next), Offset.Zero);
@@ -208,8 +208,8 @@ public sealed class LeaderReplicaTests
         return leader;
     }
 
-    private static FollowerAnswer Taken(LeaderReplica leader, int follower, long durable) =>
-        new(FollowerFate.Taken, leader.Followers[follower].Attempt, new Offset(durable), new Offset(durable), default);
+    private static FollowerResponse Taken(LeaderReplica leader, int follower, long durable) =>
+        new(FollowerResponseStatus.Taken, leader.Followers[follower].Attempt, new Offset(durable), new Offset(durable), default);
 
     private static SendPlan? Send(LeaderReplica leader, int bytes)
     {

@@ -13,7 +13,7 @@ internal sealed class StepSimulation
     private readonly List<int> _log = [];
     private readonly SimFollower[] _followers;
     private readonly List<(int Follower, LeaderMessage Message, int[] Entries)> _toFollowers = [];
-    private readonly List<(int Follower, Incarnation Life, FollowerAnswer Answer)> _toLeader = [];
+    private readonly List<(int Follower, Incarnation Life, FollowerResponse Answer)> _toLeader = [];
     private readonly ReplicaSet _replicas;
     private readonly Offset _start;
     private TimeSpan _now;
@@ -32,7 +32,7 @@ internal sealed class StepSimulation
 
     public static SegmentEpoch Epoch { get; } = new(4);
 
-    public static NodeLife Leader { get; } = new(new NodeId(1), new Incarnation(7));
+    public static NodeIncarnation Leader { get; } = new(new NodeId(1), new Incarnation(7));
 
     public long Acknowledged { get; private set; }
 
@@ -158,19 +158,19 @@ internal sealed class StepSimulation
         }
 
         int index = isFaulty && _random.Next(3) == 0 ? _random.Next(_toLeader.Count) : 0;
-        (int which, Incarnation life, FollowerAnswer answer) = _toLeader[index];
+        (int which, Incarnation life, FollowerResponse answer) = _toLeader[index];
         if (!isFaulty || _random.Next(8) != 0)
         {
             _toLeader.RemoveAt(index);
         }
 
-        _leader.Answered(which, life, answer, _now, out _).ShouldNotBe(AnswerOutcome.Contradiction);
+        _leader.Answered(which, life, answer, _now, out _).ShouldNotBe(FollowerResponseOutcome.Contradiction);
     }
 
     private void Answer(int which)
     {
         SimFollower follower = _followers[which];
-        if (follower.Machine.OwesAnswer)
+        if (follower.Machine.HasPendingResponse)
         {
             _toLeader.Add((which, follower.Life, follower.Machine.TakeAnswer()));
         }

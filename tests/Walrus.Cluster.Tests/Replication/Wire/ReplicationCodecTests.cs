@@ -17,9 +17,9 @@ public sealed class ReplicationCodecTests
         byte[] append = new byte[ReplicationCodec.AppendBytes];
         ReplicationCodec.Write(new AppendMessage(Sample, Epoch(4), 5, new Offset(100), new Offset(103), new Offset(90), 258), append);
         byte[] answer = new byte[ReplicationCodec.AnswerBytes];
-        ReplicationCodec.Write(new AnswerMessage(Sample, Epoch(4), new FollowerAnswer(FollowerFate.Sealed, 5, new Offset(98), new Offset(100), Epoch(6))), answer);
-        byte[] promise = new byte[CopyNote.Bytes];
-        new CopyNote(CopyNoteKind.Promised, Sample, Epoch(6), new Offset(100)).Write(promise);
+        ReplicationCodec.Write(new FollowerResponseMessage(Sample, Epoch(4), new FollowerResponse(FollowerResponseStatus.Sealed, 5, new Offset(98), new Offset(100), Epoch(6))), answer);
+        byte[] promise = new byte[FenceRecord.Bytes];
+        new FenceRecord(FenceRecordKind.Promised, Sample, Epoch(6), new Offset(100)).Write(promise);
         byte[] boot = new BootMark(true, "a1").Encode();
         new[] { append, answer, promise, boot }.Select(Convert.ToHexString).ShouldBe(golden.Select(Convert.ToHexString));
     }
@@ -38,11 +38,11 @@ public sealed class ReplicationCodecTests
     public void Answer_Written_IsReadAgain() =>
         Prop.ForAll(Numbers.ToArbitrary(), numbers =>
         {
-            FollowerAnswer answer = new((FollowerFate)(numbers[0] % 5), numbers[4], new Offset(numbers[5]), new Offset(numbers[6]), new SegmentEpoch(numbers[2]));
-            AnswerMessage message = new(Id(numbers), new SegmentEpoch(numbers[3] + 1), answer);
+            FollowerResponse answer = new((FollowerResponseStatus)(numbers[0] % 5), numbers[4], new Offset(numbers[5]), new Offset(numbers[6]), new SegmentEpoch(numbers[2]));
+            FollowerResponseMessage message = new(Id(numbers), new SegmentEpoch(numbers[3] + 1), answer);
             byte[] bytes = new byte[ReplicationCodec.AnswerBytes];
             ReplicationCodec.Write(message, bytes);
-            return ReplicationCodec.TryRead(bytes, out AnswerMessage read) && read == message;
+            return ReplicationCodec.TryRead(bytes, out FollowerResponseMessage read) && read == message;
         }).ShouldHold();
 
     [Fact]
@@ -50,7 +50,7 @@ public sealed class ReplicationCodecTests
         Prop.ForAll(Gen.Choose(0, 255).Select(number => (byte)number).ArrayOf(ReplicationCodec.AppendBytes).ToArbitrary(), Gen.Choose(0, ReplicationCodec.AppendBytes).ToArbitrary(), (bytes, length) =>
         {
             bytes[0] = 1;
-            _ = ReplicationCodec.TryRead(bytes.AsSpan(0, length), out AnswerMessage _);
+            _ = ReplicationCodec.TryRead(bytes.AsSpan(0, length), out FollowerResponseMessage _);
             return !ReplicationCodec.TryRead(bytes.AsSpan(0, length), out AppendMessage read) || read.Next >= read.Base;
         }).ShouldHold();
 

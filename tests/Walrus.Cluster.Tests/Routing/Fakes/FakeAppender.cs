@@ -29,21 +29,21 @@ internal sealed class FakeAppender(FakeCluster cluster, FakeView view) : IPartit
 
         if (view.State.FindPartition(partition) is not { Last: { Status: SegmentStatus.Open } held } || held.Leader != view.Own)
         {
-            return new ValueTask<AppendOutcome>(new AppendOutcome(AppendFate.NotLeader));
+            return new ValueTask<AppendOutcome>(new AppendOutcome(AppendStatus.NotLeader));
         }
 
         // The replicas know whether it is sealed, though this node may not.
         SegmentMetadata? so = cluster.Scene.State.FindPartition(partition)?.Find(held.Number);
         if (so is not { Status: SegmentStatus.Open })
         {
-            return new ValueTask<AppendOutcome>(new AppendOutcome(AppendFate.Unknown));
+            return new ValueTask<AppendOutcome>(new AppendOutcome(AppendStatus.Unknown));
         }
 
         SegmentId segment = new(partition, held.Number);
         Offset at = cluster.Append(segment, value.ToArray());
         if (LosesAnswer(partition))
         {
-            return new ValueTask<AppendOutcome>(new AppendOutcome(AppendFate.Unknown));
+            return new ValueTask<AppendOutcome>(new AppendOutcome(AppendStatus.Unknown));
         }
 
         Task delay = Delay(partition);
@@ -57,7 +57,7 @@ internal sealed class FakeAppender(FakeCluster cluster, FakeView view) : IPartit
         append.Batch.Producer is { } stamp && RefuseBatch(stamp, append.TakesUnknownProducers) is { } refusal ? new ValueTask<AppendOutcome>(refusal) : AppendAsync(partition, new ReadOnlySequence<byte>(append.Batch.Bytes));
 
     private AppendOutcome Acknowledge(SegmentId segment, Offset at) =>
-        cluster.TryCommit(segment, at) ? new AppendOutcome(AppendFate.Acknowledged, at) : new AppendOutcome(AppendFate.Unknown);
+        cluster.TryCommit(segment, at) ? new AppendOutcome(AppendStatus.Acknowledged, at) : new AppendOutcome(AppendStatus.Unknown);
 
     private async ValueTask<AppendOutcome> LateAsync(Task delay, SegmentId segment, Offset at)
     {

@@ -14,7 +14,7 @@ internal enum LinkFault
 }
 
 /// <summary>Questions of one node to the services of the others.</summary>
-internal sealed class FakeCalls(FakeCluster cluster, NodeLife own) : INodeCalls
+internal sealed class FakeCalls(FakeCluster cluster, NodeIncarnation own) : INodeRpcClient
 {
     private TaskCompletionSource _connected = new();
 
@@ -36,7 +36,7 @@ internal sealed class FakeCalls(FakeCluster cluster, NodeLife own) : INodeCalls
         connected.SetResult();
     }
 
-    public async ValueTask<NodeAnswer> AskAsync(
+    public async ValueTask<NodeResponse> AskAsync(
         NodeId node, PeerChannel channel, MessageKind kind, PeerPayload question, TimeSpan timeout, CancellationToken cancellationToken)
     {
         Questions++;
@@ -44,11 +44,11 @@ internal sealed class FakeCalls(FakeCluster cluster, NodeLife own) : INodeCalls
         switch (fault)
         {
             case LinkFault.Down:
-                return new NodeAnswer(NodeAnswerFate.Unlinked, default, "there is no connection to the node");
+                return new NodeResponse(NodeResponseStatus.Unlinked, default, "there is no connection to the node");
             case LinkFault.Busy:
-                return new NodeAnswer(NodeAnswerFate.NotTaken, default, "too much is on its way to the node");
+                return new NodeResponse(NodeResponseStatus.NotTaken, default, "too much is on its way to the node");
             case LinkFault.LostBefore:
-                return new NodeAnswer(NodeAnswerFate.Lost, default, "the connection was lost before an answer came");
+                return new NodeResponse(NodeResponseStatus.Lost, default, "the connection was lost before an answer came");
         }
 
         byte[] bytes = [.. question.Head.Span, .. question.Body.Span];
@@ -57,7 +57,7 @@ internal sealed class FakeCalls(FakeCluster cluster, NodeLife own) : INodeCalls
         if (fault == LinkFault.TurnedAway)
         {
             cluster[node].ServiceOf(channel).NotTaken(message);
-            reply = PeerReply.Refuse(new RefusalCode(RefusalCode.ServicesFrom), "too many requests are open");
+            reply = PeerReply.Refuse(new PeerErrorCode(PeerErrorCode.ServicesFrom), "too many requests are open");
         }
         else
         {
@@ -73,12 +73,12 @@ internal sealed class FakeCalls(FakeCluster cluster, NodeLife own) : INodeCalls
 
         if (fault == LinkFault.LostAfter)
         {
-            return new NodeAnswer(NodeAnswerFate.Lost, default, "the connection was lost before an answer came");
+            return new NodeResponse(NodeResponseStatus.Lost, default, "the connection was lost before an answer came");
         }
 
         return reply.Refusal is null
-            ? new NodeAnswer(NodeAnswerFate.Answered, (byte[])[.. reply.Payload.Head.Span, .. reply.Payload.Body.Span], "")
-            : new NodeAnswer(NodeAnswerFate.NotTaken, default, reply.Text);
+            ? new NodeResponse(NodeResponseStatus.Answered, (byte[])[.. reply.Payload.Head.Span, .. reply.Payload.Body.Span], "")
+            : new NodeResponse(NodeResponseStatus.NotTaken, default, reply.Text);
     }
 
     public Task ConnectedAsync(NodeId node, PeerLane lane, CancellationToken cancellationToken) => _connected.Task.WaitAsync(cancellationToken);

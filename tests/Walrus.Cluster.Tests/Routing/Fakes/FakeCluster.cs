@@ -81,7 +81,7 @@ internal sealed class FakeCluster : IAsyncDisposable
         _committed[segment] = log.Count;
 
         SegmentEpoch epoch = last.Epoch;
-        NodeLife proposer = last.Leader;
+        NodeIncarnation proposer = last.Leader;
         if (cut > 0 || Scene.State.FindNode(last.Leader.Node)!.Life != last.Leader)
         {
             proposer = _nodes[new NodeId(leader)].View.Own;
@@ -98,7 +98,7 @@ internal sealed class FakeCluster : IAsyncDisposable
     public async Task RestartAsync(int node)
     {
         FakeNode former = this[node];
-        NodeLife life = new(former.View.Own.Node, new Incarnation(former.View.Own.Incarnation.Value + 1));
+        NodeIncarnation life = new(former.View.Own.Node, new Incarnation(former.View.Own.Incarnation.Value + 1));
         Scene.Does(Register(node, (int)life.Incarnation.Value));
         _nodes[life.Node] = new FakeNode(this, life);
         await former.DisposeAsync();

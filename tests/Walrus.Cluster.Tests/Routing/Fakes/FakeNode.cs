@@ -6,7 +6,7 @@ namespace Walrus.Cluster.Tests.Routing.Fakes;
 /// <summary>A node's routing and cursors over the fakes of everything else.</summary>
 internal sealed class FakeNode : IAsyncDisposable
 {
-    public FakeNode(FakeCluster cluster, NodeLife life)
+    public FakeNode(FakeCluster cluster, NodeIncarnation life)
     {
         View = new FakeView(life);
         Appender = new FakeAppender(cluster, View);

@@ -39,7 +39,7 @@ internal sealed class FakeReader(FakeCluster cluster, FakeView view) : IPartitio
         Looks++;
         bool isEmpty = EmptyOnce || Hides;
         EmptyOnce = false;
-        PartitionRead read = isEmpty ? new PartitionRead(ReadFate.AtEnd, [], default) : await ReadChainAsync(partition, from, bytesMax);
+        PartitionRead read = isEmpty ? new PartitionRead(PartitionReadStatus.AtEnd, [], default) : await ReadChainAsync(partition, from, bytesMax);
         await AfterOf(partition).WaitAsync(cancellationToken);
         return read;
     }
@@ -48,7 +48,7 @@ internal sealed class FakeReader(FakeCluster cluster, FakeView view) : IPartitio
     public async ValueTask<PartitionRead> LendAsync(PartitionId partition, Offset from, int bytesMax, CancellationToken cancellationToken)
     {
         PartitionRead read = await ReadAsync(partition, from, bytesMax, cancellationToken);
-        if (read.Fate != ReadFate.Entries)
+        if (read.Fate != PartitionReadStatus.Entries)
         {
             return read;
         }
@@ -67,16 +67,16 @@ internal sealed class FakeReader(FakeCluster cluster, FakeView view) : IPartitio
         {
             if (view.State.FindPartition(partition) is not { } chain)
             {
-                return End(ReadFate.Gone);
+                return End(PartitionReadStatus.Gone);
             }
 
             if (chain.At(from) is not { } segment)
             {
-                return End(ReadFate.OutOfRange, chain.Start);
+                return End(PartitionReadStatus.OutOfRange, chain.Start);
             }
 
             PartitionRead read = Read(new SegmentId(partition, segment.Number), segment, from, bytesMax);
-            if (read.Fate != ReadFate.AtEnd || segment.Number == chain.Last.Number)
+            if (read.Fate != PartitionReadStatus.AtEnd || segment.Number == chain.Last.Number)
             {
                 return new ValueTask<PartitionRead>(read with { Newest = chain.Last.Number });
             }
@@ -88,7 +88,7 @@ internal sealed class FakeReader(FakeCluster cluster, FakeView view) : IPartitio
     public ValueTask<PartitionRead> ReadSegmentAsync(SegmentId segment, Offset from, int bytesMax, CancellationToken cancellationToken) =>
         view.State.FindPartition(segment.Partition)?.Find(segment.Number) is { } metadata
             ? new ValueTask<PartitionRead>(Read(segment, metadata, from, bytesMax))
-            : End(ReadFate.Gone);
+            : End(PartitionReadStatus.Gone);
 
     /// <summary>True makes reads see nothing, and waits end at once.</summary>
     public bool Hides { get; set; }
@@ -103,13 +103,13 @@ internal sealed class FakeReader(FakeCluster cluster, FakeView view) : IPartitio
     {
         Waits++;
         await Before().WaitAsync(cancellationToken);
-        while ((await ReadChainAsync(partition, from, 1)).Fate == ReadFate.AtEnd)
+        while ((await ReadChainAsync(partition, from, 1)).Fate == PartitionReadStatus.AtEnd)
         {
             await Task.Delay(TimeSpan.FromMilliseconds(20), cluster.Time, cancellationToken);
         }
     }
 
-    private static ValueTask<PartitionRead> End(ReadFate fate, Offset start = default) => new(new PartitionRead(fate, [], start));
+    private static ValueTask<PartitionRead> End(PartitionReadStatus fate, Offset start = default) => new(new PartitionRead(fate, [], start));
 
     private PartitionRead Read(SegmentId segment, SegmentMetadata metadata, Offset from, int bytesMax)
     {
@@ -117,7 +117,7 @@ internal sealed class FakeReader(FakeCluster cluster, FakeView view) : IPartitio
         BytesMax = bytesMax;
         if (Fails(segment.Partition))
         {
-            return new PartitionRead(ReadFate.Unavailable, [], default, "the fake does not read now");
+            return new PartitionRead(PartitionReadStatus.Unavailable, [], default, "the fake does not read now");
         }
 
         int count = bytesMax == 1 ? 1 : EntriesMax;
@@ -125,6 +125,6 @@ internal sealed class FakeReader(FakeCluster cluster, FakeView view) : IPartitio
             .Select((value, i) => new Entry(from + i, new EntryTimestamp(1_700_000_000_000), value))
             .Where(entry => !IsHole(entry.Offset))
             .Take(count)];
-        return new PartitionRead(entries.Length == 0 ? ReadFate.AtEnd : ReadFate.Entries, entries, default);
+        return new PartitionRead(entries.Length == 0 ? PartitionReadStatus.AtEnd : PartitionReadStatus.Entries, entries, default);
     }
 }

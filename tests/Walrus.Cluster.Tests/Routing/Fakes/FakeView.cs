@@ -1,11 +1,11 @@
 namespace Walrus.Cluster.Tests.Routing.Fakes;
 
 /// <summary>What one node knows, which may be less than what is so.</summary>
-internal sealed class FakeView(NodeLife own) : IClusterView
+internal sealed class FakeView(NodeIncarnation own) : IClusterView
 {
     private TaskCompletionSource _changed = new();
 
-    public NodeLife Own => own;
+    public NodeIncarnation Own => own;
 
     /// <summary>Called by whoever is about to look at <see cref="State"/>.</summary>
     public Action Looking { get; set; } = () => { };

@@ -4,7 +4,7 @@ using Walrus.Explorer.Tests.Search;
 
 namespace Walrus.Explorer.Tests.Cluster;
 
-/// <summary>A node's copy of one segment: what SegmentCopy and its log hold, with the real follower and leader in it.</summary>
+/// <summary>A node's copy of one segment: what LocalReplica and its log hold, with the real follower and leader in it.</summary>
 internal sealed record CopyState
 {
     /// <summary>Which segment.</summary>
@@ -20,7 +20,7 @@ internal sealed record CopyState
 
     public long Promised { get; init; }
 
-    public bool IsPromiseDurable { get; init; }
+    public bool IsFenceDurable { get; init; }
 
     /// <summary>The promise on the disk; 0 for none.</summary>
     public long NoteEpoch { get; init; }
@@ -46,10 +46,10 @@ internal sealed record CopyState
     /// <summary>A coordinator's question that waits for the flush, as a number of the <see cref="MessageBook"/>; -1 for none.</summary>
     public int Asked { get; init; } = -1;
 
-    /// <summary>After the last entry that may be read: SegmentCopy.End.</summary>
+    /// <summary>After the last entry that may be read: LocalReplica.End.</summary>
     public int End => SealedEnd >= 0 ? Math.Min(Log.End, SealedEnd) : Log.End;
 
-    /// <summary>After the last entry that readers may see: SegmentCopy.Committed.</summary>
+    /// <summary>After the last entry that readers may see: LocalReplica.Committed.</summary>
     public int Committed => SealedEnd >= 0 ? End
         : Leader is { } leader ? Math.Min((int)leader.Step.Look.Committed.Value, End)
         : Follower is { } follower ? Math.Min((int)follower.Look.Committed.Value, End)
@@ -61,7 +61,7 @@ internal sealed record CopyState
         print.Add(Log.Base);
         print.Add((long)Log.Values);
         print.Add((Log.Count * 64L) + Flushed);
-        print.Add((WasLoaded ? 1 : 0) | (IsPromiseDurable ? 2 : 0) | (IsDoubted ? 4 : 0) | (Leader is null ? 0 : 8) | (Follower is null ? 0 : 16));
+        print.Add((WasLoaded ? 1 : 0) | (IsFenceDurable ? 2 : 0) | (IsDoubted ? 4 : 0) | (Leader is null ? 0 : 8) | (Follower is null ? 0 : 16));
         print.Add(Promised);
         print.Add((NoteEpoch * 64) + NoteEnd);
         print.Add((OpenEpoch * 64) + SealedEnd);

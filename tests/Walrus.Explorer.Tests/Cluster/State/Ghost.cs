@@ -13,7 +13,7 @@ internal sealed record Ghost
     public required ImmutableArray<EntryLog> Order { get; init; }
 
     /// <summary>By segment less one: who wrote it first.</summary>
-    public required ImmutableArray<NodeLife> Writers { get; init; }
+    public required ImmutableArray<NodeIncarnation> Writers { get; init; }
 
     /// <summary>By segment less one: after the last entry that any reader may have seen.</summary>
     public required ImmutableArray<int> Shown { get; init; }

@@ -25,7 +25,7 @@ internal sealed record NodeState
     /// <summary>Nodes the links to whom have ended, a bit each, without this one's having been told yet.</summary>
     public int LinksEnded { get; init; }
 
-    public NodeLife Life => new(new NodeId(Id), new Incarnation(Incarnation));
+    public NodeIncarnation Life => new(new NodeId(Id), new Incarnation(Incarnation));
 
     /// <summary>A hash of all of it.</summary>
     public UInt128 Print()

@@ -45,7 +45,7 @@ internal sealed partial class ClusterModel
                 NoteEpoch = copy.NoteEpoch,
                 NoteEnd = copy.NoteEnd,
                 Promised = isDoubted ? 0 : copy.NoteEpoch,
-                IsPromiseDurable = !isDoubted && copy.NoteEpoch > 0,
+                IsFenceDurable = !isDoubted && copy.NoteEpoch > 0,
                 IsDoubted = isDoubted,
             });
         }

@@ -2,15 +2,15 @@ using Walrus.Cluster.Replication;
 
 namespace Walrus.Explorer.Tests.Cluster;
 
-/// <content>A follower: SegmentHost.HandleAsync, SegmentCopy.Take and SendAsync.</content>
+/// <content>A follower: SegmentHost.HandleAsync, LocalReplica.Take and SendAsync.</content>
 internal sealed partial class ClusterModel
 {
     private void TakeAppend(Draft draft, AppendSent message)
     {
         if (draft.Copy(message.To, message.Segment) is not { Follower: { } follower } copy)
         {
-            FollowerFate fate = draft.Copy(message.To, message.Segment) is { SealedEnd: >= 0 } ? FollowerFate.Sealed : FollowerFate.Unknown;
-            Answer(draft, message, new FollowerAnswer(fate, message.Attempt, Offset.Zero, Offset.Zero, new SegmentEpoch(0)));
+            FollowerResponseStatus fate = draft.Copy(message.To, message.Segment) is { SealedEnd: >= 0 } ? FollowerResponseStatus.Sealed : FollowerResponseStatus.Unknown;
+            Answer(draft, message, new FollowerResponse(fate, message.Attempt, Offset.Zero, Offset.Zero, new SegmentEpoch(0)));
             return;
         }
 
@@ -48,7 +48,7 @@ internal sealed partial class ClusterModel
 
     private void AnswerAtOnce(Draft draft, int node, int segment)
     {
-        if (!_setting.AnswersWait && draft.Copy(node, segment) is { Follower.Look.OwesAnswer: true })
+        if (!_setting.AnswersWait && draft.Copy(node, segment) is { Follower.Look.HasPendingResponse: true })
         {
             SendAnswer(draft, node, segment);
         }
@@ -57,11 +57,11 @@ internal sealed partial class ClusterModel
     private static void SendAnswer(Draft draft, int node, int segment)
     {
         CopyState copy = draft.Copy(node, segment)!;
-        FollowerAnswer answer = default;
+        FollowerResponse answer = default;
         draft.Set(node, copy with { Follower = copy.Follower!.After(step => answer = step.TakeAnswer()) });
         draft.Send(new AnswerSent(draft[node].Life, (int)copy.Follower.Look.Leader.Node.Value, segment, copy.Follower.Look.Epoch.Value, answer));
     }
 
-    private static void Answer(Draft draft, AppendSent message, FollowerAnswer answer) =>
+    private static void Answer(Draft draft, AppendSent message, FollowerResponse answer) =>
         draft.Send(new AnswerSent(draft[message.To].Life, (int)message.From.Node.Value, message.Segment, message.Epoch, answer));
 }

@@ -120,8 +120,8 @@ internal sealed partial class ClusterModel
         }
 
         int follower = leader.Step.Look.Find(message.From.Node);
-        FollowerAnswer answer = message.Answer;
-        if (_setting.Mistake == Mistake.CommittedBeyondQuorum && answer.Fate == FollowerFate.Taken)
+        FollowerResponse answer = message.Answer;
+        if (_setting.Mistake == Mistake.CommittedBeyondQuorum && answer.Fate == FollowerResponseStatus.Taken)
         {
             answer = answer with { Durable = answer.Expected };
         }
@@ -172,12 +172,12 @@ internal sealed partial class ClusterModel
     }
 
     /// <summary>The next node in a ring that is up, by what the group knows of it. Where segments go is not what is explored.</summary>
-    private NodeLife NextLeader(Draft draft, int after)
+    private NodeIncarnation NextLeader(Draft draft, int after)
     {
         for (int i = 0; i < _setting.Nodes; i++)
         {
             int node = ((after + i) % _setting.Nodes) + 1;
-            NodeLife registered = draft.Agreed.FindNode(new NodeId(node))!.Life;
+            NodeIncarnation registered = draft.Agreed.FindNode(new NodeId(node))!.Life;
             if (draft[node].IsUp && registered == draft[node].Life)
             {
                 return registered;

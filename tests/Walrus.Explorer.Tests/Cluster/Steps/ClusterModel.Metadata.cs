@@ -37,7 +37,7 @@ internal sealed partial class ClusterModel
     private void Reconcile(Draft draft, int node, int version)
     {
         ClusterMetadata before = draft.Known(node);
-        NodeLife own = draft[node].Life;
+        NodeIncarnation own = draft[node].Life;
         draft[node] = draft[node] with { Applied = version };
         ClusterMetadata state = draft.Known(node);
         LeaseDiff diff = LeaseSet.Of(before, own).To(LeaseSet.Of(state, own));
@@ -64,7 +64,7 @@ internal sealed partial class ClusterModel
         }
     }
 
-    private static bool IsOfLife(ClusterMetadata state, NodeLife life) => state.FindNode(life.Node) is { } known && known.Incarnation >= life.Incarnation;
+    private static bool IsOfLife(ClusterMetadata state, NodeIncarnation life) => state.FindNode(life.Node) is { } known && known.Incarnation >= life.Incarnation;
 
     private static void ReconcileSegment(Draft draft, int node, SegmentMetadata segment, bool mayFollow)
     {
@@ -148,9 +148,9 @@ internal sealed partial class ClusterModel
         {
             draft.Agree(done.State);
         }
-        else if (done.Result.Refusal == MetadataRefusal.StaleIncarnation && draft[(int)proposal.Proposer.Node.Value] is { IsUp: true } proposer && proposer.Life == proposal.Proposer)
+        else if (done.Result.Refusal == MetadataError.StaleIncarnation && draft[(int)proposal.Proposer.Node.Value] is { IsUp: true } proposer && proposer.Life == proposal.Proposer)
         {
-            NodeLife other = NextLeader(draft, proposer.Id);
+            NodeIncarnation other = NextLeader(draft, proposer.Id);
             if (other != proposal.NextLeader)
             {
                 draft.Send(proposal with { NextLeader = other });

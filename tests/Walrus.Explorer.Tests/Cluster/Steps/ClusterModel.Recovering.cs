@@ -85,7 +85,7 @@ internal sealed partial class ClusterModel
                     return true;
                 }
 
-                if (copy is { Follower.Look.OwesAnswer: true })
+                if (copy is { Follower.Look.HasPendingResponse: true })
                 {
                     SendAnswer(draft, node.Id, copy.Segment);
                     return true;

@@ -3,7 +3,7 @@ using Walrus.Explorer.Tests.Search;
 
 namespace Walrus.Explorer.Tests.Cluster;
 
-/// <content>Sealing after a failure: SealRun and SealService around the real coordinator.</content>
+/// <content>Sealing after a failure: SealOperation and SealService around the real coordinator.</content>
 internal sealed partial class ClusterModel
 {
     private void AddSealing(ClusterState state, int node, List<Step<ClusterState>> into)
@@ -38,7 +38,7 @@ internal sealed partial class ClusterModel
         }
     }
 
-    /// <summary>FailoverController and SealRun.BeginAsync: what the policy names is taken in a new epoch, or, if this life has it already, tried again in the same.</summary>
+    /// <summary>FailoverController and SealOperation.BeginAsync: what the policy names is taken in a new epoch, or, if this life has it already, tried again in the same.</summary>
     private bool TryBeginSeal(Draft draft, int node)
     {
         NodeState own = draft[node];
@@ -83,14 +83,14 @@ internal sealed partial class ClusterModel
         TimeSpan now = time > coordinator.Now ? time : coordinator.Now;
         if (now >= Limits.SealAttemptMax)
         {
-            draft[node] = draft[node] with { Coordinator = null }; // SealRun gives up; the controller looks at the metadata again.
+            draft[node] = draft[node] with { Coordinator = null }; // SealOperation gives up; the controller looks at the metadata again.
             return;
         }
 
         Drive(draft, node, coordinator with { Now = now }, static (step, now) => step.Tick(now));
     }
 
-    /// <summary>An input, and what comes of it: SealRun.FindEndAsync.</summary>
+    /// <summary>An input, and what comes of it: SealOperation.FindEndAsync.</summary>
     private void Drive(Draft draft, int node, CoordinatorState coordinator, Action<SealCoordinator, TimeSpan> input)
     {
         IReadOnlyList<SealEffect> effects = [];
@@ -103,16 +103,16 @@ internal sealed partial class ClusterModel
             }),
         };
         draft[node] = draft[node] with { Coordinator = coordinator };
-        NodeLife life = draft[node].Life;
+        NodeIncarnation life = draft[node].Life;
         foreach (SealEffect effect in effects)
         {
             switch (effect)
             {
-                case AskSeal ask:
+                case FenceReplica ask:
                     draft.Send(new SealAsked(life, coordinator.Attempt, coordinator.Segment, coordinator.Epoch, (int)ask.Replica.Value));
                     break;
                 case CopyPart part when _setting.Mistake == Mistake.CopiesLeftShort:
-                    SealAnswer pretended = new(SealFate.Sealed, part.Until, new SegmentEpoch(coordinator.Epoch));
+                    SealResponse pretended = new(SealStatus.Sealed, part.Until, new SegmentEpoch(coordinator.Epoch));
                     Drive(draft, node, draft[node].Coordinator!, (step, now) => step.Copied(part, pretended, now));
                     break;
                 case CopyPart part:
@@ -155,7 +155,7 @@ internal sealed partial class ClusterModel
 
         if (draft.Copy(asked.To, asked.Segment) is not { } copy)
         {
-            draft.Send(AnswerOf(asked, new SealAnswer(SealFate.NotSealing, Offset.Zero, new SegmentEpoch(0))));
+            draft.Send(AnswerOf(asked, new SealResponse(SealStatus.NotSealing, Offset.Zero, new SegmentEpoch(0))));
             return true;
         }
 
@@ -166,7 +166,7 @@ internal sealed partial class ClusterModel
 
         if (copy.SealedEnd >= 0 || asked.Epoch <= copy.OpenEpoch || asked.Epoch < copy.Promised)
         {
-            draft.Send(AnswerOf(asked, new SealAnswer(asked.Epoch < copy.Promised ? SealFate.Fenced : SealFate.NotSealing, new Offset(copy.Log.Base), new SegmentEpoch(copy.Promised))));
+            draft.Send(AnswerOf(asked, new SealResponse(asked.Epoch < copy.Promised ? SealStatus.Fenced : SealStatus.NotSealing, new Offset(copy.Log.Base), new SegmentEpoch(copy.Promised))));
             return true;
         }
 
@@ -174,12 +174,12 @@ internal sealed partial class ClusterModel
         copy = copy with
         {
             Promised = isHigher ? asked.Epoch : copy.Promised,
-            IsPromiseDurable = !isHigher && copy.IsPromiseDurable,
+            IsFenceDurable = !isHigher && copy.IsFenceDurable,
             Leader = copy.Leader is null || _setting.Mistake == Mistake.FenceIgnored ? copy.Leader : End(copy),
             Follower = _setting.Mistake == Mistake.PromiseIgnored ? copy.Follower : copy.Follower?.After(step => step.Seal(new SegmentEpoch(asked.Epoch))),
         };
         draft.Set(asked.To, copy);
-        if (copy.IsPromiseDurable || _setting.Mistake == Mistake.PromiseNotDurable)
+        if (copy.IsFenceDurable || _setting.Mistake == Mistake.PromiseNotDurable)
         {
             AnswerSeal(draft, asked.To, asked);
         }
@@ -195,13 +195,13 @@ internal sealed partial class ClusterModel
     {
         CopyState copy = draft.Copy(node, asked.Segment)!;
         bool vouches = !copy.IsDoubted || _setting.Mistake == Mistake.DoubtfulLengthTold;
-        draft.Send(AnswerOf(asked, new SealAnswer(vouches ? SealFate.Sealed : SealFate.MaybeTruncated, new Offset(copy.Log.End), new SegmentEpoch(asked.Epoch))));
+        draft.Send(AnswerOf(asked, new SealResponse(vouches ? SealStatus.Sealed : SealStatus.MaybeTruncated, new Offset(copy.Log.End), new SegmentEpoch(asked.Epoch))));
     }
 
-    private static SealAnswered AnswerOf(SealAsked asked, SealAnswer answer) =>
+    private static SealAnswered AnswerOf(SealAsked asked, SealResponse answer) =>
         new(asked.Coordinator, asked.Attempt, asked.Segment, asked.Epoch, (int)asked.Coordinator.Node.Value, asked.To, answer);
 
-    /// <summary>SealRun.CopyAsync: the source's part goes on to the target.</summary>
+    /// <summary>SealOperation.CopyAsync: the source's part goes on to the target.</summary>
     private void ReadPart(Draft draft, PartAsked asked)
     {
         int from = (int)asked.Part.From.Value;
@@ -227,7 +227,7 @@ internal sealed partial class ClusterModel
 
         if (draft.Copy(sent.To, sent.Segment) is not { } copy)
         {
-            Stored(draft, sent, new SealAnswer(SealFate.NotSealing, Offset.Zero, new SegmentEpoch(0)));
+            Stored(draft, sent, new SealResponse(SealStatus.NotSealing, Offset.Zero, new SegmentEpoch(0)));
             return true;
         }
 
@@ -236,9 +236,9 @@ internal sealed partial class ClusterModel
             return false;
         }
 
-        if (copy.SealedEnd >= 0 || copy.Promised != sent.Epoch || !copy.IsPromiseDurable)
+        if (copy.SealedEnd >= 0 || copy.Promised != sent.Epoch || !copy.IsFenceDurable)
         {
-            Stored(draft, sent, new SealAnswer(copy.Promised > sent.Epoch ? SealFate.Fenced : SealFate.NotSealing, new Offset(copy.Log.Base), new SegmentEpoch(copy.Promised)));
+            Stored(draft, sent, new SealResponse(copy.Promised > sent.Epoch ? SealStatus.Fenced : SealStatus.NotSealing, new Offset(copy.Log.Base), new SegmentEpoch(copy.Promised)));
             return true;
         }
 
@@ -248,10 +248,10 @@ internal sealed partial class ClusterModel
             draft.Set(sent.To, copy with { Log = log, Flushed = log.End });
         }
 
-        Stored(draft, sent, new SealAnswer(SealFate.Sealed, new Offset(draft.Copy(sent.To, sent.Segment)!.Log.End), new SegmentEpoch(sent.Epoch)));
+        Stored(draft, sent, new SealResponse(SealStatus.Sealed, new Offset(draft.Copy(sent.To, sent.Segment)!.Log.End), new SegmentEpoch(sent.Epoch)));
         return true;
     }
 
-    private static void Stored(Draft draft, PartSent sent, SealAnswer answer) => draft.Send(
+    private static void Stored(Draft draft, PartSent sent, SealResponse answer) => draft.Send(
         new PartStored(sent.Coordinator, sent.Attempt, sent.Segment, sent.Epoch, (int)sent.Coordinator.Node.Value, sent.Part, answer));
 }

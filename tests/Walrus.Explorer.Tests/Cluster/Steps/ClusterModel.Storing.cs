@@ -27,7 +27,7 @@ internal sealed partial class ClusterModel
                 Add(into, new Happening(ActionNames.PromiseStored, node, copy.Segment), draft);
             }
 
-            if (_setting.AnswersWait && copy is { Follower.Look.OwesAnswer: true })
+            if (_setting.AnswersWait && copy is { Follower.Look.HasPendingResponse: true })
             {
                 Draft draft = DraftOf(state);
                 SendAnswer(draft, node, copy.Segment);
@@ -65,7 +65,7 @@ internal sealed partial class ClusterModel
                 Step = leader.Step.After(step => step.Grow(new Offset(log.End), new Offset(durable))),
             },
         });
-        NodeLife writer = draft.Ghost.Writers[segment - 1];
+        NodeIncarnation writer = draft.Ghost.Writers[segment - 1];
         if (!writer.IsNone && writer != draft[node].Life)
         {
             draft.Break($"SingleWriterPerSegment: {writer} and {draft[node].Life} write segment {segment}");
@@ -162,7 +162,7 @@ internal sealed partial class ClusterModel
         Flush(draft, node);
         CopyState copy = draft.Copy(node, segment)!;
         SealAsked asked = (SealAsked)_messages[copy.Asked];
-        draft.Set(node, copy with { Asked = -1, IsPromiseDurable = true, NoteEpoch = asked.Epoch, NoteEnd = copy.Log.End });
+        draft.Set(node, copy with { Asked = -1, IsFenceDurable = true, NoteEpoch = asked.Epoch, NoteEnd = copy.Log.End });
         AnswerSeal(draft, node, asked);
     }
 }

@@ -46,7 +46,7 @@ internal sealed class ClusterClients(ClusterWorld world)
         for (int number = 0; ; number++)
         {
             RoutedAppend? end = world.Up.TryGetValue(node, out SimNode? up) ? await AppendAsync(up, partition, $"{1_000 + node}:{number}") : null;
-            if (end is { Fate: RouteFate.Acknowledged })
+            if (end is { Fate: RoutingOutcome.Acknowledged })
             {
                 return;
             }
@@ -66,8 +66,8 @@ internal sealed class ClusterClients(ClusterWorld world)
         long began = world.Clock.GetTimestamp();
         while (true)
         {
-            CursorAnswer? read = await TakeOnceAsync(world.Any()!, partition);
-            if (read is { Fate: CursorFate.Empty })
+            CursorRpcResponse? read = await TakeOnceAsync(world.Any()!, partition);
+            if (read is { Fate: CursorStatus.Empty })
             {
                 break;
             }
@@ -93,11 +93,11 @@ internal sealed class ClusterClients(ClusterWorld world)
             world.Note($"PUT {value} to {partition} through node {node.Number}: {(end is { } told ? $"{told.Fate} {told.Offset} {told.Reason}" : "not heard")}");
         }
 
-        if (end is { Fate: RouteFate.Acknowledged } done)
+        if (end is { Fate: RoutingOutcome.Acknowledged } done)
         {
             world.Oracle.Entries.Acknowledge(partition, done.Offset, value);
         }
-        else if (end is { Fate: RouteFate.Failed } && !world.Plan.Disks.AreDisksStruck || end is { Fate: RouteFate.TopicGone or RouteFate.OutOfOrder or RouteFate.Fenced or RouteFate.UnknownProducer })
+        else if (end is { Fate: RoutingOutcome.Failed } && !world.Plan.Disks.AreDisksStruck || end is { Fate: RoutingOutcome.TopicGone or RoutingOutcome.OutOfOrder or RoutingOutcome.Fenced or RoutingOutcome.UnknownProducer })
         {
             throw new ClusterViolationException("WriteProgress", $"PUT {value} to {partition} through node {node.Number} ends as {end}.");
         }
@@ -129,14 +129,14 @@ internal sealed class ClusterClients(ClusterWorld world)
                 RoutedAppend? end = await AppendAsync(node, partition, $"{writer}:{number}");
 
                 // What certainly had no effect is sent again under the same number: were it there, it would be there twice.
-                number += end is { Fate: RouteFate.Unavailable } ? 0 : 1;
+                number += end is { Fate: RoutingOutcome.Unavailable } ? 0 : 1;
             }
         }
     }
 
     /// <summary>As the command's handler: first the topic is looked up, which a node that has just been started may not have heard of (found by seed 3444).</summary>
     public static ValueTask<RoutedAppend> Put(SimNode node, PartitionId partition, string value) => node.View.State.FindPartition(partition) is null
-        ? new ValueTask<RoutedAppend>(new RoutedAppend(RouteFate.Unavailable, default, "the node has not heard of the topic yet"))
+        ? new ValueTask<RoutedAppend>(new RoutedAppend(RoutingOutcome.Unavailable, default, "the node has not heard of the topic yet"))
         : node.Data.Router.AppendAsync(partition, new ReadOnlySequence<byte>(Encoding.UTF8.GetBytes(value)));
 
     private async Task ReadAsync(PartitionId partition)
@@ -152,14 +152,14 @@ internal sealed class ClusterClients(ClusterWorld world)
             Offset from = new(world.Loop.Random.Below(world.Oracle.Entries.Acknowledged + 1));
             int bytes = world.Loop.Random.Between(1, 500);
             PartitionRead? answer = await node.AskAsync(asked => asked.Data.Reader.ReadAsync(partition, from, bytes, CancellationToken.None), world.Clock, Patience);
-            if (answer is { Fate: ReadFate.Entries } read)
+            if (answer is { Fate: PartitionReadStatus.Entries } read)
             {
                 foreach (Entry entry in read.Entries)
                 {
                     world.Oracle.Entries.See(partition, entry.Offset, Encoding.UTF8.GetString(entry.Value.Span), $"a reader at node {node.Number}");
                 }
             }
-            else if (answer is { Fate: ReadFate.OutOfRange } none)
+            else if (answer is { Fate: PartitionReadStatus.OutOfRange } none)
             {
                 world.Oracle.Metadata.CheckGone(partition, from, none.Start, $"a reader at node {node.Number}");
             }
@@ -178,21 +178,21 @@ internal sealed class ClusterClients(ClusterWorld world)
         }
     }
 
-    private async Task<CursorAnswer?> TakeOnceAsync(SimNode node, PartitionId partition)
+    private async Task<CursorRpcResponse?> TakeOnceAsync(SimNode node, PartitionId partition)
     {
         Offset before = world.Oracle.Cursors.Next(partition, Shared);
-        CursorAnswer? answer = await node.AskAsync(asked => asked.Data.Cursors.NextAsync(partition, Shared, CancellationToken.None), world.Clock, Patience);
+        CursorRpcResponse? answer = await node.AskAsync(asked => asked.Data.Cursors.NextAsync(partition, Shared, CancellationToken.None), world.Clock, Patience);
         if (world.Trace is not null)
         {
             world.Note($"GET of {partition} through node {node.Number}: {(answer is { } told ? $"{told.Fate} {told.Entry?.Offset} {told.Reason}" : "not heard")}");
         }
 
-        if (answer is { Fate: CursorFate.Done, Entry: { } entry })
+        if (answer is { Fate: CursorStatus.Done, Entry: { } entry })
         {
             world.Oracle.Entries.See(partition, entry.Offset, Encoding.UTF8.GetString(entry.Value.Span), $"a cursor at node {node.Number}");
             world.Oracle.Cursors.HandedOut(partition, Shared, entry.Offset, before);
         }
-        else if (answer is null or { Fate: CursorFate.Unknown })
+        else if (answer is null or { Fate: CursorStatus.Unknown })
         {
             world.Oracle.Cursors.Unheard(partition, Shared);
         }

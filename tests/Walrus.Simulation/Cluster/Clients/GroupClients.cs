@@ -52,7 +52,7 @@ internal sealed class GroupClients(ClusterWorld world)
             Demand("receiving");
         }
 
-        while (await TakeOnceAsync(partition) is not { Fate: CursorFate.Empty })
+        while (await TakeOnceAsync(partition) is not { Fate: CursorStatus.Empty })
         {
             Demand("taking");
         }
@@ -122,10 +122,10 @@ internal sealed class GroupClients(ClusterWorld world)
         }
 
         long asked = world.Oracle.Groups.Ask();
-        GroupAnswer? answer = await node.AskAsync(
+        GroupRpcResponse? answer = await node.AskAsync(
             each => each.View.State.FindPartition(partition) is null ? default : each.Data.Groups.ReceiveAsync(partition.Topic, Receiving, max, visibility, wait, CancellationToken.None), world.Clock, Patience);
-        using GroupAnswer read = answer ?? default;
-        GroupDelivery[] entries = read is { Fate: CursorFate.Done, Deliveries.IsDefault: false } ? [.. read.Deliveries] : [];
+        using GroupRpcResponse read = answer ?? default;
+        GroupDelivery[] entries = read is { Fate: CursorStatus.Done, Deliveries.IsDefault: false } ? [.. read.Deliveries] : [];
         Tell("RECEIVE", partition, node, answer?.Fate, $"{string.Join(' ', entries.Select(entry => entry.Receipt))} {answer?.Reason}");
         foreach (GroupDelivery delivery in entries)
         {
@@ -137,13 +137,13 @@ internal sealed class GroupClients(ClusterWorld world)
     }
 
     /// <summary>An owner that was replaced, and does not know it, may hand out what was acknowledged since.</summary>
-    private bool IsFormerOwner(HandOutStamp stamp) => world.Oracle.Metadata.Newest.FindTopic(CursorTopic.Name)!.Partitions[0].Last.Number.Value > stamp.Segment.Value;
+    private bool IsFormerOwner(DeliveryStamp stamp) => world.Oracle.Metadata.Newest.FindTopic(CursorTopic.Name)!.Partitions[0].Last.Number.Value > stamp.Segment.Value;
 
     private async Task AcknowledgeAsync(PartitionId partition, GroupDelivery[] entries)
     {
         ImmutableArray<DeliveryReceipt> receipts = Receipts(entries);
         world.Oracle.Groups.Settling(partition, receipts);
-        if (await SettleAsync("ACK", partition, node => node.Data.Groups.AcknowledgeAsync(partition.Topic, Receiving, receipts, CancellationToken.None)) is { Fate: CursorFate.Done } done)
+        if (await SettleAsync("ACK", partition, node => node.Data.Groups.AcknowledgeAsync(partition.Topic, Receiving, receipts, CancellationToken.None)) is { Fate: CursorStatus.Done } done)
         {
             world.Oracle.Groups.Acknowledge(partition, receipts.Except(done.Late));
         }
@@ -156,7 +156,7 @@ internal sealed class GroupClients(ClusterWorld world)
             return null;
         }
 
-        GroupSettlement? answer = await node.AskAsync(each => each.View.State.FindPartition(partition) is null ? new ValueTask<GroupSettlement>(new GroupSettlement(CursorFate.Unavailable, [])) : settle(each), world.Clock, Patience);
+        GroupSettlement? answer = await node.AskAsync(each => each.View.State.FindPartition(partition) is null ? new ValueTask<GroupSettlement>(new GroupSettlement(CursorStatus.Unavailable, [])) : settle(each), world.Clock, Patience);
         Tell(what, partition, node, answer?.Fate, $"late: {string.Join(' ', answer?.Late ?? [])} {answer?.Reason}");
         return answer;
     }
@@ -165,7 +165,7 @@ internal sealed class GroupClients(ClusterWorld world)
     private async Task<Offset?> LookAsync(PartitionId partition)
     {
         if (world.Any() is not { } node
-            || await node.AskAsync(each => each.Data.Groups.DescribeAsync(partition.Topic, Receiving, CancellationToken.None), world.Clock, Patience) is not { Fate: CursorFate.Done, Places: [var place, ..] })
+            || await node.AskAsync(each => each.Data.Groups.DescribeAsync(partition.Topic, Receiving, CancellationToken.None), world.Clock, Patience) is not { Fate: CursorStatus.Done, Places: [var place, ..] })
         {
             return null;
         }
@@ -183,7 +183,7 @@ internal sealed class GroupClients(ClusterWorld world)
         }
     }
 
-    private async Task<GroupAnswer?> TakeOnceAsync(PartitionId partition)
+    private async Task<GroupRpcResponse?> TakeOnceAsync(PartitionId partition)
     {
         if (world.Any() is not { } node)
         {
@@ -191,17 +191,17 @@ internal sealed class GroupClients(ClusterWorld world)
         }
 
         Offset before = world.Oracle.Cursors.Next(partition, Taking);
-        GroupAnswer? answer = await node.AskAsync(each => each.View.State.FindPartition(partition) is null
-            ? new ValueTask<GroupAnswer>(new GroupAnswer(CursorFate.Unavailable))
+        GroupRpcResponse? answer = await node.AskAsync(each => each.View.State.FindPartition(partition) is null
+            ? new ValueTask<GroupRpcResponse>(new GroupRpcResponse(CursorStatus.Unavailable))
             : each.Data.Groups.TakeAsync(partition.Topic, Taking, 1, TimeSpan.Zero, CancellationToken.None), world.Clock, Patience);
-        using GroupAnswer read = answer ?? default;
+        using GroupRpcResponse read = answer ?? default;
         Tell("TAKE", partition, node, answer?.Fate, $"{(answer is { Deliveries: [var taken] } ? taken.Entry.Offset : null)} {answer?.Reason}");
-        if (answer is { Fate: CursorFate.Done, Deliveries: [var delivery] })
+        if (answer is { Fate: CursorStatus.Done, Deliveries: [var delivery] })
         {
             world.Oracle.Entries.See(partition, delivery.Entry.Offset, Encoding.UTF8.GetString(delivery.Entry.Value.Span), $"a group at node {node.Number}");
             world.Oracle.Cursors.HandedOut(partition, Taking, delivery.Entry.Offset, before);
         }
-        else if (answer is null or { Fate: CursorFate.Unknown })
+        else if (answer is null or { Fate: CursorStatus.Unknown })
         {
             world.Oracle.Cursors.Unheard(partition, Taking);
         }
@@ -211,7 +211,7 @@ internal sealed class GroupClients(ClusterWorld world)
 
     private static ImmutableArray<DeliveryReceipt> Receipts(GroupDelivery[] entries) => [.. entries.Select(entry => entry.Receipt)];
 
-    private void Tell(string what, PartitionId partition, SimNode node, CursorFate? fate, string more)
+    private void Tell(string what, PartitionId partition, SimNode node, CursorStatus? fate, string more)
     {
         if (world.Trace is not null)
         {

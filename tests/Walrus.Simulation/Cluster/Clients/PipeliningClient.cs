@@ -47,7 +47,7 @@ internal sealed class PipeliningClient(ClusterWorld world, int writer, Partition
                 world.Note($"PUT {value} to {partition} through node {node.Number}, one of {values.Length}: {end.Fate} {end.Offset} {end.Reason}");
             }
 
-            if (end.Fate == RouteFate.Acknowledged)
+            if (end.Fate == RoutingOutcome.Acknowledged)
             {
                 world.Oracle.Entries.Acknowledge(partition, end.Offset, value);
                 acknowledged++;

@@ -52,7 +52,7 @@ internal sealed class ProducingClient(ClusterWorld world, int writer, PartitionI
 
                 switch (end?.Fate)
                 {
-                    case RouteFate.Acknowledged:
+                    case RoutingOutcome.Acknowledged:
                         for (int i = 0; i < values.Length; i++)
                         {
                             world.Oracle.Entries.Acknowledge(partition, end.Value.Offset + i, values[i]);
@@ -60,11 +60,11 @@ internal sealed class ProducingClient(ClusterWorld world, int writer, PartitionI
 
                         _acknowledgedAt = end.Value.Offset;
                         return;
-                    case null or RouteFate.Unavailable or RouteFate.Unknown:
+                    case null or RoutingOutcome.Unavailable or RoutingOutcome.Unknown:
                         break;
-                    case RouteFate.Failed when world.Plan.Disks.AreDisksStruck:
+                    case RoutingOutcome.Failed when world.Plan.Disks.AreDisksStruck:
                         break; // The leader's disk: whether it is there shows when it is sent again.
-                    case RouteFate.UnknownProducer when world.Oracle.Metadata.Newest.FindPartition(partition)!.First.Base > _acknowledgedAt:
+                    case RoutingOutcome.UnknownProducer when world.Oracle.Metadata.Newest.FindPartition(partition)!.First.Base > _acknowledgedAt:
                         _id = null; // All that it wrote is in trimmed segments, and its state went with them (decision 0010): it goes on under a new id.
                         _sequenceOfId = _sequence;
                         return;
@@ -79,7 +79,7 @@ internal sealed class ProducingClient(ClusterWorld world, int writer, PartitionI
 
     /// <summary>As the command's handler: first the topic is looked up.</summary>
     private ValueTask<RoutedAppend> Produce(SimNode node, in SequencedEntries entries) => node.View.State.FindPartition(partition) is null
-        ? new ValueTask<RoutedAppend>(new RoutedAppend(RouteFate.Unavailable, default, "the node has not heard of the topic yet"))
+        ? new ValueTask<RoutedAppend>(new RoutedAppend(RoutingOutcome.Unavailable, default, "the node has not heard of the topic yet"))
         : node.Data.Router.AppendAsync(partition, entries.Stamp, entries.Lengths.Span, new ReadOnlySequence<byte>(entries.Values));
 
     private async Task<ProducerId?> ReserveAsync(Func<bool> isStopped)

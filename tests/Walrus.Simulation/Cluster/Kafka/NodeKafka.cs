@@ -12,14 +12,14 @@ internal sealed class NodeKafka : IDataPlane
 {
     private static readonly TimeSpan FirstRebalanceDelay = TimeSpan.FromMilliseconds(100);
 
-    public NodeKafka(SimNode node, NodeData data, SegmentPeers peers, INodeCalls calls, KafkaMistake? mistake)
+    public NodeKafka(SimNode node, NodeData data, SegmentPeers peers, INodeRpcClient calls, KafkaMistake? mistake)
     {
         (Segments, Router) = (data.Segments, data.Router);
         Reader = new PartitionReader(node.View, peers, Segments, peers.Log, node.Clock);
         Ends = new CommittedEnds(node.View, peers, node.Clock);
         KafkaRelay = new GroupRelay(calls);
         KafkaGroups = new GroupHost(
-            new CoordinationParts(node.View, Segments, Reader, node.Proposer, node.Clock, node.Logs.CreateLogger<GroupHost>()),
+            new CoordinatorDependencies(node.View, Segments, Reader, node.Proposer, node.Clock, node.Logs.CreateLogger<GroupHost>()),
             mistake?.SessionCalls ?? calls,
             mistake?.Leadership ?? Ends.IsLedAsync,
             FirstRebalanceDelay);

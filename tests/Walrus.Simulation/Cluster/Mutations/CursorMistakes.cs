@@ -20,7 +20,7 @@ internal sealed class AnswersBeforeTheMove : Mistake
         private static ValueTask<AppendOutcome> LetAsync(Task<AppendOutcome> moving)
         {
             _ = moving;
-            return ValueTask.FromResult(new AppendOutcome(AppendFate.Acknowledged));
+            return ValueTask.FromResult(new AppendOutcome(AppendStatus.Acknowledged));
         }
     }
 }
@@ -35,7 +35,7 @@ internal sealed class KeepsMovesInMemory : Mistake
         private int _moves;
 
         public override ValueTask<AppendOutcome> AppendAsync(PartitionId partition, in ReadOnlySequence<byte> value) =>
-            ++_moves % 4 != 0 ? Right.AppendAsync(partition, value) : ValueTask.FromResult(new AppendOutcome(AppendFate.Acknowledged));
+            ++_moves % 4 != 0 ? Right.AppendAsync(partition, value) : ValueTask.FromResult(new AppendOutcome(AppendStatus.Acknowledged));
     }
 }
 
@@ -49,7 +49,7 @@ internal sealed class LeavesEntriesOut : Mistake
         public override async ValueTask<PartitionRead> ReadAsync(PartitionId partition, Offset from, int bytesMax, CancellationToken cancellationToken)
         {
             PartitionRead read = await base.ReadAsync(partition, from, bytesMax, cancellationToken);
-            return read is { Fate: ReadFate.Entries, Entries.Count: > 2 } ? read with { Entries = [.. read.Entries.Skip(1)] } : read;
+            return read is { Fate: PartitionReadStatus.Entries, Entries.Count: > 2 } ? read with { Entries = [.. read.Entries.Skip(1)] } : read;
         }
     }
 }
@@ -64,7 +64,7 @@ internal sealed class LoadsTooFewMoves : Mistake
         public override async ValueTask<PartitionRead> ReadSegmentAsync(SegmentId segment, Offset from, int bytesMax, CancellationToken cancellationToken)
         {
             PartitionRead read = await base.ReadSegmentAsync(segment, from, bytesMax, cancellationToken);
-            return read is { Fate: ReadFate.Entries, Entries.Count: > 1 } ? read with { Entries = Blank(read.Entries) } : read;
+            return read is { Fate: PartitionReadStatus.Entries, Entries.Count: > 1 } ? read with { Entries = Blank(read.Entries) } : read;
         }
 
         /// <summary>The last entry again as the one before it, so that its move is not seen.</summary>

@@ -28,9 +28,9 @@ internal sealed class AcknowledgesAFailedFlush : Mistake
 /// <summary>Nobody makes another copy in place of a damaged one.</summary>
 internal sealed class LeavesDamageAlone : Mistake
 {
-    public override ISealedCopies SealedCopies(ISealedCopies right) => new Front(right);
+    public override ISealedReplicas SealedCopies(ISealedReplicas right) => new Front(right);
 
-    private sealed class Front(ISealedCopies right) : SealedCopiesInFront(right)
+    private sealed class Front(ISealedReplicas right) : SealedCopiesInFront(right)
     {
         public override ValueTask<SealedReplacement?> BeginReplacementAsync(SegmentId segment, CancellationToken cancellationToken) => ValueTask.FromResult<SealedReplacement?>(null);
     }
@@ -39,9 +39,9 @@ internal sealed class LeavesDamageAlone : Mistake
 /// <summary>Where the scrubber meets damage it takes the copy to end there.</summary>
 internal sealed class TakesDamageForTheEnd : Mistake
 {
-    public override ISealedCopies SealedCopies(ISealedCopies right) => new Front(right);
+    public override ISealedReplicas SealedCopies(ISealedReplicas right) => new Front(right);
 
-    private sealed class Front(ISealedCopies right) : SealedCopiesInFront(right)
+    private sealed class Front(ISealedReplicas right) : SealedCopiesInFront(right)
     {
         public override SealedPiece Check(SegmentId segment, Offset? from, int bytesMax)
         {

@@ -11,7 +11,7 @@ internal sealed class GroupRecordsInFront(IPartitionAppender right, Func<CursorR
         CursorRecord record = CursorRecordCodec.Decode(value.ToArray())!;
         return change(record) is { } changed
             ? base.AppendAsync(partition, ReferenceEquals(changed, record) ? value : new ReadOnlySequence<byte>(CursorRecordCodec.Encode(changed)))
-            : ValueTask.FromResult(new AppendOutcome(AppendFate.Acknowledged));
+            : ValueTask.FromResult(new AppendOutcome(AppendStatus.Acknowledged));
     }
 }
 

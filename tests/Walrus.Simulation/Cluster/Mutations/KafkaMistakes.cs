@@ -12,7 +12,7 @@ internal abstract class KafkaMistake(string rule) : Mistake
 
     public virtual LeadershipCheck? Leadership => null;
 
-    public virtual INodeCalls? SessionCalls => null;
+    public virtual INodeRpcClient? SessionCalls => null;
 
     public override bool IsFoundBy(Exception? failure) => failure is ClusterViolationException violation && violation.Rule == rule;
 
@@ -34,7 +34,7 @@ internal sealed class ServesOffsetsUnconfirmed() : KafkaMistake("OffsetFetchSees
 /// <summary>A new coordinator cannot fetch its predecessor's sessions.</summary>
 internal sealed class RestartsSessionsAtRollover() : KafkaMistake("DeadMemberExpires")
 {
-    public override INodeCalls SessionCalls => new PeerCalls();
+    public override INodeRpcClient SessionCalls => new PeerRpcClient();
 }
 
 /// <summary>A cut-off node names itself as the leader.</summary>

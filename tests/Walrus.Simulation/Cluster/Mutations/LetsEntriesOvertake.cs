@@ -6,13 +6,13 @@ namespace Walrus.Simulation.Cluster;
 /// <summary>Each entry on its way to another node counts as a run of its own, so that a refusal holds up none of those behind it.</summary>
 internal sealed class LetsEntriesOvertake : Mistake
 {
-    public override INodeCalls Calls(INodeCalls right) => new Front(right);
+    public override INodeRpcClient Calls(INodeRpcClient right) => new Front(right);
 
-    private sealed class Front(INodeCalls right) : INodeCalls
+    private sealed class Front(INodeRpcClient right) : INodeRpcClient
     {
         private long _run = 1L << 40;
 
-        public ValueTask<NodeAnswer> AskAsync(NodeId node, PeerChannel channel, MessageKind kind, PeerPayload question, TimeSpan timeout, CancellationToken cancellationToken)
+        public ValueTask<NodeResponse> AskAsync(NodeId node, PeerChannel channel, MessageKind kind, PeerPayload question, TimeSpan timeout, CancellationToken cancellationToken)
         {
             if (kind != AppendService.Kind)
             {

@@ -21,10 +21,10 @@ internal sealed class VouchesForWhatIsLeft : Mistake
 
     private sealed class Front(ISegmentReplicas right) : ReplicasInFront(right)
     {
-        public override async ValueTask<SealAnswer> SealAsync(SegmentId segment, SegmentEpoch epoch, CancellationToken cancellationToken)
+        public override async ValueTask<SealResponse> SealAsync(SegmentId segment, SegmentEpoch epoch, CancellationToken cancellationToken)
         {
-            SealAnswer answer = await Right.SealAsync(segment, epoch, cancellationToken);
-            return answer.Fate == SealFate.MaybeTruncated ? answer with { Fate = SealFate.Sealed } : answer;
+            SealResponse answer = await Right.SealAsync(segment, epoch, cancellationToken);
+            return answer.Fate == SealStatus.MaybeTruncated ? answer with { Fate = SealStatus.Sealed } : answer;
         }
     }
 }

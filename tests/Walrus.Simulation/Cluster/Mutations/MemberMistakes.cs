@@ -24,8 +24,8 @@ internal sealed class CopiesInWordOnly : Mistake
 
     private sealed class Front(ISegmentPeers right) : PeersInFront(right)
     {
-        public override ValueTask<CopyAnswer?> CopyAsync(NodeId node, CopyRequest request, CancellationToken cancellationToken) =>
-            ValueTask.FromResult<CopyAnswer?>(new CopyAnswer(CopyProgress.Whole, request.SealedEnd));
+        public override ValueTask<CopyResponse?> CopyAsync(NodeId node, CopyRequest request, CancellationToken cancellationToken) =>
+            ValueTask.FromResult<CopyResponse?>(new CopyResponse(CopyProgress.Whole, request.SealedEnd));
     }
 }
 

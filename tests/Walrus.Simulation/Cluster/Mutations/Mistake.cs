@@ -39,10 +39,10 @@ internal class Mistake
     public virtual IStateMachine Machine(IStateMachine right) => right;
 
     /// <summary>How appends reach other nodes.</summary>
-    public virtual INodeCalls Calls(INodeCalls right) => right;
+    public virtual INodeRpcClient Calls(INodeRpcClient right) => right;
 
     /// <summary>How calls to shared cursors do.</summary>
-    public virtual INodeCalls CursorCalls(INodeCalls right) => right;
+    public virtual INodeRpcClient CursorCalls(INodeRpcClient right) => right;
 
     public virtual IPartitionAppender Appender(IPartitionAppender right, NodeSetting node) => right;
 
@@ -54,7 +54,7 @@ internal class Mistake
 
     public virtual ISegmentReplicas SealedReplicas(ISegmentReplicas right, NodeSetting node) => right;
 
-    public virtual ISealedCopies SealedCopies(ISealedCopies right) => right;
+    public virtual ISealedReplicas SealedCopies(ISealedReplicas right) => right;
 
     public virtual ISegmentReplicas ReadReplicas(ISegmentReplicas right, NodeSetting node) => right;
 

@@ -22,9 +22,9 @@ internal class ReplicasInFront(ISegmentReplicas right) : ISegmentReplicas
 
     public ValueTask CommittedBeyondAsync(SegmentId segment, Offset seen, CancellationToken cancellationToken) => right.CommittedBeyondAsync(segment, seen, cancellationToken);
 
-    public virtual ValueTask<SealAnswer> SealAsync(SegmentId segment, SegmentEpoch epoch, CancellationToken cancellationToken) => right.SealAsync(segment, epoch, cancellationToken);
+    public virtual ValueTask<SealResponse> SealAsync(SegmentId segment, SegmentEpoch epoch, CancellationToken cancellationToken) => right.SealAsync(segment, epoch, cancellationToken);
 
-    public virtual ValueTask<SealAnswer> CompleteAsync(SegmentId segment, SegmentEpoch epoch, Offset expected, ReadOnlyMemory<byte> batches, CancellationToken cancellationToken) =>
+    public virtual ValueTask<SealResponse> CompleteAsync(SegmentId segment, SegmentEpoch epoch, Offset expected, ReadOnlyMemory<byte> batches, CancellationToken cancellationToken) =>
         right.CompleteAsync(segment, epoch, expected, batches, cancellationToken);
 
     public bool AcceptsLeader(SegmentId segment, SegmentEpoch epoch) => right.AcceptsLeader(segment, epoch);
@@ -36,9 +36,9 @@ internal class ReplicasInFront(ISegmentReplicas right) : ISegmentReplicas
 
     public void KeepDuringCopy(SegmentId segment) => right.KeepDuringCopy(segment);
 
-    public CopyContent? Describe(SegmentId segment) => right.Describe(segment);
+    public ReplicaStats? Describe(SegmentId segment) => right.Describe(segment);
 
-    public virtual CopyAges? AgesOf(SegmentId segment, long bytesKept) => right.AgesOf(segment, bytesKept);
+    public virtual ReplicaAges? AgesOf(SegmentId segment, long bytesKept) => right.AgesOf(segment, bytesKept);
 
     public long BytesOf(SegmentId segment) => right.BytesOf(segment);
 }

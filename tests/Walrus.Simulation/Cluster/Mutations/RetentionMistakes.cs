@@ -36,7 +36,7 @@ internal sealed class PassesTheGoneForTheEnd : Mistake
         public override async ValueTask<PartitionRead> ReadAsync(PartitionId partition, Offset from, int bytesMax, CancellationToken cancellationToken)
         {
             PartitionRead read = await base.ReadAsync(partition, from, bytesMax, cancellationToken);
-            return read.Fate == ReadFate.OutOfRange ? read with { Fate = ReadFate.AtEnd } : read;
+            return read.Fate == PartitionReadStatus.OutOfRange ? read with { Fate = PartitionReadStatus.AtEnd } : read;
         }
     }
 }

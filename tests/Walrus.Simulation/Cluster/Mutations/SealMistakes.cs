@@ -9,8 +9,8 @@ internal sealed class PromisesAndTakesOn : Mistake
 
     private sealed class Front(ISegmentReplicas right) : ReplicasInFront(right)
     {
-        public override ValueTask<SealAnswer> SealAsync(SegmentId segment, SegmentEpoch epoch, CancellationToken cancellationToken) => Right.Find(segment) is { } extent
-            ? ValueTask.FromResult(new SealAnswer(SealFate.Sealed, extent.End, epoch))
+        public override ValueTask<SealResponse> SealAsync(SegmentId segment, SegmentEpoch epoch, CancellationToken cancellationToken) => Right.Find(segment) is { } extent
+            ? ValueTask.FromResult(new SealResponse(SealStatus.Sealed, extent.End, epoch))
             : base.SealAsync(segment, epoch, cancellationToken);
     }
 }
@@ -22,10 +22,10 @@ internal sealed class CountsOneTooFew : Mistake
 
     private sealed class Front(ISegmentReplicas right) : ReplicasInFront(right)
     {
-        public override async ValueTask<SealAnswer> SealAsync(SegmentId segment, SegmentEpoch epoch, CancellationToken cancellationToken)
+        public override async ValueTask<SealResponse> SealAsync(SegmentId segment, SegmentEpoch epoch, CancellationToken cancellationToken)
         {
-            SealAnswer answer = await Right.SealAsync(segment, epoch, cancellationToken);
-            return answer.Fate == SealFate.Sealed && Right.Find(segment) is { } extent && answer.End > extent.Base ? answer with { End = answer.End + -1 } : answer;
+            SealResponse answer = await Right.SealAsync(segment, epoch, cancellationToken);
+            return answer.Fate == SealStatus.Sealed && Right.Find(segment) is { } extent && answer.End > extent.Base ? answer with { End = answer.End + -1 } : answer;
         }
     }
 }
@@ -37,8 +37,8 @@ internal sealed class SealsWithoutAsking : Mistake
 
     private sealed class Front(ISegmentPeers right, ClusterWorld world) : PeersInFront(right)
     {
-        public override ValueTask<SealAnswer?> SealAsync(NodeId node, SealRequest request, CancellationToken cancellationToken) => ValueTask.FromResult<SealAnswer?>(
-            new SealAnswer(SealFate.Sealed, world.Oracle.Metadata.Newest.FindPartition(request.Segment.Partition)?.Find(request.Segment.Number)?.Base ?? default, request.Epoch));
+        public override ValueTask<SealResponse?> SealAsync(NodeId node, SealRequest request, CancellationToken cancellationToken) => ValueTask.FromResult<SealResponse?>(
+            new SealResponse(SealStatus.Sealed, world.Oracle.Metadata.Newest.FindPartition(request.Segment.Partition)?.Find(request.Segment.Number)?.Base ?? default, request.Epoch));
     }
 }
 

@@ -4,7 +4,7 @@ using Walrus.Storage;
 namespace Walrus.Simulation.Cluster;
 
 /// <summary>Stands between a node's sealed copies and who checks and replaces them, and passes everything on that a mistake does not change.</summary>
-internal class SealedCopiesInFront(ISealedCopies right) : ISealedCopies
+internal class SealedCopiesInFront(ISealedReplicas right) : ISealedReplicas
 {
     public IReadOnlyList<SegmentId> Sealed => right.Sealed;
 

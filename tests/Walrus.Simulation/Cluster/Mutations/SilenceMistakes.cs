@@ -13,14 +13,14 @@ internal sealed class TakesSilenceForConsent : Mistake
 
     private sealed class Front(ISegmentPeers right, ClusterWorld world) : PeersInFront(right)
     {
-        public override async ValueTask<SealAnswer?> SealAsync(NodeId node, SealRequest request, CancellationToken cancellationToken) =>
+        public override async ValueTask<SealResponse?> SealAsync(NodeId node, SealRequest request, CancellationToken cancellationToken) =>
             await base.SealAsync(node, request, cancellationToken)
-            ?? new SealAnswer(SealFate.Sealed, world.Oracle.Metadata.Newest.FindPartition(request.Segment.Partition)?.Find(request.Segment.Number)?.Base ?? default, request.Epoch);
+            ?? new SealResponse(SealStatus.Sealed, world.Oracle.Metadata.Newest.FindPartition(request.Segment.Partition)?.Find(request.Segment.Number)?.Base ?? default, request.Epoch);
 
-        public override async ValueTask<SealAnswer?> CompleteAsync(NodeId node, CompleteHeader header, ReadOnlyMemory<byte> batches, CancellationToken cancellationToken)
+        public override async ValueTask<SealResponse?> CompleteAsync(NodeId node, CompleteHeader header, ReadOnlyMemory<byte> batches, CancellationToken cancellationToken)
         {
-            SealAnswer? answer = await base.CompleteAsync(node, header, batches, cancellationToken);
-            return answer is null && RecordBatches.TryMeasure(batches.Span, out (Offset First, Offset Next) range, out _) ? new SealAnswer(SealFate.Sealed, range.Next, header.Epoch) : answer;
+            SealResponse? answer = await base.CompleteAsync(node, header, batches, cancellationToken);
+            return answer is null && RecordBatches.TryMeasure(batches.Span, out (Offset First, Offset Next) range, out _) ? new SealResponse(SealStatus.Sealed, range.Next, header.Epoch) : answer;
         }
     }
 }

@@ -9,5 +9,5 @@ internal sealed class BusyNowAndThen(IPartitionAppender right, Random chance) : 
     private const double Refusals = 0.03;
 
     public override ValueTask<AppendOutcome> AppendAsync(PartitionId partition, in ReadOnlySequence<byte> value) =>
-        chance.NextDouble() < Refusals ? ValueTask.FromResult(new AppendOutcome(AppendFate.Busy)) : base.AppendAsync(partition, value);
+        chance.NextDouble() < Refusals ? ValueTask.FromResult(new AppendOutcome(AppendStatus.Busy)) : base.AppendAsync(partition, value);
 }

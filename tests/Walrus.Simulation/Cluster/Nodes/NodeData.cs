@@ -19,7 +19,7 @@ internal sealed class NodeData
     private readonly ReplicaRepair _repair;
     private readonly ClusterRetention _retention;
     private readonly RolloverMonitor _rollover;
-    private readonly PeerCalls _calls = new();
+    private readonly PeerRpcClient _calls = new();
     private readonly Scrubber? _scrubber;
 
     public NodeData(SimNode node, NodeSetting setting, Func<bool> leads)
@@ -33,7 +33,7 @@ internal sealed class NodeData
             Fsync = FsyncSchedule.SyncEach,
             BootId = setting.BootId,
             ReplacesStore = setting.StoreNumber > 0 && !mistake.VouchesForNewStore,
-            HasHeir = partition => RolloverPolicy.HasHeir(view, partition),
+            HasSuccessor = partition => RolloverPolicy.HasSuccessor(view, partition),
             Time = time,
             Logging = logs,
         });
@@ -46,7 +46,7 @@ internal sealed class NodeData
         ISegmentPeers others = mistake.Peers(_peers, setting);
         Reader = mistake.Reader(new PartitionReader(view, _peers, mistake.ReadReplicas(Segments, setting), _peers.Log, time), setting);
         _failover = new FailoverController(view, node.Proposer, others, leads, time, logs);
-        ISealedCopies copies = mistake.SealedCopies(Segments);
+        ISealedReplicas copies = mistake.SealedCopies(Segments);
         _gaps = new GapFiller(view, Segments, copies, _peers.Fill, time, logs);
         _repair = new ReplicaRepair(view, node.Proposer, others, leads, time, logs);
         _retention = new ClusterRetention(view, node.Proposer, others, leads, time, logs) { Interval = setting.World.Plan.Disks.RetentionInterval };

@@ -24,14 +24,14 @@ internal sealed class NodeEntrance(SimNode node, NodeSetting setting)
     }
 
     /// <summary>All founders say the same.</summary>
-    private static FoundCluster Founding(ClusterPlan plan) => new(Home, ClusterConfiguration.Default)
+    private static BootstrapCluster Founding(ClusterPlan plan) => new(Home, ClusterConfiguration.Default)
     {
         Level = plan.Level,
         Seed = plan.Level > FormatLevel.First ? new Guid(plan.Seed, 0, 0, new byte[8]) : default,
     };
 
     /// <summary>What a node says of itself.</summary>
-    public static RegisterNode Registration(NodeLife life, Guid store) => new()
+    public static RegisterNode Registration(NodeIncarnation life, Guid store) => new()
     {
         Cluster = Home,
         Node = life.Node,

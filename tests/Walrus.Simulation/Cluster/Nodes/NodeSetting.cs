@@ -6,7 +6,7 @@ using Walrus.Testing.Disks;
 namespace Walrus.Simulation.Cluster;
 
 /// <summary>What a life of a node begins with.</summary>
-internal sealed record NodeSetting(ClusterWorld World, NodeLife Life, SimFileSystem Disk, Mistake Mistake)
+internal sealed record NodeSetting(ClusterWorld World, NodeIncarnation Life, SimFileSystem Disk, Mistake Mistake)
 {
     /// <summary>The disk as the node sees it.</summary>
     public required IFileSystem Files { get; init; }

@@ -47,7 +47,7 @@ internal sealed class SimNode
         _data = new NodeData(this, setting, () => _group is { Status.IsLeader: true });
     }
 
-    public NodeLife Life => _setting.Life;
+    public NodeIncarnation Life => _setting.Life;
 
     public int Number => (int)Life.Node.Value;
 
@@ -128,7 +128,7 @@ internal sealed class SimNode
 
     /// <summary>Applies all committed metadata. False without a metadata leader.</summary>
     public async ValueTask<bool> CatchUpAsync(CancellationToken cancellationToken) =>
-        (await _raft.ReadIndexAsync(cancellationToken)).End == RaftEnd.Done;
+        (await _raft.ReadIndexAsync(cancellationToken)).End == RaftOutcome.Done;
 
     /// <summary>The life ends here, wherever it is.</summary>
     public void End()

@@ -7,7 +7,7 @@ namespace Walrus.Simulation.Cluster;
 internal sealed class MetadataOracle(SimLoop loop, RetentionOracle retention, ClusterTrace? trace)
 {
     private readonly Dictionary<SegmentId, (Offset End, long Version)> _sealed = [];
-    private readonly Dictionary<(SegmentId Segment, SegmentEpoch Epoch), NodeLife> _leaders = [];
+    private readonly Dictionary<(SegmentId Segment, SegmentEpoch Epoch), NodeIncarnation> _leaders = [];
 
     /// <summary>Hears what has happened when the first node learns it, before that one acts on it.</summary>
     public Action<MetadataEvent>? Learned { get; set; }
@@ -86,7 +86,7 @@ internal sealed class MetadataOracle(SimLoop loop, RetentionOracle retention, Cl
 
     private void Look(int node, SegmentId id, SegmentMetadata segment, ClusterMetadata state)
     {
-        if (_leaders.TryGetValue((id, segment.Epoch), out NodeLife leader) && leader != segment.Leader)
+        if (_leaders.TryGetValue((id, segment.Epoch), out NodeIncarnation leader) && leader != segment.Leader)
         {
             throw new ClusterViolationException("SingleWriter", $"{id} has leaders {leader} and {segment.Leader} in epoch {segment.Epoch}, by node {node} at {state.Version}.");
         }

@@ -85,13 +85,13 @@ internal sealed class ClusterEnding(ClusterWorld world, ClusterClients clients, 
             PartitionRead? answer = await node.AskAsync(asked => asked.Data.Reader.ReadAsync(partition, log.End, 1 << 20, CancellationToken.None), world.Clock, Patience);
             if (answer is { } read)
             {
-                if (read.Fate is ReadFate.OutOfRange or ReadFate.Gone)
+                if (read.Fate is PartitionReadStatus.OutOfRange or PartitionReadStatus.Gone)
                 {
                     throw new ClusterViolationException("KeptForEver", $"{partition} has no {log.End} at node {node.Number}: {read.Fate}, it starts at {read.Start}.");
                 }
 
                 log.Values.AddRange((read.Entries ?? []).Select(entry => Encoding.UTF8.GetString(entry.Value.Span)));
-                if (read.Fate == ReadFate.AtEnd)
+                if (read.Fate == PartitionReadStatus.AtEnd)
                 {
                     return log;
                 }
@@ -112,7 +112,7 @@ internal sealed class ClusterEnding(ClusterWorld world, ClusterClients clients, 
         // A start that a node moved late, because it had been paused, is news to the others for a moment.
         await world.UntilAsync(() => node.View.State.FindPartition(partition) is { } known && known.Start >= start, $"node {node.Number} to hear where {partition} begins", Patience);
         PartitionRead? answer = await node.AskAsync(asked => asked.Data.Reader.ReadAsync(partition, start + -1, 1 << 20, CancellationToken.None), world.Clock, Patience);
-        if (answer is not { Fate: ReadFate.OutOfRange } gone || gone.Start != start)
+        if (answer is not { Fate: PartitionReadStatus.OutOfRange } gone || gone.Start != start)
         {
             throw new ClusterViolationException("GoneIsSaid", $"{partition} begins at {start}; who reads before it at node {node.Number} is told {answer?.Fate}, and {answer?.Start} for the start.");
         }

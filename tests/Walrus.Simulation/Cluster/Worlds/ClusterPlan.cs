@@ -118,7 +118,7 @@ internal sealed record ClusterPlan
     private static SegmentAssignment On(int topic, int nodes)
     {
         NodeId[] on = [.. Enumerable.Range(0, 3).Select(i => new NodeId(((topic + i) % nodes) + 1))];
-        return new SegmentAssignment(new NodeLife(on[0], new Incarnation(1)), ReplicaSet.Of(on));
+        return new SegmentAssignment(new NodeIncarnation(on[0], new Incarnation(1)), ReplicaSet.Of(on));
     }
 
     private static Aim Aimed(SimRandom random, int nodes) => random.Below(10) switch

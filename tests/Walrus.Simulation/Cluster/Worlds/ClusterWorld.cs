@@ -142,8 +142,8 @@ internal sealed class ClusterWorld : IDisposable
     private async Task BeginLifeAsync(int number, Machine machine)
     {
         machine.Life = Mistake.RestartsInOldLife && machine.Life > 0 ? machine.Life : machine.Life + 1;
-        StoreIdentity identity = new(new Guid(Plan.Seed, (short)number, (short)(1 + machine.DisksLost), 1, 1, 1, 1, 1, 1, 1, 1), new FrameSalt((uint)(Plan.Seed * 31) + (uint)number));
-        NodeLife life = new(new NodeId(number), new Incarnation(machine.Life));
+        StoreIdentity identity = new(new Guid(Plan.Seed, (short)number, (short)(1 + machine.DisksLost), 1, 1, 1, 1, 1, 1, 1, 1), new ChecksumSeed((uint)(Plan.Seed * 31) + (uint)number));
+        NodeIncarnation life = new(new NodeId(number), new Incarnation(machine.Life));
         await _replacement.AdmitAsync(machine, NodeEntrance.Registration(life, identity.Id) with { ReplacesStore = true });
         Network.Reset(number);
         SimScheduler scheduler = NewScheduler();

@@ -43,12 +43,12 @@ internal static class WrongRules
 
     internal sealed class PromisesWithoutAVote : SafetyRules
     {
-        public override bool MayPromise(bool mayVote) => true;
+        public override bool MayAcknowledge(bool mayVote) => true;
     }
 
     internal sealed class SkipsTheConsistencyCheck : SafetyRules
     {
-        public override bool AcceptsEntriesBehind(bool holdsPrevious) => true;
+        public override bool AcceptsEntriesAfter(bool holdsPrevious) => true;
     }
 
     internal sealed class KeepsConflictingEntries : SafetyRules

@@ -63,7 +63,7 @@ public class LinkedOutcomeTests
     [InlineData(12, "no memory for io_uring (ulimit -l)")]
     [InlineData(24, "too many open files for io_uring")]
     [InlineData(77, "io_uring failed with errno 77")]
-    public void Refusal_OfSetup_IsNamedInPlainWords(int errno, string reason) => UringRefusal.Of(errno).ShouldBe(reason);
+    public void Refusal_OfSetup_IsNamedInPlainWords(int errno, string reason) => UringErrors.Of(errno).ShouldBe(reason);
 
     [Theory]
     [InlineData(4, true)]
@@ -71,5 +71,5 @@ public class LinkedOutcomeTests
     [InlineData(16, true)]
     [InlineData(9, false)]
     [InlineData(14, false)]
-    public void Waiting_GoesOnAfterWhatPasses(int errno, bool goesOn) => UringRefusal.IsPassing(errno).ShouldBe(goesOn);
+    public void Waiting_GoesOnAfterWhatPasses(int errno, bool goesOn) => UringErrors.IsPassing(errno).ShouldBe(goesOn);
 }

@@ -16,7 +16,7 @@ public sealed class FindTimeTests
         FaultFileSystem files = new(new SimFileSystem());
         ManualTime time = new();
         LogOptions options = new() { Directory = "/store", JournalFileBytes = 16 * 1024 * 1024, Time = time };
-        await using (LogEngine filling = new EngineOpener(options, files, TestStore.DrawIdentity).Open())
+        await using (LogEngine filling = new EngineOpener(options, files, TestStore.CreateStoreIdentity).Open())
         {
             PartitionLog filled = (await filling.CreateTopicAsync(TestStore.Topic).Soon()).Partitions[0];
             for (int i = 0; i < Entries; i++)
@@ -26,7 +26,7 @@ public sealed class FindTimeTests
             }
         }
 
-        await using LogEngine engine = new EngineOpener(options, files, TestStore.DrawIdentity).Open();
+        await using LogEngine engine = new EngineOpener(options, files, TestStore.CreateStoreIdentity).Open();
         PartitionLog log = engine.Topics[0].Partitions[0];
         int before = Reads(files);
         log.FindTime(EntryTimestamp.From(time.GetUtcNow() - TimeSpan.FromSeconds(3))).Value.ShouldBe(Entries - 3);

@@ -119,7 +119,7 @@ public sealed class CorruptionTests
         Walrus.Testing.ManualTime time = new();
         SimFileSystem disk = new();
         LogOptions options = DamagedStore.Options() with { Fsync = FsyncSchedule.Every(TimeSpan.FromSeconds(1)), Time = time };
-        LogEngine engine = new EngineOpener(options, disk, TestStore.DrawIdentity).Open();
+        LogEngine engine = new EngineOpener(options, disk, TestStore.CreateStoreIdentity).Open();
         PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Soon()).Partitions[0];
         await log.FillAsync(5, 100);
         string path = disk.List("/store/journal").Where(name => name != "stage").Select(name => "/store/journal/" + name).First();
@@ -144,12 +144,12 @@ public sealed class CorruptionTests
         if (!hasStage)
         {
             left.Delete("/store/journal/stage");
-            Should.Throw<StoreCorruptException>(() => new EngineOpener(options, left, TestStore.DrawIdentity).Open());
+            Should.Throw<StoreCorruptException>(() => new EngineOpener(options, left, TestStore.CreateStoreIdentity).Open());
             return;
         }
 
         // The stage still has the record that belongs there, whole: its checksum says so.
-        await using LogEngine healed = new EngineOpener(options, left, TestStore.DrawIdentity).Open();
+        await using LogEngine healed = new EngineOpener(options, left, TestStore.CreateStoreIdentity).Open();
         healed.FindTopic(TestStore.Topic)!.Partitions[0].ReadAll()[4].ShouldBe(TestLog.Value(4, 100));
     }
 

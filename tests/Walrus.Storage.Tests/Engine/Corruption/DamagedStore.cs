@@ -102,7 +102,7 @@ internal sealed class DamagedStore
         }
     }
 
-    private static LogEngine Open(SimFileSystem disk) => new EngineOpener(Options(), disk, TestStore.DrawIdentity).Open();
+    private static LogEngine Open(SimFileSystem disk) => new EngineOpener(Options(), disk, TestStore.CreateStoreIdentity).Open();
 
     private static async Task FillAsync(Topic topic, int from, int to)
     {

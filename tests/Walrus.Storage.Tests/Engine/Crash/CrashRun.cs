@@ -86,7 +86,7 @@ internal sealed class CrashRun
         again.Recovery.PacksDeleted.ShouldBe(0, "an opened and closed store holds packs that its journal does not name");
     }
 
-    private static EngineOpener Opener(PowerCutFileSystem power, LogOptions options) => new(options, power, EngineOpener.DrawIdentity);
+    private static EngineOpener Opener(PowerCutFileSystem power, LogOptions options) => new(options, power, EngineOpener.CreateStoreIdentity);
 
     private LogOptions Options() => new()
     {
@@ -106,9 +106,9 @@ internal sealed class CrashRun
             _ => PackCompression.Auto,
         },
         RetentionInterval = Limits.RetentionIntervalMin,
-        Keeping = _random.Next(3) == 0 ? new HistoryBounds() : new HistoryBounds(StretchBytesMin: _random.Next(1, 4_096), BatchBytesMin: 1) { LateStretchBytesMin = _random.Next(1, 1_024), LivePercentMin = _random.Next(60) },
+        Keeping = _random.Next(3) == 0 ? new ArchiveThresholds() : new ArchiveThresholds(StretchBytesMin: _random.Next(1, 4_096), BatchBytesMin: 1) { LateStretchBytesMin = _random.Next(1, 1_024), LivePercentMin = _random.Next(60) },
         UnpacedBytesMax = _random.Next(2) == 0 ? Limits.UnflushedBytesMax : _random.Next(1_024, 65_536),
-        Merging = new MergeBounds(PacksMin: _random.Next(2, 4), HoleBytesMin: _random.Next(1, 8_192)),
+        Merging = new MergeThresholds(PacksMin: _random.Next(2, 4), HoleBytesMin: _random.Next(1, 8_192)),
         Time = new ManualTime(),
     };
 

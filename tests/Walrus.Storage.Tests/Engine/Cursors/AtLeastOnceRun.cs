@@ -71,7 +71,7 @@ internal sealed class AtLeastOnceRun(int seed)
             Time = new ManualTime(),
         },
         power,
-        EngineOpener.DrawIdentity).Open();
+        EngineOpener.CreateStoreIdentity).Open();
 
     private async Task WorkAsync(PartitionLog log, PowerCutFileSystem power)
     {

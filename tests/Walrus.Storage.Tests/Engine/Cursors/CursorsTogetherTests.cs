@@ -16,12 +16,12 @@ public sealed class CursorsTogetherTests
     {
         FaultFileSystem files = new(new SimFileSystem());
         LogOptions options = new() { Directory = "/store", Fsync = FsyncSchedule.NoFsync, JournalFileBytes = 4 * 1024 * 1024, Time = new ManualTime() };
-        await using (LogEngine filling = new EngineOpener(options, files, TestStore.DrawIdentity).Open())
+        await using (LogEngine filling = new EngineOpener(options, files, TestStore.CreateStoreIdentity).Open())
         {
             await (await filling.CreateTopicAsync(TestStore.Topic).Soon()).Partitions[0].FillAsync(Entries, 500);
         }
 
-        await using LogEngine engine = new EngineOpener(options, files, TestStore.DrawIdentity).Open();
+        await using LogEngine engine = new EngineOpener(options, files, TestStore.CreateStoreIdentity).Open();
         PartitionLog log = engine.Topics[0].Partitions[0];
         Cursor[] readers = [.. Enumerable.Range(0, cursors).Select(i => log.GetCursor(new CursorName($"c{i}")))];
         for (int i = 0; i < cursors; i++)

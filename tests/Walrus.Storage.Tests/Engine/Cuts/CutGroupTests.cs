@@ -15,7 +15,7 @@ public sealed class CutGroupTests
     {
         using TestStore store = new(PlaceKind.Simulated) { Fsync = flushesEach ? FsyncSchedule.SyncEach : FsyncSchedule.NoFsync };
         GateFileSystem gate = new(store.Place.Files);
-        await using LogEngine engine = new EngineOpener(store.Options(), gate, TestStore.DrawIdentity).Open();
+        await using LogEngine engine = new EngineOpener(store.Options(), gate, TestStore.CreateStoreIdentity).Open();
         PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Soon()).Partitions[0];
         await log.FillAsync(10, Length);
         int before = gate.Flushes;
@@ -35,7 +35,7 @@ public sealed class CutGroupTests
     {
         using TestStore store = new(PlaceKind.Simulated);
         GateFileSystem gate = new(store.Place.Files);
-        await using LogEngine engine = new EngineOpener(store.Options(), gate, TestStore.DrawIdentity).Open();
+        await using LogEngine engine = new EngineOpener(store.Options(), gate, TestStore.CreateStoreIdentity).Open();
         PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Soon()).Partitions[0];
         PartitionLog other = (await engine.CreateTopicAsync(new TopicName("other")).Soon()).Partitions[0];
         await log.FillAsync(10, Length);
@@ -56,7 +56,7 @@ public sealed class CutGroupTests
     {
         using TestStore store = new(PlaceKind.Simulated);
         GateFileSystem gate = new(store.Place.Files);
-        await using LogEngine engine = new EngineOpener(store.Options(), gate, TestStore.DrawIdentity).Open();
+        await using LogEngine engine = new EngineOpener(store.Options(), gate, TestStore.CreateStoreIdentity).Open();
         PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Soon()).Partitions[0];
         await log.FillAsync(10, Length);
         Task<AppendResult> before;

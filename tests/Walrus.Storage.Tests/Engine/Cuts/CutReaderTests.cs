@@ -230,7 +230,7 @@ public sealed class CutReaderTests
         var interval = TimeSpan.FromMilliseconds(100);
         using TestStore store = new(PlaceKind.Simulated) { Fsync = FsyncSchedule.Every(interval) };
         GateFileSystem gate = new(store.Place.Files);
-        await using LogEngine engine = new EngineOpener(store.Options(), gate, TestStore.DrawIdentity).Open();
+        await using LogEngine engine = new EngineOpener(store.Options(), gate, TestStore.CreateStoreIdentity).Open();
         PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Soon()).Partitions[0];
         await log.FillAsync(10, Length);
         log.DurableEnd.ShouldBe(Offset.Zero);
@@ -254,7 +254,7 @@ public sealed class CutReaderTests
     public void History_ManyCuts_NeverTellsOfAHigherOneThanThereWas()
     {
         var random = new Random(7);
-        Walrus.Storage.Topics.CutHistory history = Walrus.Storage.Topics.CutHistory.None;
+        Walrus.Storage.Topics.TruncationHistory history = Walrus.Storage.Topics.TruncationHistory.None;
         List<long> ends = [];
         for (int i = 0; i < 500; i++)
         {

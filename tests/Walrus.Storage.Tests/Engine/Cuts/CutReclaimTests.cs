@@ -14,7 +14,7 @@ public sealed class CutReclaimTests
     {
         SimFileSystem disk = new();
         HeldKeeper keeper = new();
-        await using LogEngine engine = new EngineOpener(Options(), disk, TestStore.DrawIdentity, workers: keeper).Open();
+        await using LogEngine engine = new EngineOpener(Options(), disk, TestStore.CreateStoreIdentity, workers: keeper).Open();
         PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Soon()).Partitions[0];
         int count = await FillTwoFilesAsync(log, keeper);
 
@@ -42,7 +42,7 @@ public sealed class CutReclaimTests
         (await cut.Soon()).Removed.ShouldBe(count);
         await round!.Soon();
 
-        await using LogEngine reopened = new EngineOpener(Options(), left!, TestStore.DrawIdentity).Open();
+        await using LogEngine reopened = new EngineOpener(Options(), left!, TestStore.CreateStoreIdentity).Open();
         reopened.Topics[0].Partitions[0].ShouldHold(count, Length);
     }
 

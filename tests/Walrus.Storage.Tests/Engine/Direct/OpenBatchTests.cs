@@ -35,7 +35,7 @@ public sealed class OpenBatchTests
     {
         SimFileSystem disk = new();
         LogOptions options = new() { Directory = "/store", Fsync = FsyncSchedule.NoFsync, JournalFileBytes = FileBytes, Level = FormatLevel.First, Time = new ManualTime() };
-        await using LogEngine engine = new EngineOpener(options, disk, EngineOpener.DrawIdentity).Open();
+        await using LogEngine engine = new EngineOpener(options, disk, EngineOpener.CreateStoreIdentity).Open();
         PartitionLog log = engine.CreateTopic(new TopicName("t")).Partitions[0];
         AppendSingles(log, 100);
         CountBatches(log).ShouldBe(100);

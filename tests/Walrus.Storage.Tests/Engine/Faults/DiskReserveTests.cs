@@ -16,7 +16,7 @@ public sealed class DiskReserveTests
     public async Task Appends_WhileOnlyTheReserveIsFree_AreRefusedButForWhatIsNeededToFreeSpace()
     {
         TendedStore store = Small();
-        store.Merging = new MergeBounds(PacksMin: 1_000); // A merge would make room at any moment.
+        store.Merging = new MergeThresholds(PacksMin: 1_000); // A merge would make room at any moment.
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await using LogEngine open = engine;
         PartitionLog essential = (await engine.CreateTopicAsync(new TopicName("essential")).Soon()).Partitions[0];

@@ -95,7 +95,7 @@ public sealed class FailureTests
         ManualTime time = new();
         FsyncSchedule every = FsyncSchedule.Every(TimeSpan.FromMilliseconds(100));
         FaultFileSystem files = new(new SimFileSystem());
-        LogEngine engine = new EngineOpener(Options(every, time), files, TestStore.DrawIdentity).Open();
+        LogEngine engine = new EngineOpener(Options(every, time), files, TestStore.CreateStoreIdentity).Open();
         PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Soon()).Partitions[0];
         _ = await log.AppendAsync(new byte[5]).Soon();
         Task wait = log.WaitForAsync(Offset.Zero, Visibility.Durable).AsTask();
@@ -260,7 +260,7 @@ public sealed class FailureTests
     };
 
     private static EngineOpener Opener(Walrus.Storage.Files.IFileSystem files, FsyncSchedule fsync) =>
-        new(Options(fsync, new ManualTime()), files, TestStore.DrawIdentity);
+        new(Options(fsync, new ManualTime()), files, TestStore.CreateStoreIdentity);
 
     private static async Task<(SimFileSystem Disk, FaultFileSystem Files, LogEngine Engine, PartitionLog Log, ManualTime Time)> OpenAsync(
         FsyncSchedule fsync, ConsistencyMode? consistency = null, bool linksFlush = false)
@@ -268,7 +268,7 @@ public sealed class FailureTests
         SimFileSystem disk = new() { LinksFlush = linksFlush };
         FaultFileSystem files = new(disk);
         ManualTime time = new();
-        LogEngine engine = new EngineOpener(Options(fsync, time, consistency), files, TestStore.DrawIdentity).Open();
+        LogEngine engine = new EngineOpener(Options(fsync, time, consistency), files, TestStore.CreateStoreIdentity).Open();
         Topic topic = await engine.CreateTopicAsync(TestStore.Topic).Soon();
         return (disk, files, engine, topic.Partitions[0], time);
     }

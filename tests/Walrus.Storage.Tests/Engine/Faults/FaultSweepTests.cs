@@ -64,7 +64,7 @@ public abstract class FaultSweepTests(bool syncsEach, bool linksFlush)
     private static async Task<int> CountCallsAsync(bool syncsEach, bool linksFlush)
     {
         FaultFileSystem files = new(new SimFileSystem { LinksFlush = linksFlush });
-        LogEngine engine = new EngineOpener(Options(syncsEach), files, TestStore.DrawIdentity).Open();
+        LogEngine engine = new EngineOpener(Options(syncsEach), files, TestStore.CreateStoreIdentity).Open();
         int acknowledged = await WorkAsync(engine, _ => { });
         acknowledged.ShouldBe(Calls + (Calls / 40));
         await engine.DisposeAsync().Soon();
@@ -122,7 +122,7 @@ public abstract class FaultSweepTests(bool syncsEach, bool linksFlush)
         LogEngine? engine = null;
         try
         {
-            engine = new EngineOpener(Options(syncsEach), files, TestStore.DrawIdentity).Open();
+            engine = new EngineOpener(Options(syncsEach), files, TestStore.CreateStoreIdentity).Open();
         }
         catch (StorageException e)
         {
@@ -144,7 +144,7 @@ public abstract class FaultSweepTests(bool syncsEach, bool linksFlush)
 
         files.Heal();
         SimFileSystem left = syncsEach ? disk.CrashLosingUnflushed() : disk;
-        LogEngine reopened = new EngineOpener(Options(syncsEach), left, TestStore.DrawIdentity).Open();
+        LogEngine reopened = new EngineOpener(Options(syncsEach), left, TestStore.CreateStoreIdentity).Open();
         int found = (int)(reopened.FindTopic(TestStore.Topic)?.Partitions[0].End.Value ?? 0);
         found.ShouldBeGreaterThanOrEqualTo(acknowledged, "acknowledged entries are gone");
         found.ShouldBeLessThanOrEqualTo(acknowledged + 2);

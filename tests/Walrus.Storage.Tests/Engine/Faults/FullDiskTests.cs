@@ -15,7 +15,7 @@ public sealed class FullDiskTests
     public async Task FullDiskAndFullRing_TopicsLetGo_MakeRoomForAppends(string how)
     {
         // Room for the ring and a few packs.
-        TendedStore store = new(new Walrus.Testing.Disks.SimFileSystem(512, 14 * Limits.JournalFileBytesMin)) { Merging = new MergeBounds(PacksMin: 4, HoleBytesMin: 1) };
+        TendedStore store = new(new Walrus.Testing.Disks.SimFileSystem(512, 14 * Limits.JournalFileBytesMin)) { Merging = new MergeThresholds(PacksMin: 4, HoleBytesMin: 1) };
         LogEngine engine = store.Open();
         PartitionLog old = (await engine.CreateTopicAsync(new TopicName("old")).Soon()).Partitions[0];
         PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Soon()).Partitions[0];
@@ -80,7 +80,7 @@ public sealed class FullDiskTests
     [Fact]
     public async Task FullDiskAndFullRing_RetentionByItself_MakesRoom()
     {
-        TendedStore store = new(new Walrus.Testing.Disks.SimFileSystem(512, 14 * Limits.JournalFileBytesMin)) { Merging = new MergeBounds() };
+        TendedStore store = new(new Walrus.Testing.Disks.SimFileSystem(512, 14 * Limits.JournalFileBytesMin)) { Merging = new MergeThresholds() };
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         int count = await FillUntilRefusedAsync(log);
         await engine.SetRetentionAsync(engine.Topics[0], new RetentionPolicy { BytesMax = 3 * Limits.JournalFileBytesMin }).Soon();
@@ -112,7 +112,7 @@ public sealed class FullDiskTests
     {
         const int FileBytes = 1024 * 1024;
         const int Partitions = FileBytes / Limits.JournalFreeingShareOfFile / 50; // A trim's record takes 40 bytes, and others need some room, too.
-        TendedStore store = new(new Walrus.Testing.Disks.SimFileSystem(512, 10 * FileBytes)) { Merging = new MergeBounds(), FileBytes = FileBytes };
+        TendedStore store = new(new Walrus.Testing.Disks.SimFileSystem(512, 10 * FileBytes)) { Merging = new MergeThresholds(), FileBytes = FileBytes };
         LogEngine engine = store.Open();
         Topic old = await engine.CreateTopicAsync(new TopicName("old"), Partitions).Soon();
         foreach (PartitionLog partition in old.Partitions)
@@ -174,7 +174,7 @@ public sealed class FullDiskTests
     [Fact]
     public async Task TooManyOpenFiles_WhilePacksAreRead_ClosesIdleOnesAndReads()
     {
-        TendedStore store = new() { Merging = new MergeBounds(PacksMin: 1_000) };
+        TendedStore store = new() { Merging = new MergeThresholds(PacksMin: 1_000) };
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await log.FillAsync(150, Length);
         await engine.DisposeAsync().Soon();

@@ -138,11 +138,11 @@ public sealed class LettingGoSweepTests
                 JournalFileBytes = Limits.JournalFileBytesMin,
                 JournalFilesMax = 2,
                 RetentionInterval = Limits.RetentionIntervalMin,
-                Merging = new MergeBounds(PacksMin: 2, HoleBytesMin: 1),
+                Merging = new MergeThresholds(PacksMin: 2, HoleBytesMin: 1),
                 Time = time,
             },
             files,
-            TestStore.DrawIdentity).Open();
+            TestStore.CreateStoreIdentity).Open();
 
         private async Task LetGoAsync(LogEngine engine, ManualTime time)
         {

@@ -21,7 +21,7 @@ public sealed class HolePropertyTests
     {
         Random random = new(seed);
         SortedDictionary<long, string> entries = [];
-        TendedStore store = new() { Merging = new MergeBounds(PacksMin: 2, HoleBytesMin: 1), Fsync = seed % 3 == 0 ? FsyncSchedule.NoFsync : FsyncSchedule.SyncEach };
+        TendedStore store = new() { Merging = new MergeThresholds(PacksMin: 2, HoleBytesMin: 1), Fsync = seed % 3 == 0 ? FsyncSchedule.NoFsync : FsyncSchedule.SyncEach };
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         for (int step = 0; step < 120; step++)
         {
@@ -172,9 +172,9 @@ public sealed class HolePropertyTests
             (partition.Start, partition.End, partition.Missing.Count).ShouldBe((start, end, 0));
         }
 
-        RepairReport report = new StoreRepair(disk, new RepairOptions { Directory = TendedStore.Root, To = "/new" }, TestStore.DrawIdentity, TimeProvider.System).Run(default);
+        RepairReport report = new StoreRepair(disk, new RepairOptions { Directory = TendedStore.Root, To = "/new" }, TestStore.CreateStoreIdentity, TimeProvider.System).Run(default);
         report.EntriesLost.ShouldBe(0);
-        LogEngine engine = new EngineOpener(new LogOptions { Directory = "/new", JournalFileBytes = Limits.JournalFileBytesMin, JournalFilesMax = 3 }, disk, TestStore.DrawIdentity).Open();
+        LogEngine engine = new EngineOpener(new LogOptions { Directory = "/new", JournalFileBytes = Limits.JournalFileBytesMin, JournalFilesMax = 3 }, disk, TestStore.CreateStoreIdentity).Open();
         PartitionLog log = engine.Topics.Single().Partitions[0];
         (log.Start, log.End).ShouldBe((start, end));
         await CheckAsync(random, log, entries);

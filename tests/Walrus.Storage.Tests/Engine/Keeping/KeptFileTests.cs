@@ -17,7 +17,7 @@ namespace Walrus.Storage.Tests.Engine.Keeping;
 public sealed class KeptFileTests
 {
     private const int Count = 150;
-    private static readonly HistoryBounds All = new(StretchBytesMin: 1, BatchBytesMin: 1);
+    private static readonly ArchiveThresholds All = new(StretchBytesMin: 1, BatchBytesMin: 1);
 
     [Fact]
     public async Task FullFile_OfAFastWriter_IsHistoryWithoutBeingWrittenAgain()
@@ -200,7 +200,7 @@ public sealed class KeptFileTests
 
         await TendedStore.UntilAsync(() => Kept(store).Count >= 3, "full files are kept");
         await engine.DisposeAsync().Soon();
-        store.Merging = new MergeBounds(PacksMin: 2);
+        store.Merging = new MergeThresholds(PacksMin: 2);
         engine = store.Open();
         await TendedStore.UntilAsync(() => store.Packs.Count == 1 && Kept(store).Count == 0, "one pack has it all");
         foreach (PartitionLog log in engine.Topics[0].Partitions)
@@ -235,11 +235,11 @@ public sealed class KeptFileTests
         disk = store.Disk.Kill();
         disk.Delete($"{TendedStore.Root}/packs/{pack}");
         Should.Throw<StoreCorruptException>(() => Store(disk).Open());
-        RepairReport report = new StoreRepair(disk, new RepairOptions { Directory = TendedStore.Root, To = "/new" }, TestStore.DrawIdentity, TimeProvider.System).Run(default);
+        RepairReport report = new StoreRepair(disk, new RepairOptions { Directory = TendedStore.Root, To = "/new" }, TestStore.CreateStoreIdentity, TimeProvider.System).Run(default);
         report.Entries.ShouldBe(Count, "the journal file has them all");
     }
 
-    private static TendedStore Store(SimFileSystem? disk = null) => new(disk) { Keeping = All, Fsync = FsyncSchedule.NoFsync, Merging = new MergeBounds(PacksMin: 1_000, HoleBytesMin: 1) };
+    private static TendedStore Store(SimFileSystem? disk = null) => new(disk) { Keeping = All, Fsync = FsyncSchedule.NoFsync, Merging = new MergeThresholds(PacksMin: 1_000, HoleBytesMin: 1) };
 
     private static StoreInspection RandomInspection(SimFileSystem disk) =>
         new StoreInspector(disk, new InspectionOptions { Directory = TendedStore.Root, Verify = true }).Run(isInUse: false, null, default);

@@ -8,12 +8,12 @@ namespace Walrus.Storage.Tests.Engine.Merging;
 public sealed class MergePlanTests
 {
     private const long MiB = 1024 * 1024;
-    private static readonly MergeBounds Bounds = new();
+    private static readonly MergeThresholds Bounds = new();
 
     [Fact]
     public void Dead_WhollyDeadPacks_AreAllNamedUpToOneRecordsWorth()
     {
-        List<PackFacts> packs = [.. Enumerable.Range(1, 40).Select(i => new PackFacts(new PackId((ulong)i), MiB, i % 2 == 0 ? MiB : 0))];
+        List<PackStats> packs = [.. Enumerable.Range(1, 40).Select(i => new PackStats(new PackId((ulong)i), MiB, i % 2 == 0 ? MiB : 0))];
         MergePlan.Dead(packs).Count.ShouldBe(Limits.PacksMergedMax);
         MergePlan.Dead(packs).ShouldAllBe(id => id.Value % 2 == 0);
         MergePlan.Dead([.. packs.Take(5)]).ShouldBe([new PackId(2), new PackId(4)]);
@@ -23,7 +23,7 @@ public sealed class MergePlanTests
     [Fact]
     public void Next_AtTheBoundsOfDeadShare_RewritesFromThereOn()
     {
-        PackFacts half = new(new PackId(1), 2 * Limits.PackHoleBytesMin, Limits.PackHoleBytesMin * 2 * Limits.PackDeadPercentMax / 100);
+        PackStats half = new(new PackId(1), 2 * Limits.PackHoleBytesMin, Limits.PackHoleBytesMin * 2 * Limits.PackDeadPercentMax / 100);
         MergePlan.Next([half], Bounds).ShouldBe([half.Id]);
         MergePlan.Next([half with { DeadBytes = half.DeadBytes - 1 }], Bounds).ShouldBeEmpty();
         MergePlan.Next([half with { Bytes = Limits.PackHoleBytesMin, DeadBytes = Limits.PackHoleBytesMin - 1 }], Bounds).ShouldBeEmpty();
@@ -35,14 +35,14 @@ public sealed class MergePlanTests
     {
         MergePlan.Next(Alike(Limits.PacksMergedMin, MiB), Bounds).Count.ShouldBe(Limits.PacksMergedMin);
         MergePlan.Next(Alike(Limits.PacksMergedMin - 1, MiB), Bounds).ShouldBeEmpty();
-        MergePlan.Next(Alike(Limits.PacksMergedMax + 5, MiB), new MergeBounds(Limits.PacksMergedMax)).Count.ShouldBe(Limits.PacksMergedMax);
-        MergePlan.Next(Alike(Limits.PacksMergedMax + 5, MiB), new MergeBounds(Limits.PacksMergedMax + 1)).ShouldBeEmpty();
+        MergePlan.Next(Alike(Limits.PacksMergedMax + 5, MiB), new MergeThresholds(Limits.PacksMergedMax)).Count.ShouldBe(Limits.PacksMergedMax);
+        MergePlan.Next(Alike(Limits.PacksMergedMax + 5, MiB), new MergeThresholds(Limits.PacksMergedMax + 1)).ShouldBeEmpty();
     }
 
     [Fact]
     public void Next_PacksOfLongRuns_AreLeftAloneUntilThereAreMany()
     {
-        List<PackFacts> packs = [.. Alike(Limits.PacksLeftMax + 1, MiB).Select(pack => pack with { LongRunBytes = MiB })];
+        List<PackStats> packs = [.. Alike(Limits.PacksLeftMax + 1, MiB).Select(pack => pack with { LongRunBytes = MiB })];
         MergePlan.Next(packs, Bounds).Count.ShouldBeGreaterThanOrEqualTo(Limits.PacksMergedMin);
         MergePlan.Next([.. packs.Skip(1)], Bounds).ShouldBeEmpty();
         MergePlan.Next([.. packs.Skip(1).Select(pack => pack with { LongRunBytes = MiB * 15 / 16 })], Bounds).ShouldNotBeEmpty("a sixteenth lies in short runs");
@@ -59,7 +59,7 @@ public sealed class MergePlanTests
     [Fact]
     public void Next_WithLittleRoom_TakesWhatFits()
     {
-        List<PackFacts> packs = [new(new PackId(100), 1000 * MiB, 600 * MiB), new(new PackId(101), 100 * MiB, 90 * MiB), .. Alike(8, MiB)];
+        List<PackStats> packs = [new(new PackId(100), 1000 * MiB, 600 * MiB), new(new PackId(101), 100 * MiB, 90 * MiB), .. Alike(8, MiB)];
         MergePlan.Next(packs, Bounds with { RewrittenBytesMax = 400 * MiB }).ShouldBe([new PackId(100)]);
         MergePlan.Next(packs, Bounds with { RewrittenBytesMax = (400 * MiB) - 1 }).ShouldBe([new PackId(101)]);
         MergePlan.Next(packs, Bounds with { RewrittenBytesMax = 0, MergedBytesMax = 8 * MiB }).ShouldBe(Alike(8, MiB).Select(pack => pack.Id));
@@ -69,16 +69,16 @@ public sealed class MergePlanTests
     [Fact]
     public void Next_APackThatIsSetAside_IsNotMergedAndPartsItsNeighbours()
     {
-        List<PackFacts> packs = Alike(12, MiB);
+        List<PackStats> packs = Alike(12, MiB);
         packs[5] = packs[5] with { IsSetAside = true };
         MergePlan.Next(packs, Bounds).ShouldBeEmpty();
-        MergePlan.Next(packs, new MergeBounds(PacksMin: 6)).ShouldBe(packs.Skip(6).Select(pack => pack.Id));
+        MergePlan.Next(packs, new MergeThresholds(PacksMin: 6)).ShouldBe(packs.Skip(6).Select(pack => pack.Id));
     }
 
     [Fact]
     public void Next_OneLargeAmongSmall_LeavesTheLargeAlone()
     {
-        List<PackFacts> packs = [new(new PackId(100), 1000 * MiB, 0), .. Alike(8, MiB)];
+        List<PackStats> packs = [new(new PackId(100), 1000 * MiB, 0), .. Alike(8, MiB)];
         MergePlan.Next(packs, Bounds).ShouldBe(Alike(8, MiB).Select(pack => pack.Id));
     }
 
@@ -88,7 +88,7 @@ public sealed class MergePlanTests
         Gen<long> size = Gen.Choose(12, 32).SelectMany(power => Gen.Choose(0, 1000).Select(extra => (1L << power) * (1000 + extra) / 1000));
         Prop.ForAll(Gen.ListOf(size).Resize(200).ToArbitrary(), sizes =>
         {
-            List<PackFacts> packs = [.. sizes.Select((bytes, i) => new PackFacts(new PackId((ulong)i + 1), bytes, 0))];
+            List<PackStats> packs = [.. sizes.Select((bytes, i) => new PackStats(new PackId((ulong)i + 1), bytes, 0))];
             long total = packs.Sum(pack => pack.Bytes);
             ulong next = 1000;
             int steps = 0;
@@ -111,13 +111,13 @@ public sealed class MergePlanTests
     {
         const int Count = 10_000;
         const long Each = 64 * MiB;
-        List<PackFacts> packs = [];
+        List<PackStats> packs = [];
         ulong next = 1;
         long written = 0;
         int most = 0;
         for (int i = 0; i < Count; i++)
         {
-            packs.Add(new PackFacts(new PackId(next++), Each, 0));
+            packs.Add(new PackStats(new PackId(next++), Each, 0));
             while (Apply(packs, ref next) is var bytes and > 0)
             {
                 written += bytes;
@@ -130,11 +130,11 @@ public sealed class MergePlanTests
         most.ShouldBeLessThan((int)(2 * Count * Each / Limits.MergedPackBytesMax) + 30);
     }
 
-    private static List<PackFacts> Alike(int count, long bytes) =>
-        [.. Enumerable.Range(1, count).Select(i => new PackFacts(new PackId((ulong)i), bytes, 0))];
+    private static List<PackStats> Alike(int count, long bytes) =>
+        [.. Enumerable.Range(1, count).Select(i => new PackStats(new PackId((ulong)i), bytes, 0))];
 
     /// <summary>Carries one step out; the bytes it writes, 0 when nothing is due.</summary>
-    private static long Apply(List<PackFacts> packs, ref ulong next)
+    private static long Apply(List<PackStats> packs, ref ulong next)
     {
         IReadOnlyList<PackId> chosen = MergePlan.Next(packs, Bounds);
         if (chosen.Count == 0)
@@ -148,7 +148,7 @@ public sealed class MergePlanTests
         long bytes = packs.Skip(first).Take(chosen.Count).Sum(pack => pack.LiveBytes);
         bytes.ShouldBeLessThanOrEqualTo(Limits.MergedPackBytesMax);
         packs.RemoveRange(first, chosen.Count);
-        packs.Insert(first, new PackFacts(new PackId(next++), bytes, 0));
+        packs.Insert(first, new PackStats(new PackId(next++), bytes, 0));
         return bytes;
     }
 }

@@ -27,7 +27,7 @@ public sealed class MergeTests
     [Fact]
     public async Task DeadPacks_OfATopicThatWasDeleted_AreDeleted()
     {
-        TendedStore store = new() { Merging = new MergeBounds() };
+        TendedStore store = new() { Merging = new MergeThresholds() };
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await log.FillAsync(150, TendedStore.Length);
         (await engine.DeleteTopicAsync(TestStore.Topic).Soon()).ShouldBeTrue();
@@ -59,7 +59,7 @@ public sealed class MergeTests
     [Fact]
     public async Task Merge_OfAPackThatCanNotBeRead_IsLoggedAndOthersAreMerged()
     {
-        TendedStore store = new() { Merging = new MergeBounds(PacksMin: 1_000) };
+        TendedStore store = new() { Merging = new MergeThresholds(PacksMin: 1_000) };
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await log.FillAsync(200, TendedStore.Length);
         await engine.DisposeAsync().Soon();
@@ -68,7 +68,7 @@ public sealed class MergeTests
         packs.ShouldBeGreaterThan(8);
         store.Disk.Corrupt($"{TendedStore.Root}/packs/{damaged}", 8_000, 0x10);
 
-        store.Merging = new MergeBounds(PacksMin: 2);
+        store.Merging = new MergeThresholds(PacksMin: 2);
         engine = store.Open();
         log = engine.Topics[0].Partitions[0];
         await log.FillAsync(100, TendedStore.Length, first: 200);
@@ -89,12 +89,12 @@ public sealed class MergeTests
     [Fact]
     public async Task Merge_ReadErrorOnce_LosesNothingAndAppendsGoOn()
     {
-        TendedStore store = new() { Merging = new MergeBounds(PacksMin: 1_000) };
+        TendedStore store = new() { Merging = new MergeThresholds(PacksMin: 1_000) };
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await log.FillAsync(200, TendedStore.Length);
         await engine.DisposeAsync().Soon();
 
-        store.Merging = new MergeBounds(PacksMin: 2);
+        store.Merging = new MergeThresholds(PacksMin: 2);
         store.Files.Fail(new FaultPlan(
             InjectedFault.InputOutput, 1, Persistent: true, call => call.Kind == IoKind.Read && call.Path.EndsWith(".pack", StringComparison.Ordinal) && Thread.CurrentThread.Name == "walrus-tend"));
         engine = store.Open();
@@ -131,7 +131,7 @@ public sealed class MergeTests
     [Fact]
     public async Task Rewrite_OfAPackThatOnlySeemsDead_DoesNotGoOnForEver()
     {
-        TendedStore store = new() { Merging = new MergeBounds(PacksMin: 1_000, HoleBytesMin: 1) };
+        TendedStore store = new() { Merging = new MergeThresholds(PacksMin: 1_000, HoleBytesMin: 1) };
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         NewEntry[] batch = [.. Enumerable.Range(0, 100).Select(i => new NewEntry(TestLog.Value(i, 200)))];
         _ = await log.AppendAsync(batch).Soon();
@@ -156,13 +156,13 @@ public sealed class MergeTests
     [Fact]
     public async Task Close_WhileAMergeRests_ComesAtOnceAndLeavesNothing()
     {
-        TendedStore store = new() { Merging = new MergeBounds(PacksMin: 1_000) };
+        TendedStore store = new() { Merging = new MergeThresholds(PacksMin: 1_000) };
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await log.FillAsync(200, TendedStore.Length);
         await engine.DisposeAsync().Soon();
         IReadOnlyList<string> before = store.Packs;
 
-        store.Merging = new MergeBounds(PacksMin: 4);
+        store.Merging = new MergeThresholds(PacksMin: 4);
         store.BytesPerSecond = Limits.BackgroundBytesPerSecondMin;
         engine = store.Open();
         await TendedStore.UntilAsync(() => store.Packs.Count > before.Count, "a merge has begun");
@@ -182,9 +182,9 @@ public sealed class MergeTests
     {
         Places.GateFileSystem gate = new(new SimFileSystem());
         LogEngine engine = new EngineOpener(
-            new LogOptions { Directory = TendedStore.Root, JournalFileBytes = Limits.JournalFileBytesMin, JournalFilesMax = 3, Merging = new MergeBounds(2, 1), Time = new Walrus.Testing.ManualTime() },
+            new LogOptions { Directory = TendedStore.Root, JournalFileBytes = Limits.JournalFileBytesMin, JournalFilesMax = 3, Merging = new MergeThresholds(2, 1), Time = new Walrus.Testing.ManualTime() },
             gate,
-            TestStore.DrawIdentity).Open();
+            TestStore.CreateStoreIdentity).Open();
         Topic topic = await engine.CreateTopicAsync(TestStore.Topic).Soon();
         await topic.Partitions[0].FillAsync(150, TendedStore.Length);
         gate.Hold();
@@ -237,7 +237,7 @@ public sealed class MergeTests
     public async Task Merge_OfPacksWithManyPartitions_ReadsThemThroughOneBuffer()
     {
         const int Partitions = 200;
-        TendedStore store = new() { Merging = new MergeBounds(PacksMin: 1_000) };
+        TendedStore store = new() { Merging = new MergeThresholds(PacksMin: 1_000) };
         for (int round = 0; round < 3; round++)
         {
             await using LogEngine filling = store.Open();
@@ -259,7 +259,7 @@ public sealed class MergeTests
             return false;
         }));
         int packsBefore = store.Packs.Count;
-        store.Merging = new MergeBounds(PacksMin: 2);
+        store.Merging = new MergeThresholds(PacksMin: 2);
         await using (LogEngine engine = store.Open())
         {
             await TendedStore.UntilAsync(() => store.Packs.Count < packsBefore, "packs are merged");

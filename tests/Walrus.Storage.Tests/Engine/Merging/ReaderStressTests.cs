@@ -30,11 +30,11 @@ public sealed class ReaderStressTests
                 Fsync = FsyncSchedule.NoFsync,
                 JournalFileBytes = Limits.JournalFileBytesMin,
                 JournalFilesMax = 3,
-                Merging = new MergeBounds(PacksMin: 2, HoleBytesMin: 1),
+                Merging = new MergeThresholds(PacksMin: 2, HoleBytesMin: 1),
                 Time = new ManualTime(),
             },
             place.Files,
-            TestStore.DrawIdentity).Open();
+            TestStore.CreateStoreIdentity).Open();
         Stress stress = new(engine);
         await stress.RunAsync();
         await engine.DisposeAsync().Soon();

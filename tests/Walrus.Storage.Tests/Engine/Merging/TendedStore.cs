@@ -32,9 +32,9 @@ internal sealed class TendedStore
     /// <summary>How whoever opens it writes <see cref="Root"/>.</summary>
     public string Directory { get; init; } = Root;
 
-    public MergeBounds Merging { get; set; } = new(PacksMin: 2, HoleBytesMin: 1);
+    public MergeThresholds Merging { get; set; } = new(PacksMin: 2, HoleBytesMin: 1);
 
-    public HistoryBounds Keeping { get; set; } = new();
+    public ArchiveThresholds Keeping { get; set; } = new();
 
     public FormatLevel? Level { get; init; }
 
@@ -64,7 +64,7 @@ internal sealed class TendedStore
             Logging = Log,
         },
         Files,
-        TestStore.DrawIdentity).Open();
+        TestStore.CreateStoreIdentity).Open();
 
     public async Task<(LogEngine Engine, PartitionLog Log)> OpenLogAsync()
     {

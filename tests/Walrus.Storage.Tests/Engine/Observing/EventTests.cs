@@ -49,7 +49,7 @@ public sealed class EventTests
     public async Task Watch_AfterATornTail_BeginsWithTheCut()
     {
         SimFileSystem disk = new();
-        using (LogEngine first = new EngineOpener(Options(), disk, TestStore.DrawIdentity).Open())
+        using (LogEngine first = new EngineOpener(Options(), disk, TestStore.CreateStoreIdentity).Open())
         {
             PartitionLog log = first.CreateTopic(TestStore.Topic).Partitions[0];
             await log.FillAsync(3, 2 * Limits.JournalStagedRecordBytesMax); // Not in the stage, which would have what the file lacks.
@@ -59,7 +59,7 @@ public sealed class EventTests
         // The last entry's value is damaged, and nothing behind it says that it had been durable.
         (string path, long position) = disk.List("/store/journal").Select(name => LastByte(disk, $"/store/journal/{name}")).MaxBy(last => last.Position);
         disk.Corrupt(path, position, 0xFF);
-        using LogEngine engine = new EngineOpener(Options(), disk, TestStore.DrawIdentity).Open();
+        using LogEngine engine = new EngineOpener(Options(), disk, TestStore.CreateStoreIdentity).Open();
         engine.Recovery.BytesCut.ShouldBeGreaterThan(0);
         await using IAsyncEnumerator<EngineEvent> events = engine.WatchAsync().GetAsyncEnumerator();
         (await events.MoveNextAsync().Soon()).ShouldBeTrue();

@@ -9,7 +9,7 @@ namespace Walrus.Storage.Tests.Engine.Recovery;
 /// <summary>The decisions of recovery, without a disk.</summary>
 public sealed class DecisionTests
 {
-    private static readonly StoreIdentity Store = new(Guid.Parse("00112233-4455-6677-8899-aabbccddeeff"), new FrameSalt(7));
+    private static readonly StoreIdentity Store = new(Guid.Parse("00112233-4455-6677-8899-aabbccddeeff"), new ChecksumSeed(7));
     private static readonly TopicName Topic = new("t");
 
     [Theory]
@@ -64,7 +64,7 @@ public sealed class DecisionTests
         int end = file.PutMark(at, generation: 9, Position(9, 5000), Store.Salt);
         file.PutMark(end + 64, generation: 8, Position(9, 60000), Store.Salt); // Of an older use of the file.
         int last = file.PutMark(end + 4096, generation: 9, Position(9, 4000), Store.Salt);
-        file.PutMark(last + 128, generation: 9, Position(9, 50000), new FrameSalt(8)); // Somebody else's bytes.
+        file.PutMark(last + 128, generation: 9, Position(9, 50000), new ChecksumSeed(8)); // Somebody else's bytes.
 
         using JournalWindow window = new(file, (int)file.Length);
         TailEvidence evidence = TailEvidence.Search(window, 4096, new Generation(9), Store.Salt);
@@ -101,7 +101,7 @@ public sealed class DecisionTests
         MemoryJournalFile older = new(64 * 1024);
         older.PutMark(4096, 8, Position(8, 4096), Store.Salt);
         MemoryJournalFile begun = new(3 * Limits.RecoveryWindowBytes);
-        begun.PutMark(begun.PutMark(Limits.RecoveryWindowBytes, 11, Position(8, 100), Store.Salt), 10, Position(8, 100), new FrameSalt(8));
+        begun.PutMark(begun.PutMark(Limits.RecoveryWindowBytes, 11, Position(8, 100), Store.Salt), 10, Position(8, 100), new ChecksumSeed(8));
         begun.Write(8192, BitConverter.GetBytes(77UL)); // A number in an entry.
         Next(older).ShouldBe(9);
         Next(older, begun).ShouldBe(12);
@@ -262,7 +262,7 @@ internal sealed class MemoryJournalFile(int length) : IJournalFile
     public long Length => _bytes.Length;
 
     /// <summary>Puts a flush mark and returns the place after it.</summary>
-    public int PutMark(int at, ulong generation, JournalPosition flushedTo, FrameSalt salt)
+    public int PutMark(int at, ulong generation, JournalPosition flushedTo, ChecksumSeed salt)
     {
         RecordFrame.Write(_bytes.AsSpan(at, RecordFrame.Bytes), RecordKind.FlushMark, default, new Generation(generation), flushedTo, salt.At(at));
         return at + RecordFrame.Bytes;

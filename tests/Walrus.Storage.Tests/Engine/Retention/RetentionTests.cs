@@ -95,7 +95,7 @@ public sealed class RetentionTests
     public async Task Damage_InOneTopic_DoesNotKeepOthersFromLettingGo()
     {
         // Of a store of the first level the entries themselves say how old they are: they have to be read.
-        TendedStore store = new() { Merging = new MergeBounds(PacksMin: 1_000), Level = FormatLevel.First };
+        TendedStore store = new() { Merging = new MergeThresholds(PacksMin: 1_000), Level = FormatLevel.First };
         LogEngine engine = store.Open();
         Topic first = await engine.CreateTopicAsync(new TopicName("a")).Soon();
         await first.Partitions[0].FillAsync(5, Length);

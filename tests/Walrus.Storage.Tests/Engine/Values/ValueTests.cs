@@ -74,7 +74,7 @@ public sealed class ValueTests
     {
         using TestStore store = new(PlaceKind.Simulated);
         GateFileSystem gate = new(store.Place.Files);
-        await using LogEngine engine = new EngineOpener(store.Options(), gate, TestStore.DrawIdentity).Open();
+        await using LogEngine engine = new EngineOpener(store.Options(), gate, TestStore.CreateStoreIdentity).Open();
         int before = gate.Flushes;
         for (int i = 0; i < 20; i++)
         {

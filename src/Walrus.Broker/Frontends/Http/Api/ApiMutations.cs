@@ -121,7 +121,7 @@ internal sealed class ApiMutations(BrokerServices services, IClusterView view, A
     private BrokerError? Authorize(ApiCall call, RequestKind kind, TopicName topic, CursorName group) =>
         authorizer.Authorize(call.Session, kind, topic, group) ?? GroupAdminService.CheckName(group, view.State.Level);
 
-    private static ApiResponse Encode(TopicMetadata topic, in RoutedAppend result, RecordPositionDocument position) => result.Fate == RouteFate.Acknowledged
+    private static ApiResponse Encode(TopicMetadata topic, in RoutedAppend result, RecordPositionDocument position) => result.Fate == RoutingOutcome.Acknowledged
         ? ApiResponse.Of(position, ApiJson.Plain.RecordPositionDocument)
         : ApiResponse.Of(ProduceService.ErrorOf(topic.Name, result));
 

@@ -38,16 +38,16 @@ internal sealed class EntryReader(FetchService fetch, ClusterMonitor monitor, Ti
         while (!atEnd && found.Count < limit && shownBytes < Limits.PageValueBytesMax && (read == 0 || time.GetElapsedTime(began) < Limits.SearchTimeMax))
         {
             PartitionRead piece = await fetch.ReadAsync(id, at, ReadBytes, call.Left);
-            if (piece.Fate == ReadFate.OutOfRange && at < piece.Start)
+            if (piece.Fate == PartitionReadStatus.OutOfRange && at < piece.Start)
             {
                 at = piece.Start; // The records were deleted during the read.
                 continue;
             }
 
-            atEnd = piece.Fate is ReadFate.AtEnd or ReadFate.OutOfRange;
-            if (!atEnd && piece.Fate != ReadFate.Entries)
+            atEnd = piece.Fate is PartitionReadStatus.AtEnd or PartitionReadStatus.OutOfRange;
+            if (!atEnd && piece.Fate != PartitionReadStatus.Entries)
             {
-                throw new ApiException(piece.Fate == ReadFate.Gone ? 404 : 503, piece.Reason ?? $"topic {topic.Name} was deleted");
+                throw new ApiException(piece.Fate == PartitionReadStatus.Gone ? 404 : 503, piece.Reason ?? $"topic {topic.Name} was deleted");
             }
 
             foreach (Entry entry in piece.Entries)
@@ -94,8 +94,8 @@ internal sealed class EntryReader(FetchService fetch, ClusterMonitor monitor, Ti
     private async Task<Offset> FindTimeAsync(PartitionId partition, EntryTimestamp timestamp, CancellationToken left) =>
         await fetch.FindTimeAsync(partition, timestamp, left) switch
         {
-            { Fate: ReadFate.Entries } match => match.Offset,
-            { Fate: ReadFate.Unavailable } =>
+            { Fate: PartitionReadStatus.Entries } match => match.Offset,
+            { Fate: PartitionReadStatus.Unavailable } =>
                 throw new ApiException(503, $"cannot search partition {partition.Number} by time: a segment is unavailable; retry later"),
             _ => await EndAsync(partition, left),
         };

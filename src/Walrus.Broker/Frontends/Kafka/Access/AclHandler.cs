@@ -18,10 +18,10 @@ internal sealed class AclHandler(KafkaContext context, AccessService updater, Au
     /// <summary>Executes an authorized request.</summary>
     public async ValueTask<KafkaReply> HandleAsync(KafkaCall call) => new(call.Fields switch
     {
-        DescribeAclsRequest when !await context.Topics.TryCatchUpAsync() => new DescribeAclsAnswer(KafkaError.RequestTimedOut, []),
+        DescribeAclsRequest when !await context.Topics.TryCatchUpAsync() => new DescribeAclsResponse(KafkaError.RequestTimedOut, []),
         DescribeScramUsersRequest when !await context.Topics.TryCatchUpAsync() =>
-            new DescribeScramUsersAnswer(KafkaError.RequestTimedOut, []),
-        DescribeAclsRequest describe => new DescribeAclsAnswer(KafkaError.None, [.. context.View.State.Access.Grants.Where(grant => Means(describe.Filter, grant)).Select(EntryOf)]),
+            new DescribeScramUsersResponse(KafkaError.RequestTimedOut, []),
+        DescribeAclsRequest describe => new DescribeAclsResponse(KafkaError.None, [.. context.View.State.Access.Grants.Where(grant => Means(describe.Filter, grant)).Select(EntryOf)]),
         CreateAclsRequest create => await CreateAsync(call, create),
         DeleteAclsRequest delete => await DeleteAsync(call, delete),
         DescribeScramUsersRequest describe => Describe(describe),
@@ -29,15 +29,15 @@ internal sealed class AclHandler(KafkaContext context, AccessService updater, Au
         _ => throw new InvalidOperationException($"{call.Fields} is not an ACL or SCRAM request."),
     });
 
-    private async Task<CreateAclsAnswer> CreateAsync(KafkaCall call, CreateAclsRequest request)
+    private async Task<CreateAclsResponse> CreateAsync(KafkaCall call, CreateAclsRequest request)
     {
         Grant?[] grants = [.. request.Entries.Select(GrantOf)];
         KafkaError error = await ChangeAsync(call, _ => [.. grants.OfType<Grant>().Select(static grant => new AddGrant(grant))]);
-        return new CreateAclsAnswer([.. grants.Select(grant =>
+        return new CreateAclsResponse([.. grants.Select(grant =>
             grant is null ? (KafkaError.InvalidRequest, "The ACL is invalid.") : (error, (string?)null))]);
     }
 
-    private async Task<DeleteAclsAnswer> DeleteAsync(KafkaCall call, DeleteAclsRequest request)
+    private async Task<DeleteAclsResponse> DeleteAsync(KafkaCall call, DeleteAclsRequest request)
     {
         Grant[][] found = [.. request.Filters.Select(static _ => Array.Empty<Grant>())];
         KafkaError error = await ChangeAsync(call, table =>
@@ -45,22 +45,22 @@ internal sealed class AclHandler(KafkaContext context, AccessService updater, Au
             found = [.. request.Filters.Select(filter => table.Grants.Where(grant => Means(filter, grant)).ToArray())];
             return [.. found.SelectMany(static grants => grants).Distinct().Select(static grant => new DropGrant(grant))];
         });
-        return new DeleteAclsAnswer([.. found.Select(grants => (error, (IReadOnlyList<AclEntry>)(error == KafkaError.None ? [.. grants.Select(EntryOf)] : [])))]);
+        return new DeleteAclsResponse([.. found.Select(grants => (error, (IReadOnlyList<AclEntry>)(error == KafkaError.None ? [.. grants.Select(EntryOf)] : [])))]);
     }
 
-    private DescribeScramUsersAnswer Describe(DescribeScramUsersRequest request)
+    private DescribeScramUsersResponse Describe(DescribeScramUsersRequest request)
     {
         ImmutableSortedDictionary<string, User> users = context.View.State.Access.Users;
         IEnumerable<string> names = request.Users is { Count: > 0 } named ? named
             : users.Values.Where(static user => user.Credentials.Length > 0).Select(static user => user.Name);
-        return new DescribeScramUsersAnswer(KafkaError.None, [.. names.Select(name =>
+        return new DescribeScramUsersResponse(KafkaError.None, [.. names.Select(name =>
             users.GetValueOrDefault(name) is { Credentials.Length: > 0 } user
                 ? new ScramUser(name, KafkaError.None,
                     [.. user.Credentials.Select(static key => ((sbyte)key.Mechanism, key.Iterations)).Order()])
                 : new ScramUser(name, KafkaError.ResourceNotFound, []))]);
     }
 
-    private async Task<AlterScramUsersAnswer> AlterAsync(KafkaCall call, AlterScramUsersRequest request)
+    private async Task<AlterScramUsersResponse> AlterAsync(KafkaCall call, AlterScramUsersRequest request)
     {
         ScramAlteration[] users = ScramAlteration.Of(request);
         (User? User, KafkaError Error)[] results = new (User?, KafkaError)[users.Length];
@@ -70,7 +70,7 @@ internal sealed class AclHandler(KafkaContext context, AccessService updater, Au
             return [.. results.Select(static result => result.User).OfType<User>().Select(static user => new SetUser(user))];
         });
         string? reason = error == KafkaError.PolicyViolation ? "No administrator password would remain, or too many users." : null;
-        return new AlterScramUsersAnswer([.. users.Zip(results, (user, result) =>
+        return new AlterScramUsersResponse([.. users.Zip(results, (user, result) =>
             result.Error == KafkaError.None ? (user.Name, error, reason) : (user.Name, result.Error, null))]);
     }
 
@@ -86,8 +86,8 @@ internal sealed class AclHandler(KafkaContext context, AccessService updater, Au
         return error switch
         {
             null => KafkaError.None,
-            { Refusal: MetadataRefusal.None } => KafkaError.RequestTimedOut,
-            { Refusal: MetadataRefusal.NoAdministrator or MetadataRefusal.TooManyGrants } => KafkaError.PolicyViolation,
+            { Refusal: MetadataError.None } => KafkaError.RequestTimedOut,
+            { Refusal: MetadataError.NoAdministrator or MetadataError.TooManyGrants } => KafkaError.PolicyViolation,
             _ => KafkaError.InvalidRequest,
         };
     }

@@ -16,27 +16,27 @@ internal sealed class FilteredDispatch(KafkaDispatcher requests, bool createsTop
             when createsTopics && topics.Any(topic => topic.Name is { } name && !may.CreateTopic(name)) => CreateAsync(call, metadata, may),
         OffsetCommitRequest or OffsetDeleteRequest or DeleteGroupsRequest when ReferenceEquals(allowed, call.Fields) =>
             requests.HandleAsync(call),
-        OffsetCommitRequest { Topics: [] } => Respond(new OffsetCommitAnswer([])),
-        OffsetDeleteRequest { Topics: [] } => Respond(new OffsetDeleteAnswer(KafkaError.None, [])),
-        OffsetFetchRequest { Groups: [] } => Respond(new OffsetFetchAnswer([])),
-        DescribeGroupsRequest { Groups: [] } => Respond(new DescribeGroupsAnswer([])),
-        DeleteGroupsRequest { Groups: [] } => Respond(new DeleteGroupsAnswer([])),
-        OffsetCommitRequest commit => CoordinateAsync(call, commit, OffsetCommitAnswer.Read),
-        OffsetDeleteRequest delete => CoordinateAsync(call, delete, OffsetDeleteAnswer.Read),
-        OffsetFetchRequest fetch => CoordinateAsync(call, fetch, OffsetFetchAnswer.Read, OffsetFetchVersion),
-        DescribeGroupsRequest describe => CoordinateAsync(call, describe, DescribeGroupsAnswer.Read),
-        DeleteGroupsRequest delete => CoordinateAsync(call, delete, DeleteGroupsAnswer.Read),
+        OffsetCommitRequest { Topics: [] } => Respond(new OffsetCommitResponse([])),
+        OffsetDeleteRequest { Topics: [] } => Respond(new OffsetDeleteResponse(KafkaError.None, [])),
+        OffsetFetchRequest { Groups: [] } => Respond(new OffsetFetchResponse([])),
+        DescribeGroupsRequest { Groups: [] } => Respond(new DescribeGroupsResponse([])),
+        DeleteGroupsRequest { Groups: [] } => Respond(new DeleteGroupsResponse([])),
+        OffsetCommitRequest commit => CoordinateAsync(call, commit, OffsetCommitResponse.Read),
+        OffsetDeleteRequest delete => CoordinateAsync(call, delete, OffsetDeleteResponse.Read),
+        OffsetFetchRequest fetch => CoordinateAsync(call, fetch, OffsetFetchResponse.Read, OffsetFetchVersion),
+        DescribeGroupsRequest describe => CoordinateAsync(call, describe, DescribeGroupsResponse.Read),
+        DeleteGroupsRequest delete => CoordinateAsync(call, delete, DeleteGroupsResponse.Read),
         _ => requests.HandleAsync(call with { Fields = allowed }),
     };
 
-    private static ValueTask<KafkaReply> Respond(IKafkaAnswer response) => ValueTask.FromResult(new KafkaReply(response));
+    private static ValueTask<KafkaReply> Respond(IKafkaResponse response) => ValueTask.FromResult(new KafkaReply(response));
 
     /// <summary>
     /// A group request may be relayed as bytes to a coordinator that does not authorize it again. So the frame is encoded from the
     /// allowed items, and a relayed response is decoded.
     /// </summary>
     private async ValueTask<KafkaReply> CoordinateAsync<T>(KafkaCall call, IKafkaRequest request, ReadItem<T> read, short minVersion = 0)
-        where T : IKafkaAnswer
+        where T : IKafkaResponse
     {
         RequestHeader header = call.Header with { Version = Math.Max(call.Header.Version, minVersion) };
         bool isFlexible = header.Range.IsFlexible(header.Version);
@@ -63,14 +63,14 @@ internal sealed class FilteredDispatch(KafkaDispatcher requests, bool createsTop
         ILookup<bool, TopicReference> creatable = request.Topics!.ToLookup(topic => topic.Name is { } name && may.CreateTopic(name));
         KafkaReply created = creatable[true].Any() ? await DescribeAsync(mayCreate: true) : default;
         KafkaReply reply = created.EndsConnection ? created : await DescribeAsync(mayCreate: false);
-        if (reply.EndsConnection || reply.Answer is not MetadataAnswer response)
+        if (reply.EndsConnection || reply.Answer is not MetadataResponse response)
         {
             return reply;
         }
 
         IEnumerable<MetadataTopic> others = response.Topics.Select(static topic =>
             topic.Error == KafkaError.UnknownTopicOrPartition ? topic with { Error = KafkaError.TopicAuthorizationFailed } : topic);
-        return reply with { Answer = response with { Topics = [.. (created.Answer as MetadataAnswer)?.Topics ?? [], .. others] } };
+        return reply with { Answer = response with { Topics = [.. (created.Answer as MetadataResponse)?.Topics ?? [], .. others] } };
 
         ValueTask<KafkaReply> DescribeAsync(bool mayCreate) =>
             requests.HandleAsync(call with { Fields = request with { Topics = [.. creatable[mayCreate]], MayCreate = mayCreate } });

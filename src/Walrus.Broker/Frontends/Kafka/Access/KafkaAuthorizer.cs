@@ -65,7 +65,7 @@ internal sealed class KafkaAuthorizer(KafkaDispatcher requests, KafkaContext con
         }
 
         TopicIds ids = await TopicIds.ResolveAsync(call.Fields, context);
-        (object allowed, Func<IKafkaAnswer, IKafkaAnswer>? add) = KafkaRequestFilter.Split(call.Fields, may, ids);
+        (object allowed, Func<IKafkaResponse, IKafkaResponse>? add) = KafkaRequestFilter.Split(call.Fields, may, ids);
         if (add is not null)
         {
             security.Audit.Refused(call.Session, $"{call.Header.Range.Key} for some items of its request");
@@ -77,28 +77,28 @@ internal sealed class KafkaAuthorizer(KafkaDispatcher requests, KafkaContext con
     }
 
     /// <summary>The response to a request that is rejected as a whole; null when its items are authorized one by one.</summary>
-    internal static IKafkaAnswer? RefusedWhole(object request, short version, KafkaRights may) => request switch
+    internal static IKafkaResponse? RefusedWhole(object request, short version, KafkaRights may) => request switch
     {
-        JoinGroupRequest join when !may.Group(Operation.Read, join.Group) => new JoinGroupAnswer(KafkaError.GroupAuthorizationFailed),
-        SyncGroupRequest sync when !may.Group(Operation.Read, sync.Group) => new SyncGroupAnswer(KafkaError.GroupAuthorizationFailed, null, null, default),
-        HeartbeatRequest heartbeat when !may.Group(Operation.Read, heartbeat.Group) => new HeartbeatAnswer(KafkaError.GroupAuthorizationFailed),
-        LeaveGroupRequest leave when !may.Group(Operation.Read, leave.Group) => new LeaveGroupAnswer(KafkaError.GroupAuthorizationFailed, []),
-        OffsetCommitRequest commit when !may.Group(Operation.Read, commit.Group) => new OffsetCommitAnswer(
+        JoinGroupRequest join when !may.Group(Operation.Read, join.Group) => new JoinGroupResponse(KafkaError.GroupAuthorizationFailed),
+        SyncGroupRequest sync when !may.Group(Operation.Read, sync.Group) => new SyncGroupResponse(KafkaError.GroupAuthorizationFailed, null, null, default),
+        HeartbeatRequest heartbeat when !may.Group(Operation.Read, heartbeat.Group) => new HeartbeatResponse(KafkaError.GroupAuthorizationFailed),
+        LeaveGroupRequest leave when !may.Group(Operation.Read, leave.Group) => new LeaveGroupResponse(KafkaError.GroupAuthorizationFailed, []),
+        OffsetCommitRequest commit when !may.Group(Operation.Read, commit.Group) => new OffsetCommitResponse(
             KafkaRequestFilter.Errors(commit.Topics, static item => new PartitionError(item.Partition, KafkaError.GroupAuthorizationFailed))),
         OffsetDeleteRequest delete when !may.Group(Operation.Delete, delete.Group) =>
-            new OffsetDeleteAnswer(KafkaError.GroupAuthorizationFailed, []),
+            new OffsetDeleteResponse(KafkaError.GroupAuthorizationFailed, []),
 
         // Before version 2, only the partitions can carry the group's error.
-        OffsetFetchRequest { Groups: [var query] } when version < 2 && !may.Group(Operation.Describe, query.Group) => new OffsetFetchAnswer(
+        OffsetFetchRequest { Groups: [var query] } when version < 2 && !may.Group(Operation.Describe, query.Group) => new OffsetFetchResponse(
             [new(query.Group, KafkaError.GroupAuthorizationFailed, KafkaRequestFilter.NoOffsets(query.Topics ?? [], KafkaError.None))]),
-        InitProducerIdRequest { TransactionalId: null } when !may.AnyTopic(Operation.Write) && !may.Cluster(Operation.IdempotentWrite) => new InitProducerIdAnswer(KafkaError.ClusterAuthorizationFailed),
-        DescribeLogDirsRequest when !may.Cluster(Operation.Describe) => new DescribeLogDirsAnswer(KafkaError.ClusterAuthorizationFailed, "", [], -1, -1),
-        DescribeAclsRequest when !may.Cluster(Operation.Describe) => new DescribeAclsAnswer(KafkaError.ClusterAuthorizationFailed, []),
-        CreateAclsRequest create when !may.Cluster(Operation.Alter) => new CreateAclsAnswer([.. create.Entries.Select(static _ => (KafkaError.ClusterAuthorizationFailed, (string?)null))]),
+        InitProducerIdRequest { TransactionalId: null } when !may.AnyTopic(Operation.Write) && !may.Cluster(Operation.IdempotentWrite) => new InitProducerIdResponse(KafkaError.ClusterAuthorizationFailed),
+        DescribeLogDirsRequest when !may.Cluster(Operation.Describe) => new DescribeLogDirsResponse(KafkaError.ClusterAuthorizationFailed, "", [], -1, -1),
+        DescribeAclsRequest when !may.Cluster(Operation.Describe) => new DescribeAclsResponse(KafkaError.ClusterAuthorizationFailed, []),
+        CreateAclsRequest create when !may.Cluster(Operation.Alter) => new CreateAclsResponse([.. create.Entries.Select(static _ => (KafkaError.ClusterAuthorizationFailed, (string?)null))]),
         DeleteAclsRequest delete when !may.Cluster(Operation.Alter) =>
-            new DeleteAclsAnswer([.. delete.Filters.Select(static _ => (KafkaError.ClusterAuthorizationFailed, (IReadOnlyList<AclEntry>)[]))]),
-        DescribeScramUsersRequest when !may.Cluster(Operation.Describe) => new DescribeScramUsersAnswer(KafkaError.ClusterAuthorizationFailed, []),
-        AlterScramUsersRequest alter when !may.Cluster(Operation.Alter) => new AlterScramUsersAnswer(
+            new DeleteAclsResponse([.. delete.Filters.Select(static _ => (KafkaError.ClusterAuthorizationFailed, (IReadOnlyList<AclEntry>)[]))]),
+        DescribeScramUsersRequest when !may.Cluster(Operation.Describe) => new DescribeScramUsersResponse(KafkaError.ClusterAuthorizationFailed, []),
+        AlterScramUsersRequest alter when !may.Cluster(Operation.Alter) => new AlterScramUsersResponse(
             [.. alter.Deletions.Select(static item => item.User).Concat(alter.Upsertions.Select(static item => item.User)).Distinct(StringComparer.Ordinal).Select(static user => (user, KafkaError.ClusterAuthorizationFailed, (string?)null))]),
         _ => null,
     };

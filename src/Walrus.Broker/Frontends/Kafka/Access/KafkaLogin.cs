@@ -19,21 +19,21 @@ internal sealed class KafkaLogin(Authenticator authenticator)
         session.Login = offered.Contains(request.Mechanism, StringComparer.Ordinal) ? authenticator.Begin(request.Mechanism) : null;
         session.SendsBareTokens = session.Login is not null && request.IsBare;
         return session.Login is null
-            ? new KafkaReply(new SaslHandshakeAnswer(KafkaError.UnsupportedSaslMechanism, offered)) { EndsConnection = true }
-            : new KafkaReply(new SaslHandshakeAnswer(KafkaError.None, offered));
+            ? new KafkaReply(new SaslHandshakeResponse(KafkaError.UnsupportedSaslMechanism, offered)) { EndsConnection = true }
+            : new KafkaReply(new SaslHandshakeResponse(KafkaError.None, offered));
     }
 
     private async ValueTask<KafkaReply> AuthenticateAsync(ClientSession session, ReadOnlyMemory<byte> token)
     {
         if (session.Login is null)
         {
-            return new KafkaReply(new SaslAuthenticateAnswer(KafkaError.IllegalSaslState, default)) { EndsConnection = true };
+            return new KafkaReply(new SaslAuthenticateResponse(KafkaError.IllegalSaslState, default)) { EndsConnection = true };
         }
 
         LoginStep step = await authenticator.NextAsync(session, token.ToArray());
         session.SendsBareTokens = session.SendsBareTokens && step.State == LoginState.GoesOn;
         return step.State == LoginState.Failed
-            ? new KafkaReply(new SaslAuthenticateAnswer(KafkaError.SaslAuthenticationFailed, default, AccessErrors.WrongNameOrPassword)) { EndsConnection = true }
-            : new KafkaReply(new SaslAuthenticateAnswer(KafkaError.None, step.Token) { Lasts = session.Rest ?? default });
+            ? new KafkaReply(new SaslAuthenticateResponse(KafkaError.SaslAuthenticationFailed, default, AccessErrors.WrongNameOrPassword)) { EndsConnection = true }
+            : new KafkaReply(new SaslAuthenticateResponse(KafkaError.None, step.Token) { Lasts = session.Rest ?? default });
     }
 }

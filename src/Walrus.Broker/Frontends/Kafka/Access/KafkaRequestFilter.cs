@@ -6,14 +6,14 @@ namespace Walrus.Broker.Frontends.Kafka.Access;
 /// <summary>A request without its forbidden items.</summary>
 /// <param name="Request">The items to execute. The original object when all are allowed.</param>
 /// <param name="Add">Adds an error for each removed item to the response; null when none was removed.</param>
-internal readonly record struct FilteredRequest(object Request, Func<IKafkaAnswer, IKafkaAnswer>? Add);
+internal readonly record struct FilteredRequest(object Request, Func<IKafkaResponse, IKafkaResponse>? Add);
 
 /// <summary>Authorizes each item of a request, and filters the lists in a response.</summary>
 internal static class KafkaRequestFilter
 {
     private const KafkaError TopicDenied = KafkaError.TopicAuthorizationFailed;
     private const KafkaError GroupDenied = KafkaError.GroupAuthorizationFailed;
-    private const int NoRights = MetadataAnswer.RightsNotAsked;
+    private const int NoRights = MetadataResponse.RightsNotRequested;
 
     /// <summary>Removes the forbidden items from a request.</summary>
     /// <param name="request">The decoded request.</param>
@@ -23,21 +23,21 @@ internal static class KafkaRequestFilter
         SplitRecords(request, may, ids) ?? SplitTopics(request, may, ids) ?? SplitGroups(request, may) ?? new(request, null);
 
     /// <summary>Removes what the client may not describe from a response, and fills in its authorized operations.</summary>
-    public static IKafkaAnswer Show(IKafkaAnswer response, object request, KafkaRights may) => response switch
+    public static IKafkaResponse Show(IKafkaResponse response, object request, KafkaRights may) => response switch
     {
-        MetadataAnswer metadata => metadata with
+        MetadataResponse metadata => metadata with
         {
             Topics = [.. metadata.Topics
                 .Where(topic => request is MetadataRequest { Topics: not null } || may.Topic(Operation.Describe, topic.Name!))
                 .Select(topic => topic is { Rights: not NoRights, Name: { } name } ? topic with { Rights = may.BitsOf(name) } : topic)],
             ClusterRights = metadata.ClusterRights == NoRights ? NoRights : may.BitsOfCluster(),
         },
-        DescribeClusterAnswer { Rights: not NoRights } cluster => cluster with { Rights = may.BitsOfCluster() },
-        ListGroupsAnswer list when !may.Cluster(Operation.Describe) =>
+        DescribeClusterResponse { Rights: not NoRights } cluster => cluster with { Rights = may.BitsOfCluster() },
+        ListGroupsResponse list when !may.Cluster(Operation.Describe) =>
             list with { Groups = [.. list.Groups.Where(group => may.Group(Operation.Describe, group.Group))] },
-        DescribeGroupsAnswer described => new DescribeGroupsAnswer(
+        DescribeGroupsResponse described => new DescribeGroupsResponse(
             [.. described.Groups.Select(group => group.Rights == NoRights ? group : group with { Rights = may.BitsOfGroup(group.Group) })]),
-        OffsetFetchAnswer offsets => ShowOffsets(offsets, (OffsetFetchRequest)request, may),
+        OffsetFetchResponse offsets => ShowOffsets(offsets, (OffsetFetchRequest)request, may),
         _ => response,
     };
 
@@ -48,24 +48,24 @@ internal static class KafkaRequestFilter
     private static FilteredRequest? SplitRecords(object request, KafkaRights may, TopicIds ids) => request switch
     {
         ProduceRequest produce when Divide(produce.Topics, may, Operation.Write) is var (rest, denied) =>
-            Filtered<ProduceAnswer>(produce with { Topics = rest }, response => response with
+            Filtered<ProduceResponse>(produce with { Topics = rest }, response => response with
             {
                 Topics = [.. response.Topics, .. Errors(denied, static item => new ProducedPartition(item.Partition, TopicDenied))],
             }),
         FetchRequest fetch when Divide(fetch.Topics, topic => ids.Allows(may, Operation.Read, topic.Topic)) is var (rest, denied) =>
-            Filtered<FetchAnswer>(fetch with { Topics = rest }, response => response with
+            Filtered<FetchResponse>(fetch with { Topics = rest }, response => response with
             {
                 Topics = [.. response.Topics, .. denied.Select(topic => new FetchedTopic(
                     topic.Topic, [.. topic.Partitions.Select(item => new FetchedPartition(item.Partition, ids.ErrorOf(topic.Topic)))]))],
             }),
         ListOffsetsRequest list when Divide(list.Topics, may, Operation.Describe) is var (rest, denied) =>
-            Filtered<ListOffsetsAnswer>(list with { Topics = rest }, response =>
+            Filtered<ListOffsetsResponse>(list with { Topics = rest }, response =>
                 new([.. response.Topics, .. Errors(denied, static item => new FoundOffset(item.Partition, TopicDenied))])),
         OffsetForLeaderEpochRequest epochs when Divide(epochs.Topics, may, Operation.Describe) is var (rest, denied) =>
-            Filtered<OffsetForLeaderEpochAnswer>(epochs with { Topics = rest }, response =>
+            Filtered<OffsetForLeaderEpochResponse>(epochs with { Topics = rest }, response =>
                 new([.. response.Topics, .. Errors(denied, static item => new EpochEnd(item.Partition, TopicDenied))])),
         DeleteRecordsRequest delete when Divide(delete.Topics, may, Operation.Delete) is var (rest, denied) =>
-            Filtered<DeleteRecordsAnswer>(delete with { Topics = rest }, response =>
+            Filtered<DeleteRecordsResponse>(delete with { Topics = rest }, response =>
                 new([.. response.Topics, .. Errors(denied, static item => new NewStart(item.Partition, -1, TopicDenied))])),
         _ => null,
     };
@@ -74,30 +74,30 @@ internal static class KafkaRequestFilter
     {
         MetadataRequest { Topics: { } topics } metadata
             when Divide(topics, topic => ids.Allows(may, Operation.Describe, topic)) is var (rest, denied) =>
-            Filtered<MetadataAnswer>(metadata with { Topics = rest }, response => response with
+            Filtered<MetadataResponse>(metadata with { Topics = rest }, response => response with
             {
                 Topics = [.. response.Topics, .. denied.Select(topic =>
                     new MetadataTopic(ids.ErrorOf(topic), topic.Name, topic.Id, IsInternal: false, [], NoRights))],
             }),
         CreateTopicsRequest create when Divide(create.Topics, topic => may.CreateTopic(topic.Name)) is var (rest, denied) =>
-            Filtered<CreateTopicsAnswer>(create with { Topics = rest }, response =>
+            Filtered<CreateTopicsResponse>(create with { Topics = rest }, response =>
                 new([.. response.Topics, .. denied.Select(static topic => new CreatedTopic(topic.Name, TopicDenied))])),
         DeleteTopicsRequest delete when Divide(delete.Topics, topic => ids.Allows(may, Operation.Delete, topic)) is var (rest, denied) =>
-            Filtered<DeleteTopicsAnswer>(delete with { Topics = rest }, response =>
+            Filtered<DeleteTopicsResponse>(delete with { Topics = rest }, response =>
                 new([.. response.Topics, .. denied.Select(topic => new DeletedTopic(topic, ids.ErrorOf(topic)))])),
         CreatePartitionsRequest create when Divide(create.Topics, topic => may.Topic(Operation.Alter, topic.Name)) is var (rest, denied) =>
-            Filtered<CreatePartitionsAnswer>(create with { Topics = rest }, response =>
+            Filtered<CreatePartitionsResponse>(create with { Topics = rest }, response =>
                 new([.. response.Topics, .. denied.Select(static topic => new TopicOutcome(topic.Name, TopicDenied))])),
         DescribeConfigsRequest describe
             when Divide(describe.Resources, item => Allows(may, Operation.DescribeConfigs, item.Type, item.Name)) is var (rest, denied) =>
-            Filtered<DescribeConfigsAnswer>(describe with { Resources = rest }, response => response with
+            Filtered<DescribeConfigsResponse>(describe with { Resources = rest }, response => response with
             {
                 Resources = [.. response.Resources, .. denied.Select(static item =>
                     new DescribedResource(ErrorOf(item.Type), item.Type, item.Name, []))],
             }),
         AlterConfigsRequest alter
             when Divide(alter.Resources, item => Allows(may, Operation.AlterConfigs, item.Type, item.Name)) is var (rest, denied) =>
-            Filtered<AlterConfigsAnswer>(alter with { Resources = rest }, response => new(
+            Filtered<AlterConfigsResponse>(alter with { Resources = rest }, response => new(
                 [.. response.Resources, .. denied.Select(static item => new AlteredResource(item.Type, item.Name, ErrorOf(item.Type)))])),
         _ => null,
     };
@@ -109,36 +109,36 @@ internal static class KafkaRequestFilter
         FindCoordinatorRequest { Kind: FindCoordinatorRequest.Transaction } find =>
             SplitKeys(find, key => may.Transaction(Operation.Describe, key), KafkaError.TransactionalIdAuthorizationFailed),
         OffsetCommitRequest commit when Divide(commit.Topics, may, Operation.Read) is var (rest, denied) =>
-            Filtered<OffsetCommitAnswer>(commit with { Topics = rest }, response =>
+            Filtered<OffsetCommitResponse>(commit with { Topics = rest }, response =>
                 new([.. response.Topics, .. Errors(denied, static item => new PartitionError(item.Partition, TopicDenied))])),
         OffsetDeleteRequest delete when Divide(delete.Topics, may, Operation.Read) is var (rest, denied) =>
-            Filtered<OffsetDeleteAnswer>(delete with { Topics = rest }, response => response.Error != KafkaError.None ? response
+            Filtered<OffsetDeleteResponse>(delete with { Topics = rest }, response => response.Error != KafkaError.None ? response
                 : new(KafkaError.None, [.. response.Topics, .. Errors(denied, static item => new PartitionError(item, TopicDenied))])),
         OffsetFetchRequest fetch when Divide(fetch.Groups, query => may.Group(Operation.Describe, query.Group)) is var (rest, denied) =>
-            Filtered<OffsetFetchAnswer>(fetch with { Groups = rest }, response =>
+            Filtered<OffsetFetchResponse>(fetch with { Groups = rest }, response =>
                 new([.. response.Groups, .. denied.Select(static query => new GroupPositions(query.Group, GroupDenied, []))])),
         DescribeGroupsRequest describe when Divide(describe.Groups, group => may.Group(Operation.Describe, group)) is var (rest, denied) =>
-            Filtered<DescribeGroupsAnswer>(describe with { Groups = rest }, response => new(
+            Filtered<DescribeGroupsResponse>(describe with { Groups = rest }, response => new(
                 [.. response.Groups, .. denied.Select(static group => new DescribedGroup(GroupDenied, group, "", "", "", [], NoRights))])),
         DeleteGroupsRequest delete when Divide(delete.Groups, group => may.Group(Operation.Delete, group)) is var (rest, denied) =>
-            Filtered<DeleteGroupsAnswer>(delete with { Groups = rest }, response =>
+            Filtered<DeleteGroupsResponse>(delete with { Groups = rest }, response =>
                 new([.. response.Groups, .. denied.Select(static group => new DeletedGroup(group, GroupDenied))])),
         _ => null,
     };
 
     private static FilteredRequest? SplitKeys(FindCoordinatorRequest find, Func<string, bool> isAllowed, KafkaError error) =>
         Divide(find.Keys, isAllowed) is var (rest, denied)
-            ? Filtered<FindCoordinatorAnswer>(find with { Keys = rest }, response =>
+            ? Filtered<FindCoordinatorResponse>(find with { Keys = rest }, response =>
                 new([.. response.Found, .. denied.Select(key => new FoundCoordinator(key, error, null))]))
             : null;
 
     /// <summary>A forbidden topic is omitted, unless the request names it. Its errors are then built from the request alone.</summary>
-    private static OffsetFetchAnswer ShowOffsets(OffsetFetchAnswer response, OffsetFetchRequest request, KafkaRights may)
+    private static OffsetFetchResponse ShowOffsets(OffsetFetchResponse response, OffsetFetchRequest request, KafkaRights may)
     {
         Dictionary<string, IReadOnlyList<TopicPartitions>?> named = request.Groups
             .DistinctBy(static query => query.Group, StringComparer.Ordinal)
             .ToDictionary(static query => query.Group, static query => query.Topics, StringComparer.Ordinal);
-        return new OffsetFetchAnswer([.. response.Groups.DistinctBy(static group => group.Group, StringComparer.Ordinal).Select(Show)]);
+        return new OffsetFetchResponse([.. response.Groups.DistinctBy(static group => group.Group, StringComparer.Ordinal).Select(Show)]);
 
         GroupPositions Show(GroupPositions group) => group.Error == GroupDenied ? group : group with
         {
@@ -164,7 +164,7 @@ internal static class KafkaRequestFilter
         type == ConfigResource.Topic ? TopicDenied : KafkaError.ClusterAuthorizationFailed;
 
     private static FilteredRequest Filtered<T>(object request, Func<T, T> add)
-        where T : IKafkaAnswer => new(request, response => add((T)response));
+        where T : IKafkaResponse => new(request, response => add((T)response));
 
     private static (TopicItems<T>[] Allowed, TopicItems<T>[] Denied)? Divide<T>(
         IReadOnlyList<TopicItems<T>> topics, KafkaRights may, Operation operation) =>

@@ -22,7 +22,7 @@ internal sealed class ConfigsHandler(KafkaContext context) : IKafkaHandler
                 described.Add(await DescribeAsync(query));
             }
 
-            return new KafkaReply(new DescribeConfigsAnswer(described, describe.WantsSynonyms));
+            return new KafkaReply(new DescribeConfigsResponse(described, describe.WantsSynonyms));
         }
 
         AlterConfigsRequest alter = (AlterConfigsRequest)call.Fields;
@@ -33,7 +33,7 @@ internal sealed class ConfigsHandler(KafkaContext context) : IKafkaHandler
             altered.Add(new AlteredResource(changes.Type, changes.Name, error, reason));
         }
 
-        return new KafkaReply(new AlterConfigsAnswer(altered));
+        return new KafkaReply(new AlterConfigsResponse(altered));
     }
 
     private async ValueTask<DescribedResource> DescribeAsync(ConfigQuery query)
@@ -67,7 +67,7 @@ internal sealed class ConfigsHandler(KafkaContext context) : IKafkaHandler
         }
 
         ConfigOutcome outcome = context.Configs.Change(topic.Configuration, changes.Changes, request.ReplacesAll);
-        if (outcome.Configuration is not { } configuration || request.OnlyChecks)
+        if (outcome.Configuration is not { } configuration || request.ValidateOnly)
         {
             return (outcome.Error, outcome.Reason);
         }

@@ -17,7 +17,7 @@ internal sealed record TopicConfig(string Name, ConfigType Type, string Default,
     public const string RetentionBytes = "retention.bytes";
     public const string SegmentBytes = "segment.bytes";
     public const string MinInSync = "min.insync.replicas";
-    public const string MaxMessageBytes = KeptSettings.MaxMessageBytes;
+    public const string MaxMessageBytes = ExtraTopicSettings.MaxMessageBytes;
     public const string TimestampType = BatchValidator.TimestampType;
     public const string AppendTime = BatchValidator.LogAppendTime;
     public const string MinCompactionLag = "min.compaction.lag.ms";
@@ -31,7 +31,7 @@ internal sealed record TopicConfig(string Name, ConfigType Type, string Default,
     /// <summary>The settings with Kafka's ranges, sorted by name. Unlike Kafka, Walrus allows segments below 1 MiB.</summary>
     public static IReadOnlyDictionary<string, TopicConfig> All { get; } = new TopicConfig[]
     {
-        new(KeptSettings.CleanupPolicy, ConfigType.List, "delete") { Choices = ["delete", "compact"] },
+        new(ExtraTopicSettings.CleanupPolicy, ConfigType.List, "delete") { Choices = ["delete", "compact"] },
         new("compression.gzip.level", ConfigType.Int, "-1") { Choices = ["-1", "1", "2", "3", "4", "5", "6", "7", "8", "9"] },
         new("compression.lz4.level", ConfigType.Int, "9", 1, 17),
         new("compression.type", ConfigType.Text, "producer") { Choices = ["producer", "uncompressed", "gzip", "snappy", "lz4", "zstd"] },

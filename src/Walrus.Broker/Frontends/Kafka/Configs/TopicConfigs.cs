@@ -29,7 +29,7 @@ internal sealed class TopicConfigs(TopicSettings defaults, int messageBytesMax)
         }
 
         TopicConfiguration after = replacesAll
-            ? own with { Retention = null, InheritedRetention = RetentionLimits.None, SegmentBytesMax = null, Kept = KeptSettings.None }
+            ? own with { Retention = null, InheritedRetention = RetentionLimits.None, SegmentBytesMax = null, Kept = ExtraTopicSettings.None }
             : own;
         foreach (ConfigChange change in changes)
         {

@@ -21,7 +21,7 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
     private const int InFlightMax = 64;
 
     private readonly Channel<Pending> _pending = Channel.CreateBounded<Pending>(new BoundedChannelOptions(InFlightMax) { SingleReader = true, SingleWriter = true });
-    private readonly AnswerBuffer _responses = new();
+    private readonly ResponseBuffer _responses = new();
     private readonly InFlightBatches _inFlightBatches = new();
     private readonly EpochRequestGuard _epochGuard = new();
     private readonly KafkaRequestReader _requests;
@@ -251,7 +251,7 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
                 _services.ControlledShutdown.Answered(_session, pending.Header.Range.Key, reply.Answer);
                 if (pending.IsBare)
                 {
-                    AddBare(reply.Answer as SaslAuthenticateAnswer);
+                    AddBare(reply.Answer as SaslAuthenticateResponse);
                 }
                 else if (reply.Answer is { } response)
                 {
@@ -278,7 +278,7 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
     }
 
     /// <summary>Writes a raw SASL token (SaslHandshake v0). A failure is reported only by closing the connection.</summary>
-    private void AddBare(SaslAuthenticateAnswer? response)
+    private void AddBare(SaslAuthenticateResponse? response)
     {
         if (response is { Error: KafkaError.None })
         {
@@ -288,10 +288,10 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
         }
     }
 
-    private void Add(RequestHeader header, IKafkaAnswer response)
+    private void Add(RequestHeader header, IKafkaResponse response)
     {
         _responses.Begin();
-        header.WriteAnswerHead(_responses);
+        header.WriteResponseHeader(_responses);
         short version = header.Range.Serves(header.Version) ? header.Version : (short)0;
         response.Write(new KafkaWriter(_responses, version, header.Range.IsFlexible(version)));
         _responses.End();

@@ -24,7 +24,7 @@ internal sealed class KafkaThrottle(KafkaAuthorizer requests, QuotaTracker quota
     private async ValueTask<KafkaReply> ProduceAsync(KafkaCall call, TimeSpan throttle)
     {
         KafkaReply reply = await requests.HandleAsync(call);
-        return reply.Answer is ProduceAnswer response ? reply with { Answer = response with { HeldBack = throttle } } : reply;
+        return reply.Answer is ProduceResponse response ? reply with { Answer = response with { HeldBack = throttle } } : reply;
     }
 
     /// <summary>A throttled Fetch occupies its connection no longer than an idle long poll, so requests behind it stay prompt.</summary>
@@ -36,7 +36,7 @@ internal sealed class KafkaThrottle(KafkaAuthorizer requests, QuotaTracker quota
         await quotas.WaitAsync(call.Session, QuotaKind.Fetch, either.Token);
         if (quotas.Record(call.Session, QuotaKind.Fetch, 0) is { TotalMilliseconds: >= 1 } throttle)
         {
-            return new KafkaReply(new FetchAnswer(KafkaError.None, [], fetch.IsReadCommitted) { HeldBack = throttle });
+            return new KafkaReply(new FetchResponse(KafkaError.None, [], fetch.IsReadCommitted) { HeldBack = throttle });
         }
 
         FetchRequest capped = fetch with
@@ -46,7 +46,7 @@ internal sealed class KafkaThrottle(KafkaAuthorizer requests, QuotaTracker quota
             WaitMax = fetch.WaitMax - time.GetElapsedTime(began),
         };
         KafkaReply reply = await requests.HandleAsync(call with { Fields = capped, Frame = default, Memory = null });
-        if (reply.Answer is not FetchAnswer response)
+        if (reply.Answer is not FetchResponse response)
         {
             return reply;
         }

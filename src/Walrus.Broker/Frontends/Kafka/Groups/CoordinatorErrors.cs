@@ -6,19 +6,19 @@ namespace Walrus.Broker.Frontends.Kafka.Groups;
 internal static class CoordinatorErrors
 {
     /// <summary>The response that reports <paramref name="error"/> for every item of the request.</summary>
-    public static IKafkaAnswer Reject(object request, KafkaError error) => request switch
+    public static IKafkaResponse Reject(object request, KafkaError error) => request switch
     {
-        JoinGroupRequest join => new JoinGroupAnswer(error) { MemberId = join.MemberId },
-        SyncGroupRequest => SyncGroupAnswer.Failed(error),
-        HeartbeatRequest => new HeartbeatAnswer(error),
-        LeaveGroupRequest => new LeaveGroupAnswer(error, []),
-        OffsetCommitRequest commit => new OffsetCommitAnswer([.. commit.Topics.Select(topic => new TopicItems<PartitionError>(
+        JoinGroupRequest join => new JoinGroupResponse(error) { MemberId = join.MemberId },
+        SyncGroupRequest => SyncGroupResponse.Failed(error),
+        HeartbeatRequest => new HeartbeatResponse(error),
+        LeaveGroupRequest => new LeaveGroupResponse(error, []),
+        OffsetCommitRequest commit => new OffsetCommitResponse([.. commit.Topics.Select(topic => new TopicItems<PartitionError>(
             topic.Topic, [.. topic.Partitions.Select(position => new PartitionError(position.Partition, error))]))]),
-        OffsetDeleteRequest => new OffsetDeleteAnswer(error, []),
-        OffsetFetchRequest fetch => new OffsetFetchAnswer([.. fetch.Groups.Select(Unavailable)]),
-        DescribeGroupsRequest describe => new DescribeGroupsAnswer(
-            [.. describe.Groups.Select(group => new DescribedGroup(error, group, "", "", "", [], MetadataAnswer.RightsNotAsked))]),
-        DeleteGroupsRequest delete => new DeleteGroupsAnswer([.. delete.Groups.Select(group => new DeletedGroup(group, error))]),
+        OffsetDeleteRequest => new OffsetDeleteResponse(error, []),
+        OffsetFetchRequest fetch => new OffsetFetchResponse([.. fetch.Groups.Select(Unavailable)]),
+        DescribeGroupsRequest describe => new DescribeGroupsResponse(
+            [.. describe.Groups.Select(group => new DescribedGroup(error, group, "", "", "", [], MetadataResponse.RightsNotRequested))]),
+        DeleteGroupsRequest delete => new DeleteGroupsResponse([.. delete.Groups.Select(group => new DeletedGroup(group, error))]),
         _ => throw new InvalidOperationException($"{request.GetType().Name} is not a group request."),
     };
 

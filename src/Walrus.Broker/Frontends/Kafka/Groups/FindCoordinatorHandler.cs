@@ -24,7 +24,7 @@ internal sealed class FindCoordinatorHandler(KafkaContext context, Brokers broke
                 new TopicDefinition(GroupTopic.Name, GroupTopic.Partitions) { Configuration = GroupTopic.Configuration });
         }
 
-        return new KafkaReply(new FindCoordinatorAnswer([.. request.Keys.Select(key => Find(request.Kind, key, call.Client))]));
+        return new KafkaReply(new FindCoordinatorResponse([.. request.Keys.Select(key => Find(request.Kind, key, call.Client))]));
     }
 
     /// <summary>A node without a majority names a node on the other side, which relays to the real coordinator.</summary>

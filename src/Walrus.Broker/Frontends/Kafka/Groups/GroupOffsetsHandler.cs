@@ -15,12 +15,12 @@ internal sealed class GroupOffsetsHandler(KafkaContext context, GroupHost groups
     public async ValueTask<KafkaReply> HandleAsync(KafkaCall call) => new(call.Fields switch
     {
         OffsetCommitRequest commit => await CommitAsync(commit, call.StopWaiting),
-        OffsetFetchRequest fetch => new OffsetFetchAnswer(await Task.WhenAll(fetch.Groups.Select(query => FetchAsync(query, call.StopWaiting)))),
+        OffsetFetchRequest fetch => new OffsetFetchResponse(await Task.WhenAll(fetch.Groups.Select(query => FetchAsync(query, call.StopWaiting)))),
         OffsetDeleteRequest delete => await DeleteAsync(delete, call.StopWaiting),
         _ => throw new InvalidOperationException($"{call.Fields} is not a group offset request."),
     });
 
-    private async Task<IKafkaAnswer> CommitAsync(OffsetCommitRequest request, CancellationToken stopWaiting)
+    private async Task<IKafkaResponse> CommitAsync(OffsetCommitRequest request, CancellationToken stopWaiting)
     {
         if (!await ResolveAsync(request.Topics, static position => position.Partition))
         {
@@ -43,7 +43,7 @@ internal sealed class GroupOffsetsHandler(KafkaContext context, GroupHost groups
             Answer,
             stopWaiting);
 
-        OffsetCommitAnswer Answer(KafkaError error) => new(error == KafkaError.None ? validated :
+        OffsetCommitResponse Answer(KafkaError error) => new(error == KafkaError.None ? validated :
         [
             .. validated.Select(topic => new TopicItems<PartitionError>(
                 topic.Topic, [.. topic.Partitions.Select(partition => partition.Error == KafkaError.None ? partition with { Error = error } : partition)])),
@@ -58,12 +58,12 @@ internal sealed class GroupOffsetsHandler(KafkaContext context, GroupHost groups
     private async Task<GroupPositions> FetchAsync(GroupPositionsQuery query, CancellationToken stopWaiting)
     {
         ClusterMetadata state = context.View.State;
-        IKafkaAnswer response = await groups.AskAsync(
+        IKafkaResponse response = await groups.AskAsync(
             query.Group,
-            (table, _, _, _) => new OffsetFetchAnswer([new GroupPositions(query.Group, KafkaError.None, Positions(query, table.PositionsOf(query.Group), state))]),
-            _ => new OffsetFetchAnswer([CoordinatorErrors.Unavailable(query)]),
+            (table, _, _, _) => new OffsetFetchResponse([new GroupPositions(query.Group, KafkaError.None, Positions(query, table.PositionsOf(query.Group), state))]),
+            _ => new OffsetFetchResponse([CoordinatorErrors.Unavailable(query)]),
             stopWaiting);
-        return ((OffsetFetchAnswer)response).Groups[0];
+        return ((OffsetFetchResponse)response).Groups[0];
     }
 
     private static TopicItems<CommittedPosition>[] Positions(GroupPositionsQuery query, IReadOnlyDictionary<PositionKey, GroupPosition> known, ClusterMetadata state)
@@ -90,7 +90,7 @@ internal sealed class GroupOffsetsHandler(KafkaContext context, GroupHost groups
 
     private static CommittedPosition Of(int partition, in GroupPosition position) => new(partition, position.Offset, position.LeaderEpoch, position.Metadata);
 
-    private async Task<IKafkaAnswer> DeleteAsync(OffsetDeleteRequest request, CancellationToken stopWaiting)
+    private async Task<IKafkaResponse> DeleteAsync(OffsetDeleteRequest request, CancellationToken stopWaiting)
     {
         if (!await ResolveAsync(request.Topics, static partition => partition))
         {
@@ -110,13 +110,13 @@ internal sealed class GroupOffsetsHandler(KafkaContext context, GroupHost groups
             (table, _, effects, _) =>
             {
                 IReadOnlyList<KafkaError> ends = table.DeletePositions(request.Group, positions, effects, out KafkaError error);
-                return new OffsetDeleteAnswer(error, error != KafkaError.None ? [] :
+                return new OffsetDeleteResponse(error, error != KafkaError.None ? [] :
                 [
                     .. positions.Zip(ends).GroupBy(static item => item.First.Topic, StringComparer.Ordinal).Select(static topic => new TopicItems<PartitionError>(topic.Key, [.. topic.Select(static item =>
                         new PartitionError(item.First.Key.Partition, item.First.Key.Topic == TopicId.None ? KafkaError.UnknownTopicOrPartition : item.Second))])),
                 ]);
             },
-            static error => new OffsetDeleteAnswer(error, []),
+            static error => new OffsetDeleteResponse(error, []),
             stopWaiting);
     }
 

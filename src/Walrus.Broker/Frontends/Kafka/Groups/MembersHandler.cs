@@ -20,7 +20,7 @@ internal sealed class MembersHandler(GroupHost groups) : IKafkaHandler
                 table.Join(join, call.Header.Version, new GroupClient(call.Header.ClientId ?? "", call.Client.HostText), asker, now, effects);
                 return null;
             },
-            error => new JoinGroupAnswer(error) { MemberId = join.MemberId },
+            error => new JoinGroupResponse(error) { MemberId = join.MemberId },
             call.StopWaiting),
         SyncGroupRequest sync => groups.AskAsync(
             sync.Group,
@@ -29,12 +29,12 @@ internal sealed class MembersHandler(GroupHost groups) : IKafkaHandler
                 table.Sync(sync, asker, now, effects);
                 return null;
             },
-            SyncGroupAnswer.Failed,
+            SyncGroupResponse.Failed,
             call.StopWaiting),
         HeartbeatRequest heartbeat => groups.AskAsync(
-            heartbeat.Group, (table, now, _, _) => new HeartbeatAnswer(table.Heartbeat(heartbeat, now)), static error => new HeartbeatAnswer(error), call.StopWaiting),
+            heartbeat.Group, (table, now, _, _) => new HeartbeatResponse(table.Heartbeat(heartbeat, now)), static error => new HeartbeatResponse(error), call.StopWaiting),
         LeaveGroupRequest leave => groups.AskAsync(
-            leave.Group, (table, now, effects, _) => table.Leave(leave, now, effects), static error => new LeaveGroupAnswer(error, []), call.StopWaiting),
+            leave.Group, (table, now, effects, _) => table.Leave(leave, now, effects), static error => new LeaveGroupResponse(error, []), call.StopWaiting),
         _ => throw new InvalidOperationException($"{call.Fields} is not a group membership request."),
     }));
 }

@@ -22,7 +22,7 @@ internal sealed class RelayTarget(KafkaDispatcher dispatcher, TimeProvider time)
         for (long began = time.GetTimestamp(); time.GetElapsedTime(began) < Limits.RouteWaitMax;)
         {
             KafkaReader from = new(await ExecuteAsync(ApiKey.OffsetCommit, request.Write), CommitVersion, isFlexible: false);
-            error = OffsetCommitAnswer.Read(ref from).Topics.SelectMany(static topic => topic.Partitions).Select(static partition => partition.Error).FirstOrDefault(static error => error != KafkaError.None);
+            error = OffsetCommitResponse.Read(ref from).Topics.SelectMany(static topic => topic.Partitions).Select(static partition => partition.Error).FirstOrDefault(static error => error != KafkaError.None);
             if (error is not (KafkaError.NotCoordinator or KafkaError.CoordinatorLoading or KafkaError.CoordinatorNotAvailable))
             {
                 return error == KafkaError.None ? null : BrokerError.Invalid($"cannot commit the offsets of group {group}: {error}");

@@ -74,7 +74,7 @@ internal sealed class RelayingHandler(IKafkaHandler here, KafkaContext context, 
     {
         RoutedRequest request = new(this, context.Data.KafkaRelay, call, mayRelay);
         return await CoordinatorRouter.SendAsync(context.View, coordinator, request, timeout)
-            is { Outcome: NodeAnswerFate.Answered, Response: { } reply }
+            is { Outcome: NodeResponseStatus.Answered, Response: { } reply }
             ? reply
             : await ConfirmAndHandleAsync(call, mayRelay: false);
     }
@@ -88,7 +88,7 @@ internal sealed class RelayingHandler(IKafkaHandler here, KafkaContext context, 
         request.Write(new KafkaWriter(frame, header.Version, header.Range.IsFlexible(header.Version)));
         KafkaCall part = call with { Fields = request, Frame = frame.WrittenMemory };
         KafkaReply reply = await RouteAsync(coordinator, part, Limits.RouteWaitMax, mayRelay: false);
-        if (reply.Answer is not RelayedAnswer relayed)
+        if (reply.Answer is not RelayedResponse relayed)
         {
             return (TAnswer)reply.Answer!;
         }
@@ -101,12 +101,12 @@ internal sealed class RelayingHandler(IKafkaHandler here, KafkaContext context, 
     /// <summary>Splits a request that names groups of several coordinators, and merges the responses.</summary>
     private async ValueTask<KafkaReply> SplitAsync(KafkaCall call) => new(call.Fields switch
     {
-        DescribeGroupsRequest describe => new DescribeGroupsAnswer(await ScatterAsync(
-            call, describe.Groups, static group => group, groups => describe with { Groups = groups }, DescribeGroupsAnswer.Read, static answer => answer.Groups)),
-        DeleteGroupsRequest delete => new DeleteGroupsAnswer(await ScatterAsync(
-            call, delete.Groups, static group => group, static groups => new DeleteGroupsRequest(groups), DeleteGroupsAnswer.Read, static answer => answer.Groups)),
-        OffsetFetchRequest fetch => new OffsetFetchAnswer(await ScatterAsync(
-            call, fetch.Groups, static query => query.Group, static queries => new OffsetFetchRequest(queries), OffsetFetchAnswer.Read, static answer => answer.Groups)),
+        DescribeGroupsRequest describe => new DescribeGroupsResponse(await ScatterAsync(
+            call, describe.Groups, static group => group, groups => describe with { Groups = groups }, DescribeGroupsResponse.Read, static answer => answer.Groups)),
+        DeleteGroupsRequest delete => new DeleteGroupsResponse(await ScatterAsync(
+            call, delete.Groups, static group => group, static groups => new DeleteGroupsRequest(groups), DeleteGroupsResponse.Read, static answer => answer.Groups)),
+        OffsetFetchRequest fetch => new OffsetFetchResponse(await ScatterAsync(
+            call, fetch.Groups, static query => query.Group, static queries => new OffsetFetchRequest(queries), OffsetFetchResponse.Read, static answer => answer.Groups)),
         _ => throw new InvalidOperationException($"{call.Fields} names only one group and cannot be split."),
     });
 
@@ -148,12 +148,12 @@ internal sealed class RelayingHandler(IKafkaHandler here, KafkaContext context, 
     {
         public ValueTask<KafkaReply> RunLocallyAsync(TimeSpan timeout) => handler.ConfirmAndHandleAsync(call, mayRelay);
 
-        public ValueTask<NodeAnswer> ForwardAsync(NodeId coordinator, TimeSpan timeout) => relay.ForwardAsync(coordinator, call.Client.HostText, call.Frame, timeout, call.StopWaiting);
+        public ValueTask<NodeResponse> ForwardAsync(NodeId coordinator, TimeSpan timeout) => relay.ForwardAsync(coordinator, call.Client.HostText, call.Frame, timeout, call.StopWaiting);
 
-        public KafkaReply Decode(NodeId coordinator, ReadOnlySpan<byte> payload) => new(new RelayedAnswer(payload.ToArray()));
+        public KafkaReply Decode(NodeId coordinator, ReadOnlySpan<byte> payload) => new(new RelayedResponse(payload.ToArray()));
     }
 
-    private sealed record RelayedAnswer(byte[] Bytes) : IKafkaAnswer
+    private sealed record RelayedResponse(byte[] Bytes) : IKafkaResponse
     {
         public void Write(KafkaWriter to) => to.Raw(Bytes);
     }

@@ -29,7 +29,7 @@ internal sealed class DeleteRecordsHandler(KafkaContext context) : IKafkaHandler
             answers.Add(new TopicItems<NewStart>(topic.Topic, starts));
         }
 
-        return new KafkaReply(new DeleteRecordsAnswer(answers));
+        return new KafkaReply(new DeleteRecordsResponse(answers));
     }
 
     private async Task<NewStart> ValidateAsync(TopicMetadata topic, RecordsBefore asked, CancellationToken cancellationToken)

@@ -27,7 +27,7 @@ internal sealed class FetchHandler(KafkaContext context) : IKafkaHandler
         if (request.Session != 0 && request.SessionEpoch > 0)
         {
             // This broker never creates fetch sessions.
-            return new KafkaReply(new FetchAnswer(KafkaError.FetchSessionNotFound, [], request.IsReadCommitted));
+            return new KafkaReply(new FetchResponse(KafkaError.FetchSessionNotFound, [], request.IsReadCommitted));
         }
 
         long began = context.Time.GetTimestamp();
@@ -82,7 +82,7 @@ internal sealed class FetchRun(KafkaContext context, FetchRequest request, bool 
     private long _heldBytes;
     private bool _isUrgent;
 
-    public FetchAnswer Answer => new(KafkaError.None, _topics, request.IsReadCommitted);
+    public FetchResponse Answer => new(KafkaError.None, _topics, request.IsReadCommitted);
 
     /// <summary>Offsets that have no committed record yet.</summary>
     public IReadOnlyList<(PartitionId Partition, Offset From)> Waiting => _waiting;
@@ -193,12 +193,12 @@ internal sealed class FetchRun(KafkaContext context, FetchRequest request, bool 
 
         Offset from = new(fetch.Offset);
         PartitionRead read = await context.Services.Fetch.ReadBatchesAsync(id, from, Math.Max(bytesMax, 1), areStored, cancellationToken);
-        if (read.Fate != ReadFate.Entries)
+        if (read.Fate != PartitionReadStatus.Entries)
         {
             return Reject(fetch, read.Fate switch
             {
-                ReadFate.OutOfRange => KafkaError.OffsetOutOfRange,
-                ReadFate.Gone => KafkaError.UnknownTopicOrPartition,
+                PartitionReadStatus.OutOfRange => KafkaError.OffsetOutOfRange,
+                PartitionReadStatus.Gone => KafkaError.UnknownTopicOrPartition,
                 _ => KafkaError.NotLeader,
             });
         }

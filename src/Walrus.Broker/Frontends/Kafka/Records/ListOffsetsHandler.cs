@@ -16,13 +16,13 @@ internal sealed class ListOffsetsHandler(KafkaContext context) : IKafkaHandler
 
     /// <inheritdoc/>
     public async ValueTask<KafkaReply> HandleAsync(KafkaCall call) => new(call.Fields is ListOffsetsRequest list
-        ? new ListOffsetsAnswer(await EachAsync(
+        ? new ListOffsetsResponse(await EachAsync(
             list.Topics,
             static query => (query.Partition, query.LeaderEpoch),
             (query, id, confirmed) => FindOffsetAsync(query, id, confirmed, call),
             static (partition, error) => new FoundOffset(partition, error),
             call.Left))
-        : new OffsetForLeaderEpochAnswer(await EachAsync(
+        : new OffsetForLeaderEpochResponse(await EachAsync(
             ((OffsetForLeaderEpochRequest)call.Fields).Topics,
             static query => (query.Partition, query.CurrentEpoch),
             (query, id, confirmed) => ValueTask.FromResult(FindEpochEnd(query, id, confirmed, call)),
@@ -84,10 +84,10 @@ internal sealed class ListOffsetsHandler(KafkaContext context) : IKafkaHandler
 
     private FoundOffset Respond(PartitionId id, TimeSearch search) => search.Fate switch
     {
-        ReadFate.Entries when context.View.State.FindPartition(id)?.At(search.Offset) is { } segment =>
+        PartitionReadStatus.Entries when context.View.State.FindPartition(id)?.At(search.Offset) is { } segment =>
             new FoundOffset(id.Number.Value, KafkaError.None, search.Time.UnixMilliseconds, search.Offset.Value, Epochs.NumberOf(segment)),
-        ReadFate.AtEnd => new FoundOffset(id.Number.Value, KafkaError.None),
-        ReadFate.Gone => new FoundOffset(id.Number.Value, KafkaError.UnknownTopicOrPartition),
+        PartitionReadStatus.AtEnd => new FoundOffset(id.Number.Value, KafkaError.None),
+        PartitionReadStatus.Gone => new FoundOffset(id.Number.Value, KafkaError.UnknownTopicOrPartition),
         _ => new FoundOffset(id.Number.Value, KafkaError.NotLeader),
     };
 
@@ -96,11 +96,11 @@ internal sealed class ListOffsetsHandler(KafkaContext context) : IKafkaHandler
     {
         TimeSearch best = await context.Services.Fetch.FindTimeAsync(id, new EntryTimestamp(0), cancellationToken);
         long above = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
-        while (best.Fate == ReadFate.Entries && best.Time.UnixMilliseconds < above - 1)
+        while (best.Fate == PartitionReadStatus.Entries && best.Time.UnixMilliseconds < above - 1)
         {
             long middle = best.Time.UnixMilliseconds + ((above - best.Time.UnixMilliseconds) / 2);
             TimeSearch newer = await context.Services.Fetch.FindTimeAsync(id, new EntryTimestamp(middle), cancellationToken);
-            if (newer.Fate == ReadFate.AtEnd)
+            if (newer.Fate == PartitionReadStatus.AtEnd)
             {
                 above = middle;
             }

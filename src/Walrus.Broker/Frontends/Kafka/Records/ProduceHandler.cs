@@ -45,7 +45,7 @@ internal sealed class ProduceHandler(KafkaContext context, ProduceService produc
         }
 
         return request.Acks != AcksNone
-            ? new KafkaReply(new ProduceAnswer(topics))
+            ? new KafkaReply(new ProduceResponse(topics))
             : new KafkaReply(null) { EndsConnection = topics.Any(static topic => topic.Partitions.Any(static partition => partition.Error != KafkaError.None)) };
     }
 
@@ -104,17 +104,17 @@ internal sealed class ProduceHandler(KafkaContext context, ProduceService produc
 
         // A cut-off leader could still acknowledge acks=1, but the majority would discard those records.
         RoutedAppend end = context.View.IsCutOffFrom(chain)
-            ? new RoutedAppend(RouteFate.Unavailable, default, Reachability.CutOffReason)
+            ? new RoutedAppend(RoutingOutcome.Unavailable, default, Reachability.CutOffReason)
             : await produce.AppendUnlessCutOffAsync(partition, append with { TakesUnknownProducers = !followsInFlight, IsFromKafka = true });
-        if (end.Fate == RouteFate.OutOfOrder && followsInFlight)
+        if (end.Fate == RoutingOutcome.OutOfOrder && followsInFlight)
         {
-            end = new RoutedAppend(RouteFate.Unavailable, default, "the producer's previous batch is not stored yet");
+            end = new RoutedAppend(RoutingOutcome.Unavailable, default, "the producer's previous batch is not stored yet");
         }
 
-        if (end.Fate != RouteFate.Acknowledged)
+        if (end.Fate != RoutingOutcome.Acknowledged)
         {
             // NOT_LEADER_OR_FOLLOWER makes clients refresh their metadata. librdkafka also takes it to mean "not stored".
-            bool redirects = end.Fate == RouteFate.Unavailable && produce.IsCutOffFrom(partition);
+            bool redirects = end.Fate == RoutingOutcome.Unavailable && produce.IsCutOffFrom(partition);
             return new ProducedPartition(partition.Number.Value, redirects ? KafkaError.NotLeader : ErrorOf(end.Fate)) { Reason = end.Reason };
         }
 
@@ -137,15 +137,15 @@ internal sealed class ProduceHandler(KafkaContext context, ProduceService produc
     /// <summary>
     /// Maps an append failure to a Kafka error. Transient failures get retriable codes, and idempotence deduplicates the retries.
     /// </summary>
-    private static KafkaError ErrorOf(RouteFate fate) => fate switch
+    private static KafkaError ErrorOf(RoutingOutcome fate) => fate switch
     {
-        RouteFate.Unavailable => KafkaError.NotEnoughReplicas,
-        RouteFate.Unknown => KafkaError.RequestTimedOut,
-        RouteFate.TopicGone => KafkaError.UnknownTopicOrPartition,
-        RouteFate.OutOfOrder => KafkaError.OutOfOrderSequence,
-        RouteFate.Fenced => KafkaError.InvalidProducerEpoch,
-        RouteFate.TooManyProducers => KafkaError.NotEnoughReplicas,
-        RouteFate.UnknownProducer => KafkaError.NotEnoughReplicas, // The producer's previous batch is still in flight to another leader.
+        RoutingOutcome.Unavailable => KafkaError.NotEnoughReplicas,
+        RoutingOutcome.Unknown => KafkaError.RequestTimedOut,
+        RoutingOutcome.TopicGone => KafkaError.UnknownTopicOrPartition,
+        RoutingOutcome.OutOfOrder => KafkaError.OutOfOrderSequence,
+        RoutingOutcome.Fenced => KafkaError.InvalidProducerEpoch,
+        RoutingOutcome.TooManyProducers => KafkaError.NotEnoughReplicas,
+        RoutingOutcome.UnknownProducer => KafkaError.NotEnoughReplicas, // The producer's previous batch is still in flight to another leader.
         _ => KafkaError.StorageError,
     };
 

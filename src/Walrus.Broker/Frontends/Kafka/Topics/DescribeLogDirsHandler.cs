@@ -27,7 +27,7 @@ internal sealed class DescribeLogDirsHandler(KafkaContext context) : IKafkaHandl
         }
 
         DriveInfo volume = new(context.Options.Directory);
-        return new ValueTask<KafkaReply>(new KafkaReply(new DescribeLogDirsAnswer(KafkaError.None, context.Options.Directory, topics, volume.TotalSize, volume.AvailableFreeSpace)));
+        return new ValueTask<KafkaReply>(new KafkaReply(new DescribeLogDirsResponse(KafkaError.None, context.Options.Directory, topics, volume.TotalSize, volume.AvailableFreeSpace)));
     }
 
     private long SizeOf(PartitionId partition, PartitionMetadata chain) =>

@@ -22,27 +22,27 @@ internal sealed class MetadataHandler(KafkaContext context, Brokers brokers, Top
         ? new ValueTask<KafkaReply>(new KafkaReply(Describe(cluster, call.Client)))
         : DescribeAsync((MetadataRequest)call.Fields, call);
 
-    private DescribeClusterAnswer Describe(DescribeClusterRequest request, ClientOrigin client)
+    private DescribeClusterResponse Describe(DescribeClusterRequest request, ClientOrigin client)
     {
         const KafkaError MismatchedEndpoint = (KafkaError)114;
         IReadOnlyList<KafkaBroker> all = brokers.All(client);
-        return new DescribeClusterAnswer(
+        return new DescribeClusterResponse(
             request.Endpoints == DescribeClusterRequest.Brokers ? KafkaError.None : MismatchedEndpoint,
             DescribeClusterRequest.Brokers,
             context.View.State.Cluster.ToString(),
             Controller,
             all,
-            request.WantsRights ? AllClusterRights : MetadataAnswer.RightsNotAsked);
+            request.WantsRights ? AllClusterRights : MetadataResponse.RightsNotRequested);
     }
 
     private async ValueTask<KafkaReply> DescribeAsync(MetadataRequest request, KafkaCall call)
     {
         if (request.Topics is { } asked && asked.Any(topic => topic.Id != Guid.Empty) && call.Header.Version < IdsFrom)
         {
-            return new KafkaReply(new MetadataAnswer([], null, -1, [.. asked.Select(topic => Unknown(KafkaError.InvalidRequest, topic))], MetadataAnswer.RightsNotAsked));
+            return new KafkaReply(new MetadataResponse([], null, -1, [.. asked.Select(topic => Unknown(KafkaError.InvalidRequest, topic))], MetadataResponse.RightsNotRequested));
         }
 
-        int rights = request.WantsTopicRights ? AllTopicRights : MetadataAnswer.RightsNotAsked;
+        int rights = request.WantsTopicRights ? AllTopicRights : MetadataResponse.RightsNotRequested;
         List<MetadataTopic> topics = [];
         if (request.Topics is null)
         {
@@ -59,8 +59,8 @@ internal sealed class MetadataHandler(KafkaContext context, Brokers brokers, Top
         }
 
         IReadOnlyList<KafkaBroker> all = brokers.All(call.Client);
-        return new KafkaReply(new MetadataAnswer(
-            all, context.View.State.Cluster.ToString(), Controller, topics, request.WantsClusterRights ? AllClusterRights : MetadataAnswer.RightsNotAsked));
+        return new KafkaReply(new MetadataResponse(
+            all, context.View.State.Cluster.ToString(), Controller, topics, request.WantsClusterRights ? AllClusterRights : MetadataResponse.RightsNotRequested));
     }
 
     private async ValueTask<MetadataTopic> FindAsync(TopicReference reference, bool mayCreate, int rights)
@@ -80,7 +80,7 @@ internal sealed class MetadataHandler(KafkaContext context, Brokers brokers, Top
             && !KafkaNames.IsReserved(reference.Name))
         {
             // Automatic topic creation. The client retries after LEADER_NOT_AVAILABLE.
-            CreatedTopic made = await creation.CreateAsync(new NewTopic(reference.Name, -1, -1, [], []), onlyChecks: false);
+            CreatedTopic made = await creation.CreateAsync(new NewTopic(reference.Name, -1, -1, [], []), validateOnly: false);
             bool isPending = made.Error is KafkaError.None or KafkaError.TopicAlreadyExists or KafkaError.RequestTimedOut;
             error = isPending ? KafkaError.LeaderNotAvailable : made.Error;
         }
@@ -88,7 +88,7 @@ internal sealed class MetadataHandler(KafkaContext context, Brokers brokers, Top
         return Unknown(error == KafkaError.None ? KafkaError.UnknownTopicOrPartition : error, reference);
     }
 
-    private static MetadataTopic Unknown(KafkaError error, TopicReference topic) => new(error, topic.Name, topic.Id, IsInternal: false, [], MetadataAnswer.RightsNotAsked);
+    private static MetadataTopic Unknown(KafkaError error, TopicReference topic) => new(error, topic.Name, topic.Id, IsInternal: false, [], MetadataResponse.RightsNotRequested);
 
     private MetadataTopic Describe(TopicMetadata topic, int rights) => new(
         KafkaError.None, topic.Name.Value, topic.Uuid.Value, topic.IsInternal, [.. topic.Partitions.Select(Describe)], rights);

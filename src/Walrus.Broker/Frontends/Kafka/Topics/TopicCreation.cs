@@ -12,8 +12,8 @@ internal sealed class TopicCreation(KafkaContext context)
 {
     private const int Unspecified = -1;
 
-    /// <summary>Creates a topic. <paramref name="onlyChecks"/> is Kafka's <c>validate_only</c>.</summary>
-    public async ValueTask<CreatedTopic> CreateAsync(NewTopic topic, bool onlyChecks)
+    /// <summary>Creates a topic. <paramref name="validateOnly"/> is Kafka's <c>validate_only</c>.</summary>
+    public async ValueTask<CreatedTopic> CreateAsync(NewTopic topic, bool validateOnly)
     {
         if (!KafkaNames.IsValid(topic.Name) || !TopicName.TryParse(topic.Name, out TopicName name))
         {
@@ -47,11 +47,11 @@ internal sealed class TopicCreation(KafkaContext context)
 
         ConfigOutcome outcome = context.Configs.Change(TopicConfiguration.Default, [.. topic.Configs.Select(static config => new ConfigChange(config.Name, ConfigOperation.Set, config.Value))], replacesAll: false);
         return outcome.Configuration is not { } configuration ? Refuse(topic, outcome.Error, outcome.Reason!)
-            : topic.Assignments.Count > 0 ? await CreateAssignedAsync(name, topic, configuration, onlyChecks)
-            : await CreatePlacedAsync(name, topic, configuration, onlyChecks);
+            : topic.Assignments.Count > 0 ? await CreateAssignedAsync(name, topic, configuration, validateOnly)
+            : await CreatePlacedAsync(name, topic, configuration, validateOnly);
     }
 
-    public async ValueTask<TopicOutcome> GrowAsync(GrowingTopic growing, bool onlyChecks)
+    public async ValueTask<TopicOutcome> GrowAsync(GrowingTopic growing, bool validateOnly)
     {
         (TopicMetadata? topic, KafkaError error) = await context.FindAsync(new TopicReference(Guid.Empty, growing.Name));
         if (topic is not { IsInternal: false })
@@ -72,7 +72,7 @@ internal sealed class TopicCreation(KafkaContext context)
             return new TopicOutcome(growing.Name, KafkaError.InvalidReplicaAssignment, "assign the same number of distinct, active brokers to each new partition");
         }
 
-        if (onlyChecks)
+        if (validateOnly)
         {
             return new TopicOutcome(growing.Name, KafkaError.None);
         }
@@ -81,7 +81,7 @@ internal sealed class TopicCreation(KafkaContext context)
         return new TopicOutcome(growing.Name, AdminErrors.Of(failure), failure?.Message);
     }
 
-    private async ValueTask<CreatedTopic> CreateAssignedAsync(TopicName name, NewTopic topic, TopicConfiguration configuration, bool onlyChecks)
+    private async ValueTask<CreatedTopic> CreateAssignedAsync(TopicName name, NewTopic topic, TopicConfiguration configuration, bool validateOnly)
     {
         if (topic.Partitions != Unspecified || topic.Replicas != Unspecified)
         {
@@ -95,11 +95,11 @@ internal sealed class TopicCreation(KafkaContext context)
             {
                 Configuration = configuration with { ReplicationFactor = places[0].Replicas.Count },
                 Assignments = places,
-                IsDryRun = onlyChecks,
+                IsDryRun = validateOnly,
             });
     }
 
-    private async ValueTask<CreatedTopic> CreatePlacedAsync(TopicName name, NewTopic topic, TopicConfiguration configuration, bool onlyChecks)
+    private async ValueTask<CreatedTopic> CreatePlacedAsync(TopicName name, NewTopic topic, TopicConfiguration configuration, bool validateOnly)
     {
         int partitions = topic.Partitions == Unspecified ? context.Options.Partitions : topic.Partitions;
         if (partitions is < 1 or > Limits.TopicPartitionsMax)
@@ -114,7 +114,7 @@ internal sealed class TopicCreation(KafkaContext context)
         }
 
         configuration = configuration with { ReplicationFactor = topic.Replicas == Unspecified ? null : topic.Replicas };
-        return await SubmitAsync(topic, new TopicDefinition(name, partitions) { Configuration = configuration, IsDryRun = onlyChecks });
+        return await SubmitAsync(topic, new TopicDefinition(name, partitions) { Configuration = configuration, IsDryRun = validateOnly });
     }
 
     private async ValueTask<CreatedTopic> SubmitAsync(NewTopic topic, TopicDefinition definition)

@@ -22,7 +22,7 @@ internal sealed class TopicsHandler(KafkaContext context, TopicCreation creation
         _ => throw new InvalidOperationException($"{call.Fields} is not a topic admin request."),
     });
 
-    private async ValueTask<CreateTopicsAnswer> CreateAsync(CreateTopicsRequest request)
+    private async ValueTask<CreateTopicsResponse> CreateAsync(CreateTopicsRequest request)
     {
         HashSet<string> twice = Twice(request.Topics.Select(static topic => topic.Name));
         bool isTooMuch = request.Topics.Sum(static topic => (long)Math.Max(topic.Partitions, topic.Assignments.Count)) >= PartitionsAtOnceMax;
@@ -31,14 +31,14 @@ internal sealed class TopicsHandler(KafkaContext context, TopicCreation creation
         {
             created.Add(twice.Contains(topic.Name) ? new CreatedTopic(topic.Name, KafkaError.InvalidRequest) { Reason = "the request names this topic more than once" }
                 : isTooMuch ? new CreatedTopic(topic.Name, KafkaError.PolicyViolation) { Reason = $"one request must create fewer than {PartitionsAtOnceMax} partitions" }
-                : request.Timeout == TimeSpan.Zero && !request.OnlyChecks ? new CreatedTopic(topic.Name, KafkaError.RequestTimedOut)
-                : await creation.CreateAsync(topic, request.OnlyChecks));
+                : request.Timeout == TimeSpan.Zero && !request.ValidateOnly ? new CreatedTopic(topic.Name, KafkaError.RequestTimedOut)
+                : await creation.CreateAsync(topic, request.ValidateOnly));
         }
 
-        return new CreateTopicsAnswer(created);
+        return new CreateTopicsResponse(created);
     }
 
-    private async ValueTask<DeleteTopicsAnswer> DeleteAsync(DeleteTopicsRequest request)
+    private async ValueTask<DeleteTopicsResponse> DeleteAsync(DeleteTopicsRequest request)
     {
         List<DeletedTopic> deleted = [];
         foreach (IGrouping<TopicReference, TopicReference> named in request.Topics.GroupBy(static topic => topic))
@@ -48,7 +48,7 @@ internal sealed class TopicsHandler(KafkaContext context, TopicCreation creation
                 : await DeleteAsync(named.Key));
         }
 
-        return new DeleteTopicsAnswer(deleted);
+        return new DeleteTopicsResponse(deleted);
     }
 
     private async ValueTask<DeletedTopic> DeleteAsync(TopicReference reference)
@@ -63,18 +63,18 @@ internal sealed class TopicsHandler(KafkaContext context, TopicCreation creation
         return new DeletedTopic(new TopicReference(topic.Uuid.Value, topic.Name.Value), AdminErrors.Of(failure), failure?.Message);
     }
 
-    private async ValueTask<CreatePartitionsAnswer> GrowAsync(CreatePartitionsRequest request)
+    private async ValueTask<CreatePartitionsResponse> GrowAsync(CreatePartitionsRequest request)
     {
         HashSet<string> twice = Twice(request.Topics.Select(static topic => topic.Name));
         List<TopicOutcome> outcomes = [];
         foreach (GrowingTopic topic in request.Topics.DistinctBy(static topic => topic.Name, StringComparer.Ordinal))
         {
             outcomes.Add(twice.Contains(topic.Name) ? new TopicOutcome(topic.Name, KafkaError.InvalidRequest, "the request names this topic more than once")
-                : request.Timeout == TimeSpan.Zero && !request.OnlyChecks ? new TopicOutcome(topic.Name, KafkaError.RequestTimedOut)
-                : await creation.GrowAsync(topic, request.OnlyChecks));
+                : request.Timeout == TimeSpan.Zero && !request.ValidateOnly ? new TopicOutcome(topic.Name, KafkaError.RequestTimedOut)
+                : await creation.GrowAsync(topic, request.ValidateOnly));
         }
 
-        return new CreatePartitionsAnswer(outcomes);
+        return new CreatePartitionsResponse(outcomes);
     }
 
     private static HashSet<string> Twice(IEnumerable<string> names) =>

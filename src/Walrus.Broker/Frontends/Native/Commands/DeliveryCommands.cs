@@ -30,7 +30,7 @@ internal sealed class DeliveryCommands(DeliveryService deliveries) : ICommandHan
         await deliveries.ReadAsync(kind, name, group, left) switch
         {
             { Error: { } error } => Reply.Of(error),
-            { Value: (var topic, { Fate: CursorFate.Done } read) } => Reply.Delivered(Entries(topic, read.Deliveries, kind == RequestKind.Take), read),
+            { Value: (var topic, { Fate: CursorStatus.Done } read) } => Reply.Delivered(Entries(topic, read.Deliveries, kind == RequestKind.Take), read),
             _ => Reply.Empty,
         };
 

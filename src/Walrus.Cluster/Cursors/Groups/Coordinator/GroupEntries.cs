@@ -4,13 +4,13 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>The result of looking up one record.</summary>
-internal readonly record struct FoundEntry(ReadFate Fate, Entry? Entry, Offset Start, string? Reason);
+internal readonly record struct FoundEntry(PartitionReadStatus Fate, Entry? Entry, Offset Start, string? Reason);
 
 /// <summary>
 /// A group's read cache. Keeps one read per partition until its last record is taken. Values stay in pooled buffers, which callers retain
 /// through <see cref="ValueHolds"/>. Not thread-safe.
 /// </summary>
-internal sealed class GroupEntries(CursorOwnership owner, TopicId topic)
+internal sealed class GroupEntries(CursorCoordinator owner, TopicId topic)
 {
     private const int EntryBytes = 96; // Estimated heap overhead per record.
 
@@ -24,7 +24,7 @@ internal sealed class GroupEntries(CursorOwnership owner, TopicId topic)
     {
         if (TryTake(partition, at, holds, out Entry? known))
         {
-            return new FoundEntry(ReadFate.Entries, known, default, null);
+            return new FoundEntry(PartitionReadStatus.Entries, known, default, null);
         }
 
         PartitionRead read = await _reads.ReadAsync(partition, at, Limits.GroupAnswerBytes, cancellationToken);
@@ -32,7 +32,7 @@ internal sealed class GroupEntries(CursorOwnership owner, TopicId topic)
         // The rest of the previous read is acknowledged or in flight, so its last entry will never be looked up: drop it even if there is
         // nothing new yet.
         Forget(partition);
-        if (read.Fate != ReadFate.Entries)
+        if (read.Fate != PartitionReadStatus.Entries)
         {
             return new FoundEntry(read.Fate, null, read.Start, read.Reason);
         }
@@ -40,7 +40,7 @@ internal sealed class GroupEntries(CursorOwnership owner, TopicId topic)
         if (!read.IsInOrderFrom(at))
         {
             read.Lent?.LetGo();
-            return new FoundEntry(ReadFate.Unavailable, null, read.Start, $"a read of partition {partition} at {at} returned other entries");
+            return new FoundEntry(PartitionReadStatus.Unavailable, null, read.Start, $"a read of partition {partition} at {at} returned other entries");
         }
 
         if (read.Entries.Count > 0)
@@ -50,8 +50,8 @@ internal sealed class GroupEntries(CursorOwnership owner, TopicId topic)
         }
 
         return TryTake(partition, at, holds, out Entry? entry)
-            ? new FoundEntry(ReadFate.Entries, entry, read.Start, null)
-            : new FoundEntry(ReadFate.Unavailable, null, read.Start, $"a read of partition {partition} at {at} returned no usable entry");
+            ? new FoundEntry(PartitionReadStatus.Entries, entry, read.Start, null)
+            : new FoundEntry(PartitionReadStatus.Unavailable, null, read.Start, $"a read of partition {partition} at {at} returned no usable entry");
     }
 
     /// <summary>
@@ -67,7 +67,7 @@ internal sealed class GroupEntries(CursorOwnership owner, TopicId topic)
 
         PartitionRead read = kept.Read;
         Entry found = read.Entries[EntryOrder.Find(read.Entries, at)];
-        if (owner.Parts.View.State.FindPartition(new PartitionId(topic, partition))?.CutBelow(found.Offset.Next, read.Newest) is not null)
+        if (owner.Parts.View.State.FindPartition(new PartitionId(topic, partition))?.FindTruncation(found.Offset.Next, read.Newest) is not null)
         {
             Forget(partition); // The record was truncated after it was cached.
             return false;

@@ -36,7 +36,7 @@ internal sealed class GroupSearch(ClusterMetadata began, int room, int freshRoom
 
     /// <summary>True if the record was truncated since the search started.</summary>
     public bool IsLost(PartitionId partition, Offset at, ClusterMetadata now) =>
-        !ReferenceEquals(now, began) && began.FindPartition(partition) is { } then && now.FindPartition(partition)?.CutBelow(at.Next, then.Last.Number) is not null;
+        !ReferenceEquals(now, began) && began.FindPartition(partition) is { } then && now.FindPartition(partition)?.FindTruncation(at.Next, then.Last.Number) is not null;
 
     public void Add(PartitionNumber partition, Entry entry)
     {
@@ -48,7 +48,7 @@ internal sealed class GroupSearch(ClusterMetadata began, int room, int freshRoom
     /// <summary>
     /// Copies the values and releases their buffers if those are mostly unused, because a slow consumer could pin them for a long time.
     /// </summary>
-    public void KeepLittle()
+    public void CompactBuffers()
     {
         if (Holds.Bytes <= _lentBytes * HeldPerByteMax)
         {

@@ -6,7 +6,7 @@ namespace Walrus.Cluster;
 /// <summary>
 /// An incremental acknowledgement for one partition: all offsets below <paramref name="Position"/>, plus sorted, non-adjacent ranges.
 /// <paramref name="Newest"/> is the partition's last segment at that time, or 0, for truncation detection
-/// (<see cref="PartitionMetadata.CutBelow"/>).
+/// (<see cref="PartitionMetadata.FindTruncation"/>).
 /// </summary>
 internal readonly record struct AckedPart(PartitionNumber Partition, Offset Position, ImmutableArray<OffsetRange> Ranges, SegmentNumber Newest = default)
 {

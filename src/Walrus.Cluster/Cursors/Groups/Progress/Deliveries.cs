@@ -26,13 +26,13 @@ internal sealed class Deliveries(GroupProgress progress)
 
     private readonly Dictionary<Offset, Flight> _flying = [];
     private readonly SortedDictionary<Offset, int> _returned = []; // Offset to delivery count.
-    private readonly PriorityQueue<(Offset At, HandOutStamp Stamp), TimeSpan> _ends = new();
+    private readonly PriorityQueue<(Offset At, DeliveryStamp Stamp), TimeSpan> _ends = new();
     private Offset _inheritedEnd;
 
     public AckedOffsets Acked { get; private set; } = progress.Acked.Copy();
 
     /// <summary>The stamp of the group's creation or last seek. Older receipts are stale.</summary>
-    public HandOutStamp Era { get; set; } = progress.Era;
+    public DeliveryStamp Era { get; set; } = progress.Era;
 
     /// <summary>All lower offsets were delivered by this coordinator or are acknowledged.</summary>
     public Offset Next { get; private set; } = progress.Acked.Position;
@@ -42,7 +42,7 @@ internal sealed class Deliveries(GroupProgress progress)
 
     /// <summary>
     /// The partition's last segment when <see cref="Reached"/> was set, or 0. Used to detect truncation
-    /// (<see cref="PartitionMetadata.CutBelow"/>).
+    /// (<see cref="PartitionMetadata.FindTruncation"/>).
     /// </summary>
     public SegmentNumber Newest { get; set; } = progress.Newest;
 
@@ -57,7 +57,7 @@ internal sealed class Deliveries(GroupProgress progress)
     {
         get
         {
-            while (_ends.TryPeek(out (Offset At, HandOutStamp Stamp) end, out TimeSpan at))
+            while (_ends.TryPeek(out (Offset At, DeliveryStamp Stamp) end, out TimeSpan at))
             {
                 if (IsFlying(end.At, end.Stamp, out Flight flight) && flight.Until == at)
                 {
@@ -122,7 +122,7 @@ internal sealed class Deliveries(GroupProgress progress)
     /// Leases an available record until <paramref name="until"/> and returns its delivery count. First deliveries must be made in offset
     /// order.
     /// </summary>
-    public int HandOut(Offset at, HandOutStamp stamp, TimeSpan until)
+    public int HandOut(Offset at, DeliveryStamp stamp, TimeSpan until)
     {
         if (!_returned.Remove(at, out int before))
         {
@@ -157,7 +157,7 @@ internal sealed class Deliveries(GroupProgress progress)
     }
 
     /// <summary>Restores a lease from the previous coordinator, unless the record is already acknowledged or tracked.</summary>
-    public void Resume(Offset at, HandOutStamp stamp, TimeSpan until, int count)
+    public void Resume(Offset at, DeliveryStamp stamp, TimeSpan until, int count)
     {
         if (!Acked.Contains(at) && !IsTracked(at))
         {
@@ -167,7 +167,7 @@ internal sealed class Deliveries(GroupProgress progress)
     }
 
     /// <summary>Drops an inherited lease whose delivery was never sent. Call before the first new delivery.</summary>
-    public void Withdraw(Offset at, HandOutStamp stamp)
+    public void Withdraw(Offset at, DeliveryStamp stamp)
     {
         if (IsFlying(at, stamp, out _))
         {
@@ -176,7 +176,7 @@ internal sealed class Deliveries(GroupProgress progress)
     }
 
     /// <summary>Validates a receipt for acknowledgement.</summary>
-    public ReceiptVerdict Judge(Offset at, HandOutStamp stamp)
+    public ReceiptVerdict Judge(Offset at, DeliveryStamp stamp)
     {
         if (stamp <= Era)
         {
@@ -204,7 +204,7 @@ internal sealed class Deliveries(GroupProgress progress)
     }
 
     /// <summary>Queues a record for redelivery. Returns Late if it was already redelivered or acknowledged.</summary>
-    public ReceiptVerdict Release(Offset at, HandOutStamp stamp)
+    public ReceiptVerdict Release(Offset at, DeliveryStamp stamp)
     {
         ReceiptVerdict verdict = Judge(at, stamp);
         if (verdict == ReceiptVerdict.Good && _flying.ContainsKey(at))
@@ -216,7 +216,7 @@ internal sealed class Deliveries(GroupProgress progress)
     }
 
     /// <summary>Extends a lease to <paramref name="until"/>. Returns Late if the lease has ended.</summary>
-    public ReceiptVerdict Extend(Offset at, HandOutStamp stamp, TimeSpan until)
+    public ReceiptVerdict Extend(Offset at, DeliveryStamp stamp, TimeSpan until)
     {
         if (stamp <= Era || !IsFlying(at, stamp, out Flight flight))
         {
@@ -228,7 +228,7 @@ internal sealed class Deliveries(GroupProgress progress)
     }
 
     /// <summary>Seeks to <paramref name="position"/> and discards all delivery state.</summary>
-    public void Place(Offset position, HandOutStamp era)
+    public void Place(Offset position, DeliveryStamp era)
     {
         _flying.Clear();
         _returned.Clear();
@@ -253,7 +253,7 @@ internal sealed class Deliveries(GroupProgress progress)
 
     private bool IsTracked(Offset at) => _flying.ContainsKey(at) || _returned.ContainsKey(at);
 
-    private bool IsFlying(Offset at, HandOutStamp stamp, out Flight flight) => _flying.TryGetValue(at, out flight) && flight.Stamp == stamp;
+    private bool IsFlying(Offset at, DeliveryStamp stamp, out Flight flight) => _flying.TryGetValue(at, out flight) && flight.Stamp == stamp;
 
     private void Return(Offset at)
     {
@@ -285,5 +285,5 @@ internal sealed class Deliveries(GroupProgress progress)
     }
 
     /// <summary>The lease of an in-flight record.</summary>
-    private readonly record struct Flight(HandOutStamp Stamp, TimeSpan Until, int Count);
+    private readonly record struct Flight(DeliveryStamp Stamp, TimeSpan Until, int Count);
 }

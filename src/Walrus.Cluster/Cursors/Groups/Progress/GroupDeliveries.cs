@@ -61,7 +61,7 @@ internal sealed class GroupDeliveries(GroupState? logged)
     }
 
     /// <summary>Creates the group. Trimmed offsets and gaps found by its first search remain skipped.</summary>
-    public void Create(HandOutStamp stamp)
+    public void Create(DeliveryStamp stamp)
     {
         _state = new GroupState(stamp);
         foreach (Deliveries part in _parts.Values)
@@ -80,7 +80,7 @@ internal sealed class GroupDeliveries(GroupState? logged)
     }
 
     /// <summary>A seek; creates the group if it does not exist.</summary>
-    public void Place(PartitionNumber partition, Offset position, HandOutStamp stamp)
+    public void Place(PartitionNumber partition, Offset position, DeliveryStamp stamp)
     {
         if (!IsCreated)
         {

@@ -14,9 +14,9 @@ internal static class GroupRecordCodec
         return new GroupKey(reader.Checked(topic, topic >= TopicId.First), CursorRecordCodec.ReadName(ref reader));
     }
 
-    public static MetadataWriter Write(this MetadataWriter writer, HandOutStamp stamp) => writer.Number(stamp.Segment.Value).Number(stamp.Number);
+    public static MetadataWriter Write(this MetadataWriter writer, DeliveryStamp stamp) => writer.Number(stamp.Segment.Value).Number(stamp.Number);
 
-    public static HandOutStamp ReadStamp(ref MetadataReader reader) => new(reader.ReadSegmentNumber(), reader.Number());
+    public static DeliveryStamp ReadStamp(ref MetadataReader reader) => new(reader.ReadSegmentNumber(), reader.Number());
 
     public static MetadataWriter Write(this MetadataWriter writer, AckedPart part)
     {

@@ -1,7 +1,7 @@
 namespace Walrus.Cluster;
 
 /// <summary>A group's committed state.</summary>
-internal sealed record GroupState(HandOutStamp Created)
+internal sealed record GroupState(DeliveryStamp Created)
 {
     /// <summary>The committed progress per partition. Omitted partitions are at their start.</summary>
     public Dictionary<PartitionNumber, GroupProgress> Partitions { get; private init; } = [];
@@ -16,11 +16,11 @@ internal sealed record GroupState(HandOutStamp Created)
 /// <summary>
 /// A group's committed progress in one partition. <paramref name="Era"/> is the stamp of the group's creation or last seek.
 /// </summary>
-internal sealed record GroupProgress(HandOutStamp Era, AckedOffsets Acked)
+internal sealed record GroupProgress(DeliveryStamp Era, AckedOffsets Acked)
 {
     /// <summary>
     /// The partition's last segment when the progress was written, or 0. Used to detect truncation
-    /// (<see cref="PartitionMetadata.CutBelow"/>).
+    /// (<see cref="PartitionMetadata.FindTruncation"/>).
     /// </summary>
     public SegmentNumber Newest { get; set; }
 }

@@ -79,7 +79,7 @@ internal sealed class GroupTable
         return Find(item.Key) is { } group && group.Partitions.TryAdd(part.Partition, progress);
     }
 
-    private GroupState Make(in GroupKey key, HandOutStamp stamp)
+    private GroupState Make(in GroupKey key, DeliveryStamp stamp)
     {
         if (!_groups.TryGetValue(key, out GroupState? group))
         {
@@ -94,16 +94,16 @@ internal sealed class GroupTable
 /// <summary>
 /// A snapshot item: a group with its creation stamp if <paramref name="Part"/> is null, or else the group's progress in one partition.
 /// </summary>
-internal readonly record struct GroupItem(GroupKey Key, HandOutStamp Stamp, AckedPart? Part);
+internal readonly record struct GroupItem(GroupKey Key, DeliveryStamp Stamp, AckedPart? Part);
 
 /// <summary>Creates a group unless it exists.</summary>
-internal sealed record GroupCreated(SegmentNumber Segment, GroupKey Key, HandOutStamp Stamp) : CursorRecord(Segment);
+internal sealed record GroupCreated(SegmentNumber Segment, GroupKey Key, DeliveryStamp Stamp) : CursorRecord(Segment);
 
 /// <summary>Marks records as acknowledged, by ACK or TAKE.</summary>
 internal sealed record GroupAcknowledged(SegmentNumber Segment, GroupKey Key, ImmutableArray<AckedPart> Parts) : CursorRecord(Segment);
 
 /// <summary>A seek of the group in one partition. Creates the group if it does not exist.</summary>
-internal sealed record GroupPlaced(SegmentNumber Segment, GroupKey Key, PartitionNumber Partition, HandOutStamp Stamp, Offset Position, SegmentNumber Newest)
+internal sealed record GroupPlaced(SegmentNumber Segment, GroupKey Key, PartitionNumber Partition, DeliveryStamp Stamp, Offset Position, SegmentNumber Newest)
     : CursorRecord(Segment);
 
 /// <summary>Deletes a group.</summary>

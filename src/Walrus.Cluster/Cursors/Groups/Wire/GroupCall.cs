@@ -1,8 +1,8 @@
 namespace Walrus.Cluster;
 
 /// <summary>A group request being routed to its coordinator. Each attempt long-polls for the remaining wait time.</summary>
-internal sealed class GroupCall(OwnerRoute route, GroupWaits waits, GroupQuestion request, CancellationToken cancellation)
-    : OwnerCall<GroupQuestion, GroupAnswer>(route, request, cancellation)
+internal sealed class GroupCall(CoordinatorRoute route, GroupLongPolls waits, GroupRpcRequest request, CancellationToken cancellation)
+    : CoordinatorCall<GroupRpcRequest, GroupRpcResponse>(route, request, cancellation)
 {
     private const int ReceiptBytes = 32;
 
@@ -24,12 +24,12 @@ internal sealed class GroupCall(OwnerRoute route, GroupWaits waits, GroupQuestio
         return base.TryAsync(timeout + Question.Wait);
     }
 
-    public override void GiveUp(string reason) => Complete(_lost is null ? GroupAnswer.Unmoved(reason) : GroupAnswer.Unknown($"{_lost}; then {reason}"));
+    public override void GiveUp(string reason) => Complete(_lost is null ? GroupRpcResponse.Unmoved(reason) : GroupRpcResponse.Unknown($"{_lost}; then {reason}"));
 
-    protected override bool Repeats(GroupAnswer response)
+    protected override bool Repeats(GroupRpcResponse response)
     {
-        bool mayBeDone = response.Fate == CursorFate.Unknown;
-        if (response.Fate != CursorFate.Unavailable && !(mayBeDone && Question.IsRepeatable))
+        bool mayBeDone = response.Fate == CursorStatus.Unknown;
+        if (response.Fate != CursorStatus.Unavailable && !(mayBeDone && Question.IsRepeatable))
         {
             return false;
         }
@@ -47,12 +47,12 @@ internal sealed class GroupCall(OwnerRoute route, GroupWaits waits, GroupQuestio
         return true;
     }
 
-    protected override Task<GroupAnswer> SubmitLocalAsync(TimeSpan timeout, CancellationToken cancellationToken) =>
-        WaitAsync(Route.Host.Take(new GroupTurn(Question, Route.View.Own.Node, cancellationToken)), timeout, "it may have taken effect");
+    protected override Task<GroupRpcResponse> SubmitLocalAsync(TimeSpan timeout, CancellationToken cancellationToken) =>
+        WaitAsync(Route.Host.Take(new QueuedGroupRequest(Question, Route.View.Own.Node, cancellationToken)), timeout, "it may have taken effect");
 
-    protected override ValueTask<NodeAnswer> SendRemoteAsync(NodeId owner, TimeSpan timeout, CancellationToken cancellationToken) =>
+    protected override ValueTask<NodeResponse> SendRemoteAsync(NodeId owner, TimeSpan timeout, CancellationToken cancellationToken) =>
         waits.ForwardAsync(owner, Question, timeout, cancellationToken);
 
-    public override GroupAnswer Decode(NodeId coordinator, ReadOnlySpan<byte> payload) =>
-        GroupAnswerCodec.Decode(payload) ?? Unreadable(coordinator);
+    public override GroupRpcResponse Decode(NodeId coordinator, ReadOnlySpan<byte> payload) =>
+        GroupResponseCodec.Decode(payload) ?? Unreadable(coordinator);
 }

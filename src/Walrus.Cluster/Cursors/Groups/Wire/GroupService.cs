@@ -11,7 +11,7 @@ internal sealed class GroupService(CursorHost host, CursorLog log) : IPeerReques
     public static MessageKind EndWaits { get; } = new(2);
 
     /// <summary>The request could not be decoded.</summary>
-    public static RefusalCode Malformed { get; } = new(RefusalCode.ServicesFrom);
+    public static PeerErrorCode Malformed { get; } = new(PeerErrorCode.ServicesFrom);
 
     /// <summary>Queues the request before the first await, which preserves each sender's order.</summary>
     public async ValueTask<PeerReply> HandleAsync(PeerMessage request, CancellationToken cancellationToken)
@@ -22,13 +22,13 @@ internal sealed class GroupService(CursorHost host, CursorLog log) : IPeerReques
             return PeerReply.Answer(PeerPayload.Empty);
         }
 
-        if (GroupQuestionCodec.Decode(request.Payload.Span) is not { } question)
+        if (GroupRequestCodec.Decode(request.Payload.Span) is not { } question)
         {
             log.Malformed(request.From.Node, "a group request");
             return PeerReply.Refuse(Malformed, "The group request is malformed.");
         }
 
-        using GroupAnswer response = await host.Take(new GroupTurn(question, request.From.Node, cancellationToken)).End;
-        return PeerReply.Answer(new PeerPayload(GroupAnswerCodec.Encode(response)));
+        using GroupRpcResponse response = await host.Take(new QueuedGroupRequest(question, request.From.Node, cancellationToken)).End;
+        return PeerReply.Answer(new PeerPayload(GroupResponseCodec.Encode(response)));
     }
 }

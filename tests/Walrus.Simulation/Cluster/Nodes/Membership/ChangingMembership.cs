@@ -37,14 +37,14 @@ internal sealed class ChangingMembership : NodeMembership
         _node = node;
         _setting = setting;
         _records = new NodeRecordStore(node.Engine, "/data");
-        Life = new NodeLife(setting.Life.Node, new Incarnation((_records.Load()?.Starts ?? 0) + 1));
+        Life = new NodeIncarnation(setting.Life.Node, new Incarnation((_records.Load()?.Starts ?? 0) + 1));
         _dismissal = new EvictionMonitor(Life);
         PeerAddress own = SimNetwork.Address(node.Number);
         NodeOptions options = new() { NodeId = Life.Node, Join = setting.Asks == 0 ? null : SimNetwork.Address(setting.Asks) };
         _parts = new NodeDependencies(node.Engine, "/data", links, new Advertisement(own, own.Host, 9091), options, node.Clock, node.Logs);
     }
 
-    public override NodeLife Life { get; }
+    public override NodeIncarnation Life { get; }
 
     public override RaftStart RaftStart => _plan!.RaftStart;
 

@@ -12,7 +12,7 @@ internal sealed class FixedMembership(SimNode node, NodeSetting setting) : NodeM
 {
     private MembershipReconciler? _members;
 
-    public override NodeLife Life => setting.Life;
+    public override NodeIncarnation Life => setting.Life;
 
     public override NodeId Member => RaftMember.Of(Life.Node, Store);
 

@@ -9,7 +9,7 @@ namespace Walrus.Simulation.Cluster;
 internal abstract class NodeMembership
 {
     /// <summary>The node in this life.</summary>
-    public abstract NodeLife Life { get; }
+    public abstract NodeIncarnation Life { get; }
 
     /// <summary>What it is called in the metadata group, with its present store.</summary>
     public virtual NodeId Member => RaftMember.Of(Life.Node, 0);

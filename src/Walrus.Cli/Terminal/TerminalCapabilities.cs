@@ -1,0 +1,13 @@
+namespace Walrus.Cli.Terminal;
+
+/// <summary>The terminal capabilities, read once at startup. NO_COLOR and <c>TERM=dumb</c> disable colors.</summary>
+internal sealed record TerminalCapabilities(
+    bool InputIsTerminal,
+    bool OutputIsTerminal,
+    bool ErrorIsTerminal,
+    bool ColoursAllowed,
+    int Width)
+{
+    /// <summary>Nothing is a terminal: pipes and files.</summary>
+    public static TerminalCapabilities None { get; } = new(InputIsTerminal: false, OutputIsTerminal: false, ErrorIsTerminal: false, ColoursAllowed: false, Width: 80);
+}

@@ -1,4 +1,0 @@
-namespace Walrus.Client;
-
-/// <summary>The connection's login has expired. Requests in flight were not executed and are resent after a new login.</summary>
-internal sealed class LoginEndedException() : Exception("the login has expired");

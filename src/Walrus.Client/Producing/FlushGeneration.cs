@@ -1,0 +1,31 @@
+namespace Walrus.Client.Producing;
+
+/// <summary>
+/// The puts between two flushes. A flush waits for its own and earlier generations, so later puts cannot delay it. Guarded by the lock of
+/// <see cref="InFlightPuts"/>.
+/// </summary>
+internal sealed class FlushGeneration
+{
+    private readonly TaskCompletionSource _end = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private FlushGeneration? _next;
+    private int _open;
+
+    /// <summary>True if this and all earlier generations have no pending put.</summary>
+    public bool IsIdle => _open == 0;
+
+    /// <summary>Completes when this and all earlier generations have no pending put.</summary>
+    public Task End => _end.Task;
+
+    public void Enter() => _open++;
+
+    /// <summary>Closes this generation and returns the next, which counts this one as pending.</summary>
+    public FlushGeneration Close() => _next = new FlushGeneration { _open = 1 };
+
+    public void Leave()
+    {
+        for (FlushGeneration? round = this; round is not null && --round._open == 0 && round._next is not null; round = round._next)
+        {
+            round._end.SetResult();
+        }
+    }
+}

@@ -1,0 +1,80 @@
+namespace Walrus.Client.Producing;
+
+/// <summary>
+/// Tracks a producer's incomplete puts, for the buffer limit and for flushes. All puts complete here, so their memory is accounted for
+/// before callers or flushes resume. Thread-safe.
+/// </summary>
+internal sealed class InFlightPuts
+{
+    private readonly Lock _gate = new();
+    private FlushGeneration _round = new();
+    private long _bytes;
+
+    /// <summary>Reserves buffer space for a put.</summary>
+    /// <exception cref="ProducerFullException">The buffer is full.</exception>
+    public void Add(ProducerItem item)
+    {
+        lock (_gate)
+        {
+            if (_bytes > 0 && _bytes + BytesOf(item) > Limits.ClientProducerBytesWaitingMax)
+            {
+                throw new ProducerFullException(_bytes);
+            }
+
+            _bytes += BytesOf(item);
+            _round.Enter();
+            item.Round = _round;
+        }
+    }
+
+    /// <summary>Completes the puts with consecutive offsets, starting at <paramref name="offset"/>.</summary>
+    public void Complete(List<ProducerItem> items, int partition, long offset)
+    {
+        lock (_gate)
+        {
+            foreach (ProducerItem item in items)
+            {
+                _ = item.TrySetResult(new ProducedEntry(partition, offset++));
+                Remove(item);
+            }
+        }
+    }
+
+    public void Fail(ProducerItem item, Exception cause)
+    {
+        lock (_gate)
+        {
+            _ = item.TrySetException(cause);
+            Remove(item);
+        }
+    }
+
+    /// <summary>Completes when all currently pending puts have completed.</summary>
+    public Task FlushAsync(CancellationToken cancellationToken)
+    {
+        lock (_gate)
+        {
+            if (_round.IsIdle)
+            {
+                return Task.CompletedTask;
+            }
+
+            Task end = _round.End;
+            _round = _round.Close();
+            return end.WaitAsync(cancellationToken);
+        }
+    }
+
+    /// <summary>Includes a fixed overhead, so that empty entries also count.</summary>
+    private static long BytesOf(ProducerItem item) => (long)item.Bytes + Limits.ReplyBytesMin;
+
+    private void Remove(ProducerItem item)
+    {
+        if (item.Round is { } round)
+        {
+            item.Round = null;
+            _bytes -= BytesOf(item);
+            round.Leave();
+        }
+    }
+}

@@ -1,0 +1,48 @@
+using Walrus.Protocol;
+
+namespace Walrus.Client.Producing;
+
+/// <summary>The outcome of one attempt to send a batch.</summary>
+internal enum SendAttemptOutcome
+{
+    Stored = 0,
+
+    /// <summary>The attempt had no effect and can be retried.</summary>
+    NotNow = 1,
+
+    /// <summary>The attempt had no effect: the sequence number was unexpected, or the producer is unknown.</summary>
+    OutOfOrder = 2,
+
+    /// <summary>The batch may have been stored.</summary>
+    Unknown = 3,
+
+    /// <summary>The batch was rejected permanently.</summary>
+    Refused = 4,
+}
+
+internal readonly record struct SendAttemptResult(SendAttemptOutcome Fate, WalrusException? Cause = null)
+{
+    /// <summary>Whether to fail over, because this server did not respond or could not reach the leader.</summary>
+    public bool IsServersFault => Cause is ConnectionFailedException or RequestTimeoutException or OutcomeUnknownException or ProtocolViolationException
+        || (Cause is ServerErrorException && Fate == SendAttemptOutcome.NotNow);
+
+    /// <summary>Classifies a client exception.</summary>
+    public static SendAttemptResult Of(WalrusException cause) => cause switch
+    {
+        ConnectionFailedException or RequestTimeoutException { IsOutcomeUnknown: false } => new SendAttemptResult(SendAttemptOutcome.NotNow, cause),
+        OutcomeUnknownException { InnerException: ServerErrorException { Code: ServerErrorCode.UnknownProducer } } =>
+            new SendAttemptResult(SendAttemptOutcome.OutOfOrder, cause),
+        ServerErrorException error => new SendAttemptResult(Classify(error.Code), cause),
+        _ => new SendAttemptResult(SendAttemptOutcome.Unknown, cause),
+    };
+
+    private static SendAttemptOutcome Classify(ServerErrorCode code) => code switch
+    {
+        ServerErrorCode.OutOfOrderSequence => SendAttemptOutcome.OutOfOrder,
+        ServerErrorCode.Unavailable or ServerErrorCode.TooManyProducers or ServerErrorCode.TooManyConnections => SendAttemptOutcome.NotNow,
+        ServerErrorCode.UnknownCommand or ServerErrorCode.UnknownTopic or ServerErrorCode.UnknownPartition
+            or ServerErrorCode.UnknownSegment or ServerErrorCode.InvalidRequest or ServerErrorCode.InvalidFrameLength
+            or ServerErrorCode.InvalidUtf8 or ServerErrorCode.ProducerFenced => SendAttemptOutcome.Refused,
+        _ => SendAttemptOutcome.Unknown, // For example a storage failure, which may have left the batch in the log.
+    };
+}

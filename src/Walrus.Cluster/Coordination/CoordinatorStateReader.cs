@@ -1,0 +1,64 @@
+using Walrus.Storage;
+
+namespace Walrus.Cluster;
+
+/// <summary>
+/// Rebuilds a read-only copy of coordinator state on any node. The result includes every write acknowledged before the call.
+/// </summary>
+public sealed class CoordinatorStateReader(IPartitionReader reader, IClusterView view)
+{
+    private const int AttemptsMax = 5;
+
+    /// <summary>
+    /// Replays the partition to its end. Returns a null state and the reason if it is unreadable. <paramref name="newState"/> receives true
+    /// if replay starts at the partition's first record.
+    /// </summary>
+    public async Task<(TState? State, string? Problem)> ReadAsync<TState>(PartitionId partition, Func<bool, TState> newState, CancellationToken cancellationToken)
+        where TState : class, IPartitionState
+    {
+        string? problem = null;
+        for (int attempt = 0; attempt < AttemptsMax; attempt++)
+        {
+            if (view.State.FindPartition(partition) is not { } chain)
+            {
+                return (null, $"partition {partition} does not exist");
+            }
+
+            TState state = newState(chain.First.Number == SegmentNumber.First);
+            problem = await ReplayAsync(state, partition, chain.Start, cancellationToken);
+            if (problem is null)
+            {
+                return (state, null);
+            }
+        }
+
+        return (null, problem); // Every attempt failed to read or raced with a trim.
+    }
+
+    private async Task<string?> ReplayAsync(IPartitionState state, PartitionId partition, Offset from, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            PartitionRead read = await reader.ReadAsync(partition, from, Limits.CursorLoadReadBytes, cancellationToken);
+            if (read.Fate == PartitionReadStatus.AtEnd)
+            {
+                return state.IsWhole ? null : "no complete snapshot is left";
+            }
+
+            if (read.Fate != PartitionReadStatus.Entries)
+            {
+                return $"partition {partition} cannot be read at {from}: {read.Reason ?? read.Fate.ToString()}";
+            }
+
+            foreach (Entry entry in read.Entries)
+            {
+                if (view.State.FindPartition(partition)?.At(entry.Offset) is not { } segment || !state.TryApply(segment.Number, entry.Value))
+                {
+                    return $"partition {partition} has no valid record at {entry.Offset}";
+                }
+
+                from = entry.Offset.Next;
+            }
+        }
+    }
+}

@@ -1,0 +1,279 @@
+using System.Buffers;
+using Walrus.Storage;
+
+namespace Walrus.Cluster;
+
+/// <summary>
+/// An active cursor on its coordinator, with a request queue and a read-ahead buffer. Position updates are pipelined, and responses are
+/// sent in order once each update commits.
+/// </summary>
+internal sealed class ActiveCursor(CursorCoordinator owner, CursorPosition start)
+{
+    private readonly ArrayBufferWriter<byte> _record = new();
+    private readonly CursorKey _key = start.Key;
+    private readonly CursorRequestQueue _turns = new(owner.Parts.Time);
+    private readonly ReadAhead _ahead = new(owner.ReadAhead);
+    private readonly TopicReads _reads = new(owner, start.Key.Partition.Topic, areLent: false);
+    private Offset _next = start.Position;
+    private SegmentNumber _newest = start.Newest; // The partition's last segment when _next was reached.
+
+    /// <summary>Queues a request. Returns false if this instance was evicted and the caller must create another.</summary>
+    public bool TryTake(QueuedCursorRequest turn)
+    {
+        bool isTaken = _turns.TryAdd(turn, out bool begins);
+        _ = begins ? RunAsync() : null;
+        return isTaken;
+    }
+
+    /// <summary>Closes an idle cursor and frees its read-ahead. Returns false if it is still in use.</summary>
+    public bool TryRetire()
+    {
+        if (!_turns.TryCloseIdle())
+        {
+            return false;
+        }
+
+        _ahead.Clear();
+        _reads.Clear();
+        return true;
+    }
+
+    private async Task RunAsync()
+    {
+        try
+        {
+            while (_turns.Peek() is { } turn)
+            {
+                if (owner.IsOver)
+                {
+                    Retire("the cursor's coordinator is changing");
+                    return;
+                }
+
+                if (turn.Question.Verb == CursorVerb.Next)
+                {
+                    await HandOutAsync();
+                }
+                else if (_turns.TakeOther() is { } other)
+                {
+                    await SeekOrQueryAsync(other);
+                }
+            }
+        }
+        catch (OperationCanceledException) when (owner.IsOver)
+        {
+            Retire("the cursor's coordinator is changing");
+        }
+        catch (Exception e)
+        {
+            owner.Parts.Log.CursorDied(_key, e);
+            owner.Break("an internal error");
+            Retire($"the cursor's coordinator failed: {e.Message}");
+        }
+    }
+
+    /// <summary>Delivers one record to each read request at the head of the queue, while records are available.</summary>
+    private async Task HandOutAsync()
+    {
+        if (_ahead.Count == 0 && !await ReadAsync())
+        {
+            return;
+        }
+
+        List<QueuedCursorRequest> turns = _turns.TakeNext(_ahead.Count);
+        if (turns.Count == 0)
+        {
+            return;
+        }
+
+        if (!owner.HasRoomFor(_key))
+        {
+            Complete(turns, TooMany());
+            return;
+        }
+
+        Entry[] entries = _ahead.Peek(turns.Count);
+        CursorMoved moved = new(owner.Segment, new CursorPosition(_key, entries[^1].Offset.Next, _newest));
+        if (Append(moved, turns, entries))
+        {
+            _next = moved.To.Position;
+            _ahead.Drop(entries.Length);
+        }
+    }
+
+    /// <summary>
+    /// Fills the read-ahead buffer. Returns false if it stays empty; at the log end or on failure, completes the requests that were
+    /// waiting.
+    /// </summary>
+    private async Task<bool> ReadAsync()
+    {
+        int waiting = _turns.CountNext();
+        PartitionRead read = await _reads.ReadAsync(_key.Partition.Number, _next, Limits.CursorReadAheadBytes, owner.Over);
+
+        // Take the metadata after the read, so that it covers every segment that was read.
+        PartitionMetadata? partition = owner.Parts.View.State.FindPartition(_key.Partition);
+        if (partition?.FindTruncation(_next, _newest) is { } end)
+        {
+            Offset place = _next;
+            if (TryPlace(new CursorPosition(_key, end, partition.Last.Number), []))
+            {
+                owner.Parts.Log.WasCut(_key.Partition, place, end);
+            }
+            else
+            {
+                Complete(_turns.TakeNext(waiting), CursorRpcResponse.Unmoved("the cursor must move back because entries were lost, and the move was rejected"));
+            }
+
+            return false;
+        }
+
+        _newest = NewestOf(partition);
+        if (partition?.FindTruncation(read.Entries is [.., var last] ? last.Offset.Next : _next, read.Newest) is not null)
+        {
+            return false; // The log was truncated during the read, so read again.
+        }
+
+        switch (read.Fate)
+        {
+            case PartitionReadStatus.Entries when read.Entries.Count > 0 && read.IsInOrderFrom(_next):
+                _ahead.Add(read.Entries);
+                return true;
+            case PartitionReadStatus.OutOfRange when read.Start > _next:
+                _next = read.Start; // Skip the trimmed entries; the next move records that.
+                return false;
+        }
+
+        Complete(_turns.TakeNext(waiting), read.Fate == PartitionReadStatus.AtEnd ? new CursorRpcResponse(CursorStatus.Empty) : Unread(read, _next));
+        return false;
+    }
+
+    /// <summary>Builds the response for a failed read.</summary>
+    private CursorRpcResponse Unread(in PartitionRead read, Offset at)
+    {
+        ClusterMetadata state = owner.Parts.View.State;
+        bool isGone = read.Fate == PartitionReadStatus.Gone && _key.Partition.Topic < state.NextTopic && state.FindPartition(_key.Partition) is null;
+        return isGone ? CursorRpcResponse.Gone : CursorRpcResponse.Unmoved(read.Reason ?? $"partition {_key.Partition} could not be read at {at}");
+    }
+
+    /// <summary>Serves a position query or a seek. A seek is raised to the log start, and rejected beyond the committed end.</summary>
+    private async Task SeekOrQueryAsync(QueuedCursorRequest turn)
+    {
+        if (turn.Question.Verb == CursorVerb.Position)
+        {
+            turn.Complete(await owner.IsStillOwnerAsync()
+                ? new CursorRpcResponse(CursorStatus.Done, owner.Find(_key))
+                : CursorRpcResponse.Unmoved("the cursor's coordinator cannot confirm that it still owns the cursor"));
+            return;
+        }
+
+        Offset position = turn.Question.Position;
+        CursorRpcResponse? refusal = null;
+        if (position > Offset.Zero)
+        {
+            PartitionRead read = await _reads.ReadOnceAsync(_key.Partition.Number, new Offset(position.Value - 1), bytesMax: 1, owner.Over);
+            refusal = read.Fate switch
+            {
+                PartitionReadStatus.Entries or PartitionReadStatus.OutOfRange => null,
+                PartitionReadStatus.AtEnd => new CursorRpcResponse(CursorStatus.Refused, Reason: $"offset {position} is beyond the committed end of partition {_key.Partition}"),
+                _ => Unread(read, position),
+            };
+            position = read.Fate == PartitionReadStatus.OutOfRange ? Offset.Max(position, read.Start) : position;
+        }
+
+        if (refusal is not null || !owner.HasRoomFor(_key))
+        {
+            turn.Complete(refusal ?? TooMany());
+            return;
+        }
+
+        _ = TryPlace(new CursorPosition(_key, position, NewestOf(owner.Parts.View.State.FindPartition(_key.Partition))), [turn]);
+    }
+
+    /// <summary>Writes a seek record. Returns false, without changes, if the append is rejected synchronously.</summary>
+    private bool TryPlace(CursorPosition to, List<QueuedCursorRequest> turns)
+    {
+        if (!Append(new CursorPlaced(owner.Segment, to), turns, null))
+        {
+            return false;
+        }
+
+        (_, _next, _newest) = to;
+        _ahead.Clear();
+        return true;
+    }
+
+    /// <summary>Never decreases, because a previous coordinator may have had newer metadata.</summary>
+    private SegmentNumber NewestOf(PartitionMetadata? partition) => partition?.Last.Number is { } last && last.Value > _newest.Value ? last : _newest;
+
+    /// <summary>Writes a position update. If the append is rejected synchronously, fails the requests and returns false.</summary>
+    private bool Append(CursorRecord record, List<QueuedCursorRequest> turns, Entry[]? entries)
+    {
+        ValueTask<AppendOutcome> append;
+        try
+        {
+            _record.ResetWrittenCount();
+            CursorRecordCodec.Write(_record, record);
+            if (!owner.AppendAsync(_record.WrittenMemory).IsTaken(out append, out AppendStatus fate))
+            {
+                Complete(turns, CursorRpcResponse.Unmoved($"the cursor update was rejected: {fate}"));
+                return false;
+            }
+        }
+        catch (Exception e)
+        {
+            Complete(turns, CursorRpcResponse.Unknown($"the cursor update failed: {e.Message}"));
+            throw;
+        }
+
+        owner.Started();
+        _turns.Answered = FinishAsync(append, record, turns, entries, _turns.Answered);
+        return true;
+    }
+
+    private async Task FinishAsync(ValueTask<AppendOutcome> append, CursorRecord record, List<QueuedCursorRequest> turns, Entry[]? entries, Task before)
+    {
+        AppendOutcome outcome;
+        try
+        {
+            outcome = await append;
+        }
+        catch (Exception e)
+        {
+            owner.Parts.Log.CursorDied(_key, e);
+            outcome = new AppendOutcome(AppendStatus.Unknown);
+        }
+
+        await before;
+        bool holds = owner.Finish(record, outcome);
+        for (int i = 0; i < turns.Count; i++)
+        {
+            turns[i].Complete(holds ? Done(record, entries?[i]) : Failed(outcome));
+        }
+    }
+
+    private static CursorRpcResponse Done(CursorRecord record, Entry? entry) => new(CursorStatus.Done, (record as CursorPlaced)?.To.Position, entry);
+
+    /// <summary>
+    /// An asynchronous rejection is also an unknown outcome: a later update may have committed and skipped these records.
+    /// </summary>
+    private static CursorRpcResponse Failed(in AppendOutcome outcome) => CursorRpcResponse.Unknown(outcome.Failure is { } failure
+        ? $"the cursor update failed: {failure.Message}"
+        : "the cursor update was not acknowledged; the cursor may have moved");
+
+    private static CursorRpcResponse TooMany() => new(CursorStatus.Refused, Reason: $"there are {Limits.CursorsPerOwnerMax} cursors already; delete some");
+
+    private static void Complete(List<QueuedCursorRequest> turns, in CursorRpcResponse response)
+    {
+        foreach (QueuedCursorRequest turn in turns)
+        {
+            turn.Complete(response);
+        }
+    }
+
+    private void Retire(string reason)
+    {
+        _ahead.Clear();
+        _reads.Clear();
+        _turns.Close(reason);
+    }
+}

@@ -1,0 +1,15 @@
+namespace Walrus.Cluster;
+
+/// <summary>The dependencies shared by this node's cursor coordinators.</summary>
+internal sealed record CoordinatorContext(IClusterView View, IPartitionReader Reader, ReadAheadBudget Budget, TimeProvider Time, CursorLog Log)
+{
+    private readonly long _began = Time.GetTimestamp();
+
+    /// <summary>A monotonic clock shared by successive coordinators on this node.</summary>
+    public TimeSpan Now => Time.GetElapsedTime(_began);
+
+    /// <summary>Confirms with a quorum that a partition's leader has not been replaced.</summary>
+    public Func<PartitionId, CancellationToken, ValueTask<bool>> IsLed { get; init; } = static (_, _) => new ValueTask<bool>(true);
+
+    public GroupBudget Groups { get; } = new();
+}

@@ -1,0 +1,261 @@
+namespace Walrus.Cluster;
+
+/// <summary>
+/// The coordinator for the cursors and native groups of one cursor topic partition. Discarded on loss of leadership or after a write with
+/// an unknown outcome; a new instance then reloads the log.
+/// </summary>
+internal sealed class CursorCoordinator : ICoordinator<CursorTable>
+{
+    private readonly Lock _gate = new();
+    private readonly Dictionary<CursorKey, ActiveCursor> _live = [];
+    private readonly CancellationTokenSource _over = new();
+    private readonly OwnedSegment _segment;
+    private readonly CursorTable _table;
+    private int _movesInFlight;
+    private volatile bool _isBroken;
+    private bool _isHandedOn;
+    private bool _isDisposed;
+    private volatile bool _isOver;
+
+    /// <summary>The snapshot of <paramref name="table"/> must already be acknowledged in <paramref name="segment"/>.</summary>
+    public CursorCoordinator(OwnedSegment segment, CursorTable table, CoordinatorContext parts)
+    {
+        _segment = segment;
+        _table = table;
+        Parts = parts;
+        ReadAhead = new ReadAheadShare(parts.Budget);
+        Over = _over.Token;
+        Groups = new ActiveGroups(this);
+        Groups.Inherit(table.Groups.Inherited);
+    }
+
+    /// <summary>The groups of the same partition.</summary>
+    public ActiveGroups Groups { get; }
+
+    public CoordinatorContext Parts { get; }
+
+    public ReadAheadShare ReadAhead { get; }
+
+    public SegmentNumber Segment => _segment.Number;
+
+    /// <summary>Cancelled when the coordinator stops.</summary>
+    public CancellationToken Over { get; }
+
+    /// <summary>True once the coordinator starts no more requests.</summary>
+    public bool IsOver => _isOver;
+
+    /// <summary>True if the in-memory state may differ from the log and must be reloaded.</summary>
+    public bool IsBroken => _isBroken;
+
+    /// <summary>Queues a request. Each cursor serves its requests in arrival order.</summary>
+    public void Take(QueuedCursorRequest turn)
+    {
+        CursorKey key = turn.Question.Key;
+        ActiveCursor? cursor;
+        do
+        {
+            cursor = null;
+            lock (_gate)
+            {
+                if (!_isOver && !_live.TryGetValue(key, out cursor))
+                {
+                    _live.Add(key, cursor = new ActiveCursor(this, _table.Find(key) ?? new CursorPosition(key, Offset.Zero)));
+                }
+            }
+        }
+        while (cursor?.TryTake(turn) == false); // Retry if the cursor was evicted concurrently.
+
+        if (cursor is null)
+        {
+            turn.Complete(CursorRpcResponse.Unmoved("the cursor's coordinator is changing"));
+        }
+    }
+
+    /// <summary>Returns a cursor's committed position, or null if the cursor does not exist.</summary>
+    public Offset? Find(in CursorKey key)
+    {
+        lock (_gate)
+        {
+            return _table.Find(key)?.Position;
+        }
+    }
+
+    /// <summary>False if creating this cursor would exceed the limit.</summary>
+    public bool HasRoomFor(in CursorKey key)
+    {
+        lock (_gate)
+        {
+            return _table.Count + _table.Groups.Count < Limits.CursorsPerOwnerMax || _table.Find(key) is not null;
+        }
+    }
+
+    /// <summary>Returns a copy of a group's committed state, or null if the group does not exist.</summary>
+    public GroupState? FindGroup(in GroupKey key)
+    {
+        lock (_gate)
+        {
+            return _table.Groups.Find(key)?.Copy();
+        }
+    }
+
+    /// <summary>Returns an error message if creating the group would exceed a limit; otherwise null.</summary>
+    public string? NoRoomFor(in GroupKey key)
+    {
+        lock (_gate)
+        {
+            return _table.Count + _table.Groups.Count >= Limits.CursorsPerOwnerMax ? $"there are {Limits.CursorsPerOwnerMax} cursors and groups already; delete some"
+                : _table.Groups.CountOf(key.Topic) >= Limits.GroupsPerTopicMax ? $"the topic has {Limits.GroupsPerTopicMax} groups in this cursor partition already; delete some"
+                : null;
+        }
+    }
+
+    /// <summary>Lists the topic's groups on this coordinator, unordered.</summary>
+    public CursorName[] GroupsOf(TopicId topic)
+    {
+        lock (_gate)
+        {
+            return [.. _table.Groups.Keys.Where(key => key.Topic == topic).Select(key => key.Name)];
+        }
+    }
+
+    /// <summary>Lists all groups with their committed positions and in-flight counts, unordered.</summary>
+    public GroupProgressSummary[] DescribeGroups()
+    {
+        Dictionary<GroupKey, Dictionary<PartitionNumber, int>> inFlight = Groups.InFlight();
+        lock (_gate)
+        {
+            return [.. _table.Groups.Keys.Select(key => Describe(key, _table.Groups.Find(key)!, inFlight.GetValueOrDefault(key) ?? []))];
+        }
+    }
+
+    private static GroupProgressSummary Describe(GroupKey key, GroupState state, Dictionary<PartitionNumber, int> inFlight) => new(key.Topic, key.Name, [.. state.Partitions.Keys.Union(inFlight.Keys).Select(partition =>
+    {
+        AckedOffsets? acked = state.Partitions.GetValueOrDefault(partition)?.Acked;
+        return new GroupPartitionProgress(partition, acked?.Position ?? Offset.Zero, acked?.CountAbove ?? 0, inFlight.GetValueOrDefault(partition));
+    })]);
+
+    /// <summary>Confirms with a quorum that this node is still the coordinator, so that its state is current.</summary>
+    public async ValueTask<bool> IsStillOwnerAsync()
+    {
+        try
+        {
+            // The quorum confirms the leader of the last segment, which may already be this coordinator's successor.
+            return await Parts.IsLed(_segment.Partition, Over) && _segment.IsLast;
+        }
+        catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>
+    /// Appends a record. Unless it is rejected synchronously, the caller must call <see cref="Started"/> and <see cref="Finish"/>.
+    /// </summary>
+    public ValueTask<AppendOutcome> AppendAsync(ReadOnlyMemory<byte> record) => _segment.AppendAsync(record);
+
+    /// <summary>Counts an append as in flight.</summary>
+    public void Started()
+    {
+        lock (_gate)
+        {
+            _movesInFlight++;
+        }
+    }
+
+    /// <summary>
+    /// Applies a finished append and returns true if it committed. Otherwise the coordinator stops. Call in append order per cursor.
+    /// </summary>
+    public bool Finish(CursorRecord record, in AppendOutcome outcome)
+    {
+        bool isHere = _segment.TryAcknowledge(outcome);
+        bool holds;
+        lock (_gate)
+        {
+            _movesInFlight--;
+            holds = isHere && !_isBroken;
+            if (holds)
+            {
+                _table.Apply(Segment, record);
+            }
+        }
+
+        if (!isHere)
+        {
+            Break(outcome.Fate.ToString());
+        }
+
+        return holds;
+    }
+
+    /// <summary>Stops the coordinator because its state may differ from the log.</summary>
+    public void Break(string reason)
+    {
+        lock (_gate)
+        {
+            if (_isBroken)
+            {
+                return;
+            }
+
+            _isBroken = true;
+        }
+
+        Parts.Log.Broken(_segment.Partition, Segment, reason);
+        Dispose();
+    }
+
+    /// <summary>Stops serving. In-flight appends may still commit.</summary>
+    public void Dispose()
+    {
+        lock (_gate)
+        {
+            if (_isDisposed)
+            {
+                return;
+            }
+
+            _isDisposed = _isOver = true;
+        }
+
+        _over.Cancel();
+        _over.Dispose();
+        Groups.Retire(_isHandedOn ? _table.Groups.Inherited : null);
+        ReadAhead.Dispose();
+    }
+
+    /// <summary>
+    /// Stops serving and returns the table for reuse in the next segment. Returns null unless every record up to <paramref name="end"/> is
+    /// acknowledged. The caller, which may hold a lock, must later call <see cref="Dispose"/> to fail waiting requests and transfer
+    /// in-flight deliveries.
+    /// </summary>
+    public CursorTable? TryTransferState(Offset end)
+    {
+        lock (_gate)
+        {
+            if (_isBroken || _movesInFlight > 0 || _segment.AcknowledgedEnd != end)
+            {
+                return null;
+            }
+
+            _isHandedOn = _isBroken = _isOver = true;
+            return _table;
+        }
+    }
+
+    /// <summary>Drops the read-ahead of cursors that have been idle for <see cref="Limits.CursorIdleMax"/>.</summary>
+    public void Sweep()
+    {
+        lock (_gate)
+        {
+            foreach ((CursorKey key, ActiveCursor cursor) in _live)
+            {
+                if (cursor.TryRetire())
+                {
+                    _live.Remove(key);
+                }
+            }
+        }
+
+        Groups.Sweep();
+    }
+}

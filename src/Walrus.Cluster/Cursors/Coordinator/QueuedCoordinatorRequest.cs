@@ -1,0 +1,56 @@
+namespace Walrus.Cluster;
+
+/// <summary>A cursor or group request queued at its coordinator, with its pending response.</summary>
+internal abstract class QueuedCoordinatorRequest<TRequest, TResponse>(TRequest request, CancellationToken cancellation)
+{
+    private readonly TaskCompletionSource<TResponse> _end = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private int _isDecided;
+
+    public TRequest Question => request;
+
+    public Task<TResponse> End => _end.Task;
+
+    /// <summary>True when the caller has stopped waiting.</summary>
+    public bool IsAbandoned => cancellation.IsCancellationRequested || Volatile.Read(ref _isDecided) != 0;
+
+    /// <summary>Claims the request for execution. Returns false if it was cancelled.</summary>
+    public bool TryBegin() => !cancellation.IsCancellationRequested && Interlocked.Exchange(ref _isDecided, 1) == 0;
+
+    /// <summary>Cancels the request. Returns false if execution has already started.</summary>
+    public bool TryAbandon() => Interlocked.Exchange(ref _isDecided, 1) == 0;
+
+    public void Complete(TResponse response) => _end.TrySetResult(response);
+}
+
+/// <summary>The routing information of a cursor or group request.</summary>
+internal interface INativeCoordinatorRequest
+{
+    /// <summary>"cursor" or "group", for error messages.</summary>
+    static abstract string Noun { get; }
+
+    /// <summary>The cursor's or group's name, for error messages.</summary>
+    string Subject { get; }
+
+    TopicId Topic { get; }
+
+    /// <summary>True if the consumed topic or partition exists in <paramref name="state"/>.</summary>
+    bool IsKnownIn(ClusterMetadata state);
+
+    /// <summary>Returns the cursor topic partition whose coordinator serves this request.</summary>
+    PartitionNumber ShareOf(int partitions);
+}
+
+/// <summary>Creates the error responses that routing can return for a cursor or group request.</summary>
+internal interface INativeCoordinatorResponse<TSelf>
+    where TSelf : INativeCoordinatorResponse<TSelf>
+{
+    static abstract TSelf Gone { get; }
+
+    CursorStatus Fate { get; }
+
+    string? Reason { get; }
+
+    static abstract TSelf Unmoved(string reason);
+
+    static abstract TSelf Unknown(string reason);
+}

@@ -1,0 +1,242 @@
+using System.Collections.Immutable;
+using Walrus.Storage;
+
+namespace Walrus.Cluster;
+
+/// <content>Acknowledge, release, extend, seek, describe and delete.</content>
+internal sealed partial class ActiveGroup
+{
+    private async Task ChangeAsync(QueuedGroupRequest turn)
+    {
+        try
+        {
+            GroupRpcRequest request = turn.Question;
+            HashSet<(PartitionNumber, Offset)> missing = [];
+            string? problem = request.Verb switch
+            {
+                GroupVerb.Acknowledge => await FindMissingAsync(request.Receipts, missing),
+                GroupVerb.Place when await IsUnknownAsync(request.Partition, request.Position) =>
+                    $"the group's coordinator has not yet seen partition {request.Partition} reach offset {request.Position}",
+                _ => null,
+            };
+            if (problem is not null)
+            {
+                turn.Complete(GroupRpcResponse.Unmoved(problem));
+                return;
+            }
+
+            lock (_gate)
+            {
+                if (MayBegin(turn))
+                {
+                    Change(turn, missing);
+                }
+            }
+        }
+        catch (OperationCanceledException) when (_owner.IsOver)
+        {
+            turn.Complete(GroupRpcResponse.Changing);
+        }
+        catch (Exception e)
+        {
+            _owner.Parts.Log.GroupDied(_key, e);
+            _owner.Break("an internal error");
+            turn.Complete(GroupRpcResponse.Unknown($"the group's coordinator failed: {e.Message}"));
+        }
+    }
+
+    private void Acknowledge(QueuedGroupRequest turn, HashSet<(PartitionNumber, Offset)> missing)
+    {
+        AckedRuns good = new();
+        ImmutableArray<int>.Builder late = ImmutableArray.CreateBuilder<int>();
+        for (int i = 0; i < turn.Question.Receipts.Length; i++)
+        {
+            DeliveryReceipt receipt = turn.Question.Receipts[i];
+            switch (missing.Contains((receipt.Partition, receipt.Offset)) ? ReceiptVerdict.Late : Judge(receipt))
+            {
+                case ReceiptVerdict.Good:
+                    good.Add(receipt.Partition, receipt.Offset);
+                    break;
+                case ReceiptVerdict.Late:
+                    late.Add(i);
+                    break;
+            }
+        }
+
+        GroupRpcResponse response = GroupRpcResponse.Done with { Late = late.ToImmutable() };
+        if (good.IsEmpty)
+        {
+            _moves.Answer(turn, response);
+        }
+        else
+        {
+            Acknowledge(_owner.Parts.View.State, good, turn, response);
+        }
+    }
+
+    /// <summary>Applies acknowledgements in memory, writes them and responds after the commit. Requires the lock.</summary>
+    private void Acknowledge(ClusterMetadata state, AckedRuns done, QueuedGroupRequest turn, GroupRpcResponse response)
+    {
+        ImmutableArray<AckedPart> parts = done.ToParts(partition => Renew(state, partition, out _));
+        _moves.Write(new GroupAcknowledged(_owner.Segment, _key, parts), turn, response);
+        bool wasFull = _deliveries.Tracked >= Limits.GroupInFlightMax;
+        foreach (AckedPart part in parts)
+        {
+            _deliveries.Acknowledge(part);
+        }
+
+        Account();
+        if (wasFull)
+        {
+            Wake();
+        }
+    }
+
+    /// <summary>
+    /// Adds receipts for nonexistent records to <paramref name="missing"/>, so that a forged receipt cannot acknowledge future records.
+    /// Reads only offsets that this coordinator did not deliver. Returns an error message if a read fails.
+    /// </summary>
+    private async Task<string?> FindMissingAsync(ImmutableArray<DeliveryReceipt> receipts, HashSet<(PartitionNumber, Offset)> missing)
+    {
+        List<(PartitionNumber Partition, Offset At)> unseen = [];
+        lock (_gate)
+        {
+            unseen.AddRange(receipts.Where(receipt => Judge(receipt) == ReceiptVerdict.Good && receipt.Offset >= _deliveries.Of(receipt.Partition).Next)
+                .Select(receipt => (receipt.Partition, receipt.Offset)));
+        }
+
+        foreach (IGrouping<PartitionNumber, (PartitionNumber Partition, Offset At)> part in unseen.GroupBy(item => item.Partition))
+        {
+            foreach ((PartitionNumber partition, Offset at) in part.OrderByDescending(item => item.At))
+            {
+                PartitionRead read = await _entries.LookAsync(partition, at, _owner.Over);
+                if (read.Fate is PartitionReadStatus.Entries or PartitionReadStatus.OutOfRange)
+                {
+                    break; // All lower offsets exist too.
+                }
+
+                if (read.Fate == PartitionReadStatus.Unavailable)
+                {
+                    return read.Reason ?? $"partition {partition} could not be read at {at}";
+                }
+
+                missing.Add((partition, at));
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Serves RELEASE and EXTEND. They write nothing, because in-flight state is kept only in memory.</summary>
+    private void Return(QueuedGroupRequest turn)
+    {
+        TimeSpan now = Now;
+        _deliveries.Expire(now);
+        ImmutableArray<int>.Builder late = ImmutableArray.CreateBuilder<int>();
+        for (int i = 0; i < turn.Question.Receipts.Length; i++)
+        {
+            DeliveryReceipt receipt = turn.Question.Receipts[i];
+            ReceiptVerdict verdict = Judge(receipt);
+            if (verdict == ReceiptVerdict.Good)
+            {
+                Deliveries part = _deliveries.Of(receipt.Partition);
+                verdict = turn.Question.Verb == GroupVerb.Release
+                    ? part.Release(receipt.Offset, receipt.Stamp)
+                    : part.Extend(receipt.Offset, receipt.Stamp, now + turn.Question.Visibility);
+            }
+
+            if (verdict != ReceiptVerdict.Good)
+            {
+                late.Add(i);
+            }
+        }
+
+        _moves.Answer(turn, GroupRpcResponse.Done with { Late = late.ToImmutable() });
+    }
+
+    /// <summary>
+    /// True if a seek target is beyond the log end known here. Recording it with stale metadata would later look like a truncation
+    /// (<see cref="Renew"/>).
+    /// </summary>
+    private async Task<bool> IsUnknownAsync(PartitionNumber partition, Offset position) =>
+        position > Offset.Zero && (await _entries.LookAsync(partition, new Offset(position.Value - 1), _owner.Over)).Fate == PartitionReadStatus.AtEnd;
+
+    /// <summary>Executes a request that delivers no records. Requires the lock.</summary>
+    private void Change(QueuedGroupRequest turn, HashSet<(PartitionNumber, Offset)> missing)
+    {
+        GroupRpcRequest request = turn.Question;
+        switch (request.Verb)
+        {
+            case GroupVerb.Acknowledge:
+                Acknowledge(turn, missing);
+                return; // Acknowledge wakes the serving loop only if it frees capacity.
+            case GroupVerb.Release or GroupVerb.Extend:
+                Return(turn);
+                break;
+            case GroupVerb.Place when !_deliveries.IsCreated && _owner.NoRoomFor(_key) is { } tooMany:
+                turn.Complete(GroupRpcResponse.Refused(tooMany));
+                break;
+            case GroupVerb.Place:
+                SegmentNumber newest = _owner.Parts.View.State.FindPartition(new PartitionId(_key.Topic, request.Partition))?.Last.Number ?? default;
+                Place(request.Partition, request.Position, newest, turn);
+                break;
+            case GroupVerb.Drop when _deliveries.IsCreated:
+                _moves.Write(new GroupDropped(_owner.Segment, _key), turn, GroupRpcResponse.Done);
+                _deliveries.Drop();
+                break;
+            case GroupVerb.Describe:
+                _deliveries.Expire(Now);
+                _moves.Answer(turn, _deliveries.IsCreated ? GroupRpcResponse.Done with { Places = [.. _deliveries.Known.Select(PlaceOf)] } : GroupRpcResponse.Empty);
+                break;
+            default:
+                _moves.Answer(turn, GroupRpcResponse.Done);
+                break;
+        }
+
+        Account();
+        Wake();
+    }
+
+    /// <summary>Applies a seek in memory, writes it and responds after the commit. Requires the lock.</summary>
+    private void Place(PartitionNumber partition, Offset position, SegmentNumber newest, QueuedGroupRequest? turn)
+    {
+        DeliveryStamp stamp = NextStamp();
+        _moves.Write(new GroupPlaced(_owner.Segment, _key, partition, stamp, position, newest), turn, GroupRpcResponse.Done);
+        _deliveries.Place(partition, position, stamp);
+        _deliveries.Of(partition).Newest = newest;
+    }
+
+    /// <summary>Returns the group's position, advanced past records that retention has deleted.</summary>
+    private GroupPartitionProgress PlaceOf(PartitionNumber partition)
+    {
+        Deliveries part = _deliveries.Of(partition);
+        part.TrimTo(_owner.Parts.View.State.FindPartition(new PartitionId(_key.Topic, partition))?.Start ?? Offset.Zero);
+        return new GroupPartitionProgress(partition, part.Acked.Position, part.Acked.CountAbove, part.InFlight);
+    }
+
+    /// <summary>Validates a receipt. It is stale if the group or partition does not exist.</summary>
+    private ReceiptVerdict Judge(in DeliveryReceipt receipt)
+    {
+        if (!_deliveries.IsCreated || _owner.Parts.View.State.FindPartition(new PartitionId(_key.Topic, receipt.Partition)) is null)
+        {
+            return ReceiptVerdict.Late;
+        }
+
+        Deliveries part = _deliveries.Of(receipt.Partition);
+        ReceiptVerdict verdict = part.Judge(receipt.Offset, receipt.Stamp);
+        bool isOneTooMany = receipt.Offset >= part.Next && part.Acked.Above.Count >= Limits.GroupInFlightMax;
+        return verdict == ReceiptVerdict.Good && isOneTooMany ? ReceiptVerdict.Late : verdict;
+    }
+
+    /// <summary>Claims the request for execution, or fails it and returns false.</summary>
+    private bool MayBegin(QueuedGroupRequest turn)
+    {
+        if (!_isClosed && turn.TryBegin())
+        {
+            return true;
+        }
+
+        turn.Complete(_isClosed ? GroupRpcResponse.Changing : GroupRpcResponse.Abandoned);
+        return false;
+    }
+}

@@ -1,0 +1,307 @@
+using Walrus.Storage;
+
+namespace Walrus.Cluster;
+
+/// <content>Selects and delivers records.</content>
+internal sealed partial class ActiveGroup
+{
+    private int _turn;
+
+    /// <summary>
+    /// Delivers records to <paramref name="head"/>, or completes expired long polls. Returns false if it made no progress.
+    /// </summary>
+    private async Task<bool> ServeAsync(QueuedGroupRequest head)
+    {
+        int waiting;
+        int version;
+        int room;
+        int freshRoom;
+        bool isAutoAck = head.Question.Verb == GroupVerb.Take;
+        lock (_gate)
+        {
+            waiting = _waiting.Count;
+            version = _deliveries.Version;
+            room = isAutoAck ? head.Question.EntriesMax : Math.Min(head.Question.EntriesMax, Limits.GroupInFlightMax - _deliveries.InFlight);
+            freshRoom = isAutoAck ? room : Math.Min(room, Math.Min(Limits.GroupInFlightMax - _deliveries.Tracked, _owner.Parts.Groups.Room));
+        }
+
+        using GroupSearch search = new(_owner.Parts.View.State, room, freshRoom);
+        await FindAsync(search);
+        if (!isAutoAck && search.Found.Count > 0 && !await _owner.IsStillOwnerAsync())
+        {
+            // A successor may have acknowledged these records. TAKE needs no check, because its write would fail.
+            search.Found.Clear();
+            search.Problem = GroupRpcResponse.Unconfirmed.Reason;
+        }
+
+        lock (_gate)
+        {
+            if (search.IsGone)
+            {
+                TellAll(GroupRpcResponse.Gone);
+                return true;
+            }
+
+            if (_deliveries.Version != version)
+            {
+                return true;
+            }
+
+            ClusterMetadata now = _owner.Parts.View.State;
+            int lost = search.Found.RemoveAll(item =>
+                !_deliveries.Of(item.Partition).IsAvailable(item.Entry.Offset) || search.IsLost(new PartitionId(_key.Topic, item.Partition), item.Entry.Offset, now));
+            if (search.Found.Count > 0)
+            {
+                HandOut(head, search);
+                return true;
+            }
+
+            return lost > 0 || CompleteExpiredPolls(waiting, search, freshRoom <= 0);
+        }
+    }
+
+    /// <summary>Selects redeliveries first, then new records. The starting partition rotates for fairness.</summary>
+    private async Task FindAsync(GroupSearch search)
+    {
+        if (search.Began.FindTopic(_key.Topic) is not { } topic)
+        {
+            search.IsGone = _key.Topic < search.Began.NextTopic;
+            search.Problem = "the group's coordinator does not know the topic";
+            return;
+        }
+
+        int partitions = topic.Partitions.Length;
+        int first = (int)((uint)_turn++ % (uint)partitions);
+        for (int i = 0; i < partitions && search.Wants(search.Room); i++)
+        {
+            await FindReturnedAsync(search, new PartitionNumber((first + i) % partitions));
+        }
+
+        for (int i = 0; i < partitions && search.Wants(search.FreshRoom); i++)
+        {
+            await FindFreshAsync(search, new PartitionNumber((first + i) % partitions));
+            search.CompactBuffers();
+        }
+    }
+
+    private async Task FindReturnedAsync(GroupSearch search, PartitionNumber partition)
+    {
+        IReadOnlyList<Offset> returned;
+        lock (_gate)
+        {
+            returned = _deliveries.Of(partition).PeekReturned(search.Room - search.Found.Count);
+        }
+
+        foreach (Offset at in returned)
+        {
+            if (!search.Wants(search.Room) || !await LookAsync(search, partition, at) || search.IsGone)
+            {
+                return;
+            }
+
+            search.CompactBuffers();
+        }
+    }
+
+    private async Task FindFreshAsync(GroupSearch search, PartitionNumber partition)
+    {
+        Offset from = Offset.Zero;
+        int before = search.Found.Count;
+        while (search.Wants(search.FreshRoom) && !search.IsGone)
+        {
+            Offset at = TakeKnown(search, partition, from);
+
+            // Stop reading a partition once it has yielded records.
+            if (!search.Wants(search.FreshRoom) || search.Found.Count > before || !await LookAsync(search, partition, at))
+            {
+                return;
+            }
+
+            from = at.Next;
+        }
+    }
+
+    /// <summary>Takes cached records and returns the first offset that needs a read.</summary>
+    private Offset TakeKnown(GroupSearch search, PartitionNumber partition, Offset from)
+    {
+        lock (_gate)
+        {
+            Deliveries deliveries = _deliveries.Of(partition);
+            Offset at = deliveries.FreshFrom(from);
+            while (search.Wants(search.FreshRoom) && _entries.TryTake(partition, at, search.Holds, out Entry? entry))
+            {
+                if (deliveries.Reach(at, entry.Offset))
+                {
+                    search.Add(partition, entry);
+                }
+
+                at = deliveries.FreshFrom(entry.Offset.Next);
+            }
+
+            return at;
+        }
+    }
+
+    /// <summary>Reads one record, skipping trimmed offsets. Returns false if the partition has nothing more to deliver now.</summary>
+    private async Task<bool> LookAsync(GroupSearch search, PartitionNumber partition, Offset at)
+    {
+        FoundEntry found = await _entries.FindAsync(partition, at, search.Holds, _owner.Over);
+        if (RewindIfTruncated(partition))
+        {
+            return false;
+        }
+
+        lock (_gate)
+        {
+            switch (found.Fate)
+            {
+                case PartitionReadStatus.Entries:
+                    if (_deliveries.Of(partition).Reach(at, found.Entry!.Offset))
+                    {
+                        search.Add(partition, found.Entry);
+                    }
+
+                    return true;
+                case PartitionReadStatus.OutOfRange when found.Start > at:
+                    _deliveries.Of(partition).TrimTo(found.Start);
+                    Account();
+                    return true;
+                case PartitionReadStatus.AtEnd:
+                    return false;
+                case PartitionReadStatus.Gone when _owner.Parts.View.State.FindTopic(_key.Topic) is null:
+                    search.IsGone = true;
+                    return false;
+                default:
+                    search.Problem = found.Reason ?? $"partition {partition} could not be read at {at}";
+                    return false;
+            }
+        }
+    }
+
+    /// <summary>
+    /// Rewinds the group and returns true if the partition was truncated below the group's progress. Called after each read.
+    /// </summary>
+    private bool RewindIfTruncated(PartitionNumber partition)
+    {
+        lock (_gate)
+        {
+            Deliveries deliveries = Renew(_owner.Parts.View.State, partition, out (Offset End, SegmentNumber Newest)? cut);
+            if (cut is not var (end, newest) || _isClosed || !_deliveries.IsCreated)
+            {
+                return false;
+            }
+
+            // Seek back, then restore the acknowledgements below the truncation point.
+            _owner.Parts.Log.WasCut(new PartitionId(_key.Topic, partition), deliveries.Reached, end);
+            _entries.Forget(partition);
+            AckedPart done = deliveries.Acked.Below(partition, end) with { Newest = newest };
+            Place(partition, done.Position, newest, turn: null);
+            _moves.Write(new GroupAcknowledged(_owner.Segment, _key, [done]), null, GroupRpcResponse.Done);
+            _deliveries.Acknowledge(done);
+            Account();
+            return true;
+        }
+    }
+
+    /// <summary>
+    /// Returns a partition's delivery state and records its latest segment. Sets <paramref name="cut"/> instead if the log was truncated
+    /// below the group's progress (<see cref="PartitionMetadata.FindTruncation"/>). Requires the lock.
+    /// </summary>
+    private Deliveries Renew(ClusterMetadata state, PartitionNumber partition, out (Offset End, SegmentNumber Newest)? cut)
+    {
+        Deliveries deliveries = _deliveries.Of(partition);
+        cut = null;
+        if (state.FindPartition(new PartitionId(_key.Topic, partition)) is not { } metadata)
+        {
+            return deliveries;
+        }
+
+        // A trim can move the group into a newer segment than the recorded one, which is not a truncation.
+        SegmentNumber last = metadata.Last.Number;
+        if (deliveries.Reached > metadata.Start && metadata.FindTruncation(deliveries.Reached, deliveries.Newest) is { } end)
+        {
+            cut = (end, last);
+        }
+        else if (last.Value > deliveries.Newest.Value)
+        {
+            deliveries.Newest = last;
+        }
+
+        return deliveries;
+    }
+
+    /// <summary>Delivers the selected records to a consumer. Requires the lock.</summary>
+    private void HandOut(QueuedGroupRequest turn, GroupSearch search)
+    {
+        if (!_waiting.Remove(turn) || !MayBegin(turn))
+        {
+            return;
+        }
+
+        if (!_deliveries.IsCreated && _owner.NoRoomFor(_key) is { } tooMany)
+        {
+            turn.Complete(GroupRpcResponse.Refused(tooMany));
+            return;
+        }
+
+        if (!_deliveries.IsCreated)
+        {
+            // The first delivery creates the group.
+            DeliveryStamp born = NextStamp();
+            _moves.Write(new GroupCreated(_owner.Segment, _key, born), null, GroupRpcResponse.Done);
+            _deliveries.Create(born);
+        }
+
+        DeliveryStamp stamp = NextStamp();
+        if (turn.Question.Verb == GroupVerb.Receive)
+        {
+            TimeSpan until = Now + turn.Question.Visibility;
+            _moves.Answer(turn, Answer(search, stamp, item => _deliveries.Of(item.Partition).HandOut(item.Entry.Offset, stamp, until)));
+        }
+        else
+        {
+            AckedRuns taken = new();
+            foreach ((PartitionNumber partition, Entry entry) in search.Found)
+            {
+                taken.Add(partition, entry.Offset);
+            }
+
+            Acknowledge(search.Began, taken, turn, Answer(search, stamp, static _ => 1));
+        }
+
+        Account();
+    }
+
+    /// <summary>Builds the response, which takes ownership of the value buffers.</summary>
+    private static GroupRpcResponse Answer(GroupSearch search, DeliveryStamp stamp, Func<(PartitionNumber Partition, Entry Entry), int> handOut) => new(CursorStatus.Done)
+    {
+        Deliveries = [.. search.Found.Select(item => new GroupDelivery(new DeliveryReceipt(item.Partition, item.Entry.Offset, stamp), handOut(item), item.Entry))],
+        Holds = search.PassOn(),
+    };
+
+    /// <summary>
+    /// Completes the expired long polls among the first <paramref name="waiting"/> requests. Returns true if there were any.
+    /// </summary>
+    private bool CompleteExpiredPolls(int waiting, GroupSearch search, bool isFull)
+    {
+        TimeSpan now = Now;
+        QueuedGroupRequest[] told = [.. _waiting.Take(waiting).Where(turn => turn.Deadline <= now)];
+        foreach (QueuedGroupRequest turn in told)
+        {
+            _waiting.Remove(turn);
+            GroupRpcResponse response = search.Problem is { } problem ? GroupRpcResponse.Unmoved(problem)
+                : isFull && turn.Question.Verb == GroupVerb.Receive ? GroupRpcResponse.Refused("too many entries are in flight; acknowledge or release some")
+                : GroupRpcResponse.Empty;
+            _ = turn.TryBegin();
+            _moves.Answer(turn, response);
+        }
+
+        return told.Length > 0;
+    }
+
+    private void TellAll(GroupRpcResponse response)
+    {
+        _waiting.ForEach(turn => turn.Complete(response));
+        _waiting.Clear();
+    }
+}

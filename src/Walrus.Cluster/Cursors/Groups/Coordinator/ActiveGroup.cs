@@ -1,0 +1,307 @@
+using System.Collections.Immutable;
+
+namespace Walrus.Cluster;
+
+/// <summary>
+/// An active native group on its coordinator. Consume requests are served in arrival order and share one long poll; other requests run
+/// immediately. A response is sent only after the writes it depends on have committed.
+/// </summary>
+internal sealed partial class ActiveGroup
+{
+    private readonly Lock _gate = new();
+    private readonly List<QueuedGroupRequest> _waiting = [];
+    private readonly CursorCoordinator _owner;
+    private readonly GroupKey _key;
+    private readonly GroupDeliveries _deliveries;
+    private readonly GroupEntries _entries;
+    private readonly GroupWriteQueue _moves;
+    private TaskCompletionSource _woken = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private TimeSpan _touchedAt;
+    private int _counted;
+    private bool _isServed;
+    private bool _isClosed;
+
+    public ActiveGroup(CursorCoordinator owner, GroupKey key, GroupDeliveries deliveries)
+    {
+        _owner = owner;
+        _key = key;
+        _deliveries = deliveries;
+        _entries = new GroupEntries(owner, key.Topic);
+        _moves = new GroupWriteQueue(owner, key);
+        _touchedAt = Now;
+        Account();
+    }
+
+    private TimeSpan Now => _owner.Parts.Now;
+
+    /// <summary>The in-flight record count per partition.</summary>
+    public Dictionary<PartitionNumber, int> InFlight
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _deliveries.InFlightByPartition;
+            }
+        }
+    }
+
+    /// <summary>Accepts a request. Returns false if this instance was evicted and the caller must create another.</summary>
+    public bool TryTake(QueuedGroupRequest turn)
+    {
+        bool begins = false;
+        lock (_gate)
+        {
+            if (_isClosed)
+            {
+                return false;
+            }
+
+            _touchedAt = Now;
+            if (turn.Question.IsForEntries)
+            {
+                if (_waiting.Count >= Limits.CursorTurnsMax)
+                {
+                    turn.Complete(GroupRpcResponse.Unmoved($"{Limits.CursorTurnsMax} requests are already waiting for the group"));
+                    return true;
+                }
+
+                turn.Deadline = _touchedAt + turn.Question.Wait;
+                _waiting.Add(turn);
+                begins = !_isServed;
+                _isServed = true;
+                Wake();
+            }
+        }
+
+        if (begins)
+        {
+            _ = RunAsync();
+        }
+        else if (!turn.Question.IsForEntries)
+        {
+            _ = ChangeAsync(turn);
+        }
+
+        return true;
+    }
+
+    /// <summary>Expires the long polls of clients connected to <paramref name="node"/>.</summary>
+    public void EndWaits(NodeId node)
+    {
+        lock (_gate)
+        {
+            TimeSpan now = Now;
+            foreach (QueuedGroupRequest turn in _waiting.Where(turn => turn.From == node && turn.Deadline > now))
+            {
+                turn.Deadline = now;
+                Wake();
+            }
+        }
+    }
+
+    /// <summary>
+    /// Frees an idle group's read cache. Closes the group and returns true if its topic is deleted, or after a longer idle time with
+    /// nothing in flight.
+    /// </summary>
+    public bool TryRetire()
+    {
+        lock (_gate)
+        {
+            TimeSpan idle = Now - _touchedAt;
+            if (_isServed || idle < Limits.CursorIdleMax)
+            {
+                return false;
+            }
+
+            _entries.Clear();
+            _deliveries.Expire(Now);
+            bool isOver = _owner.Parts.View.State.FindTopic(_key.Topic) is null || (idle >= Limits.GroupIdleMax && _deliveries.InFlight == 0);
+            if (!isOver || !_moves.HasSettled)
+            {
+                return false;
+            }
+
+            Close();
+            return true;
+        }
+    }
+
+    /// <summary>Closes the group and fails its waiting requests.</summary>
+    public void Retire(GroupRpcResponse response)
+    {
+        lock (_gate)
+        {
+            Close();
+            if (!_isServed)
+            {
+                _entries.Clear();
+            }
+
+            Wake();
+            TellAll(response);
+        }
+    }
+
+    /// <summary>
+    /// After <see cref="Retire"/>, returns the delivery state for this node's next coordinator, or null if nothing is tracked. Unfinished
+    /// requests are retried there, so unsent deliveries are withdrawn and records with unwritten acknowledgements stay leased.
+    /// </summary>
+    public GroupDeliveries? HandOn()
+    {
+        if (_owner.FindGroup(_key) is not { } state)
+        {
+            return null;
+        }
+
+        GroupDeliveries successor = new(state);
+        lock (_gate)
+        {
+            successor.Inherit(_deliveries);
+        }
+
+        foreach ((GroupRpcRequest request, GroupRpcResponse response) in _moves.Untold())
+        {
+            foreach (DeliveryReceipt receipt in response.Deliveries.Select(static delivery => delivery.Receipt))
+            {
+                successor.Of(receipt.Partition).Withdraw(receipt.Offset, receipt.Stamp);
+            }
+
+            foreach (DeliveryReceipt receipt in request.Verb == GroupVerb.Acknowledge ? request.Receipts.Where((_, place) => response.Late.BinarySearch(place) < 0) : [])
+            {
+                successor.Of(receipt.Partition).Resume(receipt.Offset, receipt.Stamp, Now + Limits.RouteWaitMax, count: 1);
+            }
+        }
+
+        return successor.Tracked > 0 ? successor : null;
+    }
+
+    /// <summary>Serves consume requests until the queue is empty.</summary>
+    private async Task RunAsync()
+    {
+        bool wasAnnounced = false;
+        try
+        {
+            while (Begin(out Task woken) is { } head)
+            {
+                _owner.Over.ThrowIfCancellationRequested();
+                wasAnnounced = !await ServeAsync(head) && await WaitAsync(woken, wasAnnounced);
+            }
+        }
+        catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException && _owner.IsOver)
+        {
+            End(GroupRpcResponse.Changing);
+        }
+        catch (Exception e)
+        {
+            _owner.Parts.Log.GroupDied(_key, e);
+            _owner.Break("an internal error");
+            End(GroupRpcResponse.Unmoved($"the group's coordinator failed: {e.Message}"));
+        }
+    }
+
+    /// <summary>
+    /// Returns the next request, or null to stop the serving loop. <paramref name="woken"/> completes on the next wake-up.
+    /// </summary>
+    private QueuedGroupRequest? Begin(out Task woken)
+    {
+        lock (_gate)
+        {
+            _woken = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            woken = _woken.Task;
+            _waiting.RemoveAll(static turn => Abandon(turn));
+            if (_waiting.Count == 0)
+            {
+                _isServed = false;
+                if (_isClosed)
+                {
+                    _entries.Clear();
+                }
+
+                return null;
+            }
+
+            // When no more entries may be in flight, a TAKE can still be served.
+            _deliveries.Expire(Now);
+            bool isFull = _deliveries.Tracked >= Limits.GroupInFlightMax || _owner.Parts.Groups.Room == 0;
+            return (isFull ? _waiting.Find(static turn => turn.Question.Verb == GroupVerb.Take) : null) ?? _waiting[0];
+        }
+    }
+
+    private static bool Abandon(QueuedGroupRequest turn)
+    {
+        if (turn.IsAbandoned)
+        {
+            turn.Complete(GroupRpcResponse.Abandoned);
+            return true;
+        }
+
+        return false;
+    }
+
+    /// <summary>
+    /// Waits for new records, a visibility timeout or a long-poll deadline. Returns true if a partition signalled new records.
+    /// </summary>
+    private async Task<bool> WaitAsync(Task woken, bool wasAnnounced)
+    {
+        TimeSpan due;
+        List<(PartitionId Partition, Offset From)> places = [];
+        lock (_gate)
+        {
+            if (_waiting.Count == 0)
+            {
+                return false;
+            }
+
+            due = _waiting.Min(turn => turn.Deadline);
+            due = (_deliveries.NextEnd is { } end && end < due ? end : due) - Now;
+            if (!wasAnnounced && _deliveries.Tracked < Limits.GroupInFlightMax && _owner.Parts.View.State.FindTopic(_key.Topic) is { } topic)
+            {
+                places.AddRange(topic.Partitions.Select((_, number) => (topic.PartitionId(number), _deliveries.Of(new PartitionNumber(number)).FreshFrom(Offset.Zero))));
+            }
+        }
+
+        // After a signal that yielded no records, poll with a delay to avoid spinning.
+        due = wasAnnounced && due > Limits.GroupWatchPause ? Limits.GroupWatchPause : due;
+        using CancellationTokenSource over = CancellationTokenSource.CreateLinkedTokenSource(_owner.Over);
+        Task timer = Task.Delay(due > TimeSpan.Zero ? TimeSpan.FromMilliseconds(Math.Ceiling(due.TotalMilliseconds)) : TimeSpan.Zero, _owner.Parts.Time, over.Token);
+        List<Task> waits = [woken, timer, .. places.Select(place => _owner.Parts.Reader.WaitAsync(place.Partition, place.From, over.Token).AsTask())];
+        Task first = await Task.WhenAny(waits);
+        await over.CancelAsync();
+        foreach (Task wait in waits.Skip(1))
+        {
+            // Ignore failures here. The next read reports them.
+            await wait.Quietly();
+        }
+
+        return first != woken && first != timer;
+    }
+
+    private void Wake() => _woken.TrySetResult();
+
+    /// <summary>Updates this group's share of the node-wide delivery budget.</summary>
+    private void Account()
+    {
+        int tracked = _isClosed ? 0 : _deliveries.Tracked;
+        _owner.Parts.Groups.Add(tracked - _counted);
+        _counted = tracked;
+    }
+
+    private void Close()
+    {
+        _isClosed = true;
+        Account();
+    }
+
+    private void End(GroupRpcResponse response)
+    {
+        lock (_gate)
+        {
+            _isServed = false;
+        }
+
+        Retire(response);
+    }
+
+    private DeliveryStamp NextStamp() => new(_owner.Segment, _owner.Parts.Groups.NextStamp());
+}

@@ -1,0 +1,116 @@
+namespace Walrus.Cluster;
+
+/// <summary>The active native groups of one coordinator.</summary>
+internal sealed class ActiveGroups(CursorCoordinator owner)
+{
+    private readonly Lock _gate = new();
+    private readonly Dictionary<GroupKey, ActiveGroup> _live = [];
+
+    /// <summary>
+    /// Takes over the in-flight deliveries from before a rollover, and clears <paramref name="inherited"/>. Call before the first request.
+    /// </summary>
+    public void Inherit(Dictionary<GroupKey, GroupDeliveries> inherited)
+    {
+        foreach ((GroupKey key, GroupDeliveries deliveries) in inherited)
+        {
+            _live.Add(key, new ActiveGroup(owner, key, deliveries));
+        }
+
+        inherited.Clear();
+    }
+
+    /// <summary>Dispatches a request to its group.</summary>
+    public void Take(QueuedGroupRequest turn)
+    {
+        GroupKey key = turn.Question.Key;
+        if (turn.Question.Verb == GroupVerb.List)
+        {
+            _ = ListAsync(turn);
+            return;
+        }
+
+        while (Find(key) is { } group)
+        {
+            if (group.TryTake(turn))
+            {
+                return;
+            }
+        }
+
+        turn.Complete(GroupRpcResponse.Changing);
+    }
+
+    /// <summary>Returns the in-flight record count per active group and partition.</summary>
+    public Dictionary<GroupKey, Dictionary<PartitionNumber, int>> InFlight() => All().ToDictionary(static group => group.Key, static group => group.Value.InFlight);
+
+    /// <summary>Evicts idle groups.</summary>
+    public void Sweep()
+    {
+        lock (_gate)
+        {
+            foreach ((GroupKey key, ActiveGroup group) in _live)
+            {
+                if (group.TryRetire())
+                {
+                    _live.Remove(key);
+                }
+            }
+        }
+    }
+
+    /// <summary>
+    /// Stops all groups. Saves their in-flight deliveries in <paramref name="inherited"/> if this node also leads the next segment.
+    /// </summary>
+    public void Retire(Dictionary<GroupKey, GroupDeliveries>? inherited)
+    {
+        foreach ((GroupKey key, ActiveGroup group) in All())
+        {
+            group.Retire(GroupRpcResponse.Changing);
+            if (inherited is not null && group.HandOn() is { } deliveries)
+            {
+                inherited.Add(key, deliveries);
+            }
+        }
+    }
+
+    /// <inheritdoc cref="ActiveGroup.EndWaits"/>
+    public void EndWaits(NodeId node)
+    {
+        foreach ((_, ActiveGroup group) in All())
+        {
+            group.EndWaits(node);
+        }
+    }
+
+    /// <summary>
+    /// Gets or activates a group. Returns null once the coordinator has stopped. Closed groups are removed under the lock, so a retry never
+    /// finds the same closed group.
+    /// </summary>
+    private ActiveGroup? Find(GroupKey key)
+    {
+        lock (_gate)
+        {
+            ActiveGroup? group = null;
+            if (!owner.IsOver && !_live.TryGetValue(key, out group))
+            {
+                _live.Add(key, group = new ActiveGroup(owner, key, new GroupDeliveries(owner.FindGroup(key))));
+            }
+
+            return group;
+        }
+    }
+
+    private async Task ListAsync(QueuedGroupRequest turn)
+    {
+        GroupRpcResponse list = owner.IsOver ? GroupRpcResponse.Changing : GroupRpcResponse.Done with { Names = [.. owner.GroupsOf(turn.Question.Topic)] };
+        turn.Complete(await owner.IsStillOwnerAsync() ? list : GroupRpcResponse.Unconfirmed);
+    }
+
+    private KeyValuePair<GroupKey, ActiveGroup>[] All()
+    {
+        lock (_gate)
+        {
+            return [.. _live];
+        }
+    }
+}

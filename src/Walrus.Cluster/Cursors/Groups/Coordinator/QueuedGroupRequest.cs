@@ -1,0 +1,11 @@
+namespace Walrus.Cluster;
+
+/// <summary>A group request queued at its coordinator.</summary>
+internal sealed class QueuedGroupRequest(GroupRpcRequest request, NodeId from, CancellationToken cancellation) : QueuedCoordinatorRequest<GroupRpcRequest, GroupRpcResponse>(request, cancellation)
+{
+    /// <summary>The node that the client is connected to.</summary>
+    public NodeId From => from;
+
+    /// <summary>The long-poll deadline, on the coordinator's clock.</summary>
+    public TimeSpan Deadline { get; set; }
+}

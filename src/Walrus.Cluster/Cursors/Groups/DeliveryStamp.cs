@@ -1,0 +1,26 @@
+namespace Walrus.Cluster;
+
+/// <summary>
+/// A logical timestamp that orders a group's deliveries and seeks across coordinators. It consists of the cursor topic segment, which has a
+/// single writer, and that writer's counter.
+/// </summary>
+public readonly record struct DeliveryStamp(SegmentNumber Segment, long Number) : IComparable<DeliveryStamp>
+{
+    /// <summary>A stamp greater than any that a coordinator issues.</summary>
+    internal static DeliveryStamp Last { get; } = new(new SegmentNumber(Limits.SegmentNumberMax), Limits.MetadataNumberMax);
+
+    /// <inheritdoc cref="CompareTo"/>
+    public static bool operator <(DeliveryStamp left, DeliveryStamp right) => left.CompareTo(right) < 0;
+
+    /// <inheritdoc cref="CompareTo"/>
+    public static bool operator >(DeliveryStamp left, DeliveryStamp right) => left.CompareTo(right) > 0;
+
+    /// <inheritdoc cref="CompareTo"/>
+    public static bool operator <=(DeliveryStamp left, DeliveryStamp right) => left.CompareTo(right) <= 0;
+
+    /// <inheritdoc cref="CompareTo"/>
+    public static bool operator >=(DeliveryStamp left, DeliveryStamp right) => left.CompareTo(right) >= 0;
+
+    /// <summary>Compares by segment, then by counter.</summary>
+    public int CompareTo(DeliveryStamp other) => (Segment.Value, Number).CompareTo((other.Segment.Value, other.Number));
+}

@@ -1,0 +1,96 @@
+using System.Buffers;
+
+namespace Walrus.Cluster;
+
+/// <summary>Encodes group coordinator requests (docs/internals/formats/cursors.md).</summary>
+internal static class GroupRequestCodec
+{
+    private const byte Version = 1;
+
+    public static byte[] Encode(GroupRpcRequest request)
+    {
+        ArrayBufferWriter<byte> into = new();
+        MetadataWriter writer = new(into);
+        writer.Byte(Version);
+        writer.Byte((byte)request.Verb);
+        if (request.Verb == GroupVerb.List)
+        {
+            writer.Number(request.Key.Topic.Value);
+            writer.Number(request.Share.Value);
+            return into.WrittenSpan.ToArray();
+        }
+
+        writer.Write(request.Key);
+        if (request.IsForEntries)
+        {
+            writer.Number(request.EntriesMax);
+            writer.Number((long)request.Wait.TotalMilliseconds);
+        }
+
+        if (request.Verb is GroupVerb.Receive or GroupVerb.Extend)
+        {
+            writer.Number((long)request.Visibility.TotalMilliseconds);
+        }
+
+        if (request.Verb is GroupVerb.Acknowledge or GroupVerb.Release or GroupVerb.Extend)
+        {
+            writer.List(request.Receipts, WriteReceipt);
+        }
+        else if (request.Verb == GroupVerb.Place)
+        {
+            writer.Number(request.Partition.Value);
+            writer.Number(request.Position.Value);
+        }
+
+        return into.WrittenSpan.ToArray();
+    }
+
+    /// <summary>Returns null if the request is malformed.</summary>
+    public static GroupRpcRequest? Decode(ReadOnlySpan<byte> bytes)
+    {
+        MetadataReader reader = new(bytes);
+        bool isKnown = reader.Byte() == Version;
+        GroupVerb verb = (GroupVerb)reader.Byte();
+        if (!isKnown || verb is < GroupVerb.Take or > GroupVerb.List)
+        {
+            return null;
+        }
+
+        GroupRpcRequest request = verb == GroupVerb.List
+            ? new GroupRpcRequest(verb, new GroupKey(new TopicId(reader.Number()), default)) { Share = GroupRecordCodec.ReadPartition(ref reader) }
+            : ReadFields(ref reader, new GroupRpcRequest(verb, GroupRecordCodec.ReadKey(ref reader)));
+        return reader.IsAtEnd ? request : null;
+    }
+
+    public static MetadataWriter WriteReceipt(MetadataWriter writer, DeliveryReceipt receipt) =>
+        writer.Number(receipt.Partition.Value).Number(receipt.Offset.Value).Write(receipt.Stamp);
+
+    public static DeliveryReceipt ReadReceipt(ref MetadataReader reader) =>
+        new(GroupRecordCodec.ReadPartition(ref reader), new Offset(reader.Number()), GroupRecordCodec.ReadStamp(ref reader));
+
+    private static GroupRpcRequest ReadFields(ref MetadataReader reader, GroupRpcRequest request)
+    {
+        if (request.IsForEntries)
+        {
+            int max = reader.Number(Limits.GroupEntriesMax);
+            reader.Require(max > 0);
+            request = request with { EntriesMax = max, Wait = ReadTime(ref reader, Limits.GroupWaitMax) };
+        }
+
+        if (request.Verb is GroupVerb.Receive or GroupVerb.Extend)
+        {
+            request = request with { Visibility = ReadTime(ref reader, Limits.GroupVisibilityMax) };
+        }
+
+        if (request.Verb is GroupVerb.Acknowledge or GroupVerb.Release or GroupVerb.Extend)
+        {
+            return request with { Receipts = reader.List(Limits.GroupReceiptsMax, ReadReceipt) };
+        }
+
+        return request.Verb == GroupVerb.Place
+            ? request with { Partition = GroupRecordCodec.ReadPartition(ref reader), Position = new Offset(reader.Number()) }
+            : request;
+    }
+
+    private static TimeSpan ReadTime(ref MetadataReader reader, TimeSpan max) => TimeSpan.FromMilliseconds(reader.Number((int)max.TotalMilliseconds));
+}

@@ -1,0 +1,66 @@
+using System.Collections.Immutable;
+using Walrus.Storage;
+
+namespace Walrus.Cluster;
+
+/// <summary>A cursor and the next offset that it delivers.</summary>
+public readonly record struct CursorOffset(PartitionId Partition, CursorName Name, Offset Position);
+
+/// <summary>
+/// A group's acknowledged offsets in one partition: everything below <paramref name="Position"/>, plus the sorted ranges in
+/// <paramref name="Done"/>.
+/// </summary>
+public readonly record struct GroupAcknowledgements(PartitionId Partition, CursorName Name, Offset Position, ImmutableArray<OffsetRange> Done);
+
+/// <summary>Reads the committed positions of all cursors and native groups, for backups.</summary>
+public sealed class OffsetSnapshotReader(CoordinatorStateReader survey, IClusterView view)
+{
+    /// <summary>The cursor topic's partition count, or 0 during cluster bootstrap.</summary>
+    public int Shares => view.State.FindTopic(CursorTopic.Name)?.Partitions.Length ?? 0;
+
+    /// <summary>
+    /// Reads the positions in cursor topic partition <paramref name="share"/>, including all previously acknowledged updates. Returns an
+    /// error message if it is unavailable.
+    /// </summary>
+    public async Task<(ImmutableArray<CursorOffset> Cursors, ImmutableArray<GroupAcknowledgements> Groups, string? Problem)> ReadAsync(int share, CancellationToken cancellationToken)
+    {
+        if (view.State.FindTopic(CursorTopic.Name) is not { } topic)
+        {
+            return ([], [], "the cursor topic has not been created yet");
+        }
+
+        (CursorTable? table, string? problem) = await survey.ReadAsync(topic.PartitionId(share), static isWhole => new CursorTable(isWhole), cancellationToken);
+        if (table is null)
+        {
+            return ([], [], problem);
+        }
+
+        ClusterMetadata state = view.State;
+        table.RemoveDeletedTopics(state);
+        return (
+            [.. table.Cursors.Select(cursor => new CursorOffset(cursor.Key.Partition, cursor.Key.Name, Still(state.FindPartition(cursor.Key.Partition), cursor.Position, cursor.Newest)))],
+            [.. table.Groups.Items.Select(item => ReachOf(state, item))],
+            null);
+    }
+
+    /// <summary>A group's header item maps to offset 0 of partition 0, which records that the group exists.</summary>
+    private static GroupAcknowledgements ReachOf(ClusterMetadata state, in GroupItem item)
+    {
+        if (item.Part is not { } part)
+        {
+            return new GroupAcknowledgements(new PartitionId(item.Key.Topic, new PartitionNumber(0)), item.Key.Name, Offset.Zero, []);
+        }
+
+        PartitionId partition = new(item.Key.Topic, part.Partition);
+        Offset reached = part.Ranges.IsEmpty ? part.Position : part.Ranges[^1].To;
+        Offset end = Still(state.FindPartition(partition), reached, part.Newest);
+        return new GroupAcknowledgements(
+            partition,
+            item.Key.Name,
+            Offset.Min(part.Position, end),
+            [.. part.Ranges.Where(range => range.From < end).Select(range => range with { To = Offset.Min(range.To, end) })]);
+    }
+
+    /// <summary>Rewinds a position if the log was truncated below it, because those offsets have been reused.</summary>
+    private static Offset Still(PartitionMetadata? partition, Offset position, SegmentNumber newest) => partition?.FindTruncation(position, newest) ?? position;
+}

@@ -1,0 +1,50 @@
+namespace Walrus.Cluster;
+
+/// <summary>User-facing messages for rejected metadata commands.</summary>
+public static class MetadataErrorTexts
+{
+    /// <summary>Returns the error message, without a final period, or an empty string on success.</summary>
+    public static string Describe(MetadataResult result) => result.Refusal switch
+    {
+        MetadataError.None => "",
+        MetadataError.Malformed => "the command cannot be read",
+        MetadataError.UnknownCommand => "this version of the cluster does not know the command",
+        MetadataError.UnknownCommandVersion => "this version of the cluster does not know the command's version",
+        MetadataError.NotFounded => "the cluster has not been founded yet",
+        MetadataError.WrongCluster => "this is another cluster",
+        MetadataError.InvalidConfiguration => "the configuration has a value outside its range",
+        MetadataError.ConfigurationChanged => $"the configuration was changed meanwhile and is at version {result.Version}",
+        MetadataError.InvalidValue => "a value is outside its range",
+        MetadataError.LevelTooLow => "the cluster may hold this only after its level was raised; upgrade all nodes, then raise the format level with `walrus-cli cluster level`",
+        MetadataError.AccessChanged => "users and grants were changed concurrently; try again",
+        MetadataError.NoAdministrator => "clients have to log in, and no administrator would be left; create another one first: `walrus-cli users create NAME --role admin`",
+        MetadataError.TooManyGrants => $"the cluster has {Limits.UsersMax} users or {Limits.GrantsMax} grants already",
+        MetadataError.UnknownNode => $"node {result.Node.Node} is not known",
+        MetadataError.NodeRemoved => $"node {result.Node.Node} was removed from the cluster; a node that comes back needs a new id and an empty data directory",
+        MetadataError.NodeNotActive => $"node {result.Node.Node} has not joined completely yet",
+        MetadataError.StaleIncarnation => $"node {result.Node.Node} is registered with incarnation {result.Node.Incarnation}",
+        MetadataError.NodeIdTaken => $"node id {result.Node.Node} belongs to another data directory; give each node an id of its own",
+        MetadataError.TooManyNodes => $"the cluster knows {Limits.ClusterNodesMax} nodes already",
+        MetadataError.NodeInUse => $"{result.Count} segments need node {result.Node.Node}; drain it first",
+        MetadataError.LastNode => $"node {result.Node.Node} is the last active node",
+        MetadataError.UnknownTopic => "the topic is not known",
+        MetadataError.PartitionCountDiffers => $"the topic exists with {result.Count} partitions",
+        MetadataError.InvalidPartitionCount => $"a topic has 1 to {Limits.TopicPartitionsMax} partitions",
+        MetadataError.TooManyTopics => $"the cluster has {Limits.ClusterTopicsMax} topics already",
+        MetadataError.TooManySegments => "the cluster has reached its limit of segments; shorten the retention or delete topics",
+        MetadataError.InternalTopic => "the topic is internal",
+        MetadataError.UnknownPartition => "the topic has no such partition",
+        MetadataError.UnknownSegment => "the partition has no such segment yet",
+        MetadataError.SegmentTrimmed => "the segment was trimmed",
+        MetadataError.SegmentSealed => $"the segment is sealed at {result.Segment?.SealedEnd}",
+        MetadataError.SegmentNotSealed => "the segment is not sealed",
+        MetadataError.WrongEpoch => $"the segment is in epoch {result.Segment?.Epoch}",
+        MetadataError.NotTheLeader => $"the segment is led by {result.Segment?.Leader}",
+        MetadataError.NotTheCoordinator => $"the segment is being sealed by {result.Segment?.Coordinator}",
+        MetadataError.EndBeforeBase => $"the end lies before the segment's base {result.Segment?.Base}",
+        MetadataError.LeaderNotReplica => $"leader {result.Node} is not among the replicas",
+        MetadataError.ReplicasChanged => $"the segment is held by {result.Segment?.Replicas}",
+        MetadataError.ReplicasDisjoint => "no node that holds the segment would remain a replica",
+        _ => "it was refused",
+    };
+}

@@ -1,0 +1,95 @@
+using System.Collections.Frozen;
+using System.Globalization;
+
+namespace Walrus.Cluster;
+
+/// <summary>
+/// The Kafka topic settings that have no field in <see cref="TopicConfiguration"/>, stored as text and compared by value.
+/// </summary>
+public sealed record ExtraTopicSettings
+{
+    /// <summary>Kafka's list of <c>delete</c>, <c>compact</c>, both or neither.</summary>
+    public const string CleanupPolicy = "cleanup.policy";
+
+    /// <summary>The largest record batch that the topic accepts.</summary>
+    public const string MaxMessageBytes = "max.message.bytes";
+
+    private const char EndOfName = '=';
+    private const char EndOfSetting = '\n';
+
+    private readonly FrozenDictionary<string, string> _values;
+
+    private ExtraTopicSettings(string text, FrozenDictionary<string, string> values)
+    {
+        Text = text;
+        _values = values;
+        string[] policy = (Find(CleanupPolicy) ?? "delete").Split(',', StringSplitOptions.TrimEntries);
+        KeepsEverything = !policy.Contains("delete", StringComparer.Ordinal);
+        IsCompacted = policy.Contains("compact", StringComparer.Ordinal);
+        MessageBytesMax = int.TryParse(Find(MaxMessageBytes), CultureInfo.InvariantCulture, out int bytes) ? bytes : null;
+    }
+
+    /// <summary>Nothing is set.</summary>
+    public static ExtraTopicSettings None { get; } = new("", FrozenDictionary<string, string>.Empty);
+
+    /// <summary>The stored form: one <c>name=value</c> line per setting, sorted by name.</summary>
+    public string Text { get; }
+
+    /// <summary>True if the cleanup policy lacks <c>delete</c>, so that retention does not apply.</summary>
+    public bool KeepsEverything { get; }
+
+    /// <summary>True if the cleanup policy includes <c>compact</c>.</summary>
+    public bool IsCompacted { get; }
+
+    /// <summary>The value of <see cref="MaxMessageBytes"/>, or null if the topic does not set it.</summary>
+    public int? MessageBytesMax { get; }
+
+    /// <summary>The names of the stored settings.</summary>
+    public IEnumerable<string> Names => _values.Keys;
+
+    /// <summary>
+    /// Creates the settings. Returns null if a name or value is invalid, or the total exceeds <see cref="Limits.KeptSettingsCharsMax"/>.
+    /// </summary>
+    public static ExtraTopicSettings? TryCreate(IEnumerable<KeyValuePair<string, string>> values)
+    {
+        SortedDictionary<string, string> sorted = new(StringComparer.Ordinal);
+        foreach ((string name, string value) in values)
+        {
+            if (name.Length == 0 || name.Contains(EndOfName, StringComparison.Ordinal) || !name.All(IsPlain) || !value.All(IsPlain) || !sorted.TryAdd(name, value))
+            {
+                return null;
+            }
+        }
+
+        string text = string.Concat(sorted.Select(static item => $"{item.Key}{EndOfName}{item.Value}{EndOfSetting}"));
+        return text.Length == 0 ? None : text.Length <= Limits.KeptSettingsCharsMax ? new ExtraTopicSettings(text, sorted.ToFrozenDictionary(StringComparer.Ordinal)) : null;
+    }
+
+    /// <summary>Parses <see cref="Text"/>; null when the text is not of that form.</summary>
+    public static ExtraTopicSettings? TryParse(string text)
+    {
+        string[][] lines = [.. text.Split(EndOfSetting, StringSplitOptions.RemoveEmptyEntries).Select(static line => line.Split(EndOfName, 2))];
+        return lines.All(static line => line.Length == 2) && TryCreate(lines.Select(static line => KeyValuePair.Create(line[0], line[1]))) is { } settings && settings.Text == text ? settings : null;
+    }
+
+    /// <summary>Sets a value, or removes it for null. Returns null in the same cases as <see cref="TryCreate"/>.</summary>
+    public ExtraTopicSettings? With(string name, string? value)
+    {
+        IEnumerable<KeyValuePair<string, string>> others = _values.Where(setting => setting.Key != name);
+        return TryCreate(value is null ? others : others.Append(KeyValuePair.Create(name, value)));
+    }
+
+    /// <summary>Returns a setting's value, or null if it is not set.</summary>
+    public string? Find(string name) => _values.GetValueOrDefault(name);
+
+    /// <inheritdoc/>
+    public bool Equals(ExtraTopicSettings? other) => other is not null && other.Text == Text;
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => Text.GetHashCode(StringComparison.Ordinal);
+
+    /// <inheritdoc/>
+    public override string ToString() => Text.TrimEnd(EndOfSetting).Replace(EndOfSetting, ' ');
+
+    private static bool IsPlain(char letter) => letter is >= ' ' and <= '~';
+}

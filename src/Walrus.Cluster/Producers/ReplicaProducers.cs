@@ -1,0 +1,49 @@
+using Walrus.Storage;
+
+namespace Walrus.Cluster.Producers;
+
+/// <summary>An index of the producer batches in one local replica, updated on append. Thread-safe.</summary>
+internal sealed class ReplicaProducers(TimeProvider time)
+{
+    private readonly Lock _gate = new();
+    private readonly ProducerTable _table = new();
+    private bool _isScanned;
+
+    /// <summary>True once the batches stored before startup have been indexed.</summary>
+    public bool IsScanned => Volatile.Read(ref _isScanned);
+
+    /// <summary>Indexes a batch that is stored or being stored.</summary>
+    public void Add(in BatchSummary batch)
+    {
+        if (batch.Producer is { } stamp)
+        {
+            Add(stamp, (int)(batch.Next - batch.First), batch.First); // Sequence numbers also cover offset gaps within the batch.
+        }
+    }
+
+    /// <inheritdoc cref="Add(in BatchSummary)"/>
+    public void Add(in ProducerStamp stamp, int count, Offset offset)
+    {
+        lock (_gate)
+        {
+            // After a restart, the expiry time restarts. Expiring late is safe.
+            _table.Stored(stamp, count, offset, ProducerClock.ElapsedOf(time));
+        }
+    }
+
+    /// <summary>Marks the startup scan as finished.</summary>
+    public void SetScanned() => Volatile.Write(ref _isScanned, true);
+
+    /// <summary>Merges the producer state below <paramref name="end"/> into <paramref name="table"/>.</summary>
+    public void AddTo(ProducerTable table, Offset end)
+    {
+        ProducerTable here = new();
+        lock (_gate)
+        {
+            here.Merge(_table);
+        }
+
+        here.Cut(end); // Later batches were truncated or never stored.
+        table.Merge(here);
+    }
+}

@@ -1,0 +1,109 @@
+namespace Walrus.Cluster;
+
+/// <summary>Reassigns a sealed segment: copies it to the new replicas, then proposes the new replica set.</summary>
+internal sealed class ReassignmentOperation(IClusterView view, IMetadataProposer proposer, ISegmentPeers peers, RepairLog log, TimeProvider time)
+{
+    /// <summary>Returns true if the reassignment is committed or obsolete.</summary>
+    public async Task<bool> RunAsync(ReplicaMove move, CancellationToken cancellationToken)
+    {
+        long start = time.GetTimestamp();
+        if (Present(move) is null)
+        {
+            return true; // The segment changed since planning. The next scan replans it.
+        }
+
+        // Also complete the reachable replicas that stay, so that dropping the others cannot lose records.
+        foreach (NodeId node in move.Wanted.Nodes.Where(node => !move.Expected.Contains(node) || view.IsLive(node)))
+        {
+            if (await CopyAsync(move, node, cancellationToken) is { } reason)
+            {
+                log.NotMoved(move, reason);
+                return false;
+            }
+        }
+
+        if (await LacksAsync(move, cancellationToken) is { } missing)
+        {
+            log.NotMoved(move, missing);
+            return false;
+        }
+
+        ProposalOutcome outcome = await proposer.ProposeAsync(
+            new SetReplicas(move.Segment.Partition, move.Segment.Number, move.Expected, move.Wanted), cancellationToken);
+        if (outcome.IsSuccess)
+        {
+            log.Moved(move, time.GetElapsedTime(start));
+            return true;
+        }
+
+        log.NotMoved(move, outcome.Describe());
+        return false;
+    }
+
+    /// <summary>
+    /// Returns null if old replicas may be dropped, or else the reason. An ack quorum of the remaining replicas must confirm now that they
+    /// are complete, because a disk may have failed during the copy.
+    /// </summary>
+    private async ValueTask<string?> LacksAsync(ReplicaMove move, CancellationToken cancellationToken)
+    {
+        if (move.Expected.Nodes.All(move.Wanted.Contains))
+        {
+            return null;
+        }
+
+        int whole = 0;
+        foreach (NodeId node in move.Wanted.Nodes.Where(view.IsLive))
+        {
+            NodeId source = Sources(move, node).FirstOrDefault(node);
+            CopyResponse? response = await peers.CopyAsync(node, new CopyRequest(move.Segment, source, move.SealedEnd), cancellationToken);
+            whole += response is { Progress: CopyProgress.Whole } ? 1 : 0;
+        }
+
+        return whole >= move.Wanted.AckQuorum
+            ? null
+            : $"of the {move.Wanted.Count} replicas that would remain, {whole} {(whole == 1 ? "is" : "are")} known to be complete; {move.Wanted.AckQuorum} are needed before others are dropped";
+    }
+
+    /// <summary>Makes <paramref name="node"/> complete its replica. Returns null on success, or an error message.</summary>
+    private async ValueTask<string?> CopyAsync(ReplicaMove move, NodeId node, CancellationToken cancellationToken)
+    {
+        NodeId[] sources = [.. Sources(move, node)];
+        int turn = 0;
+        int failures = 0;
+        do
+        {
+            if (Present(move) is null)
+            {
+                return "the segment has changed meanwhile";
+            }
+
+            // With no other source, the node only verifies its own replica.
+            NodeId source = sources.Length > 0 ? sources[turn % sources.Length] : node;
+            CopyResponse? response = await peers.CopyAsync(node, new CopyRequest(move.Segment, source, move.SealedEnd), cancellationToken);
+            switch (response?.Progress)
+            {
+                case CopyProgress.Whole:
+                    return null;
+                case CopyProgress.UnderWay:
+                    failures = 0;
+                    break;
+                case CopyProgress.SourceFailed:
+                    failures++;
+                    turn++;
+                    break;
+                default:
+                    return $"node {node} cannot copy it now";
+            }
+        }
+        while (failures < sources.Length);
+
+        return $"node {node} cannot fetch the segment from any replica";
+    }
+
+    /// <summary>Returns the live replicas that <paramref name="node"/> can copy from.</summary>
+    private IEnumerable<NodeId> Sources(ReplicaMove move, NodeId node) => move.Expected.Nodes.Where(source => source != node && view.IsLive(source));
+
+    /// <summary>Returns the segment if its replica set is unchanged since planning.</summary>
+    private SegmentMetadata? Present(ReplicaMove move) =>
+        view.State.FindPartition(move.Segment.Partition)?.Find(move.Segment.Number) is { } segment && segment.Replicas.Equals(move.Expected) ? segment : null;
+}

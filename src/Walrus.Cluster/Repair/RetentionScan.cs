@@ -1,0 +1,136 @@
+using System.Collections.Concurrent;
+
+namespace Walrus.Cluster;
+
+/// <summary>
+/// Computes a partition's new log start offset. A record expires by age only when a majority of replicas agree, so one wrong clock cannot
+/// delete data. Size retention keeps at least the configured bytes. Missing information always keeps data.
+/// </summary>
+internal sealed class RetentionScan(IClusterView view, ISegmentPeers peers, TimeProvider time)
+{
+    /// <summary>Records may outlive the retention time by 1/32, to reduce metadata updates.</summary>
+    private const int AgeShare = 32;
+
+    /// <summary>A partition may exceed the retention size by 1/16, to reduce metadata updates.</summary>
+    private const int BytesShare = 16;
+
+    private readonly ConcurrentDictionary<PartitionId, (TimeSpan Age, TimeSpan At)> _due = new();
+    private readonly ConcurrentDictionary<SegmentId, long> _sizes = new();
+
+    private TimeSpan Now => time.GetElapsedTime(0);
+
+    /// <summary>Clears the cached sizes and due times.</summary>
+    public void Forget()
+    {
+        _due.Clear();
+        _sizes.Clear();
+    }
+
+    /// <summary>Returns the new log start offset, or the current one if nothing has expired.</summary>
+    public async ValueTask<Offset> StartOfAsync(PartitionId id, PartitionMetadata partition, RetentionBounds bounds, CancellationToken cancellationToken)
+    {
+        if (_sizes.Count >= Limits.SegmentSizesKeptMax)
+        {
+            _sizes.Clear();
+        }
+
+        Offset start = partition.Start;
+        if (bounds.AgeMax is { } age && !(_due.TryGetValue(id, out (TimeSpan Age, TimeSpan At) due) && due.Age == age && Now < due.At))
+        {
+            start = await FirstYoungAsync(id, partition, age, cancellationToken);
+        }
+
+        return bounds.BytesMax is { } bytes ? Offset.Max(start, await FirstWithinAsync(id, partition, bytes, cancellationToken)) : start;
+    }
+
+    /// <summary>
+    /// Returns the offset below which a majority of replicas consider records expired. <paramref name="young"/> holds each responding
+    /// replica's first unexpired offset.
+    /// </summary>
+    internal static Offset Agreed(int replicas, IEnumerable<Offset> young, Offset start)
+    {
+        Offset[] reported = [.. young.OrderDescending()];
+        int most = (replicas / 2) + 1;
+        return reported.Length < most ? start : Offset.Max(start, reported[most - 1]);
+    }
+
+    private async ValueTask<Offset> FirstYoungAsync(PartitionId id, PartitionMetadata partition, TimeSpan age, CancellationToken cancellationToken)
+    {
+        Offset start = partition.Start;
+        TimeSpan rest = age;
+        foreach (SegmentMetadata segment in partition.Segments.Where(segment => segment.SealedEnd is not { } end || end > Offset.Max(segment.Base, partition.Start)))
+        {
+            List<ReplicaAges> reported = [];
+            foreach (NodeId node in segment.Replicas.Nodes.Where(view.IsLive))
+            {
+                if (await peers.AgesAsync(node, new AgesRequest(new SegmentId(id, segment.Number), 0), cancellationToken) is { } ages)
+                {
+                    reported.Add(ages);
+                }
+            }
+
+            start = Agreed(segment.Replicas.Count, reported.Select(ages => ages.FindYounger(age)), start);
+            if (segment.SealedEnd is not { } sealedEnd || start < sealedEnd)
+            {
+                rest = reported.Count == 0 ? TimeSpan.Zero : reported.Min(ages => ages.Until(age) ?? age);
+                break;
+            }
+        }
+
+        _due[id] = (age, Now + TimeSpan.FromTicks(Math.Max(rest.Ticks, age.Ticks / AgeShare)));
+        return start;
+    }
+
+    private async ValueTask<Offset> FirstWithinAsync(PartitionId id, PartitionMetadata partition, long bytesMax, CancellationToken cancellationToken)
+    {
+        long left = bytesMax;
+        for (int i = partition.Segments.Count - 1; i >= 0; i--)
+        {
+            SegmentMetadata segment = partition.Segments[i];
+            if (segment.SealedEnd is { } end && end <= Offset.Max(segment.Base, partition.Start))
+            {
+                continue;
+            }
+
+            SegmentId number = new(id, segment.Number);
+            long? known = segment.Facts.Bytes ?? (_sizes.TryGetValue(number, out long asked) ? asked : null);
+            if (known < left)
+            {
+                left -= known.Value;
+                continue;
+            }
+
+            if (await AskAsync(number, segment, left, cancellationToken) is not { } ages)
+            {
+                return partition.Start;
+            }
+
+            if (ages.Bytes >= left)
+            {
+                bool isWorthIt = i > 0 || ages.Bytes - left >= bytesMax / BytesShare;
+                return isWorthIt ? Offset.Max(partition.Start, ages.Within) : partition.Start;
+            }
+
+            left -= ages.Bytes;
+            if (segment.IsSealed)
+            {
+                _sizes[number] = ages.Bytes;
+            }
+        }
+
+        return partition.Start;
+    }
+
+    private async ValueTask<ReplicaAges?> AskAsync(SegmentId id, SegmentMetadata segment, long bytes, CancellationToken cancellationToken)
+    {
+        foreach (NodeId node in segment.Replicas.Nodes.Where(view.IsLive))
+        {
+            if (await peers.AgesAsync(node, new AgesRequest(id, bytes), cancellationToken) is { } ages)
+            {
+                return ages;
+            }
+        }
+
+        return null;
+    }
+}

@@ -1,0 +1,268 @@
+using Walrus.Cluster.Producers;
+using Walrus.Storage;
+
+namespace Walrus.Cluster.Replication;
+
+/// <summary>
+/// This node's replica of one segment: its log, its seal state, and its leader or follower role. Thread-safe unless noted.
+/// </summary>
+internal sealed partial class LocalReplica(SegmentId id, Offset start, bool wasLoaded, HostContext parts) : Sendable
+{
+    private const long Unsealed = -1;
+
+    private readonly byte[] _response = new byte[ReplicationCodec.AnswerBytes];
+    private AsyncFifoLock? _sealing;
+    private ReplicaProducers? _producers;
+    private PartitionLog? _log;
+    private SegmentLeader? _leader;
+    private long _sealedEnd = Unsealed;
+    private long _firstAt;
+    private long _lastAt;
+    private bool _isGone;
+    private StorageException? _unopened;
+    private StorageException? _damage;
+
+    /// <summary>Guards <see cref="Follower"/>, <see cref="Promised"/> and the order in which messages go into the log.</summary>
+    public Lock Gate { get; } = new();
+
+    public SegmentId Id => id;
+
+    /// <summary>The error that prevented creating the log, or null.</summary>
+    public StorageException? Unopened => Volatile.Read(ref _unopened);
+
+    /// <summary>The segment's base offset.</summary>
+    public Offset Base => start;
+
+    /// <summary>True if the replica existed at startup. This node never resumes leading such a replica.</summary>
+    public bool WasLoaded => wasLoaded;
+
+    /// <summary>The local log, or null until it is created.</summary>
+    public PartitionLog? Log => Volatile.Read(ref _log);
+
+    /// <summary>Set from the start of local leadership until the segment is sealed.</summary>
+    public SegmentLeader? Leader => Volatile.Read(ref _leader);
+
+    /// <summary>The follower state, if another node leads. Guarded by <see cref="Gate"/>.</summary>
+    public FollowerReplica? Follower { get; private set; }
+
+    /// <summary>The highest epoch at which a seal fenced this replica, or 0. Guarded by <see cref="Gate"/>.</summary>
+    public SegmentEpoch Promised { get; set; }
+
+    /// <summary>True once the fence is flushed.</summary>
+    public bool IsFenceDurable { get; set; }
+
+    /// <summary>True if the replica may have lost acknowledged records.</summary>
+    public bool IsDoubted { get; set; }
+
+    /// <summary>The number of times that a corrupt log was replaced. Part of the engine topic name.</summary>
+    public int Replaced { get; set; }
+
+    /// <summary>The detected corruption, or null.</summary>
+    public StorageException? Damage => Volatile.Read(ref _damage);
+
+    /// <summary>True if this corrupt replica still serves its readable records, because no intact replica is available.</summary>
+    public bool IsLastResort { get; set; }
+
+    /// <summary>True if the replica must not be read or reported as complete.</summary>
+    public bool IsOutOfService => Damage is not null && !IsLastResort;
+
+    /// <summary>Raised when the high watermark advances, or the replica is sealed or deleted.</summary>
+    public ChangeSignal Moved { get; } = new();
+
+    /// <summary>The leader epoch from the metadata, or 0 if unknown.</summary>
+    public SegmentEpoch OpenEpoch { get; set; }
+
+    /// <summary>True once the replica is deleted.</summary>
+    public bool IsGone => Volatile.Read(ref _isGone);
+
+    /// <summary>The final end offset from the metadata, or null if not sealed.</summary>
+    public Offset? SealedEnd => Volatile.Read(ref _sealedEnd) is var end and not Unsealed ? new Offset(end) : null;
+
+    /// <summary>Serializes seal and repair operations on this replica.</summary>
+    public AsyncFifoLock Sealing => Volatile.Read(ref _sealing) ?? Interlocked.CompareExchange(ref _sealing, new AsyncFifoLock(), null) ?? _sealing;
+
+    /// <summary>Completes when the former local leader has no writes in flight.</summary>
+    public Task LeaderEnded { get; private set; } = Task.CompletedTask;
+
+    /// <summary>The producer index. Null before the first idempotent batch since startup, and after eviction.</summary>
+    public ReplicaProducers? Producers => Volatile.Read(ref _producers);
+
+    /// <summary>The log end offset (exclusive), capped at the sealed end.</summary>
+    public Offset End
+    {
+        get
+        {
+            Offset end = Log?.End ?? start;
+            return SealedEnd is { } last ? Offset.Min(end, last) : end;
+        }
+    }
+
+    /// <summary>The high watermark: the end offset (exclusive) visible to consumers.</summary>
+    public Offset Committed
+    {
+        get
+        {
+            Offset end = End;
+            if (SealedEnd is not null)
+            {
+                return end;
+            }
+
+            if (Leader is { } leader)
+            {
+                return Offset.Min(leader.Committed, end);
+            }
+
+            lock (Gate)
+            {
+                return Follower is null ? start : Offset.Min(Follower.Committed, end);
+            }
+        }
+    }
+
+    /// <summary>
+    /// The local arrival times of the first and last record. Null if the replica is empty or predates startup, or if the clock went
+    /// backwards.
+    /// </summary>
+    public SegmentTimes? Times => Volatile.Read(ref _firstAt) is var first and > 0 && Volatile.Read(ref _lastAt) is var last && last >= first
+        ? new SegmentTimes(new EntryTimestamp(first), new EntryTimestamp(last))
+        : null;
+
+    /// <summary>Records the arrival time of an append.</summary>
+    public void Arrived()
+    {
+        long now = parts.Time.GetUtcNow().ToUnixTimeMilliseconds();
+        Volatile.Write(ref _lastAt, now);
+        if (!wasLoaded && Volatile.Read(ref _firstAt) == 0)
+        {
+            _ = Interlocked.CompareExchange(ref _firstAt, now, 0);
+        }
+    }
+
+    /// <summary>Gets or creates the producer index.</summary>
+    public ReplicaProducers MakeProducers() => Producers ?? Interlocked.CompareExchange(ref _producers, new ReplicaProducers(parts.Time), null) ?? _producers;
+
+    /// <summary>Evicts the producer index once a later snapshot supersedes it.</summary>
+    public void ForgetProducers() => Volatile.Write(ref _producers, null);
+
+    /// <summary>Adds batches to the producer index and returns their record count.</summary>
+    public int Note(ReadOnlySpan<byte> batches)
+    {
+        int entries = 0;
+        while (RecordBatches.TryTake(ref batches, out BatchSummary batch))
+        {
+            if (batch.Producer is not null)
+            {
+                MakeProducers().Add(batch);
+            }
+
+            entries += batch.Count;
+        }
+
+        return entries;
+    }
+
+    /// <summary>True if the segment was reopened in <paramref name="epoch"/> after this replica was fenced.</summary>
+    public bool HasContinued(SegmentEpoch epoch)
+    {
+        lock (Gate)
+        {
+            return Promised.Value > 0 && Promised < epoch;
+        }
+    }
+
+    /// <summary>Records that the log cannot be created, which fails the appends of any local leader.</summary>
+    public void FailToOpen(StorageException failure)
+    {
+        Volatile.Write(ref _unopened, failure);
+        Leader?.FailToOpen(failure);
+    }
+
+    public void SetLog(PartitionLog log)
+    {
+        lock (Gate)
+        {
+            _ = Interlocked.CompareExchange(ref _log, log, null);
+        }
+    }
+
+    /// <summary>Installs a local leader. Returns false if a seal has already fenced the replica.</summary>
+    public bool TryLead(SegmentLeader leader)
+    {
+        lock (Gate)
+        {
+            if (Promised.Value > 0)
+            {
+                return false;
+            }
+
+            Volatile.Write(ref _leader, leader);
+            return true;
+        }
+    }
+
+    /// <summary>Marks the replica as corrupt. Returns true only the first time.</summary>
+    public bool TryMarkDamaged(StorageException damage) => Interlocked.CompareExchange(ref _damage, damage, null) is null;
+
+    /// <summary>Replaces the corrupt log with a complete one.</summary>
+    public void ReplaceLog(PartitionLog log)
+    {
+        lock (Gate)
+        {
+            Replaced++;
+            Volatile.Write(ref _log, log);
+            IsLastResort = false;
+            Volatile.Write(ref _damage, null);
+        }
+    }
+
+    /// <summary>Starts following <paramref name="leader"/>. Does nothing until the log exists.</summary>
+    public void Follow(NodeIncarnation leader, SegmentEpoch epoch)
+    {
+        lock (Gate)
+        {
+            if (Follower is null && Log is { } log)
+            {
+                Follower = new FollowerReplica(leader, epoch, start, log.End);
+                if (Promised.Value > 0)
+                {
+                    Follower.Seal(Promised);
+                }
+            }
+        }
+    }
+
+    /// <summary>Fences the replica in memory, so that it rejects its leader. Requires <see cref="Gate"/>.</summary>
+    public void Promise(SegmentEpoch epoch)
+    {
+        if (epoch > Promised)
+        {
+            Promised = epoch;
+            IsFenceDurable = false;
+        }
+
+        Follower?.Seal(epoch);
+    }
+
+    /// <summary>Applies a committed seal: caps reads at <paramref name="end"/> and ends leadership.</summary>
+    public void SealAt(Offset end)
+    {
+        lock (Gate)
+        {
+            Volatile.Write(ref _sealedEnd, end.Value);
+            Follower?.Seal(Promised);
+        }
+
+        LeaderEnded = Leader?.EndAsync() ?? LeaderEnded;
+        Volatile.Write(ref _leader, null);
+        Moved.Raise();
+    }
+
+    /// <summary>Marks the replica as deleted and wakes its waiters.</summary>
+    public void SetGone()
+    {
+        Volatile.Write(ref _isGone, true);
+        _ = Leader?.EndAsync();
+        Moved.Raise();
+    }
+}

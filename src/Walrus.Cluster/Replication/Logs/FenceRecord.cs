@@ -1,0 +1,62 @@
+using System.Buffers.Binary;
+
+namespace Walrus.Cluster.Replication;
+
+/// <summary>The type of a <see cref="FenceRecord"/>.</summary>
+internal enum FenceRecordKind : byte
+{
+    /// <summary>The replica is fenced at this epoch and end offset.</summary>
+    Promised = 1,
+
+    /// <summary>The replica may have lost acknowledged records.</summary>
+    Doubted = 2,
+
+    /// <summary>The empty segment was reopened under a new leader, which lifts earlier fences. Requires format level 1.</summary>
+    Continued = 3,
+}
+
+/// <summary>
+/// A persistent fence or data-loss marker for a replica of an unsealed segment (docs/internals/formats/replication.md). <paramref name="Epoch"/> is 0
+/// unless it is a fence. <paramref name="End"/> is the replica's end offset at that time.
+/// </summary>
+internal readonly record struct FenceRecord(FenceRecordKind Kind, SegmentId Segment, SegmentEpoch Epoch, Offset End)
+{
+    public const int Bytes =
+        sizeof(byte) // version
+        + sizeof(byte) // kind
+        + sizeof(ushort) // zero
+        + sizeof(int) // partition
+        + sizeof(long) // topic
+        + sizeof(int) // segment
+        + sizeof(int) // zero
+        + sizeof(long) // epoch
+        + sizeof(long); // end
+
+    private const byte Version = 1;
+
+    public void Write(Span<byte> into)
+    {
+        into[..Bytes].Clear();
+        into[0] = Version;
+        into[1] = (byte)Kind;
+        BinaryPrimitives.WriteInt32LittleEndian(into[4..], Segment.Partition.Number.Value);
+        BinaryPrimitives.WriteInt64LittleEndian(into[8..], Segment.Partition.Topic.Value);
+        BinaryPrimitives.WriteInt32LittleEndian(into[16..], Segment.Number.Value);
+        BinaryPrimitives.WriteInt64LittleEndian(into[24..], Epoch.Value);
+        BinaryPrimitives.WriteInt64LittleEndian(into[32..], End.Value);
+    }
+
+    /// <summary>Returns false if the record is malformed.</summary>
+    public static bool TryRead(ReadOnlySpan<byte> bytes, out FenceRecord note)
+    {
+        SpanReader reader = new(bytes);
+        reader.Require(Version);
+        FenceRecordKind kind = (FenceRecordKind)reader.Byte((byte)FenceRecordKind.Continued);
+        _ = reader.UInt16();
+        PartitionNumber partition = new(reader.Int32());
+        SegmentId segment = new(new PartitionId(new TopicId(reader.Int64()), partition), new SegmentNumber(reader.Int32()));
+        _ = reader.Int32();
+        note = new FenceRecord(kind, segment, new SegmentEpoch(reader.Natural()), new Offset(reader.Natural()));
+        return reader.IsComplete && kind >= FenceRecordKind.Promised;
+    }
+}

@@ -1,0 +1,312 @@
+using System.Collections.Concurrent;
+using Walrus.Storage;
+
+namespace Walrus.Cluster.Replication;
+
+/// <summary>This node's segment replicas: loaded at startup, then created and deleted to match the metadata. Thread-safe.</summary>
+internal sealed class ReplicaTable(HostContext parts, SegmentWork work, CancellationToken stop)
+{
+    private readonly ConcurrentDictionary<SegmentId, LocalReplica> _copies = new();
+    private readonly Lock _gate = new();
+    private readonly Dictionary<SegmentId, Task> _deletions = [];
+    private FenceLog? _notes;
+
+    public IEnumerable<LocalReplica> All => _copies.Select(pair => pair.Value);
+
+    public int Count => _copies.Count;
+
+    /// <summary>The log of fences and data-loss markers. Available after <see cref="LoadAsync"/>.</summary>
+    public FenceLog Notes => _notes ?? throw new InvalidOperationException("The replicas are not loaded.");
+
+    /// <summary>Loads the replicas and their fences, and durably marks those that may have lost unflushed writes.</summary>
+    /// <exception cref="StorageException">The store cannot be read or written.</exception>
+    /// <exception cref="InvalidDataException">The fence log has an unknown format.</exception>
+    public async Task LoadAsync(BootMark now, CancellationToken cancellationToken)
+    {
+        foreach (Topic topic in parts.Engine.EnumerateTopics())
+        {
+            if (SegmentNames.TryParse(topic.Name, out SegmentId id, out int replaced))
+            {
+                Take(id, replaced, topic.Partitions[0]);
+            }
+        }
+
+        List<SegmentId> orphans = [];
+        _notes = await FenceLog.OpenAsync(parts.Engine, note => Recall(note, orphans), cancellationToken);
+        orphans.ForEach(id => _ = _notes.Forget(id));
+        BootMark? before = BootMark.TryDecode(parts.Engine.FindValue(BootMark.Name));
+        if (!BootMark.ProvesNoLoss(before, parts.Engine.Recovery.WasClean, now.BootId))
+        {
+            await MarkPossiblyTruncatedAsync(cancellationToken);
+        }
+
+        // Write the boot mark last. Otherwise a crash here would hide the possible data loss from the next startup.
+        await parts.Engine.SetValueAsync(BootMark.Name, now.Encode(), cancellationToken);
+        parts.Log.Started(Count, All.Count(copy => copy.IsFenceDurable), All.Count(copy => copy.IsDoubted));
+    }
+
+    public LocalReplica? Find(SegmentId id) => _copies.GetValueOrDefault(id);
+
+    /// <summary>
+    /// Gets or creates a replica. A new replica's log is created in the background, and then <paramref name="onLog"/> is called.
+    /// </summary>
+    public LocalReplica Make(SegmentId id, Offset start, Action<LocalReplica> onLog)
+    {
+        if (_copies.TryGetValue(id, out LocalReplica? known))
+        {
+            return known;
+        }
+
+        LocalReplica copy = new(id, start, wasLoaded: false, parts);
+        LocalReplica kept = _copies.GetOrAdd(id, copy);
+        if (ReferenceEquals(kept, copy))
+        {
+            work.Begin("Creating the log", id, async cancellationToken =>
+            {
+                try
+                {
+                    _ = await LogOfAsync(copy, cancellationToken);
+                }
+                catch (StorageException failure) when (!failure.IsTransient)
+                {
+                    copy.FailToOpen(failure);
+                    throw;
+                }
+
+                onLog(copy);
+            });
+        }
+
+        return kept;
+    }
+
+    /// <summary>
+    /// Replaces an empty, fenced replica with one that accepts a new leader. The fence is durably lifted before the log becomes visible and
+    /// <paramref name="onLog"/> is called.
+    /// </summary>
+    public LocalReplica Continue(LocalReplica former, Action<LocalReplica> onLog)
+    {
+        LocalReplica copy = new(former.Id, former.Base, wasLoaded: false, parts) { Replaced = former.Replaced };
+        TaskCompletionSource<bool> noted = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        // Take the lock first, so that a later fence is logged after this record.
+        _ = copy.Sealing.RunAsync(() => noted.Task);
+        if (!_copies.TryUpdate(copy.Id, copy, former))
+        {
+            return former; // It was deleted meanwhile.
+        }
+
+        former.SetGone();
+        work.Begin("Reopening the replica", copy.Id, async cancellationToken =>
+        {
+            try
+            {
+                Topic topic = await parts.Engine.CreateTopicAsync(SegmentNames.Of(copy.Id, copy.Replaced), copy.Base, cancellationToken: cancellationToken);
+                await Notes.AddAsync(new FenceRecord(FenceRecordKind.Continued, copy.Id, new SegmentEpoch(0), topic.Partitions[0].End), CancellationToken.None);
+                copy.SetLog(topic.Partitions[0]);
+            }
+            catch (StorageException failure) when (!failure.IsTransient)
+            {
+                copy.FailToOpen(failure);
+                _ = noted.TrySetResult(false);
+                throw;
+            }
+
+            _ = noted.TrySetResult(true);
+            onLog(copy);
+            work.Begin("Trimming the fence records", copy.Id, Notes.TrimAsync);
+        });
+        return copy;
+    }
+
+    /// <summary>Marks all replicas as possibly truncated, in memory only.</summary>
+    public void MarkAllPossiblyTruncated()
+    {
+        foreach (LocalReplica copy in All)
+        {
+            copy.IsDoubted = true;
+        }
+    }
+
+    /// <summary>
+    /// Creates a replica and durably marks it as possibly truncated. The replica comes first, because startup discards markers without one.
+    /// </summary>
+    public async Task MarkPossiblyTruncatedAsync(SegmentId id, Offset start, CancellationToken cancellationToken)
+    {
+        LocalReplica copy = _copies.GetOrAdd(id, static (id, item) => new LocalReplica(id, item.Start, wasLoaded: false, item.Parts) { IsDoubted = true }, (Start: start, Parts: parts));
+        copy.IsDoubted = true;
+        PartitionLog log = await LogOfAsync(copy, cancellationToken);
+        await Notes.AddAsync(new FenceRecord(FenceRecordKind.Doubted, id, new SegmentEpoch(0), log.End), cancellationToken);
+        parts.Log.Forgotten(id);
+    }
+
+    /// <summary>Gets or creates a replica's log, after any earlier log of the same name is deleted.</summary>
+    /// <exception cref="TopicDeletedException">The replica was deleted.</exception>
+    /// <exception cref="StorageException">The log cannot be created.</exception>
+    public async Task<PartitionLog> LogOfAsync(LocalReplica copy, CancellationToken cancellationToken)
+    {
+        if (copy.Log is { } log)
+        {
+            return log;
+        }
+
+        Task? deletion;
+        lock (_gate)
+        {
+            deletion = _deletions.GetValueOrDefault(copy.Id);
+        }
+
+        await (deletion ?? Task.CompletedTask).WaitAsync(cancellationToken).WaitAsync(stop);
+
+        TopicName name = SegmentNames.Of(copy.Id, copy.Replaced);
+        if (copy.IsGone)
+        {
+            throw new TopicDeletedException(name);
+        }
+
+        Topic topic = await parts.Engine.CreateTopicAsync(name, copy.Base, cancellationToken: cancellationToken);
+        copy.SetLog(topic.Partitions[0]);
+        return topic.Partitions[0];
+    }
+
+    /// <summary>Truncates a replica to its sealed end, in the background.</summary>
+    public void Cut(LocalReplica copy, Offset end)
+    {
+        if (copy.Log is { } log && log.End > end)
+        {
+            work.Begin("Truncating the replica", copy.Id, cancellationToken => log.CutAsync(end, cancellationToken).AsTask());
+        }
+    }
+
+    /// <summary>Deletes a replica's records below <paramref name="start"/>, in the background.</summary>
+    public void Trim(LocalReplica copy, Offset start)
+    {
+        if (copy.Log is { } log && log.Start < start)
+        {
+            work.Begin("Trimming the front", copy.Id, cancellationToken => log.TrimAsync(Offset.Min(start, log.End), cancellationToken).AsTask());
+        }
+    }
+
+    /// <summary>Discards a segment's fences and markers, which are obsolete once it is sealed or deleted.</summary>
+    public void ForgetNotes(SegmentId id)
+    {
+        if (Notes.Forget(id))
+        {
+            work.Begin("Trimming the fence records", id, Notes.TrimAsync);
+        }
+    }
+
+    /// <summary>Removes a replica immediately and deletes its data in the background.</summary>
+    public void Delete(LocalReplica copy, string reason)
+    {
+        TaskCompletionSource done = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        Task deletion;
+        lock (_gate)
+        {
+            if (!_copies.TryRemove(new KeyValuePair<SegmentId, LocalReplica>(copy.Id, copy)))
+            {
+                return;
+            }
+
+            deletion = _deletions.TryGetValue(copy.Id, out Task? before) ? Task.WhenAll(before, done.Task) : done.Task;
+            _deletions[copy.Id] = deletion;
+        }
+
+        copy.SetGone();
+        parts.Log.Deleted(copy.Id, reason);
+        ForgetNotes(copy.Id);
+        work.Begin("Deleting the replica", copy.Id, async cancellationToken =>
+        {
+            _ = await parts.Engine.DeleteTopicAsync(SegmentNames.Of(copy.Id, copy.Replaced), cancellationToken);
+            // A replacement may be in progress.
+            _ = await parts.Engine.DeleteTopicAsync(SegmentNames.Of(copy.Id, copy.Replaced + 1), cancellationToken);
+            _ = done.TrySetResult();
+            await deletion.WaitAsync(cancellationToken);
+            lock (_gate)
+            {
+                _ = _deletions.GetValueOrDefault(copy.Id) == deletion && _deletions.Remove(copy.Id);
+            }
+        });
+    }
+
+    /// <summary>
+    /// Switches a corrupt replica to its complete replacement and durably deletes the old log. If the deletion fails, the next startup
+    /// keeps the old log.
+    /// </summary>
+    public async Task ReplaceAsync(LocalReplica copy, PartitionLog log, CancellationToken cancellationToken)
+    {
+        TopicName damaged = SegmentNames.Of(copy.Id, copy.Replaced);
+        copy.ReplaceLog(log);
+        _ = await parts.Engine.DeleteTopicAsync(damaged, cancellationToken);
+    }
+
+    /// <summary>Gets or creates the replacement log for a corrupt replica.</summary>
+    public async Task<PartitionLog> ReplacementOfAsync(LocalReplica copy, CancellationToken cancellationToken) =>
+        (await parts.Engine.CreateTopicAsync(SegmentNames.Of(copy.Id, copy.Replaced + 1), copy.Base, cancellationToken: cancellationToken)).Partitions[0];
+
+    /// <summary>Registers a log found at startup. If a segment has two, the later is an unfinished replacement and is deleted.</summary>
+    private void Take(SegmentId id, int replaced, PartitionLog log)
+    {
+        if (_copies.TryGetValue(id, out LocalReplica? known))
+        {
+            TopicName later = SegmentNames.Of(id, Math.Max(known.Replaced, replaced));
+            work.Begin("Deleting the unfinished replica", id, cancellationToken => parts.Engine.DeleteTopicAsync(later, cancellationToken).AsTask());
+            if (known.Replaced < replaced)
+            {
+                return;
+            }
+        }
+
+        // Use the original base offset, so that records deleted by retention do not count as missing.
+        LocalReplica copy = new(id, log.Segments[0].Base, wasLoaded: true, parts) { Replaced = replaced };
+        copy.SetLog(log);
+        _copies[id] = copy;
+    }
+
+    private void Recall(FenceRecord note, List<SegmentId> orphans)
+    {
+        if (!_copies.TryGetValue(note.Segment, out LocalReplica? copy))
+        {
+            orphans.Add(note.Segment);
+            return;
+        }
+
+        if (note.Kind == FenceRecordKind.Continued)
+        {
+            copy.Promised = default;
+            copy.IsFenceDurable = false;
+        }
+        else if (note.Kind == FenceRecordKind.Doubted || copy.End < note.End)
+        {
+            copy.IsDoubted = true; // A replica shorter than its fenced end has lost data.
+        }
+        else
+        {
+            copy.Promised = note.Epoch > copy.Promised ? note.Epoch : copy.Promised;
+            copy.IsFenceDurable = true;
+        }
+    }
+
+    /// <summary>
+    /// Marks each partition's last replica as possibly truncated. Earlier segments are sealed with a known length, and fenced replicas were
+    /// flushed.
+    /// </summary>
+    private async Task MarkPossiblyTruncatedAsync(CancellationToken cancellationToken)
+    {
+        Task[] noting =
+        [
+            .. All.GroupBy(copy => copy.Id.Partition)
+                .Select(partition => partition.MaxBy(copy => copy.Id.Number.Value)!)
+                .Where(copy => !copy.IsFenceDurable && !copy.IsDoubted)
+                .Select(NoteAsync),
+        ];
+        await Task.WhenAll(noting).WaitAsync(stop);
+
+        Task NoteAsync(LocalReplica copy)
+        {
+            copy.IsDoubted = true;
+            parts.Log.Doubted(copy.Id);
+            return Notes.AddAsync(new FenceRecord(FenceRecordKind.Doubted, copy.Id, new SegmentEpoch(0), copy.End), cancellationToken);
+        }
+    }
+}

@@ -1,0 +1,41 @@
+namespace Walrus.Cluster;
+
+/// <summary>
+/// Applies the storage engine's backpressure to appends, so that Raft's flushes never wait behind a long queue. Retried appends have
+/// priority over new appends, so that retry queues can drain.
+/// </summary>
+internal sealed class AppendBackpressure(Func<CancellationToken, ValueTask> engineRoom, TimeProvider time)
+{
+    private readonly Lock _lock = new();
+    private volatile Task _released = Task.CompletedTask;
+
+    /// <summary>Waits until a new append may start. Does not allocate if there is capacity.</summary>
+    public ValueTask WaitAsync(CancellationToken cancellationToken) =>
+        _released.IsCompleted ? engineRoom(cancellationToken) : WaitBehindReleasesAsync(cancellationToken);
+
+    /// <summary>
+    /// Paces the draining of a retry queue. Under backpressure, new appends wait for <paramref name="release"/>. The drain itself pauses
+    /// for at most <see cref="Limits.RouteProbeMax"/>, so that its requests still time out on a stalled disk.
+    /// </summary>
+    public async ValueTask PaceAsync(Task release, CancellationToken cancellationToken)
+    {
+        Task room = engineRoom(cancellationToken).AsTask();
+        if (room.IsCompleted)
+        {
+            return;
+        }
+
+        lock (_lock)
+        {
+            _released = _released.IsCompleted || _released == release ? release : Task.WhenAll(_released, release);
+        }
+
+        await room.WaitAsync(Limits.RouteProbeMax, time, cancellationToken).Quietly();
+    }
+
+    private async ValueTask WaitBehindReleasesAsync(CancellationToken cancellationToken)
+    {
+        await _released.WaitAsync(cancellationToken);
+        await engineRoom(cancellationToken);
+    }
+}

@@ -1,0 +1,133 @@
+using System.Collections.Immutable;
+using Walrus.Storage;
+
+namespace Walrus.Cluster;
+
+/// <summary>Serves reads and queries from this node's replicas, for local and remote callers. Thread-safe.</summary>
+internal sealed class LocalReplicaReader(ISegmentReplicas replicas, RepairProgress progress, ReadLog log, TimeProvider time)
+{
+    /// <summary>
+    /// Reads up to the request's limit, or else the high watermark. The last batch may cross that limit. The caller disposes the result.
+    /// </summary>
+    public SegmentChunk Read(in ReadRequest request)
+    {
+        if (replicas.Find(request.Segment) is not { } extent)
+        {
+            return SegmentChunk.Without(ReplicaReadStatus.NoCopy);
+        }
+
+        Offset from = Offset.Max(request.From, extent.Base); // A trimmed replica can start after its segment's base offset.
+        Offset end = request.Until is { } until ? Offset.Min(until, extent.End) : extent.Committed;
+        if (from >= end)
+        {
+            return SegmentChunk.Without(ReplicaReadStatus.AtEnd, extent);
+        }
+
+        BatchReadResult? read;
+        try
+        {
+            read = replicas.Read(request.Segment, from, end, Math.Clamp(request.BytesMax, 1, Limits.SegmentPieceBytesMax), request.AreStored);
+        }
+        catch (TopicDeletedException)
+        {
+            return SegmentChunk.Without(ReplicaReadStatus.NoCopy);
+        }
+        catch (StorageException failure)
+        {
+            log.Unreadable(request.Segment, from, failure);
+            replicas.MarkDamaged(request.Segment, failure);
+            return SegmentChunk.Without(ReplicaReadStatus.Unreadable, extent, failure.Message);
+        }
+
+        if (read is { Batches.IsEmpty: false })
+        {
+            return new SegmentChunk(new ReplicaReadHeader(ReplicaReadStatus.Batches, extent.Committed, extent.End), read.Batches, read);
+        }
+
+        // The replica was truncated or deleted concurrently.
+        read?.Dispose();
+        return SegmentChunk.Without(ReplicaReadStatus.NoCopy);
+    }
+
+    /// <summary>Long-polls until the high watermark passes the requested offset or the timeout expires.</summary>
+    public async ValueTask<ReplicaReadHeader> WaitAsync(WaitRequest request, CancellationToken cancellationToken)
+    {
+        ReplicaReadHeader now = Extent(request);
+        if (now.Fate != ReplicaReadStatus.AtEnd || now.Committed > request.Seen)
+        {
+            return now;
+        }
+
+        bool hasMoved = await time.WithinAsync(request.MaxWait, token => replicas.CommittedBeyondAsync(request.Segment, request.Seen, token).AsTask(), cancellationToken);
+        return hasMoved ? Extent(request) : now;
+    }
+
+    /// <summary>
+    /// Returns a sealed replica's size and last timestamp, or null if it is incomplete or unreadable. Used only by older builds.
+    /// </summary>
+    public SegmentSize? Measure(in SizeRequest request)
+    {
+        if (replicas.Find(request.Segment) is not { } extent || extent.End < request.SealedEnd || request.SealedEnd <= extent.Base)
+        {
+            return null;
+        }
+
+        using SegmentChunk last = Read(new ReadRequest(request.Segment, new Offset(request.SealedEnd.Value - 1), request.SealedEnd, 1));
+        return RecordBatches.TryRead(last.Batches.Span, Offset.Zero, request.SealedEnd, out IReadOnlyList<Entry> entries, out _) && entries.Count > 0
+            ? new SegmentSize(replicas.BytesOf(request.Segment), entries[^1].Timestamp)
+            : null;
+    }
+
+    /// <summary>Returns the replica's record ages, or null if it is unavailable.</summary>
+    public ReplicaAges? AgesOf(in AgesRequest request)
+    {
+        try
+        {
+            return replicas.AgesOf(request.Segment, request.Bytes);
+        }
+        catch (StorageException)
+        {
+            return null; // Deleted concurrently, or corrupt, which a read will report.
+        }
+    }
+
+    /// <summary>Finds the first record at or after a timestamp. Returns null if the replica is incomplete or unreadable.</summary>
+    public TimeResponse? FindTime(in TimeRequest request)
+    {
+        if (replicas.Find(request.Segment) is not { } extent || extent.End < request.SealedEnd)
+        {
+            return null;
+        }
+
+        try
+        {
+            return new TimeResponse(replicas.FindTime(request.Segment, request.Time, request.SealedEnd ?? extent.Committed));
+        }
+        catch (TopicDeletedException)
+        {
+            return null;
+        }
+        catch (StorageException failure)
+        {
+            log.Unreadable(request.Segment, extent.Base, failure);
+            replicas.MarkDamaged(request.Segment, failure);
+            return null;
+        }
+    }
+
+    /// <summary>Reports this node's missing replicas and repair progress.</summary>
+    public ReplicaRepairReport Report()
+    {
+        IReadOnlyList<ReplicaGap> gaps = replicas.Gaps;
+        IReadOnlyList<SegmentId> damaged = replicas.Damaged;
+        (int moves, int underWay, long done, long bytes) = progress.Read();
+        ImmutableArray<SegmentId> segments = [.. gaps.Where(gap => gap.From < gap.SealedEnd).Select(gap => gap.Segment).Concat(damaged).Distinct()];
+        int waiting = Math.Max(0, segments.Length + moves - underWay);
+        ImmutableArray<SegmentId> named = [.. segments.Take(Limits.RepairReportSegmentsMax)];
+        return new ReplicaRepairReport(replicas.IsSettled, Lacking: segments.Length, waiting, underWay, done, bytes, damaged.Count, named);
+    }
+
+    private ReplicaReadHeader Extent(in WaitRequest request) => replicas.Find(request.Segment) is { } extent
+        ? new ReplicaReadHeader(ReplicaReadStatus.AtEnd, extent.Committed, extent.End)
+        : new ReplicaReadHeader(ReplicaReadStatus.NoCopy, Offset.Zero, Offset.Zero);
+}

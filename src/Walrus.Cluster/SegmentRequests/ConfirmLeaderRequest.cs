@@ -1,0 +1,17 @@
+namespace Walrus.Cluster;
+
+/// <summary>
+/// Checks that a follower is not fenced against the leader epoch, or that the leader still accepts appends
+/// (docs/internals/formats/segment-requests.md).
+/// </summary>
+internal readonly record struct ConfirmLeaderRequest(SegmentId Segment, SegmentEpoch Epoch)
+{
+    public byte[] Encode() => SegmentWire.Request(0, Segment, Epoch.Value);
+
+    public static ConfirmLeaderRequest? TryDecode(ReadOnlySpan<byte> bytes) =>
+        SegmentWire.Read(bytes, 0, static (ref reader, _) => new ConfirmLeaderRequest(reader.Segment(), new SegmentEpoch(reader.Number())));
+
+    public static byte[] EncodeAnswer(bool standsBy) => SegmentWire.Answer(standsBy ? (byte)1 : (byte)0);
+
+    public static bool? TryDecodeAnswer(ReadOnlySpan<byte> bytes) => SegmentWire.Read(bytes, 1, static (ref _, code) => code == 1);
+}

@@ -1,0 +1,48 @@
+using Walrus.Storage;
+
+namespace Walrus.Consensus.Runtime;
+
+/// <summary>
+/// Creates the <see cref="RaftNode"/> from persisted state. If that state is corrupt or inconsistent, the node starts without the right to
+/// vote.
+/// </summary>
+internal static class RaftNodeLoader
+{
+    /// <summary>Restores the state machine from the latest snapshot and creates the node.</summary>
+    /// <exception cref="StorageException">A read failed for a possibly transient reason, which does not count as state loss.</exception>
+    public static async ValueTask<RaftNode> OpenAsync(HostContext parts)
+    {
+        RaftNode core;
+        try
+        {
+            core = Open(parts);
+        }
+        catch (Exception broken) when (broken is RestoredStateException or StoreCorruptException)
+        {
+            await parts.Store.LoseAsync(broken.Message);
+            core = Open(parts);
+        }
+
+        // A lone voter need not wait for an election timeout.
+        if (core.Members.Voters is [var only] && only == core.Id)
+        {
+            core.Campaign();
+        }
+
+        return core;
+    }
+
+    private static RaftNode Open(HostContext parts)
+    {
+        IRaftStore store = parts.Store;
+        ReadOnlyMemory<byte> snapshot = store.Snapshot is null ? default : store.ReadWholeSnapshot();
+        RaftOptions options = parts.Options.Raft with { MayVote = parts.Options.Raft.MayVote && store.Loss is null };
+        RaftNode core = new(options, new RestoredState(store.Restored, store.Founders), store, parts.Options.Jitter);
+        if (store.Snapshot is { } newest)
+        {
+            parts.Machine.Restore(newest.Position, snapshot);
+        }
+
+        return core;
+    }
+}

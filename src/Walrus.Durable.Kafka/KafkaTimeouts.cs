@@ -1,0 +1,12 @@
+namespace Walrus.Durable.Kafka;
+
+/// <summary>The timing assumptions that prevent duplicates.</summary>
+/// <param name="LateMax">
+/// How late a broker may still execute a closed producer's request. The next producer waits this long before it scans the partition.
+/// </param>
+/// <param name="SilenceMax">How long librdkafka may retry a batch. Must be shorter than the broker's producer id expiration.</param>
+internal readonly record struct KafkaTimeouts(TimeSpan LateMax, TimeSpan SilenceMax)
+{
+    /// <summary>Kafka remembers a producer for a day, Walrus for <see cref="Limits.ProducerIdleMin"/>.</summary>
+    public static KafkaTimeouts Default => new(TimeSpan.FromMinutes(1), Limits.ProducerIdleMin / 3);
+}

@@ -1,0 +1,24 @@
+namespace Walrus.Durable.Forwarding;
+
+/// <summary>Tracks delivered entries as a watermark plus a set of numbers above it. Not thread-safe.</summary>
+internal sealed class DeliveryTracker(long first)
+{
+    private readonly HashSet<long> _above = [];
+    private long _since;
+
+    /// <summary>All entries below this number are delivered.</summary>
+    public long All { get; private set; } = first;
+
+    /// <summary>The number of entries delivered since construction.</summary>
+    public long Count => _since + _above.Count;
+
+    public void Add(long number)
+    {
+        _ = _above.Add(number);
+        while (_above.Remove(All))
+        {
+            All++;
+            _since++;
+        }
+    }
+}

@@ -1,0 +1,7 @@
+using Walrus.Durable.Outbox;
+
+namespace Walrus.Durable.Forwarding;
+
+/// <summary>The dependencies that all partition senders of a producer share.</summary>
+internal sealed record ForwarderContext(
+    TimeProvider Time, Action<IEnumerable<StoredEntry>> Arrived, Action<TargetPartition, string?> Report, CancellationToken Stop, CancellationToken Abort);

@@ -1,7 +1,0 @@
-using Walrus.Durable.Outbox;
-
-namespace Walrus.Durable.Forwarding;
-
-/// <summary>The dependencies that all partition senders of a producer share.</summary>
-internal sealed record ForwarderParts(
-    TimeProvider Time, Action<IEnumerable<StoredEntry>> Arrived, Action<LanePlace, string?> Report, CancellationToken Stop, CancellationToken Abort);

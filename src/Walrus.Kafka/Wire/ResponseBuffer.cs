@@ -1,0 +1,101 @@
+using System.Buffers;
+using System.Buffers.Binary;
+
+namespace Walrus.Kafka;
+
+/// <summary>
+/// A reusable buffer of length-prefixed responses. Large record payloads are referenced instead of copied. Not thread-safe.
+/// </summary>
+public sealed class ResponseBuffer : IBufferWriter<byte>
+{
+    /// <summary>Smaller payloads are cheaper to copy than to reference.</summary>
+    private const int BorrowedBytesMin = 4 * 1024;
+
+    private const int KeptBytesMax = 64 * 1024;
+    private const int FirstBytes = 256;
+
+    private readonly List<(int At, ReadOnlyMemory<byte> Bytes)> _borrowed = [];
+    private byte[] _written = new byte[FirstBytes];
+    private int _length;
+    private long _borrowedBytes;
+    private int _lengthAt;
+    private long _lengthBefore;
+
+    /// <summary>The total length in bytes, including referenced payloads.</summary>
+    public long Length => _length + _borrowedBytes;
+
+    /// <summary>The bytes that were copied into this buffer, without the borrowed ones.</summary>
+    public int OwnBytes => _length;
+
+    /// <summary>Whether the buffer references external memory, which must stay valid until it has been sent.</summary>
+    public bool Borrows => _borrowed.Count > 0;
+
+    /// <summary>Starts a response and reserves its length prefix.</summary>
+    public void Begin()
+    {
+        _lengthBefore = Length;
+        _lengthAt = _length;
+        _ = GetSpan(sizeof(int));
+        Advance(sizeof(int));
+    }
+
+    /// <summary>Completes the current response by writing its length prefix.</summary>
+    public void End() => BinaryPrimitives.WriteInt32BigEndian(_written.AsSpan(_lengthAt), checked((int)(Length - _lengthBefore - sizeof(int))));
+
+    /// <inheritdoc/>
+    public void Advance(int count) => _length += count;
+
+    /// <inheritdoc/>
+    public Memory<byte> GetMemory(int sizeHint = 0)
+    {
+        int needed = _length + Math.Max(sizeHint, 1);
+        if (needed > _written.Length)
+        {
+            Array.Resize(ref _written, (int)Math.Min(Math.Max((long)needed, _written.Length * 2L), Array.MaxLength));
+        }
+
+        return _written.AsMemory(_length);
+    }
+
+    /// <inheritdoc/>
+    public Span<byte> GetSpan(int sizeHint = 0) => GetMemory(sizeHint).Span;
+
+    /// <summary>Appends a payload, by reference if it is large. The memory must stay valid until the response has been sent.</summary>
+    public void Borrow(ReadOnlyMemory<byte> bytes)
+    {
+        if (bytes.Length < BorrowedBytesMin)
+        {
+            this.Write(bytes.Span);
+            return;
+        }
+
+        _borrowed.Add((_length, bytes));
+        _borrowedBytes += bytes.Length;
+    }
+
+    /// <summary>Returns the buffer segments to send, in order.</summary>
+    public IEnumerable<ReadOnlyMemory<byte>> Pieces()
+    {
+        int at = 0;
+        foreach ((int place, ReadOnlyMemory<byte> bytes) in _borrowed)
+        {
+            yield return _written.AsMemory(at, place - at);
+            yield return bytes;
+            at = place;
+        }
+
+        if (_length > at)
+        {
+            yield return _written.AsMemory(at, _length - at);
+        }
+    }
+
+    /// <summary>Resets the buffer after sending, and releases an oversized array.</summary>
+    public void Clear()
+    {
+        _borrowed.Clear();
+        _borrowedBytes = 0;
+        _length = 0;
+        _written = _written.Length > KeptBytesMax ? new byte[FirstBytes] : _written;
+    }
+}

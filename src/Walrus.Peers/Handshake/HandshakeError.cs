@@ -1,0 +1,65 @@
+namespace Walrus.Peers;
+
+/// <summary>
+/// The reason for a failed handshake. Values up to 99 are sent on the wire (docs/internals/formats/peer-frames.md); a newer node may send unknown
+/// values.
+/// </summary>
+public enum HandshakeError
+{
+    /// <summary>The handshake succeeded.</summary>
+    None = 0,
+
+    /// <summary>No common protocol version.</summary>
+    Version = 1,
+
+    /// <summary>The nodes belong to different clusters.</summary>
+    WrongCluster = 2,
+
+    /// <summary>The address belongs to a different node than expected.</summary>
+    WrongNode = 3,
+
+    /// <summary>The peer has this node's ID: the ID is duplicated, or the node connected to itself.</summary>
+    SameNode = 4,
+
+    /// <summary>Two running processes claim the same node ID and incarnation.</summary>
+    NodeTwice = 5,
+
+    /// <summary>A newer incarnation of that node has been seen.</summary>
+    StaleIncarnation = 6,
+
+    /// <summary>The node was removed from the cluster.</summary>
+    Removed = 7,
+
+    /// <summary>Too many connections or nodes.</summary>
+    TooMany = 8,
+
+    /// <summary>The hello or welcome frame is malformed.</summary>
+    Malformed = 9,
+
+    /// <summary>The TLS certificate does not name the node.</summary>
+    Certificate = 10,
+
+    /// <summary>The node is stopping.</summary>
+    Stopping = 11,
+
+    /// <summary>The server does not accept joining nodes without an ID.</summary>
+    NoGuests = 12,
+
+    /// <summary>The peer's build does not support the cluster's format level.</summary>
+    Level = 13,
+
+    /// <summary>The peer did not prove that it has the cluster secret.</summary>
+    Unauthenticated = 14,
+
+    /// <summary>The handshake timed out. Local only.</summary>
+    TimedOut = 100,
+
+    /// <summary>The connection failed or was closed by the peer. Local only.</summary>
+    Unreachable = 101,
+
+    /// <summary>The remote endpoint does not use the peer protocol. Local only.</summary>
+    NoPeer = 102,
+
+    /// <summary>TLS failed: one side has it and the other has not, or a certificate is not trusted. Not sent.</summary>
+    Tls = 103,
+}

@@ -1,0 +1,108 @@
+using System.Security.Authentication;
+using Microsoft.AspNetCore.Connections;
+using Microsoft.Extensions.Logging;
+
+namespace Walrus.Peers;
+
+/// <summary>The server side of the handshake: TLS, hello, authentication, and then a welcome or a rejection.</summary>
+internal sealed partial class ServerHandshake(ConnectionContext connection, PeerContext context) : IAsyncDisposable
+{
+    /// <summary>The established transport. Valid from a successful handshake until disposal.</summary>
+    public SecuredTransport Transport { get; private set; }
+
+    /// <summary>Rejects a client because of the connection limit or shutdown.</summary>
+    public async Task<Verdict> TurnAwayAsync(bool isStopping)
+    {
+        using CancellationTokenSource timeout = new(context.Options.HandshakeTimeout, context.Time);
+        Transport = await PeerTls.AcceptAsync(context.Options.Tls, connection, timeout.Token);
+        Verdict verdict = isStopping
+            ? Verdict.Refuse(HandshakeError.Stopping, "the node is stopping")
+            : Verdict.Refuse(HandshakeError.TooMany, $"{Limits.PeerConnectionsMax} connections are open");
+        return await RejectAsync(verdict, timeout.Token);
+    }
+
+    /// <summary>Waits for <paramref name="open"/> and performs the handshake, both within the handshake timeout.</summary>
+    /// <exception cref="OperationCanceledException">The node is stopping.</exception>
+    /// <exception cref="IOException">The connection broke.</exception>
+    public async Task<Verdict> ShakeHandsAsync(Task open, CancellationToken stopping)
+    {
+        using CancellationTokenSource timeout = new(context.Options.HandshakeTimeout, context.Time);
+        // ConnectionClosed is not used: it fires on a half-close, when the data already sent still needs a response.
+        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stopping);
+        try
+        {
+            await open.WaitAsync(either.Token);
+            Transport = await PeerTls.AcceptAsync(context.Options.Tls, connection, either.Token);
+            HandshakeFrame first = await HandshakeIo.ReceiveAsync(Transport.Pipes.Input, either.Token);
+            Verdict received = first.ReadIntroduction(FrameKind.Hello);
+            Verdict verdict = received.Other is null ? received : await AdmitAsync(received.Other, first.Payload, either.Token);
+            if (verdict.Other is not { } hello)
+            {
+                return await RejectAsync(verdict, either.Token);
+            }
+
+            Introduction welcome = new(new VersionRange(verdict.Version, verdict.Version), hello.Lane, context.Options.Identity, hello.Identity.Node);
+            await HandshakeIo.SendAsync(Transport.Pipes.Output, FrameKind.Welcome, IntroductionCodec.Write(welcome), either.Token);
+            return verdict;
+        }
+        catch (OperationCanceledException) when (timeout.IsCancellationRequested)
+        {
+            return await RejectAsync(Verdict.Refuse(HandshakeError.TimedOut, "the handshake took too long"), either.Token);
+        }
+        catch (AuthenticationException problem)
+        {
+            return await RejectAsync(Verdict.Refuse(HandshakeError.Tls, problem.InnerException?.Message ?? problem.Message), either.Token);
+        }
+    }
+
+    public ValueTask DisposeAsync() => Transport.DisposeAsync();
+
+    /// <summary>Authenticates first: the roster must not record an incarnation or address that a stranger claims.</summary>
+    private async ValueTask<Verdict> AdmitAsync(Introduction hello, byte[] payload, CancellationToken cancellationToken)
+    {
+        if (context.Options.TakesOnlyGuests && !hello.IsGuest)
+        {
+            return Verdict.Refuse(HandshakeError.Stopping, "the node is not in a cluster yet");
+        }
+
+        NodeId node = hello.Identity.Node;
+        if (!PeerTls.Names(context.Options.Tls, Transport.Certificate, node))
+        {
+            return Verdict.Refuse(
+                HandshakeError.Certificate, $"the certificate '{Transport.Certificate?.Subject}' is not for {PeerTls.NameOf(node)}");
+        }
+
+        PeerAuthentication? authentication = hello.IsGuest ? null : context.Authentication;
+        if (authentication is null || hello.Nonce is null || hello.Identity.Cluster != context.Options.Identity.Cluster)
+        {
+            return authentication is { IsRequired: true }
+                ? context.Roster.RejectUnauthenticated(hello)
+                : context.Roster.Admit(hello, context.Live.IsConnected);
+        }
+
+        MembershipProof proof = new(authentication.Secret, payload);
+        byte[] challenge = proof.Challenge(MembershipProof.NewNonce());
+        await HandshakeIo.SendAsync(Transport.Pipes.Output, FrameKind.Challenge, challenge, cancellationToken);
+        HandshakeFrame response = await HandshakeIo.ReceiveAsync(Transport.Pipes.Input, cancellationToken);
+        return response.Header.Kind == FrameKind.Proof && proof.Verify(challenge, response.Payload)
+            ? context.Roster.Admit(hello, context.Live.IsConnected) with { IsAuthenticated = true }
+            : response.Failure ?? Verdict.Unauthenticated(node);
+    }
+
+    /// <summary>Logs, counts and sends the rejection. A client that timed out or uses another protocol is only disconnected.</summary>
+    private async ValueTask<Verdict> RejectAsync(Verdict verdict, CancellationToken cancellationToken)
+    {
+        context.Meter.Refused(verdict.Refusal, isOurs: true);
+        string remote = connection.RemoteEndPoint?.ToString() ?? connection.ConnectionId;
+        LogRefused(context.Log, verdict.Refusal == HandshakeError.Stopping ? LogLevel.Debug : LogLevel.Warning, remote, verdict.Refusal, verdict.Text);
+        if (verdict.Refusal < HandshakeError.TimedOut)
+        {
+            await HandshakeIo.RejectAsync(Transport.Pipes.Output, verdict, cancellationToken);
+        }
+
+        return verdict;
+    }
+
+    [LoggerMessage(EventId = 3200, Message = "Rejected a peer connection from {Remote}: {Refusal}: {Text}")]
+    private static partial void LogRefused(ILogger logger, LogLevel level, string remote, HandshakeError refusal, string text);
+}

@@ -1,0 +1,61 @@
+namespace Walrus.Storage.Format;
+
+/// <summary>
+/// An append-time record: i64 from, i64 time, i64 now, i64 wall. Entries up to the next such record were appended within
+/// <see cref="Limits.StoredTimeStep"/> of its time.
+/// </summary>
+/// <param name="From">The first offset.</param>
+/// <param name="Time">The append time on the store clock. Replicas use the original's age.</param>
+/// <param name="At">The clock readings when the record was written.</param>
+internal readonly record struct AppendTimeBody(Offset From, long Time, StoreInstant At) : IRecordBody<AppendTimeBody>
+{
+    public const int FixedBytes = 4 * sizeof(long);
+
+    public int Bytes => FixedBytes;
+
+    /// <inheritdoc/>
+    public static AppendTimeBody Read(ref SpanReader reader) => new(reader.Offset(), reader.Int64(), StoreInstant.Read(ref reader));
+
+    /// <inheritdoc/>
+    public void Write(ref SpanWriter writer)
+    {
+        writer.Int64(From.Value);
+        writer.Int64(Time);
+        At.Write(ref writer);
+    }
+}
+
+/// <summary>Simultaneous readings of the store clock (arbitrary origin) and the wall clock (Unix time), in milliseconds.</summary>
+internal readonly record struct StoreInstant(long Store, long Wall) : IRecordBody<StoreInstant>
+{
+    public int Bytes => 2 * sizeof(long);
+
+    public static StoreInstant Read(ref SpanReader reader) => new(reader.Int64(), reader.Int64());
+
+    public void Write(ref SpanWriter writer)
+    {
+        writer.Int64(Store);
+        writer.Int64(Wall);
+    }
+}
+
+/// <summary>The append times, on the store clock, of the entries from <paramref name="From"/> to the next span.</summary>
+internal readonly record struct AppendTimeRange(Offset From, long Begin, long Last) : IRecordBody<AppendTimeRange>
+{
+    /// <summary>Bytes in a checkpoint: i64 first offset, i64 begin, i64 last.</summary>
+    public const int FixedBytes = 3 * sizeof(long);
+
+    public int Bytes => FixedBytes;
+
+    /// <summary>An upper bound for the append times in this span.</summary>
+    public long End => Last + (long)Limits.StoredTimeStep.TotalMilliseconds;
+
+    public static AppendTimeRange Read(ref SpanReader reader) => new(reader.Offset(), reader.Int64(), reader.Int64());
+
+    public void Write(ref SpanWriter writer)
+    {
+        writer.Int64(From.Value);
+        writer.Int64(Begin);
+        writer.Int64(Last);
+    }
+}

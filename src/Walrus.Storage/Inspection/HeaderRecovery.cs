@@ -1,0 +1,109 @@
+using System.Buffers.Binary;
+using Walrus.Storage.Format;
+using Walrus.Storage.Recovery;
+
+namespace Walrus.Storage.Inspection;
+
+/// <summary>Reconstructs a file's generation and checksum seed from its records when its header is corrupt.</summary>
+internal static class HeaderRecovery
+{
+    private const int CrcAt = 12;
+
+    /// <summary>The polynomial of CRC-32C, lowest power first.</summary>
+    private const uint Polynomial = 0x82F63B78;
+
+    /// <summary>The maximum number of candidate frames to examine.</summary>
+    private const int CandidatesMax = 4_096;
+
+    /// <summary>Returns the newest generation with a valid record, or null. Recycled files also contain stale records.</summary>
+    public static Generation? FindGeneration(ByteWindow window, FileChecksumSeed salt)
+    {
+        Generation newest = default;
+        long position = HeaderBlock.Bytes;
+        while (position + RecordFrame.Bytes <= window.End)
+        {
+            ReadOnlySpan<byte> bytes = window.From(position, RecordFrame.Bytes + BatchHeader.PrefixBytes);
+            long length = IsCandidate(bytes, out Generation generation) && generation >= newest
+                ? ValidBytes(window, position, generation, salt)
+                : 0;
+            newest = length > 0 ? generation : newest;
+            position += length > 0 ? length : RecordFrame.Alignment;
+        }
+
+        return newest == default ? null : newest;
+    }
+
+    /// <summary>
+    /// Recovers the checksum seed by inverting record CRCs until two agree. A given pair matches by chance with probability 2^-32.
+    /// </summary>
+    public static ChecksumSeed? FindSalt(ByteWindow window, bool isJournal)
+    {
+        HashSet<ChecksumSeed> given = [];
+        int candidates = 0;
+        for (long position = HeaderBlock.Bytes; position + RecordFrame.Bytes <= window.End && candidates < CandidatesMax; position += RecordFrame.Alignment)
+        {
+            ReadOnlySpan<byte> bytes = window.From(position, RecordFrame.Bytes + BatchHeader.PrefixBytes);
+            if (!IsCandidate(bytes, out _))
+            {
+                continue;
+            }
+
+            candidates++;
+            int covered = RecordFrame.CoveredBytesOf(bytes);
+            bytes = window.From(position, covered);
+            if (bytes.Length < covered)
+            {
+                continue;
+            }
+
+            var start = new ChecksumSeed(Solve(bytes[..covered]));
+            ChecksumSeed salt = isJournal ? start.At((int)position) : start; // XOR with the position is its own inverse.
+            if (!given.Add(salt))
+            {
+                return salt;
+            }
+        }
+
+        return null;
+    }
+
+    private static bool IsCandidate(ReadOnlySpan<byte> bytes, out Generation generation)
+    {
+        generation = bytes.Length >= RecordFrame.Bytes ? RecordFrame.GenerationOf(bytes) : default;
+
+        // The seed is unknown, so accept frames that fail only the CRC check.
+        return generation.Value is > 0 and <= uint.MaxValue
+            && RecordFrame.TryPeek(bytes, generation, default, RecordFrame.RecordBytesMax, out _) is FrameCheck.Good or FrameCheck.BadCrc or FrameCheck.Truncated;
+    }
+
+    private static long ValidBytes(ByteWindow window, long position, Generation generation, FileChecksumSeed salt)
+    {
+        FoundRecord record = new RecordReader(window, generation, salt).At(position);
+        return record.IsGood ? record.Frame.PaddedBytes : 0;
+    }
+
+    /// <summary>Derives the seed by running the CRC backwards over the record.</summary>
+    private static uint Solve(ReadOnlySpan<byte> record)
+    {
+        uint checksum = BinaryPrimitives.ReadUInt32LittleEndian(record[CrcAt..]);
+        return Before(Before(checksum, record[(CrcAt + sizeof(uint))..]), record[..CrcAt]);
+    }
+
+    /// <summary>The inverse of <see cref="Crc32C.Append"/>: the checksum before <paramref name="bytes"/> were appended.</summary>
+    private static uint Before(uint checksum, ReadOnlySpan<byte> bytes)
+    {
+        uint state = ~checksum;
+        for (int at = bytes.Length - 1; at >= 0; at--)
+        {
+            for (int bit = 0; bit < 8; bit++)
+            {
+                // A step forwards shifts the lowest bit out and, if that was set, adds the polynomial; only then is the highest bit set.
+                state = state >> 31 == 1 ? ((state ^ Polynomial) << 1) | 1 : state << 1;
+            }
+
+            state ^= bytes[at];
+        }
+
+        return ~state;
+    }
+}

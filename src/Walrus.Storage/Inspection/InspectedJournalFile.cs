@@ -1,0 +1,32 @@
+using Walrus.Storage.Format;
+
+namespace Walrus.Storage.Inspection;
+
+/// <summary>The scan state of a journal file.</summary>
+internal sealed class InspectedJournalFile(string path, long length, HeaderCheck check, JournalFileHeader header)
+{
+    public string Path { get; } = path;
+
+    public long Length { get; } = length;
+
+    public HeaderCheck Check { get; } = check;
+
+    /// <summary>Set when <see cref="Check"/> is good.</summary>
+    public JournalFileHeader Header { get; } = header;
+
+    /// <summary>From the header, or inferred from the records if the header is corrupt.</summary>
+    public Generation? Generation { get; set; } = check == HeaderCheck.Good ? header.Generation : null;
+
+    public JournalFileState State { get; set; }
+
+    /// <summary>The index in the active journal, oldest first, or null.</summary>
+    public int? ChainPlace { get; set; }
+
+    /// <summary>The end of the file's valid data. Later bytes are stale.</summary>
+    public long RecordsEnd { get; set; } = length;
+
+    /// <summary>True when a later header says that the journal ended in this file at <see cref="RecordsEnd"/>.</summary>
+    public bool IsEndKnown { get; set; }
+
+    public JournalScanResult? Walk { get; set; }
+}

@@ -1,0 +1,38 @@
+using Walrus.Storage.Format;
+
+namespace Walrus.Storage.Inspection;
+
+/// <summary>The result of scanning one journal file.</summary>
+internal sealed class JournalScanResult
+{
+    public Dictionary<RecordKind, long> Kinds { get; } = [];
+
+    public long ValidBytes { get; set; }
+
+    public long Entries { get; set; }
+
+    /// <summary>The position of the first invalid record, or the end of the records.</summary>
+    public long StopsAt { get; set; } = HeaderBlock.Bytes;
+
+    public string StopReason { get; set; } = string.Empty;
+
+    /// <summary>True if there is a partial record at <see cref="StopsAt"/> or valid records follow.</summary>
+    public bool HasTrace { get; set; }
+
+    /// <summary>The highest flushed position stored in a valid record after <see cref="StopsAt"/>.</summary>
+    public JournalPosition FlushedBehind { get; set; }
+
+    /// <summary>The highest flushed position stored in any valid record.</summary>
+    public JournalPosition FlushedAnywhere { get; set; }
+
+    /// <summary>The end of the last valid record.</summary>
+    public long TraceEnd { get; set; } = HeaderBlock.Bytes;
+
+    public JournalVerdict Verdict { get; set; }
+
+    /// <summary>The reason for the verdict. Null for a clean file.</summary>
+    public string? Evidence { get; set; }
+
+    /// <summary>Invalid ranges, reported as corruption if they are known to have been flushed.</summary>
+    public List<FoundCorruption> Suspicions { get; } = [];
+}

@@ -1,0 +1,44 @@
+namespace Walrus.Storage.Journal;
+
+/// <summary>
+/// Estimates the bytes that the disk writes in <see cref="Limits.JournalBehindTime"/>. Single writer, concurrent readers.
+/// </summary>
+/// <remarks>
+/// Each sample gives a lower bound (bytes / elapsed time) and an upper bound (bytes / wait time). The estimate changes only if it is
+/// outside these bounds, so idle periods do not affect it.
+/// </remarks>
+internal sealed class DiskThroughputEstimator
+{
+    /// <summary>The sample length as a multiple of the window. Smooths bursty I/O completions.</summary>
+    private const int StretchFactor = 4;
+
+    /// <summary>The maximum growth per sample. The disk cache can make a sample look too fast.</summary>
+    private const double RiseMax = 1.5;
+
+    private int _bytes = Limits.JournalBehindBytesAtFirst;
+    private long _stretchBytes;
+    private TimeSpan _stretchWaited;
+    private TimeSpan _stretchBegan;
+
+    /// <summary>The estimate, from <see cref="Limits.JournalBehindBytesMin"/> to <see cref="Limits.StagedBytesMax"/>.</summary>
+    public int Bytes => Volatile.Read(ref _bytes);
+
+    /// <summary>Records <paramref name="bytes"/> of completed writeback and the time spent waiting for it.</summary>
+    public void Observe(int bytes, TimeSpan waited, TimeSpan now)
+    {
+        _stretchBytes += bytes;
+        _stretchWaited += waited;
+        TimeSpan lasted = now - _stretchBegan;
+        if (_stretchBytes < (long)StretchFactor * _bytes && lasted < StretchFactor * Limits.JournalBehindTime)
+        {
+            return;
+        }
+
+        double estimate = Math.Min(Math.Clamp(BytesAt(lasted), _bytes, _bytes * RiseMax), BytesAt(_stretchWaited));
+        Volatile.Write(ref _bytes, (int)Math.Clamp(estimate, Limits.JournalBehindBytesMin, Limits.StagedBytesMax));
+        (_stretchBytes, _stretchWaited, _stretchBegan) = (0, TimeSpan.Zero, now);
+    }
+
+    /// <summary>Scales the sample's throughput over <paramref name="time"/> to a window size.</summary>
+    private double BytesAt(TimeSpan time) => time > TimeSpan.Zero ? _stretchBytes * (Limits.JournalBehindTime / time) : double.PositiveInfinity;
+}

@@ -1,0 +1,84 @@
+using System.Buffers.Binary;
+using Walrus.Storage.Batches;
+using Walrus.Storage.Format;
+
+namespace Walrus.Storage.Journal;
+
+/// <summary>
+/// Protects an open batch's acknowledged entries against a process crash. An append-only copy is stored in the write buffer
+/// (docs/internals/formats/journal.md):
+/// <code>
+/// | space for the final record | extent | extent | record with the first entry | later entries |
+/// </code>
+/// Each extent holds a length and a CRC. They are written alternately, so one always covers all acknowledged entries. Requires the
+/// committer role.
+/// </summary>
+internal sealed class OpenBatchBuffer(JournalStage stage)
+{
+    /// <summary>The write buffer space that an open batch needs.</summary>
+    public const int PlaceBytes = RecordAt + Limits.JournalOpenBatchBytesMax;
+
+    private const int ExtentBytes = sizeof(int) + sizeof(uint);
+    private const int ExtentsAt = Limits.JournalOpenBatchBytesMax;
+    private const int RecordAt = ExtentsAt + (2 * ExtentBytes);
+
+    private int _position;
+    private int _bytes;
+    private uint _crc;
+    private int _turn;
+
+    /// <summary>
+    /// Rebuilds an open batch as a padded record. Returns an empty array if <paramref name="place"/> holds none for this generation and
+    /// position.
+    /// </summary>
+    public static byte[] Recover(ReadOnlySpan<byte> place, Generation generation, ChecksumSeed salt)
+    {
+        ReadOnlySpan<byte> noted = place.Slice(RecordAt, Math.Max(CoveredBytes(place, turn: 0), CoveredBytes(place, turn: 1)));
+        if (RecordFrame.TryRead(noted, generation, salt, noted.Length, out FrameHeader frame) != FrameCheck.Good
+            || !BatchHeader.TryRead(noted[RecordFrame.Bytes..], out BatchHeader header))
+        {
+            return [];
+        }
+
+        for (ReadOnlySpan<byte> rest = noted[frame.Length..]; RawEntry.TryTake(ref rest, out RawEntry entry);)
+        {
+            EntryTimestamp time = new(header.BaseTimestamp.UnixMilliseconds + entry.TimeDelta);
+            header = header with { LastOffsetDelta = header.Count, Count = header.Count + 1, MaxTimestamp = time > header.MaxTimestamp ? time : header.MaxTimestamp };
+        }
+
+        byte[] padded = new byte[RecordFrame.PaddedBytes(noted.Length)];
+        Span<byte> record = padded.AsSpan(0, noted.Length);
+        noted.CopyTo(record);
+        header.Seal(record[RecordFrame.Bytes..]);
+        RecordFrame.Write(record, RecordKind.Batch, frame.Partition, generation, frame.FlushedTo, salt);
+        return padded;
+    }
+
+    /// <summary>Starts an open batch at <paramref name="position"/>. The buffer must have <see cref="PlaceBytes"/> free.</summary>
+    public void Begin(int position) => (_position, _bytes, _crc) = (position, 0, 0);
+
+    /// <summary>Saves the bytes added since the last call. The first call must pass a complete record.</summary>
+    public void Extend(ReadOnlySpan<byte> record)
+    {
+        Span<byte> place = stage.Place(_position, PlaceBytes);
+        ReadOnlySpan<byte> added = record[_bytes..];
+        added.CopyTo(place[(RecordAt + _bytes)..]);
+        stage.KeepBehind(_position, RecordAt + _bytes, added.Length);
+        _bytes = record.Length;
+        _crc = Crc32C.Append(_crc, added);
+        _turn ^= 1;
+        BinaryPrimitives.WriteInt32LittleEndian(place[ExtentAt(_turn)..], _bytes);
+        BinaryPrimitives.WriteUInt32LittleEndian(place[(ExtentAt(_turn) + sizeof(int))..], _crc);
+        stage.KeepBehind(_position, ExtentAt(_turn), ExtentBytes);
+    }
+
+    private static int ExtentAt(int turn) => ExtentsAt + (turn * ExtentBytes);
+
+    /// <summary>Returns an extent's length, or 0 if its CRC does not match.</summary>
+    private static int CoveredBytes(ReadOnlySpan<byte> place, int turn)
+    {
+        ReadOnlySpan<byte> extent = place[ExtentAt(turn)..];
+        int bytes = Math.Clamp(BinaryPrimitives.ReadInt32LittleEndian(extent), 0, Limits.JournalOpenBatchBytesMax);
+        return Crc32C.Compute(place.Slice(RecordAt, bytes)) == BinaryPrimitives.ReadUInt32LittleEndian(extent[sizeof(int)..]) ? bytes : 0;
+    }
+}

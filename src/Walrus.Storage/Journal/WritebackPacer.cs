@@ -1,0 +1,121 @@
+using Walrus.Storage.Workers;
+
+namespace Walrus.Storage.Journal;
+
+/// <summary>
+/// Paces write-behind, so that an fsync has little left to write. Pool threads start writeback in chunks. The committer waits when it is a
+/// full window ahead of the disk. Pool threads never wait, because that would stall Raft and client requests.
+/// </summary>
+internal sealed class WritebackPacer(TimeProvider time) : PoolJob
+{
+    private const int PiecesOfWindow = 5;
+
+    /// <summary>Chunks are page-aligned for every supported page size.</summary>
+    private const int PageBytesMax = 64 * 1024;
+
+    /// <summary>Shorter waits mean that writeback had already completed.</summary>
+    private static readonly TimeSpan NoticeableWait = TimeSpan.FromMilliseconds(1);
+
+    /// <summary>The latency below which a disk counts as fast. A caller may wait for three flushes after a burst.</summary>
+    private static readonly TimeSpan QuickFlush = TimeSpan.FromMilliseconds(10);
+
+    private readonly Lock _beginGate = new();
+    private readonly DiskThroughputEstimator _pace = new();
+    private readonly long _started = time.GetTimestamp();
+    private JournalFile? _file;
+    private int _begun;
+    private int _awaited;
+    private volatile bool _isDiskLate;
+    private volatile bool _canFlushQuickly;
+
+    /// <summary>True if the committer had to wait for the last chunk, so the next write will probably block.</summary>
+    public bool IsDiskLate => _isDiskLate;
+
+    /// <summary>The append queue size at which backpressure starts.</summary>
+    public int QueueBytes => _pace.Bytes;
+
+    /// <summary>The writeback backlog at which appends wait.</summary>
+    public int WindowBytes => Math.Min(_pace.Bytes, Limits.JournalBehindBytesMax);
+
+    /// <summary>
+    /// The unflushed size at which appends wait. Not reduced on disks where every flush is slow, because that would only lower throughput.
+    /// </summary>
+    public long UnflushedBytesMax => _canFlushQuickly ? Math.Clamp(2L * _pace.Bytes, Limits.UnflushedBytesMin, Limits.UnflushedBytesMax) : Limits.UnflushedBytesMax;
+
+    private int PieceBytes => (WindowBytes / PiecesOfWindow) & -PageBytesMax;
+
+    /// <summary>Switches to a new active file. Requires the committer role.</summary>
+    public void Follow(JournalFile file)
+    {
+        lock (_beginGate)
+        {
+            (_file, _begun, _awaited) = (file, 0, 0);
+        }
+    }
+
+    /// <summary>Schedules writeback if a full chunk is ready. Never blocks or allocates.</summary>
+    public void Notice(int written)
+    {
+        if (written - Volatile.Read(ref _begun) >= PieceBytes)
+        {
+            RunSoon();
+        }
+    }
+
+    /// <summary>Starts writeback of every complete chunk.</summary>
+    public void BeginPieces()
+    {
+        lock (_beginGate)
+        {
+            while (PieceBytes is var piece && _file!.Written - _begun >= piece)
+            {
+                _file.File.BeginWriting(_begun, piece);
+                Volatile.Write(ref _begun, _begun + piece);
+            }
+        }
+    }
+
+    /// <summary>Waits until the writeback backlog before <paramref name="end"/> fits in the window. Requires the committer role.</summary>
+    /// <exception cref="StorageException">The file cannot be written.</exception>
+    public void AwaitWindow(int end)
+    {
+        while (end - _awaited > WindowBytes)
+        {
+            long since = time.GetTimestamp();
+            int piece = PieceBytes;
+            if (Volatile.Read(ref _begun) - _awaited < 2 * piece)
+            {
+                // The background job is lagging. Start writeback here to keep the disk busy.
+                _file!.Publish(end);
+                _file.DrainPages();
+            }
+
+            _file!.File.AwaitWriting(_awaited, piece);
+            _awaited += piece;
+            TimeSpan waited = time.GetElapsedTime(since);
+            _isDiskLate = waited > NoticeableWait;
+            _pace.Observe(piece, waited, time.GetElapsedTime(_started));
+        }
+    }
+
+    /// <summary>
+    /// Includes flush waits in the throughput estimate, which would otherwise measure the disk cache. Requires the committer role.
+    /// </summary>
+    public void CountWait(TimeSpan waited) => _pace.Observe(bytes: 0, waited, time.GetElapsedTime(_started));
+
+    /// <summary>Records the duration of a non-empty flush. Called by the flushing thread.</summary>
+    public void CountFlush(TimeSpan took) => _canFlushQuickly |= took <= QuickFlush;
+
+    /// <inheritdoc/>
+    protected override void Run()
+    {
+        try
+        {
+            BeginPieces();
+        }
+        catch (ObjectDisposedException)
+        {
+            // The file was archived or the engine closed. It has already been flushed.
+        }
+    }
+}

@@ -1,0 +1,94 @@
+using Walrus.Storage.Format;
+using Walrus.Storage.Journal;
+using Walrus.Storage.Topics;
+
+namespace Walrus.Storage.Packing;
+
+/// <summary>Archives full journal files by retaining or rewriting them, as <see cref="ArchivePolicy"/> decides.</summary>
+internal sealed class ArchiveWriter(EngineContext context, Packer packer, JournalFileRetainer keeper, ArchiveThresholds bounds, bool compresses)
+{
+    /// <summary>
+    /// Never retain files if every append is flushed (recycled files flush three times faster), or if the disk is nearly full.
+    /// </summary>
+    private bool MayKeep => !context.FlushesEach && context.Writer.Level >= StoreLevels.KeptFiles && context.Reserve.Refusal is null;
+
+    /// <summary>
+    /// Durably writes an unpublished pack for <paramref name="file"/>. Returns null if the file has no live entries. Only a full file can
+    /// be retained.
+    /// </summary>
+    /// <exception cref="CheckpointTooLargeException">The checkpoint has no space for another pack.</exception>
+    public WrittenPack? Write(JournalFile file, Action rest, bool isFull = true)
+    {
+        (PartitionLog Log, JournalRun Run)[] runs = [.. Packer.RunsIn(file, context.Catalog)];
+        if (runs.Length == 0)
+        {
+            return null;
+        }
+
+        context.Catalog.ReservePackSpace();
+        try
+        {
+            return isFull && MayKeep && ArchivePolicy.Keeps(FactsOf(file, runs), bounds) ? keeper.Write(file, runs) : packer.Write(file, runs, rest);
+        }
+        catch (StorageException)
+        {
+            context.Catalog.ReleaseCheckpointSpace(CheckpointSize.OfPack);
+            throw;
+        }
+    }
+
+    /// <summary>Packs the partly filled active file. Retaining it would waste its unused space.</summary>
+    public WrittenPack? WriteLast(JournalFile file) => Write(file, static () => { }, isFull: false);
+
+    /// <summary>Redirects readers to a pack whose publication is durable.</summary>
+    public void Adopt(WrittenPack pack)
+    {
+        foreach ((PartitionLog log, _) in pack.Runs)
+        {
+            int row = pack.Reader.FindRow(log.Id) ?? throw new InvalidOperationException("The new pack is missing a partition that was just written to it.");
+            log.Index.Repack(pack.Body.Generation, new PackedRun(pack.Reader, row));
+        }
+
+        context.Packs.Add(pack.Reader);
+        context.Events.Watched?.Raise(new EngineEvent.PackPublished((long)pack.Body.Pack.Value, (long)pack.Body.Generation.Value, pack.Body.FileBytes));
+    }
+
+    /// <summary>Retains or recycles an archived journal file. <paramref name="pack"/> is null if the file had no live entries.</summary>
+    public void Retire(JournalFile full, WrittenPack? pack)
+    {
+        if (pack is not null)
+        {
+            Adopt(pack);
+        }
+
+        if (pack is { IsKept: true })
+        {
+            context.Ring.Keep(full);
+            return;
+        }
+
+        context.Ring.Release(full);
+        context.Events.Watched?.Raise(new EngineEvent.JournalFileReclaimed((long)full.Generation.Value, full.File.Path));
+    }
+
+    private JournalFileStats FactsOf(JournalFile file, (PartitionLog Log, JournalRun Run)[] runs)
+    {
+        long bytes = 0;
+        int batches = 0;
+        int stretches = 0;
+        foreach ((_, JournalRun run) in runs)
+        {
+            int end = 0;
+            foreach (ref readonly BatchSlot slot in run.Slots)
+            {
+                stretches += slot.Position == end ? 0 : 1;
+                end = slot.Position + RecordFrame.PaddedBytes(slot.RecordBytes);
+            }
+
+            bytes += run.Bytes;
+            batches += run.Slots.Length;
+        }
+
+        return new JournalFileStats(file.File.Length, bytes, batches, stretches, runs.Length) { WasCut = file.WasCut, IsLate = context.Ring.IsLate, Compresses = compresses };
+    }
+}

@@ -1,0 +1,94 @@
+using Walrus.Storage.Files;
+using Walrus.Storage.Format;
+using Walrus.Storage.Journal;
+using Walrus.Storage.Packs;
+using Walrus.Storage.Topics;
+
+namespace Walrus.Storage.Packing;
+
+/// <summary>
+/// Retains a full journal file as long-term storage by writing an index-only pack for it. Publishing the pack is the commit point. After an
+/// earlier crash, the file is still part of the journal.
+/// </summary>
+internal sealed class JournalFileRetainer(IFileSystem files, StoreCatalog catalog, PackSet packSet, Flusher flusher, RecentReads reads)
+{
+    private readonly Queue<string> _cached = new();
+
+    /// <summary>Durably writes the index-only pack, without publishing it.</summary>
+    /// <exception cref="StorageException">The disk is full or failed. Nothing is left behind.</exception>
+    public WrittenPack Write(JournalFile file, (PartitionLog Log, JournalRun Run)[] runs)
+    {
+        // The data must be durable before the record that publishes its pack.
+        flusher.FlushFull(file);
+        KeepCached(file);
+        _ = JournalFileName.TryParse(Path.GetFileName(file.File.Path), out int number);
+        var header = new PackHeader(packSet.Identity, catalog.TakePack(), file.Generation) { KeptFile = number };
+        (PackPublishedBody body, PackReader reader) = packSet.Write(header.Id, header.Source, target => WriteIndexes(target, header, runs));
+        return new WrittenPack(body, runs, reader);
+    }
+
+    /// <summary>
+    /// Keeps recent files in the page cache while there are readers, and evicts the rest. Reusing pages is cheaper than allocating new
+    /// ones.
+    /// </summary>
+    private void KeepCached(JournalFile file)
+    {
+        _cached.Enqueue(file.File.Path);
+        long bytesMax = reads.Any ? Limits.KeptCachedBytes : 0;
+        try
+        {
+            while (_cached.Count * file.File.Length > bytesMax && _cached.TryDequeue(out string? oldest))
+            {
+                using IFile history = files.Open(oldest, FileOpening.ExistingReadOnly);
+                history.LeaveCache();
+            }
+        }
+        catch (StorageException)
+        {
+            // Retention or a merge has deleted the file, and its pages went with it.
+        }
+    }
+
+    private static PackSummary WriteIndexes(IFile target, in PackHeader header, (PartitionLog Log, JournalRun Run)[] runs)
+    {
+        using var output = new PackOutput(target, header);
+        List<PackIndexItem> index = [];
+        List<PackRun> rows = [.. runs.Select(held => Describe(held.Log.Id, held.Run, index))];
+        return output.End(rows, index);
+    }
+
+    /// <summary>Builds a partition's footer row, with one or more index items per contiguous extent.</summary>
+    private static PackRun Describe(PartitionId partition, JournalRun run, List<PackIndexItem> index)
+    {
+        ReadOnlySpan<BatchSlot> slots = run.Slots;
+        int itemsBefore = index.Count;
+        long bytes = 0;
+        EntryTimestamp min = slots[0].MaxTimestamp;
+        EntryTimestamp max = min;
+        foreach (ref readonly BatchSlot slot in slots)
+        {
+            int padded = RecordFrame.PaddedBytes(slot.RecordBytes);
+            bytes += padded;
+            min = slot.MaxTimestamp < min ? slot.MaxTimestamp : min;
+            max = slot.MaxTimestamp > max ? slot.MaxTimestamp : max;
+            if (index.Count > itemsBefore && index[^1].End == slot.Position && index[^1].Bytes < Limits.PackIndexStrideBytes)
+            {
+                PackIndexItem item = index[^1];
+                index[^1] = item with { Bytes = item.Bytes + (uint)padded, MaxTimestamp = slot.MaxTimestamp > item.MaxTimestamp ? slot.MaxTimestamp : item.MaxTimestamp };
+            }
+            else
+            {
+                index.Add(new PackIndexItem(slot.Base, slot.Position, slot.MaxTimestamp) { Bytes = (uint)padded });
+            }
+        }
+
+        long position = slots[0].Position;
+        Offset next = slots[^1].Next;
+        int items = index.Count - itemsBefore;
+        return new PackRun(
+            partition, run.First, next, position, bytes, PlainBytes: bytes, slots.Length, next - run.First - run.Holes, min, max, IndexPosition: 0, items, IndexCrc: 0)
+        {
+            Between = (uint)(index[^1].End - position - bytes),
+        };
+    }
+}

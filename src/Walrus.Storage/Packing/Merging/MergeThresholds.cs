@@ -1,0 +1,18 @@
+namespace Walrus.Storage.Packing.Merging;
+
+/// <summary>Pack maintenance thresholds: the minimum packs per merge, and the minimum deleted bytes for a rewrite or hole punch.</summary>
+internal sealed record MergeThresholds(int PacksMin = Limits.PacksMergedMin, long HoleBytesMin = Limits.PackHoleBytesMin)
+{
+    /// <summary>The pack count above which even unfragmented packs are merged.</summary>
+    public int PacksLeftMax { get; init; } = Limits.PacksLeftMax;
+
+    /// <summary>The disk space available for a merge.</summary>
+    public long MergedBytesMax { get; init; } = Limits.MergedPackBytesMax;
+
+    /// <summary>The disk space available for rewriting a mostly deleted pack.</summary>
+    public long RewrittenBytesMax { get; init; } = long.MaxValue;
+
+    /// <summary>Whether so much of a pack is dead that writing the rest again is worth it.</summary>
+    public bool IsMostlyDead(in PackStats pack) =>
+        pack.DeadBytes >= HoleBytesMin && pack.DeadBytes * 100 >= pack.Bytes * Limits.PackDeadPercentMax;
+}

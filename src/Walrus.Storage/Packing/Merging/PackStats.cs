@@ -1,0 +1,49 @@
+using Walrus.Storage.Format;
+using Walrus.Storage.Packs;
+
+namespace Walrus.Storage.Packing.Merging;
+
+/// <summary>Pack statistics for merge planning. <paramref name="DeadBytes"/> counts trimmed, truncated and deleted data.</summary>
+internal readonly record struct PackStats(PackId Id, long Bytes, long DeadBytes)
+{
+    /// <summary>True if the pack had a read error. It is excluded from merges.</summary>
+    public bool IsSetAside { get; init; }
+
+    /// <summary>Bytes in runs that are too long to benefit from merging.</summary>
+    public long LongRunBytes { get; init; }
+
+    /// <summary>Bytes that a merge would write again.</summary>
+    public long LiveBytes => Bytes - DeadBytes;
+
+    /// <summary>Estimates deleted bytes without I/O. Partly deleted runs are prorated by offset.</summary>
+    public static PackStats Of(PackReader pack, Func<PackReader, PackRun, OffsetRange?> aliveIn) => Count(pack, aliveIn, static (_, run, alive) =>
+        Math.Min((long)(run.Bytes * (1 - ((double)alive.Count / (run.Next - run.First)))), run.Bytes - 1));
+
+    /// <summary>Computes a lower bound for reclaimable bytes from the indexes. An overestimate would cause endless rewrites.</summary>
+    /// <exception cref="StorageException">An index cannot be read or is corrupt.</exception>
+    public static PackStats ExactlyOf(PackReader pack, Func<PackReader, PackRun, OffsetRange?> aliveIn) => Count(pack, aliveIn, static (from, run, alive) =>
+        (alive.From > run.First ? from.BytesBefore(run, alive.From) : 0) + (alive.To < run.Next ? from.BytesBehind(run, alive.To) : 0));
+
+    private static PackStats Count(
+        PackReader pack, Func<PackReader, PackRun, OffsetRange?> aliveIn, Func<PackReader, PackRun, OffsetRange, long> deadBeside)
+    {
+        long dead = 0;
+        long inLongRuns = 0;
+        bool isAnyAlive = false;
+        for (int row = 0; row < pack.Runs.Count; row++)
+        {
+            ref readonly PackRun run = ref pack.RunAt(row);
+            OffsetRange? alive = aliveIn(pack, run);
+            dead += alive is { } range
+                ? range.From > run.First || range.To < run.Next ? deadBeside(pack, run, range) : 0
+                : run.Bytes;
+            isAnyAlive |= alive is not null;
+            inLongRuns += alive is not null && run.Bytes >= Limits.PackRunLongBytes && !IsScattered(pack, run) ? run.Bytes : 0;
+        }
+
+        return new PackStats(pack.Id, pack.FileBytes, isAnyAlive ? dead : pack.FileBytes) { LongRunBytes = inLongRuns };
+    }
+
+    /// <summary>True if the run is fragmented across a retained journal file.</summary>
+    private static bool IsScattered(PackReader pack, in PackRun run) => pack.IsKept && run.Bytes / run.IndexItems < Limits.KeptLateStretchBytesMin;
+}

@@ -1,0 +1,223 @@
+using Walrus.Storage.Files;
+using Walrus.Storage.Format;
+
+namespace Walrus.Storage.Packs;
+
+/// <summary>
+/// Reads a partition's interleaved extents from a retained journal file, using the index in its pack. Thread-safe. Does not own the files.
+/// </summary>
+internal sealed class RetainedFileReader(IReadOnlyFile pack, IReadOnlyFile kept, int rows)
+{
+    private const int PageBytes = 4096;
+
+    private readonly WeakReference<PackIndexItem[]>?[] _stretches = new WeakReference<PackIndexItem[]>?[rows];
+
+    public IReadOnlyFile File => kept;
+
+    /// <summary>Verifies that the journal file has the store id and generation that the pack expects.</summary>
+    public static void CheckHeader(IReadOnlyFile kept, in PackHeader pack)
+    {
+        Span<byte> block = stackalloc byte[JournalFileHeader.Bytes];
+        kept.ReadExactly(0, block);
+        HeaderCheck check = JournalFileHeader.TryRead(block, out JournalFileHeader header);
+        if (check != HeaderCheck.Good || header.Store != pack.Store || header.Generation != pack.Source || header.FileBytes > kept.Length)
+        {
+            throw kept.Corrupt(0, check == HeaderCheck.Good
+                ? $"the retained journal file has generation {header.Generation} and {header.FileBytes} bytes; expected generation {pack.Source}"
+                : $"the retained journal file's header is corrupt ({check})");
+        }
+    }
+
+    /// <summary>As <see cref="PackReader.BytesBefore"/>.</summary>
+    public long BytesBefore(in PackRun run, int row, Offset offset)
+    {
+        IEnumerable<PackIndexItem> stretches = StretchesOf(run, row);
+        IEnumerable<PackIndexItem> before = offset >= run.Next ? stretches : stretches.TakeWhile(item => item.Base <= offset).SkipLast(1);
+        return before.Sum(item => item.Bytes);
+    }
+
+    /// <summary>As <see cref="PackReader.BytesBehind"/>.</summary>
+    public long BytesBehind(in PackRun run, int row, Offset offset) => StretchesOf(run, row).Sum(item => item.Base >= offset ? item.Bytes : 0L);
+
+    /// <summary>As <see cref="PackReader.BytesBetween"/>.</summary>
+    public long BytesBetween(in PackRun run, int row, long from, long to)
+    {
+        long bytes = 0;
+        foreach (ref readonly PackIndexItem stretch in StretchesBetween(run, row, from, to))
+        {
+            bytes += Math.Min(stretch.End, to) - Math.Max(stretch.Position, from);
+        }
+
+        return bytes;
+    }
+
+    /// <summary>As <see cref="PackReader.PositionAfter"/>.</summary>
+    public long PositionAfter(in PackRun run, int row, long position, long bytes)
+    {
+        foreach (ref readonly PackIndexItem stretch in StretchesBetween(run, row, position, run.End))
+        {
+            long from = Math.Max(position, stretch.Position);
+            if (bytes < stretch.End - from)
+            {
+                return from + bytes;
+            }
+
+            bytes -= stretch.End - from;
+        }
+
+        return run.End;
+    }
+
+    /// <summary>Returns the run's byte ranges, coalescing adjacent extents.</summary>
+    public IEnumerable<(long Position, long Bytes)> RangesOf(PackRun run, int row)
+    {
+        PackIndexItem[] items = StretchesOf(run, row);
+        for (int at = 0; at < items.Length;)
+        {
+            int first = at++;
+            while (at < items.Length && items[at].Position == items[at - 1].End)
+            {
+                at++;
+            }
+
+            yield return (items[first].Position, items[at - 1].End - items[first].Position);
+        }
+    }
+
+    /// <summary>Prefetches part of a run, skipping pages that hold only other partitions.</summary>
+    public void WillNeed(in PackRun run, int row, long from, long to)
+    {
+        ReadOnlySpan<PackIndexItem> stretches = StretchesBetween(run, row, from, to);
+        if (kept.IsCached(MiddleOfLongest(stretches, from, to)))
+        {
+            return;
+        }
+
+        for (int at = 0; at < stretches.Length; at++)
+        {
+            long begin = Math.Max(from, stretches[at].Position);
+            while (at + 1 < stretches.Length && stretches[at + 1].Position - stretches[at].End < PageBytes)
+            {
+                at++;
+            }
+
+            kept.WillNeed(begin, Math.Min(to, stretches[at].End) - begin);
+        }
+    }
+
+    /// <summary>Implements <see cref="PackReader.ReadBatches"/> across extents.</summary>
+    public PackBatches ReadBatches(in PackRun run, int row, PackRunWalk walk, long position, Span<byte> into)
+    {
+        PackIndexItem[] stretches = StretchesOf(run, row);
+        int at = FindStretch(stretches, position);
+        int used = 0;
+        int batches = 0;
+        bool isFull = false;
+        try
+        {
+            while (!isFull && at < stretches.Length)
+            {
+                int last = at;
+                while (last + 1 < stretches.Length && stretches[last + 1].Position == stretches[last].End && stretches[last].End - position < into.Length - used)
+                {
+                    last++;
+                }
+
+                long end = stretches[last].End;
+                Span<byte> read = into.Slice(used, (int)Math.Min(into.Length - used, end - position));
+                kept.ReadExactly(position, read);
+                int stepped = 0;
+                while (stepped < read.Length && walk.TryStep(read[stepped..], out int recordBytes))
+                {
+                    stepped += recordBytes;
+                    used += recordBytes;
+                    position += recordBytes;
+                    batches++;
+                }
+
+                isFull = position < end;
+                if (isFull && stepped < read.Length && position + (read.Length - stepped) == end)
+                {
+                    throw kept.Corrupt(position, $"a batch of partition {run.Partition} extends past its indexed range");
+                }
+
+                if (!isFull)
+                {
+                    at = last + 1;
+                    position = at < stretches.Length ? stretches[at].Position : run.End;
+                    walk.SkipToPosition(position);
+                }
+            }
+        }
+        catch (StoreCorruptException) when (batches > 0)
+        {
+            // Return the valid batches. The next read reports the corruption.
+        }
+
+        int needed = batches == 0 ? walk.PeekPaddedBytes(into) : 0;
+        return new PackBatches(into[..used], batches, position, needed);
+    }
+
+    /// <summary>
+    /// Picks a position for probing the page cache. Extent boundaries are unreliable, because other partitions share those pages.
+    /// </summary>
+    private static long MiddleOfLongest(ReadOnlySpan<PackIndexItem> stretches, long from, long to)
+    {
+        (long Begin, long Bytes) longest = (from, 0);
+        foreach (ref readonly PackIndexItem stretch in stretches)
+        {
+            long begin = Math.Max(from, stretch.Position);
+            long bytes = Math.Min(to, stretch.End) - begin;
+            longest = bytes > longest.Bytes ? (begin, bytes) : longest;
+        }
+
+        return longest.Begin + (longest.Bytes / 2);
+    }
+
+    /// <summary>Returns the extents that overlap a byte range.</summary>
+    private ReadOnlySpan<PackIndexItem> StretchesBetween(in PackRun run, int row, long from, long to)
+    {
+        if (from >= to)
+        {
+            return [];
+        }
+
+        PackIndexItem[] stretches = StretchesOf(run, row);
+        int behind = Sorted.Find<PackIndexItem, long>(stretches, to, static (in stretch, at) => stretch.Position < at);
+        return stretches.AsSpan(FindStretch(stretches, from)..behind);
+    }
+
+    private int FindStretch(PackIndexItem[] stretches, long position)
+    {
+        int found = Sorted.Find<PackIndexItem, long>(stretches, position, static (in stretch, at) => stretch.End <= at);
+        return found < stretches.Length && stretches[found].Position <= position
+            ? found
+            : throw pack.Corrupt(0, $"the pack index has no batch at byte {position} of the retained journal file");
+    }
+
+    /// <summary>Loads the run's index and caches it with a weak reference.</summary>
+    private PackIndexItem[] StretchesOf(in PackRun run, int row)
+    {
+        if (Volatile.Read(ref _stretches[row]) is { } known && known.TryGetTarget(out PackIndexItem[]? stretches))
+        {
+            return stretches;
+        }
+
+        stretches = new PackIndexItem[run.IndexItems];
+        int count = 0;
+        long end = run.Position;
+        foreach (PackIndexItem item in PackRunIndex.Read(pack, run, isKept: true))
+        {
+            if (item.Position < end || item.Bytes == 0 || item.End > run.End || (count == 0 && item.Position != run.Position))
+            {
+                throw pack.Corrupt(run.IndexPosition, $"partition {run.Partition}'s index points outside its data range");
+            }
+
+            stretches[count++] = item;
+            end = item.End;
+        }
+
+        Volatile.Write(ref _stretches[row], new WeakReference<PackIndexItem[]>(stretches));
+        return stretches;
+    }
+}

@@ -1,0 +1,18 @@
+namespace Walrus.Storage.Topics.Cursors;
+
+/// <summary>Limits how far an at-least-once cursor may read past its persisted position.</summary>
+internal static class CursorCheckpointPolicy
+{
+    /// <summary>
+    /// Returns the exclusive offset up to which entries may be delivered. Returns <paramref name="at"/> if the reader must wait for a
+    /// checkpoint.
+    /// </summary>
+    public static Offset Until(Offset at, Offset confirmed, int persistEvery)
+    {
+        Offset until = confirmed + persistEvery;
+        return at >= confirmed && at < until ? until : at;
+    }
+
+    /// <summary>True halfway through the checkpoint interval, so that the write usually completes before the reader must wait.</summary>
+    public static bool IsMoveDue(Offset at, Offset staged, int persistEvery) => at - staged >= (persistEvery + 1) / 2;
+}

@@ -1,0 +1,64 @@
+using System.Runtime.InteropServices;
+using Walrus.Storage.Format;
+using Walrus.Storage.Journal;
+
+namespace Walrus.Storage.Topics.Replicas;
+
+/// <summary>Appends a validated batch without re-encoding it. Assigns the base offset at write time.</summary>
+internal sealed class BatchAppendCommand(EngineContext context) : PooledAppend<AppendResult>(context)
+{
+    private ReadyBatch _batch;
+    private Offset _first;
+
+    /// <summary>
+    /// Initializes the append with <paramref name="recordBytes"/> of budget already taken. Copies the batch unless its memory is
+    /// reference-counted.
+    /// </summary>
+    public void Take(PartitionLog log, in ReadyBatch batch, int recordBytes)
+    {
+        Begin(log, recordBytes);
+        batch.Memory?.Hold();
+        _batch = batch.Memory is null ? batch.In(Copy(batch.Bytes.Span)) : batch;
+    }
+
+    /// <inheritdoc/>
+    public override bool TryWrite(JournalWriter writer)
+    {
+        if (Log.Index.IsDeleted)
+        {
+            return true;
+        }
+
+        _first = Log.Index.Next;
+        if (TryReserve(writer, BudgetBytes, _first))
+        {
+            Span<byte> batch = MemoryMarshal.AsMemory(_batch.Bytes).Span;
+            BatchHeader.WriteBaseOffset(batch, _first);
+            _ = Store(writer, batch);
+        }
+
+        return IsWritten;
+    }
+
+    /// <inheritdoc/>
+    public override void Complete(Durability reached)
+    {
+        if (IsWritten)
+        {
+            Succeed(new AppendResult(_first, _batch.Count, reached));
+        }
+        else
+        {
+            Fail(new TopicDeletedException(Log.Topic));
+        }
+    }
+
+    protected override void Release()
+    {
+        _batch.Memory?.LetGo();
+        _batch = default;
+        base.Release();
+    }
+
+    protected override void Recycle() => _ = Context.FreeReadyAppends.Keep(this);
+}

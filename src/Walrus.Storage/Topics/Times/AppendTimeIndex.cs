@@ -1,0 +1,87 @@
+using Walrus.Storage.Format;
+
+namespace Walrus.Storage.Topics.Times;
+
+/// <summary>
+/// An immutable map from offset ranges to append times, with coarser resolution for older data. Entries before the first range have no
+/// recorded time.
+/// </summary>
+internal sealed class AppendTimeIndex
+{
+    private readonly AppendTimeRange[] _spans;
+
+    private AppendTimeIndex(AppendTimeRange[] spans) => _spans = spans;
+
+    public static AppendTimeIndex None { get; } = new([]);
+
+    public IReadOnlyList<AppendTimeRange> Spans => _spans;
+
+    public static AppendTimeIndex Of(IEnumerable<AppendTimeRange> spans) => new([.. spans]);
+
+    /// <summary>
+    /// Adds a range that starts at <paramref name="from"/> and <paramref name="time"/>, and merges older ranges of similar age.
+    /// </summary>
+    public AppendTimeIndex With(Offset from, long time)
+    {
+        var spans = new List<AppendTimeRange>(_spans.Length + 1);
+        foreach (AppendTimeRange span in CutTo(from)._spans)
+        {
+            if (spans.Count > 0 && (span.Last - spans[^1].Begin) * Limits.StoredTimeShare <= time - span.Last)
+            {
+                spans[^1] = spans[^1] with { Last = Math.Max(span.Last, spans[^1].Last) };
+            }
+            else
+            {
+                spans.Add(span);
+            }
+        }
+
+        spans.Add(new AppendTimeRange(from, time, time));
+        return new AppendTimeIndex([.. spans]).Within(Limits.StoredSpansMax);
+    }
+
+    /// <summary>Removes the ranges that end at or before <paramref name="start"/>.</summary>
+    public AppendTimeIndex From(Offset start)
+    {
+        int gone = 0;
+        while (gone + 1 < _spans.Length && _spans[gone + 1].From <= start)
+        {
+            gone++;
+        }
+
+        return gone == 0 ? this : new AppendTimeIndex(_spans[gone..]);
+    }
+
+    /// <summary>Removes the ranges that start at or after <paramref name="end"/>.</summary>
+    public AppendTimeIndex CutTo(Offset end)
+    {
+        int kept = Array.FindLastIndex(_spans, span => span.From < end) + 1;
+        return kept == _spans.Length ? this : new AppendTimeIndex(_spans[..kept]);
+    }
+
+    /// <summary>Clamps all times to <paramref name="now"/> after the store clock was set back.</summary>
+    public AppendTimeIndex NotAfter(long now) => Array.TrueForAll(_spans, span => span.Last <= now)
+        ? this
+        : new AppendTimeIndex([.. _spans.Select(span => span with { Begin = Math.Min(span.Begin, now), Last = Math.Min(span.Last, now) })]);
+
+    /// <summary>
+    /// Merges adjacent ranges until at most <paramref name="max"/> remain. Entries may then appear newer, but never older.
+    /// </summary>
+    public AppendTimeIndex Within(int max)
+    {
+        AppendTimeRange[] spans = _spans;
+        while (spans.Length > Math.Max(max, 1))
+        {
+            spans = [.. spans.Chunk(2).Select(static pair => pair[0] with { Last = Math.Max(pair[0].Last, pair[^1].Last) })];
+        }
+
+        return ReferenceEquals(spans, _spans) ? this : new AppendTimeIndex(spans);
+    }
+
+    /// <summary>Returns the first recorded offset that may have been appended after <paramref name="time"/>, or null.</summary>
+    public Offset? FirstAfter(long time)
+    {
+        int index = Array.FindIndex(_spans, span => span.End > time);
+        return index < 0 ? null : _spans[index].From;
+    }
+}

@@ -1,0 +1,48 @@
+using Walrus.Storage.Format;
+using Walrus.Storage.Journal;
+
+namespace Walrus.Storage.Topics.Times;
+
+/// <summary>
+/// Writes an append-time record before a batch if the partition's last one is older than <see cref="Limits.StoredTimeStep"/>. Requires the
+/// committer role.
+/// </summary>
+internal sealed class AppendTimeRecorder(StoreClock clock)
+{
+    public static int RecordBytes => RecordFrame.PaddedBytes(RecordFrame.Bytes + AppendTimeBody.FixedBytes);
+
+    public StoreClock Clock => clock;
+
+    /// <summary>The initial append times of an empty partition: the time at which the store was opened.</summary>
+    public AppendTimeIndex Began { get; } = AppendTimeIndex.None.With(Offset.Zero, clock.Now);
+
+    /// <summary>The system time at which the store was opened.</summary>
+    public EntryTimestamp BeganAt { get; } = clock.Machine;
+
+    /// <summary>Returns the extra journal space needed if an append-time record is due.</summary>
+    public int BytesDue(PartitionIndex index) => index.IsTimeDue(clock.Machine) ? RecordBytes : 0;
+
+    /// <summary>Records the current time for entries starting at <paramref name="from"/>. The space must be reserved.</summary>
+    public void Mark(JournalWriter writer, PartitionIndex index, Offset from)
+    {
+        Write(writer, index, from, clock.Now);
+        index.TimedAt = clock.Machine;
+    }
+
+    /// <summary>Records the original age of replicated entries starting at <paramref name="from"/>. The space must be reserved.</summary>
+    public void Mark(JournalWriter writer, PartitionIndex index, Offset from, TimeSpan age)
+    {
+        Write(writer, index, from, clock.Now - (long)age.TotalMilliseconds);
+        index.TimedAt = null; // The next local append needs its own time record.
+    }
+
+    private void Write(JournalWriter writer, PartitionIndex index, Offset from, long time)
+    {
+        if (writer.Level >= StoreLevels.Times)
+        {
+            writer.AppendControl(RecordKind.Stored, index.Partition, new AppendTimeBody(from, time, clock.Instant));
+        }
+
+        index.Stored(from, time);
+    }
+}
