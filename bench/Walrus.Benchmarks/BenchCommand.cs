@@ -10,12 +10,18 @@ using Walrus.Benchmarks.Workloads;
 namespace Walrus.Benchmarks;
 
 /// <summary>
-/// <c>make bench ARGS="[append|sustained|sustained-PART|flush|read|stores|backends|raft|peers|cluster|cluster-PART|broker|broker-PART|kafka|kafka-PART|all] [--seconds N] [--dir DIR] [--bytes N] [--store-gb N] [--kills N] [--outage-max-ms N] [--segments N] [--runs N] [--minutes N] [--rdkafka PATH] [--older PATH]"</c>: measures the engine beside the floors
-/// of this machine, in one run and one directory, and prints a table. Each line names the durability that its figure was got with.
+/// <c>make bench
+/// ARGS="[append|sustained|sustained-PART|flush|read|stores|backends|raft|peers|cluster|cluster-PART|broker|broker-PART|kafka|kafka-PART|all]
+/// [--seconds N] [--dir DIR] [--bytes N] [--store-gb N] [--kills N] [--outage-max-ms N] [--segments N] [--runs N] [--minutes N] [--rdkafka
+/// PATH] [--older PATH]"</c>: measures the engine beside the floors of this machine, in one run and one directory, and prints a table. Each
+/// line names the durability that its figure was got with.
 /// </summary>
 internal static class BenchCommand
 {
-    private const string Usage = "PART of sustained-PART: one, four, idle, durable, reads\nPART of cluster-PART: metadata, quarter, forwarding, replication, topics, outages, ready, idle\nPART of broker-PART: put, get, cluster, latency, idle, scale, steady, grants, older, older-topics, older-produce, older-engine\nPART of kafka-PART: rollovers, kills, restarts\nusage: bench [append|sustained|sustained-PART|flush|read|stores|backends|raft|peers|cluster|cluster-PART|broker|broker-PART|kafka|kafka-PART|all] [--seconds N] [--dir DIR] [--bytes N] [--store-gb N] [--kills N] [--outage-max-ms N] [--segments N] [--runs N] [--minutes N] [--rdkafka PATH] [--older PATH]";
+    private const string Usage = "PART of sustained-PART: one, four, idle, durable, reads\nPART of cluster-PART: metadata, quarter, "
+        + "forwarding, replication, topics, outages, ready, idle\nPART of broker-PART: put, get, cluster, latency, idle, scale, steady, "
+        + "grants, older, older-topics, older-produce, older-engine\nPART of kafka-PART: rollovers, kills, restarts\nusage: bench "
+        + "[append|sustained|sustained-PART|flush|read|stores|backends|raft|peers|cluster|cluster-PART|broker|broker-PART|kafka|kafka-PART|all] [--seconds N] [--dir DIR] [--bytes N] [--store-gb N] [--kills N] [--outage-max-ms N] [--segments N] [--runs N] [--minutes N] [--rdkafka PATH] [--older PATH]";
 
     public static async Task<int> RunAsync(string[] args)
     {
@@ -45,7 +51,9 @@ internal static class BenchCommand
 
     private static async Task MeasureAsync(BenchOptions options)
     {
-        Console.WriteLine($"# {Environment.ProcessorCount} cores, {Environment.OSVersion}, .NET {Environment.Version}, {options.EntryBytes} B entries, {options.Time.TotalSeconds} s a line");
+        Console.WriteLine(
+            $"# {Environment.ProcessorCount} cores, {Environment.OSVersion}, .NET {Environment.Version}, {options.EntryBytes} B entries, "
+                + $"{options.Time.TotalSeconds} s a line");
         if (options.Wants("backends"))
         {
             PrintBackends(options);
@@ -126,32 +134,50 @@ internal static class BenchCommand
             bool hasValue = i + 1 < args.Length;
             switch (args[i])
             {
-                case "append" or DurableBeside.Name or InterleavedReads.Name or SustainedPath.Name or SustainedPath.OneWriter or SustainedPath.FourWriters or SustainedPath.Idle or "flush" or "read" or "stores" or "backends" or "raft" or "peers" or "cluster" or "kafka" or "all" or ClusterBench.Metadata or ClusterBench.Quarter or ClusterBench.Forwarding or ClusterBench.Replication or ClusterBench.Topics
-                    or ClusterBench.Outages or ClusterBench.Ready or ClusterBench.Idle or ChangingLeaders.Rollovers or ChangingLeaders.Kills or ChangingLeaders.Restarts:
+                case "append" or DurableBeside.Name or InterleavedReads.Name or SustainedPath.Name or SustainedPath.OneWriter
+                    or SustainedPath.FourWriters or SustainedPath.Idle or "flush" or "read" or "stores" or "backends" or "raft" or "peers"
+                    or "cluster" or "kafka" or "all" or ClusterBench.Metadata or ClusterBench.Quarter or ClusterBench.Forwarding
+                    or ClusterBench.Replication or ClusterBench.Topics
+                    or ClusterBench.Outages or ClusterBench.Ready or ClusterBench.Idle or ChangingLeaders.Rollovers
+                    or ChangingLeaders.Kills or ChangingLeaders.Restarts:
                     options = options with { What = args[i] };
                     break;
-                case "--seconds" when hasValue && double.TryParse(args[++i], CultureInfo.InvariantCulture, out double seconds) && seconds > 0:
+                case "--seconds" when hasValue
+                    && double.TryParse(args[++i], CultureInfo.InvariantCulture, out double seconds)
+                    && seconds > 0:
                     options = options with { Time = TimeSpan.FromSeconds(seconds) };
                     break;
-                case "--bytes" when hasValue && int.TryParse(args[++i], CultureInfo.InvariantCulture, out int bytes) && bytes is > 0 and <= Limits.FrameBytesMax:
+                case "--bytes" when hasValue
+                    && int.TryParse(args[++i], CultureInfo.InvariantCulture, out int bytes)
+                    && bytes is > 0 and <= Limits.FrameBytesMax:
                     options = options with { EntryBytes = bytes };
                     break;
-                case "--store-gb" when hasValue && double.TryParse(args[++i], CultureInfo.InvariantCulture, out double gigabytes) && gigabytes is > 0 and < 10_000:
+                case "--store-gb" when hasValue
+                    && double.TryParse(args[++i], CultureInfo.InvariantCulture, out double gigabytes)
+                    && gigabytes is > 0 and < 10_000:
                     options = options with { StoreBytes = (long)(gigabytes * 1e9) };
                     break;
-                case "--kills" when hasValue && int.TryParse(args[++i], CultureInfo.InvariantCulture, out int kills) && kills is > 0 and < 100_000:
+                case "--kills" when hasValue
+                    && int.TryParse(args[++i], CultureInfo.InvariantCulture, out int kills)
+                    && kills is > 0 and < 100_000:
                     options = options with { Kills = kills };
                     break;
                 case "--outage-max-ms" when hasValue && int.TryParse(args[++i], CultureInfo.InvariantCulture, out int outage) && outage > 0:
                     options = options with { OutageMax = TimeSpan.FromMilliseconds(outage) };
                     break;
-                case "--segments" when hasValue && long.TryParse(args[++i], CultureInfo.InvariantCulture, out long segments) && segments is > 0 and < 10_000_000:
+                case "--segments" when hasValue
+                    && long.TryParse(args[++i], CultureInfo.InvariantCulture, out long segments)
+                    && segments is > 0 and < 10_000_000:
                     options = options with { SealedSegments = segments };
                     break;
-                case "--runs" when hasValue && int.TryParse(args[++i], CultureInfo.InvariantCulture, out int runs) && runs is > 0 and < 1_000:
+                case "--runs" when hasValue
+                    && int.TryParse(args[++i], CultureInfo.InvariantCulture, out int runs)
+                    && runs is > 0 and < 1_000:
                     options = options with { Runs = runs };
                     break;
-                case "--minutes" when hasValue && double.TryParse(args[++i], CultureInfo.InvariantCulture, out double minutes) && minutes is > 0 and < 10_000:
+                case "--minutes" when hasValue
+                    && double.TryParse(args[++i], CultureInfo.InvariantCulture, out double minutes)
+                    && minutes is > 0 and < 10_000:
                     options = options with { Steady = TimeSpan.FromMinutes(minutes) };
                     break;
                 case var part when BrokerBench.Parts.Contains(part):

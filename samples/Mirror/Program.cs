@@ -20,11 +20,14 @@ ClientConfig from = Settings(args[0]);
 ClientConfig to = Settings(args[1]);
 using IAdminClient source = new AdminClientBuilder(from).Build();
 using IAdminClient target = new AdminClientBuilder(to).Build();
-using IConsumer<byte[], byte[]> consumer = new ConsumerBuilder<byte[], byte[]>(new ConsumerConfig(from) { GroupId = "mirror", EnableAutoCommit = false, EnablePartitionEof = true }).Build();
-using IProducer<byte[], byte[]> producer = new ProducerBuilder<byte[], byte[]>(new ProducerConfig(to) { EnableIdempotence = true, CompressionType = CompressionType.Lz4, LingerMs = 20 }).Build();
+using IConsumer<byte[], byte[]> consumer = new ConsumerBuilder<byte[], byte[]>(
+    new ConsumerConfig(from) { GroupId = "mirror", EnableAutoCommit = false, EnablePartitionEof = true }).Build();
+using IProducer<byte[], byte[]> producer = new ProducerBuilder<byte[], byte[]>(
+    new ProducerConfig(to) { EnableIdempotence = true, CompressionType = CompressionType.Lz4, LingerMs = 20 }).Build();
 foreach (string topic in topics)
 {
-    TopicPartition[] partitions = [.. source.GetMetadata(topic, patience).Topics[0].Partitions.Select(partition => new TopicPartition(topic, partition.PartitionId))];
+    TopicPartition[] partitions =
+        [.. source.GetMetadata(topic, patience).Topics[0].Partitions.Select(partition => new TopicPartition(topic, partition.PartitionId))];
     await MakeRoomAsync(topic, partitions.Length);
 
     // Offsets are read first. Records that are committed during the copy are then redelivered, not skipped.
@@ -40,10 +43,12 @@ foreach (string topic in topics)
 
     long copied = Copy(partitions, places);
     int placed = 0;
-    foreach (IGrouping<string, TopicPartitionOffset> group in places.SelectMany(partition => partition.Value.Select(place => (place.Group, Position: new TopicPartitionOffset(partition.Key, place.Target))))
+    foreach (IGrouping<string, TopicPartitionOffset> group in places.SelectMany(partition =>
+        partition.Value.Select(place => (place.Group, Position: new TopicPartitionOffset(partition.Key, place.Target))))
         .GroupBy(place => place.Group, place => place.Position, StringComparer.Ordinal))
     {
-        using IConsumer<Ignore, Ignore> member = new ConsumerBuilder<Ignore, Ignore>(new ConsumerConfig(to) { GroupId = group.Key }).Build();
+        using IConsumer<Ignore, Ignore> member =
+            new ConsumerBuilder<Ignore, Ignore>(new ConsumerConfig(to) { GroupId = group.Key }).Build();
         member.Commit(group);
         placed++;
     }
@@ -54,7 +59,11 @@ foreach (string topic in topics)
 return 0;
 
 static ClientConfig Settings(string where) => File.Exists(where)
-    ? new ClientConfig(File.ReadLines(where).Where(line => line.Contains('=') && !line.StartsWith('#')).Select(line => line.Split('=', 2)).ToDictionary(pair => pair[0].Trim(), pair => pair[1].Trim(), StringComparer.Ordinal))
+    ? new ClientConfig(
+        File.ReadLines(where)
+            .Where(line => line.Contains('=') && !line.StartsWith('#'))
+            .Select(line => line.Split('=', 2))
+            .ToDictionary(pair => pair[0].Trim(), pair => pair[1].Trim(), StringComparer.Ordinal))
     : new ClientConfig { BootstrapServers = where };
 
 // Accepts an existing empty topic, because the user may lack the grant to create one.
@@ -66,7 +75,8 @@ async Task MakeRoomAsync(string topic, int partitions)
     }
 
     using IConsumer<Ignore, Ignore> look = new ConsumerBuilder<Ignore, Ignore>(new ConsumerConfig(to) { GroupId = "mirror" }).Build();
-    if (Enumerable.Range(0, partitions).Any(partition => look.QueryWatermarkOffsets(new TopicPartition(topic, partition), patience).High > 0))
+    if (Enumerable.Range(0, partitions)
+        .Any(partition => look.QueryWatermarkOffsets(new TopicPartition(topic, partition), patience).High > 0))
     {
         throw new InvalidOperationException($"Topic {topic} has entries there already: delete it first.");
     }
@@ -94,7 +104,13 @@ long Copy(TopicPartition[] partitions, Dictionary<TopicPartition, List<Place>> p
             place.IsReached = true;
         }
 
-        Message<byte[], byte[]> message = new() { Key = read.Message.Key, Value = read.Message.Value, Headers = read.Message.Headers, Timestamp = new Timestamp(read.Message.Timestamp.UnixTimestampMs, TimestampType.CreateTime) };
+        Message<byte[], byte[]> message = new()
+        {
+            Key = read.Message.Key,
+            Value = read.Message.Value,
+            Headers = read.Message.Headers,
+            Timestamp = new Timestamp(read.Message.Timestamp.UnixTimestampMs, TimestampType.CreateTime),
+        };
         while (!TryProduce(read.TopicPartition, message, stored =>
         {
             failure ??= stored.Error.IsError ? new KafkaException(stored.Error) : null;

@@ -16,7 +16,8 @@ public static class WalrusBuilderExtensions
     /// <param name="dataDirectory">
     /// The data directory, relative to the app host. Defaults to <c>obj/walrus/NAME</c>. Brokers cannot share it.
     /// </param>
-    public static IResourceBuilder<WalrusResource> AddWalrus(this IDistributedApplicationBuilder builder, [ResourceName] string name, int? port = null, string? dataDirectory = null)
+    public static IResourceBuilder<WalrusResource> AddWalrus(
+        this IDistributedApplicationBuilder builder, [ResourceName] string name, int? port = null, string? dataDirectory = null)
     {
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentException.ThrowIfNullOrEmpty(name);

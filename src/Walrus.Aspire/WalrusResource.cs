@@ -5,7 +5,8 @@ namespace Walrus.Aspire;
 /// <summary>A Walrus broker that runs as a process of the app host.</summary>
 /// <param name="name">The resource's name, and that of its connection string.</param>
 /// <param name="workingDirectory">Where the process starts.</param>
-public sealed class WalrusResource(string name, string workingDirectory) : ExecutableResource(name, "dotnet", workingDirectory), IResourceWithConnectionString
+public sealed class WalrusResource(string name, string workingDirectory)
+    : ExecutableResource(name, "dotnet", workingDirectory), IResourceWithConnectionString
 {
     internal const string ClientEndpointName = "client";
     internal const string HttpEndpointName = "http";
@@ -14,11 +15,14 @@ public sealed class WalrusResource(string name, string workingDirectory) : Execu
     public EndpointReference ClientEndpoint => field ??= new EndpointReference(this, ClientEndpointName);
 
     /// <summary><c>host:port</c>, as <c>BootstrapServers</c> of Kafka clients takes it.</summary>
-    public ReferenceExpression BootstrapServers => ReferenceExpression.Create($"{ClientEndpoint.Property(EndpointProperty.IPV4Host)}:{ClientEndpoint.Property(EndpointProperty.Port)}");
+    public ReferenceExpression BootstrapServers =>
+        ReferenceExpression.Create(
+            $"{ClientEndpoint.Property(EndpointProperty.IPV4Host)}:{ClientEndpoint.Property(EndpointProperty.Port)}");
 
     /// <summary><c>walrus://host:port</c>, as <c>WalrusClientOptions.Address</c> takes it.</summary>
     public ReferenceExpression ConnectionStringExpression => ReferenceExpression.Create($"walrus://{BootstrapServers}");
 
     /// <inheritdoc/>
-    public IEnumerable<KeyValuePair<string, ReferenceExpression>> GetConnectionProperties() => [KeyValuePair.Create(nameof(BootstrapServers), BootstrapServers)];
+    public IEnumerable<KeyValuePair<string, ReferenceExpression>> GetConnectionProperties() =>
+        [KeyValuePair.Create(nameof(BootstrapServers), BootstrapServers)];
 }

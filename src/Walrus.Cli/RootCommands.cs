@@ -49,7 +49,8 @@ internal static class RootCommands
     {
         var globals = new GlobalOptions(context.Addresses);
         var runner = new CommandRunner(context, globals);
-        var root = new RootCommand("Command-line client for Walrus. Without a command, starts a shell or runs commands from standard input.");
+        var root = new RootCommand(
+            "Command-line client for Walrus. Without a command, starts a shell or runs commands from standard input.");
         root.Directives.Clear();
         globals.AddTo(root);
         Command[] commands =
@@ -110,7 +111,9 @@ internal static class RootCommands
         }
 
         var message = result.Errors[0].Message.ReplaceLineEndings(" ").TrimEnd('.', ' ');
-        var quotes = result.UnmatchedTokens.Count > 0 && result.CommandResult.Command.Name == "put" ? " (put a payload with blanks in quotes)" : string.Empty;
+        var quotes = result.UnmatchedTokens.Count > 0 && result.CommandResult.Command.Name == "put"
+            ? " (put a payload with blanks in quotes)"
+            : string.Empty;
         return $"{message}{quotes}: see walrus-cli{command} --help";
     }
 

@@ -11,7 +11,8 @@ public sealed partial class WalrusClient
 
     /// <summary>Returns the access mode, users and grants as raw JSON.</summary>
     /// <exception cref="WalrusException">The request failed.</exception>
-    public Task<string> AccessJsonAsync(CancellationToken cancellationToken = default) => AskTextAsync(RequestKind.Access, default, cancellationToken);
+    public Task<string> AccessJsonAsync(CancellationToken cancellationToken = default) =>
+        AskTextAsync(RequestKind.Access, default, cancellationToken);
 
     /// <summary>Changes users and grants atomically.</summary>
     /// <exception cref="WalrusException">The request failed.</exception>

@@ -21,7 +21,8 @@ public sealed partial class WalrusClient
     /// <param name="cancellationToken">Stops the wait; the entry may still be stored.</param>
     /// <exception cref="BrokerTooOldException">The broker supports only plain text values.</exception>
     /// <exception cref="WalrusException">The request failed.</exception>
-    public Task<ProducedEntry?> PutAsync(string topic, EntryData entry, int? partition = null, CancellationToken cancellationToken = default)
+    public Task<ProducedEntry?> PutAsync(
+        string topic, EntryData entry, int? partition = null, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(entry);
         ArgumentOutOfRangeException.ThrowIfNegative(partition ?? 0, nameof(partition));
@@ -31,7 +32,8 @@ public sealed partial class WalrusClient
 
     private async Task<ProducedEntry?> PutEntryAsync(TopicName name, EntryData entry, int? partition, CancellationToken cancellationToken)
     {
-        bool isText = entry is { Key: null, Headers.Count: 0, Time: null, Value: { } value } && partition is null && Utf8.IsValid(value.Span);
+        bool isText =
+            entry is { Key: null, Headers.Count: 0, Time: null, Value: { } value } && partition is null && Utf8.IsValid(value.Span);
         if (!isText || !_takesTextOnly)
         {
             ReadOnlyMemory<byte> frame = FrameOf(name, entry.ToRecord(_time.GetUtcNow()), partition ?? Request.AnyPartition);
@@ -53,7 +55,8 @@ public sealed partial class WalrusClient
     /// <exception cref="WalrusException">The request failed; when the connection breaks the outcome is unknown, as with PUT.</exception>
     internal async Task<ProducedEntry> AppendAsync(TopicName topic, ReadOnlyMemory<byte> frame, CancellationToken cancellationToken)
     {
-        byte[] text = await Submit(_pipeline.Rent().AsFrame(RequestKind.Append, topic, frame), cancellationToken).AsJsonTask().ConfigureAwait(false);
+        byte[] text =
+            await Submit(_pipeline.Rent().AsFrame(RequestKind.Append, topic, frame), cancellationToken).AsJsonTask().ConfigureAwait(false);
         string[] words = Encoding.ASCII.GetString(text).Split(' ');
         return words.Length == 2
             && int.TryParse(words[0], NumberStyles.None, CultureInfo.InvariantCulture, out int partition)
@@ -88,7 +91,8 @@ public sealed partial class WalrusClient
     async Task<(Offset Base, IReadOnlyList<BatchRecord> Records)?> IReadRequests.ReadBlockAsync(
         TopicName topic, TopicId id, SegmentNumber segment, long index, int partition, int bytesMax, CancellationToken cancellationToken)
     {
-        FetchedEntry? read = await Submit(_pipeline.Rent().AsRead(topic, id, segment, index, partition, bytesMax), cancellationToken).AsFetchedTask().ConfigureAwait(false);
+        FetchedEntry? read = await Submit(_pipeline.Rent().AsRead(topic, id, segment, index, partition, bytesMax), cancellationToken)
+            .AsFetchedTask().ConfigureAwait(false);
         return read is not { } answer ? null
             : RecordBatchReader.TryRead(answer.Payload) is { Count: > 0 } records ? (new Offset(answer.Next), records)
             : throw new ProtocolViolationException("The broker's response to READ is malformed.");
@@ -110,10 +114,13 @@ public sealed partial class WalrusClient
 
     private ReadOnlyMemory<byte> FrameOf(TopicName topic, in BatchRecord record, int partition)
     {
-        long bytes = RecordBatchWriter.OverheadBytes + RecordBatchWriter.RecordBytesMax(record) + RequestWriter.AppendOverheadBytesMax(topic);
+        long bytes =
+            RecordBatchWriter.OverheadBytes + RecordBatchWriter.RecordBytesMax(record) + RequestWriter.AppendOverheadBytesMax(topic);
         if (bytes > _frameBytesMax)
         {
-            throw new ArgumentException($"The entry makes a request of up to {bytes} bytes; {nameof(WalrusClientOptions.MaxFrameBytes)} is {_frameBytesMax}.", nameof(record));
+            throw new ArgumentException(
+                $"The entry makes a request of up to {bytes} bytes; {nameof(WalrusClientOptions.MaxFrameBytes)} is {_frameBytesMax}.",
+                nameof(record));
         }
 
         ArrayBufferWriter<byte> frame = new((int)bytes);

@@ -19,7 +19,8 @@ public sealed partial class WalrusClient : IGroupRequests
     /// <exception cref="WalrusException">
     /// The request failed. Transient failures are retried for <see cref="GroupOptions.RetryFor"/>.
     /// </exception>
-    public IAsyncEnumerable<Delivery> ReceiveAsync(string topic, string group, GroupOptions? options = null, CancellationToken cancellationToken = default) =>
+    public IAsyncEnumerable<Delivery> ReceiveAsync(
+        string topic, string group, GroupOptions? options = null, CancellationToken cancellationToken = default) =>
         ConsumeGroupAsync(RequestKind.Receive, topic, group, options ?? new GroupOptions(), cancellationToken);
 
     /// <summary>Consumes for a group with at-most-once delivery: the group advances before the entry is returned.</summary>
@@ -31,7 +32,8 @@ public sealed partial class WalrusClient : IGroupRequests
     /// <see cref="Limits.ClientLastEntryWait"/> when not.
     /// </param>
     /// <inheritdoc cref="ReceiveAsync"/>
-    public IAsyncEnumerable<Delivery> TakeAsync(string topic, string group, GroupOptions? options = null, CancellationToken cancellationToken = default) =>
+    public IAsyncEnumerable<Delivery> TakeAsync(
+        string topic, string group, GroupOptions? options = null, CancellationToken cancellationToken = default) =>
         ConsumeGroupAsync(RequestKind.Take, topic, group, options ?? new GroupOptions(), cancellationToken);
 
     /// <summary>Receives one batch of entries that must be acknowledged. The batch may be empty.</summary>
@@ -47,7 +49,12 @@ public sealed partial class WalrusClient : IGroupRequests
     /// <exception cref="ArgumentException">An argument is out of range.</exception>
     /// <exception cref="WalrusException">The request failed.</exception>
     public Task<IReadOnlyList<Delivery>> ReceiveBatchAsync(
-        string topic, string group, int entriesMax, TimeSpan? visibility = null, TimeSpan wait = default, CancellationToken cancellationToken = default) =>
+        string topic,
+        string group,
+        int entriesMax,
+        TimeSpan? visibility = null,
+        TimeSpan wait = default,
+        CancellationToken cancellationToken = default) =>
         ReadBatchAsync(RequestKind.Receive, topic, RequestOf(group, entriesMax, visibility, wait), cancellationToken);
 
     /// <summary>Consumes one batch of entries at most once. The batch may be empty.</summary>
@@ -73,13 +80,16 @@ public sealed partial class WalrusClient : IGroupRequests
     /// <param name="receipts">1 to <see cref="Limits.GroupReceiptsMax"/> receipts of deliveries.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     /// <exception cref="WalrusException">The request failed.</exception>
-    public Task<SettledReceipts> AckAsync(string topic, string group, IReadOnlyList<string> receipts, CancellationToken cancellationToken = default) =>
+    public Task<SettledReceipts> AckAsync(
+        string topic, string group, IReadOnlyList<string> receipts, CancellationToken cancellationToken = default) =>
         SettleAsync(RequestKind.Ack, topic, new GroupRequest { Group = GroupOf(group), Receipts = Checked(receipts) }, cancellationToken);
 
     /// <summary>Releases entries for immediate redelivery.</summary>
     /// <inheritdoc cref="AckAsync"/>
-    public Task<SettledReceipts> ReleaseAsync(string topic, string group, IReadOnlyList<string> receipts, CancellationToken cancellationToken = default) =>
-        SettleAsync(RequestKind.Release, topic, new GroupRequest { Group = GroupOf(group), Receipts = Checked(receipts) }, cancellationToken);
+    public Task<SettledReceipts> ReleaseAsync(
+        string topic, string group, IReadOnlyList<string> receipts, CancellationToken cancellationToken = default) =>
+        SettleAsync(
+            RequestKind.Release, topic, new GroupRequest { Group = GroupOf(group), Receipts = Checked(receipts) }, cancellationToken);
 
     /// <summary>Resets the entries' visibility timeout to <paramref name="visibility"/> from now.</summary>
     /// <inheritdoc cref="AckAsync"/>
@@ -111,23 +121,30 @@ public sealed partial class WalrusClient : IGroupRequests
     /// <summary>Returns a group's offsets and lag.</summary>
     /// <exception cref="WalrusException">The request failed.</exception>
     public async Task<GroupDocument> GroupAsync(string topic, string group, CancellationToken cancellationToken = default) =>
-        ParseDocument(await AskGroupAsync(RequestKind.Group, topic, group, cancellationToken).ConfigureAwait(false), ProtocolJson.Default.GroupDocument);
+        ParseDocument(
+            await AskGroupAsync(RequestKind.Group, topic, group, cancellationToken).ConfigureAwait(false),
+            ProtocolJson.Default.GroupDocument);
 
     /// <summary>The names of a topic's groups, sorted.</summary>
     /// <exception cref="WalrusException">The request failed.</exception>
     public async Task<IReadOnlyList<string>> GroupsAsync(string topic, CancellationToken cancellationToken = default) =>
-        ParseDocument(await AskGroupAsync(RequestKind.Groups, topic, null, cancellationToken).ConfigureAwait(false), ProtocolJson.Default.GroupsDocument).Groups;
+        ParseDocument(
+            await AskGroupAsync(RequestKind.Groups, topic, null, cancellationToken).ConfigureAwait(false),
+            ProtocolJson.Default.GroupsDocument).Groups;
 
     /// <summary>Deletes a group. Succeeds if the group does not exist.</summary>
     /// <exception cref="WalrusException">The request failed.</exception>
     public Task ForgetGroupAsync(string topic, string group, CancellationToken cancellationToken = default) => Submit(
-        _pipeline.Rent().AsGroup(RequestKind.Forget, NameOf(topic), new GroupRequest { Group = GroupOf(group) }), cancellationToken).AsTask().AsTask();
+        _pipeline.Rent().AsGroup(RequestKind.Forget, NameOf(topic), new GroupRequest { Group = GroupOf(group) }), cancellationToken)
+            .AsTask().AsTask();
 
     IGroupRequests IGroupRequests.CreateDedicated() => new WalrusClient(_settings);
 
-    async Task<IReadOnlyList<DeliveredEntry>> IGroupRequests.ReadGroupAsync(RequestKind kind, string topic, GroupRequest request, CancellationToken cancellationToken)
+    async Task<IReadOnlyList<DeliveredEntry>> IGroupRequests.ReadGroupAsync(
+        RequestKind kind, string topic, GroupRequest request, CancellationToken cancellationToken)
     {
-        byte[] answer = await Submit(_pipeline.Rent().AsGroup(kind, NameOf(topic), request), cancellationToken).AsJsonTask().ConfigureAwait(false);
+        byte[] answer =
+            await Submit(_pipeline.Rent().AsGroup(kind, NameOf(topic), request), cancellationToken).AsJsonTask().ConfigureAwait(false);
         IReadOnlyList<DeliveredEntry> entries = answer.Length == 0 ? [] : DeliveredEntries.TryParse(answer)
             ?? throw new ProtocolViolationException($"The broker's response to {RequestKinds.WordOf(kind)} is malformed.");
         ClientTelemetry.Received(topic, request.Group.Value, entries.Count);
@@ -138,8 +155,12 @@ public sealed partial class WalrusClient : IGroupRequests
     {
         ArgumentNullException.ThrowIfNull(receipts);
         bool isGood = receipts.Count is > 0 and <= Limits.GroupReceiptsMax
-            && receipts.All(receipt => receipt.Length is > 0 and <= Limits.ReceiptCharsMax && receipt.All(static letter => letter is > ' ' and < (char)127));
-        return isGood ? receipts : throw new ArgumentException($"Pass 1 to {Limits.GroupReceiptsMax} receipts, each taken unchanged from a delivery.", nameof(receipts));
+            && receipts.All(receipt =>
+                receipt.Length is > 0 and <= Limits.ReceiptCharsMax && receipt.All(static letter => letter is > ' ' and < (char)127));
+        return isGood
+            ? receipts
+            : throw new ArgumentException(
+                $"Pass 1 to {Limits.GroupReceiptsMax} receipts, each taken unchanged from a delivery.", nameof(receipts));
     }
 
     private GroupRequest RequestOf(string group, int entriesMax, TimeSpan? visibility, TimeSpan wait)
@@ -160,9 +181,11 @@ public sealed partial class WalrusClient : IGroupRequests
         return wait < half ? wait : half;
     }
 
-    private async Task<IReadOnlyList<Delivery>> ReadBatchAsync(RequestKind kind, string topic, GroupRequest request, CancellationToken cancellationToken)
+    private async Task<IReadOnlyList<Delivery>> ReadBatchAsync(
+        RequestKind kind, string topic, GroupRequest request, CancellationToken cancellationToken)
     {
-        IReadOnlyList<DeliveredEntry> entries = await ((IGroupRequests)this).ReadGroupAsync(kind, topic, request, cancellationToken).ConfigureAwait(false);
+        IReadOnlyList<DeliveredEntry> entries =
+            await ((IGroupRequests)this).ReadGroupAsync(kind, topic, request, cancellationToken).ConfigureAwait(false);
         return [.. entries.Select(entry => new Delivery(this, topic, request.Group.Value, entry))];
     }
 
@@ -172,7 +195,8 @@ public sealed partial class WalrusClient : IGroupRequests
         return new CursorName(group);
     }
 
-    private IAsyncEnumerable<Delivery> ConsumeGroupAsync(RequestKind kind, string topic, string group, GroupOptions options, CancellationToken cancellationToken)
+    private IAsyncEnumerable<Delivery> ConsumeGroupAsync(
+        RequestKind kind, string topic, string group, GroupOptions options, CancellationToken cancellationToken)
     {
         options.Check();
         TimeSpan wait = !options.Follow ? TimeSpan.Zero : options.Wait < Limits.GroupWaitMax ? options.Wait : Limits.GroupWaitMax;
@@ -187,10 +211,13 @@ public sealed partial class WalrusClient : IGroupRequests
         return consumer.ConsumeAsync(NameOf(topic).Value, request, cancellationToken);
     }
 
-    private async Task<SettledReceipts> SettleAsync(RequestKind kind, string topic, GroupRequest request, CancellationToken cancellationToken)
+    private async Task<SettledReceipts> SettleAsync(
+        RequestKind kind, string topic, GroupRequest request, CancellationToken cancellationToken)
     {
-        byte[] answer = await Submit(_pipeline.Rent().AsGroup(kind, NameOf(topic), request), cancellationToken).AsJsonTask().ConfigureAwait(false);
-        return SettledReceipts.TryParse(answer) ?? throw new ProtocolViolationException($"The broker's response to {RequestKinds.WordOf(kind)} is malformed.");
+        byte[] answer =
+            await Submit(_pipeline.Rent().AsGroup(kind, NameOf(topic), request), cancellationToken).AsJsonTask().ConfigureAwait(false);
+        return SettledReceipts.TryParse(answer)
+            ?? throw new ProtocolViolationException($"The broker's response to {RequestKinds.WordOf(kind)} is malformed.");
     }
 
     private Task<byte[]> AskGroupAsync(RequestKind kind, string topic, string? group, CancellationToken cancellationToken)

@@ -13,7 +13,8 @@ public sealed partial class WalrusClient
 
     /// <summary>The cluster, as the JSON text that the broker sent.</summary>
     /// <exception cref="WalrusException">The request failed.</exception>
-    public Task<string> ClusterJsonAsync(CancellationToken cancellationToken = default) => AskTextAsync(RequestKind.Cluster, default, cancellationToken);
+    public Task<string> ClusterJsonAsync(CancellationToken cancellationToken = default) =>
+        AskTextAsync(RequestKind.Cluster, default, cancellationToken);
 
     /// <summary>A topic's settings and where its segments are.</summary>
     /// <exception cref="WalrusException">The request failed.</exception>
@@ -42,7 +43,8 @@ public sealed partial class WalrusClient
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(firstSegment, 1);
         ArgumentOutOfRangeException.ThrowIfNegative(partition);
-        return Submit(_pipeline.Rent().AsTrim(NameOf(topic), new SegmentNumber(firstSegment), partition), cancellationToken).AsTask().AsTask();
+        return Submit(_pipeline.Rent().AsTrim(NameOf(topic), new SegmentNumber(firstSegment), partition), cancellationToken)
+            .AsTask().AsTask();
     }
 
     /// <summary>Changes a topic's settings. Omitted settings stay unchanged.</summary>
@@ -58,7 +60,8 @@ public sealed partial class WalrusClient
 
     /// <summary>Returns the default topic settings as raw JSON.</summary>
     /// <exception cref="WalrusException">The request failed.</exception>
-    public Task<string> DefaultsJsonAsync(CancellationToken cancellationToken = default) => AskTextAsync(RequestKind.Defaults, default, cancellationToken);
+    public Task<string> DefaultsJsonAsync(CancellationToken cancellationToken = default) =>
+        AskTextAsync(RequestKind.Defaults, default, cancellationToken);
 
     /// <summary>Changes the default topic settings. Omitted settings stay unchanged, and null restores the built-in default.</summary>
     /// <exception cref="ArgumentException">Nothing is named, or a value is out of its range.</exception>

@@ -18,7 +18,8 @@ public sealed partial class WalrusClient
 
     /// <summary>Sends the frame of a PRODUCE or an APPEND, in the order of the calls; completes with the first entry's offset.</summary>
     /// <exception cref="WalrusException">The request failed; when the connection breaks the outcome is unknown, as with PUT.</exception>
-    internal async Task<long> ProduceAsync(RequestKind kind, TopicName topic, ReadOnlyMemory<byte> frame, CancellationToken cancellationToken)
+    internal async Task<long> ProduceAsync(
+        RequestKind kind, TopicName topic, ReadOnlyMemory<byte> frame, CancellationToken cancellationToken)
     {
         if (kind == RequestKind.Append)
         {

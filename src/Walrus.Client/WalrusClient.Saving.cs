@@ -33,13 +33,17 @@ public sealed partial class WalrusClient
     /// <summary>
     /// Returns raw record batches from a segment position, or null at the segment's end. The first batch may start before the position.
     /// </summary>
-    internal async Task<ReadOnlyMemory<byte>?> ReadBatchesAsync(TopicName topic, TopicId id, int partition, SegmentNumber segment, long index, int bytesMax, CancellationToken cancellationToken) =>
-        await Submit(_pipeline.Rent().AsRead(topic, id, segment, index, partition, bytesMax), cancellationToken).AsFetchedTask().ConfigureAwait(false) is { } read ? read.Payload : null;
+    internal async Task<ReadOnlyMemory<byte>?> ReadBatchesAsync(
+        TopicName topic, TopicId id, int partition, SegmentNumber segment, long index, int bytesMax, CancellationToken cancellationToken) =>
+        await Submit(
+            _pipeline.Rent().AsRead(topic, id, segment, index, partition, bytesMax),
+            cancellationToken).AsFetchedTask().ConfigureAwait(false) is { } read ? read.Payload : null;
 
     private async Task<byte[]> SaveAsync(int? share, CancellationToken cancellationToken)
     {
         ArrayBufferWriter<byte> frame = new();
         RequestWriter.WriteSave(frame, share);
-        return await Submit(_pipeline.Rent().AsFrame(RequestKind.Save, default, frame.WrittenMemory), cancellationToken).AsJsonTask().ConfigureAwait(false);
+        return await Submit(_pipeline.Rent().AsFrame(RequestKind.Save, default, frame.WrittenMemory), cancellationToken)
+            .AsJsonTask().ConfigureAwait(false);
     }
 }

@@ -67,7 +67,9 @@ public sealed partial class WalrusClient : IAsyncDisposable, IDisposable
     /// <exception cref="WalrusException">The request failed.</exception>
     public ValueTask PutAsync(string topic, ReadOnlyMemory<byte> payload, CancellationToken cancellationToken = default) =>
         Utf8.IsValid(payload.Span)
-            ? ClientTelemetry.IsOn ? MeasureAsync(NameOf(topic), payload, cancellationToken) : PutTextAsync(NameOf(topic), payload, cancellationToken)
+            ? ClientTelemetry.IsOn
+                ? MeasureAsync(NameOf(topic), payload, cancellationToken)
+                : PutTextAsync(NameOf(topic), payload, cancellationToken)
             : new ValueTask(PutAsync(topic, new EntryData(payload), null, cancellationToken));
 
     /// <inheritdoc cref="PutAsync(string, ReadOnlyMemory{byte}, CancellationToken)"/>
@@ -127,7 +129,8 @@ public sealed partial class WalrusClient : IAsyncDisposable, IDisposable
         ArgumentOutOfRangeException.ThrowIfNegative(segment);
         ArgumentOutOfRangeException.ThrowIfNegative(index);
         ArgumentOutOfRangeException.ThrowIfNegative(partition);
-        return ((IReadRequests)this).FetchAsync(NameOf(topic), TopicId.None, new SegmentNumber(segment), index, partition, cancellationToken);
+        return ((IReadRequests)this)
+            .FetchAsync(NameOf(topic), TopicId.None, new SegmentNumber(segment), index, partition, cancellationToken);
     }
 
     ValueTask<FetchedEntry?> IReadRequests.FetchAsync(
@@ -137,7 +140,8 @@ public sealed partial class WalrusClient : IAsyncDisposable, IDisposable
     /// <summary>The topic's segments.</summary>
     /// <exception cref="WalrusException">The request failed.</exception>
     public async Task<TopicState> StateAsync(string topic, CancellationToken cancellationToken = default) =>
-        TopicState.From(await AskAsync(RequestKind.State, NameOf(topic), ProtocolJson.Default.StateDocument, cancellationToken).ConfigureAwait(false));
+        TopicState.From(
+            await AskAsync(RequestKind.State, NameOf(topic), ProtocolJson.Default.StateDocument, cancellationToken).ConfigureAwait(false));
 
     /// <summary>The topic's segments, as the JSON text that the broker sent.</summary>
     /// <exception cref="WalrusException">The request failed.</exception>
@@ -147,7 +151,8 @@ public sealed partial class WalrusClient : IAsyncDisposable, IDisposable
     /// <summary>Returns the connected node's Raft state.</summary>
     /// <exception cref="WalrusException">The request failed.</exception>
     public async Task<ClusterMetrics> MetricsAsync(CancellationToken cancellationToken = default) =>
-        ClusterMetrics.From(await AskAsync(RequestKind.Metrics, default, ProtocolJson.Default.MetricsDocument, cancellationToken).ConfigureAwait(false));
+        ClusterMetrics.From(
+            await AskAsync(RequestKind.Metrics, default, ProtocolJson.Default.MetricsDocument, cancellationToken).ConfigureAwait(false));
 
     /// <summary>Returns the connected node's Raft state as raw JSON.</summary>
     /// <exception cref="WalrusException">The request failed.</exception>
@@ -253,7 +258,8 @@ public sealed partial class WalrusClient : IAsyncDisposable, IDisposable
         if (bodyBytes > _frameBytesMax)
         {
             throw new ArgumentException(
-                $"An entry of {payloadBytes} bytes makes a request of {bodyBytes}; {nameof(WalrusClientOptions.MaxFrameBytes)} is {_frameBytesMax}.",
+                $"An entry of {payloadBytes} bytes makes a request of {bodyBytes}; "
+                    + $"{nameof(WalrusClientOptions.MaxFrameBytes)} is {_frameBytesMax}.",
                 nameof(payloadBytes));
         }
     }

@@ -4,8 +4,8 @@ using Walrus.Peers;
 namespace Walrus.Consensus.Runtime;
 
 /// <summary>
-/// Sends Raft messages as one-way peer messages (docs/internals/formats/raft-messages.md). Snapshot chunks use the bulk lane so that they do not
-/// delay heartbeats. Losses are reported to the host, which retransmits.
+/// Sends Raft messages as one-way peer messages (docs/internals/formats/raft-messages.md). Snapshot chunks use the bulk lane so that they
+/// do not delay heartbeats. Losses are reported to the host, which retransmits.
 /// </summary>
 /// <remarks>
 /// Startup order: <see cref="RegisterWith"/>, create the network, start the host, <see cref="Join"/>, start the network. Earlier messages
@@ -35,7 +35,9 @@ public sealed class PeerTransport : IRaftTransport, IPeerMessageHandler, IPeerOb
     {
         if (network.Options.FrameBytesMax < Limits.MessageBytesMax)
         {
-            throw new ArgumentException($"Raft's messages need frames of {Limits.MessageBytesMax} bytes, but FrameBytesMax is {network.Options.FrameBytesMax}.", nameof(network));
+            throw new ArgumentException(
+                $"Raft's messages need frames of {Limits.MessageBytesMax} bytes, but FrameBytesMax is {network.Options.FrameBytesMax}.",
+                nameof(network));
         }
 
         Volatile.Write(ref _host, host);
@@ -75,7 +77,8 @@ public sealed class PeerTransport : IRaftTransport, IPeerMessageHandler, IPeerOb
             }
             else
             {
-                host.ReportUnreadable(message.From.Node, outcome == MessageReadOutcome.Read ? "it names another node as its sender" : outcome.ToString());
+                host.ReportUnreadable(
+                    message.From.Node, outcome == MessageReadOutcome.Read ? "it names another node as its sender" : outcome.ToString());
             }
         }
 

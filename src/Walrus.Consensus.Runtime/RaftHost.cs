@@ -8,8 +8,8 @@ namespace Walrus.Consensus.Runtime;
 /// </summary>
 /// <remarks>
 /// Any storage or state machine failure, including a full disk, stops the host until the node restarts. <see cref="Stopped"/> returns the
-/// cause, and later calls complete with <see cref="RaftOutcome.Stopped"/>. Acknowledged entries remain durable on a majority. The caller owns
-/// the engine and the state machine.
+/// cause, and later calls complete with <see cref="RaftOutcome.Stopped"/>. Acknowledged entries remain durable on a majority. The caller
+/// owns the engine and the state machine.
 /// </remarks>
 public sealed class RaftHost : IAsyncDisposable
 {
@@ -58,14 +58,19 @@ public sealed class RaftHost : IAsyncDisposable
     /// <exception cref="MachineFailedException">The snapshot could not be restored.</exception>
     /// <exception cref="ArgumentException">An option is out of range.</exception>
     public static async Task<RaftHost> StartAsync(
-        RaftHostOptions options, LogEngine engine, IStateMachine machine, IRaftTransport transport, CancellationToken cancellationToken = default)
+        RaftHostOptions options,
+        LogEngine engine,
+        IStateMachine machine,
+        IRaftTransport transport,
+        CancellationToken cancellationToken = default)
     {
         options.Check();
         IRaftStore store = await EngineStore.OpenAsync(engine, options, cancellationToken);
         return await StartAsync(options, store, machine, transport);
     }
 
-    internal static async Task<RaftHost> StartAsync(RaftHostOptions options, IRaftStore store, IStateMachine machine, IRaftTransport transport)
+    internal static async Task<RaftHost> StartAsync(
+        RaftHostOptions options, IRaftStore store, IStateMachine machine, IRaftTransport transport)
     {
         options.Check();
         HostContext parts = new(options, store, machine, transport);
@@ -100,14 +105,16 @@ public sealed class RaftHost : IAsyncDisposable
     /// A linearizable read barrier (thesis 6.4). On success, the local state machine contains every write acknowledged before this call.
     /// Leader only. Writes nothing to the log.
     /// </summary>
-    public ValueTask<RaftResult> ReadIndexAsync(CancellationToken cancellationToken = default) => AskAsync(new ReadBarrierRequest(), cancellationToken);
+    public ValueTask<RaftResult> ReadIndexAsync(CancellationToken cancellationToken = default) =>
+        AskAsync(new ReadBarrierRequest(), cancellationToken);
 
     /// <summary>
     /// Waits until <paramref name="index"/>, which should come from a completed proposal or read, is applied locally. Returns false if the
     /// host stops first.
     /// </summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
-    public ValueTask<bool> WaitAppliedAsync(LogIndex index, CancellationToken cancellationToken) => _parts.Applied.WaitAsync(index, cancellationToken);
+    public ValueTask<bool> WaitAppliedAsync(LogIndex index, CancellationToken cancellationToken) =>
+        _parts.Applied.WaitAsync(index, cancellationToken);
 
     /// <summary>Starts a leadership transfer to <paramref name="to"/>. <see cref="RoleChanged"/> reports the result.</summary>
     public ValueTask<RaftResult> TransferLeadershipAsync(NodeId to, CancellationToken cancellationToken = default) =>

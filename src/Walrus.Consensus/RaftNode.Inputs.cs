@@ -142,7 +142,8 @@ public sealed partial class RaftNode
             return ProposalOutcome.Invalid;
         }
 
-        bool isBehind = change.Kind == MembershipChangeKind.Promote && change.Node != Id && IsBehind(leadership.Table.Find(change.Node)!.Matched);
+        bool isBehind =
+            change.Kind == MembershipChangeKind.Promote && change.Node != Id && IsBehind(leadership.Table.Find(change.Node)!.Matched);
         return isBehind ? ProposalOutcome.NotCaughtUp : ProposalOutcome.Appended;
     }
 

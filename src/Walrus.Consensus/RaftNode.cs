@@ -92,8 +92,10 @@ public sealed partial class RaftNode
     {
         Enter();
         RaftLog log = _parts.Log;
-        bool isCovered = log.Snapshot is { Members.Voters.IsEmpty: false, Bytes: <= Limits.SnapshotBytesMax } snapshot && through <= snapshot.Position.Index;
-        bool isAllowed = isCovered && through <= log.Applied && through <= log.Stable && through > log.Base.Index && _snapshots.Installing is null;
+        bool isCovered = log.Snapshot is { Members.Voters.IsEmpty: false, Bytes: <= Limits.SnapshotBytesMax } snapshot
+            && through <= snapshot.Position.Index;
+        bool isAllowed =
+            isCovered && through <= log.Applied && through <= log.Stable && through > log.Base.Index && _snapshots.Installing is null;
         if (isAllowed)
         {
             log.Compact(through);

@@ -14,10 +14,12 @@ public static class DurableKafka
     /// <exception cref="Storage.StorageException">
     /// The folder cannot be used: another producer has locked it, or the disk is full or corrupt.
     /// </exception>
-    public static Task<DurableProducer> OpenAsync(DurableProducerOptions options, ClientConfig kafka, CancellationToken cancellationToken = default) =>
+    public static Task<DurableProducer> OpenAsync(
+        DurableProducerOptions options, ClientConfig kafka, CancellationToken cancellationToken = default) =>
         OpenAsync(options, kafka, KafkaTimeouts.Default, cancellationToken);
 
-    internal static Task<DurableProducer> OpenAsync(DurableProducerOptions options, ClientConfig kafka, KafkaTimeouts timeouts, CancellationToken cancellationToken)
+    internal static Task<DurableProducer> OpenAsync(
+        DurableProducerOptions options, ClientConfig kafka, KafkaTimeouts timeouts, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(options);
         ArgumentNullException.ThrowIfNull(kafka);

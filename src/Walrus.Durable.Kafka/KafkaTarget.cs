@@ -57,10 +57,12 @@ internal sealed class KafkaTarget : IDurableTarget
         cancellationToken);
 
     /// <inheritdoc/>
-    public int Choose(StoredEntry entry, int partitions) => (int)((entry.Data.Key is { } key ? Murmur2.Compute(key.Span) & int.MaxValue : entry.Turn) % (uint)partitions);
+    public int Choose(StoredEntry entry, int partitions) =>
+        (int)((entry.Data.Key is { } key ? Murmur2.Compute(key.Span) & int.MaxValue : entry.Turn) % (uint)partitions);
 
     /// <inheritdoc/>
-    public async Task<LaneState> BeginAsync(TargetPartition place, LaneState? state, long first, bool needsRescan, CancellationToken cancellationToken)
+    public async Task<LaneState> BeginAsync(
+        TargetPartition place, LaneState? state, long first, bool needsRescan, CancellationToken cancellationToken)
     {
         if (state is { IsSettled: true } known && !needsRescan)
         {
@@ -74,11 +76,13 @@ internal sealed class KafkaTarget : IDurableTarget
             await Task.Delay(late > TimeSpan.Zero ? late : TimeSpan.Zero, _time, cancellationToken).ConfigureAwait(false);
         }
 
-        return await Task.Run(() => Look(place, state ?? new LaneState(first, -1), cancellationToken), cancellationToken).ConfigureAwait(false);
+        return await Task.Run(() => Look(place, state ?? new LaneState(first, -1), cancellationToken), cancellationToken)
+            .ConfigureAwait(false);
     }
 
     /// <inheritdoc/>
-    public async Task<LaneState> SendAsync(TargetPartition place, LaneState state, IReadOnlyList<StoredEntry> entries, CancellationToken cancellationToken)
+    public async Task<LaneState> SendAsync(
+        TargetPartition place, LaneState state, IReadOnlyList<StoredEntry> entries, CancellationToken cancellationToken)
     {
         ProducerInstance life = Life();
         TopicPartition partition = new(place.Topic.Value, place.Partition);
@@ -91,7 +95,8 @@ internal sealed class KafkaTarget : IDurableTarget
             }
 
             Task all = Task.WhenAll(sent);
-            if (await Task.WhenAny(all, life.Ended).WaitAsync(_timeouts.SilenceMax, _time, cancellationToken).ConfigureAwait(false) == life.Ended)
+            if (await Task.WhenAny(all, life.Ended).WaitAsync(_timeouts.SilenceMax, _time, cancellationToken).ConfigureAwait(false)
+                == life.Ended)
             {
                 throw new TargetException($"{place}: the producer had to be replaced.", needsRescan: true);
             }
@@ -152,7 +157,13 @@ internal sealed class KafkaTarget : IDurableTarget
             headers.Add(name, value?.ToArray());
         }
 
-        return new Message<byte[]?, byte[]?> { Key = entry.Key?.ToArray(), Value = entry.Value?.ToArray(), Headers = headers, Timestamp = new Timestamp(entry.Time!.Value) };
+        return new Message<byte[]?, byte[]?>
+        {
+            Key = entry.Key?.ToArray(),
+            Value = entry.Value?.ToArray(),
+            Headers = headers,
+            Timestamp = new Timestamp(entry.Time!.Value),
+        };
     }
 
     private ProducerInstance Life()
@@ -182,11 +193,18 @@ internal sealed class KafkaTarget : IDurableTarget
     /// <summary>Scans the partition from the last checkpoint, and uses the entry headers to find the first undelivered entry.</summary>
     private LaneState Look(TargetPartition place, LaneState last, CancellationToken cancellationToken)
     {
-        ConsumerConfig config = new(Copy(_config)) { GroupId = "walrus-durable", EnableAutoCommit = false, EnablePartitionEof = true, AutoOffsetReset = AutoOffsetReset.Earliest };
+        ConsumerConfig config = new(Copy(_config))
+        {
+            GroupId = "walrus-durable",
+            EnableAutoCommit = false,
+            EnablePartitionEof = true,
+            AutoOffsetReset = AutoOffsetReset.Earliest,
+        };
         TopicPartition partition = new(place.Topic.Value, place.Partition);
         try
         {
-            using IConsumer<Ignore, Ignore> consumer = new ConsumerBuilder<Ignore, Ignore>(config).SetErrorHandler((_, error) => _problem = error.Reason).Build();
+            using IConsumer<Ignore, Ignore> consumer =
+                new ConsumerBuilder<Ignore, Ignore>(config).SetErrorHandler((_, error) => _problem = error.Reason).Build();
             WatermarkOffsets ends = consumer.QueryWatermarkOffsets(partition, AnswerMax);
             if (last.From < 0)
             {
@@ -198,7 +216,9 @@ internal sealed class KafkaTarget : IDurableTarget
             while (Consume(consumer, cancellationToken) is { IsPartitionEOF: false } result)
             {
                 from = result.Offset.Value + 1;
-                string? header = result.Message.Headers.TryGetLastBytes(DurableProducer.EntryHeader, out byte[] bytes) ? Encoding.ASCII.GetString(bytes) : null;
+                string? header = result.Message.Headers.TryGetLastBytes(DurableProducer.EntryHeader, out byte[] bytes)
+                    ? Encoding.ASCII.GetString(bytes)
+                    : null;
                 next = StoredEntry.NumberOf(header, _log) is { } number ? Math.Max(next, number + 1) : next;
             }
 
@@ -220,12 +240,13 @@ internal sealed class KafkaTarget : IDurableTarget
     {
         private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-        public ProducerInstance(ClientConfig config, Action<Error> report) => Producer = new ProducerBuilder<byte[]?, byte[]?>(new ProducerConfig(Copy(config))
-        {
-            EnableIdempotence = true,
-            EnableGaplessGuarantee = true,
-            MessageTimeoutMs = 0, // No per-message timeout: the whole producer is replaced after SilenceMax.
-        }).SetErrorHandler((_, error) => report(error)).Build();
+        public ProducerInstance(ClientConfig config, Action<Error> report) =>
+            Producer = new ProducerBuilder<byte[]?, byte[]?>(new ProducerConfig(Copy(config))
+            {
+                EnableIdempotence = true,
+                EnableGaplessGuarantee = true,
+                MessageTimeoutMs = 0, // No per-message timeout: the whole producer is replaced after SilenceMax.
+            }).SetErrorHandler((_, error) => report(error)).Build();
 
         public IProducer<byte[]?, byte[]?> Producer { get; }
 

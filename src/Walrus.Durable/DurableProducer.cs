@@ -63,7 +63,8 @@ public sealed class DurableProducer : IAsyncDisposable
     }
 
     /// <inheritdoc cref="PutAsync(string, EntryData, int?, CancellationToken)"/>
-    public ValueTask PutAsync(string topic, string entry, CancellationToken cancellationToken = default) => PutAsync(topic, new EntryData(entry), null, cancellationToken);
+    public ValueTask PutAsync(string topic, string entry, CancellationToken cancellationToken = default) =>
+        PutAsync(topic, new EntryData(entry), null, cancellationToken);
 
     /// <summary>Completes when all earlier puts are delivered. During an outage it waits until cancelled.</summary>
     public Task FlushAsync(CancellationToken cancellationToken = default) => _forwarder.WaitAsync(_store.End, cancellationToken);
@@ -77,7 +78,8 @@ public sealed class DurableProducer : IAsyncDisposable
         await _store.DisposeAsync().ConfigureAwait(false);
     }
 
-    internal static async Task<DurableProducer> OpenAsync(DurableProducerOptions options, Func<Guid, IDurableTarget> target, CancellationToken cancellationToken)
+    internal static async Task<DurableProducer> OpenAsync(
+        DurableProducerOptions options, Func<Guid, IDurableTarget> target, CancellationToken cancellationToken)
     {
         EntryStore store = await EntryStore.OpenAsync(options, cancellationToken).ConfigureAwait(false);
         return new DurableProducer(store, new Forwarder(store, target(store.Id), options.Time, options.Logging));

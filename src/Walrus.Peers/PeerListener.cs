@@ -12,7 +12,8 @@ namespace Walrus.Peers;
 /// <exception cref="System.Net.Sockets.SocketException">The address is in use or not local.</exception>
 public sealed partial class PeerListener(IPEndPoint endPoint, TimeProvider time, ILoggerFactory loggers) : IAsyncDisposable
 {
-    private readonly SocketListener _listener = new(SocketTransportOptions.CreateDefaultBoundListenSocket(endPoint), Limits.PeerReadBytesMax);
+    private readonly SocketListener _listener =
+        new(SocketTransportOptions.CreateDefaultBoundListenSocket(endPoint), Limits.PeerReadBytesMax);
     private readonly ILogger _log = loggers.CreateLogger<PeerListener>();
     private readonly InFlightLimiter _serving = new(int.MaxValue); // PeerNetwork enforces the connection limit.
     private Task _accepting = Task.CompletedTask;

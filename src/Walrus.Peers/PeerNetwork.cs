@@ -33,7 +33,12 @@ public sealed partial class PeerNetwork : IAsyncDisposable
     /// </summary>
     /// <exception cref="ArgumentException">An option is out of range.</exception>
     public PeerNetwork(
-        PeerOptions options, PeerServices services, IConnectionFactory connections, Random jitter, TimeProvider time, ILoggerFactory loggers)
+        PeerOptions options,
+        PeerServices services,
+        IConnectionFactory connections,
+        Random jitter,
+        TimeProvider time,
+        ILoggerFactory loggers)
     {
         options.Validate();
         _context = new PeerContext(options, services, time, loggers.CreateLogger<PeerNetwork>());
@@ -46,7 +51,8 @@ public sealed partial class PeerNetwork : IAsyncDisposable
     public PeerOptions Options => _context.Options;
 
     /// <summary>Open connections and rented buffers, for leak tests.</summary>
-    internal (int Connections, int Accepted, int Payloads) Counts => (_context.Live.All.Count, _reception.Places.Count, _context.Payloads.Outstanding);
+    internal (int Connections, int Accepted, int Payloads) Counts =>
+        (_context.Live.All.Count, _reception.Places.Count, _context.Payloads.Outstanding);
 
     /// <summary>The outbound links to all known peers.</summary>
     public IReadOnlyList<PeerLink> Peers => [.. _links.Values];

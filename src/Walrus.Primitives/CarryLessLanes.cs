@@ -27,7 +27,8 @@ internal static class CarryLessLanes
     private static readonly uint[] Factors = MakeFactors();
 
     /// <summary>True if the CPU has CRC-32C and carry-less multiply instructions.</summary>
-    public static bool IsSupported => (Sse42.X64.IsSupported && Pclmulqdq.IsSupported) || (System.Runtime.Intrinsics.Arm.Crc32.Arm64.IsSupported && ArmAes.IsSupported);
+    public static bool IsSupported =>
+        (Sse42.X64.IsSupported && Pclmulqdq.IsSupported) || (System.Runtime.Intrinsics.Arm.Crc32.Arm64.IsSupported && ArmAes.IsSupported);
 
     /// <summary>
     /// The state after 3 * <paramref name="words"/> words from <paramref name="at"/> on; <paramref name="words"/> is from 1 to

@@ -29,7 +29,9 @@ internal static class NameRules
         int bytes = 0;
         while (!name.IsEmpty)
         {
-            if (Rune.DecodeFromUtf16(name, out Rune rune, out int length) != OperationStatus.Done || Rune.IsWhiteSpace(rune) || Rune.IsControl(rune))
+            if (Rune.DecodeFromUtf16(name, out Rune rune, out int length) != OperationStatus.Done
+                || Rune.IsWhiteSpace(rune)
+                || Rune.IsControl(rune))
             {
                 return false;
             }

@@ -23,7 +23,8 @@ public readonly record struct SequenceNumber
     public int Value { get; }
 
     /// <summary>Adds a non-negative count, wrapping to 0.</summary>
-    public static SequenceNumber operator +(SequenceNumber number, int entries) => new((int)(((long)number.Value + entries) & int.MaxValue));
+    public static SequenceNumber operator +(SequenceNumber number, int entries) =>
+        new((int)(((long)number.Value + entries) & int.MaxValue));
 
     /// <summary>Returns the forward distance from <paramref name="right"/> to <paramref name="left"/>, modulo 2^31.</summary>
     public static int operator -(SequenceNumber left, SequenceNumber right) => unchecked(left.Value - right.Value) & int.MaxValue;

@@ -77,7 +77,9 @@ public sealed class TaskMap<TFrom, TWith, TTo>(Func<TFrom, TWith, TTo> map, int 
             TTo result;
             try
             {
-                result = task.IsCompleted ? _owner.Make(task.Result, with) : throw new InvalidOperationException("Called before the task was done.");
+                result = task.IsCompleted
+                    ? _owner.Make(task.Result, with)
+                    : throw new InvalidOperationException("Called before the task was done.");
             }
             catch (Exception e)
             {

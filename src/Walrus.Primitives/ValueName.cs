@@ -14,7 +14,8 @@ public readonly record struct ValueName
     /// <exception cref="ArgumentException">The name is invalid. Use <see cref="TryParse"/> for untrusted input.</exception>
     public ValueName(string value) => _value = NameRules.IsPlain(value)
         ? value
-        : throw new ArgumentException($"'{value}' is not a valid value name: use 1 to {Limits.NameCharsMax} of [a-zA-Z0-9._-], not '.' or '..'.", nameof(value));
+        : throw new ArgumentException(
+            $"'{value}' is not a valid value name: use 1 to {Limits.NameCharsMax} of [a-zA-Z0-9._-], not '.' or '..'.", nameof(value));
 
     /// <summary>The name; empty only for <c>default</c>, which no value has.</summary>
     public string Value => _value ?? string.Empty;

@@ -36,6 +36,7 @@ internal static class SourceAssemblies
         string path = Path.Combine(AppContext.BaseDirectory, AssemblyName(project) + ".dll");
         return File.Exists(path)
             ? AssemblyDefinition.ReadAssembly(path)
-            : throw new FileNotFoundException($"{project} is not referenced by Walrus.ArchitectureTests, so its assembly cannot be checked.", path);
+            : throw new FileNotFoundException(
+                $"{project} is not referenced by Walrus.ArchitectureTests, so its assembly cannot be checked.", path);
     }
 }

@@ -38,13 +38,17 @@ public sealed class BackupFailureTests : IAsyncLifetime, IDisposable
         const string where = " (topic orders, partition 0, offsets 0 to 99)";
 
         byte[] changed = [.. good];
-        changed[64 + 61 + 2] ^= 1; // In the first entry, behind the headers of file and batch: how many batches there are depends on timing.
+        // In the first entry, behind the headers of file and batch: how many batches there are depends on timing.
+        changed[64 + 61 + 2] ^= 1;
         await File.WriteAllBytesAsync(file, changed);
-        (await FailAsync("backup", "verify", Target)).ShouldBe($"{file} is corrupt: the batch at byte 64 does not match its checksum{where}");
-        (await FailAsync("restore", Target, "orders", "--as", "again")).ShouldBe($"{file} is corrupt: the batch at byte 64 does not match its checksum");
+        (await FailAsync("backup", "verify", Target))
+            .ShouldBe($"{file} is corrupt: the batch at byte 64 does not match its checksum{where}");
+        (await FailAsync("restore", Target, "orders", "--as", "again"))
+            .ShouldBe($"{file} is corrupt: the batch at byte 64 does not match its checksum");
 
         await File.WriteAllBytesAsync(file, good[..(good.Length / 2)]);
-        (await FailAsync("backup", "verify", Target)).ShouldBe($"{file} is corrupt: it has {good.Length / 2} bytes instead of {good.Length}{where}");
+        (await FailAsync("backup", "verify", Target))
+            .ShouldBe($"{file} is corrupt: it has {good.Length / 2} bytes instead of {good.Length}{where}");
 
         File.Delete(file);
         (await FailAsync("backup", "verify", Target)).ShouldBe($"{file} is corrupt: it is missing{where}");
@@ -66,7 +70,8 @@ public sealed class BackupFailureTests : IAsyncLifetime, IDisposable
     {
         await File.WriteAllTextAsync(_folder.File("thesis.txt"), "");
         (await FailAsync("backup", _folder.Path)).ShouldBe($"{_folder.Path} contains other files: choose a new or empty directory");
-        (await FailAsync("backup", "list", _folder.Path)).ShouldBe($"{_folder.Path} holds no backups: create one with `backup {_folder.Path}`");
+        (await FailAsync("backup", "list", _folder.Path))
+            .ShouldBe($"{_folder.Path} holds no backups: create one with `backup {_folder.Path}`");
     }
 
     [Fact]
@@ -100,11 +105,13 @@ public sealed class BackupFailureTests : IAsyncLifetime, IDisposable
         JsonNode manifest = JsonNode.Parse((await File.ReadAllLinesAsync(made)).SkipLast(1).Aggregate(string.Concat))!;
         manifest["time"] = "2999-01-01T00:00:00+00:00";
         string json = manifest.ToJsonString();
-        await File.WriteAllTextAsync(Path.Combine(Target, "backups", "2999-01-01T00-00-00.000Z.json"), $"{json}\n{Crc32C.Compute(Encoding.UTF8.GetBytes(json)):x8}");
+        await File.WriteAllTextAsync(
+            Path.Combine(Target, "backups", "2999-01-01T00-00-00.000Z.json"), $"{json}\n{Crc32C.Compute(Encoding.UTF8.GetBytes(json)):x8}");
 
         string report = await WalrusCli.RunAsync("backup", Target, "--keep", "1", "--json", "--addr", _broker.Address);
 
-        JsonElement.Parse(await WalrusCli.RunAsync("backup", "list", Target, "--json")).GetProperty("time").GetString().ShouldBe(JsonElement.Parse(report).GetProperty("time").GetString());
+        JsonElement.Parse(await WalrusCli.RunAsync("backup", "list", Target, "--json")).GetProperty("time").GetString()
+            .ShouldBe(JsonElement.Parse(report).GetProperty("time").GetString());
     }
 
     [Fact]
@@ -113,7 +120,8 @@ public sealed class BackupFailureTests : IAsyncLifetime, IDisposable
         await BackupAsync(Target);
         if (!OperatingSystem.IsWindows())
         {
-            const UnixFileMode others = UnixFileMode.GroupRead | UnixFileMode.GroupWrite | UnixFileMode.GroupExecute | UnixFileMode.OtherRead | UnixFileMode.OtherWrite | UnixFileMode.OtherExecute;
+            const UnixFileMode others = UnixFileMode.GroupRead | UnixFileMode.GroupWrite | UnixFileMode.GroupExecute
+                | UnixFileMode.OtherRead | UnixFileMode.OtherWrite | UnixFileMode.OtherExecute;
             foreach (string path in Directory.EnumerateFileSystemEntries(Target, "*", SearchOption.AllDirectories).Append(Target))
             {
                 (File.GetUnixFileMode(path) & others).ShouldBe(UnixFileMode.None, path);

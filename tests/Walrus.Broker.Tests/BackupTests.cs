@@ -46,7 +46,11 @@ public sealed class BackupTests : IDisposable
         }
 
         await WalrusCli.RunAsync("backup", "verify", Target);
-        string[] times = [.. (await WalrusCli.RunAsync("backup", "list", Target, "--json")).Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(static line => JsonElement.Parse(line).GetProperty("time").GetString()!)];
+        string[] times =
+        [
+            .. (await WalrusCli.RunAsync("backup", "list", Target, "--json")).Split('\n', StringSplitOptions.RemoveEmptyEntries)
+            .Select(static line => JsonElement.Parse(line).GetProperty("time").GetString()!),
+        ];
         times.Length.ShouldBe(3);
 
         await using WalrusBroker second = await WalrusBroker.StartAsync();
@@ -76,12 +80,14 @@ public sealed class BackupTests : IDisposable
         await using WalrusBroker broker = await WalrusBroker.StartAsync();
         await WalrusCli.RunAsync("restore", Target, "--addr", broker.Address);
         await using WalrusClient restored = new(new WalrusClientOptions { Address = broker.Address });
-        (await ReadAsync(restored, Topic)).ShouldBe(Enumerable.Range(3, Entries - 3).Select(static number => Words(number, EntryOf(number))));
+        (await ReadAsync(restored, Topic))
+            .ShouldBe(Enumerable.Range(3, Entries - 3).Select(static number => Words(number, EntryOf(number))));
         await CheckAsync(restored, broker.Address);
     }
 
     /// <summary>Backups that builds have left here: eng/release-stores adds one.</summary>
-    public static TheoryData<string> Builds => [.. Directory.EnumerateFiles(BuildsFolder).Select(static path => Path.GetFileName(path)).Order(StringComparer.Ordinal)];
+    public static TheoryData<string> Builds =>
+        [.. Directory.EnumerateFiles(BuildsFolder).Select(static path => Path.GetFileName(path)).Order(StringComparer.Ordinal)];
 
     private static string BuildsFolder => RepositoryFile.PathOf("tests/Walrus.Broker.Tests/Backups");
 
@@ -89,7 +95,8 @@ public sealed class BackupTests : IDisposable
     {
         (await restored.DescribeAsync(Topic)).OwnSettings.RetentionAge.ShouldBe((long)TimeSpan.FromHours(1).TotalMilliseconds);
         (await restored.GetAsync(Topic))!.Value.ToArray().ShouldBe("order 5"u8.ToArray());
-        (await restored.ReceiveBatchAsync(Topic, Group, 100)).Select(static entry => entry.Offset).ShouldBe([3, 5, 7, .. Enumerable.Range(9, Entries - 9).Select(static offset => (long)offset)]);
+        (await restored.ReceiveBatchAsync(Topic, Group, 100)).Select(static entry => entry.Offset)
+            .ShouldBe([3, 5, 7, .. Enumerable.Range(9, Entries - 9).Select(static offset => (long)offset)]);
         Committed(address).ShouldBe(7);
     }
 
@@ -101,7 +108,8 @@ public sealed class BackupTests : IDisposable
         Time = DateTimeOffset.UnixEpoch.AddDays(number),
     };
 
-    private static string Words(long offset, EntryData entry) => $"{offset} {entry.Time:O} {SomeEntry.Of(entry.Value, entry.Key, entry.Headers)}";
+    private static string Words(long offset, EntryData entry) =>
+        $"{offset} {entry.Time:O} {SomeEntry.Of(entry.Value, entry.Key, entry.Headers)}";
 
     private void KeepForLaterBuilds()
     {
@@ -146,7 +154,8 @@ public sealed class BackupTests : IDisposable
         return consumer.Committed([Partition], TimeSpan.FromSeconds(30)).ShouldHaveSingleItem().Offset.Value;
     }
 
-    private static IConsumer<Ignore, Ignore> Consumer(string address) => new ConsumerBuilder<Ignore, Ignore>(new ConsumerConfig { BootstrapServers = address, GroupId = Group }).Build();
+    private static IConsumer<Ignore, Ignore> Consumer(string address) =>
+        new ConsumerBuilder<Ignore, Ignore>(new ConsumerConfig { BootstrapServers = address, GroupId = Group }).Build();
 
     private static async Task<List<string>> ReadAsync(WalrusClient client, string topic)
     {
@@ -159,5 +168,6 @@ public sealed class BackupTests : IDisposable
         return entries;
     }
 
-    private async Task<JsonElement> BackupAsync(WalrusBroker broker) => JsonElement.Parse(await WalrusCli.RunAsync("backup", Target, "--json", "--addr", broker.Address));
+    private async Task<JsonElement> BackupAsync(WalrusBroker broker) =>
+        JsonElement.Parse(await WalrusCli.RunAsync("backup", Target, "--json", "--addr", broker.Address));
 }

@@ -6,7 +6,10 @@ using Walrus.Testing;
 
 namespace Walrus.Broker.Tests;
 
-/// <summary>Backups of three nodes under load, one of which dies meanwhile. Each holds what was acknowledged before it began, and no position is beyond its data.</summary>
+/// <summary>
+/// Backups of three nodes under load, one of which dies meanwhile. Each holds what was acknowledged before it began, and no position is
+/// beyond its data.
+/// </summary>
 [Trait("Run", "long")]
 public sealed class ClusterBackupTests : IDisposable
 {
@@ -110,7 +113,10 @@ public sealed class ClusterBackupTests : IDisposable
         for (int number = 0; !over.IsCancellationRequested; number++)
         {
             string text = $"order {number}";
-            ProducedEntry[] some = await Task.WhenAll(Enumerable.Range(0, Partitions).Select(partition => producer.PutAsync(Topic, Encoding.UTF8.GetBytes(text + $" of {partition}"), PutTarget.Partition(partition), CancellationToken.None)));
+            ProducedEntry[] some = await Task.WhenAll(
+                Enumerable.Range(0, Partitions).Select(partition =>
+                    producer.PutAsync(
+                        Topic, Encoding.UTF8.GetBytes(text + $" of {partition}"), PutTarget.Partition(partition), CancellationToken.None)));
             foreach (ProducedEntry entry in some)
             {
                 _stored[(entry.Partition, entry.Offset)] = text + $" of {entry.Partition}";
@@ -126,11 +132,16 @@ public sealed class ClusterBackupTests : IDisposable
         {
             try
             {
-                IReadOnlyList<Delivery> some = await client.ReceiveBatchAsync(Topic, Group, 50, TimeSpan.FromHours(1), TimeSpan.FromMilliseconds(100), CancellationToken.None);
+                IReadOnlyList<Delivery> some = await client.ReceiveBatchAsync(
+                    Topic, Group, 50, TimeSpan.FromHours(1), TimeSpan.FromMilliseconds(100), CancellationToken.None);
                 Delivery[] good = [.. some.Where(static entry => entry.Offset % 10 != 3)];
                 if (good.Length > 0)
                 {
-                    HashSet<string> late = [.. (await client.AckAsync(Topic, Group, [.. good.Select(static entry => entry.Entry.Receipt)], CancellationToken.None)).Late];
+                    HashSet<string> late =
+                    [
+                        .. (await client.AckAsync(
+                            Topic, Group, [.. good.Select(static entry => entry.Entry.Receipt)], CancellationToken.None)).Late,
+                    ];
                     foreach (Delivery entry in good.Where(entry => !late.Contains(entry.Entry.Receipt)))
                     {
                         _done[(entry.Partition, entry.Offset)] = true;

@@ -20,7 +20,8 @@ public sealed class FailingClusterTests
 
         cluster.Pause(1);
         cluster.Pause(2);
-        ProduceException<Null, string> failure = await Should.ThrowAsync<ProduceException<Null, string>>(() => producer.ProduceAsync("orders", new Message<Null, string> { Value = "lost?" }));
+        ProduceException<Null, string> failure = await Should.ThrowAsync<ProduceException<Null, string>>(() =>
+            producer.ProduceAsync("orders", new Message<Null, string> { Value = "lost?" }));
         failure.Error.Code.ShouldBe(ErrorCode.Local_MsgTimedOut);
         failure.DeliveryResult.Status.ShouldNotBe(PersistenceStatus.Persisted);
 
@@ -33,7 +34,8 @@ public sealed class FailingClusterTests
     public async Task Consumer_WhenTheLeaderMovesAndAFetchFails_ReadsEverythingOnce()
     {
         await using WalrusCluster cluster = await WalrusCluster.StartAsync(nodes: 3);
-        using IProducer<Null, string> producer = new ProducerBuilder<Null, string>(new ProducerConfig { BootstrapServers = cluster.BootstrapServers }).Build();
+        using IProducer<Null, string> producer =
+            new ProducerBuilder<Null, string>(new ProducerConfig { BootstrapServers = cluster.BootstrapServers }).Build();
         await producer.ProduceAsync("orders", new Message<Null, string> { Value = "first" });
         using IConsumer<Ignore, string> consumer = Consumer(cluster, "orders");
         consumer.Consume(Wait.Timeout).Message.Value.ShouldBe("first");
@@ -73,7 +75,8 @@ public sealed class FailingClusterTests
     public async Task Consumer_WhoseFetchIsRefused_ReportsTheBrokersError_AndGoesOn()
     {
         await using WalrusCluster cluster = await WalrusCluster.StartAsync(nodes: 1);
-        using IProducer<Null, string> producer = new ProducerBuilder<Null, string>(new ProducerConfig { BootstrapServers = cluster.BootstrapServers }).Build();
+        using IProducer<Null, string> producer =
+            new ProducerBuilder<Null, string>(new ProducerConfig { BootstrapServers = cluster.BootstrapServers }).Build();
         await producer.ProduceAsync("orders", new Message<Null, string> { Value = "first" });
 
         cluster.AnswerNext(ClientRequest.Fetch, "orders", KafkaError.TopicAuthorizationFailed);
@@ -88,12 +91,15 @@ public sealed class FailingClusterTests
     public async Task Producer_WhenALinkOfTheLeaderIsCut_ReportsNoError()
     {
         await using WalrusCluster cluster = await WalrusCluster.StartAsync(nodes: 3);
-        using IProducer<Null, string> producer = new ProducerBuilder<Null, string>(new ProducerConfig { BootstrapServers = cluster.BootstrapServers, EnableIdempotence = true }).Build();
+        using IProducer<Null, string> producer = new ProducerBuilder<Null, string>(
+            new ProducerConfig { BootstrapServers = cluster.BootstrapServers, EnableIdempotence = true }).Build();
         await producer.ProduceAsync("orders", new Message<Null, string> { Value = "0" });
         int leader = await cluster.LeaderOfAsync("orders");
 
         cluster.CutLink(leader, (leader % 3) + 1);
-        await Task.WhenAll(Enumerable.Range(1, Orders).Select(number => producer.ProduceAsync("orders", new Message<Null, string> { Value = $"{number}" })));
+        await Task.WhenAll(
+            Enumerable.Range(1, Orders)
+                .Select(number => producer.ProduceAsync("orders", new Message<Null, string> { Value = $"{number}" })));
         cluster.HealLink(leader, (leader % 3) + 1);
 
         Read(cluster, "orders", Orders + 1).ShouldBe(Enumerable.Range(0, Orders + 1).Select(number => $"{number}"));
@@ -103,7 +109,8 @@ public sealed class FailingClusterTests
     public async Task Clients_WhenALinkBetweenTwoNodesIsCut_NoticeNothing()
     {
         await using WalrusCluster cluster = await WalrusCluster.StartAsync(nodes: 3);
-        await using WalrusProducer producer = new(new WalrusProducerOptions { Servers = [.. cluster.BootstrapServers.Split(',').Select(ServerAddress.Parse)] });
+        await using WalrusProducer producer =
+            new(new WalrusProducerOptions { Servers = [.. cluster.BootstrapServers.Split(',').Select(ServerAddress.Parse)] });
         await using WalrusClient client = new(new WalrusClientOptions { Address = cluster.ConnectionString });
         await client.RegisterAsync("orders");
         int leader = await cluster.LeaderOfAsync("orders");
@@ -133,7 +140,8 @@ public sealed class FailingClusterTests
         await client.PutAsync("notes", "kept");
 
         cluster.Kill(1);
-        await using (WalrusClient impatient = new(new WalrusClientOptions { Address = cluster.AddressOf(1), RequestTimeout = TimeSpan.FromMilliseconds(200) }))
+        await using (WalrusClient impatient =
+            new(new WalrusClientOptions { Address = cluster.AddressOf(1), RequestTimeout = TimeSpan.FromMilliseconds(200) }))
         {
             await Should.ThrowAsync<WalrusException>(() => impatient.PutAsync("notes", "to nobody").AsTask());
         }
@@ -146,7 +154,8 @@ public sealed class FailingClusterTests
 
     private static IConsumer<Ignore, string> Consumer(WalrusCluster cluster, string topic)
     {
-        IConsumer<Ignore, string> consumer = new ConsumerBuilder<Ignore, string>(new ConsumerConfig { BootstrapServers = cluster.BootstrapServers, GroupId = "tests" }).Build();
+        IConsumer<Ignore, string> consumer = new ConsumerBuilder<Ignore, string>(
+            new ConsumerConfig { BootstrapServers = cluster.BootstrapServers, GroupId = "tests" }).Build();
         consumer.Assign(new TopicPartitionOffset(topic, 0, 0));
         return consumer;
     }

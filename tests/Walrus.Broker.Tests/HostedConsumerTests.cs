@@ -12,7 +12,9 @@ using Walrus.Testing.Processes;
 
 namespace Walrus.Broker.Tests;
 
-/// <summary>Runs alone: a listener for traces makes every client of the process add a header to its entries, also those of other tests.</summary>
+/// <summary>
+/// Runs alone: a listener for traces makes every client of the process add a header to its entries, also those of other tests.
+/// </summary>
 [CollectionDefinition(nameof(TracedClients), DisableParallelization = true)]
 public sealed class TracedClients;
 
@@ -23,7 +25,11 @@ public sealed class HostedConsumerTests
     [Fact]
     public async Task Handler_OfEachEntry_HasAScopeAndTheTraceOfTheSender()
     {
-        using ActivityListener listener = new() { ShouldListenTo = static source => source.Name == "Walrus.Client", Sample = static (ref ActivityCreationOptions<ActivityContext> _) => ActivitySamplingResult.AllDataAndRecorded };
+        using ActivityListener listener = new()
+        {
+            ShouldListenTo = static source => source.Name == "Walrus.Client",
+            Sample = static (ref ActivityCreationOptions<ActivityContext> _) => ActivitySamplingResult.AllDataAndRecorded,
+        };
         ActivitySource.AddActivityListener(listener);
         await using WalrusBroker broker = await WalrusBroker.StartAsync();
         using IHost host = Application(broker.Address, services => services.AddWalrusConsumer<Billing>("orders", group: "billing"));
@@ -73,9 +79,18 @@ public sealed class HostedConsumerTests
         await host.Services.GetRequiredService<Work>().NextAsync();
         await host.StopAsync();
 
-        spans.Where(static span => Topic.Equals(span.GetTagItem(Destination))).Select(static span => $"{span.DisplayName} {span.Kind} {span.GetTagItem("messaging.system")} {span.GetTagItem("messaging.operation.type")}")
+        spans.Where(static span => Topic.Equals(span.GetTagItem(Destination)))
+            .Select(static span =>
+                $"{span.DisplayName} {span.Kind} {span.GetTagItem("messaging.system")} {span.GetTagItem("messaging.operation.type")}")
             .ShouldBe(["put measured Producer walrus send", "process measured Consumer walrus process"], ignoreOrder: true);
-        measured.ShouldBe(["messaging.client.operation.duration", "messaging.client.sent.messages", "messaging.client.consumed.messages", "messaging.process.duration"], ignoreOrder: true);
+        measured.ShouldBe(
+            [
+                "messaging.client.operation.duration",
+                "messaging.client.sent.messages",
+                "messaging.client.consumed.messages",
+                "messaging.process.duration",
+            ],
+            ignoreOrder: true);
 
         static void Listen(Instrument instrument, MeterListener listener)
         {
@@ -115,7 +130,8 @@ public sealed class HostedConsumerTests
         letter.Data.Text.ShouldBe("rotten");
         letter.Data.Headers.Select(header => header.Key).ShouldBe(
         [
-            "colour", DeadLetter.TopicHeader, DeadLetter.PartitionHeader, DeadLetter.OffsetHeader, DeadLetter.GroupHeader, DeadLetter.TriesHeader, DeadLetter.ErrorHeader, DeadLetter.MessageHeader,
+            "colour", DeadLetter.TopicHeader, DeadLetter.PartitionHeader, DeadLetter.OffsetHeader, DeadLetter.GroupHeader,
+            DeadLetter.TriesHeader, DeadLetter.ErrorHeader, DeadLetter.MessageHeader,
         ]);
         letter.Data.FindHeader(DeadLetter.MessageHeader).ShouldBe("rotten");
         letter.Data.FindHeader(DeadLetter.TriesHeader).ShouldBe("5");
@@ -128,7 +144,9 @@ public sealed class HostedConsumerTests
             seen.Add(await work.NextAsync());
         }
 
-        seen.Where(static one => one.Text == "rotten").GroupBy(static one => one.Group).ToDictionary(static group => group.Key, static group => group.Count())
+        seen.Where(static one => one.Text == "rotten")
+            .GroupBy(static one => one.Group)
+            .ToDictionary(static group => group.Key, static group => group.Count())
             .ShouldBe(new Dictionary<string, int> { ["billing"] = 6, ["shipping"] = 1 }, ignoreOrder: true);
         await host.StopAsync();
     }
@@ -139,9 +157,12 @@ public sealed class HostedConsumerTests
     {
         const int Each = 30;
         await using WalrusCluster cluster = await WalrusCluster.StartAsync(nodes: 3);
-        using IHost host = Application(cluster.BootstrapServers, services => services.AddWalrusConsumer<Billing>("orders", "billing").AddWalrusConsumer<Billing>("orders", "shipping"));
+        using IHost host = Application(
+            cluster.BootstrapServers,
+            services => services.AddWalrusConsumer<Billing>("orders", "billing").AddWalrusConsumer<Billing>("orders", "shipping"));
         Work work = host.Services.GetRequiredService<Work>();
-        await using WalrusProducer producer = new(new WalrusProducerOptions { Servers = [.. cluster.BootstrapServers.Split(',').Select(ServerAddress.Parse)] });
+        await using WalrusProducer producer =
+            new(new WalrusProducerOptions { Servers = [.. cluster.BootstrapServers.Split(',').Select(ServerAddress.Parse)] });
         await host.StartAsync();
         await host.Services.GetRequiredService<WalrusClient>().RegisterAsync("orders");
         List<Seen> seen = [];
@@ -163,7 +184,8 @@ public sealed class HostedConsumerTests
         }
 
         await host.StopAsync();
-        (seen.Count - (2 * put)).ShouldBeLessThanOrEqualTo(2 * cluster.Nodes, "each of two consumers has one entry in work when a node dies");
+        (seen.Count - (2 * put))
+            .ShouldBeLessThanOrEqualTo(2 * cluster.Nodes, "each of two consumers has one entry in work when a node dies");
     }
 
     [Fact]
@@ -178,8 +200,10 @@ public sealed class HostedConsumerTests
             await broker.AdministerAsync("register", "ledger");
             await broker.AdministerAsync("grants", "add", "crawler", "produce", "ledger");
             await broker.AdministerAsync("grants", "add", "shop", "consume", "ledger", "--group", "billing");
-            string As(string user) => $"walrus://{user}:{Uri.EscapeDataString(SecureBroker.Password)}@{broker.Address}?tls=true&ca={broker.Authority}";
-            await using DurableProducer producer = await DurableProducer.OpenAsync(new DurableProducerOptions { Directory = outbox.Path, Address = As("crawler") });
+            string As(string user) =>
+                $"walrus://{user}:{Uri.EscapeDataString(SecureBroker.Password)}@{broker.Address}?tls=true&ca={broker.Authority}";
+            await using DurableProducer producer =
+                await DurableProducer.OpenAsync(new DurableProducerOptions { Directory = outbox.Path, Address = As("crawler") });
             using IHost host = Application(As("shop"), services => services.AddWalrusConsumer<Billing>("ledger", group: "billing"));
             await host.StartAsync();
 
@@ -197,7 +221,8 @@ public sealed class HostedConsumerTests
     [Fact]
     public async Task HealthCheck_WithAndWithoutABroker_SaysWhich()
     {
-        using IHost host = Application((await StartedAsync()).Address, services => services.AddHealthChecks().AddCheck<WalrusHealthCheck>("walrus"));
+        using IHost host =
+            Application((await StartedAsync()).Address, services => services.AddHealthChecks().AddCheck<WalrusHealthCheck>("walrus"));
         HealthCheckService health = host.Services.GetRequiredService<HealthCheckService>();
         (await health.CheckHealthAsync()).Status.ShouldBe(HealthStatus.Healthy);
 
@@ -248,7 +273,8 @@ public sealed class HostedConsumerTests
 
         public void Add(Seen seen) => _seen.Add(seen);
 
-        public Task<Seen> NextAsync() => Task.Run(() => _seen.TryTake(out Seen? seen, Wait.Timeout) ? seen : throw new TimeoutException("No handler was called."));
+        public Task<Seen> NextAsync() =>
+            Task.Run(() => _seen.TryTake(out Seen? seen, Wait.Timeout) ? seen : throw new TimeoutException("No handler was called."));
     }
 
     private sealed class Billing(Work work, Scope scope) : IWalrusHandler

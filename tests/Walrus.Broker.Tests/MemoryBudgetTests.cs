@@ -56,7 +56,8 @@ public sealed class MemoryBudgetTests
         ProducerConfig config = new() { BootstrapServers = node.Client.ToString(), EnableIdempotence = true };
         using IProducer<Null, byte[]> producer = new ProducerBuilder<Null, byte[]>(config).Build();
         Message<Null, byte[]> message = new() { Value = new byte[bytes] };
-        await Task.WhenAll(Enumerable.Range(0, count).Select(index => producer.ProduceAsync(new TopicPartition(Topic, index % partitions), message)));
+        await Task.WhenAll(
+            Enumerable.Range(0, count).Select(index => producer.ProduceAsync(new TopicPartition(Topic, index % partitions), message)));
     }
 
     private static Task ConsumeAsync(NodeProcess node, int consumers, int partitions, int count) =>

@@ -6,7 +6,10 @@ using Walrus.Testing.Programs;
 
 namespace Walrus.Broker.Tests;
 
-/// <summary>The way out to another cluster that speaks the Kafka protocol, and the way in from there: samples/Mirror, with a broker of ours and with librdkafka's mock cluster.</summary>
+/// <summary>
+/// The way out to another cluster that speaks the Kafka protocol, and the way in from there: samples/Mirror, with a broker of ours and with
+/// librdkafka's mock cluster.
+/// </summary>
 public sealed class MirrorTests
 {
     private const string Topic = "orders";
@@ -19,7 +22,8 @@ public sealed class MirrorTests
     {
         await using WalrusBroker broker = await WalrusBroker.StartAsync();
         await using WalrusBroker other = await WalrusBroker.StartAsync();
-        using IProducer<byte[], byte[]> mock = new ProducerBuilder<byte[], byte[]>(new Dictionary<string, string> { ["test.mock.num.brokers"] = "1" }).Build();
+        using IProducer<byte[], byte[]> mock =
+            new ProducerBuilder<byte[], byte[]>(new Dictionary<string, string> { ["test.mock.num.brokers"] = "1" }).Build();
         using IAdminClient admin = new DependentAdminClientBuilder(mock.Handle).Build();
         BrokerMetadata foreign = admin.GetMetadata(Topic, Wait.Timeout).Brokers.ShouldHaveSingleItem(); // Asking makes the topic, too.
         string mockAddress = $"{foreign.Host}:{foreign.Port}";
@@ -31,13 +35,15 @@ public sealed class MirrorTests
         (await RunAsync(mockAddress, other.Address)).ShouldBe($"{Topic}: {Entries} entries, positions of 1 group");
 
         Read(other.Address).ShouldBe(before);
-        using IConsumer<Ignore, Ignore> member = new ConsumerBuilder<Ignore, Ignore>(new ConsumerConfig { BootstrapServers = other.Address, GroupId = Group }).Build();
+        using IConsumer<Ignore, Ignore> member =
+            new ConsumerBuilder<Ignore, Ignore>(new ConsumerConfig { BootstrapServers = other.Address, GroupId = Group }).Build();
         member.Committed([new TopicPartition(Topic, 0)], Wait.Timeout).ShouldHaveSingleItem().Offset.Value.ShouldBe(Position);
     }
 
     private static void Fill(string address)
     {
-        using IProducer<byte[], byte[]> producer = new ProducerBuilder<byte[], byte[]>(new ProducerConfig { BootstrapServers = address }).Build();
+        using IProducer<byte[], byte[]> producer =
+            new ProducerBuilder<byte[], byte[]>(new ProducerConfig { BootstrapServers = address }).Build();
         for (int number = 0; number < Entries; number++)
         {
             producer.Produce(new TopicPartition(Topic, 0), new Message<byte[], byte[]>
@@ -50,18 +56,22 @@ public sealed class MirrorTests
         }
 
         producer.Flush(Wait.Timeout);
-        using IConsumer<Ignore, Ignore> member = new ConsumerBuilder<Ignore, Ignore>(new ConsumerConfig { BootstrapServers = address, GroupId = Group }).Build();
+        using IConsumer<Ignore, Ignore> member =
+            new ConsumerBuilder<Ignore, Ignore>(new ConsumerConfig { BootstrapServers = address, GroupId = Group }).Build();
         member.Commit([new TopicPartitionOffset(Topic, 0, Position)]);
     }
 
     private static List<string> Read(string address)
     {
-        using IConsumer<byte[], byte[]> consumer = new ConsumerBuilder<byte[], byte[]>(new ConsumerConfig { BootstrapServers = address, GroupId = "reader", EnablePartitionEof = true }).Build();
+        using IConsumer<byte[], byte[]> consumer = new ConsumerBuilder<byte[], byte[]>(
+            new ConsumerConfig { BootstrapServers = address, GroupId = "reader", EnablePartitionEof = true }).Build();
         consumer.Assign(new TopicPartitionOffset(Topic, 0, Confluent.Kafka.Offset.Beginning));
         List<string> entries = [];
         while (consumer.Consume(Wait.Timeout) is { IsPartitionEOF: false, Message: { } message } read)
         {
-            entries.Add($"{read.Offset} {message.Timestamp.UnixTimestampMs} {SomeEntry.Of(Of(message.Value), Of(message.Key), message.Headers.Select(static header => KeyValuePair.Create(header.Key, Of(header.GetValueBytes()))))}");
+            entries.Add(
+                $"{read.Offset} {message.Timestamp.UnixTimestampMs} "
+                    + $"{SomeEntry.Of(Of(message.Value), Of(message.Key), message.Headers.Select(static header => KeyValuePair.Create(header.Key, Of(header.GetValueBytes()))))}");
         }
 
         return entries;
@@ -71,7 +81,9 @@ public sealed class MirrorTests
 
     private static async Task<string> RunAsync(string from, string to)
     {
-        using Process process = Process.Start(BuiltProgram.StartInfo(BuiltProgram.PathOf("samples/Mirror", "Walrus.Samples.Mirror"), [from, to, Topic, "--group", Group], Path.GetTempPath()))!;
+        using Process process = Process.Start(
+            BuiltProgram.StartInfo(
+                BuiltProgram.PathOf("samples/Mirror", "Walrus.Samples.Mirror"), [from, to, Topic, "--group", Group], Path.GetTempPath()))!;
         process.StandardInput.Close();
         Task<string> errors = process.StandardError.ReadToEndAsync();
         string output = await process.StandardOutput.ReadToEndAsync();

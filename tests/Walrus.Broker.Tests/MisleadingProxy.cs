@@ -6,7 +6,10 @@ using Walrus.Client;
 
 namespace Walrus.Broker.Tests;
 
-/// <summary>Stands before a broker for one connection, and changes the beginning of one request: so the broker gives the answer of a node that is behind.</summary>
+/// <summary>
+/// Stands before a broker for one connection, and changes the beginning of one request: so the broker gives the answer of a node that is
+/// behind.
+/// </summary>
 internal sealed class MisleadingProxy : IAsyncDisposable
 {
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);

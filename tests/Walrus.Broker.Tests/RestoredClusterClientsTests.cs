@@ -5,7 +5,10 @@ using Walrus.Testing.Processes;
 
 namespace Walrus.Broker.Tests;
 
-/// <summary>A restored broker takes the address of a lost one, whose clients have read further than the backup goes. None of them waits for ever at a place that is not there.</summary>
+/// <summary>
+/// A restored broker takes the address of a lost one, whose clients have read further than the backup goes. None of them waits for ever at
+/// a place that is not there.
+/// </summary>
 public sealed class RestoredClusterClientsTests : IDisposable
 {
     private const string Topic = "orders";
@@ -20,9 +23,17 @@ public sealed class RestoredClusterClientsTests : IDisposable
         WalrusBrokerOptions place = new() { Port = FreePorts.Next() };
         WalrusBrokerOptions restored = new() { DataDirectory = _folder.File("restored") };
         await using WalrusClient client = new(new WalrusClientOptions { Address = $"127.0.0.1:{place.Port}" });
-        await using IAsyncEnumerator<LogEntry> reader = client.ReadAsync(Topic, ReadFrom.Start, new ReadOptions { Follow = true, RetryFor = Wait.Timeout }).GetAsyncEnumerator();
+        await using IAsyncEnumerator<LogEntry> reader =
+            client.ReadAsync(Topic, ReadFrom.Start, new ReadOptions { Follow = true, RetryFor = Wait.Timeout }).GetAsyncEnumerator();
         using IConsumer<Ignore, string> consumer = new ConsumerBuilder<Ignore, string>(
-            new ConsumerConfig { BootstrapServers = $"127.0.0.1:{place.Port}", GroupId = "reader", AutoOffsetReset = AutoOffsetReset.Earliest, EnablePartitionEof = true, ReconnectBackoffMaxMs = 200 }).Build();
+            new ConsumerConfig
+            {
+                BootstrapServers = $"127.0.0.1:{place.Port}",
+                GroupId = "reader",
+                AutoOffsetReset = AutoOffsetReset.Earliest,
+                EnablePartitionEof = true,
+                ReconnectBackoffMaxMs = 200,
+            }).Build();
         await using (WalrusBroker lost = await WalrusBroker.StartAsync(place))
         {
             await client.RegisterAsync(Topic);

@@ -24,7 +24,11 @@ public sealed class RoundTripTests(RoundTripTests.SharedBroker shared) : IClassF
     {
         Speaker from = Speaker.All[writer];
         string topic = writer.Replace(' ', '-');
-        EntryData[] entries = [.. Entries.Where(entry => !from.IsText || entry is { Key: null, Text: { } text } && !text.Contains('\uFFFD', StringComparison.Ordinal))];
+        EntryData[] entries =
+        [
+            .. Entries.Where(entry =>
+                !from.IsText || entry is { Key: null, Text: { } text } && !text.Contains('\uFFFD', StringComparison.Ordinal)),
+        ];
         await using (WalrusClient client = new(new WalrusClientOptions { Address = shared.Broker.Address }))
         {
             await client.RegisterAsync(topic);
@@ -35,7 +39,8 @@ public sealed class RoundTripTests(RoundTripTests.SharedBroker shared) : IClassF
         SomeEntry[] written = [.. entries.Select(entry => SomeEntry.Of(entry.Value, entry.Key, entry.Headers))];
         foreach ((string reader, Speaker to) in Speaker.All)
         {
-            (await to.ReadAsync(shared.Broker.Address, topic, entries.Length)).ShouldBe(to.IsText ? written.Select(entry => entry.AsText()) : written, reader);
+            (await to.ReadAsync(shared.Broker.Address, topic, entries.Length))
+                .ShouldBe(to.IsText ? written.Select(entry => entry.AsText()) : written, reader);
         }
     }
 

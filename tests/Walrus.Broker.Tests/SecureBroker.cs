@@ -4,7 +4,8 @@ using Walrus.Testing;
 namespace Walrus.Broker.Tests;
 
 /// <summary>
-/// A broker with TLS, made with <c>walrus-cli</c> as an operator does it. The user <c>shop</c> may use the topics <c>orders…</c> with the group <c>billing</c>; <c>crawler</c> may write to them, <see cref="CrawlerBytesMax"/> in a second.
+/// A broker with TLS, made with <c>walrus-cli</c> as an operator does it. The user <c>shop</c> may use the topics <c>orders…</c> with the
+/// group <c>billing</c>; <c>crawler</c> may write to them, <see cref="CrawlerBytesMax"/> in a second.
 /// </summary>
 public sealed class SecureBroker : IAsyncLifetime, IDisposable
 {
@@ -28,7 +29,8 @@ public sealed class SecureBroker : IAsyncLifetime, IDisposable
     public async Task InitializeAsync()
     {
         await WalrusCli.RunAsync("certs", "new", Certificates, "--node", "1=localhost");
-        _broker = await WalrusBroker.StartAsync(new WalrusBrokerOptions { AdminPassword = AdminPassword, CertificatesDirectory = Path.Combine(Certificates, "node-1") });
+        _broker = await WalrusBroker.StartAsync(
+            new WalrusBrokerOptions { AdminPassword = AdminPassword, CertificatesDirectory = Path.Combine(Certificates, "node-1") });
         await AdministerAsync("users", "create", "shop", "--new-password-file", Write("password", Password + "\n"));
         await AdministerAsync("grants", "add", "shop", "produce", "orders*");
         await AdministerAsync("grants", "add", "shop", "create", "orders*");
@@ -44,7 +46,8 @@ public sealed class SecureBroker : IAsyncLifetime, IDisposable
     public void Dispose() => _folder.Dispose();
 
     public Task<string> AdministerAsync(params string[] arguments) =>
-        WalrusCli.RunAsync([.. arguments, "--addr", Address, "--ca", Authority, "--user", "admin", "--password-file", Write("admin", AdminPassword)]);
+        WalrusCli.RunAsync(
+            [.. arguments, "--addr", Address, "--ca", Authority, "--user", "admin", "--password-file", Write("admin", AdminPassword)]);
 
     private string Write(string name, string text)
     {

@@ -7,7 +7,10 @@ using Walrus.Testing.Processes;
 
 namespace Walrus.Broker.Tests;
 
-/// <summary>Clients as people have them, at a broker with TLS that serves only those that log in. The certificates are those that <c>walrus-cli certs</c> makes.</summary>
+/// <summary>
+/// Clients as people have them, at a broker with TLS that serves only those that log in. The certificates are those that <c>walrus-cli
+/// certs</c> makes.
+/// </summary>
 public sealed class SecureClientTests(SecureBroker broker) : IClassFixture<SecureBroker>
 {
     private readonly string _topic = "orders-" + Convert.ToHexString(RandomNumberGenerator.GetBytes(8));
@@ -47,7 +50,8 @@ public sealed class SecureClientTests(SecureBroker broker) : IClassFixture<Secur
             SaslUsername = "shop",
             SaslPassword = SecureBroker.Password,
         })).Build();
-        ProduceException<Null, string> refused = await Should.ThrowAsync<ProduceException<Null, string>>(producer.ProduceAsync("salaries", new Message<Null, string> { Value = "1" }));
+        ProduceException<Null, string> refused = await Should.ThrowAsync<ProduceException<Null, string>>(
+            producer.ProduceAsync("salaries", new Message<Null, string> { Value = "1" }));
         refused.Error.Code.ShouldBe(ErrorCode.TopicAuthorizationFailed);
     }
 
@@ -55,7 +59,14 @@ public sealed class SecureClientTests(SecureBroker broker) : IClassFixture<Secur
     public async Task KafkaClient_AboveItsUsersBound_IsHeldBackAndToldForHowLong()
     {
         TaskCompletionSource told = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        ProducerConfig crawler = new(At(new ClientConfig { SecurityProtocol = SecurityProtocol.SaslSsl, SaslMechanism = SaslMechanism.ScramSha512, SaslUsername = "crawler", SaslPassword = SecureBroker.Password }))
+        ProducerConfig crawler = new(
+            At(new ClientConfig
+            {
+                SecurityProtocol = SecurityProtocol.SaslSsl,
+                SaslMechanism = SaslMechanism.ScramSha512,
+                SaslUsername = "crawler",
+                SaslPassword = SecureBroker.Password,
+            }))
         {
             StatisticsIntervalMs = 50,
         };
@@ -75,7 +86,8 @@ public sealed class SecureClientTests(SecureBroker broker) : IClassFixture<Secur
     [Fact]
     public async Task WalrusClient_ByAConnectionString_PutsAndReads()
     {
-        string address = $"walrus://shop:{Uri.EscapeDataString(SecureBroker.Password)}@{broker.Address}?ca={Uri.EscapeDataString(broker.Authority)}";
+        string address =
+            $"walrus://shop:{Uri.EscapeDataString(SecureBroker.Password)}@{broker.Address}?ca={Uri.EscapeDataString(broker.Authority)}";
         await using WalrusClient client = new(new WalrusClientOptions { Address = address });
         await client.RegisterAsync(_topic);
         await client.PutAsync(_topic, "two herrings");
@@ -87,7 +99,8 @@ public sealed class SecureClientTests(SecureBroker broker) : IClassFixture<Secur
     {
         string others = Path.Combine(broker.Certificates, "others");
         await WalrusCli.RunAsync("certs", "new", others);
-        await using WalrusClient client = new(new WalrusClientOptions { Address = broker.Address, Security = ClientSecurity.None.WithFiles(Path.Combine(others, "ca.crt")) });
+        await using WalrusClient client = new(
+            new WalrusClientOptions { Address = broker.Address, Security = ClientSecurity.None.WithFiles(Path.Combine(others, "ca.crt")) });
         (await Should.ThrowAsync<WalrusException>(client.ConnectAsync())).Message.ShouldContain("certificate");
     }
 
@@ -95,9 +108,11 @@ public sealed class SecureClientTests(SecureBroker broker) : IClassFixture<Secur
     {
         ClientConfig walrus = At(security);
         using IProducer<Null, string> producer = new ProducerBuilder<Null, string>(walrus).Build();
-        producer.Produce(_topic, new Message<Null, string> { Value = "two herrings" }, static report => report.Error.Code.ShouldBe(ErrorCode.NoError));
+        producer.Produce(
+            _topic, new Message<Null, string> { Value = "two herrings" }, static report => report.Error.Code.ShouldBe(ErrorCode.NoError));
         producer.Flush(Wait.Timeout).ShouldBe(0);
-        using IConsumer<Ignore, string> consumer = new ConsumerBuilder<Ignore, string>(new ConsumerConfig(walrus) { GroupId = "billing", AutoOffsetReset = AutoOffsetReset.Earliest }).Build();
+        using IConsumer<Ignore, string> consumer = new ConsumerBuilder<Ignore, string>(
+            new ConsumerConfig(walrus) { GroupId = "billing", AutoOffsetReset = AutoOffsetReset.Earliest }).Build();
         consumer.Subscribe(_topic);
         consumer.Consume(Wait.Timeout).Message.Value.ShouldBe("two herrings");
         consumer.Close();

@@ -21,8 +21,12 @@ public sealed class SilentConnectionTests
         await client.RegisterAsync("orders");
         await client.PutAsync("orders", "before");
         ProxyRoad[] road = [new()];
-        await using FaultyProxy proxy = new(new IPEndPoint(IPAddress.Loopback, 0), IPEndPoint.Parse(broker.Address), choose: _ => Volatile.Read(ref road[0]));
-        await using ChildProcess follower = ChildProcess.Start(BuiltProgram.PathOf("src/Walrus.Cli", "walrus-cli"), [.. command, "--addr", proxy.EndPoint.ToString(), "--timeout", "3s"], home.Path);
+        await using FaultyProxy proxy =
+            new(new IPEndPoint(IPAddress.Loopback, 0), IPEndPoint.Parse(broker.Address), choose: _ => Volatile.Read(ref road[0]));
+        await using ChildProcess follower = ChildProcess.Start(
+            BuiltProgram.PathOf("src/Walrus.Cli", "walrus-cli"),
+            [.. command, "--addr", proxy.EndPoint.ToString(), "--timeout", "3s"],
+            home.Path);
         await follower.Output.FindAsync(static line => line == "before");
 
         Interlocked.Exchange(ref road[0], new ProxyRoad()).Set(ProxyFault.Drop, ProxyFault.Drop);

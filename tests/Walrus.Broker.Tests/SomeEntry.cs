@@ -5,7 +5,10 @@ internal sealed record SomeEntry(string Value, string Key, string Headers)
 {
     public const string None = "none";
 
-    public static SomeEntry Of(ReadOnlyMemory<byte>? value, ReadOnlyMemory<byte>? key = null, IEnumerable<KeyValuePair<string, ReadOnlyMemory<byte>?>>? headers = null) =>
+    public static SomeEntry Of(
+        ReadOnlyMemory<byte>? value,
+        ReadOnlyMemory<byte>? key = null,
+        IEnumerable<KeyValuePair<string, ReadOnlyMemory<byte>?>>? headers = null) =>
         new(Words(value), Words(key), string.Join(", ", (headers ?? []).Select(header => $"{header.Key}={Words(header.Value)}")));
 
     /// <summary>As text commands show it: the value only, and null as empty.</summary>

@@ -112,7 +112,8 @@ internal abstract class Speaker
     {
         public override async Task WriteAsync(string address, string topic, IReadOnlyList<EntryData> entries)
         {
-            using IProducer<byte[]?, byte[]?> producer = new ProducerBuilder<byte[]?, byte[]?>(new ProducerConfig { BootstrapServers = address }).Build();
+            using IProducer<byte[]?, byte[]?> producer =
+                new ProducerBuilder<byte[]?, byte[]?>(new ProducerConfig { BootstrapServers = address }).Build();
             foreach (EntryData entry in entries)
             {
                 Headers headers = [];
@@ -121,24 +122,31 @@ internal abstract class Speaker
                     headers.Add(name, value?.ToArray());
                 }
 
-                await producer.ProduceAsync(topic, new Message<byte[]?, byte[]?> { Key = entry.Key?.ToArray(), Value = entry.Value?.ToArray(), Headers = headers });
+                await producer.ProduceAsync(
+                    topic, new Message<byte[]?, byte[]?> { Key = entry.Key?.ToArray(), Value = entry.Value?.ToArray(), Headers = headers });
             }
         }
 
-        public override Task<IReadOnlyList<SomeEntry>> ReadAsync(string address, string topic, int count) => Task.Run<IReadOnlyList<SomeEntry>>(() =>
-        {
-            using IConsumer<byte[]?, byte[]?> consumer = new ConsumerBuilder<byte[]?, byte[]?>(new ConsumerConfig { BootstrapServers = address, GroupId = "readers" }).Build();
-            consumer.Assign(new TopicPartitionOffset(topic, 0, 0));
-            List<SomeEntry> read = [];
-            while (read.Count < count && consumer.Consume(Wait.Timeout) is { } result)
+        public override Task<IReadOnlyList<SomeEntry>> ReadAsync(string address, string topic, int count) =>
+            Task.Run<IReadOnlyList<SomeEntry>>(() =>
             {
-                read.Add(SomeEntry.Of(Memory(result.Message.Value), Memory(result.Message.Key), result.Message.Headers.Select(header => KeyValuePair.Create(header.Key, Memory(header.GetValueBytes())))));
-            }
+                using IConsumer<byte[]?, byte[]?> consumer =
+                    new ConsumerBuilder<byte[]?, byte[]?>(new ConsumerConfig { BootstrapServers = address, GroupId = "readers" }).Build();
+                consumer.Assign(new TopicPartitionOffset(topic, 0, 0));
+                List<SomeEntry> read = [];
+                while (read.Count < count && consumer.Consume(Wait.Timeout) is { } result)
+                {
+                    read.Add(
+                        SomeEntry.Of(
+                            Memory(result.Message.Value),
+                            Memory(result.Message.Key),
+                            result.Message.Headers.Select(header => KeyValuePair.Create(header.Key, Memory(header.GetValueBytes())))));
+                }
 
-            return read;
+                return read;
 
-            static ReadOnlyMemory<byte>? Memory(byte[]? bytes) => bytes is null ? default(ReadOnlyMemory<byte>?) : bytes;
-        });
+                static ReadOnlyMemory<byte>? Memory(byte[]? bytes) => bytes is null ? default(ReadOnlyMemory<byte>?) : bytes;
+            });
     }
 
     private sealed class ProgramSpeaker : Speaker
@@ -149,7 +157,9 @@ internal abstract class Speaker
             {
                 List<string> arguments = ["put", topic, entry.Value is null ? "--null" : "-"];
                 arguments.AddRange(entry.Key is { } key ? ["--key", Encoding.UTF8.GetString(key.Span)] : []);
-                arguments.AddRange(entry.Headers.SelectMany(header => new[] { "--header", $"{header.Key}={Encoding.UTF8.GetString(header.Value!.Value.Span)}" }));
+                arguments.AddRange(
+                    entry.Headers.SelectMany(header =>
+                        new[] { "--header", $"{header.Key}={Encoding.UTF8.GetString(header.Value!.Value.Span)}" }));
                 (await RunAsync(address, entry.Value.GetValueOrDefault(), arguments)).ShouldBe("OK\n");
             }
         }
@@ -157,14 +167,19 @@ internal abstract class Speaker
         public override async Task<IReadOnlyList<SomeEntry>> ReadAsync(string address, string topic, int count)
         {
             string lines = await RunAsync(address, default, ["export", topic, "--output", "json"]);
-            return [.. lines.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(static line => Parse(JsonDocument.Parse(line).RootElement))];
+            return
+            [
+                .. lines.Split('\n', StringSplitOptions.RemoveEmptyEntries)
+                .Select(static line => Parse(JsonDocument.Parse(line).RootElement)),
+            ];
         }
 
         private static SomeEntry Parse(JsonElement entry) => SomeEntry.Of(
             BytesOf(entry, "value"),
             BytesOf(entry, "key"),
             entry.TryGetProperty("headers", out JsonElement headers)
-                ? headers.EnumerateArray().Select(static header => KeyValuePair.Create(header.GetProperty("name").GetString()!, BytesOf(header, "value")))
+                ? headers.EnumerateArray()
+                    .Select(static header => KeyValuePair.Create(header.GetProperty("name").GetString()!, BytesOf(header, "value")))
                 : []);
 
         private static ReadOnlyMemory<byte>? BytesOf(JsonElement entry, string name) =>
@@ -172,6 +187,7 @@ internal abstract class Speaker
             : entry.TryGetProperty(name, out JsonElement text) && text.GetString() is { } words ? Encoding.UTF8.GetBytes(words)
             : default(ReadOnlyMemory<byte>?);
 
-        private static Task<string> RunAsync(string address, ReadOnlyMemory<byte> input, IEnumerable<string> arguments) => WalrusCli.RunAsync(input, [.. arguments, "--addr", address]);
+        private static Task<string> RunAsync(string address, ReadOnlyMemory<byte> input, IEnumerable<string> arguments) =>
+            WalrusCli.RunAsync(input, [.. arguments, "--addr", address]);
     }
 }

@@ -57,7 +57,8 @@ public sealed class TopicSettingsTests : IAsyncLifetime, IDisposable
         await CreateAsync("compacted", "cleanup.policy=compact");
         await CreateAsync("both", "cleanup.policy=compact,delete");
 
-        (await WalrusCli.RunAsync("cluster", "defaults", "retention_age=1h", "--dry-run", "--addr", _broker.Address)).ShouldBe("both\nlogs\n");
+        (await WalrusCli.RunAsync("cluster", "defaults", "retention_age=1h", "--dry-run", "--addr", _broker.Address))
+            .ShouldBe("both\nlogs\n");
 
         (await _client.DefaultsAsync()).RetentionAge.ShouldBe(0);
         await _client.SetDefaultsAsync(OneHour);
@@ -71,8 +72,16 @@ public sealed class TopicSettingsTests : IAsyncLifetime, IDisposable
     {
         string[] invalid =
         [
-            "compression.type=bogus", "min.cleanable.dirty.ratio=7", "min.cleanable.dirty.ratio=NaN", "delete.retention.ms=-1", "segment.ms=0",
-            "compression.gzip.level=0", "preallocate=1", "retention.ms=-2", "leader.replication.throttled.replicas=x", "cleanup.policy=Compact",
+            "compression.type=bogus",
+            "min.cleanable.dirty.ratio=7",
+            "min.cleanable.dirty.ratio=NaN",
+            "delete.retention.ms=-1",
+            "segment.ms=0",
+            "compression.gzip.level=0",
+            "preallocate=1",
+            "retention.ms=-2",
+            "leader.replication.throttled.replicas=x",
+            "cleanup.policy=Compact",
             "min.compaction.lag.ms=9;max.compaction.lag.ms=8", "max.message.bytes=20000000",
         ];
         foreach (string settings in invalid)
@@ -176,7 +185,8 @@ public sealed class TopicSettingsTests : IAsyncLifetime, IDisposable
 
     private async Task<(string Value, ConfigSource Source)> DescribeAsync(string topic, string name)
     {
-        ConfigEntryResult entry = (await _admin.DescribeConfigsAsync([new() { Type = ResourceType.Topic, Name = topic }])).Single().Entries[name];
+        ConfigEntryResult entry =
+            (await _admin.DescribeConfigsAsync([new() { Type = ResourceType.Topic, Name = topic }])).Single().Entries[name];
         return (entry.Value, entry.Source);
     }
 

@@ -28,7 +28,8 @@ internal static class WalrusCli
 
     private static async Task<(int Code, string Output, string Errors)> EndAsync(ReadOnlyMemory<byte> input, IEnumerable<string> arguments)
     {
-        using Process process = Process.Start(BuiltProgram.StartInfo(BuiltProgram.PathOf("src/Walrus.Cli", "walrus-cli"), [.. arguments], Path.GetTempPath()))!;
+        using Process process =
+            Process.Start(BuiltProgram.StartInfo(BuiltProgram.PathOf("src/Walrus.Cli", "walrus-cli"), [.. arguments], Path.GetTempPath()))!;
         await process.StandardInput.BaseStream.WriteAsync(input);
         process.StandardInput.Close();
         Task<string> errors = process.StandardError.ReadToEndAsync();

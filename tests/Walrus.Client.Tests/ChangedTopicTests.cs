@@ -7,7 +7,10 @@ namespace Walrus.Client.Tests;
 /// <summary>What a reader does when the topic is not any more what it has read.</summary>
 public sealed class ChangedTopicTests
 {
-    /// <summary>What takes the place of lost entries is new, whether the reader had read them or began behind them: at the end (null), or at the offset that it is at.</summary>
+    /// <summary>
+    /// What takes the place of lost entries is new, whether the reader had read them or began behind them: at the end (null), or at the
+    /// offset that it is at.
+    /// </summary>
     [Theory]
     [InlineData(0L, false)]
     [InlineData(0L, true)]
@@ -24,7 +27,8 @@ public sealed class ChangedTopicTests
         await using WalrusClient client = new(options);
         await client.ConnectAsync().Soon();
         ReadOptions follow = new() { Follow = true };
-        await using IAsyncEnumerator<LogEntry> entries = client.ReadAsync("logs", from is { } offset ? ReadFrom.Offset(offset) : ReadFrom.End, follow).GetAsyncEnumerator();
+        await using IAsyncEnumerator<LogEntry> entries =
+            client.ReadAsync("logs", from is { } offset ? ReadFrom.Offset(offset) : ReadFrom.End, follow).GetAsyncEnumerator();
         for (long i = from ?? 2; i < 2; i++)
         {
             (await entries.MoveNextAsync().Soon()).ShouldBeTrue();

@@ -25,7 +25,8 @@ public sealed class GroupTests
         });
         await using WalrusClient client = new(server.Options);
         using CancellationTokenSource cancel = new();
-        await using IAsyncEnumerator<Delivery> entries = client.ReceiveAsync("logs", "billing", cancellationToken: cancel.Token).GetAsyncEnumerator();
+        await using IAsyncEnumerator<Delivery> entries =
+            client.ReceiveAsync("logs", "billing", cancellationToken: cancel.Token).GetAsyncEnumerator();
         (await entries.MoveNextAsync().Soon()).ShouldBeTrue();
         entries.Current.Payload.Text().ShouldBe("a");
         await cancel.CancelAsync();
@@ -33,13 +34,17 @@ public sealed class GroupTests
         settled.ShouldHaveSingleItem().ShouldBe("RELEASE logs billing second third");
     }
 
-    /// <summary>Between RECEIVE and READ, retention has removed the first entry, and the place of the second holds another one, as in a topic that was deleted and made again.</summary>
+    /// <summary>
+    /// Between RECEIVE and READ, retention has removed the first entry, and the place of the second holds another one, as in a topic that
+    /// was deleted and made again.
+    /// </summary>
     [Fact]
     public async Task Receive_OfWholeEntriesThatAreRemovedMeanwhile_LeavesThemOut()
     {
         await using FakeServer server = new();
         await using WalrusClient client = new(server.Options);
-        await using IAsyncEnumerator<Delivery> entries = client.ReceiveAsync("logs", "billing", new GroupOptions { IsWhole = true }).GetAsyncEnumerator();
+        await using IAsyncEnumerator<Delivery> entries =
+            client.ReceiveAsync("logs", "billing", new GroupOptions { IsWhole = true }).GetAsyncEnumerator();
         ValueTask<bool> moving = entries.MoveNextAsync();
         using FakePeer broker = await server.AcceptAsync();
 
@@ -48,7 +53,11 @@ public sealed class GroupTests
         (await broker.ReadAsync()).ShouldStartWith("READ logs 0 0 0 ");
         await broker.AnswerAsync("ERR " + ErrorTexts.UnknownSegment(new TopicName("logs"), new SegmentNumber(0)));
         (await broker.ReadAsync()).ShouldStartWith("READ logs 0 0 1 ");
-        byte[] batch = RecordBatchWriter.Write([.. ((string[])["other", "c"]).Select(static value => new EntryData(value) { Key = "42"u8.ToArray() }.ToRecord(DateTimeOffset.UnixEpoch))]);
+        byte[] batch = RecordBatchWriter.Write(
+        [
+            .. ((string[])["other", "c"])
+            .Select(static value => new EntryData(value) { Key = "42"u8.ToArray() }.ToRecord(DateTimeOffset.UnixEpoch)),
+        ]);
         BinaryPrimitives.WriteInt64BigEndian(batch, 1); // Its first offset, which the checksum leaves out.
         await broker.SendRawAsync(RawConnection.Frame([.. "OK 0 "u8, .. batch]));
 
@@ -75,7 +84,8 @@ public sealed class GroupTests
         options.TimeProvider = time;
         await using WalrusClient client = new(options);
         using CancellationTokenSource cancel = new();
-        await using IAsyncEnumerator<Delivery> entries = client.ReceiveAsync("logs", "billing", cancellationToken: cancel.Token).GetAsyncEnumerator();
+        await using IAsyncEnumerator<Delivery> entries =
+            client.ReceiveAsync("logs", "billing", cancellationToken: cancel.Token).GetAsyncEnumerator();
         (await entries.MoveNextAsync().Soon()).ShouldBeTrue();
         await cancel.CancelAsync();
 
@@ -105,7 +115,8 @@ public sealed class GroupTests
         entries.Current.Payload.Text().ShouldBe("a");
         (await entries.MoveNextAsync().Soon()).ShouldBeTrue();
         entries.Current.Payload.Text().ShouldBe("b");
-        (await Should.ThrowAsync<OperationCanceledException>(() => entries.MoveNextAsync().Soon())).CancellationToken.ShouldBe(cancel.Token);
+        (await Should.ThrowAsync<OperationCanceledException>(() => entries.MoveNextAsync().Soon()))
+            .CancellationToken.ShouldBe(cancel.Token);
         (await peer.TryReadAsync().Soon()).ShouldBeNull("nothing further is taken");
     }
 
@@ -118,7 +129,8 @@ public sealed class GroupTests
         options.TimeProvider = time;
         await using WalrusClient client = new(options);
         using CancellationTokenSource cancel = new();
-        await using IAsyncEnumerator<Delivery> entries = client.TakeAsync("logs", "billing", new GroupOptions { Follow = true }, cancel.Token).GetAsyncEnumerator();
+        await using IAsyncEnumerator<Delivery> entries =
+            client.TakeAsync("logs", "billing", new GroupOptions { Follow = true }, cancel.Token).GetAsyncEnumerator();
         Task<bool> next = entries.MoveNextAsync().Soon();
         FakePeer peer = await server.AcceptAsync();
         await peer.ReadAsync();
@@ -182,7 +194,11 @@ public sealed class GroupTests
     {
         await using FakeServer server = new();
         await using WalrusClient client = new(server.Options);
-        foreach (Func<Task> change in (Func<Task>[])[() => client.SeekGroupAsync("logs", "billing", SeekPlace.Start), () => client.ForgetGroupAsync("logs", "billing")])
+        foreach (Func<Task> change in (Func<Task>[])
+        [
+            () => client.SeekGroupAsync("logs", "billing", SeekPlace.Start),
+            () => client.ForgetGroupAsync("logs", "billing"),
+        ])
         {
             Task changing = change();
             FakePeer peer = await server.AcceptAsync();

@@ -99,7 +99,8 @@ internal sealed class MiniBroker
     }
 
     private string Fetch(int segment, long index) =>
-        !_segments.TryGetValue(segment, out List<string>? entries) || (segment == _segments.Keys.Min() && index < _front) ? $"ERR unknown segment {segment} of topic logs"
+        !_segments.TryGetValue(segment, out List<string>? entries) || (segment == _segments.Keys.Min() && index < _front)
+            ? $"ERR unknown segment {segment} of topic logs"
         : index < entries.Count ? $"OK {index + 1} {entries[(int)index]}"
         : "EMPTY";
 
@@ -119,8 +120,12 @@ internal sealed class MiniBroker
         json.Append($"\"sealed_segments\":{{{sealedSegments}}},\"segment_leaders\":{{\"{current}\":1}}");
         if (TellsPartitions)
         {
-            json.Append($",\"partitions\":[{{\"partition\":0,\"current_segment\":{current},\"leader_node\":1,\"last_sealed_entry_offset\":{openBase},");
-            json.Append($"\"start_offset\":{_start + _front},\"end_offset\":{openBase + _segments[current].Count},\"sealed_segments\":{{{sealedSegments}}}}}]");
+            json.Append(
+                $",\"partitions\":[{{\"partition\":0,\"current_segment\":{current},\"leader_node\":1,"
+                    + $"\"last_sealed_entry_offset\":{openBase},");
+            json.Append(
+                $"\"start_offset\":{_start + _front},\"end_offset\":{openBase + _segments[current].Count},"
+                    + $"\"sealed_segments\":{{{sealedSegments}}}}}]");
         }
 
         if (TellsId)

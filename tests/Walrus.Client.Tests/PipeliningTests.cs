@@ -83,7 +83,8 @@ public sealed class PipeliningTests
     [Fact]
     public async Task Put_ErrorAnswer_IsAServerErrorAndOthersGoOn()
     {
-        await using FakeServer server = new FakeServer().Serve(request => request.StartsWith("PUT no", StringComparison.Ordinal) ? "ERR unknown topic no" : "OK");
+        await using FakeServer server =
+            new FakeServer().Serve(request => request.StartsWith("PUT no", StringComparison.Ordinal) ? "ERR unknown topic no" : "OK");
         await using WalrusClient client = new(server.Options);
         ServerErrorException error = await Should.ThrowAsync<ServerErrorException>(() => client.PutAsync("no", "x").Soon());
         error.Code.ShouldBe(ServerErrorCode.UnknownTopic);
@@ -135,7 +136,8 @@ public sealed class PipeliningTests
     public async Task LargeEntries_BothWays_AreWhole()
     {
         string large = new('x', 5 * 1024 * 1024);
-        await using FakeServer server = new FakeServer().Serve(request => request.StartsWith("PUT", StringComparison.Ordinal) ? "OK" : "OK " + large);
+        await using FakeServer server =
+            new FakeServer().Serve(request => request.StartsWith("PUT", StringComparison.Ordinal) ? "OK" : "OK " + large);
         await using WalrusClient client = new(server.Options);
         for (int i = 0; i < 3; i++)
         {

@@ -51,7 +51,9 @@ internal sealed class ProducerBroker(int partitions = 1)
         int[] lengths = [.. words[6].Split(',').Select(Number)];
         lock (_lock)
         {
-            List<(int First, int Count, long Offset)> known = _known.TryGetValue((partition, producer), out var there) ? there : _known[(partition, producer)] = [];
+            List<(int First, int Count, long Offset)> known = _known.TryGetValue((partition, producer), out var there)
+                ? there
+                : _known[(partition, producer)] = [];
             int next = known.Count == 0 ? 0 : known[^1].First + known[^1].Count;
             foreach ((int begin, int count, long offset) in known)
             {

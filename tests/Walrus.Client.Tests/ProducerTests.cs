@@ -41,12 +41,14 @@ public sealed class ProducerTests
 
         await using FakeServer server = new FakeServer().Serve(broker.Answer);
         await using WalrusProducer producer = new(Options(server, batchBytes: 10));
-        ProducedEntry[] places = await Task.WhenAll(Enumerable.Range(0, 100).Select(number => producer.PutAsync("logs", Text(number)))).Soon();
+        ProducedEntry[] places =
+            await Task.WhenAll(Enumerable.Range(0, 100).Select(number => producer.PutAsync("logs", Text(number)))).Soon();
         places.Select(place => place.Offset).ShouldBe(Enumerable.Range(0, 100).Select(number => (long)number));
         broker.Entries().Length.ShouldBe(100);
         answers.ShouldBeGreaterThan(3);
 
-        // A third of all, in no rhythm: a client that sends as many at a time as the rhythm has beats would meet it with the same batch for ever.
+        // A third of all, in no rhythm: a client that sends as many at a time as the rhythm has beats would meet it with the same batch for
+        // ever.
         static bool IsTurn(int answer) => ((uint)answer * 2_654_435_761u >> 16) % 3 == 0;
     }
 
@@ -54,14 +56,17 @@ public sealed class ProducerTests
     public async Task Puts_ToAServerThatTakesNoMoreConnections_GoOnAtTheNext()
     {
         ProducerBroker broker = new();
-        await using FakeServer full = new FakeServer().Serve(request => request.StartsWith("PRODUCE ", StringComparison.Ordinal) ? "ERR too many connections" : broker.Answer(request));
+        await using FakeServer full = new FakeServer().Serve(request =>
+            request.StartsWith("PRODUCE ", StringComparison.Ordinal) ? "ERR too many connections" : broker.Answer(request));
         await using FakeServer other = new FakeServer().Serve(broker.Answer);
         await using WalrusProducer producer = new(Options(full, other));
         (await producer.PutAsync("logs", Text(1)).Soon()).Offset.ShouldBe(0);
         broker.Entries().ShouldBe(["1"]);
     }
 
-    /// <summary>It dies once it has stored what it does not answer: a question that only waits for a connection would do so for its whole time.</summary>
+    /// <summary>
+    /// It dies once it has stored what it does not answer: a question that only waits for a connection would do so for its whole time.
+    /// </summary>
     [Fact]
     public async Task Puts_ToAServerThatDies_GoOnAtTheNext()
     {
@@ -232,12 +237,14 @@ public sealed class ProducerTests
     public async Task Puts_LargeAndSmallInTurnWithAnUnknownOutcomeAmongThem_AreStoredWholeOnceAndInOrder()
     {
         int requests = 0;
-        ProducerBroker broker = new() { Instead = _ => Interlocked.Increment(ref requests) == 7 ? "ERR outcome unknown: the leader went away" : null };
+        ProducerBroker broker =
+            new() { Instead = _ => Interlocked.Increment(ref requests) == 7 ? "ERR outcome unknown: the leader went away" : null };
         await using FakeServer server = new FakeServer().Serve(broker.Answer);
         await using WalrusProducer producer = new(Options(server, batchBytes: 1));
         string[] values = [.. Enumerable.Range(0, 24).Select(number => new string((char)('a' + number), number % 3 == 0 ? 10 : 100_000))];
 
-        ProducedEntry[] places = await Task.WhenAll(values.Select(value => producer.PutAsync("logs", Encoding.ASCII.GetBytes(value)))).Soon();
+        ProducedEntry[] places =
+            await Task.WhenAll(values.Select(value => producer.PutAsync("logs", Encoding.ASCII.GetBytes(value)))).Soon();
 
         places.Select(place => place.Offset).ShouldBe(Enumerable.Range(0, values.Length).Select(number => (long)number));
         broker.Entries().ShouldBe(values);
@@ -265,7 +272,8 @@ public sealed class ProducerTests
         await Should.ThrowAsync<ServerErrorException>(() => producer.PutAsync("logs", Text(1), PutTarget.Partition(2)).Soon());
         (await producer.PutAsync("logs", Text(2), PutTarget.Partition(1)).Soon()).ShouldBe(new ProducedEntry(1, 0));
         broker.Instead = _ => "ERR unknown topic logs";
-        (await Should.ThrowAsync<ServerErrorException>(() => producer.PutAsync("logs", Text(3)).Soon())).Code.ShouldBe(ServerErrorCode.UnknownTopic);
+        (await Should.ThrowAsync<ServerErrorException>(() => producer.PutAsync("logs", Text(3)).Soon())).Code
+            .ShouldBe(ServerErrorCode.UnknownTopic);
     }
 
     [Fact]
@@ -284,7 +292,8 @@ public sealed class ProducerTests
             await (number < 5 ? (Task)put.Soon() : Should.ThrowAsync<ServerErrorException>(() => put.Soon()));
         }
 
-        (await Should.ThrowAsync<ServerErrorException>(() => producer.PutAsync("logs", Text(20)).Soon())).Code.ShouldBe(ServerErrorCode.InvalidFrameLength);
+        (await Should.ThrowAsync<ServerErrorException>(() => producer.PutAsync("logs", Text(20)).Soon())).Code
+            .ShouldBe(ServerErrorCode.InvalidFrameLength);
         broker.Entries().ShouldBe(["0", "1", "2", "3", "4"]);
     }
 
@@ -294,9 +303,15 @@ public sealed class ProducerTests
         ProducerBroker broker = new(partitions: 3);
         await using FakeServer server = new FakeServer().Serve(broker.Answer);
         await using WalrusProducer producer = new(Options(server));
-        ProducedEntry[] inTurn = await Task.WhenAll(Enumerable.Range(0, 6).Select(number => producer.PutAsync("logs", Text(number)))).Soon();
+        ProducedEntry[] inTurn =
+            await Task.WhenAll(Enumerable.Range(0, 6).Select(number => producer.PutAsync("logs", Text(number)))).Soon();
         inTurn.Select(place => place.Partition).ShouldBe([0, 1, 2, 0, 1, 2]);
-        int[] keyed = [.. (await Task.WhenAll(Enumerable.Range(0, 5).Select(number => producer.PutAsync("logs", Text(number), PutTarget.ByKey("a"u8)))).Soon()).Select(place => place.Partition)];
+        int[] keyed =
+        [
+            .. (await Task.WhenAll(
+                Enumerable.Range(0, 5).Select(number => producer.PutAsync("logs", Text(number), PutTarget.ByKey("a"u8)))).Soon())
+                    .Select(place => place.Partition),
+        ];
         keyed.Distinct().ShouldHaveSingleItem();
     }
 
@@ -316,7 +331,8 @@ public sealed class ProducerTests
         // The first one finds out, and is refused when its partition is gone.
         Task<ProducedEntry> first = producer.PutAsync("logs", Text(3), PutTarget.Partition(before - 1));
         await (before < after ? (Task)first.Soon() : Should.ThrowAsync<ServerErrorException>(() => first.Soon()));
-        ProducedEntry[] places = await Task.WhenAll(Enumerable.Range(0, 6).Select(number => producer.PutAsync("logs", Text(number)))).Soon();
+        ProducedEntry[] places =
+            await Task.WhenAll(Enumerable.Range(0, 6).Select(number => producer.PutAsync("logs", Text(number)))).Soon();
         places.Select(place => place.Partition).Distinct().Count().ShouldBe(after);
     }
 
@@ -365,7 +381,8 @@ public sealed class ProducerTests
     [Fact]
     public async Task Dispose_WithPutsUnderWay_EndsThem()
     {
-        await using FakeServer server = new FakeServer().Serve(new ProducerBroker { Instead = _ => "ERR unavailable: nobody leads" }.Answer);
+        await using FakeServer server =
+            new FakeServer().Serve(new ProducerBroker { Instead = _ => "ERR unavailable: nobody leads" }.Answer);
         WalrusProducer producer = new(Options(server));
         Task<ProducedEntry> put = producer.PutAsync("logs", Text(1));
         await producer.DisposeAsync().Soon();
@@ -377,8 +394,11 @@ public sealed class ProducerTests
     public void Options_OutOfTheirRange_AreRefused()
     {
         Should.Throw<ArgumentException>(() => new WalrusProducer(new WalrusProducerOptions { Servers = [] }));
-        Should.Throw<ArgumentException>(() => new WalrusProducer(new WalrusProducerOptions { Servers = [.. Enumerable.Repeat(default(ServerAddress), Limits.ClientServersMax + 1)] }));
-        Should.Throw<ArgumentException>(() => new WalrusProducer(new WalrusProducerOptions { DeliveryTimeout = Limits.ProducerDeliveryMax + TimeSpan.FromTicks(1) }));
+        Should.Throw<ArgumentException>(() =>
+            new WalrusProducer(
+                new WalrusProducerOptions { Servers = [.. Enumerable.Repeat(default(ServerAddress), Limits.ClientServersMax + 1)] }));
+        Should.Throw<ArgumentException>(() =>
+            new WalrusProducer(new WalrusProducerOptions { DeliveryTimeout = Limits.ProducerDeliveryMax + TimeSpan.FromTicks(1) }));
         Should.Throw<ArgumentException>(() => new WalrusProducer(new WalrusProducerOptions { BatchBytes = 0 }));
     }
 
@@ -390,7 +410,8 @@ public sealed class ProducerTests
         BatchBytes = batchBytes,
         DeliveryTimeout = TimeSpan.FromSeconds(60),
         ConnectTimeout = TimeSpan.FromHours(1),
-        RequestTimeout = TimeSpan.FromHours(1), // Every request is answered, or its connection ends; a machine that stands still must not look like neither.
+        // Every request is answered, or its connection ends; a machine that stands still must not look like neither.
+        RequestTimeout = TimeSpan.FromHours(1),
         RetryDelayMin = TimeSpan.FromMilliseconds(1),
         RetryDelayMax = TimeSpan.FromMilliseconds(20),
     };

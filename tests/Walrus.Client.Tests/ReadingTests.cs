@@ -107,7 +107,8 @@ public sealed class ReadingTests
         broker.Put("0", "1");
         await using FakeServer server = new FakeServer().Serve(broker.Answer);
         await using WalrusClient client = new(server.Options);
-        await using IAsyncEnumerator<LogEntry> entries = client.ReadAsync("logs", ReadFrom.Start, new ReadOptions { ReadAhead = 1 }).GetAsyncEnumerator();
+        await using IAsyncEnumerator<LogEntry> entries =
+            client.ReadAsync("logs", ReadFrom.Start, new ReadOptions { ReadAhead = 1 }).GetAsyncEnumerator();
         for (int i = 0; i < read; i++)
         {
             (await entries.MoveNextAsync().Soon()).ShouldBeTrue();
@@ -136,7 +137,8 @@ public sealed class ReadingTests
         broker.Put("0", "1", "2", "3");
         await using FakeServer server = new FakeServer().Serve(broker.Answer);
         await using WalrusClient client = new(server.Options);
-        await using IAsyncEnumerator<LogEntry> entries = client.ReadAsync("logs", ReadFrom.Start, new ReadOptions { ReadAhead = 1 }).GetAsyncEnumerator();
+        await using IAsyncEnumerator<LogEntry> entries =
+            client.ReadAsync("logs", ReadFrom.Start, new ReadOptions { ReadAhead = 1 }).GetAsyncEnumerator();
         (await entries.MoveNextAsync().Soon()).ShouldBeTrue();
 
         broker.TrimFront(3);
@@ -155,7 +157,8 @@ public sealed class ReadingTests
         broker.Trim();
         await using FakeServer server = new FakeServer().Serve(broker.Answer);
         await using WalrusClient client = new(server.Options);
-        (await Should.ThrowAsync<ServerErrorException>(() => TextsAsync(client, ReadFrom.At(1, 0)))).Code.ShouldBe(ServerErrorCode.UnknownSegment);
+        (await Should.ThrowAsync<ServerErrorException>(() => TextsAsync(client, ReadFrom.At(1, 0)))).Code
+            .ShouldBe(ServerErrorCode.UnknownSegment);
     }
 
     [Fact]
@@ -297,7 +300,8 @@ public sealed class ReadingTests
         await peer.AnswerAsync("OK taken from everyone else");
         (await next).ShouldBeTrue();
         entries.Current.Text().ShouldBe("taken from everyone else");
-        (await Should.ThrowAsync<OperationCanceledException>(() => entries.MoveNextAsync().Soon())).CancellationToken.ShouldBe(cancel.Token);
+        (await Should.ThrowAsync<OperationCanceledException>(() => entries.MoveNextAsync().Soon()))
+            .CancellationToken.ShouldBe(cancel.Token);
         peer.Available.ShouldBe(0, "nothing further is taken");
     }
 
@@ -310,7 +314,8 @@ public sealed class ReadingTests
         options.TimeProvider = time;
         await using WalrusClient client = new(options);
         using CancellationTokenSource cancel = new();
-        await using IAsyncEnumerator<ReadOnlyMemory<byte>> entries = client.ConsumeAsync("logs", options: null, cancel.Token).GetAsyncEnumerator();
+        await using IAsyncEnumerator<ReadOnlyMemory<byte>> entries =
+            client.ConsumeAsync("logs", options: null, cancel.Token).GetAsyncEnumerator();
         Task<bool> next = entries.MoveNextAsync().Soon();
         FakePeer peer = await server.AcceptAsync();
         await peer.ReadAsync();
@@ -331,7 +336,8 @@ public sealed class ReadingTests
         options.TimeProvider = time;
         await using WalrusClient client = new(options);
         await client.ConnectAsync().Soon(); // So that the attempt's own timer is not among those counted.
-        ConsumeOptions follow = new() { Follow = true, PollDelayMin = TimeSpan.FromMilliseconds(10), PollDelayMax = TimeSpan.FromMilliseconds(25) };
+        ConsumeOptions follow =
+            new() { Follow = true, PollDelayMin = TimeSpan.FromMilliseconds(10), PollDelayMax = TimeSpan.FromMilliseconds(25) };
         await using IAsyncEnumerator<ReadOnlyMemory<byte>> entries = client.ConsumeAsync("logs", follow).GetAsyncEnumerator();
         Task<bool> next = entries.MoveNextAsync().Soon();
         foreach (int pause in new[] { 10, 20, 25, 25 })

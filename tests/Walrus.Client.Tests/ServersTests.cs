@@ -66,7 +66,8 @@ public sealed class ServersTests
         refusals = 0;
         await Should.ThrowAsync<ServerErrorException>(async () =>
         {
-            await foreach (LogEntry entry in client.ReadAsync("logs", ReadFrom.Start, new ReadOptions { Follow = true, RetryFor = TimeSpan.Zero }))
+            await foreach (LogEntry entry in client.ReadAsync(
+                "logs", ReadFrom.Start, new ReadOptions { Follow = true, RetryFor = TimeSpan.Zero }))
             {
             }
         });
@@ -78,7 +79,8 @@ public sealed class ServersTests
         await using FakeServer server = new FakeServer().Serve(static _ => "ERR unknown topic orders");
         await using WalrusClient client = new(server.Options);
 
-        UnknownTopicException missing = await Should.ThrowAsync<UnknownTopicException>(() => client.PutAsync("orders", "x").AsTask().Soon());
+        UnknownTopicException missing =
+            await Should.ThrowAsync<UnknownTopicException>(() => client.PutAsync("orders", "x").AsTask().Soon());
 
         (missing.Topic, missing.IsTransient, missing.Code).ShouldBe(("orders", false, ServerErrorCode.UnknownTopic));
         missing.ShouldBeAssignableTo<ServerErrorException>("programs that caught this before go on");
@@ -103,7 +105,8 @@ public sealed class ServersTests
     [InlineData("a:1,b")]
     [InlineData("walrus://a:1?other=1")]
     [InlineData("walrus://a:1?ca=no-such-file")]
-    public void Address_ThatIsNone_SaysWhatIsWrong(string text) => Should.Throw<FormatException>(() => new WalrusClientOptions { Address = text }).Message.ShouldNotBeEmpty();
+    public void Address_ThatIsNone_SaysWhatIsWrong(string text) =>
+        Should.Throw<FormatException>(() => new WalrusClientOptions { Address = text }).Message.ShouldNotBeEmpty();
 
     [Fact]
     public void Address_AWholeConnection_SaysTheLoginAndTls()
@@ -130,9 +133,12 @@ public sealed class ServersTests
         SocketKeepAlive.Set(socket, TimeSpan.FromSeconds(30));
 
         socket.GetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive).ShouldBe(1);
-        socket.GetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime).ShouldBe((int)Limits.ClientProbeAfter.TotalSeconds);
-        socket.GetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval).ShouldBe((int)Limits.ClientProbeEvery.TotalSeconds);
-        (Limits.ClientProbeAfter < TimeSpan.FromMinutes(4) && Limits.ConnectionProbeAfter < TimeSpan.FromMinutes(4)).ShouldBeTrue("that is when the first load balancers forget");
+        socket.GetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime)
+            .ShouldBe((int)Limits.ClientProbeAfter.TotalSeconds);
+        socket.GetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval)
+            .ShouldBe((int)Limits.ClientProbeEvery.TotalSeconds);
+        (Limits.ClientProbeAfter < TimeSpan.FromMinutes(4) && Limits.ConnectionProbeAfter < TimeSpan.FromMinutes(4))
+            .ShouldBeTrue("that is when the first load balancers forget");
     }
 
     private static WalrusClientOptions Of(params FakeServer[] servers)

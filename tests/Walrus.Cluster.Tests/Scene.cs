@@ -4,7 +4,9 @@ using Walrus.Simulation.Cluster;
 
 namespace Walrus.Cluster.Tests;
 
-/// <summary>A machine with a log of its own. Every command goes through its bytes, and every state is checked against the invariants.</summary>
+/// <summary>
+/// A machine with a log of its own. Every command goes through its bytes, and every state is checked against the invariants.
+/// </summary>
 internal sealed class Scene : IMetadataListener
 {
     public static readonly ClusterId Home = new(new Guid("00112233-4455-6677-8899-aabbccddeeff"));
@@ -28,11 +30,14 @@ internal sealed class Scene : IMetadataListener
 
     public ClusterMetadata State => _machine.State;
 
-    /// <summary>A founded cluster with active nodes 1 to <paramref name="nodes"/>, each in incarnation 1, that begins at <paramref name="level"/>.</summary>
+    /// <summary>
+    /// A founded cluster with active nodes 1 to <paramref name="nodes"/>, each in incarnation 1, that begins at <paramref name="level"/>.
+    /// </summary>
     public static Scene Of(int nodes, int level = 0)
     {
         Scene scene = new();
-        scene.Do(new BootstrapCluster(Home, ClusterConfiguration.Default) { Level = new FormatLevel(level), Seed = level > 0 ? Seed : default });
+        scene.Do(
+            new BootstrapCluster(Home, ClusterConfiguration.Default) { Level = new FormatLevel(level), Seed = level > 0 ? Seed : default });
         for (int node = 1; node <= nodes; node++)
         {
             scene.Do(Register(node));
@@ -68,10 +73,12 @@ internal sealed class Scene : IMetadataListener
 
     public static StoreId Store(int number) => new(new Guid(number + 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11));
 
-    public static CreateTopic Create(string name, params SegmentAssignment[] partitions) => new() { Name = new TopicName(name), Partitions = [.. partitions] };
+    public static CreateTopic Create(string name, params SegmentAssignment[] partitions) =>
+        new() { Name = new TopicName(name), Partitions = [.. partitions] };
 
     /// <summary>What the leader of an open segment proposes, or the coordinator of one that is being sealed.</summary>
-    public static CompleteSeal Complete(PartitionId partition, int segment, int epoch, NodeIncarnation proposer, long end, SegmentAssignment next) =>
+    public static CompleteSeal Complete(
+        PartitionId partition, int segment, int epoch, NodeIncarnation proposer, long end, SegmentAssignment next) =>
         new(partition, new SegmentNumber(segment), new SegmentEpoch(epoch), proposer, new Offset(end), next);
 
     /// <summary>Applies what a node of this cluster would propose.</summary>
@@ -102,7 +109,8 @@ internal sealed class Scene : IMetadataListener
     {
         int before = Events.Count;
         MetadataResult result = Do(command);
-        result.ShouldSatisfyAllConditions(() => result.Outcome.ShouldBe(MetadataOutcome.Done, result.Refusal.ToString()), () => result.IsSuccess.ShouldBeTrue());
+        result.ShouldSatisfyAllConditions(
+            () => result.Outcome.ShouldBe(MetadataOutcome.Done, result.Refusal.ToString()), () => result.IsSuccess.ShouldBeTrue());
         return Events[before..];
     }
 

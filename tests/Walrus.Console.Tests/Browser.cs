@@ -15,7 +15,13 @@ internal static class Browser
         UserDataDir = profile,
         Args =
         [
-            "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking", "--disable-component-update", "--disable-sync", "--hide-scrollbars",
+            "--disable-gpu",
+            "--disable-quic",
+            "--no-first-run",
+            "--disable-background-networking",
+            "--disable-component-update",
+            "--disable-sync",
+            "--hide-scrollbars",
             .. Environment.IsPrivilegedProcess ? new[] { "--no-sandbox" } : [], // Without it, it does not start as root.
         ],
     });

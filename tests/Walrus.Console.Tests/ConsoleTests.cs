@@ -12,7 +12,14 @@ public sealed class ConsoleTests(Scene scene)
         Skip.If(Browser.Missing is not null, Browser.Missing);
         await scene.Client.TakeBatchAsync("orders", "billing", 10);
         await using Visitor visitor = await scene.VisitAsync("/", isDark: isDark, width: width);
-        foreach ((string path, string sign) in new[] { ("/", "replica"), ("/topics", "тема"), ("/topics?name=orders", "a majority of replicas"), ("/groups", "billing"), ("/messages?topic=orders&from=start&offset=0", "Copy link") })
+        foreach ((string path, string sign) in new[]
+        {
+            ("/", "replica"),
+            ("/topics", "тема"),
+            ("/topics?name=orders", "a majority of replicas"),
+            ("/groups", "billing"),
+            ("/messages?topic=orders&from=start&offset=0", "Copy link"),
+        })
         {
             await visitor.GoAsync(path);
             await visitor.SeesAsync(sign);

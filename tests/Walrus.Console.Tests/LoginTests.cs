@@ -22,8 +22,15 @@ public sealed class LoginTests(Scene scene)
         Skip.If(Browser.Missing is not null, Browser.Missing);
         using TempDirectory folder = new();
         NodeOptions options = new WalrusBrokerOptions { AdminPassword = Password }.ToNodeOptions(folder.File("data"));
-        await using NodeHost node = await NodeHost.StartAsync(options with { Http = new ListenAddress("127.0.0.1", 0), Fsync = FsyncSchedule.NoFsync }, TimeProvider.System, CancellationToken.None);
-        await using WalrusClient client = new(new WalrusClientOptions { Address = node.Client.ToString(), Security = new ClientSecurity { User = "admin", Password = Password } });
+        await using NodeHost node = await NodeHost.StartAsync(
+            options with { Http = new ListenAddress("127.0.0.1", 0), Fsync = FsyncSchedule.NoFsync },
+            TimeProvider.System,
+            CancellationToken.None);
+        await using WalrusClient client = new(new WalrusClientOptions
+        {
+            Address = node.Client.ToString(),
+            Security = new ClientSecurity { User = "admin", Password = Password },
+        });
         await Task.WhenAll(Enumerable.Range(0, Topics).Select(number => client.RegisterAsync($"topic-{number:0000}")));
 
         await using Visitor visitor = await scene.VisitAsync(new Uri($"http://{node.Http}"), "/");

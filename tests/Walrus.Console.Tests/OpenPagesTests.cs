@@ -26,7 +26,10 @@ public sealed class OpenPagesTests(ITestOutputHelper output)
     {
         using TempDirectory folder = new();
         NodeOptions options = new WalrusBrokerOptions().ToNodeOptions(folder.File("data"));
-        await using NodeHost node = await NodeHost.StartAsync(options with { Http = new ListenAddress("127.0.0.1", 0), Fsync = FsyncSchedule.NoFsync }, TimeProvider.System, CancellationToken.None);
+        await using NodeHost node = await NodeHost.StartAsync(
+            options with { Http = new ListenAddress("127.0.0.1", 0), Fsync = FsyncSchedule.NoFsync },
+            TimeProvider.System,
+            CancellationToken.None);
         await using WalrusClient client = new(new WalrusClientOptions { Address = node.Client.ToString() });
         await Task.WhenAll(Enumerable.Range(0, Topics).Select(async number =>
         {

@@ -5,7 +5,9 @@ using Walrus.Testing;
 
 namespace Walrus.Console.Tests;
 
-/// <summary>Three nodes with something in them, and a browser to look at them: for all tests together, which leave the cluster whole.</summary>
+/// <summary>
+/// Three nodes with something in them, and a browser to look at them: for all tests together, which leave the cluster whole.
+/// </summary>
 public sealed class Scene : IAsyncLifetime, IDisposable
 {
     private readonly TempDirectory _folder = new();
@@ -33,7 +35,12 @@ public sealed class Scene : IAsyncLifetime, IDisposable
             await Client.RegisterAsync(topic);
         }
 
-        await Task.WhenAll(Enumerable.Range(0, 300).Select(number => Client.PutAsync("orders", $"{{\"id\":{9007199254740993 + (number * 21L)},\"customer\":\"c-{(number * 37) % 500}\",\"total\":{number % 90}.5,\"note\":null}}").AsTask()));
+        await Task.WhenAll(
+            Enumerable.Range(0, 300).Select(number =>
+                Client.PutAsync(
+                    "orders",
+                    $"{{\"id\":{9007199254740993 + (number * 21L)},\"customer\":\"c-{(number * 37) % 500}\",\"total\":{number % 90}.5,"
+                        + $"\"note\":null}}").AsTask()));
         _browser = await browser;
     }
 
@@ -50,10 +57,12 @@ public sealed class Scene : IAsyncLifetime, IDisposable
     public void Dispose() => _folder.Dispose();
 
     /// <summary>Opens a page with a profile of its own.</summary>
-    internal async Task<Visitor> VisitAsync(Uri console, string path, bool isDark = false, int width = 1280) => await Visitor.OpenAsync(_browser!, console, path, isDark, width);
+    internal async Task<Visitor> VisitAsync(Uri console, string path, bool isDark = false, int width = 1280) =>
+        await Visitor.OpenAsync(_browser!, console, path, isDark, width);
 
     /// <summary>Opens a page of one of the nodes.</summary>
-    internal Task<Visitor> VisitAsync(string path, int node = 1, bool isDark = false, int width = 1280) => VisitAsync(Cluster.ConsoleOf(node), path, isDark, width);
+    internal Task<Visitor> VisitAsync(string path, int node = 1, bool isDark = false, int width = 1280) =>
+        VisitAsync(Cluster.ConsoleOf(node), path, isDark, width);
 }
 
 /// <summary>The tests that share a <see cref="Scene"/>.</summary>

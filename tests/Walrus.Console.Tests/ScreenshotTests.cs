@@ -39,7 +39,10 @@ public sealed class ScreenshotTests(Scene scene)
         }
     }
 
-    /// <summary>A minute and a half of a small company: orders come, one group keeps up, one falls behind, one catches up, and leadership goes round.</summary>
+    /// <summary>
+    /// A minute and a half of a small company: orders come, one group keeps up, one falls behind, one catches up, and leadership goes
+    /// round.
+    /// </summary>
     private async Task WorkAsync()
     {
         const int Seconds = 90;
@@ -48,7 +51,8 @@ public sealed class ScreenshotTests(Scene scene)
         using PeriodicTimer timer = new(TimeSpan.FromSeconds(1));
         for (int second = 0; second < Seconds && await timer.WaitForNextTickAsync(); second++)
         {
-            await Task.WhenAll(Enumerable.Range(0, 20 + chance.Next(20)).Select(number => scene.Client.PutAsync("orders", Order(chance)).AsTask()));
+            await Task.WhenAll(
+                Enumerable.Range(0, 20 + chance.Next(20)).Select(number => scene.Client.PutAsync("orders", Order(chance)).AsTask()));
             await scene.Client.PutAsync("payments", Order(chance));
             await scene.Client.TakeBatchAsync("orders", "billing", 100);
             await scene.Client.TakeBatchAsync("orders", "mail", second < Seconds / 2 ? 8 : 60);
@@ -64,5 +68,6 @@ public sealed class ScreenshotTests(Scene scene)
     }
 
     private static string Order(Random chance) =>
-        $"{{\"id\":{9007199254740993 + chance.Next(1_000_000)},\"customer\":\"c-{chance.Next(500)}\",\"total\":{chance.Next(90)}.5,\"items\":[{{\"sku\":\"SKU-{chance.Next(100)}\",\"n\":{1 + chance.Next(4)}}}],\"note\":null}}";
+        $"{{\"id\":{9007199254740993 + chance.Next(1_000_000)},\"customer\":\"c-{chance.Next(500)}\",\"total\":{chance.Next(90)}.5,"
+            + $"\"items\":[{{\"sku\":\"SKU-{chance.Next(100)}\",\"n\":{1 + chance.Next(4)}}}],\"note\":null}}";
 }

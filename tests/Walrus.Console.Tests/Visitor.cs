@@ -7,7 +7,9 @@ using Walrus.Testing.Processes;
 
 namespace Walrus.Console.Tests;
 
-/// <summary>Somebody who looks at the console. At the end, nothing may have been asked of anybody else, and no script may have failed.</summary>
+/// <summary>
+/// Somebody who looks at the console. At the end, nothing may have been asked of anybody else, and no script may have failed.
+/// </summary>
 internal sealed class Visitor : IAsyncDisposable
 {
     private static readonly string Axe = new BundledAxeScriptProvider().GetScript();
@@ -23,7 +25,9 @@ internal sealed class Visitor : IAsyncDisposable
         Page = page;
         page.Request += (_, asked) =>
         {
-            if (!asked.Request.Url.StartsWith(console.ToString(), StringComparison.Ordinal) && !asked.Request.Url.StartsWith("data:", StringComparison.Ordinal)) // The browser's own icons.
+            // The browser's own icons.
+            if (!asked.Request.Url.StartsWith(console.ToString(), StringComparison.Ordinal)
+                && !asked.Request.Url.StartsWith("data:", StringComparison.Ordinal))
             {
                 _problems.Enqueue($"asked for {asked.Request.Url}");
             }
@@ -40,7 +44,8 @@ internal sealed class Visitor : IAsyncDisposable
         IPage page = await context.NewPageAsync();
         Visitor visitor = new(context, page, console);
         await page.SetViewportAsync(new ViewPortOptions { Width = width, Height = 860 });
-        await page.EmulateMediaFeaturesAsync([new MediaFeatureValue { MediaFeature = MediaFeature.PrefersColorScheme, Value = isDark ? "dark" : "light" }]);
+        await page.EmulateMediaFeaturesAsync(
+            [new MediaFeatureValue { MediaFeature = MediaFeature.PrefersColorScheme, Value = isDark ? "dark" : "light" }]);
         await visitor.GoAsync(path);
         return visitor;
     }
@@ -58,7 +63,10 @@ internal sealed class Visitor : IAsyncDisposable
     {
         try
         {
-            await Page.WaitForFunctionAsync(function, new WaitForFunctionOptions { Timeout = (int)Wait.Timeout.TotalMilliseconds, Polling = WaitForFunctionPollingOption.Raf }, arguments);
+            await Page.WaitForFunctionAsync(
+                function,
+                new WaitForFunctionOptions { Timeout = (int)Wait.Timeout.TotalMilliseconds, Polling = WaitForFunctionPollingOption.Raf },
+                arguments);
         }
         catch (WaitTaskTimeoutException late)
         {
@@ -91,7 +99,8 @@ internal sealed class Visitor : IAsyncDisposable
         for (int count = 0; count < 60; count++)
         {
             await Page.Keyboard.PressAsync(Key.Tab);
-            if ((await Page.EvaluateExpressionAsync<string>("document.activeElement.innerText || document.activeElement.value || ''")).Contains(text, StringComparison.Ordinal))
+            if ((await Page.EvaluateExpressionAsync<string>("document.activeElement.innerText || document.activeElement.value || ''"))
+                .Contains(text, StringComparison.Ordinal))
             {
                 return;
             }
@@ -105,7 +114,8 @@ internal sealed class Visitor : IAsyncDisposable
     {
         await Page.EvaluateExpressionAsync(Axe);
         JsonElement result = await Page.EvaluateExpressionAsync<JsonElement>(
-            "axe.run(document, { resultTypes: ['violations'], runOnly: ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa'] }).then(found => found.violations.map(one => `${one.id}: ${one.nodes.map(node => node.html).join(' ')}`))");
+            "axe.run(document, { resultTypes: ['violations'], runOnly: ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', "
+                + "'wcag22aa'] }).then(found => found.violations.map(one => `${one.id}: ${one.nodes.map(node => node.html).join(' ')}`))");
         return [.. result.EnumerateArray().Select(static one => one.GetString()!)];
     }
 

@@ -23,7 +23,8 @@ public sealed class DurableProducerTests : IDisposable
         DurableProducerOptions options = new() { Directory = _folder.File("outbox"), Address = cluster.AddressOf(1) };
         await using (DurableProducer producer = await DurableProducer.OpenAsync(options))
         {
-            await producer.PutAsync("orders", new EntryData("two herrings") { Key = "42"u8.ToArray(), Headers = [new("source", "web"u8.ToArray())] });
+            await producer.PutAsync(
+                "orders", new EntryData("two herrings") { Key = "42"u8.ToArray(), Headers = [new("source", "web"u8.ToArray())] });
             await producer.PutAsync("orders", new EntryData { Key = "43"u8.ToArray() });
             (producer.Waiting, producer.Next).ShouldBe((2, 2));
             await UntilAsync(() => producer.Problem is not null);
@@ -46,7 +47,8 @@ public sealed class DurableProducerTests : IDisposable
     public async Task Put_OnAFullDisk_IsRefusedInWordsUntilThereIsRoom()
     {
         DiskFaults disk = new();
-        await using DurableProducer producer = await DurableProducer.OpenAsync(new DurableProducerOptions { Directory = _folder.File("outbox"), Address = "127.0.0.1:1", Faults = disk });
+        await using DurableProducer producer = await DurableProducer.OpenAsync(
+            new DurableProducerOptions { Directory = _folder.File("outbox"), Address = "127.0.0.1:1", Faults = disk });
         await producer.PutAsync("orders", "one");
 
         disk.IsFull = true;
@@ -67,7 +69,8 @@ public sealed class DurableProducerTests : IDisposable
         await using WalrusCluster cluster = await WalrusCluster.StartAsync(nodes: 1);
         await using WalrusClient client = new(new WalrusClientOptions { Address = cluster.AddressOf(1) });
         await client.RegisterAsync("orders", partitions: 3);
-        await using DurableProducer producer = await DurableProducer.OpenAsync(new DurableProducerOptions { Directory = _folder.File("outbox"), Address = cluster.AddressOf(1) });
+        await using DurableProducer producer = await DurableProducer.OpenAsync(
+            new DurableProducerOptions { Directory = _folder.File("outbox"), Address = cluster.AddressOf(1) });
         for (int number = 0; number < 20; number++)
         {
             await producer.PutAsync("orders", new EntryData($"{number}") { Key = new[] { (byte)(number % 5) } });
@@ -78,7 +81,8 @@ public sealed class DurableProducerTests : IDisposable
         List<(byte Key, int Partition)> places = [];
         for (int partition = 0; partition < 3; partition++)
         {
-            places.AddRange((await ReadAsync(cluster, "orders", partition)).Select(entry => (entry.Data.Key!.Value.Span[0], entry.Partition)));
+            places.AddRange(
+                (await ReadAsync(cluster, "orders", partition)).Select(entry => (entry.Data.Key!.Value.Span[0], entry.Partition)));
         }
 
         places.Count.ShouldBe(20);
@@ -88,15 +92,20 @@ public sealed class DurableProducerTests : IDisposable
     [Theory]
     [InlineData("walrus", 4_000, 3)]
     [InlineData("kafka", 4_000, 3)]
-    public Task Entries_WhileProgramAndBrokerAreKilled_ArriveOnceAndInOrder(string protocol, int count, int kills) => KillAsync(protocol, count, kills);
+    public Task Entries_WhileProgramAndBrokerAreKilled_ArriveOnceAndInOrder(string protocol, int count, int kills) =>
+        KillAsync(protocol, count, kills);
 
     [Theory]
     [Trait("Run", "long")]
     [InlineData("walrus", 100_000, 20)]
     [InlineData("kafka", 100_000, 20)]
-    public Task ManyEntries_WhileProgramAndBrokerAreKilled_ArriveOnceAndInOrder(string protocol, int count, int kills) => KillAsync(protocol, count, kills);
+    public Task ManyEntries_WhileProgramAndBrokerAreKilled_ArriveOnceAndInOrder(string protocol, int count, int kills) =>
+        KillAsync(protocol, count, kills);
 
-    /// <summary>Each life of the program is killed while its entries arrive. To Kafka each waits first for what the one before may still have had on its way.</summary>
+    /// <summary>
+    /// Each life of the program is killed while its entries arrive. To Kafka each waits first for what the one before may still have had on
+    /// its way.
+    /// </summary>
     [Theory]
     [Trait("Run", "long")]
     [InlineData("walrus")]
@@ -109,7 +118,8 @@ public sealed class DurableProducerTests : IDisposable
         await client.RegisterAsync("numbers");
         for (int kill = 1; kill <= 6; kill++)
         {
-            (Process program, _) = await NumberProcess.StartAsync(_folder.Path, protocol, cluster.AddressOf(1), _folder.File("outbox"), $"{Count}");
+            (Process program, _) =
+                await NumberProcess.StartAsync(_folder.Path, protocol, cluster.AddressOf(1), _folder.File("outbox"), $"{Count}");
             await foreach (LogEntry entry in client.ReadAsync("numbers", ReadFrom.Offset(kill * 10_000), new ReadOptions { Follow = true }))
             {
                 break;
@@ -119,7 +129,12 @@ public sealed class DurableProducerTests : IDisposable
         }
 
         await RunToEndAsync(protocol, cluster.AddressOf(1), Count);
-        Faults([.. (await ReadAsync(cluster, "numbers")).Select(static entry => NumberOf(entry.Data.FindHeader(DurableProducer.EntryHeader)!))], Count).ShouldBeEmpty();
+        Faults(
+            [
+                .. (await ReadAsync(cluster, "numbers"))
+                .Select(static entry => NumberOf(entry.Data.FindHeader(DurableProducer.EntryHeader)!)),
+            ],
+            Count).ShouldBeEmpty();
     }
 
     [Fact]
@@ -128,9 +143,11 @@ public sealed class DurableProducerTests : IDisposable
         const int Count = 10_000;
         (Process brokers, string address) = await NumberProcess.StartAsync(_folder.Path, "mock");
         (Process first, _) = await NumberProcess.StartAsync(_folder.Path, "kafka", address, _folder.File("outbox"), $"{Count}");
-        using IConsumer<Ignore, Ignore> consumer = new ConsumerBuilder<Ignore, Ignore>(new ConsumerConfig { BootstrapServers = address, GroupId = "readers", EnablePartitionEof = true }).Build();
+        using IConsumer<Ignore, Ignore> consumer = new ConsumerBuilder<Ignore, Ignore>(
+            new ConsumerConfig { BootstrapServers = address, GroupId = "readers", EnablePartitionEof = true }).Build();
         using IAdminClient admin = new DependentAdminClientBuilder(consumer.Handle).Build();
-        await UntilAsync(() => admin.GetMetadata(Wait.Timeout).Topics.Exists(static topic => topic.Topic == "numbers")); // The program makes it.
+        // The program makes it.
+        await UntilAsync(() => admin.GetMetadata(Wait.Timeout).Topics.Exists(static topic => topic.Topic == "numbers"));
         await UntilAsync(() => consumer.QueryWatermarkOffsets(new TopicPartition("numbers", 0), Wait.Timeout).High.Value > 0);
         await NumberProcess.KillAsync(first);
         await RunToEndAsync("kafka", address, Count);
@@ -144,13 +161,15 @@ public sealed class DurableProducerTests : IDisposable
             ends += result.IsPartitionEOF ? 1 : 0;
             if (!result.IsPartitionEOF)
             {
-                read[result.Partition].Add(NumberOf(System.Text.Encoding.ASCII.GetString(result.Message.Headers.GetLastBytes(DurableProducer.EntryHeader))));
+                read[result.Partition].Add(
+                    NumberOf(System.Text.Encoding.ASCII.GetString(result.Message.Headers.GetLastBytes(DurableProducer.EntryHeader))));
             }
         }
 
         consumer.Close();
         read.Values.ShouldAllBe(numbers => numbers.SequenceEqual(numbers.Order()));
-        read.Values.SelectMany(static numbers => numbers).Order().ShouldBe(Enumerable.Range(0, Count).Select(static number => (long)number));
+        read.Values.SelectMany(static numbers => numbers).Order()
+            .ShouldBe(Enumerable.Range(0, Count).Select(static number => (long)number));
         await NumberProcess.KillAsync(brokers);
     }
 
@@ -185,7 +204,8 @@ public sealed class DurableProducerTests : IDisposable
         Random chance = new(kills);
         for (int kill = 0; kill < kills; kill++)
         {
-            (Process program, _) = await NumberProcess.StartAsync(_folder.Path, protocol, cluster.AddressOf(1), _folder.File("outbox"), $"{count}");
+            (Process program, _) =
+                await NumberProcess.StartAsync(_folder.Path, protocol, cluster.AddressOf(1), _folder.File("outbox"), $"{count}");
             using PeriodicTimer moment = new(TimeSpan.FromMilliseconds(chance.Next(20, 600)));
             _ = await moment.WaitForNextTickAsync();
             if (kill % 2 == 0)
@@ -199,7 +219,10 @@ public sealed class DurableProducerTests : IDisposable
         }
 
         await RunToEndAsync(protocol, cluster.AddressOf(1), count);
-        List<long> arrived = [.. (await ReadAsync(cluster, "numbers")).Select(static entry => NumberOf(entry.Data.FindHeader(DurableProducer.EntryHeader)!))];
+        List<long> arrived =
+        [
+            .. (await ReadAsync(cluster, "numbers")).Select(static entry => NumberOf(entry.Data.FindHeader(DurableProducer.EntryHeader)!)),
+        ];
         Faults(arrived, count).ShouldBeEmpty();
     }
 
@@ -223,7 +246,8 @@ public sealed class DurableProducerTests : IDisposable
 
     private async Task RunToEndAsync(string protocol, string address, int count)
     {
-        (Process program, string said) = await NumberProcess.StartAsync(_folder.Path, protocol, address, _folder.File("outbox"), $"{count}");
+        (Process program, string said) =
+            await NumberProcess.StartAsync(_folder.Path, protocol, address, _folder.File("outbox"), $"{count}");
         said.ShouldBe("begins");
         (await program.StandardOutput.ReadLineAsync().WaitAsync(Wait.Timeout)).ShouldBe("ends");
         await program.WaitForExitAsync().WaitAsync(Wait.Timeout);

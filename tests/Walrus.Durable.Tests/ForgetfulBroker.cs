@@ -27,12 +27,18 @@ internal sealed class ForgetfulBroker : IAsyncDisposable
         int port = Testing.Processes.FreePorts.Next();
         broker.Proxy = new FaultyProxy(new IPEndPoint(IPAddress.Loopback, port));
         broker._host = await NodeHost.StartAsync(
-            new WalrusBrokerOptions { Port = port }.ToNodeOptions(directory) with { ClientAdvertised = new PeerAddress("127.0.0.1", broker.Proxy.EndPoint.Port) }, broker._time, CancellationToken.None);
+            new WalrusBrokerOptions { Port = port }.ToNodeOptions(directory) with
+            {
+                ClientAdvertised = new PeerAddress("127.0.0.1", broker.Proxy.EndPoint.Port),
+            }, broker._time, CancellationToken.None);
         broker.Client = new WalrusClient(new WalrusClientOptions { Address = broker._host.Client.ToString() });
         return broker;
     }
 
-    /// <summary>Lets partition 0 of a topic forget every producer that has written to it: time passes, and a crowd of others comes, each with one entry.</summary>
+    /// <summary>
+    /// Lets partition 0 of a topic forget every producer that has written to it: time passes, and a crowd of others comes, each with one
+    /// entry.
+    /// </summary>
     public async Task ForgetAsync(string topic)
     {
         using RawConnection crowd = await RawConnection.ConnectAsync(_host.Client);
@@ -41,7 +47,8 @@ internal sealed class ForgetfulBroker : IAsyncDisposable
         _time.Leap(Limits.ProducerIdleMin + TimeSpan.FromMinutes(1));
 
         List<string?> grants = await crowd.AskAllAsync([.. Enumerable.Repeat("PRODUCER", Limits.ProducersKeptSilentMax + 1)]);
-        (await crowd.AskAllAsync([.. grants.Select(grant => $"PRODUCE {topic} 0 {grant!["OK ".Length..]} 0 1 x")])).ShouldAllBe(answer => answer!.StartsWith("OK ", StringComparison.Ordinal));
+        (await crowd.AskAllAsync([.. grants.Select(grant => $"PRODUCE {topic} 0 {grant!["OK ".Length..]} 0 1 x")]))
+            .ShouldAllBe(answer => answer!.StartsWith("OK ", StringComparison.Ordinal));
 
         (await crowd.AskAsync($"PRODUCE {topic} 0 {witness} 1 1 x")).ShouldEndWith(ProducerTexts.UnknownProducer);
     }

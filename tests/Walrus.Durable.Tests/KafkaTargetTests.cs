@@ -19,7 +19,8 @@ public sealed class KafkaTargetTests
         ScramCredentialInfo scram = new() { Mechanism = ScramMechanism.ScramSha256, Iterations = 4096 };
         await admin.AlterUserScramCredentialsAsync(
             [new UserScramCredentialUpsertion { User = "shop", Password = "password"u8.ToArray(), ScramCredentialInfo = scram }]);
-        await client.ChangeAccessAsync(new AccessPatch { Grants = [new("shop", "read", "topic", "logs"), new("shop", "write", "topic", "logs")] });
+        await client.ChangeAccessAsync(
+            new AccessPatch { Grants = [new("shop", "read", "topic", "logs"), new("shop", "write", "topic", "logs")] });
         await client.PutAsync("logs", new EntryData("sent before the crash"));
         ClientConfig config = new()
         {
@@ -30,10 +31,12 @@ public sealed class KafkaTargetTests
             SaslPassword = "password",
         };
         KeyValuePair<string, string>[] before = [.. config];
-        await using KafkaTarget target = new(config, Guid.Empty, KafkaTimeouts.Default with { LateMax = TimeSpan.Zero }, TimeProvider.System);
+        await using KafkaTarget target =
+            new(config, Guid.Empty, KafkaTimeouts.Default with { LateMax = TimeSpan.Zero }, TimeProvider.System);
 
         (await target.CountPartitionsAsync(new TopicName("logs"), CancellationToken.None)).ShouldBe(1);
-        LaneState recovered = await target.BeginAsync(new(new TopicName("logs"), 0), new LaneState(0, 0), 0, needsRescan: true, CancellationToken.None);
+        LaneState recovered =
+            await target.BeginAsync(new(new TopicName("logs"), 0), new LaneState(0, 0), 0, needsRescan: true, CancellationToken.None);
 
         recovered.From.ShouldBe(1);
         config.ToArray().ShouldBe(before);

@@ -11,7 +11,9 @@ public sealed class LaneTests
 {
     private const int Count = 5_000;
 
-    /// <summary>A program that was killed with entries given up beyond its note sent the next ones under the numbers of those, and lost them.</summary>
+    /// <summary>
+    /// A program that was killed with entries given up beyond its note sent the next ones under the numbers of those, and lost them.
+    /// </summary>
     [Fact]
     public async Task Entries_ThatArriveFasterThanNotesAreWritten_AreGivenUpOnlyBehindTheirNote()
     {
@@ -21,8 +23,10 @@ public sealed class LaneTests
         await using InstantTarget target = new();
         TargetPartition place = new(new TopicName("numbers"), 0);
         Channel<(long Number, long? Noted)> arrived = Channel.CreateUnbounded<(long, long?)>();
-        Lane lane = new(place, store, target, new ForwarderContext(TimeProvider.System, GiveUp, static (_, _) => { }, stop.Token, stop.Token));
-        await Task.WhenAll(Enumerable.Range(0, Count).Select(_ => store.AppendAsync(place.Topic, new EntryData("herring"), 0, stop.Token).AsTask()));
+        Lane lane =
+            new(place, store, target, new ForwarderContext(TimeProvider.System, GiveUp, static (_, _) => { }, stop.Token, stop.Token));
+        await Task.WhenAll(
+            Enumerable.Range(0, Count).Select(_ => store.AppendAsync(place.Topic, new EntryData("herring"), 0, stop.Token).AsTask()));
         await foreach (StoredEntry entry in store.ReadAsync(stop.Token).Take(Count))
         {
             lane.Add(entry);
@@ -50,9 +54,12 @@ public sealed class LaneTests
 
         public int Choose(StoredEntry entry, int partitions) => 0;
 
-        public Task<LaneState> BeginAsync(TargetPartition place, LaneState? state, long first, bool needsRescan, CancellationToken cancellationToken) => Task.FromResult(new LaneState(first, 0));
+        public Task<LaneState> BeginAsync(
+            TargetPartition place, LaneState? state, long first, bool needsRescan, CancellationToken cancellationToken) =>
+            Task.FromResult(new LaneState(first, 0));
 
-        public Task<LaneState> SendAsync(TargetPartition place, LaneState state, IReadOnlyList<StoredEntry> entries, CancellationToken cancellationToken) =>
+        public Task<LaneState> SendAsync(
+            TargetPartition place, LaneState state, IReadOnlyList<StoredEntry> entries, CancellationToken cancellationToken) =>
             Task.FromResult(state with { Next = entries[^1].Number + 1 });
 
         public ValueTask DisposeAsync() => ValueTask.CompletedTask;

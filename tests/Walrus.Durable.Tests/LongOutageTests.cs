@@ -29,14 +29,17 @@ public sealed class LongOutageTests : IDisposable
     [InlineData("kafka")]
     public Task ManyEntries_ToABrokerThatHasForgottenTheProducer_ArriveOnceAndInOrder(string protocol) => OutageAsync(protocol, 100_000);
 
-    /// <summary>Its number is 0, as that of a new producer's first batch: the broker does not notice that it has forgotten anything.</summary>
+    /// <summary>
+    /// Its number is 0, as that of a new producer's first batch: the broker does not notice that it has forgotten anything.
+    /// </summary>
     [Fact]
     public async Task FirstBatch_ThatABrokerStoredAndForgot_IsNotStoredAgain()
     {
         await using ForgetfulBroker broker = await ForgetfulBroker.StartAsync(_folder.File("broker"));
         await broker.Client.RegisterAsync(Topic);
         DurableProducerOptions options = Options(broker);
-        await using (DurableProducer killed = await DurableProducer.OpenAsync(options, log => new AnswerLosing(new WalrusTarget(options, log)), CancellationToken.None))
+        await using (DurableProducer killed =
+            await DurableProducer.OpenAsync(options, log => new AnswerLosing(new WalrusTarget(options, log)), CancellationToken.None))
         {
             await killed.PutAsync(Topic, "first");
             await UntilAsync(async () => await EndAsync(broker) > 0);
@@ -56,7 +59,8 @@ public sealed class LongOutageTests : IDisposable
     {
         const int Found = 1_200;
         FindingTarget target = new(Found);
-        await using DurableProducer producer = await DurableProducer.OpenAsync(new DurableProducerOptions { Directory = _folder.File("outbox") }, _ => target, CancellationToken.None);
+        await using DurableProducer producer = await DurableProducer.OpenAsync(
+            new DurableProducerOptions { Directory = _folder.File("outbox") }, _ => target, CancellationToken.None);
         await PutAsync(producer, Found + 300);
 
         target.Looked.SetResult();
@@ -65,7 +69,8 @@ public sealed class LongOutageTests : IDisposable
         target.Sent.ShouldBe(Enumerable.Range(Found, 300).Select(static number => (long)number));
     }
 
-    private static Task PutAsync(DurableProducer producer, int count) => Task.WhenAll(Enumerable.Range(0, count).Select(_ => producer.PutAsync(Topic, "x").AsTask()));
+    private static Task PutAsync(DurableProducer producer, int count) =>
+        Task.WhenAll(Enumerable.Range(0, count).Select(_ => producer.PutAsync(Topic, "x").AsTask()));
 
     private static async Task<long?> EndAsync(ForgetfulBroker broker) => (await broker.Client.StateAsync(Topic)).Partitions[0].EndOffset;
 
@@ -74,7 +79,10 @@ public sealed class LongOutageTests : IDisposable
         List<long> numbers = [];
         await foreach (LogEntry entry in broker.Client.ReadAsync(Topic, ReadFrom.Start))
         {
-            numbers.AddRange(entry.Data.FindHeader(DurableProducer.EntryHeader) is { } header ? [long.Parse(header.Split(':')[1], CultureInfo.InvariantCulture)] : []);
+            numbers.AddRange(
+                entry.Data.FindHeader(DurableProducer.EntryHeader) is { } header
+                    ? [long.Parse(header.Split(':')[1], CultureInfo.InvariantCulture)]
+                    : []);
         }
 
         return numbers;
@@ -90,7 +98,8 @@ public sealed class LongOutageTests : IDisposable
         }
     }
 
-    private DurableProducerOptions Options(ForgetfulBroker broker) => new() { Directory = _folder.File("outbox"), Address = broker.Proxy.EndPoint.ToString() };
+    private DurableProducerOptions Options(ForgetfulBroker broker) =>
+        new() { Directory = _folder.File("outbox"), Address = broker.Proxy.EndPoint.ToString() };
 
     private async Task OutageAsync(string protocol, int count)
     {
@@ -108,7 +117,11 @@ public sealed class LongOutageTests : IDisposable
         await UntilAsync(async () => await EndAsync(broker) > count / 2);
         broker.Proxy.Set(ProxyFault.Drop, ProxyFault.Drop);
         broker.Proxy.Cut();
-        await UntilAsync(() => Task.FromResult(protocol == "kafka" ? producer.Problem?.StartsWith("partition 0", StringComparison.Ordinal) == true : producer.Problem is not null));
+        await UntilAsync(() =>
+            Task.FromResult(
+                protocol == "kafka"
+                    ? producer.Problem?.StartsWith("partition 0", StringComparison.Ordinal) == true
+                    : producer.Problem is not null));
         await broker.ForgetAsync(Topic);
         broker.Proxy.Heal();
         broker.Proxy.Cut();
@@ -122,14 +135,17 @@ public sealed class LongOutageTests : IDisposable
     /// <summary>Sends its first batch, and never hears what became of it.</summary>
     private sealed class AnswerLosing(IDurableTarget inner) : IDurableTarget
     {
-        public Task<int> CountPartitionsAsync(TopicName topic, CancellationToken cancellationToken) => inner.CountPartitionsAsync(topic, cancellationToken);
+        public Task<int> CountPartitionsAsync(TopicName topic, CancellationToken cancellationToken) =>
+            inner.CountPartitionsAsync(topic, cancellationToken);
 
         public int Choose(StoredEntry entry, int partitions) => 0;
 
-        public Task<LaneState> BeginAsync(TargetPartition place, LaneState? state, long first, bool needsRescan, CancellationToken cancellationToken) =>
+        public Task<LaneState> BeginAsync(
+            TargetPartition place, LaneState? state, long first, bool needsRescan, CancellationToken cancellationToken) =>
             inner.BeginAsync(place, state, first, needsRescan, cancellationToken);
 
-        public async Task<LaneState> SendAsync(TargetPartition place, LaneState state, IReadOnlyList<StoredEntry> entries, CancellationToken cancellationToken)
+        public async Task<LaneState> SendAsync(
+            TargetPartition place, LaneState state, IReadOnlyList<StoredEntry> entries, CancellationToken cancellationToken)
         {
             _ = await inner.SendAsync(place, state, entries, cancellationToken);
             throw new TargetException("the answer is lost");
@@ -149,13 +165,15 @@ public sealed class LongOutageTests : IDisposable
 
         public int Choose(StoredEntry entry, int partitions) => 0;
 
-        public async Task<LaneState> BeginAsync(TargetPartition place, LaneState? state, long first, bool needsRescan, CancellationToken cancellationToken)
+        public async Task<LaneState> BeginAsync(
+            TargetPartition place, LaneState? state, long first, bool needsRescan, CancellationToken cancellationToken)
         {
             await Looked.Task;
             return new LaneState(found, found);
         }
 
-        public Task<LaneState> SendAsync(TargetPartition place, LaneState state, IReadOnlyList<StoredEntry> entries, CancellationToken cancellationToken)
+        public Task<LaneState> SendAsync(
+            TargetPartition place, LaneState state, IReadOnlyList<StoredEntry> entries, CancellationToken cancellationToken)
         {
             Sent.AddRange(entries.Select(static entry => entry.Number));
             return Task.FromResult(state with { Next = entries[^1].Number + 1 });

@@ -13,7 +13,9 @@ internal static class NumberProcess
         ProcessStartInfo start = BuiltProgram.StartInfo("dotnet", [typeof(NumberProcess).Assembly.Location, .. arguments], folder);
         start.RedirectStandardError = false;
         Process process = Process.Start(start)!;
-        return (process, await process.StandardOutput.ReadLineAsync().WaitAsync(Wait.Timeout) ?? throw new InvalidOperationException("The program said nothing."));
+        return (process,
+            await process.StandardOutput.ReadLineAsync().WaitAsync(Wait.Timeout)
+                ?? throw new InvalidOperationException("The program said nothing."));
     }
 
     /// <summary><c>kill -9</c>, and waits until it has gone.</summary>

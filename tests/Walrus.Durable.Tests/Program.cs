@@ -4,22 +4,32 @@ using Walrus.Durable.Kafka;
 
 namespace Walrus.Durable.Tests;
 
-/// <summary>A process that puts numbers, for tests that kill it; or Kafka brokers that librdkafka mocks, which end with their standard input.</summary>
+/// <summary>
+/// A process that puts numbers, for tests that kill it; or Kafka brokers that librdkafka mocks, which end with their standard input.
+/// </summary>
 internal static class Program
 {
     private const int AtOnce = 200;
 
-    /// <summary>Longer than a broker looks for the leader of a partition: a request of a killed program may be carried out until then.</summary>
+    /// <summary>
+    /// Longer than a broker looks for the leader of a partition: a request of a killed program may be carried out until then.
+    /// </summary>
     private static readonly TimeSpan LateMax = Limits.RouteWaitMax + TimeSpan.FromSeconds(2);
 
-    public static Task Main(string[] arguments) => arguments is ["mock"] ? MockAsync() : PutAsync(arguments[0], arguments[1], arguments[2], long.Parse(arguments[3], CultureInfo.InvariantCulture));
+    public static Task Main(string[] arguments) => arguments is ["mock"]
+        ? MockAsync()
+        : PutAsync(arguments[0], arguments[1], arguments[2], long.Parse(arguments[3], CultureInfo.InvariantCulture));
 
     /// <summary>Goes on where the one before was killed, and ends when everything has arrived.</summary>
     private static async Task PutAsync(string protocol, string address, string directory, long count)
     {
         DurableProducerOptions options = new() { Directory = directory, Address = address };
         await using DurableProducer producer = protocol == "kafka"
-            ? await DurableKafka.OpenAsync(options, new ClientConfig { BootstrapServers = address }, KafkaTimeouts.Default with { LateMax = LateMax }, CancellationToken.None)
+            ? await DurableKafka.OpenAsync(
+                options,
+                new ClientConfig { BootstrapServers = address },
+                KafkaTimeouts.Default with { LateMax = LateMax },
+                CancellationToken.None)
             : await DurableProducer.OpenAsync(options);
         Console.WriteLine("begins");
         while (producer.Next < count)
@@ -35,7 +45,8 @@ internal static class Program
 
     private static async Task MockAsync()
     {
-        using IProducer<Null, string> mock = new ProducerBuilder<Null, string>(new Dictionary<string, string> { ["test.mock.num.brokers"] = "1" }).Build();
+        using IProducer<Null, string> mock =
+            new ProducerBuilder<Null, string>(new Dictionary<string, string> { ["test.mock.num.brokers"] = "1" }).Build();
         using IAdminClient admin = new DependentAdminClientBuilder(mock.Handle).Build();
         BrokerMetadata broker = admin.GetMetadata(TimeSpan.FromSeconds(10)).Brokers.Single();
         Console.WriteLine($"{broker.Host}:{broker.Port}");

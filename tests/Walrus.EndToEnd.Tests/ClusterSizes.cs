@@ -2,7 +2,9 @@ using System.Globalization;
 
 namespace Walrus.EndToEnd.Tests;
 
-/// <summary>How much the tests do. <c>make test</c> runs them short; the <c>make cluster-test-*</c> targets raise them by environment variables.</summary>
+/// <summary>
+/// How much the tests do. <c>make test</c> runs them short; the <c>make cluster-test-*</c> targets raise them by environment variables.
+/// </summary>
 internal static class ClusterSizes
 {
     /// <summary><c>WALRUS_CLUSTER_SECONDS</c>: how long load runs.</summary>
@@ -29,12 +31,16 @@ internal static class ClusterSizes
     /// <summary><c>WALRUS_CLUSTER_REGISTRATIONS</c>: topics that are registered, without clients.</summary>
     public static int Registrations => Number("WALRUS_CLUSTER_REGISTRATIONS", 200);
 
-    /// <summary><c>WALRUS_CLUSTER_REGISTRATION_SECONDS_MAX</c>: what registering them may take; not looked at when it is not set, for the machine may be busy with other tests.</summary>
-    public static TimeSpan? RegistrationMax => Number("WALRUS_CLUSTER_REGISTRATION_SECONDS_MAX", 0) is > 0 and int seconds ? TimeSpan.FromSeconds(seconds) : null;
+    /// <summary>
+    /// <c>WALRUS_CLUSTER_REGISTRATION_SECONDS_MAX</c>: what registering them may take; not looked at when it is not set, for the machine
+    /// may be busy with other tests.
+    /// </summary>
+    public static TimeSpan? RegistrationMax =>
+        Number("WALRUS_CLUSTER_REGISTRATION_SECONDS_MAX", 0) is > 0 and int seconds ? TimeSpan.FromSeconds(seconds) : null;
 
     /// <summary>
-    /// <c>WALRUS_CLUSTER_RETRY_SECONDS</c>: how long a client tries one PUT before its user sees a failure. The long forms hold the cluster to the 10 s of the seeds' clients; the short form runs beside
-    /// everything else on two cores, where that would measure the machine.
+    /// <c>WALRUS_CLUSTER_RETRY_SECONDS</c>: how long a client tries one PUT before its user sees a failure. The long forms hold the cluster
+    /// to the 10 s of the seeds' clients; the short form runs beside everything else on two cores, where that would measure the machine.
     /// </summary>
     public static TimeSpan RetryMax => TimeSpan.FromSeconds(Number("WALRUS_CLUSTER_RETRY_SECONDS", 45));
 
@@ -42,5 +48,7 @@ internal static class ClusterSizes
     public static TimeSpan RequestTimeout { get; } = TimeSpan.FromSeconds(10);
 
     private static int Number(string variable, int fallback) =>
-        Environment.GetEnvironmentVariable(variable) is { Length: > 0 } text ? int.Parse(text, NumberStyles.None, CultureInfo.InvariantCulture) : fallback;
+        Environment.GetEnvironmentVariable(variable) is { Length: > 0 } text
+            ? int.Parse(text, NumberStyles.None, CultureInfo.InvariantCulture)
+            : fallback;
 }

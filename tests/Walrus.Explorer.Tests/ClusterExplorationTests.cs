@@ -8,7 +8,10 @@ namespace Walrus.Explorer.Tests;
 /// <summary>Every interleaving of small clusters, with the product's own machines.</summary>
 public sealed class ClusterExplorationTests(ITestOutputHelper output)
 {
-    /// <summary>Configurations in their short form, with semicolons between them, that are explored in place of those of <c>make test</c> (spec/README.md).</summary>
+    /// <summary>
+    /// Configurations in their short form, with semicolons between them, that are explored in place of those of <c>make test</c>
+    /// (spec/README.md).
+    /// </summary>
     private const string Variable = "WALRUS_EXPLORER";
 
     private const int StatesMax = 30_000_000;
@@ -21,7 +24,9 @@ public sealed class ClusterExplorationTests(ITestOutputHelper output)
         .. Asked?.Split(';') ?? Explorations.All.Keys.Where(name => Explorations.All[name].States < Seeds.Count(200_000, all: StatesMax)),
     ];
 
-    /// <summary>Half of the states that were counted once: a simpler machine has fewer, and one that has lost an action has far fewer.</summary>
+    /// <summary>
+    /// Half of the states that were counted once: a simpler machine has fewer, and one that has lost an action has far fewer.
+    /// </summary>
     [Theory]
     [MemberData(nameof(Names))]
     public void States_AllOfThem_KeepEveryInvariantAndRecover(string name)

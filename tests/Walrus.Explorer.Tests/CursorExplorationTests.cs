@@ -26,7 +26,8 @@ public sealed class CursorExplorationTests(ITestOutputHelper output)
     [InlineData(nameof(CursorMistake.UnknownMoveForgotten), "HandedOutOnce", 22)]
     public void Mistake_AroundTheCursor_IsFound(string mistake, string invariant, int steps)
     {
-        Exploration found = Explore(new CursorModel(entries: 2, changes: 1, calls: 3, failures: 1, Enum.Parse<CursorMistake>(mistake)), checksProgress: false);
+        Exploration found = Explore(
+            new CursorModel(entries: 2, changes: 1, calls: 3, failures: 1, Enum.Parse<CursorMistake>(mistake)), checksProgress: false);
         found.Violation.ShouldNotBeNull();
         found.Violation.ShouldContain(invariant);
         found.Path.Count.ShouldBe(steps);

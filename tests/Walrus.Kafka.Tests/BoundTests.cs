@@ -59,7 +59,9 @@ public sealed class BoundTests
     public void CommitAndJoin_OfOneGroupTooMany_AreRefused()
     {
         Bench bench = new Bench().Begin();
-        KafkaError Commit(int group) => bench.Table.Commit($"{group}", new MemberReference("", null, -1), [new(new(new TopicId(1), 0), new(1, 0, ""))], bench.Now, new());
+        KafkaError Commit(int group) =>
+            bench.Table.Commit(
+                $"{group}", new MemberReference("", null, -1), [new(new(new TopicId(1), 0), new(1, 0, ""))], bench.Now, new());
         Enumerable.Range(0, KafkaLimits.GroupsPerCoordinatorMax).Select(Commit).Distinct().ShouldBe([KafkaError.None]);
         (Commit(-1), Commit(0)).ShouldBe((KafkaError.InvalidGroupId, KafkaError.None));
         ((JoinGroupResponse)bench.Join("a")["a"]).Error.ShouldBe(KafkaError.GroupMaxSizeReached);

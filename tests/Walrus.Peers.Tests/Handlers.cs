@@ -15,7 +15,8 @@ internal static class Handlers
 
     public static IPeerMessageHandler Message(Func<PeerMessage, CancellationToken, ValueTask> handle) => new MessageFunction(handle);
 
-    public static IPeerRequestHandler Request(Func<PeerMessage, CancellationToken, ValueTask<PeerReply>> handle) => new RequestFunction(handle);
+    public static IPeerRequestHandler Request(Func<PeerMessage, CancellationToken, ValueTask<PeerReply>> handle) =>
+        new RequestFunction(handle);
 
     private sealed class MessageFunction(Func<PeerMessage, CancellationToken, ValueTask> handle) : IPeerMessageHandler
     {
@@ -24,6 +25,7 @@ internal static class Handlers
 
     private sealed class RequestFunction(Func<PeerMessage, CancellationToken, ValueTask<PeerReply>> handle) : IPeerRequestHandler
     {
-        public ValueTask<PeerReply> HandleAsync(PeerMessage request, CancellationToken cancellationToken) => handle(request, cancellationToken);
+        public ValueTask<PeerReply> HandleAsync(PeerMessage request, CancellationToken cancellationToken) =>
+            handle(request, cancellationToken);
     }
 }

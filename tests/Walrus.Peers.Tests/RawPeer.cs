@@ -29,7 +29,9 @@ internal sealed class RawPeer : IDisposable
         return peer;
     }
 
-    /// <summary>As above, and looked after by the node, which has handled a message: by its recorder, which the test has registered.</summary>
+    /// <summary>
+    /// As above, and looked after by the node, which has handled a message: by its recorder, which the test has registered.
+    /// </summary>
     public static async Task<RawPeer> ServedAsync(TestNode node)
     {
         RawPeer peer = await WelcomedAsync(node);
@@ -49,15 +51,22 @@ internal sealed class RawPeer : IDisposable
 
     public static async Task<RawPeer> AcceptAsync(Socket listener) => new(await listener.AcceptAsync().Soon());
 
-    public static byte[] HelloOf(int node, NodeId expected, PeerLane lane = PeerLane.Normal, int incarnation = 1, ClusterId? cluster = null) => Bytes.Of(
+    public static byte[] HelloOf(
+        int node, NodeId expected, PeerLane lane = PeerLane.Normal, int incarnation = 1, ClusterId? cluster = null) => Bytes.Of(
         new FrameHeader(FrameKind.Hello),
         IntroductionCodec.Write(new Introduction(
-            VersionRange.Ours, lane, new PeerIdentity(cluster ?? TestNode.Cluster, new NodeId(node), new Incarnation(incarnation), new PeerAddress("raw", 1)), expected)));
+            VersionRange.Ours,
+            lane,
+            new PeerIdentity(cluster ?? TestNode.Cluster, new NodeId(node), new Incarnation(incarnation), new PeerAddress("raw", 1)),
+            expected)));
 
     public static byte[] WelcomeOf(int node, PeerLane lane, int incarnation = 1, ClusterId? cluster = null) => Bytes.Of(
         new FrameHeader(FrameKind.Welcome),
         IntroductionCodec.Write(new Introduction(
-            VersionRange.Ours, lane, new PeerIdentity(cluster ?? TestNode.Cluster, new NodeId(node), new Incarnation(incarnation), new PeerAddress("raw", 1)), NodeId.None)));
+            VersionRange.Ours,
+            lane,
+            new PeerIdentity(cluster ?? TestNode.Cluster, new NodeId(node), new Incarnation(incarnation), new PeerAddress("raw", 1)),
+            NodeId.None)));
 
     public async Task SendAsync(params byte[][] frames)
     {

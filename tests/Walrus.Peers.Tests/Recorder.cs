@@ -6,15 +6,18 @@ namespace Walrus.Peers.Tests;
 internal sealed class Recorder : IPeerObserver, IPeerMessageHandler
 {
     private readonly Channel<(PeerIdentity Peer, PeerLane Lane)> _connected = Channel.CreateUnbounded<(PeerIdentity Peer, PeerLane Lane)>();
-    private readonly Channel<(NodeId Peer, PeerLane Lane, LinkEndReason Reason, int Lost)> _ended = Channel.CreateUnbounded<(NodeId, PeerLane, LinkEndReason, int)>();
-    private readonly Channel<(PeerLane Lane, HandshakeError Refusal, bool IsOurs, string Text)> _refused = Channel.CreateUnbounded<(PeerLane, HandshakeError, bool, string)>();
+    private readonly Channel<(NodeId Peer, PeerLane Lane, LinkEndReason Reason, int Lost)> _ended =
+        Channel.CreateUnbounded<(NodeId, PeerLane, LinkEndReason, int)>();
+    private readonly Channel<(PeerLane Lane, HandshakeError Refusal, bool IsOurs, string Text)> _refused =
+        Channel.CreateUnbounded<(PeerLane, HandshakeError, bool, string)>();
     private readonly Channel<byte[]> _messages = Channel.CreateUnbounded<byte[]>();
 
     public Task<(PeerIdentity Peer, PeerLane Lane)> ConnectedAsync() => _connected.Reader.ReadAsync().AsTask().Soon();
 
     public Task<(NodeId Peer, PeerLane Lane, LinkEndReason Reason, int Lost)> EndedAsync() => _ended.Reader.ReadAsync().AsTask().Soon();
 
-    public Task<(PeerLane Lane, HandshakeError Refusal, bool IsOurs, string Text)> RefusedAsync() => _refused.Reader.ReadAsync().AsTask().Soon();
+    public Task<(PeerLane Lane, HandshakeError Refusal, bool IsOurs, string Text)> RefusedAsync() =>
+        _refused.Reader.ReadAsync().AsTask().Soon();
 
     /// <summary>The end of one lane; ends of others are skipped.</summary>
     public async Task<(NodeId Peer, PeerLane Lane, LinkEndReason Reason, int Lost)> EndedAsync(PeerLane lane)
@@ -33,9 +36,11 @@ internal sealed class Recorder : IPeerObserver, IPeerMessageHandler
 
     public void Connected(PeerIdentity peer, PeerLane lane) => _connected.Writer.TryWrite((peer, lane));
 
-    public void Disconnected(NodeId peer, PeerLane lane, LinkEndReason reason, int messagesLost) => _ended.Writer.TryWrite((peer, lane, reason, messagesLost));
+    public void Disconnected(NodeId peer, PeerLane lane, LinkEndReason reason, int messagesLost) =>
+        _ended.Writer.TryWrite((peer, lane, reason, messagesLost));
 
-    public void Refused(NodeId peer, PeerLane lane, HandshakeError refusal, bool isOurs, string text) => _refused.Writer.TryWrite((lane, refusal, isOurs, text));
+    public void Refused(NodeId peer, PeerLane lane, HandshakeError refusal, bool isOurs, string text) =>
+        _refused.Writer.TryWrite((lane, refusal, isOurs, text));
 
     public ValueTask HandleAsync(PeerMessage message, CancellationToken cancellationToken)
     {

@@ -29,7 +29,8 @@ internal sealed class TestNode : IAsyncDisposable
 
     public NodeId Id => Network.Options.Identity.Node;
 
-    public PeerAddress Address => _listener is null ? Network.Options.Identity.Advertised : new PeerAddress("127.0.0.1", _listener.EndPoint.Port);
+    public PeerAddress Address =>
+        _listener is null ? Network.Options.Identity.Advertised : new PeerAddress("127.0.0.1", _listener.EndPoint.Port);
 
     public static PeerOptions Options(int node, int incarnation = 1) => new()
     {
@@ -65,7 +66,10 @@ internal sealed class TestNode : IAsyncDisposable
         return link;
     }
 
-    /// <summary>After its disposal: completes when no connection and no payload is left. Its bounds go by the test's clock, which may have passed them before threads came to their ends.</summary>
+    /// <summary>
+    /// After its disposal: completes when no connection and no payload is left. Its bounds go by the test's clock, which may have passed
+    /// them before threads came to their ends.
+    /// </summary>
     public Task EmptyAsync() => Wait.UntilAsync(() => Network.Counts == (0, 0, 0));
 
     public async ValueTask DisposeAsync()
@@ -80,7 +84,10 @@ internal sealed class TestNode : IAsyncDisposable
 
     }
 
-    /// <summary>By the machine's clock nothing times out that the test did not choose: a busy machine may take longer than any time that is right for nodes.</summary>
+    /// <summary>
+    /// By the machine's clock nothing times out that the test did not choose: a busy machine may take longer than any time that is right
+    /// for nodes.
+    /// </summary>
     private static TestNode Create(IConnectionFactory connections, PeerOptions options, TimeProvider time, int seed)
     {
         if (ReferenceEquals(time, TimeProvider.System))
@@ -94,10 +101,14 @@ internal sealed class TestNode : IAsyncDisposable
 
         Recorder recorder = new();
         PeerServices services = new PeerServices().Observe(recorder);
-        return new TestNode(new PeerNetwork(options, services, connections, new Random(seed), time, NullLoggerFactory.Instance), services, recorder, time);
+        return new TestNode(
+            new PeerNetwork(options, services, connections, new Random(seed), time, NullLoggerFactory.Instance), services, recorder, time);
     }
 
-    /// <summary>A node calls back where its caller says that it is, and tests make those addresses up: no name is looked up, and nothing leaves this machine.</summary>
+    /// <summary>
+    /// A node calls back where its caller says that it is, and tests make those addresses up: no name is looked up, and nothing leaves this
+    /// machine.
+    /// </summary>
     private sealed class LoopbackOnly : IConnectionFactory
     {
         public ValueTask<ConnectionContext> ConnectAsync(EndPoint endpoint, CancellationToken cancellationToken = default) =>

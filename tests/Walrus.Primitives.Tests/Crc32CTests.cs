@@ -68,7 +68,8 @@ public sealed class Crc32CTests
     [Fact]
     public void Compute_EveryLengthOfALane_EqualsOneBitAtATime()
     {
-        // Each step is a byte shorter than a word for each lane, so every factor is used; the last lengths take two full rounds and a short one.
+        // Each step is a byte shorter than a word for each lane, so every factor is used; the last lengths take two full rounds and a short
+        // one.
         const int step = (CarryLessLanes.Count * sizeof(ulong)) - 1;
         byte[] bytes = new byte[(2 * CarryLessLanes.Count * CarryLessLanes.WordsMax * sizeof(ulong)) + 1_000];
         new Random(21).NextBytes(bytes);

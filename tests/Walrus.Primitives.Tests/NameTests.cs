@@ -3,12 +3,22 @@ namespace Walrus.Primitives.Tests;
 /// <summary>Topics and cursors share one rule, and values have the narrower one of plain names, so each case is asked of all.</summary>
 public sealed class NameTests
 {
-    public static TheoryData<string> Plain => new("a", "A-Z_0.9", "...", ".a", "__walrus_cursors", "-", new string('n', Limits.NameCharsMax));
+    public static TheoryData<string> Plain =>
+        new("a", "A-Z_0.9", "...", ".a", "__walrus_cursors", "-", new string('n', Limits.NameCharsMax));
 
-    public static TheoryData<string> OtherWords => new(".", "..", "a/b", "a\\b", "größe", "тема", "user:42", "a*", "😀", new string('ß', Limits.NameCharsMax / 2));
+    public static TheoryData<string> OtherWords =>
+        new(".", "..", "a/b", "a\\b", "größe", "тема", "user:42", "a*", "😀", new string('ß', Limits.NameCharsMax / 2));
 
     public static TheoryData<string> Bad => new(
-        "", "a b", "a\0", "\n", "a\u00a0b", "a\u2003", "\u0085", new string('n', Limits.NameCharsMax + 1), new string('ß', (Limits.NameCharsMax / 2) + 1));
+        "",
+        "a b",
+        "a\0",
+        "\n",
+        "a\u00a0b",
+        "a\u2003",
+        "\u0085",
+        new string('n', Limits.NameCharsMax + 1),
+        new string('ß', (Limits.NameCharsMax / 2) + 1));
 
     [Theory]
     [MemberData(nameof(OtherWords))]
@@ -81,7 +91,8 @@ public sealed class NameTests
     [InlineData("__", true)]
     [InlineData("_a", false)]
     [InlineData("a__", false)]
-    public void TopicName_TwoUnderscoresInFront_IsInternal(string name, bool isInternal) => new TopicName(name).IsInternal.ShouldBe(isInternal);
+    public void TopicName_TwoUnderscoresInFront_IsInternal(string name, bool isInternal) =>
+        new TopicName(name).IsInternal.ShouldBe(isInternal);
 
     [Theory]
     [InlineData("__walrus_cursors", true)]

@@ -4,7 +4,8 @@ namespace Walrus.Primitives.Tests;
 
 public sealed class TaskMapTests
 {
-    private readonly TaskMap<int, string, string> _map = new(static (number, word) => number < 0 ? throw new ArgumentException("negative") : $"{word}{number}", keptMax: 1_000);
+    private readonly TaskMap<int, string, string> _map =
+        new(static (number, word) => number < 0 ? throw new ArgumentException("negative") : $"{word}{number}", keptMax: 1_000);
 
     [Fact]
     public async Task Apply_ToADoneTask_IsDone()
@@ -19,7 +20,10 @@ public sealed class TaskMapTests
     {
         for (int round = 0; round < 3; round++)
         {
-            TaskCompletionSource<int>[] sources = [.. Enumerable.Range(0, 100).Select(_ => new TaskCompletionSource<int>(TaskCreationOptions.RunContinuationsAsynchronously))];
+            TaskCompletionSource<int>[] sources =
+            [
+                .. Enumerable.Range(0, 100).Select(_ => new TaskCompletionSource<int>(TaskCreationOptions.RunContinuationsAsynchronously)),
+            ];
             Task<string>[] mapped = [.. sources.Select((source, i) => _map.Apply(new ValueTask<int>(source.Task), $"{i}:").AsTask())];
             mapped.ShouldAllBe(task => !task.IsCompleted);
             for (int i = sources.Length - 1; i >= 0; i--)
@@ -94,6 +98,7 @@ public sealed class TaskMapTests
 
         public ValueTaskSourceStatus GetStatus(short token) => _core.GetStatus(token);
 
-        public void OnCompleted(Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags) => _core.OnCompleted(continuation, state, token, flags);
+        public void OnCompleted(Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags) =>
+            _core.OnCompleted(continuation, state, token, flags);
     }
 }

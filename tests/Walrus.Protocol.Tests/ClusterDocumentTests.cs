@@ -73,7 +73,8 @@ public sealed class ClusterDocumentTests
     public void WriteCluster_Example_HasTheDocumentedFieldsAndNoOthers()
     {
         Frames.Text(o => ResponseWriter.WriteCluster(o, Cluster)).ShouldBe(Compact(ClusterExample));
-        string idle = Frames.Text(o => ResponseWriter.WriteCluster(o, Cluster with { Repair = null, Raft = Cluster.Raft with { Leader = null } }));
+        string idle =
+            Frames.Text(o => ResponseWriter.WriteCluster(o, Cluster with { Repair = null, Raft = Cluster.Raft with { Leader = null } }));
         idle.ShouldContain("\"repair\":null");
         idle.ShouldContain("\"leader\":null");
     }
@@ -85,7 +86,8 @@ public sealed class ClusterDocumentTests
     [Fact]
     public void WriteDefaults_Example_IsExact() =>
         Frames.Text(o => ResponseWriter.WriteDefaults(o, Description.Settings))
-            .ShouldBe("""{"replication_factor":3,"acks":"quorum","segment_entries":1000000,"segment_bytes":1073741824,"retention_age":604800000,"retention_bytes":0}""");
+            .ShouldBe(
+                """{"replication_factor":3,"acks":"quorum","segment_entries":1000000,"segment_bytes":1073741824,"retention_age":604800000,"retention_bytes":0}""");
 
     [Fact]
     public void Deserialize_Examples_ReadsEachField()

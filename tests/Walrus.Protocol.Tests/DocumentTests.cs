@@ -51,7 +51,8 @@ public sealed class DocumentTests
     [Fact]
     public void WriteMetrics_NoLeaderKnown_SaysNull()
     {
-        string text = Frames.Text(o => ResponseWriter.WriteMetrics(o, Metrics with { CurrentLeader = null, Replication = null, State = "Follower" }));
+        string text =
+            Frames.Text(o => ResponseWriter.WriteMetrics(o, Metrics with { CurrentLeader = null, Replication = null, State = "Follower" }));
         text.ShouldContain("\"current_leader\":null");
         text.ShouldNotContain("replication");
     }

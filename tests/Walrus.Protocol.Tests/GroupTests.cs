@@ -20,7 +20,8 @@ public sealed class GroupTests
             (RequestKind.Receive, some with { EntriesMax = 5, Visibility = TimeSpan.FromSeconds(30) }, "RECEIVE logs billing 30000 5 0"),
             (RequestKind.Ack, some with { Receipts = ["0.1.2.3", "0.2.2.3"] }, "ACK logs billing 0.1.2.3 0.2.2.3"),
             (RequestKind.Release, some with { Receipts = ["0.1.2.3"] }, "RELEASE logs billing 0.1.2.3"),
-            (RequestKind.Extend, some with { Visibility = TimeSpan.FromSeconds(1), Receipts = ["0.1.2.3"] }, "EXTEND logs billing 1000 0.1.2.3"),
+            (RequestKind.Extend, some with { Visibility = TimeSpan.FromSeconds(1), Receipts = ["0.1.2.3"] },
+                "EXTEND logs billing 1000 0.1.2.3"),
             (RequestKind.Seek, some with { Place = SeekPlace.Start }, "SEEK logs billing start"),
             (RequestKind.Seek, some with { Place = SeekPlace.End, Partition = 3 }, "SEEK logs billing end 3"),
             (RequestKind.Seek, some with { Place = SeekPlace.Offset, Offset = 12, Partition = 0 }, "SEEK logs billing 12 0"),
@@ -63,12 +64,14 @@ public sealed class GroupTests
     [InlineData("GROUP logs g x", "GROUP takes no further arguments")]
     [InlineData("GROUPS logs g", "GROUPS takes no further arguments")]
     [InlineData("take logs g", "unknown command")]
-    public void Request_ThatIsNone_SaysWhy(string text, string error) => RequestParser.Parse(Encoding.UTF8.GetBytes(text)).Error.ShouldBe(error);
+    public void Request_ThatIsNone_SaysWhy(string text, string error) =>
+        RequestParser.Parse(Encoding.UTF8.GetBytes(text)).Error.ShouldBe(error);
 
     [Theory]
     [InlineData("TAKE logs g   ", null)]
     [InlineData("GROUPS logs  ", null)]
-    public void Request_WithBlanksBehindIt_IsTheSame(string text, string? error) => RequestParser.Parse(Encoding.UTF8.GetBytes(text)).Error.ShouldBe(error);
+    public void Request_WithBlanksBehindIt_IsTheSame(string text, string? error) =>
+        RequestParser.Parse(Encoding.UTF8.GetBytes(text)).Error.ShouldBe(error);
 
     [Fact]
     public void Ack_OfTooManyReceipts_IsRefusedHoweverLong()
@@ -76,19 +79,22 @@ public sealed class GroupTests
         string most = string.Join(' ', Enumerable.Repeat("0.1.2.3", Limits.GroupReceiptsMax));
         RequestParser.Parse(Encoding.UTF8.GetBytes($"ACK logs g {most}")).Group!.Receipts.Count.ShouldBe(Limits.GroupReceiptsMax);
         RequestParser.Parse(Encoding.UTF8.GetBytes($"ACK logs g {most} 0.1.2.3")).Error.ShouldBe(GroupErrors.TooManyReceipts);
-        RequestParser.Parse(Encoding.UTF8.GetBytes($"ACK logs g {new string('1', Limits.ReceiptCharsMax + 1)}")).Error!.ShouldStartWith("invalid receipt 1");
+        RequestParser.Parse(Encoding.UTF8.GetBytes($"ACK logs g {new string('1', Limits.ReceiptCharsMax + 1)}")).Error!
+            .ShouldStartWith("invalid receipt 1");
         RequestParser.Parse(Encoding.UTF8.GetBytes($"ACK logs g {new string('1', 1_000_000)}")).Error.ShouldNotBeNull();
     }
 
     [Fact]
     public void Group_WhoseNameIsTooLong_IsCutInTheAnswer() =>
-        RequestParser.Parse(Encoding.UTF8.GetBytes($"GROUP logs {new string('g', 300)}")).Error.ShouldBe($"invalid group name {new string('g', Limits.NameCharsMax)}...");
+        RequestParser.Parse(Encoding.UTF8.GetBytes($"GROUP logs {new string('g', 300)}")).Error
+            .ShouldBe($"invalid group name {new string('g', Limits.NameCharsMax)}...");
 
     /// <summary>A socket's pipe sends each of its pieces by itself.</summary>
     [Fact]
     public async Task WriteDelivered_HalfAMegabyte_IsOnePieceOfAPipe()
     {
-        DeliveredEntry[] entries = [.. Enumerable.Range(0, 512).Select(i => new DeliveredEntry(0, i, 1, DeliveredEntry.NoReceipt, new byte[1_024]))];
+        DeliveredEntry[] entries =
+            [.. Enumerable.Range(0, 512).Select(i => new DeliveredEntry(0, i, 1, DeliveredEntry.NoReceipt, new byte[1_024]))];
         Pipe pipe = new(new PipeOptions(pauseWriterThreshold: 0));
 
         ResponseWriter.WriteDelivered(pipe.Writer, entries);
@@ -102,14 +108,19 @@ public sealed class GroupTests
     [Fact]
     public void DeliveredEntries_OfAnyBytes_ComeBack() => Prop.ForAll<byte[][]>(payloads =>
     {
-        DeliveredEntry[] entries = [.. (payloads ?? []).Select((payload, i) => new DeliveredEntry(i % 3, i, i + 1, i % 2 == 0 ? "0.1.2.3" : DeliveredEntry.NoReceipt, payload ?? []))];
+        DeliveredEntry[] entries =
+        [
+            .. (payloads ?? []).Select((payload, i) =>
+                new DeliveredEntry(i % 3, i, i + 1, i % 2 == 0 ? "0.1.2.3" : DeliveredEntry.NoReceipt, payload ?? [])),
+        ];
         ArrayBufferWriter<byte> output = new();
         DeliveredEntries.Write(output, entries);
         byte[] bytes = output.WrittenSpan.ToArray();
         bytes.Length.ShouldBe(DeliveredEntries.Measure(entries));
         IReadOnlyList<DeliveredEntry> read = DeliveredEntries.TryParse(bytes).ShouldNotBeNull();
         read.Select(entry => entry with { Payload = default }).ShouldBe(entries.Select(entry => entry with { Payload = default }));
-        read.Select(entry => Convert.ToHexString(entry.Payload.Span)).ShouldBe(entries.Select(entry => Convert.ToHexString(entry.Payload.Span)));
+        read.Select(entry => Convert.ToHexString(entry.Payload.Span))
+            .ShouldBe(entries.Select(entry => Convert.ToHexString(entry.Payload.Span)));
         DeliveredEntries.TryParse(bytes.AsMemory(0, bytes.Length - 1)).ShouldBeNull();
         DeliveredEntries.TryParse((byte[])[.. bytes, 1]).ShouldBeNull();
     }).ShouldHold();
@@ -117,12 +128,17 @@ public sealed class GroupTests
     [Fact]
     public void DeliveredEntries_LargerThanAPiece_AreAWholeFrame()
     {
-        DeliveredEntry[] entries = [.. new[] { 0, 70_000, 10, 65_535, 300_000 }.Select((bytes, i) => new DeliveredEntry(i, 1_000_000_007L * i, 10, DeliveredEntry.NoReceipt, new byte[bytes]))];
+        DeliveredEntry[] entries =
+        [
+            .. new[] { 0, 70_000, 10, 65_535, 300_000 }.Select((bytes, i) =>
+                new DeliveredEntry(i, 1_000_000_007L * i, 10, DeliveredEntry.NoReceipt, new byte[bytes])),
+        ];
         ArrayBufferWriter<byte> output = new();
         ResponseWriter.WriteDelivered(output, entries);
         BitConverter.ToInt32(output.WrittenSpan).ShouldBe(output.WrittenCount - FrameWriter.HeaderBytes);
         Encoding.ASCII.GetString(output.WrittenSpan.Slice(FrameWriter.HeaderBytes, 3)).ShouldBe("OK ");
-        DeliveredEntries.TryParse(output.WrittenMemory[(FrameWriter.HeaderBytes + 3)..])!.Select(entry => (entry.Offset, entry.Payload.Length))
+        DeliveredEntries.TryParse(
+            output.WrittenMemory[(FrameWriter.HeaderBytes + 3)..])!.Select(entry => (entry.Offset, entry.Payload.Length))
             .ShouldBe(entries.Select(entry => (entry.Offset, entry.Payload.Length)));
     }
 
@@ -134,7 +150,8 @@ public sealed class GroupTests
     [InlineData("1\n0 0 1 r\nabc\n")]
     [InlineData("1\n0 0 1  3\nabc\n")]
     [InlineData("1001\n")]
-    public void DeliveredEntries_OfOtherBytes_AreNone(string text) => DeliveredEntries.TryParse(Encoding.UTF8.GetBytes(text)).ShouldBeNull();
+    public void DeliveredEntries_OfOtherBytes_AreNone(string text) =>
+        DeliveredEntries.TryParse(Encoding.UTF8.GetBytes(text)).ShouldBeNull();
 
     [Fact]
     public void SettledReceipts_OfAny_ComeBack()

@@ -6,7 +6,11 @@ namespace Walrus.Protocol.Tests;
 public sealed class PortableSegmentTests
 {
     private static readonly PortableSegment Segment = new(
-        new Guid("60a1a2a3-a4a5-a6a7-a8a9-aaabacadaeaf"), new PartitionNumber(2), new SegmentNumber(3), new SegmentEpoch(5), new Offset(1001));
+        new Guid("60a1a2a3-a4a5-a6a7-a8a9-aaabacadaeaf"),
+        new PartitionNumber(2),
+        new SegmentNumber(3),
+        new SegmentEpoch(5),
+        new Offset(1001));
 
     private static byte[] Golden => GoldenFile.Load("portable-segment.hex");
 
@@ -44,7 +48,8 @@ public sealed class PortableSegmentTests
         PortableSegmentBuilder builder = new(Segment);
         builder.TryAdd(batch).ShouldBeTrue();
         builder.TryAdd(batch).ShouldBeFalse("the same entries again");
-        new PortableSegmentBuilder(Segment with { First = new Offset(1003) }).TryAdd(batch).ShouldBeFalse("all of it before the first offset");
+        new PortableSegmentBuilder(Segment with { First = new Offset(1003) }).TryAdd(batch)
+            .ShouldBeFalse("all of it before the first offset");
     }
 
     [Fact]
@@ -59,7 +64,10 @@ public sealed class PortableSegmentTests
         }
 
         byte[] tail = builder.Complete();
-        PortableSegmentTrailer.TryRead(tail.AsSpan(tail.Length - PortableSegmentTrailer.Bytes), PortableSegment.HeaderBytes + builder.BatchBytes + tail.Length, out PortableSegmentTrailer trailer).ShouldBeTrue();
+        PortableSegmentTrailer.TryRead(
+            tail.AsSpan(tail.Length - PortableSegmentTrailer.Bytes),
+            PortableSegment.HeaderBytes + builder.BatchBytes + tail.Length,
+            out PortableSegmentTrailer trailer).ShouldBeTrue();
         (trailer.IndexCount, trailer.Entries, trailer.End).ShouldBe((15, 100, new Offset(100)));
     }
 
@@ -75,13 +83,15 @@ public sealed class PortableSegmentTests
     /// <summary>As `backup verify` does it: the batches are followed once more.</summary>
     private static bool IsIntact(ReadOnlySpan<byte> file)
     {
-        if (file.Length < PortableSegment.HeaderBytes + PortableSegmentTrailer.Bytes || !PortableSegment.TryRead(file, out PortableSegment segment)
+        if (file.Length < PortableSegment.HeaderBytes + PortableSegmentTrailer.Bytes
+            || !PortableSegment.TryRead(file, out PortableSegment segment)
             || !PortableSegmentTrailer.TryRead(file[^PortableSegmentTrailer.Bytes..], file.Length, out PortableSegmentTrailer trailer))
         {
             return false;
         }
 
         PortableSegmentBuilder builder = new(segment);
-        return builder.TryAdd(file.Slice(PortableSegment.HeaderBytes, (int)trailer.BatchBytes)) && file[(PortableSegment.HeaderBytes + (int)trailer.BatchBytes)..].SequenceEqual(builder.Complete());
+        return builder.TryAdd(file.Slice(PortableSegment.HeaderBytes, (int)trailer.BatchBytes))
+            && file[(PortableSegment.HeaderBytes + (int)trailer.BatchBytes)..].SequenceEqual(builder.Complete());
     }
 }

@@ -59,13 +59,15 @@ public sealed class ProducerCommandTests
     [InlineData(Limits.ProducerBatchEntriesMax, RequestKind.Produce)]
     [InlineData(Limits.ProducerBatchEntriesMax + 1, RequestKind.Invalid)]
     public void Parse_OfSoManyEntries_TakesThemUpToTheBound(int entries, RequestKind kind) =>
-        RequestParser.Parse(Encoding.ASCII.GetBytes($"PRODUCE logs 0 1 0 0 {string.Join(',', Enumerable.Repeat("0", entries))} ")).Kind.ShouldBe(kind);
+        RequestParser.Parse(Encoding.ASCII.GetBytes($"PRODUCE logs 0 1 0 0 {string.Join(',', Enumerable.Repeat("0", entries))} "))
+            .Kind.ShouldBe(kind);
 
     [Fact]
     public void Batch_WrittenInPieces_IsReadAsItWas()
     {
         Gen<(string[] Entries, int Cut)> batch =
-            from entries in ArbMap.Default.GeneratorFor<NonNull<string>>().Select(text => new string([.. text.Get.Where(letter => !char.IsSurrogate(letter))])).NonEmptyListOf()
+            from entries in ArbMap.Default.GeneratorFor<NonNull<string>>()
+                .Select(text => new string([.. text.Get.Where(letter => !char.IsSurrogate(letter))])).NonEmptyListOf()
             from cut in Gen.Choose(0, 200)
             select (entries.Take(Limits.ProducerBatchEntriesMax).ToArray(), cut);
         Prop.ForAll(batch.ToArbitrary(), given =>

@@ -13,7 +13,12 @@ public sealed class RecordBatchTests
     [
         new("one"u8.ToArray()) { Timestamp = new EntryTimestamp(1_700_000_000_000), Headers = [] },
         new(null) { Timestamp = new EntryTimestamp(1_699_999_999_000), Key = ReadOnlyMemory<byte>.Empty, Headers = [] },
-        new(new byte[300]) { Timestamp = new EntryTimestamp(1_700_000_100_000), Key = new byte[] { 0xFF }, Headers = [new("name", "value"u8.ToArray()), new("", null)] },
+        new(new byte[300])
+        {
+            Timestamp = new EntryTimestamp(1_700_000_100_000),
+            Key = new byte[] { 0xFF },
+            Headers = [new("name", "value"u8.ToArray()), new("", null)],
+        },
     ];
 
     [Fact]
@@ -21,7 +26,8 @@ public sealed class RecordBatchTests
     {
         byte[] batch = RecordBatchWriter.Write(Records, new ProducerStamp(new ProducerId(7), new ProducerEpoch(1), new SequenceNumber(3)));
 
-        Words(RecordBatchReader.TryRead(batch)!).ShouldBe(Words(Records.Select((record, index) => record with { Offset = new Offset(index) })));
+        Words(RecordBatchReader.TryRead(batch)!)
+            .ShouldBe(Words(Records.Select((record, index) => record with { Offset = new Offset(index) })));
     }
 
     [Fact]
@@ -34,7 +40,8 @@ public sealed class RecordBatchTests
     [Fact]
     public void Batch_OfTheGoldenFile_IsRead()
     {
-        RecordBatchReader.TryRead(GoldenFile.Load("kafka-batch.hex"))!.Select(static record => record.Offset.Value).ShouldBe([1000, 1001, 1002]);
+        RecordBatchReader.TryRead(GoldenFile.Load("kafka-batch.hex"))!.Select(static record => record.Offset.Value)
+            .ShouldBe([1000, 1001, 1002]);
     }
 
     [Fact]
@@ -79,7 +86,8 @@ public sealed class RecordBatchTests
 
         Request request = RequestParser.Parse(frame.WrittenMemory[FrameWriter.HeaderBytes..]);
 
-        (request.Kind, request.Topic, request.Partition, request.Segment.Value, request.Index, request.BytesMax, request.TopicId.Value).ShouldBe((RequestKind.Read, Orders, 2, 3, 4L, 5, 6L));
+        (request.Kind, request.Topic, request.Partition, request.Segment.Value, request.Index, request.BytesMax, request.TopicId.Value)
+            .ShouldBe((RequestKind.Read, Orders, 2, 3, 4L, 5, 6L));
     }
 
     [Theory]
@@ -93,10 +101,12 @@ public sealed class RecordBatchTests
     [InlineData("READ orders 0 1 2 0", "READ requires numbers: partition, segment, index, bytes, and the topic's id")]
     [InlineData("READ orders 0 1 2 3 0", "READ requires numbers: partition, segment, index, bytes, and the topic's id")]
     [InlineData("READ orders 0 1 2 3 4 5", "READ requires numbers: partition, segment, index, bytes, and the topic's id")]
-    public void Request_ThatIsWrong_IsRefusedInWords(string request, string error) => RequestParser.Parse(Encoding.UTF8.GetBytes(request)).Error.ShouldBe(error);
+    public void Request_ThatIsWrong_IsRefusedInWords(string request, string error) =>
+        RequestParser.Parse(Encoding.UTF8.GetBytes(request)).Error.ShouldBe(error);
 
     private static IEnumerable<string> Words(IEnumerable<BatchRecord> records) => records.Select(static record =>
-        $"{record.Offset} {record.Timestamp} {Hex(record.Key)} {Hex(record.Value)} {string.Join(',', record.Headers!.Select(static header => header.Key + "=" + Hex(header.Value)))}");
+        $"{record.Offset} {record.Timestamp} {Hex(record.Key)} {Hex(record.Value)} "
+            + $"{string.Join(',', record.Headers!.Select(static header => header.Key + "=" + Hex(header.Value)))}");
 
     private static string Hex(ReadOnlyMemory<byte>? bytes) => bytes is { } some ? Convert.ToHexString(some.Span) : "none";
 }

@@ -275,8 +275,29 @@ public sealed class RequestParserTests
 
     [Fact]
     public void Parse_AnyText_NeverThrows() =>
-        Prop.ForAll(Gen.Elements("PUT", "GET", "FETCH", "REGISTER", "STATE", "METRICS", "TOPICS", "CLUSTER", "CONFIGURE", "DEFAULTS", "REMOVE", "DRAIN", "{}", "force", " ", "  ", "logs", "1", "-", "x")
-            .ArrayOf().ToArbitrary(), words =>
+        Prop.ForAll(
+            Gen.Elements(
+                "PUT",
+                "GET",
+                "FETCH",
+                "REGISTER",
+                "STATE",
+                "METRICS",
+                "TOPICS",
+                "CLUSTER",
+                "CONFIGURE",
+                "DEFAULTS",
+                "REMOVE",
+                "DRAIN",
+                "{}",
+                "force",
+                " ",
+                "  ",
+                "logs",
+                "1",
+                "-",
+                "x")
+                .ArrayOf().ToArbitrary(), words =>
         {
             byte[] body = Encoding.UTF8.GetBytes(string.Concat(words));
             Request request = RequestParser.Parse(new ReadOnlySequence<byte>(body));

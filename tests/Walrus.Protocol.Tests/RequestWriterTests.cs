@@ -50,7 +50,8 @@ public sealed class RequestWriterTests
     {
         TopicName name = new(new string('n', Limits.NameCharsMax));
         TopicId id = new(Limits.MetadataNumberMax);
-        ReadOnlyMemory<byte> body = Frames.Body(o => RequestWriter.WriteFetch(o, name, new SegmentNumber(int.MaxValue), long.MaxValue, int.MaxValue, id));
+        ReadOnlyMemory<byte> body =
+            Frames.Body(o => RequestWriter.WriteFetch(o, name, new SegmentNumber(int.MaxValue), long.MaxValue, int.MaxValue, id));
         Request request = RequestParser.Parse(body);
         request.Topic.ShouldBe(name);
         request.Segment.Value.ShouldBe(int.MaxValue);

@@ -99,7 +99,8 @@ public sealed class ResponseTests
     public void Parse_WrittenEntry_ComesBack() =>
         Prop.ForAll<byte[], NonNegativeInt>((payload, next) =>
         {
-            Response entry = ResponseParser.Parse(RequestKind.Get, new ReadOnlySequence<byte>(Frames.Body(o => ResponseWriter.WriteEntry(o, payload))));
+            Response entry =
+                ResponseParser.Parse(RequestKind.Get, new ReadOnlySequence<byte>(Frames.Body(o => ResponseWriter.WriteEntry(o, payload))));
             entry.Payload.ToArray().ShouldBe(payload);
             Response fetched = ResponseParser.Parse(
                 RequestKind.Fetch, new ReadOnlySequence<byte>(Frames.Body(o => ResponseWriter.WriteFetched(o, next.Get, payload))));

@@ -11,7 +11,8 @@ public sealed class SettingsPatchTests
     [Fact]
     public void Read_EveryKindOfChange_IsUnderstood()
     {
-        Read("""{"replication_factor": 7, "acks": "leader", "segment_entries": 1, "segment_bytes": 1152921504606846976, "retention_age": 0, "retention_bytes": 10}""")
+        Read(
+            """{"replication_factor": 7, "acks": "leader", "segment_entries": 1, "segment_bytes": 1152921504606846976, "retention_age": 0, "retention_bytes": 10}""")
             .ShouldBe(new SettingsPatch
             {
                 ReplicationFactor = new(Limits.ReplicationFactorMax),
@@ -26,7 +27,8 @@ public sealed class SettingsPatchTests
         reset.SegmentBytes.Over(5).ShouldBeNull();
         reset.SegmentEntries.Over(5).ShouldBe(5);
         Read("""{"acks":"none"}""").Acks.Over(AckMode.Quorum).ShouldBe(AckMode.None);
-        Read($$"""{"retention_age":{{(long)Limits.RetentionAgeMax.TotalMilliseconds}}}""").RetentionAge.Value.ShouldBe(Limits.RetentionAgeMax);
+        Read($$"""{"retention_age":{{(long)Limits.RetentionAgeMax.TotalMilliseconds}}}""").RetentionAge.Value
+            .ShouldBe(Limits.RetentionAgeMax);
     }
 
     [Theory]
@@ -59,7 +61,8 @@ public sealed class SettingsPatchTests
     [InlineData("{\"retention_bytes\":-1}", "retention_bytes must be from 0 to 1152921504606846976")]
     public void Read_WhatIsNoChange_SaysWhy(string json, string error)
     {
-        SettingsPatchJson.TryRead(new ReadOnlySequence<byte>(Encoding.UTF8.GetBytes(json)), out SettingsPatch? patch, out string? said).ShouldBeFalse();
+        SettingsPatchJson.TryRead(new ReadOnlySequence<byte>(Encoding.UTF8.GetBytes(json)), out SettingsPatch? patch, out string? said)
+            .ShouldBeFalse();
         (patch, said).ShouldBe((null, error));
     }
 
@@ -95,13 +98,15 @@ public sealed class SettingsPatchTests
         Gen.Elements("{", "}", "\"acks\"", ":", "\"none\"", "null", "1", ",", "-", "\\u", "[", "\"segment_bytes\"").ArrayOf().ToArbitrary(),
         words =>
         {
-            bool isRead = SettingsPatchJson.TryRead(new ReadOnlySequence<byte>(Encoding.UTF8.GetBytes(string.Concat(words))), out SettingsPatch? patch, out string? error);
+            bool isRead = SettingsPatchJson.TryRead(
+                new ReadOnlySequence<byte>(Encoding.UTF8.GetBytes(string.Concat(words))), out SettingsPatch? patch, out string? error);
             (patch is null, error is null).ShouldBe((!isRead, isRead));
         }).ShouldHold();
 
     private static SettingsPatch Read(string json)
     {
-        SettingsPatchJson.TryRead(new ReadOnlySequence<byte>(Encoding.UTF8.GetBytes(json)), out SettingsPatch? patch, out string? error).ShouldBeTrue(error);
+        SettingsPatchJson.TryRead(new ReadOnlySequence<byte>(Encoding.UTF8.GetBytes(json)), out SettingsPatch? patch, out string? error)
+            .ShouldBeTrue(error);
         return patch!;
     }
 

@@ -3,11 +3,18 @@ using Walrus.Testing.Programs;
 
 namespace Walrus.ReadmeTests;
 
-/// <summary>What docs/cli.md shows is typed into a shell beside a running node, in its order: each command works, and says something of what stands there, but for figures.</summary>
+/// <summary>
+/// What docs/cli.md shows is typed into a shell beside a running node, in its order: each command works, and says something of what stands
+/// there, but for figures.
+/// </summary>
 public sealed partial class CommandLineTests : IDisposable
 {
-    /// <summary>What a single node that has just been filled cannot show: waiting for ever, three nodes, damaged stores, and what has tests of its own (inspect, repair, bench).</summary>
-    private static readonly string[] NotHere = ["--follow", "node remove", "cluster status", "--data-dir", "inspect", "repair", "bench", "--addr", "trim", "jq", "put logs -- "];
+    /// <summary>
+    /// What a single node that has just been filled cannot show: waiting for ever, three nodes, damaged stores, and what has tests of its
+    /// own (inspect, repair, bench).
+    /// </summary>
+    private static readonly string[] NotHere =
+        ["--follow", "node remove", "cluster status", "--data-dir", "inspect", "repair", "bench", "--addr", "trim", "jq", "put logs -- "];
 
     private readonly Sandbox _sandbox = new();
 
@@ -16,7 +23,8 @@ public sealed partial class CommandLineTests : IDisposable
     [Fact]
     public async Task Commands_OfTheDocument_WorkAndSayWhatIsShown()
     {
-        IReadOnlyList<TourStep> steps = [.. Steps(RepositoryFile.Read("docs/cli.md").Split('\n')).Where(step => !NotHere.Any(step.Command.Contains))];
+        IReadOnlyList<TourStep> steps =
+            [.. Steps(RepositoryFile.Read("docs/cli.md").Split('\n')).Where(step => !NotHere.Any(step.Command.Contains))];
         steps.Count.ShouldBeGreaterThan(12);
 
         // The first of them is shown without a broker.
@@ -28,15 +36,22 @@ public sealed partial class CommandLineTests : IDisposable
         using System.Diagnostics.Process broker = _sandbox.Start(Path.Combine(_sandbox.Folder, "out", "walrus"));
         try
         {
-            (await _sandbox.RunAsync("/bin/bash", "-c", "until out/walrus-cli topics >/dev/null 2>&1; do sleep 0.1; done; out/walrus-cli put logs 'hello world' && out/walrus-cli consume logs --group billing")).ExitCode.ShouldBe(0);
+            (await _sandbox.RunAsync(
+                "/bin/bash",
+                "-c",
+                "until out/walrus-cli topics >/dev/null 2>&1; do sleep 0.1; done; "
+                    + "out/walrus-cli put logs 'hello world' && out/walrus-cli consume logs --group billing")).ExitCode.ShouldBe(0);
             List<string> differences = [];
             foreach (TourStep step in steps.Skip(1))
             {
                 Finished run = await RunAsync(step);
                 string said = Skeleton(run.Output + run.Errors);
-                if (run.ExitCode != 0 || (step.Expected.Count > 0 && !step.Expected.Any(line => said.Contains(Skeleton(line), StringComparison.Ordinal))))
+                if (run.ExitCode != 0
+                    || (step.Expected.Count > 0 && !step.Expected.Any(line => said.Contains(Skeleton(line), StringComparison.Ordinal))))
                 {
-                    differences.Add($"'{step.Command}' ended with {run.ExitCode} and said\n{run.Output}{run.Errors}but the document shows\n{string.Join('\n', step.Expected)}\n");
+                    differences.Add(
+                        $"'{step.Command}' ended with {run.ExitCode} and said\n{run.Output}{run.Errors}but the document shows\n"
+                            + $"{string.Join('\n', step.Expected)}\n");
                 }
             }
 

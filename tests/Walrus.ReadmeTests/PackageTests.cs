@@ -6,13 +6,15 @@ using Walrus.Testing.Programs;
 namespace Walrus.ReadmeTests;
 
 /// <summary>
-/// The packages of this build, used from outside of the checkout, with a package cache of their own. What they need from elsewhere comes from the cache that this build was restored to, so that no network is asked.
+/// The packages of this build, used from outside of the checkout, with a package cache of their own. What they need from elsewhere comes
+/// from the cache that this build was restored to, so that no network is asked.
 /// </summary>
 public sealed class PackageTests : IDisposable
 {
     private readonly Sandbox _sandbox = new();
 
-    private static string PackageCache => typeof(PackageTests).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>().Single(item => item.Key == "PackageCache").Value!;
+    private static string PackageCache =>
+        typeof(PackageTests).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>().Single(item => item.Key == "PackageCache").Value!;
 
     public void Dispose() => _sandbox.Dispose();
 
@@ -27,7 +29,8 @@ public sealed class PackageTests : IDisposable
         Directory.EnumerateFiles(packages, "*.snupkg").Count().ShouldBeGreaterThan(8);
 
         IReadOnlyList<string> block = MarkedText.Block(RepositoryFile.Read("README.md"), "packages");
-        await File.WriteAllLinesAsync(Path.Combine(_sandbox.Folder, "Program.cs"), MarkedText.Region(RepositoryFile.Read("samples/InProcess/Program.cs")));
+        await File.WriteAllLinesAsync(
+            Path.Combine(_sandbox.Folder, "Program.cs"), MarkedText.Region(RepositoryFile.Read("samples/InProcess/Program.cs")));
         Finished program = await RunAsync([.. block, "cp ../Program.cs .", "dotnet run"]);
         (program with { Output = program.Output.Split('\n')[^2] }).ShouldBe(new Finished(0, "Persisted at offset 0", ""), program.Output);
 
@@ -36,7 +39,9 @@ public sealed class PackageTests : IDisposable
         (tool with { Output = tool.Output.Split('\n')[^2] }).ShouldBe(new Finished(0, "walrus 0.1.0", ""), tool.Output);
     }
 
-    /// <summary>The ways in that the README shows, each a program outside of the checkout. That of Kafka clients needs no package of ours.</summary>
+    /// <summary>
+    /// The ways in that the README shows, each a program outside of the checkout. That of Kafka clients needs no package of ours.
+    /// </summary>
     [Theory]
     [Trait("Run", "long")]
     [InlineData("web", "Walrus.Client", "samples/Service/Program.cs", "dotnet build --verbosity quiet && echo built", "built")]
@@ -59,7 +64,10 @@ public sealed class PackageTests : IDisposable
         (program with { Output = program.Output.Split('\n')[^2] }).ShouldBe(new Finished(0, prints, ""), program.Output);
     }
 
-    /// <summary>An app host and a worker as the package's readme shows them. The second run finds the data of the first. Aspire's SDK and orchestrator come from nuget.org.</summary>
+    /// <summary>
+    /// An app host and a worker as the package's readme shows them. The second run finds the data of the first. Aspire's SDK and
+    /// orchestrator come from nuget.org.
+    /// </summary>
     [Fact]
     [Trait("Run", "long")]
     public async Task AspirePackage_InAnAppHost_RunsABrokerThatAWorkerWaitsForAndReaches()
@@ -67,7 +75,8 @@ public sealed class PackageTests : IDisposable
         string packages = Path.Combine(_sandbox.Folder, "out", "packages");
         (await _sandbox.RunAsync(RepositoryFile.PathOf("eng/pack"), packages, "--no-build")).ExitCode.ShouldBe(0);
         string readme = RepositoryFile.Read("src/Walrus.Aspire/README.md");
-        string aspire = XDocument.Parse(RepositoryFile.Read("Directory.Packages.props")).Descendants("PackageVersion").Single(package => (string?)package.Attribute("Include") == "Aspire.Hosting").Attribute("Version")!.Value;
+        string aspire = XDocument.Parse(RepositoryFile.Read("Directory.Packages.props")).Descendants("PackageVersion")
+            .Single(package => (string?)package.Attribute("Include") == "Aspire.Hosting").Attribute("Version")!.Value;
         await WriteProjectAsync("worker", "Microsoft.NET.Sdk.Web", "Walrus.Client", $$"""
             using Walrus.Client;
 
@@ -93,16 +102,20 @@ public sealed class PackageTests : IDisposable
 
         Finished run = await RunAsync(
         [
-            $"dotnet new nugetconfig && dotnet nuget add source \"{packages}\" --name walrus && dotnet nuget add source --name public --configfile nuget.config https://api.nuget.org/v3/index.json",
+            $"dotnet new nugetconfig && dotnet nuget add source \"{packages}\" --name walrus && dotnet nuget add source --name public "
+                + $"--configfile nuget.config https://api.nuget.org/v3/index.json",
             "dotnet build worker --verbosity quiet && cd host && dotnet run && dotnet run --no-build",
         ]);
 
         run.ExitCode.ShouldBe(0, run.Output + run.Errors);
         (await File.ReadAllLinesAsync(Path.Combine(_sandbox.Folder, "said")))
-            .ShouldBe(["offset 0 True", "log_http_/readyz_200_check Healthy", "offset 1 True", "log_http_/readyz_200_check Healthy"], run.Output);
+            .ShouldBe(
+                ["offset 0 True", "log_http_/readyz_200_check Healthy", "offset 1 True", "log_http_/readyz_200_check Healthy"], run.Output);
     }
 
-    /// <summary>The Debian package as it is unpacked on a machine without .NET. systemd itself is not there: its own checker reads the unit.</summary>
+    /// <summary>
+    /// The Debian package as it is unpacked on a machine without .NET. systemd itself is not there: its own checker reads the unit.
+    /// </summary>
     [Fact]
     [Trait("Run", "long")]
     public async Task DebianPackage_WithoutDotNet_HoldsABrokerAndItsClientAndAUnit()
@@ -110,22 +123,31 @@ public sealed class PackageTests : IDisposable
         string folder = Path.Combine(_sandbox.Folder, "standalone");
 
         // It restores the checkout's projects, which must not come to name a cache that goes with the sandbox.
-        Finished made = await _sandbox.RunAsync("/usr/bin/env", $"NUGET_PACKAGES={PackageCache}", RepositoryFile.PathOf("eng/standalone"), folder, "linux-x64");
+        Finished made = await _sandbox.RunAsync(
+            "/usr/bin/env", $"NUGET_PACKAGES={PackageCache}", RepositoryFile.PathOf("eng/standalone"), folder, "linux-x64");
         made.ExitCode.ShouldBe(0, made.Output + made.Errors);
 
-        Finished run = await _sandbox.RunAsync("/usr/bin/env", "-i", "PATH=/usr/bin:/bin", "DOTNET_ROOT=/nowhere", $"HOME={_sandbox.Folder}", "/bin/bash", "-c", $"""
-            set -e
-            dpkg-deb -x standalone/walrus_*_amd64.deb installed
-            sed -i "s|/usr/bin/walrus|$PWD/installed&|" installed/usr/lib/systemd/system/walrus.service
-            if command -v systemd-analyze >/dev/null; then systemd-analyze verify installed/usr/lib/systemd/system/walrus.service; fi
-            installed/usr/bin/walrus --data-dir data --client-port {_sandbox.ClientPort} --raft-port 0 --no-http 2>walrus.log >ready &
-            until [ -s ready ]; do kill -0 $!; sleep 0.1; done
-            installed/usr/bin/walrus-cli --addr {_sandbox.ClientAddress} register orders
-            installed/usr/bin/walrus-cli --addr {_sandbox.ClientAddress} put orders 'two herrings'
-            installed/usr/bin/walrus-cli --addr {_sandbox.ClientAddress} get orders
-            kill $!
-            wait $!
-            """);
+        Finished run = await _sandbox.RunAsync(
+            "/usr/bin/env",
+            "-i",
+            "PATH=/usr/bin:/bin",
+            "DOTNET_ROOT=/nowhere",
+            $"HOME={_sandbox.Folder}",
+            "/bin/bash",
+            "-c",
+            $"""
+                set -e
+                dpkg-deb -x standalone/walrus_*_amd64.deb installed
+                sed -i "s|/usr/bin/walrus|$PWD/installed&|" installed/usr/lib/systemd/system/walrus.service
+                if command -v systemd-analyze >/dev/null; then systemd-analyze verify installed/usr/lib/systemd/system/walrus.service; fi
+                installed/usr/bin/walrus --data-dir data --client-port {_sandbox.ClientPort} --raft-port 0 --no-http 2>walrus.log >ready &
+                until [ -s ready ]; do kill -0 $!; sleep 0.1; done
+                installed/usr/bin/walrus-cli --addr {_sandbox.ClientAddress} register orders
+                installed/usr/bin/walrus-cli --addr {_sandbox.ClientAddress} put orders 'two herrings'
+                installed/usr/bin/walrus-cli --addr {_sandbox.ClientAddress} get orders
+                kill $!
+                wait $!
+                """);
 
         run.ShouldBe(new Finished(0, "OK\nOK\ntwo herrings\n", ""));
     }
@@ -177,12 +199,21 @@ public sealed class PackageTests : IDisposable
         }
     }
 
-    /// <summary>Runs commands in one shell, up to the first that fails. The packages are made already, and the public source is this build's cache.</summary>
+    /// <summary>
+    /// Runs commands in one shell, up to the first that fails. The packages are made already, and the public source is this build's cache.
+    /// </summary>
     private Task<Finished> RunAsync(IEnumerable<string> commands)
     {
         IEnumerable<string> lines = commands.Select(line => line
             .Replace("make pack", "true", StringComparison.Ordinal)
-            .Replace("dotnet new nugetconfig", $"dotnet new nugetconfig && sed -i 's|https://api.nuget.org/v3/index.json|{PackageCache}|' nuget.config", StringComparison.Ordinal));
-        return _sandbox.RunAsync("/bin/bash", "-c", $"set -e\nexport DOTNET_NOLOGO=1 DOTNET_SKIP_FIRST_TIME_EXPERIENCE=1 DOTNET_GENERATE_ASPNET_CERTIFICATE=false DOTNET_CLI_TELEMETRY_OPTOUT=1\nunset NUGET_PACKAGES\n{string.Join('\n', lines)}");
+            .Replace(
+                "dotnet new nugetconfig",
+                $"dotnet new nugetconfig && sed -i 's|https://api.nuget.org/v3/index.json|{PackageCache}|' nuget.config",
+                StringComparison.Ordinal));
+        return _sandbox.RunAsync(
+            "/bin/bash",
+            "-c",
+            $"set -e\nexport DOTNET_NOLOGO=1 DOTNET_SKIP_FIRST_TIME_EXPERIENCE=1 DOTNET_GENERATE_ASPNET_CERTIFICATE=false "
+                + $"DOTNET_CLI_TELEMETRY_OPTOUT=1\nunset NUGET_PACKAGES\n{string.Join('\n', lines)}");
     }
 }

@@ -34,7 +34,8 @@ public sealed class SampleTests : IDisposable
 
     [Fact]
     public async Task InProcess_WithABrokerOfItsOwn_StoresAnOrder() =>
-        (await _sandbox.RunAsync(BuiltProgram.PathOf("samples/InProcess", "Walrus.Samples.InProcess"))).ShouldBe(new Finished(0, "Persisted at offset 0\n", ""));
+        (await _sandbox.RunAsync(BuiltProgram.PathOf("samples/InProcess", "Walrus.Samples.InProcess")))
+            .ShouldBe(new Finished(0, "Persisted at offset 0\n", ""));
 
     [Fact]
     public async Task Consumer_RunTwice_DoesEachJobOnce()
@@ -79,14 +80,20 @@ public sealed class SampleTests : IDisposable
     {
         using Process broker = _sandbox.Start(Path.Combine(_sandbox.Folder, "out", "walrus"));
         Task<string> log = broker.StandardError.ReadToEndAsync();
-        using Process service = _sandbox.Start(BuiltProgram.PathOf("samples/Service", "Walrus.Samples.Service"), "--urls", "http://127.0.0.1:0", "--Walrus", _sandbox.ClientAddress);
+        using Process service = _sandbox.Start(
+            BuiltProgram.PathOf("samples/Service", "Walrus.Samples.Service"),
+            "--urls",
+            "http://127.0.0.1:0",
+            "--Walrus",
+            _sandbox.ClientAddress);
         try
         {
             string address = (await LineWithAsync(service, "Now listening on: ")).Split("on: ")[1];
             using CancellationTokenSource patience = new(Wait.Timeout);
             while ((await _sandbox.RunAsync(Path.Combine(_sandbox.Folder, "out", "walrus-cli"), "state", "orders")).ExitCode != 0)
             {
-                patience.Token.ThrowIfCancellationRequested(); // The broker starts at the same time, and then the service's consumer makes the topic.
+                // The broker starts at the same time, and then the service's consumer makes the topic.
+                patience.Token.ThrowIfCancellationRequested();
             }
 
             using HttpClient http = new();

@@ -58,7 +58,8 @@ internal sealed class Sandbox : IDisposable
     /// <summary>Starts a program here; the caller ends it.</summary>
     public Process Start(string program, params string[] arguments)
     {
-        return Process.Start(BuiltProgram.StartInfo(program, arguments, Folder)) ?? throw new InvalidOperationException($"{program} did not start.");
+        return Process.Start(BuiltProgram.StartInfo(program, arguments, Folder))
+            ?? throw new InvalidOperationException($"{program} did not start.");
     }
 
     public void Dispose() => Directory.Delete(Folder, recursive: true);

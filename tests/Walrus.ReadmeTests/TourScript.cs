@@ -12,7 +12,9 @@ internal static class TourScript
     private const string ExpectedPrefix = "# => ";
     private const string EndMark = "@@@ step ended with ";
 
-    /// <summary>Reads a block: "# => " lines are the expected output of the command above them; other comments and blank lines are for the reader.</summary>
+    /// <summary>
+    /// Reads a block: "# => " lines are the expected output of the command above them; other comments and blank lines are for the reader.
+    /// </summary>
     public static IReadOnlyList<TourStep> Parse(IEnumerable<string> block)
     {
         List<TourStep> steps = [];
@@ -84,5 +86,6 @@ internal static class TourScript
         }
     }
 
-    private static string Quote(IReadOnlyList<string> lines) => lines.Count == 0 ? "    (nothing)\n" : string.Concat(lines.Select(line => $"    {line}\n"));
+    private static string Quote(IReadOnlyList<string> lines) =>
+        lines.Count == 0 ? "    (nothing)\n" : string.Concat(lines.Select(line => $"    {line}\n"));
 }

@@ -18,13 +18,17 @@ public sealed class TourTests : IDisposable
 
         string[] differences = [.. TourScript.Compare(steps, tour.Output)];
         string log = Path.Combine(_sandbox.Folder, "walrus.log");
-        differences.Length.ShouldBe(0, $"{string.Join('\n', differences)}\nstderr:\n{tour.Errors}\nbroker:\n{(File.Exists(log) ? await File.ReadAllTextAsync(log) : "")}");
+        differences.Length.ShouldBe(
+            0,
+            $"{string.Join('\n', differences)}\nstderr:\n{tour.Errors}\nbroker:\n"
+                + $"{(File.Exists(log) ? await File.ReadAllTextAsync(log) : "")}");
     }
 
     [Fact]
     public async Task Script_OfAnyCommands_ReportsOutputAndStatusOfEach()
     {
-        IReadOnlyList<TourStep> steps = TourScript.Parse(["# a comment", "echo one", "# => one", "", "printf 'a\\nb'", "# => a", "# => b", "false", "echo two", "# => three"]);
+        IReadOnlyList<TourStep> steps = TourScript.Parse(
+            ["# a comment", "echo one", "# => one", "", "printf 'a\\nb'", "# => a", "# => b", "false", "echo two", "# => three"]);
 
         Finished run = await _sandbox.RunAsync("/bin/bash", "-c", TourScript.Compose(steps));
 

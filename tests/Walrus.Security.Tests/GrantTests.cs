@@ -36,7 +36,9 @@ public sealed class GrantTests
     [Fact]
     public void Rules_AHostThatIsNamed_HoldsForItAlone()
     {
-        AccessTable table = Apply(AccessTable.Empty, new AddGrant(new Grant("shop", "10.0.0.1", ResourceKind.Topic, "orders", NamePattern.Literal, Operation.Read, false)));
+        AccessTable table = Apply(
+            AccessTable.Empty,
+            new AddGrant(new Grant("shop", "10.0.0.1", ResourceKind.Topic, "orders", NamePattern.Literal, Operation.Read, false)));
         table.Rules.Allows("shop", "10.0.0.1", Operation.Read, ResourceKind.Topic, "orders").ShouldBeTrue();
         table.Rules.Allows("shop", "10.0.0.2", Operation.Read, ResourceKind.Topic, "orders").ShouldBeFalse();
     }
@@ -44,7 +46,11 @@ public sealed class GrantTests
     [Fact]
     public void Rules_AnyTopic_IsAllowedWhenOneIs()
     {
-        AccessTable table = Apply(AccessTable.Empty, Topic("shop", Operation.Write, "orders"), Topic("ghost", Operation.Write, "orders"), Topic("ghost", Operation.Write, Grant.Any, isDenied: true));
+        AccessTable table = Apply(
+            AccessTable.Empty,
+            Topic("shop", Operation.Write, "orders"),
+            Topic("ghost", Operation.Write, "orders"),
+            Topic("ghost", Operation.Write, Grant.Any, isDenied: true));
         table.Rules.AllowsAny("shop", "h", Operation.Write, ResourceKind.Topic).ShouldBeTrue();
         table.Rules.AllowsAny("shop", "h", Operation.Read, ResourceKind.Topic).ShouldBeFalse();
         table.Rules.AllowsAny("ghost", "h", Operation.Write, ResourceKind.Topic).ShouldBeFalse();
@@ -54,30 +60,39 @@ public sealed class GrantTests
     public void Changes_AreAllOrNothing()
     {
         AccessTable table = Apply(AccessTable.Empty, new SetUser(new User("shop")));
-        (AccessTable same, AccessRefusal refusal) = AccessChanges.Apply(table, table.Version, [new SetUser(new User("other")), new SetUser(new User("bad\n"))]);
+        (AccessTable same, AccessRefusal refusal) =
+            AccessChanges.Apply(table, table.Version, [new SetUser(new User("other")), new SetUser(new User("bad\n"))]);
         (refusal, ReferenceEquals(same, table)).ShouldBe((AccessRefusal.Invalid, true));
         AccessChanges.Apply(table, table.Version - 1, [new SetUser(new User("other"))]).Refusal.ShouldBe(AccessRefusal.Changed);
-        AccessChanges.Apply(table, table.Version - 1, [new SetUser(new User("shop"))]).ShouldBe((table, AccessRefusal.None)); // A retry finds itself done.
+        // A retry finds itself done.
+        AccessChanges.Apply(table, table.Version - 1, [new SetUser(new User("shop"))]).ShouldBe((table, AccessRefusal.None));
     }
 
     [Fact]
     public void Changes_ThatWouldLockEverybodyOut_AreRefused()
     {
         AccessChanges.Apply(AccessTable.Empty, 0, [new SetMode(AccessMode.Required)]).Refusal.ShouldBe(AccessRefusal.NoAdministrator);
-        AccessTable table = Apply(AccessTable.Empty, new SetUser(new User("boss") { IsAdministrator = true }), new SetMode(AccessMode.Required));
+        AccessTable table =
+            Apply(AccessTable.Empty, new SetUser(new User("boss") { IsAdministrator = true }), new SetMode(AccessMode.Required));
         AccessChanges.Apply(table, table.Version, [new DropUser("boss")]).Refusal.ShouldBe(AccessRefusal.NoAdministrator);
         AccessChanges.Apply(table, table.Version, [new SetUser(new User("boss"))]).Refusal.ShouldBe(AccessRefusal.NoAdministrator);
-        AccessChanges.Apply(table, table.Version, [new SetUser(new User("next") { IsAdministrator = true }), new DropUser("boss")]).Refusal.ShouldBe(AccessRefusal.None);
+        AccessChanges.Apply(table, table.Version, [new SetUser(new User("next") { IsAdministrator = true }), new DropUser("boss")]).Refusal
+            .ShouldBe(AccessRefusal.None);
     }
 
     [Fact]
     public void User_ThatGoes_TakesItsGrantsAlong()
     {
-        AccessTable table = Apply(AccessTable.Empty, new SetUser(new User("shop")), Topic("shop", Operation.Write, "orders"), Topic("other", Operation.Write, "orders"));
+        AccessTable table = Apply(
+            AccessTable.Empty,
+            new SetUser(new User("shop")),
+            Topic("shop", Operation.Write, "orders"),
+            Topic("other", Operation.Write, "orders"));
         Apply(table, new DropUser("shop")).Grants.ShouldHaveSingleItem().User.ShouldBe("other");
     }
 
-    private static AddGrant Topic(string user, Operation operation, string topic, NamePattern pattern = NamePattern.Literal, bool isDenied = false) =>
+    private static AddGrant Topic(
+        string user, Operation operation, string topic, NamePattern pattern = NamePattern.Literal, bool isDenied = false) =>
         new(new Grant(user, Grant.Any, ResourceKind.Topic, topic, pattern, operation, isDenied));
 
     private static AccessTable Apply(AccessTable table, params ImmutableArray<AccessChange> changes)

@@ -10,8 +10,10 @@ public sealed class LoginTests
     [Fact]
     public void Scram_TheExampleOfRfc7677_ComesOutExactly()
     {
-        ScramCredential pencil = ScramCredential.Of(ScramMechanism.Sha256, "pencil", Convert.FromBase64String("W22ZaJ0SNY7soEsUEjb6gQ=="), 4096);
-        ScramServer server = new(ScramMechanism.Sha256, (user, _) => user == "user" ? pencil : null, "%hvYDpWUa2RaTCAfuxFIlj)hNlF$k0", Secret);
+        ScramCredential pencil =
+            ScramCredential.Of(ScramMechanism.Sha256, "pencil", Convert.FromBase64String("W22ZaJ0SNY7soEsUEjb6gQ=="), 4096);
+        ScramServer server =
+            new(ScramMechanism.Sha256, (user, _) => user == "user" ? pencil : null, "%hvYDpWUa2RaTCAfuxFIlj)hNlF$k0", Secret);
         ScramClient client = new(ScramMechanism.Sha256, "user", "pencil", "rOprNGfwEbeRWgbNEkqO");
         Text(client.First).ShouldBe("n,,n=user,r=rOprNGfwEbeRWgbNEkqO");
         LoginStep first = server.Next(client.First);
@@ -55,7 +57,11 @@ public sealed class LoginTests
     [Fact]
     public void Scram_AnUnknownName_IsAnsweredLikeOthers_AndTheSameEachTime()
     {
-        string[] answers = [.. Enumerable.Range(0, 2).Select(_ => Text(new ScramServer(ScramMechanism.Sha512, static (_, _) => null, "nonce", Secret).Next("n,,n=nemo,r=abc"u8).Token))];
+        string[] answers =
+        [
+            .. Enumerable.Range(0, 2).Select(_ =>
+                Text(new ScramServer(ScramMechanism.Sha512, static (_, _) => null, "nonce", Secret).Next("n,,n=nemo,r=abc"u8).Token)),
+        ];
         answers[0].ShouldStartWith("r=abcnonce,s=");
         answers[1].ShouldBe(answers[0]);
     }
@@ -100,7 +106,9 @@ public sealed class LoginTests
     public void Plain_NameAndPassword_AreCheckedAgainstTheStoredKeys(string message, bool isRight)
     {
         ScramCredential stored = ScramCredential.Of(ScramMechanism.Sha512, "secret", "salt"u8, 4096);
-        PlainServer server = new((user, mechanism) => user == "anna" && mechanism == ScramMechanism.Sha512 ? stored : null, ScramCredential.Of(ScramMechanism.Sha256, "", "salt"u8, 4096));
+        PlainServer server = new(
+            (user, mechanism) => user == "anna" && mechanism == ScramMechanism.Sha512 ? stored : null,
+            ScramCredential.Of(ScramMechanism.Sha256, "", "salt"u8, 4096));
         server.Next(Encoding.UTF8.GetBytes(message)).State.ShouldBe(isRight ? LoginState.Done : LoginState.Failed);
         server.Next("\0anna\0secret"u8).State.ShouldBe(LoginState.Failed); // One try each.
     }

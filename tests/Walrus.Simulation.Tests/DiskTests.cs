@@ -90,5 +90,6 @@ public sealed class DiskTests
     private static LogEntry[] Entries(int count) =>
         [.. Enumerable.Range(1, count).Select(index => new LogEntry(new LogIndex(index), new Term(1), EntryKind.NoOp, default))];
 
-    private static Snapshot Snapshot(long index) => new(new LogPosition(new LogIndex(index), new Term(1)), MemberSet.OfVoters(new NodeId(1)), 1, 0);
+    private static Snapshot Snapshot(long index) =>
+        new(new LogPosition(new LogIndex(index), new Term(1)), MemberSet.OfVoters(new NodeId(1)), 1, 0);
 }

@@ -36,13 +36,15 @@ public sealed class LinearizabilityTests
 
     [Fact]
     public void History_WithMoreOperationsThanBits_IsGivenUp() =>
-        Check([.. Enumerable.Range(0, LinearizabilityCheck.OperationsMax + 1).Select(i => Put(i, 2 * i, (2 * i) + 1))]).ShouldBe(HistoryVerdict.TooComplex);
+        Check([.. Enumerable.Range(0, LinearizabilityCheck.OperationsMax + 1).Select(i => Put(i, 2 * i, (2 * i) + 1))])
+            .ShouldBe(HistoryVerdict.TooComplex);
 
     private static HistoryVerdict Check(params Operation[] operations) => LinearizabilityCheck.Check(operations);
 
     private static Operation Put(int value, long asked, long? answered) => Make(new KvCommand(KvKind.Put, 0, value, 0), asked, answered, 0);
 
-    private static Operation Get(int result, long asked, long? answered) => Make(new KvCommand(KvKind.Get, 0, 0, 0), asked, answered, result);
+    private static Operation Get(int result, long asked, long? answered) =>
+        Make(new KvCommand(KvKind.Get, 0, 0, 0), asked, answered, result);
 
     private static Operation Cas(int expected, int value, int result, long asked, long? answered) =>
         Make(new KvCommand(KvKind.CompareAndSet, 0, value, expected), asked, answered, result);

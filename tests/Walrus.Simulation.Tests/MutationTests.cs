@@ -2,7 +2,9 @@ using Walrus.Simulation.Raft;
 
 namespace Walrus.Simulation.Tests;
 
-/// <summary>A simulator that finds nothing proves nothing: each deliberate mistake must be found within a bounded number of seeds.</summary>
+/// <summary>
+/// A simulator that finds nothing proves nothing: each deliberate mistake must be found within a bounded number of seeds.
+/// </summary>
 public sealed class MutationTests
 {
     private const int SeedsMax = 10_000;

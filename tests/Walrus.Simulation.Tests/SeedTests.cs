@@ -21,11 +21,13 @@ public sealed class SeedTests
 
         if (results.FirstOrDefault(result => result.Failure is not null) is { } failed)
         {
-            throw new SeedFailedException(failed.Seed, new SafetyViolationException(failed.Failure!.Message, SeedRunner.Explain(failed.Seed, Mutation.None)));
+            throw new SeedFailedException(
+                failed.Seed, new SafetyViolationException(failed.Failure!.Message, SeedRunner.Explain(failed.Seed, Mutation.None)));
         }
 
         results.Average(result => result.Commits).ShouldBeGreaterThan(20, "worlds in which nothing happens prove nothing");
-        results.Sum(result => result.UnclearHistories).ShouldBeLessThan(1 + (results.Length * KvMachine.Keys / 100), "a checker that gives up proves nothing");
+        results.Sum(result => result.UnclearHistories)
+            .ShouldBeLessThan(1 + (results.Length * KvMachine.Keys / 100), "a checker that gives up proves nothing");
     }
 
     [Theory]
@@ -42,7 +44,11 @@ public sealed class SeedTests
     {
         List<string> missing =
         [
-            "stops: no room for entries", "finds its disk still full and stays down", "is gone: its disk is empty", "damaged: 0..0 is left, neither term nor vote", "removed and switched off",
+            "stops: no room for entries",
+            "finds its disk still full and stays down",
+            "is gone: its disk is empty",
+            "damaged: 0..0 is left, neither term nor vote",
+            "removed and switched off",
             "with an empty disk, in the place of node", "are left alone",
         ];
         for (int seed = 1; seed <= 300 && missing.Count > 0; seed++)

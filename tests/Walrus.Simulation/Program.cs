@@ -10,7 +10,8 @@ return args switch
     ["cluster-run", var first, var seeds, var minutes] => await ClusterCampaign.RunAsync(Number(first), Number(seeds), Number(minutes)),
     ["cluster-mistakes", var seeds, var at, var stride] => ClusterCampaign.Mistakes(Number(seeds), Number(at), Number(stride)),
     ["cluster-explain", var seed] => ClusterCampaign.Explain(Number(seed), nameof(Mistake)),
-    ["cluster-work", var first, var seeds, var stride, var mistake] => ClusterCampaign.Work(Number(first), Number(seeds), Number(stride), mistake),
+    ["cluster-work", var first, var seeds, var stride, var mistake] =>
+        ClusterCampaign.Work(Number(first), Number(seeds), Number(stride), mistake),
     ["cluster-explain", var seed, var mistake] => ClusterCampaign.Explain(Number(seed), mistake),
     ["cluster-shorten", var seed, var mistake] => ClusterCampaign.Shorten(Number(seed), mistake),
     _ => Usage(),

@@ -1,6 +1,8 @@
 namespace Walrus.Simulation;
 
-/// <summary>A small generator (SplitMix64): the same numbers for the same seed on every machine and runtime, which System.Random does not promise.</summary>
+/// <summary>
+/// A small generator (SplitMix64): the same numbers for the same seed on every machine and runtime, which System.Random does not promise.
+/// </summary>
 internal sealed class SimRandom(ulong seed)
 {
     private ulong _state = seed;

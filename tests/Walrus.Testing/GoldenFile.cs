@@ -2,7 +2,10 @@ using System.Globalization;
 
 namespace Walrus.Testing;
 
-/// <summary>Reads the annotated dumps of docs/internals/formats/golden: hexadecimal bytes, <c>78*100</c> for a repeated one, <c>#</c> begins a comment.</summary>
+/// <summary>
+/// Reads the annotated dumps of docs/internals/formats/golden: hexadecimal bytes, <c>78*100</c> for a repeated one, <c>#</c> begins a
+/// comment.
+/// </summary>
 public static class GoldenFile
 {
     /// <summary>The bytes of the dump called <paramref name="name"/>, which the test project copies to its folder Golden.</summary>

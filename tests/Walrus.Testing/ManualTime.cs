@@ -46,7 +46,9 @@ public sealed class ManualTime : TimeProvider
         }
     }
 
-    /// <summary>Whether a timer fires in exactly <paramref name="time"/> from now: a sign of who waits, where others arm timers, too.</summary>
+    /// <summary>
+    /// Whether a timer fires in exactly <paramref name="time"/> from now: a sign of who waits, where others arm timers, too.
+    /// </summary>
     public bool IsArmedFor(TimeSpan time)
     {
         lock (_gate)
@@ -97,7 +99,9 @@ public sealed class ManualTime : TimeProvider
         }
     }
 
-    /// <summary>Lets time pass until the next timer fires, and all that are due at the same time. False, and no time passes, when none is armed.</summary>
+    /// <summary>
+    /// Lets time pass until the next timer fires, and all that are due at the same time. False, and no time passes, when none is armed.
+    /// </summary>
     public bool TryAdvanceToNext()
     {
         if (UntilNext is not { } due)
@@ -109,7 +113,10 @@ public sealed class ManualTime : TimeProvider
         return true;
     }
 
-    /// <summary>Lets <paramref name="by"/> pass without anybody noticing before its end, as when a process is suspended: what became due meanwhile fires then, late.</summary>
+    /// <summary>
+    /// Lets <paramref name="by"/> pass without anybody noticing before its end, as when a process is suspended: what became due meanwhile
+    /// fires then, late.
+    /// </summary>
     public void Stall(TimeSpan by)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(by, TimeSpan.Zero);
@@ -179,7 +186,10 @@ public sealed class ManualTime : TimeProvider
         }
     }
 
-    /// <summary>The next timer due by <paramref name="target"/>, with the clock moved to its due time; null (and the clock at the target) when none is.</summary>
+    /// <summary>
+    /// The next timer due by <paramref name="target"/>, with the clock moved to its due time; null (and the clock at the target) when none
+    /// is.
+    /// </summary>
     private ManualTimer? TakeDue(TimeSpan target)
     {
         lock (_gate)

@@ -17,7 +17,10 @@ public static class Seeds
     /// <summary>An exhaustive sweep tests every n-th case: all in <c>make test-all</c>, and a sample in <c>make test</c>.</summary>
     public static int SweepStride => Count(5, all: 1);
 
-    /// <summary>How many seeds a long test runs: the <paramref name="first"/> with every change, <paramref name="all"/> before a release (<c>make test-all</c>).</summary>
+    /// <summary>
+    /// How many seeds a long test runs: the <paramref name="first"/> with every change, <paramref name="all"/> before a release (<c>make
+    /// test-all</c>).
+    /// </summary>
     public static int Count(int first, int all) => Environment.GetEnvironmentVariable("WALRUS_RUN") == "all" ? all : first;
 
     /// <summary>Runs <paramref name="test"/> with seeds 1 to <paramref name="count"/>.</summary>
@@ -37,7 +40,8 @@ public static class Seeds
     }
 
     /// <summary>
-    /// As <see cref="Run"/>, with several seeds at a time, each on a thread of its own: for tests that spend their time waiting for threads to take turns. They must share nothing.
+    /// As <see cref="Run"/>, with several seeds at a time, each on a thread of its own: for tests that spend their time waiting for threads
+    /// to take turns. They must share nothing.
     /// </summary>
     public static void RunSideBySide(int count, Action<int> test)
     {

@@ -2,7 +2,9 @@ using System.Diagnostics;
 
 namespace Walrus.Testing;
 
-/// <summary>A small file system of its own, mounted on a temporary directory: a disk that can really be full or read-only. Linux, as root.</summary>
+/// <summary>
+/// A small file system of its own, mounted on a temporary directory: a disk that can really be full or read-only. Linux, as root.
+/// </summary>
 public sealed class TempMount : IDisposable
 {
     private readonly TempDirectory _at;
@@ -44,7 +46,10 @@ public sealed class TempMount : IDisposable
     /// <summary>Where the bytes of the volume lie; null when it has no device.</summary>
     public string? Image => _image is null ? null : System.IO.Path.Combine(_image.Path, "volume");
 
-    /// <summary>Mounts a new file system of <paramref name="type"/>, for example <c>btrfs</c>, in a file of <paramref name="bytes"/> bytes; null, with the reason, where that is not possible (the caller skips its test).</summary>
+    /// <summary>
+    /// Mounts a new file system of <paramref name="type"/>, for example <c>btrfs</c>, in a file of <paramref name="bytes"/> bytes; null,
+    /// with the reason, where that is not possible (the caller skips its test).
+    /// </summary>
     public static TempMount? TryCreateOnImage(string type, long bytes, out string reason)
     {
         if (!OperatingSystem.IsLinux() || !Environment.IsPrivilegedProcess)
@@ -71,7 +76,9 @@ public sealed class TempMount : IDisposable
         return null;
     }
 
-    /// <summary>Unmounts a volume in an image, calls <paramref name="change"/> with its path, and mounts it again: nothing of it is cached then.</summary>
+    /// <summary>
+    /// Unmounts a volume in an image, calls <paramref name="change"/> with its path, and mounts it again: nothing of it is cached then.
+    /// </summary>
     public void Change(Action<string> change)
     {
         string error = Run("umount", Path);
@@ -98,8 +105,8 @@ public sealed class TempMount : IDisposable
     }
 
     /// <summary>
-    /// Unmounts; throws when this process still has a file on it open, which is a leak of the test. Others may for a moment, which is why it is unmounted lazily: a program that another test is just starting
-    /// has copies of all that is open here until it runs.
+    /// Unmounts; throws when this process still has a file on it open, which is a leak of the test. Others may for a moment, which is why
+    /// it is unmounted lazily: a program that another test is just starting has copies of all that is open here until it runs.
     /// </summary>
     public void Dispose()
     {
@@ -116,7 +123,9 @@ public sealed class TempMount : IDisposable
 
     /// <summary>A file below a directory that this process has open or mapped.</summary>
     private static string? FindOpen(string directory) =>
-        Directory.EnumerateFileSystemEntries("/proc/self/fd").Select(open => new FileInfo(open).LinkTarget).Concat(File.ReadLines("/proc/self/maps"))
+        Directory.EnumerateFileSystemEntries("/proc/self/fd")
+            .Select(open => new FileInfo(open).LinkTarget)
+            .Concat(File.ReadLines("/proc/self/maps"))
             .FirstOrDefault(open => open?.Contains(directory, StringComparison.Ordinal) == true);
 
     /// <summary>Empty when the command succeeded.</summary>
@@ -124,7 +133,8 @@ public sealed class TempMount : IDisposable
     {
         try
         {
-            using Process process = Process.Start(new ProcessStartInfo(command, arguments) { UseShellExecute = false, RedirectStandardError = true })!;
+            using Process process =
+                Process.Start(new ProcessStartInfo(command, arguments) { UseShellExecute = false, RedirectStandardError = true })!;
             string error = process.StandardError.ReadToEnd();
             process.WaitForExit();
             return process.ExitCode == 0 ? string.Empty : $"{command}: exit code {process.ExitCode}: {error}";

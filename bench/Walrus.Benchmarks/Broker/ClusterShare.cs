@@ -15,11 +15,15 @@ internal static class ClusterShare
             List<(double Three, double One)> runs = await Series.MeasureAsync(options.Runs, async run =>
             {
                 string name = $"share{depth}-{run}";
-                return ((await PutAsync(three, options, name, depth, 0)).AnswersPerSecond, (await PutAsync(one, options, name, depth, 0)).AnswersPerSecond);
+                return ((await PutAsync(three, options, name, depth, 0)).AnswersPerSecond,
+                    (await PutAsync(one, options, name, depth, 0)).AnswersPerSecond);
             });
             table.Line(
-                $"three nodes, PUT durable on a quorum, {PutRate.Connections} connections x {depth}", $"{runs.Select(run => run.Three).Median():N0}/s",
-                $"{runs.Select(run => run.One).Median():N0}/s: one node", runs.Select(run => run.Three / run.One).Median(), Goal.AtLeast(0.4));
+                $"three nodes, PUT durable on a quorum, {PutRate.Connections} connections x {depth}",
+                $"{runs.Select(run => run.Three).Median():N0}/s",
+                $"{runs.Select(run => run.One).Median():N0}/s: one node",
+                runs.Select(run => run.Three / run.One).Median(),
+                Goal.AtLeast(0.4));
         }
     }
 

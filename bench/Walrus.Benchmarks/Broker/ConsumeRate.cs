@@ -6,7 +6,10 @@ using Walrus.Testing.Processes;
 
 namespace Walrus.Benchmarks.Broker;
 
-/// <summary>Reading a topic from its beginning over one connection: by batches, held against the loopback's rate, and by single entries, held against an echo.</summary>
+/// <summary>
+/// Reading a topic from its beginning over one connection: by batches, held against the loopback's rate, and by single entries, held
+/// against an echo.
+/// </summary>
 internal static class ConsumeRate
 {
     private const int EntryBytes = 1_000;
@@ -43,7 +46,8 @@ internal static class ConsumeRate
     private static async Task GetBesideTakeAsync(BenchOptions options, GoalTable table, LoadLine read)
     {
         List<(double Take, double Get)> runs = await Series.MeasureAsync(options.Runs, async _ =>
-            ((await OwnProgram.LoadAsync(read with { Verb = LoadVerb.TakeOne })).EntriesPerSecond, (await OwnProgram.LoadAsync(read with { Verb = LoadVerb.Get })).EntriesPerSecond));
+            ((await OwnProgram.LoadAsync(read with { Verb = LoadVerb.TakeOne })).EntriesPerSecond,
+                (await OwnProgram.LoadAsync(read with { Verb = LoadVerb.Get })).EntriesPerSecond));
         table.Line(
             $"one node, TAKE of one entry, {EntryBytes} B, one connection x {read.Depth}", $"{runs.Select(run => run.Take).Median():N0}/s",
             $"{runs.Select(run => run.Get).Median():N0}/s: GET", runs.Select(run => run.Take / run.Get).Median());
@@ -74,9 +78,11 @@ internal static class ConsumeRate
     private static async Task OneByOneAsync(BenchOptions options, GoalTable table, IPEndPoint echo, LoadLine read)
     {
         List<(double Read, double Echo)> runs = await Series.MeasureAsync(options.Runs, async _ =>
-            ((await OwnProgram.LoadAsync(read)).AnswersPerSecond, (await OwnProgram.LoadAsync(read with { Address = echo })).AnswersPerSecond));
+            ((await OwnProgram.LoadAsync(read)).AnswersPerSecond,
+                (await OwnProgram.LoadAsync(read with { Address = echo })).AnswersPerSecond));
         table.Line(
-            $"one node, {read.Verb.ToString().ToUpperInvariant()}, {EntryBytes} B, one connection x {read.Depth}", $"{runs.Select(run => run.Read).Median():N0}/s",
+            $"one node, {read.Verb.ToString().ToUpperInvariant()}, {EntryBytes} B, one connection x {read.Depth}",
+            $"{runs.Select(run => run.Read).Median():N0}/s",
             $"{runs.Select(run => run.Echo).Median():N0}/s: echo of the request", runs.Select(run => run.Read / run.Echo).Median());
     }
 }

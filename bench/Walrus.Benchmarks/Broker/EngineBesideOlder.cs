@@ -25,7 +25,13 @@ internal static class EngineBesideOlder
         string store = Path.Combine(options.Directory, "engine");
         foreach ((string what, _, int writers, int topics, int batch) in Loads.Where(load => load.Flushes == flushes))
         {
-            await Turns.CompareAsync(table, options.Runs, $"engine, {what}", newer, older, build => build.RateAsync(store, flushes, writers, topics, batch, options.EntryBytes, options.Time / 3));
+            await Turns.CompareAsync(
+                table,
+                options.Runs,
+                $"engine, {what}",
+                newer,
+                older,
+                build => build.RateAsync(store, flushes, writers, topics, batch, options.EntryBytes, options.Time / 3));
         }
     }
 }

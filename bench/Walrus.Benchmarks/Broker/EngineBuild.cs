@@ -14,5 +14,7 @@ internal sealed class EngineBuild(string directory) : AssemblyLoadContext
             .Invoke(null, [store, flushes, writers, topics, batch, entryBytes, time])!;
 
     protected override Assembly? Load(AssemblyName assemblyName) =>
-        assemblyName.Name!.StartsWith("Walrus.", StringComparison.Ordinal) ? LoadFromAssemblyPath(Path.Combine(directory, assemblyName.Name + ".dll")) : null;
+        assemblyName.Name!.StartsWith("Walrus.", StringComparison.Ordinal)
+            ? LoadFromAssemblyPath(Path.Combine(directory, assemblyName.Name + ".dll"))
+            : null;
 }

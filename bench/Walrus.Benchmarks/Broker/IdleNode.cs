@@ -30,7 +30,12 @@ internal static class IdleNode
         table.Line("one node, idle, anonymous memory", $"{memory:N0} MB", "80 MB", memory / 80, Goal.AtMost(1));
 
         double connected = await ConnectAsync(options);
-        table.Line($"one node, {Connections:N0} idle connections, anonymous memory for them", $"{connected:N0} MB", "200 MB", connected / 200, Goal.AtMost(1));
+        table.Line(
+            $"one node, {Connections:N0} idle connections, anonymous memory for them",
+            $"{connected:N0} MB",
+            "200 MB",
+            connected / 200,
+            Goal.AtMost(1));
     }
 
     private static async Task<double> ConnectAsync(BenchOptions options)
@@ -57,7 +62,8 @@ internal static class IdleNode
                 int received = await socket.ReceiveAsync(answer);
                 if (received != answer.Length)
                 {
-                    throw new InvalidOperationException(string.Create(CultureInfo.InvariantCulture, $"Connection {i} got {received} bytes for an answer."));
+                    throw new InvalidOperationException(
+                        string.Create(CultureInfo.InvariantCulture, $"Connection {i} got {received} bytes for an answer."));
                 }
             }
 

@@ -12,7 +12,8 @@ namespace Walrus.Benchmarks.Broker;
 internal static class OwnProgram
 {
     /// <summary>Runs a load to its end.</summary>
-    public static async Task<LoadFigures> LoadAsync(LoadLine line) => LoadFigures.Parse(await RunAsync(line.Words(), line.Time + line.WarmUp + Wait.Timeout));
+    public static async Task<LoadFigures> LoadAsync(LoadLine line) =>
+        LoadFigures.Parse(await RunAsync(line.Words(), line.Time + line.WarmUp + Wait.Timeout));
 
     /// <summary>Runs a command to its end, and returns what it printed.</summary>
     public static async Task<string> RunAsync(string[] words, TimeSpan patience)

@@ -10,8 +10,8 @@ using Walrus.Testing.Processes;
 namespace Walrus.Benchmarks.Broker;
 
 /// <summary>
-/// Durable PUTs to one node, held against an echo over the same Kestrel pipeline and the engine's group commit without a socket. One request after the other needs both in turn, so together they allow
-/// 1 / (1 / echo + 1 / commit).
+/// Durable PUTs to one node, held against an echo over the same Kestrel pipeline and the engine's group commit without a socket. One
+/// request after the other needs both in turn, so together they allow 1 / (1 / echo + 1 / commit).
 /// </summary>
 internal static class PutRate
 {
@@ -45,7 +45,13 @@ internal static class PutRate
     {
         List<(double Put, double Echo, double Commit, double Busy)> runs = await Series.MeasureAsync(options.Runs, async run =>
         {
-            LoadLine load = new(echo, LoadVerb.Put, $"put{depth}-{run}") { Connections = Connections, Depth = depth, Bytes = EntryBytes, Time = options.Time };
+            LoadLine load = new(echo, LoadVerb.Put, $"put{depth}-{run}")
+            {
+                Connections = Connections,
+                Depth = depth,
+                Bytes = EntryBytes,
+                Time = options.Time,
+            };
             LoadFigures answered = await OwnProgram.LoadAsync(load);
             double commits = await CommitAsync(options, Connections * depth);
             LoadFigures put = await PutAsync(node, node.Client, load);
@@ -55,7 +61,8 @@ internal static class PutRate
         double both = runs.Select(run => Together(run.Echo, run.Commit)).Median();
         double ratio = runs.Select(run => run.Put / Together(run.Echo, run.Commit)).Median();
         string what = $"one node, PUT durable, {EntryBytes} B, {Connections} connections x {depth}";
-        string floor = $"{both:N0}/s: echo {runs.Select(run => run.Echo).Median():N0} and commit {runs.Select(run => run.Commit).Median():N0}";
+        string floor =
+            $"{both:N0}/s: echo {runs.Select(run => run.Echo).Median():N0} and commit {runs.Select(run => run.Commit).Median():N0}";
         if (depth == 1)
         {
             table.Line(what, $"{rate:N0}/s", floor, ratio, Goal.AtLeast(0.7));

@@ -5,7 +5,9 @@ using Walrus.Testing.Processes;
 
 namespace Walrus.Benchmarks.Broker;
 
-/// <summary>The same PUTs over more and more topics, and over more and more partitions of one: each step is held against the one before it.</summary>
+/// <summary>
+/// The same PUTs over more and more topics, and over more and more partitions of one: each step is held against the one before it.
+/// </summary>
 internal static class Scaling
 {
     private const int Depth = 16;
@@ -33,7 +35,9 @@ internal static class Scaling
                 int step = i;
                 table.Line(
                     $"one node, PUT durable, {Text(steps[i])}", $"{runs.Select(run => run[step]).Median():N0}/s",
-                    $"{runs.Select(run => run[step - 1]).Median():N0}/s: {Text(steps[i - 1])}", runs.Select(run => run[step] / run[step - 1]).Median(), Goal.AtLeast(Kept));
+                    $"{runs.Select(run => run[step - 1]).Median():N0}/s: {Text(steps[i - 1])}",
+                    runs.Select(run => run[step] / run[step - 1]).Median(),
+                    Goal.AtLeast(Kept));
             }
         }
     }
@@ -47,7 +51,9 @@ internal static class Scaling
         {
             // Topics that are there already stay as they are.
             await Parallel.ForEachAsync(
-                Enumerable.Range(0, step.Topics), new ParallelOptions { MaxDegreeOfParallelism = PutRate.Connections }, async (topic, stop) => await client.RegisterAsync(LoadLine.TopicName(name, topic), step.Partitions, stop));
+                Enumerable.Range(0, step.Topics),
+                new ParallelOptions { MaxDegreeOfParallelism = PutRate.Connections },
+                async (topic, stop) => await client.RegisterAsync(LoadLine.TopicName(name, topic), step.Partitions, stop));
         }
 
         return (await OwnProgram.LoadAsync(new LoadLine(node.Client, LoadVerb.Put, name)

@@ -9,7 +9,10 @@ internal static class Series
         return (sorted[(sorted.Length - 1) / 2] + sorted[sorted.Length / 2]) / 2;
     }
 
-    /// <summary>As <see cref="RepeatAsync"/>, once more than asked: the first run, in which code is still being compiled, does not count. A single run is only a try, and counts.</summary>
+    /// <summary>
+    /// As <see cref="RepeatAsync"/>, once more than asked: the first run, in which code is still being compiled, does not count. A single
+    /// run is only a try, and counts.
+    /// </summary>
     public static async Task<List<T>> MeasureAsync<T>(int runs, Func<int, Task<T>> measure) =>
         runs == 1 ? await RepeatAsync(1, measure) : (await RepeatAsync(runs + 1, measure))[1..];
 

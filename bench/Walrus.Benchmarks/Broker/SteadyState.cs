@@ -7,8 +7,8 @@ using Walrus.Testing.Processes;
 namespace Walrus.Benchmarks.Broker;
 
 /// <summary>
-/// One node that takes and gives entries at a fixed rate for a long while, in ten parts. The last three are held against the third to fifth: in the first two, code is still being compiled and the ring
-/// of journal files and the caches fill.
+/// One node that takes and gives entries at a fixed rate for a long while, in ten parts. The last three are held against the third to
+/// fifth: in the first two, code is still being compiled and the ring of journal files and the caches fill.
 /// </summary>
 internal static class SteadyState
 {
@@ -22,7 +22,11 @@ internal static class SteadyState
         NodeProcess node = cluster[1];
         LoadLine put = new(node.Client, LoadVerb.Put, "steady")
         {
-            Connections = PutRate.Connections, Bytes = PutRate.EntryBytes, Rate = PutsPerSecond, Time = options.Steady / Parts, WarmUp = TimeSpan.Zero,
+            Connections = PutRate.Connections,
+            Bytes = PutRate.EntryBytes,
+            Rate = PutsPerSecond,
+            Time = options.Steady / Parts,
+            WarmUp = TimeSpan.Zero,
         };
         await using (WalrusClient client = node.Connect())
         {
@@ -37,13 +41,16 @@ internal static class SteadyState
             LoadFigures figures = await putting;
             return (memory, figures.P50.TotalMilliseconds, figures.P99.TotalMilliseconds);
         });
-        string what = string.Create(CultureInfo.InvariantCulture, $"one node, {options.Steady.TotalMinutes:0.#} min at {PutsPerSecond:N0} PUT/s and as many taken");
+        string what = string.Create(
+            CultureInfo.InvariantCulture, $"one node, {options.Steady.TotalMinutes:0.#} min at {PutsPerSecond:N0} PUT/s and as many taken");
         Compare(table, $"{what}: memory", "MB", parts.Select(part => part.Memory), Goal.AtMost(1.1));
         Compare(table, $"{what}: median", "ms", parts.Select(part => part.P50), Goal.AtMost(1.25));
         Compare(table, $"{what}: p99", "ms", parts.Select(part => part.P99), Goal.AtMost(1.5));
     }
 
-    /// <summary>The mean of a look each second, in megabytes: garbage makes a saw-tooth of it, and a single look says where in a tooth it was.</summary>
+    /// <summary>
+    /// The mean of a look each second, in megabytes: garbage makes a saw-tooth of it, and a single look says where in a tooth it was.
+    /// </summary>
     private static async Task<double> MemoryAsync(NodeProcess node, Task load)
     {
         List<double> looks = [];

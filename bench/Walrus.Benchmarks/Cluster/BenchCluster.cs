@@ -5,7 +5,10 @@ using Walrus.Testing.Processes;
 
 namespace Walrus.Benchmarks.Cluster;
 
-/// <summary>Nodes 1 to n of one cluster, each a process of this build with a store of its own below one directory, every append durable. Disposing kills them.</summary>
+/// <summary>
+/// Nodes 1 to n of one cluster, each a process of this build with a store of its own below one directory, every append durable. Disposing
+/// kills them.
+/// </summary>
 internal sealed class BenchCluster : IAsyncDisposable
 {
     private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(10);

@@ -12,15 +12,18 @@ internal static class ClientLoad
     private static readonly TimeSpan ProcessWarmUp = TimeSpan.FromSeconds(4);
 
     /// <summary>What a process compiles when its code gets hot it compiles now, and not during the first line that is measured.</summary>
-    public static Task WarmUpAsync(string address, Func<WalrusClient, Task<bool>> ask) => RunAsync("", "", address, WarmUpConnections, ProcessWarmUp, ask);
+    public static Task WarmUpAsync(string address, Func<WalrusClient, Task<bool>> ask) =>
+        RunAsync("", "", address, WarmUpConnections, ProcessWarmUp, ask);
 
     /// <summary>
-    /// Runs <paramref name="connections"/> connections to <paramref name="address"/> for <paramref name="time"/> after a short unmeasured while; <paramref name="ask"/> says whether there was anything
-    /// to get, which ends the run when not.
+    /// Runs <paramref name="connections"/> connections to <paramref name="address"/> for <paramref name="time"/> after a short unmeasured
+    /// while; <paramref name="ask"/> says whether there was anything to get, which ends the run when not.
     /// </summary>
-    public static async Task<Measurement> RunAsync(string name, string unit, string address, int connections, TimeSpan time, Func<WalrusClient, Task<bool>> ask)
+    public static async Task<Measurement> RunAsync(
+        string name, string unit, string address, int connections, TimeSpan time, Func<WalrusClient, Task<bool>> ask)
     {
-        WalrusClient[] clients = [.. Enumerable.Range(0, connections).Select(_ => new WalrusClient(new WalrusClientOptions { Address = address }))];
+        WalrusClient[] clients =
+            [.. Enumerable.Range(0, connections).Select(_ => new WalrusClient(new WalrusClientOptions { Address = address }))];
         try
         {
             await Task.WhenAll(clients.Select(client => client.ConnectAsync()));

@@ -2,7 +2,10 @@ using Walrus.Benchmarks.Idle;
 
 namespace Walrus.Benchmarks.Cluster;
 
-/// <summary>What being a cluster costs, and how long it takes to get over a death; over real processes on this machine. <c>cluster</c> is all parts, each has a name of its own, too.</summary>
+/// <summary>
+/// What being a cluster costs, and how long it takes to get over a death; over real processes on this machine. <c>cluster</c> is all parts,
+/// each has a name of its own, too.
+/// </summary>
 internal static class ClusterBench
 {
     public const string Metadata = "cluster-metadata";

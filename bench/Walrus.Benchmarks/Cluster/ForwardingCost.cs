@@ -27,7 +27,11 @@ internal static class ForwardingCost
             foreach ((int node, string who) in new[] { (leader, "the leader"), (other, "another node") })
             {
                 table.Result(await ClientLoad.RunAsync(
-                    $"PUT through {who}, {connections} connections [durable on 2]", "PUT/s", cluster.Address(node), connections, options.Time,
+                    $"PUT through {who}, {connections} connections [durable on 2]",
+                    "PUT/s",
+                    cluster.Address(node),
+                    connections,
+                    options.Time,
                     async client =>
                     {
                         await client.PutAsync(topic, value);
@@ -38,12 +42,18 @@ internal static class ForwardingCost
             foreach ((int node, string who) in new[] { (leader, "the leader"), (other, "another node") })
             {
                 table.Result(await ClientLoad.RunAsync(
-                    $"GET through {who}, {connections} connections [durable on 2]", "GET/s", cluster.Address(node), connections, options.Time / 2,
+                    $"GET through {who}, {connections} connections [durable on 2]",
+                    "GET/s",
+                    cluster.Address(node),
+                    connections,
+                    options.Time / 2,
                     async client => await client.GetAsync(topic) is not null));
             }
         }
 
-        table.Note("leader is the topic's; the shared cursor has an owner of its own, which may be either node. GET ends early when it has caught up with the PUTs");
+        table.Note(
+            "leader is the topic's; the shared cursor has an owner of its own, which may be either node. "
+                + "GET ends early when it has caught up with the PUTs");
     }
 
     private static async Task WarmUpAsync(BenchCluster cluster, string topic, byte[] value)

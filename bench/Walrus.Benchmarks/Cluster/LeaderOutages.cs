@@ -8,8 +8,8 @@ using Walrus.Testing.Processes;
 namespace Walrus.Benchmarks.Cluster;
 
 /// <summary>
-/// The node that leads a topic goes, under load: from then to the next acknowledged PUT, with clients that ask the other nodes in turn every few milliseconds. It is killed (kill -9), paused
-/// (SIGSTOP), or cut off from the others.
+/// The node that leads a topic goes, under load: from then to the next acknowledged PUT, with clients that ask the other nodes in turn
+/// every few milliseconds. It is killed (kill -9), paused (SIGSTOP), or cut off from the others.
 /// </summary>
 internal static class LeaderOutages
 {
@@ -50,11 +50,15 @@ internal static class LeaderOutages
         });
     }
 
-    /// <summary>The nodes flush nothing for their own sake, and the leader is killed while a producer writes to its topic as fast as it can.</summary>
+    /// <summary>
+    /// The nodes flush nothing for their own sake, and the leader is killed while a producer writes to its topic as fast as it can.
+    /// </summary>
     public static async Task MeasureInBurstAsync(BenchOptions options, BenchTable table)
     {
-        await using BenchCluster cluster = await BenchCluster.StartAsync(Path.Combine(options.Directory, "burst"), 3, static settings => settings with { Fsync = "none" });
-        await using WalrusClient client = new(new WalrusClientOptions { Address = string.Join(',', cluster.Nodes.Select(cluster.Address)) });
+        await using BenchCluster cluster =
+            await BenchCluster.StartAsync(Path.Combine(options.Directory, "burst"), 3, static settings => settings with { Fsync = "none" });
+        await using WalrusClient client =
+            new(new WalrusClientOptions { Address = string.Join(',', cluster.Nodes.Select(cluster.Address)) });
         List<TimeSpan> gaps = [];
         for (int time = 0; time < (options.Kills ?? TimesDefault); time++)
         {
@@ -77,15 +81,18 @@ internal static class LeaderOutages
 
     private static async Task BurstAsync(BenchCluster cluster, CancellationToken over)
     {
-        await using WalrusProducer producer = new(new WalrusProducerOptions { Servers = [.. cluster.Nodes.Select(node => ServerAddress.Parse(cluster.Address(node)))] });
+        await using WalrusProducer producer =
+            new(new WalrusProducerOptions { Servers = [.. cluster.Nodes.Select(node => ServerAddress.Parse(cluster.Address(node)))] });
         byte[] entry = [.. Enumerable.Repeat((byte)'x', BurstEntryBytes)];
         while (!over.IsCancellationRequested)
         {
-            await Task.WhenAll(Enumerable.Range(0, BurstEntries).Select(_ => producer.PutAsync(Topic, entry, default, CancellationToken.None)));
+            await Task.WhenAll(
+                Enumerable.Range(0, BurstEntries).Select(_ => producer.PutAsync(Topic, entry, default, CancellationToken.None)));
         }
     }
 
-    private static async Task RunAsync(BenchCluster cluster, BenchTable table, BenchOptions options, string what, Action<int> take, Func<int, Task> giveBack)
+    private static async Task RunAsync(
+        BenchCluster cluster, BenchTable table, BenchOptions options, string what, Action<int> take, Func<int, Task> giveBack)
     {
         int times = options.Kills ?? TimesDefault;
         List<TimeSpan> gaps = [];
@@ -116,11 +123,18 @@ internal static class LeaderOutages
         gaps.Sort();
         TimeSpan median = gaps[gaps.Count / 2];
         table.Result(new Measurement(
-            $"leader of a topic {what} {gaps.Count} times, to the next PUT", 1 / median.TotalSeconds, "recoveries/s", median, gaps[(int)(gaps.Count * 0.99)]));
-        table.Note(string.Create(CultureInfo.InvariantCulture, $"from {gaps[0].TotalMilliseconds:F0} to {gaps[^1].TotalMilliseconds:F0} ms"));
+            $"leader of a topic {what} {gaps.Count} times, to the next PUT",
+            1 / median.TotalSeconds,
+            "recoveries/s",
+            median,
+            gaps[(int)(gaps.Count * 0.99)]));
+        table.Note(
+            string.Create(CultureInfo.InvariantCulture, $"from {gaps[0].TotalMilliseconds:F0} to {gaps[^1].TotalMilliseconds:F0} ms"));
         if (median > options.OutageMax)
         {
-            throw new TimeoutException($"A topic whose leader is {what} takes no entries for {median.TotalMilliseconds:F0} ms in the median; {options.OutageMax.Value.TotalMilliseconds:F0} ms are promised.");
+            throw new TimeoutException(
+                $"A topic whose leader is {what} takes no entries for {median.TotalMilliseconds:F0} ms in the median; "
+                    + $"{options.OutageMax.Value.TotalMilliseconds:F0} ms are promised.");
         }
     }
 
@@ -137,7 +151,8 @@ internal static class LeaderOutages
     private static async Task StrongAsync(BenchCluster cluster, int asked)
     {
         await using WalrusClient client = cluster[asked].Connect();
-        while (await client.ClusterAsync() is var status && (status.UnderReplicatedSegments > 0 || status.Raft.Leader is null || status.Nodes.Any(node => !node.IsLive)))
+        while (await client.ClusterAsync() is var status
+            && (status.UnderReplicatedSegments > 0 || status.Raft.Leader is null || status.Nodes.Any(node => !node.IsLive)))
         {
             await Task.Delay(Retry);
         }

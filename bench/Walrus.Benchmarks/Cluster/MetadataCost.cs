@@ -11,7 +11,8 @@ internal static class MetadataCost
     private const int Topics = 10_000;
     private const int SealedSegments = 100_000;
     private static readonly ClusterId Cluster = new(new Guid("0c5f2f5e-4a0b-4f0e-9a55-6a1f6f1f2a3b"));
-    private static readonly NodeIncarnation[] Nodes = [.. Enumerable.Range(1, 3).Select(node => new NodeIncarnation(new NodeId(node), new Incarnation(1)))];
+    private static readonly NodeIncarnation[] Nodes =
+        [.. Enumerable.Range(1, 3).Select(node => new NodeIncarnation(new NodeId(node), new Incarnation(1)))];
     private static readonly ReplicaSet Replicas = ReplicaSet.Of([.. Nodes.Select(life => life.Node)]);
 
     public static void Measure(BenchTable table)
@@ -41,7 +42,8 @@ internal static class MetadataCost
         });
     }
 
-    private static void Measure(BenchTable table, string what, int count, Action<Run> work) => Measure(table, what, count, static _ => { }, work);
+    private static void Measure(BenchTable table, string what, int count, Action<Run> work) =>
+        Measure(table, what, count, static _ => { }, work);
 
     private static void Measure(BenchTable table, string what, int count, Action<Run> before, Action<Run> work)
     {
@@ -54,7 +56,9 @@ internal static class MetadataCost
         TimeSpan taken = Stopwatch.GetElapsedTime(start);
         double each = (double)(GC.GetTotalMemory(forceFullCollection: true) - memory) / count;
         double written = (double)(run.SnapshotBytes() - snapshot) / count;
-        string text = string.Create(CultureInfo.InvariantCulture, $"metadata {what}: {each:N0} B of memory, {written:N0} B of snapshot, {taken.TotalMicroseconds / count:N1} us to apply");
+        string text = string.Create(
+            CultureInfo.InvariantCulture,
+            $"metadata {what}: {each:N0} B of memory, {written:N0} B of snapshot, {taken.TotalMicroseconds / count:N1} us to apply");
         table.Note(text);
         GC.KeepAlive(run);
     }
@@ -108,7 +112,13 @@ internal static class MetadataCost
             TopicMetadata found = _machine.State.FindTopic(Create(topic).Name)!;
             SegmentMetadata open = found.Partitions[0].Last;
             DateTimeOffset time = DateTimeOffset.UnixEpoch.AddYears(60).AddMinutes(segment);
-            CompleteSeal seal = new(found.PartitionId(0), open.Number, open.Epoch, open.Leader, new Offset(open.Base.Value + 1_000), new SegmentAssignment(Nodes[(topic + segment) % Nodes.Length], Replicas));
+            CompleteSeal seal = new(
+                found.PartitionId(0),
+                open.Number,
+                open.Epoch,
+                open.Leader,
+                new Offset(open.Base.Value + 1_000),
+                new SegmentAssignment(Nodes[(topic + segment) % Nodes.Length], Replicas));
             Do(NewestLevel.Of(seal, 1_000, time, time.AddSeconds(59)));
         }
 

@@ -6,8 +6,9 @@ using Walrus.Cluster;
 namespace Walrus.Benchmarks.Cluster;
 
 /// <summary>
-/// What the metadata comes to in 90 days: 5,000 partitions that get entries all the time, three nodes that are restarted once a week, one after another, and a retention of 30 days. Driven by the days of a calendar
-/// through the same decisions that nodes take; no disk and no network.
+/// What the metadata comes to in 90 days: 5,000 partitions that get entries all the time, three nodes that are restarted once a week, one
+/// after another, and a retention of 30 days. Driven by the days of a calendar through the same decisions that nodes take; no disk and no
+/// network.
 /// </summary>
 internal sealed class MetadataQuarter
 {
@@ -53,7 +54,9 @@ internal sealed class MetadataQuarter
         Array.Sort(taken);
         table.Note(string.Create(
             CultureInfo.InvariantCulture,
-            $"metadata of {Topics * Partitions:N0} partitions after {Days} days: {quarter.State.SegmentCount:N0} segments ({quarter._most:N0} at most), {memory / 1e6:N1} MB of memory, {snapshot.WrittenCount / 1e6:N2} MB of snapshot, read in {taken[Starts / 2].TotalMilliseconds:N0} ms; {quarter._index:N0} commands"));
+            $"metadata of {Topics * Partitions:N0} partitions after {Days} days: {quarter.State.SegmentCount:N0} segments "
+                + $"({quarter._most:N0} at most), {memory / 1e6:N1} MB of memory, {snapshot.WrittenCount / 1e6:N2} MB of snapshot, "
+                + $"read in {taken[Starts / 2].TotalMilliseconds:N0} ms; {quarter._index:N0} commands"));
         GC.KeepAlive(quarter);
     }
 
@@ -71,7 +74,8 @@ internal sealed class MetadataQuarter
             Do(NewestLevel.Of(new CreateTopic
             {
                 Name = new TopicName(string.Create(CultureInfo.InvariantCulture, $"topic-{topic}")),
-                Partitions = SegmentPlacement.ForTopic(PlacementFacts.From(State, static _ => true), Partitions, settings.ReplicationFactor)!.Value,
+                Partitions =
+                    SegmentPlacement.ForTopic(PlacementFacts.From(State, static _ => true), Partitions, settings.ReplicationFactor)!.Value,
             }));
         }
 
@@ -143,7 +147,9 @@ internal sealed class MetadataQuarter
     private List<OpenSegmentFacts> Led(NodeIncarnation own) =>
     [
         .. State.Partitions().Where(item => item.Partition.Last.Leader == own)
-            .Select(item => new OpenSegmentFacts(item.Id, item.Partition.Last.Number, item.Partition.Last.Epoch, EntriesOf(item.Id), EntriesOf(item.Id) * 1_024)),
+            .Select(item =>
+                new OpenSegmentFacts(
+                    item.Id, item.Partition.Last.Number, item.Partition.Last.Epoch, EntriesOf(item.Id), EntriesOf(item.Id) * 1_024)),
     ];
 
     private long EntriesOf(PartitionId partition) => (long)(_now - _opened[partition]).TotalDays * EntriesADay;
@@ -153,7 +159,8 @@ internal sealed class MetadataQuarter
     {
         foreach ((PartitionId id, _, PartitionMetadata partition) in State.Partitions())
         {
-            if (partition.Segments.TakeWhile(segment => segment.IsSealed && _sealed[(id, segment.Number)] < _now - Kept).LastOrDefault() is { } last)
+            if (partition.Segments.TakeWhile(
+                segment => segment.IsSealed && _sealed[(id, segment.Number)] < _now - Kept).LastOrDefault() is { } last)
             {
                 Do(new TrimSegments(id, last.Number));
             }

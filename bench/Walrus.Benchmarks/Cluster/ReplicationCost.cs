@@ -4,7 +4,9 @@ using Walrus.Client;
 
 namespace Walrus.Benchmarks.Cluster;
 
-/// <summary>Durable PUTs on three processes next to one, on the same machine: what replication costs in time, processor and memory.</summary>
+/// <summary>
+/// Durable PUTs on three processes next to one, on the same machine: what replication costs in time, processor and memory.
+/// </summary>
 internal static class ReplicationCost
 {
     private static readonly int[] Connections = [1, 64, 256];
@@ -14,7 +16,8 @@ internal static class ReplicationCost
     {
         foreach (int nodes in new[] { 1, 3 })
         {
-            await using BenchCluster cluster = await BenchCluster.StartAsync(Path.Combine(options.Directory, $"replication-{nodes}"), nodes);
+            await using BenchCluster cluster =
+                await BenchCluster.StartAsync(Path.Combine(options.Directory, $"replication-{nodes}"), nodes);
             await using WalrusClient client = cluster[1].Connect();
             await client.RegisterAsync(Topic);
             int leader = await cluster.LeaderAsync(Topic, 1);
@@ -28,12 +31,17 @@ internal static class ReplicationCost
         }
     }
 
-    private static async Task MeasureAsync(BenchOptions options, BenchTable table, BenchCluster cluster, (int Count, int Leader) nodes, (int Connections, byte[] Value) load)
+    private static async Task MeasureAsync(
+        BenchOptions options, BenchTable table, BenchCluster cluster, (int Count, int Leader) nodes, (int Connections, byte[] Value) load)
     {
         long puts = 0;
         TimeSpan[] before = Processor(cluster);
         Measurement result = await ClientLoad.RunAsync(
-            $"{load.Connections} connections PUT, {nodes.Count} node(s) [durable on {(nodes.Count / 2) + 1}]", "PUT/s", cluster.Address(nodes.Leader), load.Connections, options.Time,
+            $"{load.Connections} connections PUT, {nodes.Count} node(s) [durable on {(nodes.Count / 2) + 1}]",
+            "PUT/s",
+            cluster.Address(nodes.Leader),
+            load.Connections,
+            options.Time,
             async client =>
             {
                 _ = Interlocked.Increment(ref puts);
@@ -45,7 +53,8 @@ internal static class ReplicationCost
         {
             string role = node == nodes.Leader ? "leads" : "follows";
             double each = (after[i] - before[i]).TotalMicroseconds / Math.Max(puts, 1);
-            table.Note($"node {node} ({role}): {each:F1} us of processor per PUT, {cluster[node].RssAnonBytes() / 1e6:F0} MB of anonymous memory");
+            table.Note(
+                $"node {node} ({role}): {each:F1} us of processor per PUT, {cluster[node].RssAnonBytes() / 1e6:F0} MB of anonymous memory");
         }
     }
 

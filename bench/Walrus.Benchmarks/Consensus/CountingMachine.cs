@@ -23,5 +23,6 @@ internal sealed class CountingMachine : IStateMachine
         into.Advance(sizeof(long));
     }
 
-    public void Restore(LogPosition position, ReadOnlyMemory<byte> snapshot) => _count = BinaryPrimitives.ReadInt64LittleEndian(snapshot.Span);
+    public void Restore(LogPosition position, ReadOnlyMemory<byte> snapshot) =>
+        _count = BinaryPrimitives.ReadInt64LittleEndian(snapshot.Span);
 }

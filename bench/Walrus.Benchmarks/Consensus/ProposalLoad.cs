@@ -11,7 +11,8 @@ internal sealed record ProposalLoad(double PerSecond, TimeSpan Median, TimeSpan 
     public static async Task<ProposalLoad> RunAsync(RaftHost leader, int callers, TimeSpan time, byte[] command)
     {
         long start = Stopwatch.GetTimestamp();
-        List<TimeSpan>[] each = await Task.WhenAll(Enumerable.Range(0, callers).Select(_ => Task.Run(() => ProposeAsync(leader, start, time, command))));
+        List<TimeSpan>[] each =
+            await Task.WhenAll(Enumerable.Range(0, callers).Select(_ => Task.Run(() => ProposeAsync(leader, start, time, command))));
         TimeSpan taken = Stopwatch.GetElapsedTime(start);
         List<TimeSpan> all = [.. each.SelectMany(list => list)];
         all.Sort();

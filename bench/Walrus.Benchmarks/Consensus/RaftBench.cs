@@ -8,8 +8,8 @@ using Walrus.Peers;
 namespace Walrus.Benchmarks.Consensus;
 
 /// <summary>
-/// Three nodes, each a process with a store of its own that flushes each promise: how many proposals they agree on, and how long nobody can commit
-/// after the leader was killed.
+/// Three nodes, each a process with a store of its own that flushes each promise: how many proposals they agree on, and how long nobody can
+/// commit after the leader was killed.
 /// </summary>
 internal sealed class RaftBench(BenchOptions options) : IDisposable
 {
@@ -55,8 +55,10 @@ internal sealed class RaftBench(BenchOptions options) : IDisposable
         RaftNodeProcess leader = _nodes[await LeaderAsync()];
         leader.Tell($"load {callers} 1 {CommandBytes}");
         _ = await leader.NextAsync("load");
-        leader.Tell(string.Create(CultureInfo.InvariantCulture, $"load {callers} {Math.Ceiling(options.Time.TotalSeconds)} {CommandBytes}"));
-        double[] figures = [.. (await leader.NextAsync("load")).Split(' ').Skip(1).Select(word => double.Parse(word, CultureInfo.InvariantCulture))];
+        leader.Tell(
+            string.Create(CultureInfo.InvariantCulture, $"load {callers} {Math.Ceiling(options.Time.TotalSeconds)} {CommandBytes}"));
+        double[] figures =
+            [.. (await leader.NextAsync("load")).Split(' ').Skip(1).Select(word => double.Parse(word, CultureInfo.InvariantCulture))];
         return new Measurement(
             $"{callers} callers propose {CommandBytes} B, 3 processes [durable on 2]",
             figures[0],
@@ -65,7 +67,9 @@ internal sealed class RaftBench(BenchOptions options) : IDisposable
             TimeSpan.FromMicroseconds(figures[2]));
     }
 
-    /// <summary>Kills the leader again and again; the time is from the kill to the next applied proposal, with callers that ask every millisecond.</summary>
+    /// <summary>
+    /// Kills the leader again and again; the time is from the kill to the next applied proposal, with callers that ask every millisecond.
+    /// </summary>
     private async Task<Measurement> KillLeadersAsync()
     {
         List<TimeSpan> gaps = [];

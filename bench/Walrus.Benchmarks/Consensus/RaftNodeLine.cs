@@ -4,7 +4,9 @@ using Walrus.Peers;
 
 namespace Walrus.Benchmarks.Consensus;
 
-/// <summary>A node's command line: <c>raft-node ID INCARNATION DIRECTORY PORT,PORT,PORT</c>, the ports in the order of the ids, from 1.</summary>
+/// <summary>
+/// A node's command line: <c>raft-node ID INCARNATION DIRECTORY PORT,PORT,PORT</c>, the ports in the order of the ids, from 1.
+/// </summary>
 internal sealed record RaftNodeLine(NodeId Node, Incarnation Incarnation, string Directory, IReadOnlyList<int> Ports)
 {
     public const string Command = "raft-node";

@@ -8,10 +8,12 @@ using Walrus.Storage;
 
 namespace Walrus.Benchmarks.Consensus;
 
-/// <summary>One node of the benchmark's cluster, a process of its own: does what it reads from its input, a line at a time, and answers with lines.</summary>
+/// <summary>
+/// One node of the benchmark's cluster, a process of its own: does what it reads from its input, a line at a time, and answers with lines.
+/// </summary>
 /// <remarks>
-/// <c>load CALLERS SECONDS BYTES</c> proposes from this node; <c>commit</c> tries to until one proposal is applied, <c>idle</c> ends that; <c>status</c> tells role
-/// and progress; the end of the input ends the node.
+/// <c>load CALLERS SECONDS BYTES</c> proposes from this node; <c>commit</c> tries to until one proposal is applied, <c>idle</c> ends that;
+/// <c>status</c> tells role and progress; the end of the input ends the node.
 /// </remarks>
 internal sealed class RaftNodeProgram(RaftHost host) : IDisposable
 {
@@ -21,7 +23,8 @@ internal sealed class RaftNodeProgram(RaftHost host) : IDisposable
     /// <summary>Runs a node as <paramref name="line"/> says.</summary>
     public static async Task<int> RunAsync(RaftNodeLine line)
     {
-        await using LogEngine engine = await LogEngine.OpenAsync(new LogOptions { Directory = line.Directory, Fsync = FsyncSchedule.SyncEach });
+        await using LogEngine engine =
+            await LogEngine.OpenAsync(new LogOptions { Directory = line.Directory, Fsync = FsyncSchedule.SyncEach });
         PeerTransport transport = new();
         PeerServices services = new();
         transport.RegisterWith(services);
@@ -45,7 +48,8 @@ internal sealed class RaftNodeProgram(RaftHost host) : IDisposable
         }
 
         network.Start();
-        await using PeerListener listener = new(new IPEndPoint(IPAddress.Loopback, line.AddressOf(line.Node).Port), TimeProvider.System, NullLoggerFactory.Instance);
+        await using PeerListener listener =
+            new(new IPEndPoint(IPAddress.Loopback, line.AddressOf(line.Node).Port), TimeProvider.System, NullLoggerFactory.Instance);
         listener.Serve(network);
         await Console.Out.WriteLineAsync("ready");
         using RaftNodeProgram program = new(host);
@@ -77,7 +81,8 @@ internal sealed class RaftNodeProgram(RaftHost host) : IDisposable
                     break;
                 default:
                     RaftStatus status = host.Status;
-                    await Console.Out.WriteLineAsync($"status {(status.IsLeader ? "leader" : "other")} {status.Applied.Value} {status.Leader.Value}");
+                    await Console.Out.WriteLineAsync(
+                        $"status {(status.IsLeader ? "leader" : "other")} {status.Applied.Value} {status.Leader.Value}");
                     break;
             }
         }
@@ -87,7 +92,8 @@ internal sealed class RaftNodeProgram(RaftHost host) : IDisposable
     {
         ProposalLoad load = await ProposalLoad.RunAsync(host, callers, time, command);
         await Console.Out.WriteLineAsync(string.Create(
-            CultureInfo.InvariantCulture, $"load {load.PerSecond:F0} {load.Median.TotalMicroseconds:F0} {load.Percentile99.TotalMicroseconds:F0}"));
+            CultureInfo.InvariantCulture,
+            $"load {load.PerSecond:F0} {load.Median.TotalMicroseconds:F0} {load.Percentile99.TotalMicroseconds:F0}"));
     }
 
     /// <summary>Asks again and again, as a client would, until one proposal is applied.</summary>

@@ -20,7 +20,10 @@ internal sealed class BackendComparison : IDisposable
     private readonly TimeSpan _slice;
     private readonly Contender[] _contenders;
 
-    /// <summary>Makes a file for each backend in <paramref name="directory"/>; each backend gets 30 slices of <paramref name="slice"/> in every comparison.</summary>
+    /// <summary>
+    /// Makes a file for each backend in <paramref name="directory"/>; each backend gets 30 slices of <paramref name="slice"/> in every
+    /// comparison.
+    /// </summary>
     public BackendComparison(string directory, TimeSpan slice)
     {
         _slice = slice;
@@ -183,7 +186,11 @@ internal sealed class BackendComparison : IDisposable
             };
             if (withLatency)
             {
-                result = result with { Median = _latencies[_latencies.Count / 2], Percentile99 = _latencies[(int)(_latencies.Count * 0.99)] };
+                result = result with
+                {
+                    Median = _latencies[_latencies.Count / 2],
+                    Percentile99 = _latencies[(int)(_latencies.Count * 0.99)],
+                };
             }
 
             Forget();

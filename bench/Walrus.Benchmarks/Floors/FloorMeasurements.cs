@@ -37,25 +37,33 @@ internal sealed unsafe class FloorMeasurements : IDisposable
         }
 
         _handle = File.OpenHandle(_path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
-        _mapping = MemoryMappedFile.CreateFromFile(_handle, null, FileBytes, MemoryMappedFileAccess.ReadWrite, HandleInheritability.None, leaveOpen: true);
+        _mapping = MemoryMappedFile.CreateFromFile(
+            _handle, null, FileBytes, MemoryMappedFileAccess.ReadWrite, HandleInheritability.None, leaveOpen: true);
         _view = _mapping.CreateViewAccessor(0, FileBytes);
         _view.SafeMemoryMappedViewHandle.AcquirePointer(ref _bytes);
     }
 
     private int EntriesPerFile => (int)(FileBytes / _entry.Length);
 
-    /// <summary>Copies entries into the mapped file from end to end, with a checksum of each. No flush: survives a killed process.</summary>
+    /// <summary>
+    /// Copies entries into the mapped file from end to end, with a checksum of each. No flush: survives a killed process.
+    /// </summary>
     public Measurement CopyIntoWarmMap()
     {
         uint sum = 0;
-        Measurement result = RepeatedRun.Throughput($"copy + CRC, {_entry.Length} B, mapped file [no flush]", _time, EntriesPerFile, "entries/s", () =>
-        {
-            for (int i = 0; i < EntriesPerFile; i++)
+        Measurement result = RepeatedRun.Throughput(
+            $"copy + CRC, {_entry.Length} B, mapped file [no flush]",
+            _time,
+            EntriesPerFile,
+            "entries/s",
+            () =>
             {
-                sum ^= Crc32C.Compute(_entry);
-                _entry.CopyTo(new Span<byte>(_bytes + ((long)i * _entry.Length), _entry.Length));
-            }
-        });
+                for (int i = 0; i < EntriesPerFile; i++)
+                {
+                    sum ^= Crc32C.Compute(_entry);
+                    _entry.CopyTo(new Span<byte>(_bytes + ((long)i * _entry.Length), _entry.Length));
+                }
+            });
         GC.KeepAlive(sum);
         return result;
     }
@@ -87,8 +95,8 @@ internal sealed unsafe class FloorMeasurements : IDisposable
         });
 
     /// <summary>
-    /// One shared stream at its best: <paramref name="callers"/> entries, each with a header of length and checksum, encoded into one buffer, written
-    /// at once and flushed once. What a group commit for so many waiting callers could reach if it cost nothing else.
+    /// One shared stream at its best: <paramref name="callers"/> entries, each with a header of length and checksum, encoded into one
+    /// buffer, written at once and flushed once. What a group commit for so many waiting callers could reach if it cost nothing else.
     /// </summary>
     public Measurement GroupWriteAndFlush(int callers)
     {
@@ -96,27 +104,38 @@ internal sealed unsafe class FloorMeasurements : IDisposable
         byte[] group = new byte[callers * (headerBytes + _entry.Length)];
         int groups = (int)(FileBytes / group.Length);
         int number = 0;
-        return RepeatedRun.Throughput($"{callers} x {_entry.Length} B encoded, one pwrite, one flush [durable]", _time, callers, "entries/s", () =>
-        {
-            for (int i = 0; i < callers; i++)
+        return RepeatedRun.Throughput(
+            $"{callers} x {_entry.Length} B encoded, one pwrite, one flush [durable]",
+            _time,
+            callers,
+            "entries/s",
+            () =>
             {
-                Span<byte> place = group.AsSpan(i * (headerBytes + _entry.Length));
-                BinaryPrimitives.WriteInt64LittleEndian(place, _entry.Length);
-                BinaryPrimitives.WriteInt64LittleEndian(place[sizeof(long)..], Crc32C.Compute(_entry));
-                _entry.CopyTo(place[headerBytes..]);
-            }
+                for (int i = 0; i < callers; i++)
+                {
+                    Span<byte> place = group.AsSpan(i * (headerBytes + _entry.Length));
+                    BinaryPrimitives.WriteInt64LittleEndian(place, _entry.Length);
+                    BinaryPrimitives.WriteInt64LittleEndian(place[sizeof(long)..], Crc32C.Compute(_entry));
+                    _entry.CopyTo(place[headerBytes..]);
+                }
 
-            RandomAccess.Write(_handle, group, (long)(number++ % groups) * group.Length);
-            FileFlush.Data(_handle, _path);
-        });
+                RandomAccess.Write(_handle, group, (long)(number++ % groups) * group.Length);
+                FileFlush.Data(_handle, _path);
+            });
     }
 
-    /// <summary>The same stream shared by <paramref name="callers"/> who wait asynchronously and write again: what is left of it when the entries are somebody's.</summary>
+    /// <summary>
+    /// The same stream shared by <paramref name="callers"/> who wait asynchronously and write again: what is left of it when the entries
+    /// are somebody's.
+    /// </summary>
     public Measurement GroupCommit(int callers)
     {
         long start = Stopwatch.GetTimestamp();
         long written = new SharedCommit(_handle, _path, _entry, callers).Run(_time);
-        return new Measurement($"{callers} async callers, one pwrite and flush for those who wait [durable]", written / Stopwatch.GetElapsedTime(start).TotalSeconds, "entries/s");
+        return new Measurement(
+            $"{callers} async callers, one pwrite and flush for those who wait [durable]",
+            written / Stopwatch.GetElapsedTime(start).TotalSeconds,
+            "entries/s");
     }
 
     /// <summary>Reads the file from end to end with pread, 256 KiB at a time, with a checksum of each entry's bytes.</summary>
@@ -124,17 +143,22 @@ internal sealed unsafe class FloorMeasurements : IDisposable
     {
         byte[] buffer = new byte[256 * 1024];
         uint sum = 0;
-        Measurement result = RepeatedRun.Throughput($"pread 256 KiB + CRC of {_entry.Length} B pieces", _time, FileBytes / 1e9, "GB/s", () =>
-        {
-            for (long at = 0; at < FileBytes; at += buffer.Length)
+        Measurement result = RepeatedRun.Throughput(
+            $"pread 256 KiB + CRC of {_entry.Length} B pieces",
+            _time,
+            FileBytes / 1e9,
+            "GB/s",
+            () =>
             {
-                int read = RandomAccess.Read(_handle, buffer, at);
-                for (int i = 0; i < read; i += _entry.Length)
+                for (long at = 0; at < FileBytes; at += buffer.Length)
                 {
-                    sum ^= Crc32C.Compute(buffer.AsSpan(i, Math.Min(_entry.Length, read - i)));
+                    int read = RandomAccess.Read(_handle, buffer, at);
+                    for (int i = 0; i < read; i += _entry.Length)
+                    {
+                        sum ^= Crc32C.Compute(buffer.AsSpan(i, Math.Min(_entry.Length, read - i)));
+                    }
                 }
-            }
-        });
+            });
         GC.KeepAlive(sum);
         return result;
     }
@@ -143,13 +167,18 @@ internal sealed unsafe class FloorMeasurements : IDisposable
     public Measurement ReadMapped()
     {
         uint sum = 0;
-        Measurement result = RepeatedRun.Throughput($"read + CRC in place, {_entry.Length} B, mapped file", _time, FileBytes / 1e9, "GB/s", () =>
-        {
-            for (int i = 0; i < EntriesPerFile; i++)
+        Measurement result = RepeatedRun.Throughput(
+            $"read + CRC in place, {_entry.Length} B, mapped file",
+            _time,
+            FileBytes / 1e9,
+            "GB/s",
+            () =>
             {
-                sum ^= Crc32C.Compute(new ReadOnlySpan<byte>(_bytes + ((long)i * _entry.Length), _entry.Length));
-            }
-        });
+                for (int i = 0; i < EntriesPerFile; i++)
+                {
+                    sum ^= Crc32C.Compute(new ReadOnlySpan<byte>(_bytes + ((long)i * _entry.Length), _entry.Length));
+                }
+            });
         GC.KeepAlive(sum);
         return result;
     }

@@ -3,9 +3,12 @@ namespace Walrus.Benchmarks.Floors;
 /// <summary>
 /// One figure: <see cref="PerSecond"/> of <see cref="Unit"/>, and what a single operation took where operations were timed one by one.
 /// </summary>
-internal readonly record struct Measurement(string Name, double PerSecond, string Unit, TimeSpan? Median = null, TimeSpan? Percentile99 = null)
+internal readonly record struct Measurement(
+    string Name, double PerSecond, string Unit, TimeSpan? Median = null, TimeSpan? Percentile99 = null)
 {
-    /// <summary>Processor time of this process per operation, the kernel's work for it included: steadier than the clock on a busy machine.</summary>
+    /// <summary>
+    /// Processor time of this process per operation, the kernel's work for it included: steadier than the clock on a busy machine.
+    /// </summary>
     public TimeSpan? ProcessorEach { get; init; }
 
     /// <inheritdoc/>

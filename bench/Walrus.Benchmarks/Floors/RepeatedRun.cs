@@ -26,8 +26,9 @@ internal static class RepeatedRun
     }
 
     /// <summary>
-    /// Runs <paramref name="burst"/> until <paramref name="time"/> is over, and after each, unmeasured, <paramref name="rest"/>. Gives the median
-    /// burst's rate, so that what a shared machine does to some of them does not count; each counts for <paramref name="unitsPerBurst"/>.
+    /// Runs <paramref name="burst"/> until <paramref name="time"/> is over, and after each, unmeasured, <paramref name="rest"/>. Gives the
+    /// median burst's rate, so that what a shared machine does to some of them does not count; each counts for
+    /// <paramref name="unitsPerBurst"/>.
     /// </summary>
     public static Measurement Bursts(string name, TimeSpan time, double unitsPerBurst, string unit, Action burst, Action rest)
     {

@@ -11,22 +11,24 @@ namespace Walrus.Benchmarks.Floors;
 /// mapped, warm memory as the journal's ring has. Each copy is safe against a killed process.
 /// </summary>
 /// <remarks>
-/// In two forms. Pages that are never flushed stay writable, so the loop shows what the processor can do, which no file that must reach the disk at
-/// some time gives. Pages that were flushed since they were written last, as those of a recycled journal file were, cost a fault each when they are
-/// written again, and that is most of the time.
+/// In two forms. Pages that are never flushed stay writable, so the loop shows what the processor can do, which no file that must reach the
+/// disk at some time gives. Pages that were flushed since they were written last, as those of a recycled journal file were, cost a fault
+/// each when they are written again, and that is most of the time.
 /// </remarks>
 internal static unsafe class RingFloor
 {
     private const int HeaderBytes = 16;
 
     /// <summary>
-    /// Entries a second, in bursts of a file; with <paramref name="flushesBetween"/> each file is flushed after its burst, which is not measured.
+    /// Entries a second, in bursts of a file; with <paramref name="flushesBetween"/> each file is flushed after its burst, which is not
+    /// measured.
     /// </summary>
     public static Measurement Copy(BenchOptions options, bool flushesBetween)
     {
         byte[] entry = new byte[options.EntryBytes];
         new Random(1).NextBytes(entry);
-        MappedFile[] files = [.. Enumerable.Range(0, Limits.JournalFilesDefault).Select(i => new MappedFile(Path.Combine(options.Directory, $"ring{i}")))];
+        MappedFile[] files =
+            [.. Enumerable.Range(0, Limits.JournalFilesDefault).Select(i => new MappedFile(Path.Combine(options.Directory, $"ring{i}")))];
         int perFile = (int)(Limits.JournalFileBytesDefault / (HeaderBytes + entry.Length));
         int number = 0;
         foreach (MappedFile file in files)
@@ -36,7 +38,8 @@ internal static unsafe class RingFloor
         }
 
         Measurement result = RepeatedRun.Bursts(
-            $"copy + CRC with header, {entry.Length} B, {Limits.JournalFilesDefault} mapped files, {(flushesBetween ? "flushed in between" : "never flushed")} [no flush]",
+            $"copy + CRC with header, {entry.Length} B, {Limits.JournalFilesDefault} mapped files, "
+                + $"{(flushesBetween ? "flushed in between" : "never flushed")} [no flush]",
             options.Time,
             perFile,
             "entries/s",
@@ -86,7 +89,12 @@ internal static unsafe class RingFloor
 
             _handle = File.OpenHandle(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
             _mapping = MemoryMappedFile.CreateFromFile(
-                _handle, null, Limits.JournalFileBytesDefault, MemoryMappedFileAccess.ReadWrite, HandleInheritability.None, leaveOpen: true);
+                _handle,
+                null,
+                Limits.JournalFileBytesDefault,
+                MemoryMappedFileAccess.ReadWrite,
+                HandleInheritability.None,
+                leaveOpen: true);
             _view = _mapping.CreateViewAccessor(0, Limits.JournalFileBytesDefault);
             _view.SafeMemoryMappedViewHandle.AcquirePointer(ref _bytes);
         }

@@ -7,8 +7,8 @@ using Walrus.Storage.Files;
 namespace Walrus.Benchmarks.Floors;
 
 /// <summary>
-/// The least that a group commit for asynchronous callers can be: each encodes its entry into one shared buffer and waits; one thread writes the
-/// buffer, flushes it and resumes them. No topics, offsets, readers or packs.
+/// The least that a group commit for asynchronous callers can be: each encodes its entry into one shared buffer and waits; one thread
+/// writes the buffer, flushes it and resumes them. No topics, offsets, readers or packs.
 /// </summary>
 internal sealed class SharedCommit(SafeFileHandle file, string path, byte[] entry, int callers)
 {
@@ -88,7 +88,10 @@ internal sealed class SharedCommit(SafeFileHandle file, string path, byte[] entr
 
         if (_answered.Count > 0)
         {
-            RandomAccess.Write(file, _writing.AsSpan(0, _answered.Count * _recordBytes), group % (Limits.JournalFileBytesDefault / _writing.Length) * _writing.Length);
+            RandomAccess.Write(
+                file,
+                _writing.AsSpan(0, _answered.Count * _recordBytes),
+                group % (Limits.JournalFileBytesDefault / _writing.Length) * _writing.Length);
             FileFlush.Data(file, path);
             _answered.ForEach(_done.Add);
             _answered.Clear();

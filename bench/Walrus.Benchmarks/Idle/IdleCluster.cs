@@ -5,7 +5,10 @@ using Walrus.Testing.Processes;
 
 namespace Walrus.Benchmarks.Idle;
 
-/// <summary>What a lone node and three of a cluster take that nobody uses: the processor time of each, which also says something on a busy machine, and its anonymous memory.</summary>
+/// <summary>
+/// What a lone node and three of a cluster take that nobody uses: the processor time of each, which also says something on a busy machine,
+/// and its anonymous memory.
+/// </summary>
 internal static class IdleCluster
 {
     /// <summary>What the start has left to the runtime is compiled by then, and the first segments have settled.</summary>
@@ -18,7 +21,8 @@ internal static class IdleCluster
     {
         await using BenchCluster lone = await BenchCluster.StartAsync(Path.Combine(options.Directory, "lone"), 1);
         await using BenchCluster three = await BenchCluster.StartAsync(Path.Combine(options.Directory, "idle"), 3);
-        (string Name, NodeProcess Node)[] nodes = [("lone idle node", lone[1]), .. three.Nodes.Select(node => ($"idle node {node} of three", three[node]))];
+        (string Name, NodeProcess Node)[] nodes =
+            [("lone idle node", lone[1]), .. three.Nodes.Select(node => ($"idle node {node} of three", three[node]))];
         await Task.Delay(Settling);
         TimeSpan[] before = [.. nodes.Select(each => ProcessorTime(each.Node))];
         long start = Stopwatch.GetTimestamp();
@@ -28,7 +32,10 @@ internal static class IdleCluster
         foreach ((int index, (string name, NodeProcess node)) in nodes.Index())
         {
             double share = (after[index] - before[index]) / taken;
-            table.Note(string.Create(CultureInfo.InvariantCulture, $"{name}: {share:P2} of a core over {taken.TotalSeconds:N0} s, {node.RssAnonBytes() / 1e6:N0} MB of anonymous memory"));
+            table.Note(
+                string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"{name}: {share:P2} of a core over {taken.TotalSeconds:N0} s, {node.RssAnonBytes() / 1e6:N0} MB of anonymous memory"));
         }
     }
 

@@ -8,8 +8,9 @@ using Walrus.Storage.Files;
 namespace Walrus.Benchmarks.Kafka;
 
 /// <summary>
-/// The floor for a node's processor time: one thread receives blocks of 1 MB over the loopback, computes their checksum, and writes them through the page cache
-/// to new files. It parses nothing and answers nothing. A full file is flushed and leaves the cache, as a kept one does.
+/// The floor for a node's processor time: one thread receives blocks of 1 MB over the loopback, computes their checksum, and writes them
+/// through the page cache to new files. It parses nothing and answers nothing. A full file is flushed and leaves the cache, as a kept one
+/// does.
 /// </summary>
 internal static class BareIntake
 {
@@ -58,7 +59,9 @@ internal static class BareIntake
         {
             using IFile file = files.Open(Path.Combine(directory, blocks.ToString(CultureInfo.InvariantCulture)), FileOpening.New);
             file.Reserve(BlocksOfFile * BlockBytes);
-            for (inFile = 0; inFile < BlocksOfFile && client.GetStream().ReadAtLeast(block, BlockBytes, throwOnEndOfStream: false) == BlockBytes; inFile++)
+            for (inFile = 0;
+                inFile < BlocksOfFile && client.GetStream().ReadAtLeast(block, BlockBytes, throwOnEndOfStream: false) == BlockBytes;
+                inFile++)
             {
                 _ = BitConverter.TryWriteBytes(block, Crc32C.Compute(block));
                 file.Write((long)inFile * BlockBytes, block);
@@ -71,5 +74,6 @@ internal static class BareIntake
         return (ThreadMicroseconds() - before) / (blocks * BlockBytes);
     }
 
-    private static double ThreadMicroseconds() => double.Parse(File.ReadAllText(ThreadTimes).Split(' ')[0], CultureInfo.InvariantCulture) / 1_000;
+    private static double ThreadMicroseconds() =>
+        double.Parse(File.ReadAllText(ThreadTimes).Split(' ')[0], CultureInfo.InvariantCulture) / 1_000;
 }

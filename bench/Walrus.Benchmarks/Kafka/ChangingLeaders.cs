@@ -5,7 +5,10 @@ using Walrus.EndToEnd.Tests.Kafka.Traffic;
 
 namespace Walrus.Benchmarks.Kafka;
 
-/// <summary>How long Kafka's clients wait when leaders change, on three nodes under a light and steady load. Fails when a promise of docs/kafka.md is not kept.</summary>
+/// <summary>
+/// How long Kafka's clients wait when leaders change, on three nodes under a light and steady load. Fails when a promise of docs/kafka.md
+/// is not kept.
+/// </summary>
 internal static class ChangingLeaders
 {
     public const string Rollovers = "kafka-rollovers";
@@ -30,12 +33,18 @@ internal static class ChangingLeaders
     /// <summary>Two clusters at the same time, so that both meet whatever else the machine does.</summary>
     private static async Task RollOverAsync(BenchOptions options)
     {
-        await using TrafficCluster still = await TrafficCluster.StartAsync(Path.Combine(options.Directory, "still"), segmentEntries: int.MaxValue);
-        await using TrafficCluster rolling = await TrafficCluster.StartAsync(Path.Combine(options.Directory, "rolling"), (int)(RolloverEvery / KafkaTraffic.Period));
+        await using TrafficCluster still =
+            await TrafficCluster.StartAsync(Path.Combine(options.Directory, "still"), segmentEntries: int.MaxValue);
+        await using TrafficCluster rolling =
+            await TrafficCluster.StartAsync(Path.Combine(options.Directory, "rolling"), (int)(RolloverEvery / KafkaTraffic.Period));
         still.BeginMeasuring();
         await Task.Delay(options.Steady);
-        TrafficFigures[][] figures = await Task.WhenAll(still.FinishAsync("without rollovers"), rolling.FinishAsync("a rollover of each partition every 2 s"));
-        Demand("Rollovers add to the 99th percentile", figures[1].Zip(figures[0], static (with, without) => with.AtShare(0.99) - without.AtShare(0.99)).Max(), RolloverCostMax);
+        TrafficFigures[][] figures =
+            await Task.WhenAll(still.FinishAsync("without rollovers"), rolling.FinishAsync("a rollover of each partition every 2 s"));
+        Demand(
+            "Rollovers add to the 99th percentile",
+            figures[1].Zip(figures[0], static (with, without) => with.AtShare(0.99) - without.AtShare(0.99)).Max(),
+            RolloverCostMax);
     }
 
     private static async Task KillAsync(BenchOptions options)
@@ -71,13 +80,21 @@ internal static class ChangingLeaders
         }
     }
 
-    /// <summary>Of all producers, and of the consumers of Confluent.Kafka, which come first. How long those of kafkajs stand still when their coordinator goes is decided by its own timers.</summary>
+    /// <summary>
+    /// Of all producers, and of the consumers of Confluent.Kafka, which come first. How long those of kafkajs stand still when their
+    /// coordinator goes is decided by its own timers.
+    /// </summary>
     private static void DemandShortGaps(TrafficFigures[] figures) =>
-        Demand("The longest gap, without the consumers of kafkajs, is", figures.Select(static client => client.AcknowledgedGap).Append(figures[0].ReadGap).Max(), GapMax);
+        Demand(
+            "The longest gap, without the consumers of kafkajs, is",
+            figures.Select(static client => client.AcknowledgedGap).Append(figures[0].ReadGap).Max(),
+            GapMax);
 
     private static void Demand(string what, TimeSpan measured, TimeSpan max)
     {
-        string words = string.Create(CultureInfo.InvariantCulture, $"{what} {measured.TotalMilliseconds:F0} ms; at most {max.TotalMilliseconds:F0} ms are promised.");
+        string words = string.Create(
+            CultureInfo.InvariantCulture,
+            $"{what} {measured.TotalMilliseconds:F0} ms; at most {max.TotalMilliseconds:F0} ms are promised.");
         Console.WriteLine(measured <= max ? words : throw new TimeoutException(words));
     }
 
@@ -93,7 +110,10 @@ internal static class ChangingLeaders
 
         public BenchCluster Nodes => nodes;
 
-        /// <summary>With <paramref name="segmentEntries"/> the nodes look at the length of segments after each entry; without it they have their defaults.</summary>
+        /// <summary>
+        /// With <paramref name="segmentEntries"/> the nodes look at the length of segments after each entry; without it they have their
+        /// defaults.
+        /// </summary>
         public static async Task<TrafficCluster> StartAsync(string directory, int? segmentEntries)
         {
             Dictionary<string, string> variables = segmentEntries is not { } entries ? [] : new(StringComparer.Ordinal)
@@ -122,13 +142,16 @@ internal static class ChangingLeaders
             return (int)(await client.StateAsync(FirstTopic)).Partitions[partition].LeaderNode;
         }
 
-        /// <summary>Starts a node again after a while, and waits until it has its copies and clients go on: one outage at a time is measured.</summary>
+        /// <summary>
+        /// Starts a node again after a while, and waits until it has its copies and clients go on: one outage at a time is measured.
+        /// </summary>
         public async Task ComeBackAsync(int node, TimeSpan after)
         {
             await Task.Delay(after);
             await nodes.StartAsync(node);
             await using WalrusClient client = nodes[node].Connect();
-            while (await client.ClusterAsync() is var status && (status.UnderReplicatedSegments > 0 || status.Nodes.Any(static other => !other.IsLive)))
+            while (await client.ClusterAsync() is var status
+                && (status.UnderReplicatedSegments > 0 || status.Nodes.Any(static other => !other.IsLive)))
             {
                 await Task.Delay(Look);
             }
@@ -142,7 +165,9 @@ internal static class ChangingLeaders
         {
             await Task.WhenAll(_traffic.Select(static traffic => traffic.FinishAsync()));
             await using WalrusClient client = nodes[1].Connect();
-            Console.WriteLine($"{what}, {(await client.ClusterAsync()).Segments} segments{string.Concat(_traffic.Select(static traffic => $"\n  {traffic.Name,-16}{traffic.Ledger.Figures}"))}");
+            Console.WriteLine(
+                $"{what}, {(await client.ClusterAsync()).Segments} "
+                    + $"segments{string.Concat(_traffic.Select(static traffic => $"\n  {traffic.Name,-16}{traffic.Ledger.Figures}"))}");
             return _traffic.Find(static traffic => traffic.Ledger.Faults.Count > 0) is { } failed
                 ? throw new InvalidOperationException($"{failed.Name}: {string.Join('\n', failed.Ledger.Faults)}\n{failed.Log}")
                 : [.. _traffic.Select(static traffic => traffic.Ledger.Figures)];

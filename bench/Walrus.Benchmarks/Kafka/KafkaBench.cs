@@ -6,7 +6,8 @@ using Walrus.Client;
 namespace Walrus.Benchmarks.Kafka;
 
 /// <summary>
-/// A Kafka client that produces and consumes as fast as it can, beside the same client with the broker in its own memory. Client and nodes share the machine, so what says most is the nodes' processor time for a message.
+/// A Kafka client that produces and consumes as fast as it can, beside the same client with the broker in its own memory. Client and nodes
+/// share the machine, so what says most is the nodes' processor time for a message.
 /// </summary>
 internal static class KafkaBench
 {
@@ -33,7 +34,9 @@ internal static class KafkaBench
 
         if (PerformanceTool.Find(options.PerformanceTool) is not { } tool)
         {
-            Console.WriteLine("kafka: skipped, because there is no rdkafka_performance on PATH or at --rdkafka; it is built with librdkafka's sources, in examples/");
+            Console.WriteLine(
+                "kafka: skipped, because there is no rdkafka_performance on PATH or at --rdkafka; it is built with librdkafka's sources, "
+                    + "in examples/");
             return;
         }
 
@@ -49,20 +52,40 @@ internal static class KafkaBench
     {
         string directory = Path.Combine(options.Directory, "kafka");
         List<Run> runs;
-        await using (BenchCluster cluster = await BenchCluster.StartAsync(directory, load.Nodes, settings => settings with { Fsync = load.Fsync }))
+        await using (BenchCluster cluster =
+            await BenchCluster.StartAsync(directory, load.Nodes, settings => settings with { Fsync = load.Fsync }))
         {
-            runs = await Series.MeasureAsync(options.Runs, run => RunAsync(options, tool, cluster, load, string.Create(CultureInfo.InvariantCulture, $"run-{run}")));
+            runs = await Series.MeasureAsync(
+                options.Runs, run => RunAsync(options, tool, cluster, load, string.Create(CultureInfo.InvariantCulture, $"run-{run}")));
         }
 
         Directory.Delete(directory, recursive: true);
         string what = string.Create(CultureInfo.InvariantCulture, $"{load.Name}, {load.Bytes} B");
-        Line(table, $"{what}: produced", Rate(runs, run => run.Produced), $"{Rate(runs, run => run.Mock)}: the client's own mock", runs.Select(run => run.Produced.PerSecond / run.Mock.PerSecond).Median(), load.RateMin is { } least ? Goal.AtLeast(least) : null);
+        Line(
+            table,
+            $"{what}: produced",
+            Rate(runs, run => run.Produced),
+            $"{Rate(runs, run => run.Mock)}: the client's own mock",
+            runs.Select(run => run.Produced.PerSecond / run.Mock.PerSecond).Median(),
+            load.RateMin is { } least ? Goal.AtLeast(least) : null);
         double time = runs.Select(run => run.ProducedTime).Median();
         string aim = load.TimeMax?.ToString("0.00", CultureInfo.InvariantCulture) ?? "1";
-        Line(table, $"{what}: processor time", Time(time), $"{aim} us", time / (load.TimeMax ?? 1), load.TimeMax is null ? null : Goal.AtMost(1));
+        Line(
+            table,
+            $"{what}: processor time",
+            Time(time),
+            $"{aim} us",
+            time / (load.TimeMax ?? 1),
+            load.TimeMax is null ? null : Goal.AtMost(1));
         string floor = $"{Time(runs.Select(run => run.FloorTime).Median())}: receiving, checking, writing";
         Line(table, $"{what}: processor time", Time(time), floor, runs.Select(run => run.ProducedTime / run.FloorTime).Median(), null);
-        Line(table, $"{what}: consumed", Rate(runs, run => run.Consumed), $"{Rate(runs, run => run.Produced)}: produced", runs.Select(run => run.Consumed.PerSecond / run.Produced.PerSecond).Median(), Goal.AtLeast(1));
+        Line(
+            table,
+            $"{what}: consumed",
+            Rate(runs, run => run.Consumed),
+            $"{Rate(runs, run => run.Produced)}: produced",
+            runs.Select(run => run.Consumed.PerSecond / run.Produced.PerSecond).Median(),
+            Goal.AtLeast(1));
         double consumed = runs.Select(run => run.ConsumedTime).Median();
         Line(table, $"{what}: processor time, consumed", Time(consumed), "1 us", consumed, null);
     }
@@ -80,7 +103,13 @@ internal static class KafkaBench
         TimeSpan after = cluster.ProcessorTime;
         await client.DeleteAsync(topic);
         double floor = await BareIntake.MicrosecondsPerByteAsync(options.Directory, options.Time) * load.Bytes * load.Nodes;
-        return new Run(mock, produced, (between - before).TotalMicroseconds / produced.Messages, floor, consumed, (after - between).TotalMicroseconds / consumed.Messages);
+        return new Run(
+            mock,
+            produced,
+            (between - before).TotalMicroseconds / produced.Messages,
+            floor,
+            consumed,
+            (after - between).TotalMicroseconds / consumed.Messages);
     }
 
     private static void Line(GoalTable table, string what, string measured, string floor, double ratio, Goal? goal)
@@ -95,12 +124,14 @@ internal static class KafkaBench
         }
     }
 
-    private static string Rate(List<Run> runs, Func<Run, ToolFigures> figures) => string.Create(CultureInfo.InvariantCulture, $"{runs.Select(run => figures(run).PerSecond).Median() / 1e6:0.00} M/s");
+    private static string Rate(List<Run> runs, Func<Run, ToolFigures> figures) =>
+        string.Create(CultureInfo.InvariantCulture, $"{runs.Select(run => figures(run).PerSecond).Median() / 1e6:0.00} M/s");
 
     private static string Time(double microseconds) => string.Create(CultureInfo.InvariantCulture, $"{microseconds:0.00} us");
 
     /// <summary>What is measured, and what it should come to.</summary>
     private sealed record Load(string Name, int Nodes, string Fsync, string Acks, int Bytes, double? RateMin, double? TimeMax);
 
-    private sealed record Run(ToolFigures Mock, ToolFigures Produced, double ProducedTime, double FloorTime, ToolFigures Consumed, double ConsumedTime);
+    private sealed record Run(
+        ToolFigures Mock, ToolFigures Produced, double ProducedTime, double FloorTime, ToolFigures Consumed, double ConsumedTime);
 }

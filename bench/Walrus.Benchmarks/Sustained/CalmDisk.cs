@@ -4,8 +4,8 @@ using Microsoft.Win32.SafeHandles;
 namespace Walrus.Benchmarks.Sustained;
 
 /// <summary>
-/// Keeps a run from paying for the one before it. After gigabytes of cached files are deleted, a virtual disk may stand still again and again, for longer
-/// than writing them took.
+/// Keeps a run from paying for the one before it. After gigabytes of cached files are deleted, a virtual disk may stand still again and
+/// again, for longer than writing them took.
 /// </summary>
 internal static class CalmDisk
 {
@@ -17,7 +17,9 @@ internal static class CalmDisk
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
-    /// <summary>Flushes one page again and again until no flush has stalled for a while. Prints a warning when the disk does not get there.</summary>
+    /// <summary>
+    /// Flushes one page again and again until no flush has stalled for a while. Prints a warning when the disk does not get there.
+    /// </summary>
     public static async Task AwaitAsync(string directory)
     {
         string path = Path.Combine(Directory.CreateDirectory(directory).FullName, "calm");
@@ -29,7 +31,8 @@ internal static class CalmDisk
         {
             if (waited.Elapsed > Patience)
             {
-                Console.WriteLine($"# the idle disk still takes over {Stall.TotalMilliseconds} ms for some flushes; the next run meets that");
+                Console.WriteLine(
+                    $"# the idle disk still takes over {Stall.TotalMilliseconds} ms for some flushes; the next run meets that");
                 return;
             }
 

@@ -4,7 +4,10 @@ using Walrus.Storage;
 
 namespace Walrus.Benchmarks.Sustained;
 
-/// <summary>How long somebody waits for the disk who asks for a flush while another writes as fast as it goes: Raft, in a broker that flushes nothing else.</summary>
+/// <summary>
+/// How long somebody waits for the disk who asks for a flush while another writes as fast as it goes: Raft, in a broker that flushes
+/// nothing else.
+/// </summary>
 internal static class DurableBeside
 {
     public const string Name = "sustained-durable";
@@ -22,9 +25,14 @@ internal static class DurableBeside
         byte[] entry = new byte[options.EntryBytes];
         NewEntry[] batch = [.. Enumerable.Repeat(new NewEntry(entry), BatchEntries)];
         await MeasureAsync(options, "1 writer", topics: 1, WriteAsync);
-        await MeasureAsync(options, $"{Connections} connections", topics: 1, (engine, logs, watch) => ServeAllAsync(engine, logs, watch, batch));
+        await MeasureAsync(
+            options, $"{Connections} connections", topics: 1, (engine, logs, watch) => ServeAllAsync(engine, logs, watch, batch));
         await MeasureAsync(options, $"1 writer to {ManyTopics} topics", ManyTopics, WriteAsync);
-        await MeasureAsync(options, $"{Connections} connections to {ManyTopics} topics", ManyTopics, (engine, logs, watch) => ServeAllAsync(engine, logs, watch, batch[..1]));
+        await MeasureAsync(
+            options,
+            $"{Connections} connections to {ManyTopics} topics",
+            ManyTopics,
+            (engine, logs, watch) => ServeAllAsync(engine, logs, watch, batch[..1]));
 
         Task WriteAsync(LogEngine engine, PartitionLog[] logs, Stopwatch watch) => Task.Factory.StartNew(
             () =>
@@ -54,7 +62,8 @@ internal static class DurableBeside
         }
     }
 
-    private static async Task MeasureAsync(BenchOptions options, string what, int topics, Func<LogEngine, PartitionLog[], Stopwatch, Task> write)
+    private static async Task MeasureAsync(
+        BenchOptions options, string what, int topics, Func<LogEngine, PartitionLog[], Stopwatch, Task> write)
     {
         foreach (TimeSpan pause in Pauses)
         {
@@ -63,12 +72,14 @@ internal static class DurableBeside
         }
     }
 
-    private static async Task MeasureAsync(BenchOptions options, string what, int topics, TimeSpan pause, Func<LogEngine, PartitionLog[], Stopwatch, Task> write)
+    private static async Task MeasureAsync(
+        BenchOptions options, string what, int topics, TimeSpan pause, Func<LogEngine, PartitionLog[], Stopwatch, Task> write)
     {
         string directory = Path.Combine(options.Directory, "beside");
         await using (LogEngine engine = await LogEngine.OpenAsync(new LogOptions { Directory = directory, Fsync = FsyncSchedule.NoFsync }))
         {
-            PartitionLog[] logs = await Task.WhenAll(Enumerable.Range(0, topics).Select(async i => (await engine.CreateTopicAsync(new TopicName($"t{i}"))).Partitions[0]));
+            PartitionLog[] logs = await Task.WhenAll(
+                Enumerable.Range(0, topics).Select(async i => (await engine.CreateTopicAsync(new TopicName($"t{i}"))).Partitions[0]));
             Task burst = write(engine, logs, Stopwatch.StartNew());
             List<double> waits = [];
             while (!burst.IsCompleted)
@@ -83,7 +94,9 @@ internal static class DurableBeside
             waits.Sort();
             Console.WriteLine(string.Create(
                 CultureInfo.InvariantCulture,
-                $"a durable value every {pause.TotalMilliseconds} ms beside {what}: median {waits[waits.Count / 2]:N1} ms, 99th percentile {waits[waits.Count * 99 / 100]:N1} ms, worst {waits[^1]:N1} ms, {waits.Count} of them; {logs.Sum(static log => log.End.Value) / options.Time.TotalSeconds:N0} entries/s meanwhile"));
+                $"a durable value every {pause.TotalMilliseconds} ms beside {what}: median {waits[waits.Count / 2]:N1} ms, 99th percentile "
+                    + $"{waits[waits.Count * 99 / 100]:N1} ms, worst {waits[^1]:N1} ms, {waits.Count} of them; "
+                    + $"{logs.Sum(static log => log.End.Value) / options.Time.TotalSeconds:N0} entries/s meanwhile"));
         }
 
         Directory.Delete(directory, recursive: true);

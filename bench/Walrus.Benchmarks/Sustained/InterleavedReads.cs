@@ -7,8 +7,8 @@ using Walrus.Storage;
 namespace Walrus.Benchmarks.Sustained;
 
 /// <summary>
-/// One partition of 16 that were written in turns by batches, read from its beginning: out of journal files that were kept as they are, and out of packs. Both
-/// take turns, from the disk and then from the page cache.
+/// One partition of 16 that were written in turns by batches, read from its beginning: out of journal files that were kept as they are, and
+/// out of packs. Both take turns, from the disk and then from the page cache.
 /// </summary>
 internal static partial class InterleavedReads
 {
@@ -35,8 +35,10 @@ internal static partial class InterleavedReads
 
     private static async Task CompareAsync(string directory, int turnBytes, int runs)
     {
-        await using LogEngine kept = await FillAsync(new LogOptions { Directory = Path.Combine(directory, "kept"), Fsync = FsyncSchedule.NoFsync }, turnBytes);
-        await using LogEngine packed = await FillAsync(new LogOptions { Directory = Path.Combine(directory, "packed"), Fsync = FsyncSchedule.SyncEach }, turnBytes);
+        await using LogEngine kept =
+            await FillAsync(new LogOptions { Directory = Path.Combine(directory, "kept"), Fsync = FsyncSchedule.NoFsync }, turnBytes);
+        await using LogEngine packed =
+            await FillAsync(new LogOptions { Directory = Path.Combine(directory, "packed"), Fsync = FsyncSchedule.SyncEach }, turnBytes);
 
         // An opened store goes on packing its full journal files, and deletes some of them.
         ProcessWrites.AwaitQuiet(ProcessWrites.Quiet);
@@ -46,7 +48,10 @@ internal static partial class InterleavedReads
             (double Kept, double Packed)[] rates = [.. Enumerable.Range(0, runs).Select(_ => (Rate(kept, isCold), Rate(packed, isCold)))];
             Console.WriteLine(string.Create(
                 CultureInfo.InvariantCulture,
-                $"one of {Topics} partitions in turns of {turnBytes / 1024,3} KiB, from the {(isCold ? "disk" : "page cache"),-10}  kept files {Median(rates.Select(static run => run.Kept)),6:N0} MB/s  packs {Median(rates.Select(static run => run.Packed)),6:N0} MB/s  ratio {Median(rates.Select(static run => run.Kept / run.Packed)):N2}"));
+                $"one of {Topics} partitions in turns of {turnBytes / 1024,3} KiB, from the {(isCold ? "disk" : "page cache"),-10}  kept "
+                    + $"files {Median(rates.Select(static run => run.Kept)),6:N0} MB/s  packs "
+                    + $"{Median(rates.Select(static run => run.Packed)),6:N0} MB/s  ratio "
+                    + $"{Median(rates.Select(static run => run.Kept / run.Packed)):N2}"));
         }
 
         double Rate(LogEngine engine, bool isCold)
@@ -100,7 +105,8 @@ internal static partial class InterleavedReads
 
     private static void LeavePageCache(string directory)
     {
-        foreach (string path in Directory.EnumerateFiles(directory, "*", SearchOption.AllDirectories).Where(static path => Path.GetExtension(path) is ".wal" or ".pack"))
+        foreach (string path in Directory.EnumerateFiles(directory, "*", SearchOption.AllDirectories)
+            .Where(static path => Path.GetExtension(path) is ".wal" or ".pack"))
         {
             using SafeFileHandle file = File.OpenHandle(path, share: FileShare.ReadWrite);
             _ = Advise(file, position: 0, bytes: 0, AdviceNotNeeded); // No length means all of it.

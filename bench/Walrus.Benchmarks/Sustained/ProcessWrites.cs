@@ -18,7 +18,9 @@ internal static class ProcessWrites
     /// <summary>Zero where the system does not tell it.</summary>
     public static long Bytes() =>
         File.Exists(Counts)
-            ? long.Parse(File.ReadLines(Counts).First(static line => line.StartsWith(Field, StringComparison.Ordinal))[Field.Length..], CultureInfo.InvariantCulture)
+            ? long.Parse(
+                File.ReadLines(Counts).First(static line => line.StartsWith(Field, StringComparison.Ordinal))[Field.Length..],
+                CultureInfo.InvariantCulture)
             : 0;
 
     /// <summary>Waits until nothing has been written for <paramref name="quiet"/>, or gives up <see cref="Patience"/> later.</summary>

@@ -3,8 +3,9 @@ using System.Globalization;
 namespace Walrus.Benchmarks.Sustained;
 
 /// <summary>
-/// A stream written as fast as it goes, by one writer and by four, without flushes but one at the end, whose time counts. Beside each rate stands what was written to the disk for each byte of an entry, by the kernel's
-/// count for its process, from the start until it has written nothing for a while. Contenders take turns (<see cref="ContenderAt"/>).
+/// A stream written as fast as it goes, by one writer and by four, without flushes but one at the end, whose time counts. Beside each rate
+/// stands what was written to the disk for each byte of an entry, by the kernel's count for its process, from the start until it has
+/// written nothing for a while. Contenders take turns (<see cref="ContenderAt"/>).
 /// </summary>
 internal static class SustainedPath
 {
@@ -16,7 +17,10 @@ internal static class SustainedPath
     /// <summary>The same for four.</summary>
     public const string FourWriters = "sustained-four";
 
-    /// <summary>This engine alone, with one writer and with four that have a topic each. It is then left idle for <c>--minutes</c>: whatever it writes later counts.</summary>
+    /// <summary>
+    /// This engine alone, with one writer and with four that have a topic each. It is then left idle for <c>--minutes</c>: whatever it
+    /// writes later counts.
+    /// </summary>
     public const string Idle = "sustained-idle";
 
     private const string Mode = "[no fsync until the end]";
@@ -30,18 +34,27 @@ internal static class SustainedPath
                 SustainedResult idle = await RunAsync(options, Contender.OwnTopics, writers);
                 Console.WriteLine(string.Create(
                     CultureInfo.InvariantCulture,
-                    $"{writers} writers  {idle.Name,-28} {idle.WrittenPerByte:N3} written for each byte, until it had written nothing for {options.Steady.TotalMinutes} minutes"));
+                    $"{writers} writers  {idle.Name,-28} {idle.WrittenPerByte:N3} written for each byte, "
+                        + $"until it had written nothing for {options.Steady.TotalMinutes} minutes"));
             }
 
             return;
         }
 
-        Console.WriteLine($"# entries of {SustainedRun.EntryBytesMin} to {SustainedRun.EntryBytesMax} bytes {Mode}, medians of {options.Runs} runs that took turns");
+        Console.WriteLine(
+            $"# entries of {SustainedRun.EntryBytesMin} to {SustainedRun.EntryBytesMax} bytes {Mode}, "
+                + $"medians of {options.Runs} runs that took turns");
         bool isWhole = options.Wants(Name);
         foreach (int writers in isWhole ? [1, 4] : (int[])[options.What == OneWriter ? 1 : 4])
         {
             Contender[] contenders =
-                [Contender.Floor, Contender.OneTopic, writers > 1 ? Contender.OwnTopics : Contender.Batches, Contender.FasterLog, .. isWhole ? [Contender.RocksDb] : Array.Empty<Contender>()];
+                [
+                    Contender.Floor,
+                    Contender.OneTopic,
+                    writers > 1 ? Contender.OwnTopics : Contender.Batches,
+                    Contender.FasterLog,
+                    .. isWhole ? [Contender.RocksDb] : Array.Empty<Contender>(),
+                ];
             var results = contenders.Select(static _ => new List<SustainedResult>()).ToArray();
             for (int run = 0; run < options.Runs; run++)
             {
@@ -61,14 +74,19 @@ internal static class SustainedPath
                 double payload = Median(each, static result => result.PayloadPerSecond);
                 Console.WriteLine(string.Create(
                     CultureInfo.InvariantCulture,
-                    $"{writers} writers  {each[0].Name,-28} {Median(each, static result => result.EntriesPerSecond),11:N0} entries/s {payload / 1e6,7:N0} MB/s {payload / floor,6:P0} of the first line  {Median(each, static result => result.WrittenPerByte),5:N2} written for each byte  {Median(each, static result => result.ProcessorPerGigabyte),5:N2} s of processor for a GB  {Median(each, static result => result.LastFlush.TotalMilliseconds),6:N0} ms for the last flush  runs: {Rates(each)} MB/s"));
+                    $"{writers} writers  {each[0].Name,-28} {Median(each, static result => result.EntriesPerSecond),11:N0} entries/s "
+                        + $"{payload / 1e6,7:N0} MB/s {payload / floor,6:P0} of the first line  "
+                        + $"{Median(each, static result => result.WrittenPerByte),5:N2} written for each byte  "
+                        + $"{Median(each, static result => result.ProcessorPerGigabyte),5:N2} s of processor for a GB  "
+                        + $"{Median(each, static result => result.LastFlush.TotalMilliseconds),6:N0} ms for the last flush  runs: "
+                        + $"{Rates(each)} MB/s"));
             }
         }
     }
 
     /// <summary>
-    /// Another contender begins each round, and each follows another one from round to round (0, 1, -1, 2 and so on from the first): a run meets the disk as
-    /// the run before left it.
+    /// Another contender begins each round, and each follows another one from round to round (0, 1, -1, 2 and so on from the first): a run
+    /// meets the disk as the run before left it.
     /// </summary>
     private static int ContenderAt(int run, int turn, int count) => (run + count + (turn % 2 == 0 ? -turn / 2 : (turn + 1) / 2)) % count;
 

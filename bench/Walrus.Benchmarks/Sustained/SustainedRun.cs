@@ -24,7 +24,8 @@ internal sealed record SustainedRun(Contender Contender, int Writers, TimeSpan T
 
     /// <summary>Runs it in another process, which calls <see cref="RunHere"/>.</summary>
     public async Task<SustainedResult> RunAsync() =>
-        JsonSerializer.Deserialize<SustainedResult>(await OwnProgram.RunAsync([Command, JsonSerializer.Serialize(this)], Time + FlushPatience + Quiet + ProcessWrites.Patience));
+        JsonSerializer.Deserialize<SustainedResult>(
+            await OwnProgram.RunAsync([Command, JsonSerializer.Serialize(this)], Time + FlushPatience + Quiet + ProcessWrites.Patience));
 
     public static int RunHere(string run)
     {
@@ -56,7 +57,13 @@ internal sealed record SustainedRun(Contender Contender, int Writers, TimeSpan T
 
         double written = ProcessWrites.Bytes() - writtenBefore;
         TimeSpan processor = Environment.CpuUsage.TotalTime - processorBefore;
-        return new SustainedResult(name, entries / took.TotalSeconds, bytes / took.TotalSeconds, written / bytes, processor.TotalSeconds / (bytes / 1e9), took - loaded);
+        return new SustainedResult(
+            name,
+            entries / took.TotalSeconds,
+            bytes / took.TotalSeconds,
+            written / bytes,
+            processor.TotalSeconds / (bytes / 1e9),
+            took - loaded);
     }
 
     private ILogUnderLoad Open() => Contender switch
@@ -73,7 +80,8 @@ internal sealed record SustainedRun(Contender Contender, int Writers, TimeSpan T
     private static (long Entries, long Bytes) Load(ILogUnderLoad log, int writers, TimeSpan time, long started)
     {
         var counts = new (long Entries, long Bytes)[writers];
-        Thread[] threads = [.. Enumerable.Range(0, writers).Select(writer => new Thread(() => counts[writer] = Write(log, writer, time, started)))];
+        Thread[] threads =
+            [.. Enumerable.Range(0, writers).Select(writer => new Thread(() => counts[writer] = Write(log, writer, time, started)))];
         Array.ForEach(threads, static thread => thread.Start());
         Array.ForEach(threads, static thread => thread.Join());
         return (counts.Sum(static count => count.Entries), counts.Sum(static count => count.Bytes));

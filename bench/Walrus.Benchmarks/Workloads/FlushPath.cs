@@ -17,8 +17,9 @@ internal static class FlushPath
     {
         Measurement floor = floors.WriteAndFlushEach();
         table.Floor(floor);
-        Dictionary<int, Measurement> shared = Loads.Select(load => load.Writers).Where(writers => writers >= SharedFrom).Distinct().ToDictionary(
-            writers => writers, floors.GroupWriteAndFlush);
+        Dictionary<int, Measurement> shared = Loads.Select(load => load.Writers)
+            .Where(writers => writers >= SharedFrom).Distinct().ToDictionary(
+                writers => writers, floors.GroupWriteAndFlush);
         foreach ((int writers, Measurement stream) in shared)
         {
             table.Floor(stream);
@@ -31,7 +32,8 @@ internal static class FlushPath
             await using EngineRun run = await EngineRun.OpenAsync(options, FsyncSchedule.SyncEach);
             PartitionLog[] logs = await Task.WhenAll(Enumerable.Range(0, topics).Select(i => run.TopicAsync($"t{i}")));
             string name = $"append, {writers} async writers over {topics} topics {Mode}";
-            table.Result(await EngineRun.WriteAsync(name, options, writers, i => logs[i % topics]), shared.GetValueOrDefault(writers, floor));
+            table.Result(
+                await EngineRun.WriteAsync(name, options, writers, i => logs[i % topics]), shared.GetValueOrDefault(writers, floor));
         }
     }
 

@@ -6,7 +6,9 @@ using Walrus.Peers;
 
 namespace Walrus.Benchmarks.Workloads;
 
-/// <summary>A link between two nodes of one process, over loopback: round trips one by one and many at a time, and one-way messages.</summary>
+/// <summary>
+/// A link between two nodes of one process, over loopback: round trips one by one and many at a time, and one-way messages.
+/// </summary>
 internal static class PeersPath
 {
     private static readonly PeerChannel Urgent = new(901, PeerLane.Urgent);
@@ -29,13 +31,26 @@ internal static class PeersPath
         byte[] payload = new byte[options.EntryBytes];
         table.Result(await TimeAsync("peers: requests, one at a time", "round trips/s", options.Time, 1, () => AskAsync(link, payload)));
         table.Result(await TimeAsync(
-            "peers: requests, 256 at a time", "round trips/s", options.Time, 256, () => Task.WhenAll(Enumerable.Range(0, 256).Select(_ => AskAsync(link, payload)))));
-        table.Result(await TimeAsync("peers: one-way messages, waiting for room", "messages/s", options.Time, 1_000, () => SendAsync(link, payload, 1_000)));
+            "peers: requests, 256 at a time",
+            "round trips/s",
+            options.Time,
+            256,
+            () => Task.WhenAll(Enumerable.Range(0, 256).Select(_ => AskAsync(link, payload)))));
+        table.Result(
+            await TimeAsync(
+                "peers: one-way messages, waiting for room", "messages/s", options.Time, 1_000, () => SendAsync(link, payload, 1_000)));
         await called.StopAsync(CancellationToken.None);
     }
 
     private static PeerNetwork Network(int node, PeerServices services, SocketConnectionFactory sockets) => new(
-        new PeerOptions { Identity = new PeerIdentity(new ClusterId(new Guid("00000000-0000-0000-0000-00000000be0c")), new NodeId(node), new Incarnation(1), new PeerAddress("127.0.0.1", node)) },
+        new PeerOptions
+        {
+            Identity = new PeerIdentity(
+                new ClusterId(new Guid("00000000-0000-0000-0000-00000000be0c")),
+                new NodeId(node),
+                new Incarnation(1),
+                new PeerAddress("127.0.0.1", node)),
+        },
         services, sockets, new Random(node), TimeProvider.System, NullLoggerFactory.Instance);
 
     private static async Task<Measurement> TimeAsync(string name, string unit, TimeSpan time, double each, Func<Task> run)
@@ -51,7 +66,10 @@ internal static class PeersPath
         }
 
         TimeSpan took = Stopwatch.GetElapsedTime(start);
-        return new Measurement(name, done / took.TotalSeconds, unit) { ProcessorEach = (Process.GetCurrentProcess().TotalProcessorTime - processorBefore) / done };
+        return new Measurement(name, done / took.TotalSeconds, unit)
+        {
+            ProcessorEach = (Process.GetCurrentProcess().TotalProcessorTime - processorBefore) / done,
+        };
     }
 
     private static async Task AskAsync(PeerLink link, byte[] payload)
@@ -73,7 +91,8 @@ internal static class PeersPath
 
     private sealed class EchoService : IPeerRequestHandler, IPeerMessageHandler
     {
-        ValueTask<PeerReply> IPeerRequestHandler.HandleAsync(PeerMessage request, CancellationToken cancellationToken) => new(PeerReply.Answer(PeerPayload.Empty));
+        ValueTask<PeerReply> IPeerRequestHandler.HandleAsync(PeerMessage request, CancellationToken cancellationToken) =>
+            new(PeerReply.Answer(PeerPayload.Empty));
 
         ValueTask IPeerMessageHandler.HandleAsync(PeerMessage message, CancellationToken cancellationToken) => ValueTask.CompletedTask;
     }

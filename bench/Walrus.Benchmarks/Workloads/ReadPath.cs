@@ -6,7 +6,9 @@ using Walrus.Storage.Topics;
 
 namespace Walrus.Benchmarks.Workloads;
 
-/// <summary>Sequential batch reads with every checksum verified, from the journal ring (page cache) and from packs (page cache), and recovery.</summary>
+/// <summary>
+/// Sequential batch reads with every checksum verified, from the journal ring (page cache) and from packs (page cache), and recovery.
+/// </summary>
 internal static class ReadPath
 {
     private const int StoredBytes = 512 * 1024 * 1024;
@@ -35,7 +37,8 @@ internal static class ReadPath
         }
 
         var recent = new Offset(Math.Max(log.Start.Value, log.End.Value - (RecentBytes / options.EntryBytes)));
-        Measurement tail = Scan($"batch reads of the newest {RecentBytes >> 20} MiB, from the journal, checked", log, ReadBytes[0], options, recent);
+        Measurement tail =
+            Scan($"batch reads of the newest {RecentBytes >> 20} MiB, from the journal, checked", log, ReadBytes[0], options, recent);
         table.Result(tail, floor);
         table.Result(tail, pread);
         table.Result(Entries(log, options));
@@ -43,8 +46,8 @@ internal static class ReadPath
     }
 
     /// <summary>
-    /// How fast recovery reads and checks the records of a full journal file, of a copy that a killed process would leave: the scan alone, without
-    /// making the next file and the rest of opening.
+    /// How fast recovery reads and checks the records of a full journal file, of a copy that a killed process would leave: the scan alone,
+    /// without making the next file and the rest of opening.
     /// </summary>
     private static async Task<Measurement> RecoverAsync(BenchOptions options)
     {

@@ -6,7 +6,8 @@ internal sealed class StoreCopy : IDisposable
     public StoreCopy(string directory)
     {
         Directory = directory + "-copy";
-        foreach (string file in System.IO.Directory.EnumerateFiles(directory, "*", SearchOption.AllDirectories).Where(file => Path.GetFileName(file) != "lock"))
+        foreach (string file in System.IO.Directory.EnumerateFiles(directory, "*", SearchOption.AllDirectories)
+            .Where(file => Path.GetFileName(file) != "lock"))
         {
             string target = Path.Combine(Directory, Path.GetRelativePath(directory, file));
             System.IO.Directory.CreateDirectory(Path.GetDirectoryName(target)!);

@@ -5,8 +5,8 @@ using Walrus.Storage;
 namespace Walrus.Benchmarks.Workloads;
 
 /// <summary>
-/// Stores that are large in one way or another: many topics (what each costs in memory and at open), many bytes (how long opening takes when
-/// nothing is in the page cache).
+/// Stores that are large in one way or another: many topics (what each costs in memory and at open), many bytes (how long opening takes
+/// when nothing is in the page cache).
 /// </summary>
 internal static class StorePath
 {
@@ -26,29 +26,36 @@ internal static class StorePath
         long before = LiveBytes();
         LogEngine engine = await LogEngine.OpenAsync(log);
         long started = Stopwatch.GetTimestamp();
-        Topic[] topics = await Task.WhenAll(Enumerable.Range(0, Topics).Select(i => engine.CreateTopicAsync(new TopicName($"topic-{i}")).AsTask()));
-        table.Result(new Measurement($"{Topics} topics made at once [durable]", Topics / Stopwatch.GetElapsedTime(started).TotalSeconds, "topics/s"));
+        Topic[] topics =
+            await Task.WhenAll(Enumerable.Range(0, Topics).Select(i => engine.CreateTopicAsync(new TopicName($"topic-{i}")).AsTask()));
+        table.Result(new Measurement(
+            $"{Topics} topics made at once [durable]", Topics / Stopwatch.GetElapsedTime(started).TotalSeconds, "topics/s"));
 
         PartitionLog[] logs = [.. topics.Select(topic => topic.Partitions[0])];
         byte[] entry = EngineRun.Payload(options.EntryBytes);
         int next = 0;
-        table.Result(RepeatedRun.Throughput($"append, 1 writer in turn over {Topics} topics [no fsync]", options.Time, 1_000, "entries/s", () =>
-        {
-            for (int i = 0; i < 1_000; i++)
+        table.Result(
+            RepeatedRun.Throughput($"append, 1 writer in turn over {Topics} topics [no fsync]", options.Time, 1_000, "entries/s", () =>
             {
-                _ = logs[next++ % Topics].Append(entry);
-            }
-        }));
+                for (int i = 0; i < 1_000; i++)
+                {
+                    _ = logs[next++ % Topics].Append(entry);
+                }
+            }));
         table.Result(new Measurement($"managed memory with {Topics} topics, per topic", (LiveBytes() - before) / (double)Topics, "B"));
         await engine.DisposeAsync();
 
         started = Stopwatch.GetTimestamp();
         engine = await LogEngine.OpenAsync(log);
-        table.Note($"{Topics} topics, {engine.Recovery.PacksOpened} packs, opened in {Stopwatch.GetElapsedTime(started).TotalMilliseconds:F0} ms (page cache warm)");
+        table.Note(
+            $"{Topics} topics, {engine.Recovery.PacksOpened} packs, opened in {Stopwatch.GetElapsedTime(started).TotalMilliseconds:F0} ms "
+                + $"(page cache warm)");
         await engine.DisposeAsync();
         engine = await LogEngine.OpenAsync(log with { Fsync = FsyncSchedule.SyncEach });
         logs = [.. engine.Topics.Select(topic => topic.Partitions[0])];
-        table.Result(await EngineRun.WriteAsync($"append, 512 async writers over {Topics} topics [fsync each]", options, 512, writer => logs[writer * (Topics / 512)]));
+        table.Result(
+            await EngineRun.WriteAsync(
+                $"append, 512 async writers over {Topics} topics [fsync each]", options, 512, writer => logs[writer * (Topics / 512)]));
         await engine.DisposeAsync();
         Directory.Delete(directory, recursive: true);
     }
@@ -69,7 +76,10 @@ internal static class StorePath
         }
 
         double seconds = Stopwatch.GetElapsedTime(started).TotalSeconds;
-        table.Result(new Measurement($"filling a store of {options.StoreBytes / 1e9:F0} GB, batches of {BatchEntries} [no fsync]", batches * BatchEntries / seconds, "entries/s"));
+        table.Result(new Measurement(
+            $"filling a store of {options.StoreBytes / 1e9:F0} GB, batches of {BatchEntries} [no fsync]",
+            batches * BatchEntries / seconds,
+            "entries/s"));
         await engine.DisposeAsync();
         await OpenAsync(log, table);
         Directory.Delete(directory, recursive: true);

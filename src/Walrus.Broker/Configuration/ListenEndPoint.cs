@@ -23,7 +23,8 @@ internal static class ListenEndPoint
         try
         {
             IPAddress[] found = await Dns.GetHostAddressesAsync(address.Host, cancellationToken);
-            IPAddress? chosen = found.FirstOrDefault(candidate => candidate.AddressFamily == AddressFamily.InterNetwork) ?? found.FirstOrDefault();
+            IPAddress? chosen =
+                found.FirstOrDefault(candidate => candidate.AddressFamily == AddressFamily.InterNetwork) ?? found.FirstOrDefault();
             return chosen is not null
                 ? new IPEndPoint(chosen, address.Port)
                 : throw new NodeStartException($"{flag}: '{address.Host}' has no address.");

@@ -182,5 +182,6 @@ internal sealed record NodeOptions
 internal sealed record PeerTlsFiles(string Certificate, string Key, string Authorities)
 {
     /// <summary>Returns the paths within a directory that <c>walrus-cli certs</c> created.</summary>
-    public static PeerTlsFiles In(string directory) => new(Path.Combine(directory, "node.crt"), Path.Combine(directory, "node.key"), Path.Combine(directory, "ca.crt"));
+    public static PeerTlsFiles In(string directory) =>
+        new(Path.Combine(directory, "node.crt"), Path.Combine(directory, "node.key"), Path.Combine(directory, "ca.crt"));
 }

@@ -65,7 +65,8 @@ internal sealed partial class ClientConnectionHandler(
 
     private async Task ServeAsync(ConnectionContext connection)
     {
-        CancellationToken stopping = connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.ConnectionClosedRequested ?? default;
+        CancellationToken stopping =
+            connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.ConnectionClosedRequested ?? default;
         SocketConnection? bare = cluster.Entered.IsCompleted ? connection as SocketConnection : null;
         if (bare is null)
         {
@@ -83,7 +84,9 @@ internal sealed partial class ClientConnectionHandler(
         {
             bool isBare = bare is not null && await ProtocolDetector.PeekAsync(bare.Socket, stopping) == ClientProtocol.Kafka;
             ClientProtocol protocol = isBare ? ClientProtocol.Kafka : await ListenAsync(connection.Transport, stopping);
-            await using SecuredTransport secured = protocol == ClientProtocol.Tls && tls.IsOn ? await tls.AcceptAsync(connection.Transport, stopping) : default;
+            await using SecuredTransport secured = protocol == ClientProtocol.Tls && tls.IsOn
+                ? await tls.AcceptAsync(connection.Transport, stopping)
+                : default;
             ClientSession session = ClientSession.Of(connection, secured.Stream is not null);
             if (secured.Stream is not null)
             {
@@ -102,7 +105,8 @@ internal sealed partial class ClientConnectionHandler(
             switch (protocol)
             {
                 case ClientProtocol.Text:
-                    ClientConnection client = new(PipesOf(connection, secured), services.Value, session, connection.ConnectionClosed, TcpQuickAck.Of(connection));
+                    ClientConnection client =
+                        new(PipesOf(connection, secured), services.Value, session, connection.ConnectionClosed, TcpQuickAck.Of(connection));
                     await WatchAsync(client.IdleTarget, client.RunAsync, client.Stop, stopping);
                     break;
                 case ClientProtocol.Kafka when !options.SpeaksKafka:
@@ -125,14 +129,20 @@ internal sealed partial class ClientConnectionHandler(
         }
     }
 
-    private static IDuplexPipe PipesOf(ConnectionContext connection, in SecuredTransport secured) => secured.Stream is null ? connection.Transport : secured.Pipes;
+    private static IDuplexPipe PipesOf(ConnectionContext connection, in SecuredTransport secured) =>
+        secured.Stream is null ? connection.Transport : secured.Pipes;
 
     /// <summary>Serves a Kafka client over the pipes, or directly over the socket if there are none.</summary>
     private async Task ServeKafkaAsync(ConnectionContext connection, IDuplexPipe? pipes, ClientSession session, CancellationToken stopping)
     {
         Stream? socket = pipes is null ? ((SocketConnection)connection).Stream : null;
         KafkaConnection client = new(
-            socket ?? pipes!.Input.AsStream(), socket ?? pipes!.Output.AsStream(), kafka.Value, ClientOrigin.Of(connection), session, connection.ConnectionClosed);
+            socket ?? pipes!.Input.AsStream(),
+            socket ?? pipes!.Output.AsStream(),
+            kafka.Value,
+            ClientOrigin.Of(connection),
+            session,
+            connection.ConnectionClosed);
         await WatchAsync(client, client.RunAsync, client.Stop, stopping);
     }
 
@@ -187,7 +197,8 @@ internal sealed partial class ClientConnectionHandler(
         }
 
         ProtocolDetector first = new(connection.Transport.Input, time);
-        await using (ITimer timeout = time.CreateTimer(static state => ((ProtocolDetector)state!).CloseIdle(), first, Limits.RefusedWordsMax, Timeout.InfiniteTimeSpan))
+        await using (ITimer timeout = time.CreateTimer(
+            static state => ((ProtocolDetector)state!).CloseIdle(), first, Limits.RefusedWordsMax, Timeout.InfiniteTimeSpan))
         {
             if (await first.DetectAsync() is ClientProtocol.Kafka or ClientProtocol.Tls)
             {
@@ -204,13 +215,17 @@ internal sealed partial class ClientConnectionHandler(
         [LoggerMessage(1103, LogLevel.Warning, "Rejected a Kafka client: the Kafka protocol is disabled (--kafka)")]
         public static partial void KafkaIsOff(ILogger logger);
 
-        [LoggerMessage(1104, LogLevel.Warning, "Rejected a Kafka client: the protocol needs format level 1. Upgrade all nodes, then run `walrus-cli cluster level 1`")]
+        [LoggerMessage(
+            1104,
+            LogLevel.Warning,
+            "Rejected a Kafka client: the protocol needs format level 1. Upgrade all nodes, then run `walrus-cli cluster level 1`")]
         public static partial void LevelTooLow(ILogger logger);
 
         [LoggerMessage(1105, LogLevel.Warning, "Rejected a TLS client: this node has no server certificate (--certs-dir)")]
         public static partial void SpeaksTls(ILogger logger);
 
-        [LoggerMessage(1107, LogLevel.Warning, "Rejected a plaintext client because TLS is required. Use --client-tls accept to allow both")]
+        [LoggerMessage(
+            1107, LogLevel.Warning, "Rejected a plaintext client because TLS is required. Use --client-tls accept to allow both")]
         public static partial void Plain(ILogger logger);
 
         [LoggerMessage(1100, LogLevel.Debug, "Connection {Connection} ended: {Reason}")]
@@ -219,7 +234,11 @@ internal sealed partial class ClientConnectionHandler(
         [LoggerMessage(1101, LogLevel.Error, "Connection {Connection} was closed by an unexpected exception")]
         public static partial void Failed(ILogger logger, string connection, Exception exception);
 
-        [LoggerMessage(1106, LogLevel.Warning, "Rejected a connection: the open file limit of {Max} is nearly reached, and {Kept} descriptors are reserved. Raise the limit (ulimit -n)")]
+        [LoggerMessage(
+            1106,
+            LogLevel.Warning,
+            "Rejected a connection: the open file limit of {Max} is nearly reached, and {Kept} descriptors are reserved. "
+                + "Raise the limit (ulimit -n)")]
         public static partial void OutOfDescriptors(ILogger logger, int max, int kept);
 
         [LoggerMessage(1102, LogLevel.Warning, "Rejected a connection: the limit of {Max} connections is reached (--max-connections)")]

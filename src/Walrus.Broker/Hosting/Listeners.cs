@@ -48,7 +48,8 @@ internal sealed class Listeners
         await ListenEndPoint.ResolveAsync(options.Client, "--client-host", cancellationToken),
         options.Http is { } http ? await ListenEndPoint.ResolveAsync(http, "--http-host", cancellationToken) : null,
         options.KafkaPort,
-        await Task.WhenAll(options.Listeners.Select(listener => ListenEndPoint.ResolveAsync(listener.Bind, "--listener", cancellationToken))));
+        await Task.WhenAll(
+            options.Listeners.Select(listener => ListenEndPoint.ResolveAsync(listener.Bind, "--listener", cancellationToken))));
 
     /// <summary>Registers the endpoints and their connection handlers with Kestrel.</summary>
     public void Configure(KestrelServerOptions kestrel)
@@ -64,7 +65,8 @@ internal sealed class Listeners
                 listen.Protocols = HttpProtocols.Http1;
                 ClientTls tls = kestrel.ApplicationServices.GetRequiredService<ClientTls>();
                 TimeProvider time = kestrel.ApplicationServices.GetRequiredService<TimeProvider>();
-                listen.Use(serve => connection => ServeAsync(tls.IsOn ? secured => ServeSecuredAsync(serve, secured, tls, time) : serve, connection));
+                listen.Use(serve =>
+                    connection => ServeAsync(tls.IsOn ? secured => ServeSecuredAsync(serve, secured, tls, time) : serve, connection));
             });
         }
     }
@@ -81,7 +83,8 @@ internal sealed class Listeners
     {
         ProtocolDetector first = new(connection.Transport.Input, time);
         ClientProtocol protocol;
-        await using (ITimer timeout = time.CreateTimer(static state => ((ProtocolDetector)state!).CloseIdle(), first, Limits.FrameIdleDefault, Timeout.InfiniteTimeSpan))
+        await using (ITimer timeout = time.CreateTimer(
+            static state => ((ProtocolDetector)state!).CloseIdle(), first, Limits.FrameIdleDefault, Timeout.InfiniteTimeSpan))
         {
             protocol = await first.DetectAsync();
         }

@@ -80,7 +80,9 @@ internal sealed partial class NodeHost : IAsyncDisposable
         NodeHost host = new(app, listeners);
         try
         {
-            host._hangUp = options.HandlesSignals ? new SighupHandler(options.StopsAtHangUp, app.Lifetime.StopApplication, host.Reread) : null;
+            host._hangUp = options.HandlesSignals
+                ? new SighupHandler(options.StopsAtHangUp, app.Lifetime.StopApplication, host.Reread)
+                : null;
             await host.StartAsync(options, cancellationToken);
             return host;
         }
@@ -141,9 +143,13 @@ internal sealed partial class NodeHost : IAsyncDisposable
         _isStopped = true;
         _app.Services.GetRequiredService<LifecycleState>().BeginStopping();
         Log.Stopping(_log);
-        TimeSpan drainMax = isDead ? TimeSpan.Zero : _store.Engine is { State: EngineState.Failed } ? Limits.FailedDrainMax : Limits.ShutdownDrainMax;
+        TimeSpan drainMax = isDead ? TimeSpan.Zero
+            : _store.Engine is { State: EngineState.Failed } ? Limits.FailedDrainMax
+            : Limits.ShutdownDrainMax;
         using CancellationTokenSource drain = new(drainMax);
-        if (drainMax == Limits.ShutdownDrainMax && _cluster.Failure is null && _app.Services.GetRequiredService<Lazy<KafkaConnectionServices>>() is { IsValueCreated: true } kafka)
+        if (drainMax == Limits.ShutdownDrainMax
+            && _cluster.Failure is null
+            && _app.Services.GetRequiredService<Lazy<KafkaConnectionServices>>() is { IsValueCreated: true } kafka)
         {
             await kafka.Value.ControlledShutdown.RunAsync();
         }
@@ -260,11 +266,13 @@ internal sealed partial class NodeHost : IAsyncDisposable
         TimeProvider time = _app.Services.GetRequiredService<CoalescingTimeProvider>();
         ClientTls clients = _app.Services.GetRequiredService<ClientTls>();
         _links = await NodeLinks.BindAsync(options, time, logging, cancellationToken);
-        _app.Services.GetRequiredService<LifecycleState>().CertificateExpires = () => new[] { _links.CertificateExpires, clients.Expires }.Min();
+        _app.Services.GetRequiredService<LifecycleState>().CertificateExpires =
+            () => new[] { _links.CertificateExpires, clients.Expires }.Min();
         await _app.StartAsync(cancellationToken);
 
         // Joining waits indefinitely for a quorum, so a shutdown signal must cancel it.
-        using CancellationTokenSource stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _app.Lifetime.ApplicationStopping);
+        using CancellationTokenSource stop =
+            CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _app.Lifetime.ApplicationStopping);
         LogEngine engine = await _store.OpenAsync(stop.Token);
         Advertisement advertised = Advertisement.Of(
             options, _links.EndPoint.Port, Client.Port, Named.Select(static listener => listener.Port), Dns.GetHostName());
@@ -326,7 +334,11 @@ internal sealed partial class NodeHost : IAsyncDisposable
         [LoggerMessage(1334, LogLevel.Information, "Listener {Name} is bound to {Bound} and advertised as {Advertised}")]
         public static partial void Listening(ILogger logger, string name, IPEndPoint bound, NodeAddress advertised);
 
-        [LoggerMessage(1008, LogLevel.Warning, "Every client that reaches {Client} may read, write and delete. Create users, then require authentication with: walrus-cli access required")]
+        [LoggerMessage(
+            1008,
+            LogLevel.Warning,
+            "Every client that reaches {Client} may read, write and delete. Create users, then require authentication with: "
+                + "walrus-cli access required")]
         public static partial void Open(ILogger logger, IPEndPoint client);
 
         [LoggerMessage(1006, LogLevel.Information, "SIGHUP: reopened the log file and reloaded the certificates")]

@@ -35,8 +35,11 @@ internal static class NodeServices
         services.AddSingleton<LifecycleState>();
         services.AddSingleton<PrometheusExporter>();
         services.AddSingleton(provider => new TelemetryPipeline(
-            provider.GetRequiredService<PrometheusExporter>(), options.NodeId.ToString(), options.ExportsOtlp ? provider.GetRequiredService<ILogger<TelemetryPipeline>>() : null));
-        services.AddSingleton(provider => provider.GetRequiredService<IMeterFactory>().Create(TelemetryPipeline.NodeMeter, NodeVersion.Text));
+            provider.GetRequiredService<PrometheusExporter>(),
+            options.NodeId.ToString(),
+            options.ExportsOtlp ? provider.GetRequiredService<ILogger<TelemetryPipeline>>() : null));
+        services.AddSingleton(provider =>
+            provider.GetRequiredService<IMeterFactory>().Create(TelemetryPipeline.NodeMeter, NodeVersion.Text));
         services.AddSingleton<ConnectionProbe>();
         services.AddSingleton<NodeProbe>();
         services.AddSingleton<ConsumerProbe>();
@@ -53,11 +56,13 @@ internal static class NodeServices
         {
             ClusterNodeHandle cluster = provider.GetRequiredService<ClusterNodeHandle>();
             ILoggerFactory loggers = provider.GetRequiredService<ILoggerFactory>();
-            return SecurityContext.Of(() => cluster.Part!.View.State, options.RecoversAccess, tokens(loggers), loggers, time, options.ClientMemoryBytes);
+            return SecurityContext.Of(
+                () => cluster.Part!.View.State, options.RecoversAccess, tokens(loggers), loggers, time, options.ClientMemoryBytes);
         }));
         services.AddSingleton(provider => new Lazy<HttpLogin>(() =>
             new HttpLogin(provider.GetRequiredService<Lazy<SecurityContext>>().Value, options.ClientCertificates?.Rules, time)));
-        services.AddSingleton(provider => new Lazy<BrokerServices>(() => new BrokerServices(provider.GetRequiredService<ClusterNodeHandle>().Part!, options, time)));
+        services.AddSingleton(provider =>
+            new Lazy<BrokerServices>(() => new BrokerServices(provider.GetRequiredService<ClusterNodeHandle>().Part!, options, time)));
         services.AddSingleton(provider => new Lazy<ConnectionServices>(() => ForNative(provider)));
         services.AddSingleton(provider => new Lazy<KafkaConnectionServices>(() => ForKafka(provider)));
         services.AddSingleton<ClientConnectionHandler>();

@@ -14,7 +14,8 @@ internal sealed class ByteBudget(long capacity)
 
     public bool HasWaiters => _waiters.Count > 0;
 
-    public ValueTask<MemoryLease> AcquireAsync(long bytes, CancellationToken cancellationToken) => AcquireAsync(bytes, bytes, cancellationToken);
+    public ValueTask<MemoryLease> AcquireAsync(long bytes, CancellationToken cancellationToken) =>
+        AcquireAsync(bytes, bytes, cancellationToken);
 
     /// <summary>Waits for <paramref name="min"/> to <paramref name="max"/> bytes. A request above the capacity runs alone.</summary>
     public ValueTask<MemoryLease> AcquireAsync(long min, long max, CancellationToken cancellationToken)
@@ -67,7 +68,8 @@ internal sealed class ByteBudget(long capacity)
 
     private async ValueTask<MemoryLease> WaitAsync(LinkedListNode<Waiter> node, CancellationToken cancellationToken)
     {
-        await using CancellationTokenRegistration registration = cancellationToken.UnsafeRegister(_ => Cancel(node, cancellationToken), null);
+        await using CancellationTokenRegistration registration =
+            cancellationToken.UnsafeRegister(_ => Cancel(node, cancellationToken), null);
         return await node.Value.Granted.Task;
     }
 

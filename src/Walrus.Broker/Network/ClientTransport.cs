@@ -13,7 +13,8 @@ internal sealed class ClientEndPoint(IPEndPoint at) : IPEndPoint(at.Address, at.
 /// <summary>
 /// A Kestrel transport that does not read from an accepted socket until asked to, so that Kafka connections can bypass pipes.
 /// </summary>
-internal sealed class ClientTransport(IOptions<SocketTransportOptions> options) : IConnectionListenerFactory, IConnectionListenerFactorySelector
+internal sealed class ClientTransport(IOptions<SocketTransportOptions> options)
+    : IConnectionListenerFactory, IConnectionListenerFactorySelector
 {
     /// <inheritdoc/>
     public bool CanBind(EndPoint endpoint) => endpoint is ClientEndPoint;
@@ -23,7 +24,8 @@ internal sealed class ClientTransport(IOptions<SocketTransportOptions> options) 
     {
         try
         {
-            return new ValueTask<IConnectionListener>(new SocketListener(options.Value.CreateBoundListenSocket(endpoint), Limits.ConnectionReadBytesMax));
+            return new ValueTask<IConnectionListener>(
+                new SocketListener(options.Value.CreateBoundListenSocket(endpoint), Limits.ConnectionReadBytesMax));
         }
         catch (SocketException taken) when (taken.SocketErrorCode == SocketError.AddressAlreadyInUse)
         {

@@ -18,7 +18,9 @@ internal static class TcpQuickAck
 
     /// <summary>Returns an action that sends the ACK, or null if the platform does not support it.</summary>
     public static Action? Of(ConnectionContext connection) =>
-        OperatingSystem.IsLinux() && connection.Features.Get<IConnectionSocketFeature>() is { Socket: { } socket } ? () => Send(socket) : null;
+        OperatingSystem.IsLinux() && connection.Features.Get<IConnectionSocketFeature>() is { Socket: { } socket }
+            ? () => Send(socket)
+            : null;
 
     private static void Send(Socket socket)
     {

@@ -9,7 +9,11 @@ internal sealed class LifecycleState(NodeStore store, ClusterNodeHandle cluster)
 
     /// <summary>The current liveness and readiness.</summary>
     public NodeHealth Health => NodeHealth.Of(
-        store.Engine?.State, cluster.Part is not null, _isStopping, store.Engine?.Failure?.Message ?? cluster.Failure, cluster.Part?.Isolation);
+        store.Engine?.State,
+        cluster.Part is not null,
+        _isStopping,
+        store.Engine?.Failure?.Message ?? cluster.Failure,
+        cluster.Part?.Isolation);
 
     /// <summary>Returns the earliest expiry time of the node's certificates, or null without TLS.</summary>
     public Func<DateTimeOffset?> CertificateExpires { get; set; } = static () => null;

@@ -12,15 +12,16 @@ internal readonly record struct NodeHealth(bool IsAlive, bool IsReady, string Re
     /// Derives liveness and readiness. <paramref name="engine"/> is null until the store is open. <paramref name="takesPart"/> is true once
     /// the node has joined. <paramref name="isolation"/> is set while the node has no majority.
     /// </summary>
-    public static NodeHealth Of(EngineState? engine, bool takesPart, bool isStopping, string? failure, string? isolation = null) => engine switch
-    {
-        EngineState.Failed => new NodeHealth(false, false, $"failed: {failure ?? "the store rejects writes"}"),
-        _ when isStopping => new NodeHealth(true, false, "stopping"),
-        _ when failure is not null => new NodeHealth(false, false, $"failed: {failure}"),
-        null => new NodeHealth(true, false, "opening the store"),
-        EngineState.Closed => new NodeHealth(true, false, "stopped"),
-        _ when !takesPart => new NodeHealth(true, false, "entering the cluster"),
-        _ when isolation is not null => new NodeHealth(true, false, isolation),
-        _ => new NodeHealth(true, true, "ok"),
-    };
+    public static NodeHealth Of(EngineState? engine, bool takesPart, bool isStopping, string? failure, string? isolation = null) =>
+        engine switch
+        {
+            EngineState.Failed => new NodeHealth(false, false, $"failed: {failure ?? "the store rejects writes"}"),
+            _ when isStopping => new NodeHealth(true, false, "stopping"),
+            _ when failure is not null => new NodeHealth(false, false, $"failed: {failure}"),
+            null => new NodeHealth(true, false, "opening the store"),
+            EngineState.Closed => new NodeHealth(true, false, "stopped"),
+            _ when !takesPart => new NodeHealth(true, false, "entering the cluster"),
+            _ when isolation is not null => new NodeHealth(true, false, isolation),
+            _ => new NodeHealth(true, true, "ok"),
+        };
 }

@@ -11,9 +11,11 @@ internal static class AccessMapper
     private const string Open = "open";
     private const string Required = "required";
 
-    private static readonly FrozenDictionary<string, Operation> Operations = Enum.GetValues<Operation>().Where(operation => operation != Operation.None).ToFrozenDictionary(Word, StringComparer.Ordinal);
+    private static readonly FrozenDictionary<string, Operation> Operations =
+        Enum.GetValues<Operation>().Where(operation => operation != Operation.None).ToFrozenDictionary(Word, StringComparer.Ordinal);
 
-    private static readonly FrozenDictionary<string, ResourceKind> Resources = Enum.GetValues<ResourceKind>().Where(resource => resource != ResourceKind.None).ToFrozenDictionary(Word, StringComparer.Ordinal);
+    private static readonly FrozenDictionary<string, ResourceKind> Resources =
+        Enum.GetValues<ResourceKind>().Where(resource => resource != ResourceKind.None).ToFrozenDictionary(Word, StringComparer.Ordinal);
 
     /// <summary>Builds the ACCESS response, which contains no credentials.</summary>
     public static AccessDocument Of(AccessTable table) => new(
@@ -34,7 +36,12 @@ internal static class AccessMapper
             {
                 IsNew = true,
                 IsAdministrator = user.IsAdministrator,
-                Credentials = [.. user.Credentials.Select(static key => new CredentialDocument(key.Mechanism.NameOf(), key.Iterations, [.. key.Salt], [.. key.StoredKey], [.. key.ServerKey]))],
+                Credentials =
+                [
+                    .. user.Credentials.Select(static key =>
+                        new CredentialDocument(
+                            key.Mechanism.NameOf(), key.Iterations, [.. key.Salt], [.. key.StoredKey], [.. key.ServerKey])),
+                ],
                 SentBytesMax = user.SentBytesMax,
                 ReceivedBytesMax = user.ReceivedBytesMax,
             }),
@@ -62,7 +69,8 @@ internal static class AccessMapper
         }
 
         changes.AddRange((patch.RevokedUsers ?? []).SelectMany(name => AccessChanges.DeleteUser(table, name, level)));
-        foreach ((GrantDocument grant, bool isNew) in (patch.Grants ?? []).Select(grant => (grant, true)).Concat((patch.DropGrants ?? []).Select(grant => (grant, false))))
+        foreach ((GrantDocument grant, bool isNew) in (patch.Grants ?? []).Select(grant => (grant, true))
+            .Concat((patch.DropGrants ?? []).Select(grant => (grant, false))))
         {
             if (Read(grant) is { IsValid: true } read)
             {
@@ -102,7 +110,8 @@ internal static class AccessMapper
 
     private static string? Names(string what, IEnumerable<string>? names) => names is null ? null : $"{what}: {string.Join("; ", names)}";
 
-    private static string Describe(GrantDocument grant) => $"{grant.User} {(grant.IsDenied ? "not " : "")}{grant.Operation} {grant.Resource} {grant.Name}{(grant.IsPrefix ? "*" : "")}";
+    private static string Describe(GrantDocument grant) =>
+        $"{grant.User} {(grant.IsDenied ? "not " : "")}{grant.Operation} {grant.Resource} {grant.Name}{(grant.IsPrefix ? "*" : "")}";
 
     private static string? Read(UserPatch patch, User? known, ImmutableArray<AccessChange>.Builder changes)
     {
@@ -122,7 +131,8 @@ internal static class AccessMapper
         {
             // Reversed, so that the first one in the list becomes the newest.
             user = credentials.Reverse().Aggregate(user with { Credentials = [] }, (present, next) => present.With(
-                new ScramCredential(ScramMechanisms.Find(next.Mechanism), next.Iterations, [.. next.Salt], [.. next.StoredKey], [.. next.ServerKey])));
+                new ScramCredential(
+                    ScramMechanisms.Find(next.Mechanism), next.Iterations, [.. next.Salt], [.. next.StoredKey], [.. next.ServerKey])));
         }
 
         changes.Add(new SetUser(user));
@@ -130,14 +140,27 @@ internal static class AccessMapper
     }
 
     private static GrantDocument Of(Grant grant) =>
-        new(grant.User, Word(grant.Operation), Word(grant.Resource), grant.Name, grant.Pattern == NamePattern.Prefix, grant.Host, grant.IsDenied);
+        new(
+            grant.User,
+            Word(grant.Operation),
+            Word(grant.Resource),
+            grant.Name,
+            grant.Pattern == NamePattern.Prefix,
+            grant.Host,
+            grant.IsDenied);
 
     private static Grant Read(GrantDocument grant) => new(
-        grant.User, grant.Host, Resources.GetValueOrDefault(grant.Resource ?? ""), grant.Name, grant.IsPrefix ? NamePattern.Prefix : NamePattern.Literal,
+        grant.User,
+        grant.Host,
+        Resources.GetValueOrDefault(grant.Resource ?? ""),
+        grant.Name,
+        grant.IsPrefix ? NamePattern.Prefix : NamePattern.Literal,
         Operations.GetValueOrDefault(grant.Operation ?? ""), grant.IsDenied);
 
     /// <summary>Converts an enum name to kebab case, such as <c>alter-configs</c>.</summary>
     private static string Word<T>(T value)
         where T : struct, Enum =>
-        string.Concat(value.ToString().Select((letter, at) => char.IsUpper(letter) ? (at == 0 ? "" : "-") + char.ToLowerInvariant(letter) : letter.ToString()));
+        string.Concat(
+            value.ToString().Select((letter, at) =>
+                char.IsUpper(letter) ? (at == 0 ? "" : "-") + char.ToLowerInvariant(letter) : letter.ToString()));
 }

@@ -19,9 +19,11 @@ internal sealed partial class AuditLog(ILoggerFactory loggers)
     public void NotLoggedIn(ClientSession session, string request) =>
         Refused(session, session.User is null ? $"send {request}" : $"send {request}: the login has expired or the user was deleted");
 
-    public void Refused(ClientSession session, string what) => LogRefused(_log, session.User ?? "a client without a login", session.Host, what);
+    public void Refused(ClientSession session, string what) =>
+        LogRefused(_log, session.User ?? "a client without a login", session.Host, what);
 
-    public void Changed(ClientSession session, string what) => LogChanged(_log, session.User ?? "a client without a login", session.Host, what);
+    public void Changed(ClientSession session, string what) =>
+        LogChanged(_log, session.User ?? "a client without a login", session.Host, what);
 
     [LoggerMessage(1700, LogLevel.Debug, "{User} at {Host} logged in by {Mechanism}")]
     private static partial void LogLoggedIn(ILogger logger, string user, string host, string mechanism);

@@ -19,7 +19,11 @@ internal sealed class Authenticator(Func<ClusterMetadata> state, JwtValidator? t
 
     /// <summary>The enabled SASL mechanisms.</summary>
     public IReadOnlyList<string> Mechanisms { get; } =
-        [.. ScramMechanisms.All.Select(mechanism => mechanism.NameOf()), Plain, .. tokens is null ? [] : new[] { OAuthBearerMessage.Mechanism }];
+        [
+            .. ScramMechanisms.All.Select(mechanism => mechanism.NameOf()),
+            Plain,
+            .. tokens is null ? [] : new[] { OAuthBearerMessage.Mechanism },
+        ];
 
     /// <summary>Whether a mechanism sends a secret in clear text.</summary>
     public static bool NeedsTls(string mechanism) => mechanism is Plain or OAuthBearerMessage.Mechanism;
@@ -77,7 +81,9 @@ internal sealed class Authenticator(Func<ClusterMetadata> state, JwtValidator? t
     /// <summary>Logs in with a bearer token.</summary>
     public async ValueTask<bool> LogInAsync(ClientSession session, string mechanism, string token)
     {
-        (ValidatedToken? valid, string? problem) = tokens is null ? (null, "this node has no --token-issuer") : await tokens.CheckAsync(token);
+        (ValidatedToken? valid, string? problem) = tokens is null
+            ? (null, "this node has no --token-issuer")
+            : await tokens.CheckAsync(token);
         if (valid is var (user, expires))
         {
             return await AdmitAsync(session, mechanism, user, LoginTerms.At(state().Access, user) with { Expires = expires });

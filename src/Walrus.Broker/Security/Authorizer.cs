@@ -45,12 +45,15 @@ internal sealed class Authorizer(Func<AccessTable> newest, bool recovers, AuditL
         string topic = name.Value;
         bool isAllowed = right.Resource switch
         {
-            ResourceKind.Topic => session.May(table, right.Operation, ResourceKind.Topic, topic) || (right.Operation == Operation.Create && session.May(table, Operation.Create, ResourceKind.Cluster, Grant.ClusterName)),
+            ResourceKind.Topic => session.May(table, right.Operation, ResourceKind.Topic, topic)
+                || (right.Operation == Operation.Create && session.May(table, Operation.Create, ResourceKind.Cluster, Grant.ClusterName)),
             ResourceKind.Cluster => session.May(table, right.Operation, ResourceKind.Cluster, Grant.ClusterName),
             _ => session.MayAny(table, right.Operation, ResourceKind.Topic),
         };
         string? refused = isAllowed ? null : right.Resource == ResourceKind.Topic ? $"{right.Words} topic {topic}" : right.Words;
-        if (isAllowed && right.GroupOperation != Operation.None && !session.May(table, right.GroupOperation, ResourceKind.Group, group!.Value.Value))
+        if (isAllowed
+            && right.GroupOperation != Operation.None
+            && !session.May(table, right.GroupOperation, ResourceKind.Group, group!.Value.Value))
         {
             refused = $"use group {group.Value.Value}";
         }

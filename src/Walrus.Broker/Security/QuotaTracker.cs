@@ -19,9 +19,10 @@ internal sealed class QuotaTracker(Func<AccessTable> access, TimeProvider time)
     private readonly long _began = time.GetTimestamp();
 
     /// <summary>Bytes per second, or null if the user has no such quota.</summary>
-    public long? QuotaOf(ClientSession session, QuotaKind kind) => session.User is { } name && access().Users.TryGetValue(name, out User? user)
-        ? kind == QuotaKind.Produce ? user.SentBytesMax : user.ReceivedBytesMax
-        : null;
+    public long? QuotaOf(ClientSession session, QuotaKind kind) =>
+        session.User is { } name && access().Users.TryGetValue(name, out User? user)
+            ? kind == QuotaKind.Produce ? user.SentBytesMax : user.ReceivedBytesMax
+            : null;
 
     /// <summary>Counts bytes. Returns the throttle time: how long the user's next request of this kind must wait.</summary>
     public TimeSpan Record(ClientSession session, QuotaKind kind, long bytes)

@@ -11,7 +11,8 @@ namespace Walrus.Broker.Security;
 /// <param name="Resource">The resource type.</param>
 /// <param name="Words">Describes the action in an error message.</param>
 /// <param name="GroupOperation">The operation that is also required on the consumer group.</param>
-internal readonly record struct RequestRight(Operation Operation, ResourceKind Resource, string Words, Operation GroupOperation = Operation.None)
+internal readonly record struct RequestRight(
+    Operation Operation, ResourceKind Resource, string Words, Operation GroupOperation = Operation.None)
 {
     public static IReadOnlyDictionary<RequestKind, RequestRight> All { get; } = new Dictionary<RequestKind, RequestRight>
     {

@@ -11,11 +11,17 @@ internal sealed record SecurityContext(Authorizer Authorizer, Authenticator Auth
     /// <paramref name="state"/> returns the current metadata. With <paramref name="recovers"/>, loopback clients bypass authorization.
     /// </summary>
     public static SecurityContext Of(
-        Func<ClusterMetadata> state, bool recovers, JwtValidator? tokens, ILoggerFactory loggers, TimeProvider time, long? memoryBytes = null)
+        Func<ClusterMetadata> state,
+        bool recovers,
+        JwtValidator? tokens,
+        ILoggerFactory loggers,
+        TimeProvider time,
+        long? memoryBytes = null)
     {
         AuditLog audit = new(loggers);
         Authorizer gate = new(() => state().Access, recovers, audit);
-        FlowControl flow = new(gate, new QuotaTracker(() => state().Access, time), new ClientMemory(memoryBytes ?? ClientMemory.DefaultBytes));
+        FlowControl flow =
+            new(gate, new QuotaTracker(() => state().Access, time), new ClientMemory(memoryBytes ?? ClientMemory.DefaultBytes));
         return new SecurityContext(gate, new Authenticator(state, tokens, audit, time), flow, audit);
     }
 }

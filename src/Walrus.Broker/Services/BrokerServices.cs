@@ -17,7 +17,8 @@ internal sealed class BrokerServices
         Groups = new GroupAdminService(lookup, data.Groups, data.Ends);
         Deliveries = new DeliveryService(lookup, Log.FetchResolver, data.Cursors, data.Groups, time);
         Access = new AccessService(view, Log.Metadata, node.CatchUpAsync);
-        Status = new ClusterStatusService(node.Group, view, data.ReportAsync, node.LevelOf) { Warning = () => node.PeerPortWarning.Current };
+        Status = new ClusterStatusService(
+            node.Group, view, data.ReportAsync, node.LevelOf) { Warning = () => node.PeerPortWarning.Current };
         Admin = new ClusterAdminService(view, Log.Metadata, HasVote, node.LevelOf, node.Logging.CreateLogger<ClusterAdminService>());
         Backup = new BackupService(view, lookup, data.Reader, time);
         Restore = new RestoreService(view, lookup, Log.Topics, data);

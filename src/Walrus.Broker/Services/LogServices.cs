@@ -8,7 +8,12 @@ namespace Walrus.Broker.Services;
 internal sealed class LogServices
 {
     public LogServices(
-        IClusterView view, TopicLookup lookup, IMetadataProposer proposer, IDataPlane data, TimeProvider time, InjectedErrors? injected = null)
+        IClusterView view,
+        TopicLookup lookup,
+        IMetadataProposer proposer,
+        IDataPlane data,
+        TimeProvider time,
+        InjectedErrors? injected = null)
     {
         Lookup = lookup;
         FetchResolver = ResolverFor(ClientRequest.Fetch);
@@ -17,7 +22,8 @@ internal sealed class LogServices
         Produce = new ProduceService(view, lookup, ResolverFor(ClientRequest.Produce), data.Router, Metadata, time);
         Fetch = new FetchService(view, FetchResolver, data.Reader, data.Ends);
 
-        ITopicResolver ResolverFor(ClientRequest request) => injected is null ? lookup : new FaultInjectingResolver(lookup, injected, request);
+        ITopicResolver ResolverFor(ClientRequest request) =>
+            injected is null ? lookup : new FaultInjectingResolver(lookup, injected, request);
     }
 
     public TopicLookup Lookup { get; }

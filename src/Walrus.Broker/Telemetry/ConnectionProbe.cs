@@ -8,8 +8,10 @@ namespace Walrus.Broker.Telemetry;
 /// <summary>Records connection and request metrics without allocating.</summary>
 internal sealed class ConnectionProbe
 {
-    private static readonly object[] CommandTags = [.. Enum.GetValues<RequestKind>().Select(kind => (object)kind.ToString().ToUpperInvariant())];
-    private static readonly FrozenDictionary<ApiKey, object> KafkaTags = Enum.GetValues<ApiKey>().ToFrozenDictionary(key => key, key => (object)$"kafka.{key}");
+    private static readonly object[] CommandTags =
+        [.. Enum.GetValues<RequestKind>().Select(kind => (object)kind.ToString().ToUpperInvariant())];
+    private static readonly FrozenDictionary<ApiKey, object> KafkaTags =
+        Enum.GetValues<ApiKey>().ToFrozenDictionary(key => key, key => (object)$"kafka.{key}");
     private static readonly object[] OutcomeTags = ["ok", "empty", "error"];
 
     private readonly UpDownCounter<long> _active;
@@ -26,10 +28,15 @@ internal sealed class ConnectionProbe
     {
         _active = meter.CreateUpDownCounter<long>("walrus.node.connections.active", "{connections}", "Client connections open now.");
         _opened = meter.CreateCounter<long>("walrus.node.connections.opened", "{connections}", "Client connections accepted.");
-        _refused = meter.CreateCounter<long>("walrus.node.connections.refused", "{connections}", "Client connections rejected because of the connection limit.");
-        _failed = meter.CreateCounter<long>("walrus.node.connections.failed", "{connections}", "Client connections closed by an unexpected exception; each indicates a bug.");
+        _refused = meter.CreateCounter<long>(
+            "walrus.node.connections.refused", "{connections}", "Client connections rejected because of the connection limit.");
+        _failed = meter.CreateCounter<long>(
+            "walrus.node.connections.failed",
+            "{connections}",
+            "Client connections closed by an unexpected exception; each indicates a bug.");
         _requests = meter.CreateCounter<long>("walrus.node.requests", "{requests}", "Requests completed, by command and outcome.");
-        _duration = meter.CreateHistogram<double>("walrus.node.request.duration", "s", "Time from the start of a request until its response is ready to send, by command.");
+        _duration = meter.CreateHistogram<double>(
+            "walrus.node.request.duration", "s", "Time from the start of a request until its response is ready to send, by command.");
         _received = meter.CreateCounter<long>("walrus.node.received", "By", "Bytes received from clients.");
         _sent = meter.CreateCounter<long>("walrus.node.sent", "By", "Bytes sent to clients.");
         _protocolErrors = meter.CreateCounter<long>("walrus.node.protocol.errors", "{errors}", "Frames that break the protocol, by kind.");
@@ -59,10 +66,14 @@ internal sealed class ConnectionProbe
 
     /// <summary>Counts native responses with the same command and outcome.</summary>
     public void Answered(RequestKind kind, ReplyOutcome outcome, int count) =>
-        _requests.Add(count, new KeyValuePair<string, object?>("command", CommandTags[(int)kind]), new KeyValuePair<string, object?>("outcome", OutcomeTags[(int)outcome]));
+        _requests.Add(
+            count,
+            new KeyValuePair<string, object?>("command", CommandTags[(int)kind]),
+            new KeyValuePair<string, object?>("outcome", OutcomeTags[(int)outcome]));
 
     /// <summary>Records the latency of a native request.</summary>
-    public void Took(RequestKind kind, TimeSpan took) => _duration.Record(took.TotalSeconds, new KeyValuePair<string, object?>("command", CommandTags[(int)kind]));
+    public void Took(RequestKind kind, TimeSpan took) =>
+        _duration.Record(took.TotalSeconds, new KeyValuePair<string, object?>("command", CommandTags[(int)kind]));
 
     /// <summary>Records a Kafka request. The outcome is always "ok", because Kafka reports errors per item inside the response.</summary>
     public void AnsweredKafka(ApiKey key, TimeSpan took)

@@ -27,8 +27,10 @@ internal sealed class ConsumerProbe
     {
         _cluster = cluster;
         _time = time;
-        meter.CreateObservableGauge("walrus.topic.end.offset", Ends, "{entries}", "Sum of the end offsets of a topic's partitions that this node leads.");
-        meter.CreateObservableGauge("walrus.group.lag", Lags, "{entries}", "Consumer lag in records, by group and topic, reported by the group's coordinator.");
+        meter.CreateObservableGauge(
+            "walrus.topic.end.offset", Ends, "{entries}", "Sum of the end offsets of a topic's partitions that this node leads.");
+        meter.CreateObservableGauge(
+            "walrus.group.lag", Lags, "{entries}", "Consumer lag in records, by group and topic, reported by the group's coordinator.");
     }
 
     /// <summary>Recomputes the lag of the local groups. Concurrent callers share one refresh.</summary>
@@ -82,18 +84,30 @@ internal sealed class ConsumerProbe
         {
             if (state.FindTopic(group.Topic) is { } topic)
             {
-                ImmutableDictionary<PartitionNumber, GroupPartitionProgress> places = group.Places.ToImmutableDictionary(static place => place.Partition);
-                await AddAsync(group.Name.Value, topic, topic.Partitions.Select((_, number) => places.GetValueOrDefault(new PartitionNumber(number), new GroupPartitionProgress(new PartitionNumber(number), Offset.Zero, 0, 0))));
+                ImmutableDictionary<PartitionNumber, GroupPartitionProgress> places =
+                    group.Places.ToImmutableDictionary(static place => place.Partition);
+                await AddAsync(
+                    group.Name.Value,
+                    topic,
+                    topic.Partitions.Select((_, number) =>
+                        places.GetValueOrDefault(
+                            new PartitionNumber(number), new GroupPartitionProgress(new PartitionNumber(number), Offset.Zero, 0, 0))));
             }
         }
 
         foreach (PositionsStored group in runtime.Data.KafkaGroups.Serving.SelectMany(static coordinator => coordinator.Positions()))
         {
-            foreach (IGrouping<TopicId, KeyValuePair<PositionKey, GroupPosition>> positions in group.Positions.Where(static position => position.Value.Offset >= 0).GroupBy(static position => position.Key.Topic))
+            foreach (IGrouping<TopicId, KeyValuePair<PositionKey, GroupPosition>> positions in
+                group.Positions.Where(static position => position.Value.Offset >= 0).GroupBy(static position => position.Key.Topic))
             {
                 if (state.FindTopic(positions.Key) is { } topic)
                 {
-                    await AddAsync(group.Group, topic, positions.Select(static position => new GroupPartitionProgress(new PartitionNumber(position.Key.Partition), new Offset(position.Value.Offset), 0, 0)));
+                    await AddAsync(
+                        group.Group,
+                        topic,
+                        positions.Select(static position =>
+                            new GroupPartitionProgress(
+                                new PartitionNumber(position.Key.Partition), new Offset(position.Value.Offset), 0, 0)));
                 }
             }
         }
@@ -104,7 +118,11 @@ internal sealed class ConsumerProbe
                 .Select(static group => (group.Key, Lag: group.Sum()))
                 .OrderByDescending(static group => group.Lag)
                 .Take(Limits.NamesInMetricsMax)
-                .Select(static group => new Measurement<long>(group.Lag, KeyValuePair.Create<string, object?>("group", group.Key.Group), KeyValuePair.Create<string, object?>("topic", group.Key.Topic))),
+                .Select(static group =>
+                    new Measurement<long>(
+                        group.Lag,
+                        KeyValuePair.Create<string, object?>("group", group.Key.Group),
+                        KeyValuePair.Create<string, object?>("topic", group.Key.Topic))),
         ];
         _refreshedAt = _time.GetTimestamp();
 

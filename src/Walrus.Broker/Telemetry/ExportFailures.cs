@@ -27,11 +27,13 @@ internal sealed partial class ExportFailures(ILogger log) : EventListener
         long count = Interlocked.Increment(ref _count);
         if (BitOperations.IsPow2(count))
         {
-            string what = string.Format(CultureInfo.InvariantCulture, eventData.Message ?? eventData.EventName ?? "", [.. eventData.Payload ?? []]);
+            string what =
+                string.Format(CultureInfo.InvariantCulture, eventData.Message ?? eventData.EventName ?? "", [.. eventData.Payload ?? []]);
             LogFailed(what.Split('\n')[0].TrimEnd(), count);
         }
     }
 
-    [LoggerMessage(1400, LogLevel.Warning, "Metrics could not be sent over OTLP (OTEL_EXPORTER_OTLP_ENDPOINT): {Problem} ({Count} failures so far)")]
+    [LoggerMessage(
+        1400, LogLevel.Warning, "Metrics could not be sent over OTLP (OTEL_EXPORTER_OTLP_ENDPOINT): {Problem} ({Count} failures so far)")]
     private partial void LogFailed(string problem, long count);
 }

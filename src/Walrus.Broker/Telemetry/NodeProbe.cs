@@ -16,15 +16,48 @@ internal sealed class NodeProbe
         _store = store;
         double startedAt = time.GetUtcNow().ToUnixTimeMilliseconds() / 1000.0;
         meter.CreateObservableGauge("process.start.time", () => startedAt, "s", "When the node started, in seconds since 1970.");
-        meter.CreateObservableGauge("walrus.node.ready", () => lifecycle.Health.IsReady ? 1 : 0, null, "1 while the node is ready to serve clients.");
+        meter.CreateObservableGauge(
+            "walrus.node.ready", () => lifecycle.Health.IsReady ? 1 : 0, null, "1 while the node is ready to serve clients.");
         meter.CreateObservableGauge("walrus.node.disk.free", DiskFree, "By", "Free bytes on the volume of the data directory.");
-        meter.CreateObservableGauge("walrus.node.memory.anonymous", AnonymousMemory, "By", "Anonymous resident memory of the process, excluding memory-mapped files. Linux only.");
-        meter.CreateObservableGauge("walrus.node.topics", () => cluster.Part is { } runtime ? (IEnumerable<Measurement<double>>)[new Measurement<double>(runtime.View.State.Topics.Count)] : [], "{topics}", "Topics of the cluster, internal ones included.");
-        meter.CreateObservableGauge("walrus.node.segments", () => cluster.Part is { } runtime ? (IEnumerable<Measurement<double>>)[new Measurement<double>(runtime.View.State.SegmentCount)] : [], "{segments}", "Segments of the cluster.");
-        meter.CreateObservableGauge("walrus.cluster.nodes.silent", () => InCluster(cluster, static runtime => runtime.SilentNodes), "{nodes}", "Cluster members that this node cannot reach.");
-        meter.CreateObservableGauge("walrus.node.copies.lacking", () => InCluster(cluster, static runtime => runtime.Copies?.Lacking ?? 0), "{copies}", "Replicas of sealed segments that are missing or incomplete on this node.");
-        meter.CreateObservableGauge("walrus.node.copies.damaged", () => InCluster(cluster, static runtime => runtime.Copies?.Damaged ?? 0), "{copies}", "Replicas of sealed segments that are corrupt on this node.");
-        meter.CreateObservableGauge("walrus.node.certificate.expires", () => lifecycle.CertificateExpires()?.ToUnixTimeSeconds() ?? double.PositiveInfinity, "s", "Earliest expiry of the node's TLS certificates, in Unix seconds; +Inf without TLS.");
+        meter.CreateObservableGauge(
+            "walrus.node.memory.anonymous",
+            AnonymousMemory,
+            "By",
+            "Anonymous resident memory of the process, excluding memory-mapped files. Linux only.");
+        meter.CreateObservableGauge(
+            "walrus.node.topics",
+            () => cluster.Part is { } runtime
+                ? (IEnumerable<Measurement<double>>)[new Measurement<double>(runtime.View.State.Topics.Count)]
+                : [],
+            "{topics}",
+            "Topics of the cluster, internal ones included.");
+        meter.CreateObservableGauge(
+            "walrus.node.segments",
+            () => cluster.Part is { } runtime
+                ? (IEnumerable<Measurement<double>>)[new Measurement<double>(runtime.View.State.SegmentCount)]
+                : [],
+            "{segments}",
+            "Segments of the cluster.");
+        meter.CreateObservableGauge(
+            "walrus.cluster.nodes.silent",
+            () => InCluster(cluster, static runtime => runtime.SilentNodes),
+            "{nodes}",
+            "Cluster members that this node cannot reach.");
+        meter.CreateObservableGauge(
+            "walrus.node.copies.lacking",
+            () => InCluster(cluster, static runtime => runtime.Copies?.Lacking ?? 0),
+            "{copies}",
+            "Replicas of sealed segments that are missing or incomplete on this node.");
+        meter.CreateObservableGauge(
+            "walrus.node.copies.damaged",
+            () => InCluster(cluster, static runtime => runtime.Copies?.Damaged ?? 0),
+            "{copies}",
+            "Replicas of sealed segments that are corrupt on this node.");
+        meter.CreateObservableGauge(
+            "walrus.node.certificate.expires",
+            () => lifecycle.CertificateExpires()?.ToUnixTimeSeconds() ?? double.PositiveInfinity,
+            "s",
+            "Earliest expiry of the node's TLS certificates, in Unix seconds; +Inf without TLS.");
         Recovery("clean", null, "1 when the store had been closed properly.", recovery => recovery.WasClean ? 1 : 0);
         Recovery("duration", "s", "How long opening the store took.", recovery => recovery.Duration.TotalSeconds);
         Recovery("scanned", "By", "Bytes of journal records that recovery read.", recovery => recovery.BytesScanned);
@@ -38,7 +71,8 @@ internal sealed class NodeProbe
     }
 
     /// <summary>Reports no measurement until the node has joined its cluster.</summary>
-    private static IEnumerable<Measurement<long>> InCluster(ClusterNodeHandle cluster, Func<ClusterNode, long> value) => cluster.Part is { } runtime ? [new Measurement<long>(value(runtime))] : [];
+    private static IEnumerable<Measurement<long>> InCluster(ClusterNodeHandle cluster, Func<ClusterNode, long> value) =>
+        cluster.Part is { } runtime ? [new Measurement<long>(value(runtime))] : [];
 
     /// <summary>Reports no measurement until the store is open.</summary>
     private IEnumerable<Measurement<double>> Observe(Func<LogEngine, double> value) =>
@@ -63,7 +97,9 @@ internal sealed class NodeProbe
         try
         {
             string? line = File.ReadLines("/proc/self/status").FirstOrDefault(line => line.StartsWith(Field, StringComparison.Ordinal));
-            return line is not null && long.TryParse(line.AsSpan(Field.Length).Trim("\t kB"), NumberStyles.None, CultureInfo.InvariantCulture, out long kibibytes)
+            return line is not null
+                && long.TryParse(
+                    line.AsSpan(Field.Length).Trim("\t kB"), NumberStyles.None, CultureInfo.InvariantCulture, out long kibibytes)
                 ? [new Measurement<long>(kibibytes * 1024)]
                 : [];
         }

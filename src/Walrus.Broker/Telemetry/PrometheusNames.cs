@@ -34,7 +34,9 @@ internal static class PrometheusNames
 
     /// <summary>A label's value: backslash, quote and line feed are escaped.</summary>
     public static string EscapeLabelValue(string value) =>
-        value.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal).Replace("\n", "\\n", StringComparison.Ordinal);
+        value.Replace("\\", "\\\\", StringComparison.Ordinal)
+            .Replace("\"", "\\\"", StringComparison.Ordinal)
+            .Replace("\n", "\\n", StringComparison.Ordinal);
 
     /// <summary>A help text: backslash and line feed are escaped.</summary>
     public static string EscapeHelp(string text) =>

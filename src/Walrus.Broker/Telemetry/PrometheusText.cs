@@ -88,7 +88,8 @@ internal sealed class PrometheusText
                 // Prometheus buckets are cumulative, unlike OpenTelemetry's.
                 below += bucket.BucketCount;
                 string bound = $"le=\"{Number(bucket.ExplicitBound)}\"";
-                AppendSample(name, "_bucket", labels.Length == 0 ? bound : $"{labels},{bound}", below.ToString(CultureInfo.InvariantCulture));
+                AppendSample(
+                    name, "_bucket", labels.Length == 0 ? bound : $"{labels},{bound}", below.ToString(CultureInfo.InvariantCulture));
             }
 
             AppendSample(name, "_sum", labels, Number(point.GetHistogramSum()));

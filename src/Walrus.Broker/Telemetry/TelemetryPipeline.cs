@@ -42,7 +42,8 @@ internal sealed class TelemetryPipeline : IDisposable
         MeterProviderBuilder builder = Sdk.CreateMeterProviderBuilder()
             .ConfigureServices(static services => services.AddSingleton<IConfiguration>(Environment()))
             // OTEL_SERVICE_NAME and OTEL_RESOURCE_ATTRIBUTES win.
-            .ConfigureResource(resource => resource.AddService("walrus", serviceVersion: NodeVersion.Text, serviceInstanceId: nodeId).AddEnvironmentVariableDetector())
+            .ConfigureResource(resource =>
+                resource.AddService("walrus", serviceVersion: NodeVersion.Text, serviceInstanceId: nodeId).AddEnvironmentVariableDetector())
             .AddMeter(StorageMeter, NodeMeter, RepairMeter, ScrubMeter, RaftMeter, "System.Runtime")
             .AddView(ViewOf)
             .AddReader(new BaseExportingMetricReader(exporter));
@@ -73,5 +74,6 @@ internal sealed class TelemetryPipeline : IDisposable
 
     /// <summary>The SDK's configuration. OTEL_SDK_DISABLED is overridden here, because it must not disable <c>/metrics</c>.</summary>
     private static IConfigurationRoot Environment() =>
-        new ConfigurationBuilder().AddEnvironmentVariables().AddInMemoryCollection([KeyValuePair.Create<string, string?>("OTEL_SDK_DISABLED", "false")]).Build();
+        new ConfigurationBuilder().AddEnvironmentVariables()
+            .AddInMemoryCollection([KeyValuePair.Create<string, string?>("OTEL_SDK_DISABLED", "false")]).Build();
 }

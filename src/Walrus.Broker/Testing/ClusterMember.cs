@@ -51,7 +51,12 @@ internal sealed class ClusterMember(int node, string directory, LinkSwitch links
         links.Rejoin(node);
         WalrusBrokerOptions options = new() { NodeId = node, Join = join };
         NodeHost host = await NodeHost.StartAsync(
-            options.ToNodeOptions(directory) with { Faults = _faults, Http = _http, ClientAdvertised = new PeerAddress(_clients.EndPoint.Address.ToString(), _clients.EndPoint.Port) },
+            options.ToNodeOptions(directory) with
+            {
+                Faults = _faults,
+                Http = _http,
+                ClientAdvertised = new PeerAddress(_clients.EndPoint.Address.ToString(), _clients.EndPoint.Port),
+            },
             TimeProvider.System,
             cancellationToken);
         _host = host;
@@ -92,7 +97,8 @@ internal sealed class ClusterMember(int node, string directory, LinkSwitch links
     /// <summary>Whether this node sees at least <paramref name="running"/> live nodes and no under-replicated segment.</summary>
     public async Task<bool> IsWholeAsync(int running) =>
         _host is { } host
-        && await host.Services.GetRequiredService<Lazy<BrokerServices>>().Value.Status.DescribeAsync() is { UnderReplicatedSegments: 0 } cluster
+        && await host.Services.GetRequiredService<Lazy<BrokerServices>>().Value.Status.DescribeAsync()
+            is { UnderReplicatedSegments: 0 } cluster
         && cluster.Nodes.Count(static node => node is { IsLive: true, Status: "alive" }) >= running;
 
     /// <summary>Returns a partition's leader from this node's metadata. Null if the node is down or the partition is unknown.</summary>
@@ -101,7 +107,9 @@ internal sealed class ClusterMember(int node, string directory, LinkSwitch links
 
     /// <summary>Transfers a partition's leadership to another node.</summary>
     public Task HandOverAsync(TopicName topic, int partition, CancellationToken cancellationToken) =>
-        Part is { } runtime && runtime.View.State.FindTopic(topic) is { } found ? runtime.HandOverAsync(found.PartitionId(partition), cancellationToken) : Task.CompletedTask;
+        Part is { } runtime && runtime.View.State.FindTopic(topic) is { } found
+            ? runtime.HandOverAsync(found.PartitionId(partition), cancellationToken)
+            : Task.CompletedTask;
 
     public async ValueTask DisposeAsync()
     {

@@ -18,7 +18,11 @@ public sealed class WalrusCluster : IAsyncDisposable
     private readonly ClusterMember[] _members;
 
     private WalrusCluster(int nodes, bool hasConsole) =>
-        _members = [.. Enumerable.Range(1, nodes).Select(node => new ClusterMember(node, Path.Combine(_folder.FullName, $"node-{node}"), _links, _errors, hasConsole))];
+        _members =
+        [
+            .. Enumerable.Range(1, nodes)
+            .Select(node => new ClusterMember(node, Path.Combine(_folder.FullName, $"node-{node}"), _links, _errors, hasConsole)),
+        ];
 
     /// <summary>The comma-separated client addresses, for Kafka's <c>bootstrap.servers</c> or <c>WalrusClientOptions.Address</c>.</summary>
     public string BootstrapServers => string.Join(',', _members.Select(static member => member.Address));
@@ -32,7 +36,8 @@ public sealed class WalrusCluster : IAsyncDisposable
     /// <summary>Starts a cluster. When the task completes, the cluster is ready and tolerates the failure of any minority.</summary>
     /// <param name="nodes">The number of nodes, from 1 to 7.</param>
     /// <param name="cancellationToken">Cancels the start.</param>
-    public static Task<WalrusCluster> StartAsync(int nodes = 3, CancellationToken cancellationToken = default) => StartAsync(nodes, hasConsole: false, cancellationToken);
+    public static Task<WalrusCluster> StartAsync(int nodes = 3, CancellationToken cancellationToken = default) =>
+        StartAsync(nodes, hasConsole: false, cancellationToken);
 
     internal static async Task<WalrusCluster> StartAsync(int nodes, bool hasConsole, CancellationToken cancellationToken)
     {
@@ -75,7 +80,8 @@ public sealed class WalrusCluster : IAsyncDisposable
     /// </summary>
     public async Task WaitForCopiesAsync(CancellationToken cancellationToken = default)
     {
-        while (_members.FirstOrDefault(static member => member.IsRunning) is not { } asked || !await asked.IsWholeAsync(_members.Count(static member => member.IsRunning)))
+        while (_members.FirstOrDefault(static member => member.IsRunning) is not { } asked
+            || !await asked.IsWholeAsync(_members.Count(static member => member.IsRunning)))
         {
             await Task.Delay(LookInterval, TimeProvider.System, cancellationToken);
         }
@@ -107,7 +113,8 @@ public sealed class WalrusCluster : IAsyncDisposable
     /// <param name="request">The type of request to fail.</param>
     /// <param name="topic">The topic name.</param>
     /// <param name="error">The error for a Kafka client. A native client gets a corresponding error message.</param>
-    public void AnswerNext(ClientRequest request, string topic, KafkaError error) => _errors.Add(request, new TopicName(topic).Value, error);
+    public void AnswerNext(ClientRequest request, string topic, KafkaError error) =>
+        _errors.Add(request, new TopicName(topic).Value, error);
 
     /// <summary>Waits until a running node leads the partition, and returns that node's number.</summary>
     /// <exception cref="OperationCanceledException">The token was cancelled before the partition had a leader.</exception>
@@ -115,7 +122,10 @@ public sealed class WalrusCluster : IAsyncDisposable
     {
         TopicName name = new(topic);
         int? leader = null;
-        await UntilAsync(() => (leader = _members.Select(member => member.LeaderOf(name, partition)).FirstOrDefault(found => found is { } node && _members[node - 1].IsRunning)) is not null, cancellationToken);
+        await UntilAsync(
+            () => (leader = _members.Select(member => member.LeaderOf(name, partition)).FirstOrDefault(
+                found => found is { } node && _members[node - 1].IsRunning)) is not null,
+            cancellationToken);
         return leader!.Value;
     }
 

@@ -10,7 +10,11 @@ internal static class AccessCommand
 {
     public static Command Create(CommandRunner runner)
     {
-        var mode = new Argument<string?>("MODE") { Description = "required: clients must log in and need grants. open: anonymous clients have full access. Omit to show the mode", Arity = ArgumentArity.ZeroOrOne };
+        var mode = new Argument<string?>("MODE")
+        {
+            Description = "required: clients must log in and need grants. open: anonymous clients have full access. Omit to show the mode",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
         mode.AcceptOnlyFromAmong("open", "required");
         var command = new Command("access", "Show or change whether clients must log in") { mode };
         runner.BindConnected(command, async (session, result, cancellationToken) =>

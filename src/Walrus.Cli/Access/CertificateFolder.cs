@@ -27,14 +27,18 @@ internal sealed class CertificateFolder(string directory, TimeProvider time)
     {
         if (File.Exists(AuthorityKey))
         {
-            throw new CliException(ExitCode.Refused, $"{AuthorityKey} exists: use `certs node` to issue more certificates, or choose another directory for a new CA");
+            throw new CliException(
+                ExitCode.Refused,
+                $"{AuthorityKey} exists: use `certs node` to issue more certificates, or choose another directory for a new CA");
         }
 
         Directory.CreateDirectory(directory);
         using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         CertificateRequest request = new("CN=Walrus authority", key, HashAlgorithmName.SHA256);
-        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(certificateAuthority: true, hasPathLengthConstraint: true, pathLengthConstraint: 0, critical: true));
-        request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign, critical: true));
+        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(
+            certificateAuthority: true, hasPathLengthConstraint: true, pathLengthConstraint: 0, critical: true));
+        request.CertificateExtensions.Add(
+            new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign, critical: true));
         request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false));
         DateTimeOffset now = time.GetUtcNow();
         using X509Certificate2 authority = request.CreateSelfSigned(now - Early, now + AuthorityLife);
@@ -58,7 +62,9 @@ internal sealed class CertificateFolder(string directory, TimeProvider time)
     /// <summary>Issues a client certificate and returns its path. The key is written next to it.</summary>
     public string IssueClient(string user)
     {
-        string path = Path.Combine(directory, "client-" + string.Concat(user.Select(letter => char.IsLetterOrDigit(letter) || letter is '-' or '.' ? letter : '_')));
+        string path = Path.Combine(
+            directory,
+            "client-" + string.Concat(user.Select(letter => char.IsLetterOrDigit(letter) || letter is '-' or '.' ? letter : '_')));
         Issue(path, user, [], isServer: false);
         return path + ".crt";
     }
@@ -70,7 +76,8 @@ internal sealed class CertificateFolder(string directory, TimeProvider time)
         X500DistinguishedNameBuilder subject = new();
         subject.AddCommonName(name);
         CertificateRequest request = new(subject.Build(), key, HashAlgorithmName.SHA256);
-        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(certificateAuthority: false, hasPathLengthConstraint: false, pathLengthConstraint: 0, critical: true));
+        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(
+            certificateAuthority: false, hasPathLengthConstraint: false, pathLengthConstraint: 0, critical: true));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.DigitalSignature, critical: true));
         OidCollection uses = [new Oid("1.3.6.1.5.5.7.3.2")]; // Extended key usage: client authentication.
         if (isServer)
@@ -79,7 +86,9 @@ internal sealed class CertificateFolder(string directory, TimeProvider time)
         }
 
         request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension(uses, critical: false));
-        request.CertificateExtensions.Add(X509AuthorityKeyIdentifierExtension.CreateFromCertificate(authority, includeKeyIdentifier: true, includeIssuerAndSerial: false));
+        request.CertificateExtensions.Add(
+            X509AuthorityKeyIdentifierExtension.CreateFromCertificate(
+                authority, includeKeyIdentifier: true, includeIssuerAndSerial: false));
         SubjectAlternativeNameBuilder names = new();
         string[] all = [.. hosts.Distinct(StringComparer.OrdinalIgnoreCase)];
         foreach (string host in all)

@@ -12,45 +12,93 @@ internal static class GrantsCommand
 {
     public static Command Create(CommandRunner runner)
     {
-        var add = Change(runner, "add", "Add a grant: `add shop produce 'orders*'`, `add billing consume orders --group billing`", static grants => new AccessPatch { Grants = grants });
-        var remove = Change(runner, "remove", "Remove a grant. Pass the same arguments as for `grants add`", static grants => new AccessPatch { DropGrants = grants });
+        var add = Change(
+            runner,
+            "add",
+            "Add a grant: `add shop produce 'orders*'`, `add billing consume orders --group billing`",
+            static grants => new AccessPatch { Grants = grants });
+        var remove = Change(
+            runner,
+            "remove",
+            "Remove a grant. Pass the same arguments as for `grants add`",
+            static grants => new AccessPatch { DropGrants = grants });
         var user = new Option<string?>("--of") { Description = "List only this user's grants (default: all users)", HelpName = "NAME" };
-        var topic = new Option<string?>("--topic") { Description = "List only grants that apply to this topic (default: all)", HelpName = "TOPIC" };
+        var topic =
+            new Option<string?>("--topic") { Description = "List only grants that apply to this topic (default: all)", HelpName = "TOPIC" };
         var list = new Command("list", "List the grants") { user, topic };
-        runner.BindConnected(list, (session, result, cancellationToken) => ListAsync(session, result.GetValue(user), result.GetValue(topic), cancellationToken));
+        runner.BindConnected(
+            list,
+            (session, result, cancellationToken) => ListAsync(session, result.GetValue(user), result.GetValue(topic), cancellationToken));
         return new Command("grants", "Manage grants (ACLs)") { add, list, remove };
     }
 
     /// <summary>Expands a shorthand such as <c>produce</c> into Kafka ACL entries.</summary>
-    public static IReadOnlyList<GrantDocument> Read(string user, string verb, string name, string? group, string resource, string host, bool isDenied)
+    public static IReadOnlyList<GrantDocument> Read(
+        string user, string verb, string name, string? group, string resource, string host, bool isDenied)
     {
         var isPrefix = name.Length > 1 && name.EndsWith('*');
         var plain = isPrefix ? name[..^1] : name;
-        GrantDocument Of(string operation, string kind, string what, bool begins) => new(user, operation, kind, what, begins, host, isDenied);
+        GrantDocument Of(string operation, string kind, string what, bool begins) =>
+            new(user, operation, kind, what, begins, host, isDenied);
         GrantDocument[] grants = verb switch
         {
             "produce" => [Of("write", "topic", plain, isPrefix)],
             "consume" => [Of("read", "topic", plain, isPrefix)],
             _ => [Of(verb, resource, resource == "cluster" ? "kafka-cluster" : plain, isPrefix)],
         };
-        return group is null ? grants : [.. grants, Of("read", "group", group.TrimEnd('*') is { Length: > 0 } begin ? begin : group, group.Length > 1 && group.EndsWith('*'))];
+        return group is null
+            ? grants
+            :
+            [
+                .. grants,
+                Of("read", "group", group.TrimEnd('*') is { Length: > 0 } begin ? begin : group, group.Length > 1 && group.EndsWith('*')),
+            ];
     }
 
-    private static Command Change(CommandRunner runner, string name, string description, Func<IReadOnlyList<GrantDocument>, AccessPatch> change)
+    private static Command Change(
+        CommandRunner runner, string name, string description, Func<IReadOnlyList<GrantDocument>, AccessPatch> change)
     {
         var user = new Argument<string>("USER") { Description = "User name, or * for all users" };
-        var verb = new Argument<string>("VERB") { Description = "produce, consume, or one of Kafka's operations: read, write, create, delete, alter, describe, describe-configs, alter-configs, all" };
-        var what = new Argument<string>("NAME") { Description = "Resource name. A trailing * matches a prefix, and * alone matches all", DefaultValueFactory = _ => "*" };
-        var group = new Option<string?>("--group") { Description = "Also grant read access to this consumer group (default: none)", HelpName = "GROUP" };
-        var resource = new Option<string>("--on") { Description = "Type of the resource that NAME refers to", HelpName = "topic|group|cluster|transactional-id", DefaultValueFactory = _ => "topic" };
+        var verb = new Argument<string>("VERB")
+        {
+            Description = "produce, consume, or one of Kafka's operations: read, write, create, delete, alter, describe, describe-configs, "
+                + "alter-configs, all",
+        };
+        var what = new Argument<string>("NAME")
+        {
+            Description = "Resource name. A trailing * matches a prefix, and * alone matches all",
+            DefaultValueFactory = _ => "*",
+        };
+        var group = new Option<string?>("--group")
+        {
+            Description = "Also grant read access to this consumer group (default: none)",
+            HelpName = "GROUP",
+        };
+        var resource = new Option<string>("--on")
+        {
+            Description = "Type of the resource that NAME refers to",
+            HelpName = "topic|group|cluster|transactional-id",
+            DefaultValueFactory = _ => "topic",
+        };
         resource.AcceptOnlyFromAmong("topic", "group", "cluster", "transactional-id");
-        var host = new Option<string>("--from") { Description = "Client IP address that the grant applies to, or * for any", HelpName = "ADDRESS", DefaultValueFactory = _ => "*" };
+        var host = new Option<string>("--from")
+        {
+            Description = "Client IP address that the grant applies to, or * for any",
+            HelpName = "ADDRESS",
+            DefaultValueFactory = _ => "*",
+        };
         var deny = new Option<bool>("--deny") { Description = "Deny the operation. A deny overrides every allow" };
         var command = new Command(name, description) { user, verb, what, group, resource, host, deny };
         runner.BindConnected(command, async (session, result, cancellationToken) =>
         {
             var grants = Read(
-                result.GetRequiredValue(user), result.GetRequiredValue(verb), result.GetRequiredValue(what), result.GetValue(group), result.GetRequiredValue(resource), result.GetRequiredValue(host), result.GetValue(deny));
+                result.GetRequiredValue(user),
+                result.GetRequiredValue(verb),
+                result.GetRequiredValue(what),
+                result.GetValue(group),
+                result.GetRequiredValue(resource),
+                result.GetRequiredValue(host),
+                result.GetValue(deny));
             await session.Client.ChangeAccessAsync(change(grants), cancellationToken);
             session.Results.ClusterDone();
             return ExitCode.Done;
@@ -64,11 +112,17 @@ internal static class GrantsCommand
         GrantDocument[] grants =
         [
             .. access.Grants.Where(grant => user is null || grant.User == user)
-                .Where(grant => topic is null || (grant.Resource == "topic" && (grant.Name == "*" || grant.Name == topic || (grant.IsPrefix && topic.StartsWith(grant.Name, StringComparison.Ordinal))))),
+                .Where(grant =>
+                    topic is null
+                        || (grant.Resource == "topic"
+                            && (grant.Name == "*"
+                                || grant.Name == topic
+                                || (grant.IsPrefix && topic.StartsWith(grant.Name, StringComparison.Ordinal))))),
         ];
         if (session.Settings.Format == OutputFormat.Json)
         {
-            session.Output.WriteLine(JsonSerializer.Serialize(access with { Users = [], Grants = grants }, ProtocolJson.Default.AccessDocument));
+            session.Output.WriteLine(
+                JsonSerializer.Serialize(access with { Users = [], Grants = grants }, ProtocolJson.Default.AccessDocument));
             return ExitCode.Done;
         }
 
@@ -76,7 +130,11 @@ internal static class GrantsCommand
         foreach (var grant in grants)
         {
             table.AddRow(
-                grant.User.EscapeMarkup(), (grant.IsDenied ? "not " : "") + grant.Operation, grant.Resource, grant.Name.EscapeMarkup() + (grant.IsPrefix ? "*" : ""), grant.Host == "*" ? "" : grant.Host.EscapeMarkup());
+                grant.User.EscapeMarkup(),
+                (grant.IsDenied ? "not " : "") + grant.Operation,
+                grant.Resource,
+                grant.Name.EscapeMarkup() + (grant.IsPrefix ? "*" : ""),
+                grant.Host == "*" ? "" : grant.Host.EscapeMarkup());
         }
 
         session.Output.Write(session.OutputText.Render(table));

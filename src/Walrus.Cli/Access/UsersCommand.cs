@@ -18,33 +18,74 @@ internal static class UsersCommand
 
     public static Command Create(CommandRunner runner)
     {
-        var role = new Option<string?>("--role") { Description = "admin allows every operation (default: only granted operations)", HelpName = "admin" };
+        var role = new Option<string?>("--role")
+        {
+            Description = "admin allows every operation (default: only granted operations)",
+            HelpName = "admin",
+        };
         role.AcceptOnlyFromAmong("admin");
         var created = Name();
-        var (createFile, createGenerate, certificate) = (NewPassword(), Generate(), new Option<bool>("--no-password") { Description = "Create the user without a password, for certificate or token login" });
-        var create = new Command("create", "Create a user. Prompts for the password") { created, role, createFile, createGenerate, certificate };
+        var (createFile, createGenerate, certificate) = (NewPassword(), Generate(),
+            new Option<bool>("--no-password") { Description = "Create the user without a password, for certificate or token login" });
+        var create =
+            new Command("create", "Create a user. Prompts for the password") { created, role, createFile, createGenerate, certificate };
         runner.BindConnected(create, (session, result, cancellationToken) =>
         {
             var name = result.GetRequiredValue(created);
-            var password = result.GetValue(certificate) ? null : PasswordOf(session, name, result.GetValue(createFile), result.GetValue(createGenerate));
-            return ChangeAsync(session, new UserPatch(name) { IsNew = true, IsAdministrator = result.GetValue(role) is not null, Credentials = password is null ? [] : CredentialsOf(password) }, cancellationToken);
+            var password = result.GetValue(certificate)
+                ? null
+                : PasswordOf(session, name, result.GetValue(createFile), result.GetValue(createGenerate));
+            return ChangeAsync(
+                session,
+                new UserPatch(name)
+                {
+                    IsNew = true,
+                    IsAdministrator = result.GetValue(role) is not null,
+                    Credentials = password is null ? [] : CredentialsOf(password),
+                },
+                cancellationToken);
         });
 
         var changed = Name();
         var (changeFile, changeGenerate) = (NewPassword(), Generate());
-        var password = new Command("password", "Change a user's password. Open connections stay logged in") { changed, changeFile, changeGenerate };
+        var password =
+            new Command("password", "Change a user's password. Open connections stay logged in") { changed, changeFile, changeGenerate };
         runner.BindConnected(password, (session, result, cancellationToken) =>
         {
             var name = result.GetRequiredValue(changed);
-            return ChangeAsync(session, new UserPatch(name) { IsNew = false, Credentials = CredentialsOf(PasswordOf(session, name, result.GetValue(changeFile), result.GetValue(changeGenerate))) }, cancellationToken);
+            return ChangeAsync(
+                session,
+                new UserPatch(name)
+                {
+                    IsNew = false,
+                    Credentials = CredentialsOf(PasswordOf(session, name, result.GetValue(changeFile), result.GetValue(changeGenerate))),
+                },
+                cancellationToken);
         });
 
         var limited = Name();
-        var sent = Arguments.Number("--send", "Bytes per second that the user may send to each node; 0 is unlimited (default: unchanged)", "BYTES", 0, Limits.MetadataNumberMax);
-        var received = Arguments.Number("--receive", "Bytes per second that the user may receive from each node; 0 is unlimited (default: unchanged)", "BYTES", 0, Limits.MetadataNumberMax);
+        var sent = Arguments.Number(
+            "--send",
+            "Bytes per second that the user may send to each node; 0 is unlimited (default: unchanged)",
+            "BYTES",
+            0,
+            Limits.MetadataNumberMax);
+        var received = Arguments.Number(
+            "--receive",
+            "Bytes per second that the user may receive from each node; 0 is unlimited (default: unchanged)",
+            "BYTES",
+            0,
+            Limits.MetadataNumberMax);
         var limit = new Command("limit", "Set a user's byte rate quotas") { limited, sent, received };
         runner.BindConnected(limit, (session, result, cancellationToken) => ChangeAsync(
-            session, new UserPatch(result.GetRequiredValue(limited)) { IsNew = false, SentBytesMax = result.GetValue(sent), ReceivedBytesMax = result.GetValue(received) }, cancellationToken));
+            session,
+            new UserPatch(result.GetRequiredValue(limited))
+            {
+                IsNew = false,
+                SentBytesMax = result.GetValue(sent),
+                ReceivedBytesMax = result.GetValue(received),
+            },
+            cancellationToken));
 
         var deleted = Name();
         var delete = new Command("delete", "Delete a user and its allow grants, and end its access") { deleted };
@@ -106,22 +147,37 @@ internal static class UsersCommand
             return generated;
         }
 
-        var first = session.Context.AskSecret($"new password of {user}: ") ?? throw new CliException(ExitCode.Usage, "cannot prompt for a password without a terminal: use --new-password-file or --generate");
-        return session.Context.AskSecret("again: ") == first ? first : throw new CliException(ExitCode.Usage, "the two passwords differ; nothing was changed");
+        var first = session.Context.AskSecret($"new password of {user}: ")
+            ?? throw new CliException(
+                ExitCode.Usage, "cannot prompt for a password without a terminal: use --new-password-file or --generate");
+        return session.Context.AskSecret("again: ") == first
+            ? first
+            : throw new CliException(ExitCode.Usage, "the two passwords differ; nothing was changed");
     }
 
     /// <summary>Derives credentials for both SCRAM mechanisms locally, so the password is never sent.</summary>
     private static CredentialDocument[] CredentialsOf(string password) =>
     [
-        .. ScramMechanisms.All.Select(mechanism => ScramCredential.Of(mechanism, password, RandomNumberGenerator.GetBytes(ScramCredential.SaltBytes)))
-            .Select(credential => new CredentialDocument(credential.Mechanism.NameOf(), credential.Iterations, [.. credential.Salt], [.. credential.StoredKey], [.. credential.ServerKey])),
+        .. ScramMechanisms.All.Select(mechanism =>
+            ScramCredential.Of(mechanism, password, RandomNumberGenerator.GetBytes(ScramCredential.SaltBytes)))
+            .Select(credential =>
+                new CredentialDocument(
+                    credential.Mechanism.NameOf(),
+                    credential.Iterations,
+                    [.. credential.Salt],
+                    [.. credential.StoredKey],
+                    [.. credential.ServerKey])),
     ];
 
     private static string Rate(long? bytes) => bytes is { } rate ? $"{Quantity.Bytes(rate)}/s" : "";
 
     private static Argument<string> Name() => new("NAME") { Description = "The user's name" };
 
-    private static Option<string?> NewPassword() => new("--new-password-file") { Description = "Read the new password from the first line of this file (default: prompt)", HelpName = "FILE" };
+    private static Option<string?> NewPassword() => new("--new-password-file")
+    {
+        Description = "Read the new password from the first line of this file (default: prompt)",
+        HelpName = "FILE",
+    };
 
     private static Option<bool> Generate() => new("--generate") { Description = "Generate a random password and print it" };
 }

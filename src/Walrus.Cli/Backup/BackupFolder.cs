@@ -38,7 +38,9 @@ internal sealed class BackupFolder : IDisposable
     public static BackupFolder Read(string path)
     {
         var folder = new BackupFolder(path, held: null);
-        return folder.IsThere ? folder : throw new BackupException($"{path} holds no backups: create one with `backup {path}`") { IsUsage = true };
+        return folder.IsThere
+            ? folder
+            : throw new BackupException($"{path} holds no backups: create one with `backup {path}`") { IsUsage = true };
     }
 
     /// <summary>Locks the directory for writing, and creates it if needed.</summary>
@@ -47,7 +49,11 @@ internal sealed class BackupFolder : IDisposable
     {
         try
         {
-            if (File.Exists(path) || (Directory.Exists(path) && !new BackupFolder(path, null).IsThere && Directory.EnumerateFileSystemEntries(path).Any(entry => System.IO.Path.GetFileName(entry) is not (LockName or ManifestsName or "lost+found"))))
+            if (File.Exists(path)
+                || (Directory.Exists(path)
+                    && !new BackupFolder(path, null).IsThere
+                    && Directory.EnumerateFileSystemEntries(path)
+                        .Any(entry => System.IO.Path.GetFileName(entry) is not (LockName or ManifestsName or "lost+found"))))
             {
                 throw new BackupException($"{path} contains other files: choose a new or empty directory") { IsUsage = true };
             }
@@ -86,7 +92,8 @@ internal sealed class BackupFolder : IDisposable
     /// <summary>Durably commits a backup. The directories of its segment files are flushed before the manifest is written.</summary>
     public async Task SaveAsync(BackupManifest manifest)
     {
-        foreach (var folder in manifest.Files.Select(file => FolderOf(file.Topic.Saved.Uuid)).Distinct(StringComparer.Ordinal).Append(Topics).Append(Path))
+        foreach (var folder in manifest.Files.Select(file => FolderOf(file.Topic.Saved.Uuid)).Distinct(StringComparer.Ordinal)
+            .Append(Topics).Append(Path))
         {
             DirectoryFlush.Run(folder);
         }
@@ -94,7 +101,9 @@ internal sealed class BackupFolder : IDisposable
         var json = JsonSerializer.SerializeToUtf8Bytes(manifest, BackupJson.Default.BackupManifest);
         await using var file = Create(PathOf(manifest));
         await file.WriteAsync(json, CancellationToken.None);
-        await file.WriteAsync(System.Text.Encoding.ASCII.GetBytes(string.Create(CultureInfo.InvariantCulture, $"\n{Crc32C.Compute(json):x8}")), CancellationToken.None);
+        await file.WriteAsync(
+            System.Text.Encoding.ASCII.GetBytes(string.Create(CultureInfo.InvariantCulture, $"\n{Crc32C.Compute(json):x8}")),
+            CancellationToken.None);
         file.Commit();
         DirectoryFlush.Run(Manifests);
     }
@@ -118,7 +127,10 @@ internal sealed class BackupFolder : IDisposable
         }
 
         DirectoryFlush.Run(Manifests); // Otherwise a power failure could restore a manifest whose files are deleted.
-        var needed = manifests.TakeLast(count).SelectMany(manifest => manifest.Files).Select(file => PathOf(file.Topic, file.Partition, file.Run)).ToHashSet(StringComparer.Ordinal);
+        var needed = manifests.TakeLast(count)
+            .SelectMany(manifest => manifest.Files)
+            .Select(file => PathOf(file.Topic, file.Partition, file.Run))
+            .ToHashSet(StringComparer.Ordinal);
         foreach (var topic in Directory.EnumerateDirectories(Topics))
         {
             foreach (var file in Directory.EnumerateFiles(topic).Where(file => !needed.Contains(file)))
@@ -134,13 +146,16 @@ internal sealed class BackupFolder : IDisposable
     }
 
     /// <summary>The file with a run of entries.</summary>
-    public string PathOf(BackupTopic topic, BackupPartition partition, BackupRun run) => PathOf(run.Of(topic.Saved.Uuid, partition.Partition), run.End);
+    public string PathOf(BackupTopic topic, BackupPartition partition, BackupRun run) =>
+        PathOf(run.Of(topic.Saved.Uuid, partition.Partition), run.End);
 
     /// <summary>Lists a topic's segment files, including those of interrupted backups. Checks only headers and trailers.</summary>
     public IReadOnlyList<(int Partition, BackupRun Run)> FilesOf(Guid topic)
     {
         var folder = FolderOf(topic);
-        return !Directory.Exists(folder) ? [] : [.. Directory.EnumerateFiles(folder, "*.segment").Select(SegmentFile.TryLook).OfType<(int, BackupRun)>()];
+        return !Directory.Exists(folder)
+            ? []
+            : [.. Directory.EnumerateFiles(folder, "*.segment").Select(SegmentFile.TryLook).OfType<(int, BackupRun)>()];
     }
 
     /// <summary>Creates a segment file whose end offset is not yet known.</summary>
@@ -157,7 +172,9 @@ internal sealed class BackupFolder : IDisposable
 
     /// <summary>Wraps a write failure in a user-facing error.</summary>
     public static BackupException Unwritable(string path, Exception exception) =>
-        new($"cannot write the backup to {path}: {exception.Message.ReplaceLineEndings(" ")}; earlier backups there are unchanged", exception);
+        new(
+            $"cannot write the backup to {path}: {exception.Message.ReplaceLineEndings(" ")}; earlier backups there are unchanged",
+            exception);
 
     private static BackupFile Create(string path) => new(path, path + PartSuffix);
 
@@ -166,7 +183,8 @@ internal sealed class BackupFolder : IDisposable
         manifest = null;
         var bytes = File.ReadAllBytes(path);
         var json = bytes.AsSpan(0, Math.Max(0, bytes.Length - ChecksumChars));
-        if (!bytes.AsSpan(json.Length).SequenceEqual(System.Text.Encoding.ASCII.GetBytes(string.Create(CultureInfo.InvariantCulture, $"\n{Crc32C.Compute(json):x8}"))))
+        if (!bytes.AsSpan(json.Length).SequenceEqual(
+            System.Text.Encoding.ASCII.GetBytes(string.Create(CultureInfo.InvariantCulture, $"\n{Crc32C.Compute(json):x8}"))))
         {
             problem = "is corrupt: it does not match its checksum";
             return false;
@@ -192,13 +210,16 @@ internal sealed class BackupFolder : IDisposable
         {
             return new FileStream(path, BackupFile.OwnersOnly(FileMode.OpenOrCreate));
         }
-        catch (IOException exception) when (exception is not (DirectoryNotFoundException or PathTooLongException) && File.Exists(path) && !IsFull(exception))
+        catch (IOException exception)
+            when (exception is not (DirectoryNotFoundException or PathTooLongException) && File.Exists(path) && !IsFull(exception))
         {
-            throw new BackupException($"another backup to {System.IO.Path.GetDirectoryName(path)} is running: wait until it finishes", exception);
+            throw new BackupException(
+                $"another backup to {System.IO.Path.GetDirectoryName(path)} is running: wait until it finishes", exception);
         }
     }
 
-    private static bool IsFull(IOException exception) => exception.HResult == 28 || exception.Message.Contains("space", StringComparison.OrdinalIgnoreCase);
+    private static bool IsFull(IOException exception) =>
+        exception.HResult == 28 || exception.Message.Contains("space", StringComparison.OrdinalIgnoreCase);
 
     private static void MakeOwn(string path)
     {
@@ -216,5 +237,6 @@ internal sealed class BackupFolder : IDisposable
 
     private string PathOf(PortableSegment segment, Offset end) => System.IO.Path.Combine(FolderOf(segment.Topic), segment.FileName(end));
 
-    private string PathOf(BackupManifest manifest) => System.IO.Path.Combine(Manifests, manifest.Time.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture) + Suffix);
+    private string PathOf(BackupManifest manifest) =>
+        System.IO.Path.Combine(Manifests, manifest.Time.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture) + Suffix);
 }

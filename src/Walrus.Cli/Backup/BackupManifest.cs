@@ -9,7 +9,8 @@ namespace Walrus.Cli.Backup;
 /// <param name="Cluster">The cluster metadata from SAVE.</param>
 /// <param name="Positions">The consumer offsets.</param>
 /// <param name="Topics">The topics and their segment files.</param>
-internal sealed record BackupManifest(int Version, DateTimeOffset Time, SavedClusterDocument Cluster, PositionsDocument Positions, IReadOnlyList<BackupTopic> Topics)
+internal sealed record BackupManifest(
+    int Version, DateTimeOffset Time, SavedClusterDocument Cluster, PositionsDocument Positions, IReadOnlyList<BackupTopic> Topics)
 {
     /// <summary>The version that this build writes.</summary>
     public const int CurrentVersion = 1;
@@ -42,18 +43,27 @@ internal sealed record BackupTopic(SavedTopicDocument Saved, IReadOnlyList<Backu
 /// <summary>A partition's offset range (end exclusive) and its contiguous segment files, in order.</summary>
 internal sealed record BackupPartition(int Partition, long Start, long End, IReadOnlyList<BackupRun> Runs)
 {
-    /// <summary>The first offset from <see cref="Start"/> to <see cref="End"/> that no file covers; null when the partition is whole.</summary>
+    /// <summary>
+    /// The first offset from <see cref="Start"/> to <see cref="End"/> that no file covers; null when the partition is whole.
+    /// </summary>
     [JsonIgnore]
-    public long? FirstMissing => Runs.Aggregate(Start, (next, run) => run.First <= next ? Math.Max(next, run.End) : next) is var covered && covered < End ? covered : null;
+    public long? FirstMissing =>
+        Runs.Aggregate(Start, (next, run) => run.First <= next ? Math.Max(next, run.End) : next) is var covered && covered < End
+            ? covered
+            : null;
 }
 
 /// <summary>One portable segment file: its segment number, leader epoch, offset range (end exclusive) and size.</summary>
 internal sealed record BackupRun(int Segment, long Epoch, long First, long End, long Bytes)
 {
-    public PortableSegment Of(Guid topic, int partition) => new(topic, new PartitionNumber(partition), new SegmentNumber(Segment), new SegmentEpoch(Epoch), new Offset(First));
+    public PortableSegment Of(Guid topic, int partition) =>
+        new(topic, new PartitionNumber(partition), new SegmentNumber(Segment), new SegmentEpoch(Epoch), new Offset(First));
 }
 
 /// <summary>Generated so that the program needs no reflection. Unknown fields are skipped: a later build may have written them.</summary>
-[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower, RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true)]
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,
+    RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true)]
 [JsonSerializable(typeof(BackupManifest))]
 internal sealed partial class BackupJson : JsonSerializerContext;

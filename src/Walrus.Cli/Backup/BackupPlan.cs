@@ -50,5 +50,6 @@ internal sealed record BackupPlan(IReadOnlyList<BackupRun> Kept, IReadOnlyList<M
 
     /// <summary>Returns the file that contains the offset and extends furthest.</summary>
     private static BackupRun? Next(IReadOnlyCollection<BackupRun> there, WantedSegment segment, long at) =>
-        there.Where(run => run.Segment == segment.Number && run.Epoch == segment.Epoch && run.First <= at && run.End > at).MaxBy(run => run.End);
+        there.Where(run => run.Segment == segment.Number && run.Epoch == segment.Epoch && run.First <= at && run.End > at)
+            .MaxBy(run => run.End);
 }

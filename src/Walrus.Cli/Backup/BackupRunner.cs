@@ -9,7 +9,9 @@ namespace Walrus.Cli.Backup;
 /// </summary>
 internal sealed class BackupRunner(RetryingClient retrying, BackupFolder folder, ICopyProgress progress)
 {
-    /// <summary>Partitions that are copied at the same time: enough to keep a disk busy, few enough to leave the cluster to its clients.</summary>
+    /// <summary>
+    /// Partitions that are copied at the same time: enough to keep a disk busy, few enough to leave the cluster to its clients.
+    /// </summary>
     private const int PartitionsAtOnce = 4;
 
     /// <summary>A longer run of entries goes to several files, so that an interrupted copy loses little.</summary>
@@ -47,7 +49,9 @@ internal sealed class BackupRunner(RetryingClient retrying, BackupFolder folder,
             time,
             cluster with { Topics = [] },
             new PositionsDocument(
-                [.. positions.Cursors.Where(item => kept.ContainsKey(item.Id))], [.. positions.Groups.Where(item => kept.ContainsKey(item.Id))], [.. positions.KafkaGroups.Where(item => kept.ContainsKey(item.Id))]),
+                [.. positions.Cursors.Where(item => kept.ContainsKey(item.Id))],
+                [.. positions.Groups.Where(item => kept.ContainsKey(item.Id))],
+                [.. positions.KafkaGroups.Where(item => kept.ContainsKey(item.Id))]),
             copied);
         await folder.SaveAsync(manifest);
         return manifest;
@@ -84,7 +88,13 @@ internal sealed class BackupRunner(RetryingClient retrying, BackupFolder folder,
             }
 
             var there = folder.FilesOf(topic.Uuid).ToLookup(file => file.Partition, file => file.Run);
-            return new Extent(topic, [.. state.Partitions.Zip(description.Partitions, (partition, chain) => PartitionExtent.Of(partition, chain.Segments, [.. there[partition.Partition]]))]);
+            return new Extent(
+                topic,
+                [
+                    .. state.Partitions.Zip(
+                        description.Partitions,
+                        (partition, chain) => PartitionExtent.Of(partition, chain.Segments, [.. there[partition.Partition]])),
+                ]);
         }
         catch (UnknownTopicException)
         {
@@ -98,7 +108,11 @@ internal sealed class BackupRunner(RetryingClient retrying, BackupFolder folder,
         try
         {
             var options = new ParallelOptions { MaxDegreeOfParallelism = PartitionsAtOnce, CancellationToken = cancellationToken };
-            await Parallel.ForAsync(0, partitions.Length, options, async (number, token) => partitions[number] = await CopyAsync(topic.Saved, topic.Partitions[number], token));
+            await Parallel.ForAsync(
+                0,
+                partitions.Length,
+                options,
+                async (number, token) => partitions[number] = await CopyAsync(topic.Saved, topic.Partitions[number], token));
             return new BackupTopic(topic.Saved, partitions);
         }
         catch (UnknownTopicException)
@@ -137,7 +151,9 @@ internal sealed class BackupRunner(RetryingClient retrying, BackupFolder folder,
         BackupRun[] ordered = [.. runs.Where(run => run.End > start).OrderBy(run => run.First).ThenBy(run => run.Segment)];
         var whole = new BackupPartition(partition.Number, start, Math.Max(end, ordered is [.., var last] ? last.End : start), ordered);
         return whole.FirstMissing is not { } gap ? whole
-            : throw new BackupException($"partition {partition.Number} of topic '{topic.Name}' changed at offset {gap} while it was copied: run the backup again; earlier backups are unchanged");
+            : throw new BackupException(
+                $"partition {partition.Number} of topic '{topic.Name}' changed at offset {gap} while it was copied: run the backup again; "
+                    + $"earlier backups are unchanged");
     }
 
     /// <summary>
@@ -153,15 +169,22 @@ internal sealed class BackupRunner(RetryingClient retrying, BackupFolder folder,
 
         var start = (await client.KnownStateAsync(place.Topic.Name, cancellationToken)).Partitions[place.Partition].StartOffset;
         var segments = (await client.DescribeAsync(place.Topic.Name, cancellationToken)).Partitions[place.Partition].Segments;
-        return start > place.First || segments.Any(next => next.Segment > place.Segment.Number && next.Base <= place.First) ? new Step(Run: null, start)
-            : throw new RequestTimeoutException($"Partition {place.Partition} of topic {place.Topic.Name} gives no entry at offset {place.First}, though it has one.", isOutcomeUnknown: false);
+        return start > place.First || segments.Any(next => next.Segment > place.Segment.Number && next.Base <= place.First)
+            ? new Step(Run: null, start)
+            : throw new RequestTimeoutException(
+                $"Partition {place.Partition} of topic {place.Topic.Name} gives no entry at offset {place.First}, though it has one.",
+                isOutcomeUnknown: false);
     }
 
     /// <summary>Copies entries into a new file. Returns null if the start position has no entry.</summary>
     private async Task<BackupRun?> CopyAsync(Place place, CancellationToken cancellationToken)
     {
         var segment = new PortableSegment(
-            place.Topic.Uuid, new PartitionNumber(place.Partition), new SegmentNumber(place.Segment.Number), new SegmentEpoch(place.Segment.Epoch), new Offset(place.First));
+            place.Topic.Uuid,
+            new PartitionNumber(place.Partition),
+            new SegmentNumber(place.Segment.Number),
+            new SegmentEpoch(place.Segment.Epoch),
+            new Offset(place.First));
         var builder = new PortableSegmentBuilder(segment);
         await using var file = folder.Create(segment);
         var header = new byte[PortableSegment.HeaderBytes];
@@ -173,7 +196,8 @@ internal sealed class BackupRunner(RetryingClient retrying, BackupFolder folder,
             var before = builder.End;
             if (!builder.TryAdd(batches.Span))
             {
-                throw new ProtocolViolationException($"The broker's entries of topic {place.Topic.Name} after offset {before} are corrupt.");
+                throw new ProtocolViolationException(
+                    $"The broker's entries of topic {place.Topic.Name} after offset {before} are corrupt.");
             }
 
             var isOver = builder.End.Value >= place.Segment.End || builder.BatchBytes >= FileBytesMax;
@@ -199,7 +223,13 @@ internal sealed class BackupRunner(RetryingClient retrying, BackupFolder folder,
         {
             return await retrying.RetryAsync(
                 client => client.ReadBatchesAsync(
-                    new TopicName(place.Topic.Name), new TopicId(place.Topic.Id), place.Partition, new SegmentNumber(place.Segment.Number), offset - place.Base, Limits.SegmentPieceBytesMax, cancellationToken),
+                    new TopicName(place.Topic.Name),
+                    new TopicId(place.Topic.Id),
+                    place.Partition,
+                    new SegmentNumber(place.Segment.Number),
+                    offset - place.Base,
+                    Limits.SegmentPieceBytesMax,
+                    cancellationToken),
                 cancellationToken);
         }
         catch (ServerErrorException gone) when (gone.Code == ServerErrorCode.UnknownSegment)
@@ -220,15 +250,20 @@ internal sealed class BackupRunner(RetryingClient retrying, BackupFolder folder,
     }
 
     /// <summary>A partition before it is copied.</summary>
-    private sealed record PartitionExtent(int Number, long Start, long End, IReadOnlyList<DescribedSegmentDocument> Segments, BackupPlan Plan)
+    private sealed record PartitionExtent(
+        int Number, long Start, long End, IReadOnlyList<DescribedSegmentDocument> Segments, BackupPlan Plan)
     {
-        public static PartitionExtent Of(PartitionState partition, IReadOnlyList<DescribedSegmentDocument> segments, IReadOnlyCollection<BackupRun> there)
+        public static PartitionExtent Of(
+            PartitionState partition, IReadOnlyList<DescribedSegmentDocument> segments, IReadOnlyCollection<BackupRun> there)
         {
             var end = partition.EndOffset!.Value;
 
             // A segment ends where the next begins. Entries after the recorded end are left for the next backup.
             var wanted = segments.Select((segment, index) => new WantedSegment(
-                segment.Segment, segment.Epoch, Math.Max(segment.Base, partition.StartOffset), Math.Min(index + 1 < segments.Count ? segments[index + 1].Base : end, end)));
+                segment.Segment,
+                segment.Epoch,
+                Math.Max(segment.Base, partition.StartOffset),
+                Math.Min(index + 1 < segments.Count ? segments[index + 1].Base : end, end)));
             return new PartitionExtent(partition.Partition, partition.StartOffset, end, segments, BackupPlan.Of(wanted, there));
         }
 

@@ -21,7 +21,9 @@ internal static class DirectoryFlush
         try
         {
             var descriptor = Open(Encoding.UTF8.GetBytes(directory + '\0'), ReadOnly);
-            using var handle = descriptor >= 0 ? new SafeFileHandle(descriptor, ownsHandle: true) : throw new IOException(Marshal.GetLastPInvokeErrorMessage());
+            using var handle = descriptor >= 0
+                ? new SafeFileHandle(descriptor, ownsHandle: true)
+                : throw new IOException(Marshal.GetLastPInvokeErrorMessage());
             RandomAccess.FlushToDisk(handle);
         }
         catch (IOException exception)

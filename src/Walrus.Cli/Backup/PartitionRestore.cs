@@ -73,7 +73,8 @@ internal sealed class PartitionRestore(BackupFolder folder, BackupTopic topic, B
         select (batch, RecordBatchReader.TryRead(batch) ?? throw new BackupException($"{path} has a batch that cannot be read"));
 
     /// <summary>Sends one window of batches. Unacknowledged batches stay in the queue, so a retry sends them again.</summary>
-    private async Task AppendAsync(WalrusClient client, Queue<RegroupedBatch> queue, ICopyProgress progress, CancellationToken cancellationToken)
+    private async Task AppendAsync(
+        WalrusClient client, Queue<RegroupedBatch> queue, ICopyProgress progress, CancellationToken cancellationToken)
     {
         var inFlight = queue.Take(Limits.ProducerBatchesInFlightMax).Select(batch =>
         {

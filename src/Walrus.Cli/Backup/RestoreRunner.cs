@@ -23,7 +23,8 @@ internal sealed class RestoreRunner(RetryingClient retrying, BackupFolder folder
     /// <summary>Restores topics, then consumer offsets, then cluster-wide settings.</summary>
     public async Task<IReadOnlyList<BackupTopic>> RunAsync(RestoreRequest request, CancellationToken cancellationToken)
     {
-        BackupTopic[] topics = [.. request.Backup.Topics.Where(topic => request.Topics?.Contains(topic.Saved.Name, StringComparer.Ordinal) ?? true)];
+        BackupTopic[] topics =
+            [.. request.Backup.Topics.Where(topic => request.Topics?.Contains(topic.Saved.Name, StringComparer.Ordinal) ?? true)];
         if (request.Topics?.FirstOrDefault(name => topics.All(topic => topic.Saved.Name != name)) is { } missing)
         {
             throw new BackupException($"the backup has no topic '{missing}': `backup list` shows what it has") { IsUsage = true };
@@ -71,13 +72,16 @@ internal sealed class RestoreRunner(RetryingClient retrying, BackupFolder folder
             return new Present(state, IsUnused: false);
         }
 
-        return state.Partitions.All(partition => partition.EndOffset == 0) ? new Present(Begun: null, IsUnused: true) : throw new BackupException(
-            $"topic '{name}' exists and has entries: use --as NAME, run `topics delete {name}`, or continue an interrupted restore with --resume; nothing was changed");
+        return state.Partitions.All(partition => partition.EndOffset == 0)
+            ? new Present(Begun: null, IsUnused: true)
+            : throw new BackupException(
+                $"topic '{name}' exists and has entries: use --as NAME, run `topics delete {name}`, "
+                    + $"or continue an interrupted restore with --resume; nothing was changed");
     }
 
     /// <summary>
-    /// The topic gets its own settings only after its entries: retention would delete some that <c>cleanup.policy=compact</c> has kept, and Kafka's settings
-    /// may refuse older entries or give them new times.
+    /// The topic gets its own settings only after its entries: retention would delete some that <c>cleanup.policy=compact</c> has kept, and
+    /// Kafka's settings may refuse older entries or give them new times.
     /// </summary>
     private async Task RestoreAsync(BackupTopic topic, string name, Present present, CancellationToken cancellationToken)
     {
@@ -98,7 +102,8 @@ internal sealed class RestoreRunner(RetryingClient retrying, BackupFolder folder
         await Parallel.ForAsync(0, partitions.Length, options, async (number, token) =>
             await partitions[number].RunAsync(retrying, present.Begun?.Partitions[number].EndOffset, progress, token));
 
-        await SendAsync(new RestorePatch { Topic = new RestoredTopicDocument(name, [], topic.Saved.Settings, topic.Saved.Kept) }, cancellationToken);
+        await SendAsync(
+            new RestorePatch { Topic = new RestoredTopicDocument(name, [], topic.Saved.Settings, topic.Saved.Kept) }, cancellationToken);
     }
 
     private PartitionRestore[] PartitionsOf(BackupTopic topic, string name) =>
@@ -112,25 +117,42 @@ internal sealed class RestoreRunner(RetryingClient retrying, BackupFolder folder
         foreach (var cursors in positions.Cursors.Where(item => byId.ContainsKey(item.Id)).Chunk(PositionsAtOnce))
         {
             await PutAsync(new PositionsDocument(
-                [.. cursors.Select(item => item with { Topic = NameOf(byId[item.Id], request), Position = Bounded(byId[item.Id], item.Partition, item.Position, $"cursor {item.Cursor}") })], [], []));
+                [
+                    .. cursors.Select(item =>
+                        item with
+                        {
+                            Topic = NameOf(byId[item.Id], request),
+                            Position = Bounded(byId[item.Id], item.Partition, item.Position, $"cursor {item.Cursor}"),
+                        }),
+                ], [], []));
         }
 
         foreach (var group in positions.Groups.Where(item => byId.ContainsKey(item.Id)))
         {
             var end = byId[group.Id].Partitions[group.Partition].End;
             var position = Bounded(byId[group.Id], group.Partition, group.Position, $"group {group.Group}");
-            long[] done = [.. group.Done.Chunk(2).Where(range => range[0] < end).SelectMany(range => new[] { range[0], Math.Min(range[1], end) })];
-            await PutAsync(new PositionsDocument([], [group with { Topic = NameOf(byId[group.Id], request), Position = position, Done = done }], []));
+            long[] done =
+                [.. group.Done.Chunk(2).Where(range => range[0] < end).SelectMany(range => new[] { range[0], Math.Min(range[1], end) })];
+            await PutAsync(
+                new PositionsDocument([], [group with { Topic = NameOf(byId[group.Id], request), Position = position, Done = done }], []));
         }
 
-        foreach (var group in positions.KafkaGroups.Where(item => byId.ContainsKey(item.Id)).GroupBy(item => item.Group, StringComparer.Ordinal))
+        foreach (var group in positions.KafkaGroups.Where(item => byId.ContainsKey(item.Id))
+            .GroupBy(item => item.Group, StringComparer.Ordinal))
         {
             try
             {
                 foreach (var commits in group.Chunk(PositionsAtOnce))
                 {
                     await PutAsync(new PositionsDocument([], [],
-                        [.. commits.Select(item => item with { Topic = NameOf(byId[item.Id], request), Position = Bounded(byId[item.Id], item.Partition, item.Position, $"Kafka group {item.Group}") })]));
+                        [
+                            .. commits.Select(item =>
+                                item with
+                                {
+                                    Topic = NameOf(byId[item.Id], request),
+                                    Position = Bounded(byId[item.Id], item.Partition, item.Position, $"Kafka group {item.Group}"),
+                                }),
+                        ]));
                 }
             }
             catch (ServerErrorException refused) when (!refused.IsTransient)
@@ -151,7 +173,9 @@ internal sealed class RestoreRunner(RetryingClient retrying, BackupFolder folder
         var end = topic.Partitions[partition].End;
         if (position > end)
         {
-            note($"{whose} was at offset {position} of partition {partition} of topic '{topic.Saved.Name}', which ends at {end}: it is at the end now");
+            note(
+                $"{whose} was at offset {position} of partition {partition} of topic '{topic.Saved.Name}', which ends at {end}: "
+                    + $"it is at the end now");
         }
 
         return Math.Min(position, end);

@@ -33,7 +33,9 @@ internal sealed class RetryingClient(WalrusClient client, TimeProvider time, Tim
             {
                 return await ask(client);
             }
-            catch (WalrusException exception) when (time.GetElapsedTime(began) + pause < retryFor && (exception.IsTransient || exception is OutcomeUnknownException or RequestTimeoutException))
+            catch (WalrusException exception)
+                when (time.GetElapsedTime(began) + pause < retryFor
+                    && (exception.IsTransient || exception is OutcomeUnknownException or RequestTimeoutException))
             {
                 if (Interlocked.Exchange(ref _hasFailed, 1) == 0)
                 {

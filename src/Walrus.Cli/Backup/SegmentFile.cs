@@ -10,7 +10,8 @@ internal static class SegmentFile
         {
             using var file = File.OpenHandle(path);
             return Look(file) is var (segment, trailer)
-                ? (segment.Partition.Value, new BackupRun(segment.Segment.Value, segment.Epoch.Value, segment.First.Value, trailer.End.Value, trailer.FileBytes))
+                ? (segment.Partition.Value,
+                    new BackupRun(segment.Segment.Value, segment.Epoch.Value, segment.First.Value, trailer.End.Value, trailer.FileBytes))
                 : null;
         }
         catch (IOException)

@@ -23,7 +23,8 @@ internal static class AddressesCommand
                 result.AddError(fault.Message);
             }
         });
-        var save = new Command("save", "Save an address for use as --addr NAME. The name `default` applies when --addr is omitted") { saved, address };
+        var save = new Command(
+            "save", "Save an address for use as --addr NAME. The name `default` applies when --addr is omitted") { saved, address };
         runner.Bind(save, (session, result, _) => Keep(session, result.GetRequiredValue(saved), result.GetRequiredValue(address)));
         var delete = new Command("delete", "Delete a saved address") { deleted };
         runner.Bind(delete, (session, result, _) => Keep(session, result.GetRequiredValue(deleted), address: null));
@@ -45,7 +46,8 @@ internal static class AddressesCommand
         var name = new Argument<string>("NAME") { Description = "Name of the address, without spaces, colons or commas" };
         name.Validators.Add(result =>
         {
-            if (result.Tokens[0].Value is var word && (word.Length == 0 || word.Any(static letter => letter is ':' or ',' || char.IsWhiteSpace(letter))))
+            if (result.Tokens[0].Value is var word
+                && (word.Length == 0 || word.Any(static letter => letter is ':' or ',' || char.IsWhiteSpace(letter))))
             {
                 result.AddError($"'{word}' is not a valid name: omit spaces, colons and commas");
             }

@@ -19,14 +19,22 @@ internal static class BackupCommand
     public static Command Create(CommandRunner runner)
     {
         var target = Target();
-        var keep = Arguments.Number("--keep", $"Number of backups to keep, including this one (default: {KeptDefault})", "N", 1, int.MaxValue);
+        var keep = Arguments.Number(
+            "--keep", $"Number of backups to keep, including this one (default: {KeptDefault})", "N", 1, int.MaxValue);
         var retryFor = GlobalOptions.DurationOption("--retry-for", "How long to retry while the cluster is unavailable (default: 1m)");
         var quiet = Quiet();
         var json = Json();
-        var command = new Command("backup", "Back up a running cluster: topics, settings, users, grants and consumer offsets") { target, keep, retryFor, quiet, json };
+        var command = new Command(
+            "backup",
+            "Back up a running cluster: topics, settings, users, grants and consumer offsets") { target, keep, retryFor, quiet, json };
         runner.BindConnected(command, (session, result, cancellationToken) => RunAsync(
             session,
-            new Request(result.GetRequiredValue(target), (int)(result.GetValue(keep) ?? KeptDefault), result.GetValue(retryFor) ?? RetryForDefault, result.GetValue(quiet), IsJson(session, result.GetValue(json))),
+            new Request(
+                result.GetRequiredValue(target),
+                (int)(result.GetValue(keep) ?? KeptDefault),
+                result.GetValue(retryFor) ?? RetryForDefault,
+                result.GetValue(quiet),
+                IsJson(session, result.GetValue(json))),
             cancellationToken));
         command.Subcommands.Add(Verify(runner));
         command.Subcommands.Add(List(runner));
@@ -44,10 +52,15 @@ internal static class BackupCommand
 
     /// <summary>Creates a retrying client that reports its first failure.</summary>
     public static RetryingClient WithRetries(CommandSession session, TimeSpan retryFor, CopyDisplay display) =>
-        new(session.Client, session.Time, retryFor, failure => display.Note($"no response ({FailureText.Cause(failure)}): retrying for up to {Quantity.Duration(retryFor)}"));
+        new(
+            session.Client,
+            session.Time,
+            retryFor,
+            failure => display.Note($"no response ({FailureText.Cause(failure)}): retrying for up to {Quantity.Duration(retryFor)}"));
 
     /// <summary>Formats a backup timestamp as <c>--at</c> accepts it.</summary>
-    public static string TimeText(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
+    public static string TimeText(DateTimeOffset time) =>
+        time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
 
     private static async Task<ExitCode> RunAsync(CommandSession session, Request request, CancellationToken cancellationToken)
     {
@@ -58,7 +71,8 @@ internal static class BackupCommand
         BackupManifest made;
         try
         {
-            made = await new BackupRunner(WithRetries(session, request.RetryFor, progress), folder, progress).RunAsync(now, cancellationToken);
+            made = await new BackupRunner(WithRetries(session, request.RetryFor, progress), folder, progress)
+                .RunAsync(now, cancellationToken);
             folder.Prune(made, request.Keep);
         }
         finally
@@ -81,7 +95,9 @@ internal static class BackupCommand
         }
         else if (!request.IsQuiet)
         {
-            session.Note($"backed up {TopicsText(made.Topics.Count)} with {EntriesText(made.Entries)} to {request.Target} in {Quantity.Duration(progress.Elapsed)}, {Quantity.Bytes(progress.Bytes)} of them new");
+            session.Note(
+                $"backed up {TopicsText(made.Topics.Count)} with {EntriesText(made.Entries)} to {request.Target} in "
+                    + $"{Quantity.Duration(progress.Elapsed)}, {Quantity.Bytes(progress.Bytes)} of them new");
         }
 
         return ExitCode.Done;
@@ -107,7 +123,9 @@ internal static class BackupCommand
             progress.Close();
             if (damages == 0 && !result.GetValue(quiet))
             {
-                session.Note($"{(manifests.Count == 1 ? "1 backup is" : $"{manifests.Count} backups are")} intact, with {EntriesText(progress.Entries)} ({Quantity.Bytes(progress.Bytes)})");
+                session.Note(
+                    $"{(manifests.Count == 1 ? "1 backup is" : $"{manifests.Count} backups are")} intact, "
+                        + $"with {EntriesText(progress.Entries)} ({Quantity.Bytes(progress.Bytes)})");
             }
 
             return Task.FromResult(damages == 0 ? ExitCode.Done : ExitCode.Refused);
@@ -145,7 +163,11 @@ internal static class BackupCommand
                 var table = session.OutputText.Table("time", "topics", "entries", "size");
                 foreach (var backup in manifests)
                 {
-                    table.AddRow(TimeText(backup.Time), Quantity.Count(backup.Topics.Count), Quantity.Count(backup.Entries), Quantity.Bytes(backup.Topics.Sum(topic => topic.Bytes)));
+                    table.AddRow(
+                        TimeText(backup.Time),
+                        Quantity.Count(backup.Topics.Count),
+                        Quantity.Count(backup.Entries),
+                        Quantity.Bytes(backup.Topics.Sum(topic => topic.Bytes)));
                 }
 
                 session.Output.Write(session.OutputText.Render(table));
@@ -155,7 +177,11 @@ internal static class BackupCommand
                 var table = session.OutputText.Table("topic", "partitions", "entries", "size");
                 foreach (var topic in newest.Topics)
                 {
-                    table.AddRow(topic.Saved.Name.EscapeMarkup(), Quantity.Count(topic.Partitions.Count), Quantity.Count(topic.Entries), Quantity.Bytes(topic.Bytes));
+                    table.AddRow(
+                        topic.Saved.Name.EscapeMarkup(),
+                        Quantity.Count(topic.Partitions.Count),
+                        Quantity.Count(topic.Entries),
+                        Quantity.Bytes(topic.Bytes));
                 }
 
                 session.Output.Write(session.OutputText.Render(table));

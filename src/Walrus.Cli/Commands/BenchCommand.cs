@@ -16,8 +16,17 @@ internal static class BenchCommand
     public static Command Create(CommandRunner runner)
     {
         var options = new BenchOptions();
-        var workload = new Argument<BenchWorkload>("WORKLOAD") { HelpName = "WORKLOAD", Description = "produce, consume, end-to-end or mixed", CustomParser = ParseWorkload };
-        var plot = new Option<string?>("--plot") { Description = "Write an SVG chart of latency by percentile and over time (default: no chart)", HelpName = "FILE.svg" };
+        var workload = new Argument<BenchWorkload>("WORKLOAD")
+        {
+            HelpName = "WORKLOAD",
+            Description = "produce, consume, end-to-end or mixed",
+            CustomParser = ParseWorkload,
+        };
+        var plot = new Option<string?>("--plot")
+        {
+            Description = "Write an SVG chart of latency by percentile and over time (default: no chart)",
+            HelpName = "FILE.svg",
+        };
         var json = new Option<bool>("--json") { Description = "Print JSON. Same as --output json" };
         var quiet = new Option<bool>("--quiet", "-q") { Description = "Suppress progress" };
         var command = new Command("bench", "Measure the throughput and latency of a cluster") { workload, plot, json, quiet };
@@ -25,7 +34,8 @@ internal static class BenchCommand
         runner.Bind(command, (session, result, cancellationToken) => RunAsync(
             session,
             options.Read(result, result.GetRequiredValue(workload), session),
-            new Output(result.GetValue(plot), result.GetValue(json) || session.Settings.Format == OutputFormat.Json, result.GetValue(quiet)),
+            new Output(
+                result.GetValue(plot), result.GetValue(json) || session.Settings.Format == OutputFormat.Json, result.GetValue(quiet)),
             cancellationToken));
         return command;
     }
@@ -62,7 +72,9 @@ internal static class BenchCommand
             await plot.CommitAsync();
         }
 
-        return report.EndedEarly == BenchReport.Interrupted ? ExitCode.Interrupted : report.Loads.Any(load => load.Latency.Count > 0) ? ExitCode.Done : ExitCode.Refused;
+        return report.EndedEarly == BenchReport.Interrupted ? ExitCode.Interrupted
+            : report.Loads.Any(load => load.Latency.Count > 0) ? ExitCode.Done
+            : ExitCode.Refused;
     }
 
     private static BenchWorkload ParseWorkload(ArgumentResult result)

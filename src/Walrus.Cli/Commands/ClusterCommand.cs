@@ -14,7 +14,8 @@ internal static class ClusterCommand
 {
     public static Command Create(CommandRunner runner)
     {
-        var status = new Command("status", "Show the Raft leader, the nodes and replication health. Exits with 4 if the cluster is unhealthy");
+        var status =
+            new Command("status", "Show the Raft leader, the nodes and replication health. Exits with 4 if the cluster is unhealthy");
         runner.BindConnected(status, (session, _, cancellationToken) => StatusAsync(session, cancellationToken));
         var settings = Arguments.Settings(ArgumentArity.ZeroOrMore);
         var dryRun = new Option<bool>("--dry-run") { Description = "Only list the topics whose retention the change would shorten" };
@@ -23,7 +24,11 @@ internal static class ClusterCommand
             Arguments.PatchOf(result.GetValue(settings)) is var change && change is not null && result.GetValue(dryRun)
                 ? PreviewAsync(session, change, cancellationToken)
                 : DefaultsAsync(session, change, cancellationToken));
-        var target = new Argument<long?>("LEVEL") { Description = "Format level to raise the cluster to. Omit to show the current level", Arity = ArgumentArity.ZeroOrOne };
+        var target = new Argument<long?>("LEVEL")
+        {
+            Description = "Format level to raise the cluster to. Omit to show the current level",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
         target.Validators.Add(result =>
         {
             if (result.Tokens.Count > 0 && !ushort.TryParse(result.Tokens[0].Value, NumberStyles.None, CultureInfo.InvariantCulture, out _))
@@ -31,8 +36,10 @@ internal static class ClusterCommand
                 result.AddError($"LEVEL: '{result.Tokens[0].Value}' is not a number from 0 to {ushort.MaxValue}");
             }
         });
-        var level = new Command("level", "Show the format level, or raise it after all nodes are upgraded. Raising it prevents a downgrade") { target };
-        runner.BindConnected(level, (session, result, cancellationToken) => LevelAsync(session, (int?)result.GetValue(target), cancellationToken));
+        var level = new Command(
+            "level", "Show the format level, or raise it after all nodes are upgraded. Raising it prevents a downgrade") { target };
+        runner.BindConnected(
+            level, (session, result, cancellationToken) => LevelAsync(session, (int?)result.GetValue(target), cancellationToken));
         return new Command("cluster", "Show cluster status, and manage defaults and the format level") { status, defaults, level };
     }
 

@@ -38,7 +38,8 @@ internal static class CompletionCommand
 
             return Task.FromResult(ExitCode.Done);
         });
-        var command = new Command("completion", "Print a script that completes commands and options: source <(walrus-cli completion bash)") { shell, words };
+        var command = new Command(
+            "completion", "Print a script that completes commands and options: source <(walrus-cli completion bash)") { shell, words };
         runner.Bind(command, (session, result, _) =>
         {
             session.Output.Write(result.GetRequiredValue(shell) switch

@@ -16,7 +16,12 @@ internal static class ConsumeCommand
     public static Command Create(CommandRunner runner)
     {
         var topic = Arguments.Topic();
-        var group = new Option<string>("--group", "-g") { Description = "Consumer group. Created if it does not exist", HelpName = "GROUP", Required = true };
+        var group = new Option<string>("--group", "-g")
+        {
+            Description = "Consumer group. Created if it does not exist",
+            HelpName = "GROUP",
+            Required = true,
+        };
         group.Validators.Add(result =>
         {
             if (result.Tokens.Count > 0)
@@ -24,15 +29,25 @@ internal static class ConsumeCommand
                 Arguments.CheckGroup(result.Tokens[0].Value, result.AddError);
             }
         });
-        var ack = new Option<bool>("--ack") { Description = "Acknowledge each entry after printing it, for at-least-once delivery (default: at most once)" };
+        var ack = new Option<bool>("--ack")
+        {
+            Description = "Acknowledge each entry after printing it, for at-least-once delivery (default: at most once)",
+        };
         var follow = new Option<bool>("--follow", "-f") { Description = "Wait for new entries instead of stopping at the end" };
         var count = Arguments.Number("--count", "Maximum number of entries (default: unlimited)", "N", 1, long.MaxValue, "-n");
-        var visibility = GlobalOptions.DurationOption("--visibility", "With --ack, the time after which an unacknowledged entry is redelivered (default: 30s)");
-        var command = new Command("consume", "Consume entries as a member of a consumer group") { topic, group, ack, follow, count, visibility };
+        var visibility = GlobalOptions.DurationOption(
+            "--visibility", "With --ack, the time after which an unacknowledged entry is redelivered (default: 30s)");
+        var command =
+            new Command("consume", "Consume entries as a member of a consumer group") { topic, group, ack, follow, count, visibility };
         runner.BindConnected(command, (session, result, cancellationToken) => RunAsync(
             session,
             (result.GetRequiredValue(topic), result.GetRequiredValue(group)),
-            new GroupOptions { Follow = result.GetValue(follow), Visibility = result.GetValue(visibility) ?? VisibilityDefault, BatchEntries = 1 },
+            new GroupOptions
+            {
+                Follow = result.GetValue(follow),
+                Visibility = result.GetValue(visibility) ?? VisibilityDefault,
+                BatchEntries = 1,
+            },
             result.GetValue(ack),
             result.GetValue(count) ?? long.MaxValue,
             cancellationToken));
@@ -41,7 +56,12 @@ internal static class ConsumeCommand
 
     /// <summary>Flushes each entry before acknowledging it or requesting the next, so that none is lost in a buffer.</summary>
     private static async Task<ExitCode> RunAsync(
-        CommandSession session, (string Topic, string Group) source, GroupOptions options, bool acknowledges, long wanted, CancellationToken cancellationToken)
+        CommandSession session,
+        (string Topic, string Group) source,
+        GroupOptions options,
+        bool acknowledges,
+        long wanted,
+        CancellationToken cancellationToken)
     {
         options = acknowledges ? options with { BatchEntries = (int)Math.Min(wanted, 16) } : options;
         var deliveries = acknowledges
@@ -54,7 +74,9 @@ internal static class ConsumeCommand
             await session.Output.FlushAsync(cancellationToken);
             if (acknowledges && !await AcknowledgeAsync(session, delivery, options.Visibility, cancellationToken))
             {
-                session.Note($"the entry at offset {delivery.Offset} of partition {delivery.Partition} was redelivered before it was acknowledged: choose a longer --visibility");
+                session.Note(
+                    $"the entry at offset {delivery.Offset} of partition {delivery.Partition} was redelivered before it was acknowledged: "
+                        + $"choose a longer --visibility");
             }
 
             if (++consumed == wanted)
@@ -67,7 +89,8 @@ internal static class ConsumeCommand
     }
 
     /// <summary>Retries the idempotent acknowledgement until the visibility timeout expires.</summary>
-    private static async Task<bool> AcknowledgeAsync(CommandSession session, Delivery delivery, TimeSpan visibility, CancellationToken cancellationToken)
+    private static async Task<bool> AcknowledgeAsync(
+        CommandSession session, Delivery delivery, TimeSpan visibility, CancellationToken cancellationToken)
     {
         var began = session.Time.GetTimestamp();
         while (true)

@@ -16,14 +16,20 @@ internal static class ExportCommand
     public static Command Create(CommandRunner runner)
     {
         var topic = Arguments.Topic();
-        var file = new Argument<string>("FILE") { Description = "Output file, or - for standard output", DefaultValueFactory = _ => StandardOutput };
+        var file = new Argument<string>("FILE")
+        {
+            Description = "Output file, or - for standard output",
+            DefaultValueFactory = _ => StandardOutput,
+        };
         var quiet = new Option<bool>("--quiet", "-q") { Description = "Suppress the summary" };
         var directory = new Option<string?>("--data-dir")
         {
-            Description = "Read a stopped broker's data directory, even if corrupt. Use the topic names from `inspect` (default: read from the broker)",
+            Description = "Read a stopped broker's data directory, even if corrupt. Use the topic names from `inspect` (default: "
+                + "read from the broker)",
             HelpName = "DIR",
         };
-        var command = new Command("export", "Export all entries of a topic, one per line, without consuming them") { topic, file, quiet, directory };
+        var command =
+            new Command("export", "Export all entries of a topic, one per line, without consuming them") { topic, file, quiet, directory };
         runner.Bind(command, async (session, result, cancellationToken) =>
         {
             var name = result.GetRequiredValue(topic);
@@ -42,7 +48,8 @@ internal static class ExportCommand
         return command;
     }
 
-    private static async Task RunAsync(CommandSession session, Func<ByteOutput, CancellationToken, Task<long>> write, Target target, CancellationToken cancellationToken)
+    private static async Task RunAsync(
+        CommandSession session, Func<ByteOutput, CancellationToken, Task<long>> write, Target target, CancellationToken cancellationToken)
     {
         if (target.Path == StandardOutput)
         {
@@ -57,7 +64,8 @@ internal static class ExportCommand
             await file.CommitAsync();
             if (!target.IsQuiet)
             {
-                session.Note($"exported {Quantity.Count(entries)} {(entries == 1 ? "entry" : "entries")} of '{target.Topic}' to {target.Path}");
+                session.Note(
+                    $"exported {Quantity.Count(entries)} {(entries == 1 ? "entry" : "entries")} of '{target.Topic}' to {target.Path}");
             }
         }
         catch (BrokenOutputException broken)

@@ -15,18 +15,21 @@ internal static class FetchCommand
         var index = Arguments.Place("INDEX", "Index of the entry in the segment, starting at 0", 0, long.MaxValue);
         var partition = Arguments.Number("--partition", "Partition number (default: 0)", "P", 0, Limits.TopicPartitionsMax - 1, "-p");
         var count = Arguments.Number("--count", "Maximum number of entries (default: 1)", "N", 1, long.MaxValue, "-n");
-        var command = new Command("fetch", "Read entries by segment and index without consuming them") { topic, segment, index, partition, count };
+        var command =
+            new Command("fetch", "Read entries by segment and index without consuming them") { topic, segment, index, partition, count };
         runner.BindConnected(command, (session, result, cancellationToken) => RunAsync(
             session,
             result.GetRequiredValue(topic),
-            new LogEntry((int)result.GetRequiredValue(segment), result.GetRequiredValue(index), (int)(result.GetValue(partition) ?? 0), default),
+            new LogEntry(
+                (int)result.GetRequiredValue(segment), result.GetRequiredValue(index), (int)(result.GetValue(partition) ?? 0), default),
             result.GetValue(count) ?? 1,
             cancellationToken));
         return command;
     }
 
     /// <summary>Reads up to <paramref name="count"/> entries from the position of <paramref name="first"/>.</summary>
-    public static async Task<ExitCode> RunAsync(CommandSession session, string topic, LogEntry first, long count, CancellationToken cancellationToken)
+    public static async Task<ExitCode> RunAsync(
+        CommandSession session, string topic, LogEntry first, long count, CancellationToken cancellationToken)
     {
         var index = first.Index;
         for (var read = 0L; read < count; read++)

@@ -11,7 +11,8 @@ internal static class GetCommand
     public static Command Create(CommandRunner runner)
     {
         var topic = Arguments.Topic();
-        var count = Arguments.Number("--count", "Maximum number of entries (default: 1, or unlimited with --follow)", "N", 1, long.MaxValue, "-n");
+        var count =
+            Arguments.Number("--count", "Maximum number of entries (default: 1, or unlimited with --follow)", "N", 1, long.MaxValue, "-n");
         var follow = new Option<bool>("--follow", "-f") { Description = "Wait for new entries instead of stopping at the end" };
         var command = new Command("get", "Consume entries through the topic's shared cursor, at most once") { topic, count, follow };
         runner.BindConnected(command, (session, result, cancellationToken) =>
@@ -19,8 +20,11 @@ internal static class GetCommand
         return command;
     }
 
-    /// <summary>Takes up to <paramref name="count"/> entries. Each is written out before the next is taken, so that none is lost in a buffer.</summary>
-    public static async Task<ExitCode> RunAsync(CommandSession session, string topic, long? count, bool follow, CancellationToken cancellationToken)
+    /// <summary>
+    /// Takes up to <paramref name="count"/> entries. Each is written out before the next is taken, so that none is lost in a buffer.
+    /// </summary>
+    public static async Task<ExitCode> RunAsync(
+        CommandSession session, string topic, long? count, bool follow, CancellationToken cancellationToken)
     {
         var wanted = count ?? (follow ? long.MaxValue : 1);
         var taken = 0L;

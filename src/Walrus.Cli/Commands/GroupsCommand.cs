@@ -17,15 +17,31 @@ internal static class GroupsCommand
     {
         var listed = Arguments.Topic();
         var list = new Command("list", "List a topic's consumer groups") { listed };
-        runner.BindConnected(list, (session, result, cancellationToken) => ListAsync(session, result.GetRequiredValue(listed), cancellationToken));
+        runner.BindConnected(
+            list, (session, result, cancellationToken) => ListAsync(session, result.GetRequiredValue(listed), cancellationToken));
         var (describedTopic, described) = (Arguments.Topic(), Arguments.Group());
         var describe = new Command("describe", "Show a group's offsets and lag") { describedTopic, described };
         runner.BindConnected(describe, (session, result, cancellationToken) =>
             DescribeAsync(session, result.GetRequiredValue(describedTopic), result.GetRequiredValue(described), cancellationToken));
         var (soughtTopic, sought) = (Arguments.Topic(), Arguments.Group());
-        var place = new Argument<(SeekPlace Place, long Offset)>("PLACE") { Description = "start, end, or an offset", CustomParser = ParsePlace };
-        var partition = Arguments.Number("--partition", "Partition to reset. Required for an offset if the topic has several (default: all)", "P", 0, Limits.TopicPartitionsMax - 1, "-p");
-        var seek = new Command("seek", "Reset a group's offsets and discard its in-flight deliveries. Creates the group if needed") { soughtTopic, sought, place, partition };
+        var place =
+            new Argument<(SeekPlace Place, long Offset)>("PLACE") { Description = "start, end, or an offset", CustomParser = ParsePlace };
+        var partition = Arguments.Number(
+            "--partition",
+            "Partition to reset. Required for an offset if the topic has several (default: all)",
+            "P",
+            0,
+            Limits.TopicPartitionsMax - 1,
+            "-p");
+        var seek = new Command(
+            "seek",
+            "Reset a group's offsets and discard its in-flight deliveries. Creates the group if needed")
+            {
+                soughtTopic,
+                sought,
+                place,
+                partition,
+            };
         runner.BindConnected(seek, (session, result, cancellationToken) => SeekAsync(
             session,
             result.GetRequiredValue(soughtTopic),
@@ -39,9 +55,13 @@ internal static class GroupsCommand
             DeleteAsync(session, result.GetRequiredValue(deletedTopic), result.GetRequiredValue(deleted), cancellationToken));
         var (retriedTopic, retried) = (Arguments.Topic(), Arguments.Group());
         var letters = new Option<string?>("--from") { Description = "Dead-letter topic (default: TOPIC.GROUP.dead)", HelpName = "TOPIC" };
-        var retry = new Command("retry", "Return a group's dead letters to the topic. Hosted consumers of other groups skip them") { retriedTopic, retried, letters };
+        var retry = new Command(
+            "retry",
+            "Return a group's dead letters to the topic. Hosted consumers of other groups skip them") { retriedTopic, retried, letters };
         runner.BindConnected(retry, (session, result, cancellationToken) => RetryAsync(
-            session, result.GetValue(letters) ?? $"{result.GetRequiredValue(retriedTopic)}.{result.GetRequiredValue(retried)}.dead", cancellationToken));
+            session,
+            result.GetValue(letters) ?? $"{result.GetRequiredValue(retriedTopic)}.{result.GetRequiredValue(retried)}.dead",
+            cancellationToken));
         return new Command("groups", "Manage native consumer groups") { list, describe, seek, delete, retry };
     }
 
@@ -51,7 +71,8 @@ internal static class GroupsCommand
         return ExitCode.Done;
     }
 
-    public static async Task<ExitCode> DescribeAsync(CommandSession session, string topic, string group, CancellationToken cancellationToken)
+    public static async Task<ExitCode> DescribeAsync(
+        CommandSession session, string topic, string group, CancellationToken cancellationToken)
     {
         var document = await session.Client.GroupAsync(topic, group, cancellationToken);
         if (session.Settings.Format == OutputFormat.Json)
@@ -67,7 +88,12 @@ internal static class GroupsCommand
     }
 
     public static async Task<ExitCode> SeekAsync(
-        CommandSession session, string topic, string group, (SeekPlace Place, long Offset) to, int? partition, CancellationToken cancellationToken)
+        CommandSession session,
+        string topic,
+        string group,
+        (SeekPlace Place, long Offset) to,
+        int? partition,
+        CancellationToken cancellationToken)
     {
         await session.Client.SeekGroupAsync(topic, group, to.Place, to.Offset, partition, cancellationToken);
         session.Results.Done(topic);
@@ -91,7 +117,8 @@ internal static class GroupsCommand
     }
 
     /// <summary>Runs the shell's TAKE or RECEIVE.</summary>
-    public static async Task<ExitCode> ReadAsync(CommandSession session, string topic, string group, TimeSpan? visibility, int count, CancellationToken cancellationToken)
+    public static async Task<ExitCode> ReadAsync(
+        CommandSession session, string topic, string group, TimeSpan? visibility, int count, CancellationToken cancellationToken)
     {
         var deliveries = visibility is { } time
             ? await session.Client.ReceiveBatchAsync(topic, group, count, time, cancellationToken: cancellationToken)

@@ -14,7 +14,12 @@ internal static class ImportCommand
     public static Command Create(CommandRunner runner)
     {
         var file = new Argument<string>("FILE") { Description = "File to import, or - for standard input" };
-        var topic = new Option<string>("--topic", "-t") { Description = "Target topic. Created if it does not exist", HelpName = "TOPIC", Required = true };
+        var topic = new Option<string>("--topic", "-t")
+        {
+            Description = "Target topic. Created if it does not exist",
+            HelpName = "TOPIC",
+            Required = true,
+        };
         topic.Validators.Add(result =>
         {
             if (result.Tokens.Count > 0)
@@ -23,11 +28,22 @@ internal static class ImportCommand
             }
         });
         var resume = new Option<bool>("--resume") { Description = "Record progress in a state file, and resume from it if it exists" };
-        var stateFile = new Option<string?>("--state-file") { Description = "Path of the state file. Implies --resume (default: FILE.walrus-import)", HelpName = "PATH" };
+        var stateFile = new Option<string?>("--state-file")
+        {
+            Description = "Path of the state file. Implies --resume (default: FILE.walrus-import)",
+            HelpName = "PATH",
+        };
         var retryFor = GlobalOptions.DurationOption("--retry-for", "How long to retry after a connection failure (default: 30s)");
-        var frameBytes = Arguments.Number("--max-frame-bytes", $"The broker's frame size limit (default: {Limits.FrameBytesDefault})", "BYTES", Limits.NameCharsMax + 16, Limits.FrameBytesMax);
+        var frameBytes = Arguments.Number(
+            "--max-frame-bytes",
+            $"The broker's frame size limit (default: {Limits.FrameBytesDefault})",
+            "BYTES",
+            Limits.NameCharsMax + 16,
+            Limits.FrameBytesMax);
         var quiet = new Option<bool>("--quiet", "-q") { Description = "Suppress progress and the summary" };
-        var command = new Command("import", "Append each line of a file as an entry, byte for byte") { file, topic, resume, stateFile, retryFor, frameBytes, quiet };
+        var command = new Command(
+            "import",
+            "Append each line of a file as an entry, byte for byte") { file, topic, resume, stateFile, retryFor, frameBytes, quiet };
         runner.Bind(command, (session, result, cancellationToken) => RunAsync(
             session,
             new ImportRequest(
@@ -69,12 +85,14 @@ internal static class ImportCommand
     {
         if (summary.WasComplete)
         {
-            return $"{request.Path} was imported into '{request.Topic}' already: {Quantity.Lines(summary.Lines)} (remove its state file to import it once more)";
+            return $"{request.Path} was imported into '{request.Topic}' already: "
+                + $"{Quantity.Lines(summary.Lines)} (remove its state file to import it once more)";
         }
 
         var seconds = summary.Elapsed.TotalSeconds;
         var rate = seconds > 0 && summary.Sent > 0 ? $", {Quantity.Count((long)(summary.Sent / seconds))} lines/s" : string.Empty;
         var there = summary.Sent == summary.Lines ? string.Empty : $" ({Quantity.Count(summary.Lines - summary.Sent)} were there already)";
-        return $"imported {Quantity.Lines(summary.Lines)} ({Quantity.Bytes(summary.Bytes)}) into '{request.Topic}'{there} in {Quantity.Duration(summary.Elapsed)}{rate}";
+        return $"imported {Quantity.Lines(summary.Lines)} ({Quantity.Bytes(summary.Bytes)}) into '{request.Topic}'{there} in "
+            + $"{Quantity.Duration(summary.Elapsed)}{rate}";
     }
 }

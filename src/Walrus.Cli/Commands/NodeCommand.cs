@@ -28,7 +28,9 @@ internal static class NodeCommand
 
     public static async Task<ExitCode> DrainAsync(CommandSession session, long node, bool isDraining, CancellationToken cancellationToken)
     {
-        await (isDraining ? session.Client.DrainNodeAsync(node, cancellationToken) : session.Client.UndrainNodeAsync(node, cancellationToken));
+        await (isDraining
+            ? session.Client.DrainNodeAsync(node, cancellationToken)
+            : session.Client.UndrainNodeAsync(node, cancellationToken));
         session.Results.NodeDone(node);
         return ExitCode.Done;
     }
@@ -66,5 +68,6 @@ internal static class NodeCommand
         }
     }
 
-    private static Argument<long> Node() => Arguments.Place("NODE", "The node's id; `cluster status` lists them", 1, Limits.MetadataNumberMax);
+    private static Argument<long> Node() =>
+        Arguments.Place("NODE", "The node's id; `cluster status` lists them", 1, Limits.MetadataNumberMax);
 }

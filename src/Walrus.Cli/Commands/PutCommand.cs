@@ -16,16 +16,23 @@ internal static class PutCommand
     public static Command Create(CommandRunner runner)
     {
         var topic = Arguments.Topic();
-        var payload = new Argument<string?>("PAYLOAD") { Description = "Value of the entry, or - to read it from standard input", Arity = ArgumentArity.ZeroOrOne };
+        var payload = new Argument<string?>("PAYLOAD")
+        {
+            Description = "Value of the entry, or - to read it from standard input",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
         var key = new Option<string[]>("--key", "-k")
         {
-            Description = "Entry key, which selects the partition. With --cert, a --key that names a PEM key is the TLS key (default: none)",
+            Description =
+                "Entry key, which selects the partition. With --cert, a --key that names a PEM key is the TLS key (default: none)",
             HelpName = "KEY",
             Arity = ArgumentArity.OneOrMore,
         };
-        var headers = new Option<string[]>("--header", "-H") { Description = "Entry header. Repeatable (default: none)", HelpName = "NAME=VALUE" };
+        var headers =
+            new Option<string[]>("--header", "-H") { Description = "Entry header. Repeatable (default: none)", HelpName = "NAME=VALUE" };
         var isNull = new Option<bool>("--null") { Description = "Append a tombstone (null value) instead of PAYLOAD" };
-        var retryFor = GlobalOptions.DurationOption("--retry-for", "How long to retry with an idempotent producer, which writes no duplicates (default: no retries)");
+        var retryFor = GlobalOptions.DurationOption(
+            "--retry-for", "How long to retry with an idempotent producer, which writes no duplicates (default: no retries)");
         var command = new Command("put", "Append an entry") { topic, payload, key, headers, isNull, retryFor };
         command.Validators.Add(result =>
         {
@@ -37,7 +44,9 @@ internal static class PutCommand
         runner.BindConnected(command, async (session, result, cancellationToken) =>
         {
             var text = result.GetValue(payload);
-            ReadOnlyMemory<byte>? bytes = text is null ? default(ReadOnlyMemory<byte>?) : text == FromInput ? await ReadInputAsync(session.Context.Console.Input, cancellationToken) : Encoding.UTF8.GetBytes(text);
+            ReadOnlyMemory<byte>? bytes = text is null ? default(ReadOnlyMemory<byte>?)
+                : text == FromInput ? await ReadInputAsync(session.Context.Console.Input, cancellationToken)
+                : Encoding.UTF8.GetBytes(text);
             var entry = new EntryData
             {
                 Value = bytes,
@@ -50,11 +59,14 @@ internal static class PutCommand
     }
 
     /// <summary>Appends the entry. With <paramref name="retryFor"/>, it uses an idempotent producer.</summary>
-    public static async Task<ExitCode> RunAsync(CommandSession session, string topic, EntryData entry, TimeSpan? retryFor, CancellationToken cancellationToken)
+    public static async Task<ExitCode> RunAsync(
+        CommandSession session, string topic, EntryData entry, TimeSpan? retryFor, CancellationToken cancellationToken)
     {
         if (entry.Value is { Length: > Limits.FrameBytesMax })
         {
-            throw new CliException(ExitCode.Refused, $"the payload exceeds the maximum of {Limits.FrameBytesMax} bytes: split it, or use `import` for a file of lines");
+            throw new CliException(
+                ExitCode.Refused,
+                $"the payload exceeds the maximum of {Limits.FrameBytesMax} bytes: split it, or use `import` for a file of lines");
         }
 
         // Send a plain value as text, which all broker versions support.
@@ -62,7 +74,9 @@ internal static class PutCommand
         if (retryFor is { } timeout)
         {
             await using var producer = new WalrusProducer(session.ProducerOptions(timeout));
-            _ = await (plain is { } payload ? producer.PutAsync(topic, payload, PutTarget.InTurn, cancellationToken) : producer.PutAsync(topic, entry, PutTarget.InTurn, cancellationToken));
+            _ = await (plain is { } payload
+                ? producer.PutAsync(topic, payload, PutTarget.InTurn, cancellationToken)
+                : producer.PutAsync(topic, entry, PutTarget.InTurn, cancellationToken));
         }
         else if (plain is { } payload)
         {

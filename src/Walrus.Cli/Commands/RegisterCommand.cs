@@ -10,7 +10,8 @@ internal static class RegisterCommand
     public static Command Create(CommandRunner runner)
     {
         var topic = Arguments.Topic();
-        var partitions = Arguments.Number("--partitions", "Number of partitions of a new topic (default: 1)", "N", 1, Limits.TopicPartitionsMax);
+        var partitions =
+            Arguments.Number("--partitions", "Number of partitions of a new topic (default: 1)", "N", 1, Limits.TopicPartitionsMax);
         var command = new Command("register", "Create a topic if it does not exist") { topic, partitions };
         runner.BindConnected(command, (session, result, cancellationToken) =>
             RunAsync(session, result.GetRequiredValue(topic), (int)(result.GetValue(partitions) ?? 1), cancellationToken));

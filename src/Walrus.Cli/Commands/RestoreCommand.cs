@@ -13,8 +13,16 @@ internal static class RestoreCommand
     public static Command Create(CommandRunner runner)
     {
         var target = BackupCommand.Target();
-        var topics = new Argument<string[]>("TOPIC") { Description = "Topics to restore, with their consumer offsets (default: the whole backup)", Arity = ArgumentArity.ZeroOrMore };
-        var name = new Option<string?>("--as") { Description = "Restore a single topic under this name (default: its original name)", HelpName = "NAME" };
+        var topics = new Argument<string[]>("TOPIC")
+        {
+            Description = "Topics to restore, with their consumer offsets (default: the whole backup)",
+            Arity = ArgumentArity.ZeroOrMore,
+        };
+        var name = new Option<string?>("--as")
+        {
+            Description = "Restore a single topic under this name (default: its original name)",
+            HelpName = "NAME",
+        };
         name.Validators.Add(result =>
         {
             if (result.Tokens.Count > 0)
@@ -22,12 +30,21 @@ internal static class RestoreCommand
                 Arguments.CheckTopic(result.Tokens[0].Value, result.AddError);
             }
         });
-        var at = new Option<string?>("--at") { Description = "Use the newest backup taken at or before this time (default: the newest)", HelpName = "TIME" };
+        var at = new Option<string?>("--at")
+        {
+            Description = "Use the newest backup taken at or before this time (default: the newest)",
+            HelpName = "TIME",
+        };
         var resume = new Option<bool>("--resume") { Description = "Resume an interrupted restore" };
         var retryFor = GlobalOptions.DurationOption("--retry-for", "How long to retry while the cluster is unavailable (default: 1m)");
         var quiet = BackupCommand.Quiet();
         var json = BackupCommand.Json();
-        var command = new Command("restore", "Restore a whole backup into an empty cluster, or selected topics into any cluster") { target, topics, name, at, resume, retryFor, quiet, json };
+        var command = new Command(
+            "restore",
+            "Restore a whole backup into an empty cluster, or selected topics into any cluster")
+            {
+                target, topics, name, at, resume, retryFor, quiet, json,
+            };
         command.Validators.Add(result =>
         {
             if (result.GetValue(name) is not null && result.GetValue(topics) is not { Length: 1 })
@@ -38,8 +55,14 @@ internal static class RestoreCommand
         runner.BindConnected(command, (session, result, cancellationToken) => RunAsync(
             session,
             new Request(
-                result.GetRequiredValue(target), result.GetValue(topics) is { Length: > 0 } some ? some : null, result.GetValue(name), result.GetValue(at), result.GetValue(resume),
-                result.GetValue(retryFor) ?? BackupCommand.RetryForDefault, result.GetValue(quiet), BackupCommand.IsJson(session, result.GetValue(json))),
+                result.GetRequiredValue(target),
+                result.GetValue(topics) is { Length: > 0 } some ? some : null,
+                result.GetValue(name),
+                result.GetValue(at),
+                result.GetValue(resume),
+                result.GetValue(retryFor) ?? BackupCommand.RetryForDefault,
+                result.GetValue(quiet),
+                BackupCommand.IsJson(session, result.GetValue(json))),
             cancellationToken));
         return command;
     }
@@ -81,7 +104,9 @@ internal static class RestoreCommand
         }
         else if (!request.IsQuiet)
         {
-            session.Note($"restored {BackupCommand.TopicsText(restored.Count)} with {BackupCommand.EntriesText(progress.Entries)}, as they were at {BackupCommand.TimeText(backup.Time)}, in {Quantity.Duration(progress.Elapsed)}");
+            session.Note(
+                $"restored {BackupCommand.TopicsText(restored.Count)} with {BackupCommand.EntriesText(progress.Entries)}, "
+                    + $"as they were at {BackupCommand.TimeText(backup.Time)}, in {Quantity.Duration(progress.Elapsed)}");
         }
 
         return ExitCode.Done;
@@ -96,8 +121,11 @@ internal static class RestoreCommand
         }
 
         return folder.Load(note).LastOrDefault(backup => backup.Time <= last)
-            ?? throw new CliException(ExitCode.Refused, at is null ? $"{folder.Path} holds no backup that can be read" : $"{folder.Path} holds no backup of {at} or before");
+            ?? throw new CliException(
+                ExitCode.Refused,
+                at is null ? $"{folder.Path} holds no backup that can be read" : $"{folder.Path} holds no backup of {at} or before");
     }
 
-    private sealed record Request(string Target, IReadOnlyList<string>? Topics, string? Name, string? At, bool Resumes, TimeSpan RetryFor, bool IsQuiet, bool IsJson);
+    private sealed record Request(
+        string Target, IReadOnlyList<string>? Topics, string? Name, string? At, bool Resumes, TimeSpan RetryFor, bool IsQuiet, bool IsJson);
 }

@@ -16,9 +16,11 @@ internal static class TailCommand
         var topic = Arguments.Topic();
         var follow = new Option<bool>("--follow", "-f") { Description = "Wait for new entries instead of stopping at the end" };
         var from = Arguments.Number("--from", "Offset to start at (default: show the last entries)", "OFFSET", 0);
-        var lines = Arguments.Number("--lines", $"Number of entries to show (default: {LinesDefault}, or all with --from)", "N", 0, long.MaxValue, "-n");
+        var lines = Arguments.Number(
+            "--lines", $"Number of entries to show (default: {LinesDefault}, or all with --from)", "N", 0, long.MaxValue, "-n");
         var partition = Arguments.Number("--partition", "Partition number (default: 0)", "P", 0, Limits.TopicPartitionsMax - 1, "-p");
-        var command = new Command("tail", "Show the last entries of a topic without consuming them") { topic, follow, from, lines, partition };
+        var command =
+            new Command("tail", "Show the last entries of a topic without consuming them") { topic, follow, from, lines, partition };
         runner.BindConnected(command, (session, result, cancellationToken) => RunAsync(
             session,
             new TailRequest(

@@ -6,7 +6,9 @@ using Walrus.Protocol;
 
 namespace Walrus.Cli.Commands;
 
-/// <summary><c>topics</c>, <c>topics list</c>, <c>topics describe</c>, <c>topics delete</c>, <c>topics trim</c>, <c>topics configure</c></summary>
+/// <summary>
+/// <c>topics</c>, <c>topics list</c>, <c>topics describe</c>, <c>topics delete</c>, <c>topics trim</c>, <c>topics configure</c>
+/// </summary>
 internal static class TopicsCommand
 {
     public static Command Create(CommandRunner runner)
@@ -15,16 +17,25 @@ internal static class TopicsCommand
         runner.BindConnected(list, (session, _, cancellationToken) => RunAsync(session, cancellationToken));
         var described = Arguments.Topic();
         var describe = new Command("describe", "Show a topic's settings, segments and replicas") { described };
-        runner.BindConnected(describe, (session, result, cancellationToken) => DescribeAsync(session, result.GetRequiredValue(described), cancellationToken));
+        runner.BindConnected(
+            describe,
+            (session, result, cancellationToken) => DescribeAsync(session, result.GetRequiredValue(described), cancellationToken));
         var deleted = Arguments.Topic();
         var delete = new Command("delete", "Permanently delete a topic and its entries") { deleted };
-        runner.BindConnected(delete, (session, result, cancellationToken) => DeleteAsync(session, result.GetRequiredValue(deleted), cancellationToken));
+        runner.BindConnected(
+            delete, (session, result, cancellationToken) => DeleteAsync(session, result.GetRequiredValue(deleted), cancellationToken));
         var trimmed = Arguments.Topic();
         var first = Arguments.Place("SEGMENT", "First segment to keep, as listed by `topics describe`", 1, int.MaxValue);
         var partition = Arguments.Number("--partition", "Partition number (default: 0)", "P", 0, Limits.TopicPartitionsMax - 1, "-p");
-        var trim = new Command("trim", "Permanently delete earlier segments, including lost segments that block consumers") { trimmed, first, partition };
+        var trim = new Command(
+            "trim", "Permanently delete earlier segments, including lost segments that block consumers") { trimmed, first, partition };
         runner.BindConnected(trim, (session, result, cancellationToken) =>
-            TrimAsync(session, result.GetRequiredValue(trimmed), (int)result.GetRequiredValue(first), (int)(result.GetValue(partition) ?? 0), cancellationToken));
+            TrimAsync(
+                session,
+                result.GetRequiredValue(trimmed),
+                (int)result.GetRequiredValue(first),
+                (int)(result.GetValue(partition) ?? 0),
+                cancellationToken));
         var configured = Arguments.Topic();
         var settings = Arguments.Settings(ArgumentArity.OneOrMore);
         var configure = new Command("configure", "Change a topic's settings. Omitted settings stay unchanged") { configured, settings };
@@ -63,27 +74,32 @@ internal static class TopicsCommand
     }
 
     /// <summary>Deletes the segments before <paramref name="firstSegment"/>.</summary>
-    public static async Task<ExitCode> TrimAsync(CommandSession session, string topic, int firstSegment, int partition, CancellationToken cancellationToken)
+    public static async Task<ExitCode> TrimAsync(
+        CommandSession session, string topic, int firstSegment, int partition, CancellationToken cancellationToken)
     {
         var before = await FindStartAsync(session, topic, partition, cancellationToken);
         await session.Client.TrimAsync(topic, firstSegment, partition, cancellationToken);
         session.Results.Done(topic);
         if (before is not null && before == await FindStartAsync(session, topic, partition, cancellationToken))
         {
-            session.Note($"walrus-cli: no data precedes segment {firstSegment}, so nothing was freed. To free later segments, run 'topics configure {topic} retention_bytes=1GiB' or 'topics delete {topic}'");
+            session.Note(
+                $"walrus-cli: no data precedes segment {firstSegment}, so nothing was freed. To free later segments, "
+                    + $"run 'topics configure {topic} retention_bytes=1GiB' or 'topics delete {topic}'");
         }
 
         return ExitCode.Done;
     }
 
     /// <summary>Returns the log start offset, or null if the broker does not report it.</summary>
-    private static async Task<long?> FindStartAsync(CommandSession session, string topic, int partition, CancellationToken cancellationToken)
+    private static async Task<long?> FindStartAsync(
+        CommandSession session, string topic, int partition, CancellationToken cancellationToken)
     {
         var state = await session.Client.StateAsync(topic, cancellationToken);
         return partition < state.Partitions.Count ? state.Partitions[partition].StartOffset : null;
     }
 
-    public static async Task<ExitCode> ConfigureAsync(CommandSession session, string topic, SettingsPatch change, CancellationToken cancellationToken)
+    public static async Task<ExitCode> ConfigureAsync(
+        CommandSession session, string topic, SettingsPatch change, CancellationToken cancellationToken)
     {
         await session.Client.ConfigureAsync(topic, change, cancellationToken);
         session.Results.Done(topic);

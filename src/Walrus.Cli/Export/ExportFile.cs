@@ -32,7 +32,8 @@ internal sealed class ExportFile : IAsyncDisposable
 
         try
         {
-            return new ExportFile(path, temporary, new FileStream(temporary, FileMode.Create, FileAccess.Write, FileShare.Read, bufferSize: 0));
+            return new ExportFile(
+                path, temporary, new FileStream(temporary, FileMode.Create, FileAccess.Write, FileShare.Read, bufferSize: 0));
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {

@@ -59,6 +59,7 @@ internal sealed class Exporter(CommandSession session, string topic)
 
         throw new CliException(
             ExitCode.Refused,
-            $"partition {partition} of topic '{topic}' ended after {written} of {extent.Count} entries: entries were removed meanwhile, export again");
+            $"partition {partition} of topic '{topic}' ended after {written} of {extent.Count} entries: entries were removed meanwhile, "
+                + $"export again");
     }
 }

@@ -11,7 +11,8 @@ namespace Walrus.Cli.Import;
 /// and resends only the rest. This needs a single writer and one partition. With several partitions, <paramref name="baseOffset"/> is null
 /// and an unknown outcome ends the import.
 /// </summary>
-internal sealed class BatchSender(CommandSession session, LineProducer producer, string topic, Offset? baseOffset, TimeSpan retryFor, Action<string> note)
+internal sealed class BatchSender(
+    CommandSession session, LineProducer producer, string topic, Offset? baseOffset, TimeSpan retryFor, Action<string> note)
 {
     /// <summary>The number of leading lines of the batch that are in the topic.</summary>
     public int Present { get; private set; }
@@ -55,7 +56,8 @@ internal sealed class BatchSender(CommandSession session, LineProducer producer,
 
                 return;
             }
-            catch (WalrusException exception) when (exception.IsTransient || exception is OutcomeUnknownException or RequestTimeoutException)
+            catch (WalrusException exception)
+                when (exception.IsTransient || exception is OutcomeUnknownException or RequestTimeoutException)
             {
                 if (Present > before)
                 {
@@ -87,13 +89,16 @@ internal sealed class BatchSender(CommandSession session, LineProducer producer,
     private async Task PutAsync(LineBatch batch, CancellationToken cancellationToken)
     {
         var rest = new LineBatchRest(batch, Present);
-        var result = await (baseOffset is null ? session.Client.PutBatchAsync(topic, rest, cancellationToken) : producer.PutAsync(rest, cancellationToken));
+        var result = await (baseOffset is null
+            ? session.Client.PutBatchAsync(topic, rest, cancellationToken)
+            : producer.PutAsync(rest, cancellationToken));
         Present += result.Acknowledged;
         if (result.AcknowledgedAfterError > 0)
         {
             throw new CliException(
                 ExitCode.Refused,
-                $"ERR {result.FirstError!.Message} for line {batch.FirstLine + Present + 1}; {Quantity.Lines(result.AcknowledgedAfterError)} after it were still stored, so the topic has a gap there");
+                $"ERR {result.FirstError!.Message} for line {batch.FirstLine + Present + 1}; "
+                    + $"{Quantity.Lines(result.AcknowledgedAfterError)} after it were still stored, so the topic has a gap there");
         }
 
         if (result.FirstError is { } error)
@@ -135,11 +140,13 @@ internal sealed class BatchSender(CommandSession session, LineProducer producer,
                 case ReconcileOutcome.OtherEntry:
                     throw new CliException(
                         ExitCode.Refused,
-                        $"topic '{topic}' holds another entry where line {batch.FirstLine + Present + 1} belongs (offset {from + (Present - seen)}): another program writes to it, so the missing lines cannot be determined");
+                        $"topic '{topic}' holds another entry where line {batch.FirstLine + Present + 1} belongs (offset "
+                            + $"{from + (Present - seen)}): another program writes to it, so the missing lines cannot be determined");
                 case ReconcileOutcome.AcknowledgedMissing:
                     throw new CliException(
                         ExitCode.Refused,
-                        $"topic '{topic}' ends before line {batch.FirstLine + Present + 1}, which was acknowledged: is this the same broker with the same data? remove the state file to import from the start");
+                        $"topic '{topic}' ends before line {batch.FirstLine + Present + 1}, which was acknowledged: "
+                            + $"is this the same broker with the same data? remove the state file to import from the start");
             }
 
             if (hasWaited && Present == seen)
@@ -158,7 +165,8 @@ internal sealed class BatchSender(CommandSession session, LineProducer producer,
         {
             throw new CliException(
                 ExitCode.NoConnection,
-                $"the response was lost ({FailureText.Cause(exception)}), and with several partitions the import cannot determine which lines were stored: compare topic '{topic}' with the source",
+                $"the response was lost ({FailureText.Cause(exception)}), and with several partitions the import cannot determine which "
+                    + $"lines were stored: compare topic '{topic}' with the source",
                 exception);
         }
     }
@@ -167,7 +175,8 @@ internal sealed class BatchSender(CommandSession session, LineProducer producer,
     {
         if (producer.MayStillBeStored)
         {
-            return new CliException(ExitCode.NoConnection, $"request failed ({FailureText.Cause(exception)}), and retries failed", exception);
+            return new CliException(
+                ExitCode.NoConnection, $"request failed ({FailureText.Cause(exception)}), and retries failed", exception);
         }
 
         var (code, message) = FailureText.Describe(exception, session.Settings.Address)!.Value;

@@ -2,7 +2,9 @@ using Walrus.Cli.Terminal;
 
 namespace Walrus.Cli.Import;
 
-/// <summary>Shows a running import on standard error: a line that redraws itself on a terminal, a line every few seconds elsewhere.</summary>
+/// <summary>
+/// Shows a running import on standard error: a line that redraws itself on a terminal, a line every few seconds elsewhere.
+/// </summary>
 internal sealed class ImportDisplay
 {
     private const string EraseLine = "\r\u001b[K";

@@ -49,7 +49,10 @@ internal readonly record struct ImportPlan(ImportStart Start, ImportState? State
             return new ImportPlan(ImportStart.Refuse, state, contradiction);
         }
 
-        return new ImportPlan(state.Complete && source.Size == state.Bytes ? ImportStart.AlreadyComplete : ImportStart.Continue, state with { Complete = false }, string.Empty);
+        return new ImportPlan(
+            state.Complete && source.Size == state.Bytes ? ImportStart.AlreadyComplete : ImportStart.Continue,
+            state with { Complete = false },
+            string.Empty);
     }
 
     /// <summary>
@@ -74,6 +77,8 @@ internal readonly record struct ImportPlan(ImportStart Start, ImportState? State
         }
 
         // Older versions hashed more than the imported bytes.
-        return state.Source.HeadBytes > state.Bytes || source.BeginsAs(state.Source) ? null : "the source file has changed where it was imported already (other content at its start)";
+        return state.Source.HeadBytes > state.Bytes || source.BeginsAs(state.Source)
+            ? null
+            : "the source file has changed where it was imported already (other content at its start)";
     }
 }

@@ -32,7 +32,15 @@ internal sealed class ImportRunner(CommandSession session, ImportRequest request
         {
             _source = content;
             _state = plan.State ?? new ImportState(
-                ImportState.CurrentVersion, content.UpTo(0), session.Settings.Address.ToString(), request.Topic, offset.Value, Lines: 0, LastLineStart: 0, Bytes: 0, Complete: false);
+                ImportState.CurrentVersion,
+                content.UpTo(0),
+                session.Settings.Address.ToString(),
+                request.Topic,
+                offset.Value,
+                Lines: 0,
+                LastLineStart: 0,
+                Bytes: 0,
+                Complete: false);
         }
 
         if (request.Resume && plan.Start == ImportStart.Fresh)
@@ -47,7 +55,13 @@ internal sealed class ImportRunner(CommandSession session, ImportRequest request
             source.Stream.Position = plan.ReadFrom;
         }
 
-        var reader = new LineBatchReader(source.Stream, request.LineBytesMax, plan.LinesBefore, plan.ReadFrom, waitsForLines: source.Content is null, leavesOpenLine: request.Resume);
+        var reader = new LineBatchReader(
+            source.Stream,
+            request.LineBytesMax,
+            plan.LinesBefore,
+            plan.ReadFrom,
+            waitsForLines: source.Content is null,
+            leavesOpenLine: request.Resume);
         await using var producer = new LineProducer(session, request);
         var sender = new BatchSender(session, producer, request.Topic, baseOffset, request.RetryFor, display.Note);
         var run = new ImportRun(session.Time, started, plan);
@@ -64,14 +78,20 @@ internal sealed class ImportRunner(CommandSession session, ImportRequest request
 
         display.Close();
         Finish(reader.HasOpenLine, display);
-        return new ImportSummary(run.Lines, run.Bytes, run.Lines - plan.LinesAcknowledged - Math.Max(0, sender.Found - plan.LinesOverlapping), run.Elapsed, WasComplete: false);
+        return new ImportSummary(
+            run.Lines,
+            run.Bytes,
+            run.Lines - plan.LinesAcknowledged - Math.Max(0, sender.Found - plan.LinesOverlapping),
+            run.Elapsed,
+            WasComplete: false);
     }
 
     private ImportPlan Decide(ImportSource source)
     {
         if (request.Resume && source.Content is null)
         {
-            throw new CliException(ExitCode.Usage, $"--resume needs a file: {source.Name} cannot be read again from where an import stopped");
+            throw new CliException(
+                ExitCode.Usage, $"--resume needs a file: {source.Name} cannot be read again from where an import stopped");
         }
 
         if (source.Content is not { } content)
@@ -83,7 +103,10 @@ internal sealed class ImportRunner(CommandSession session, ImportRequest request
         var state = request.Resume ? _stateFile.Load() : null;
         var plan = ImportPlan.Decide(request.Resume, state, content, session.Settings.Address.ToString(), request.Topic);
         return plan.Start == ImportStart.Refuse
-            ? throw new CliException(ExitCode.Refused, $"cannot resume from {_stateFile.Path}: {plan.Reason}; remove the file to import from the start, or name another one with --state-file")
+            ? throw new CliException(
+                ExitCode.Refused,
+                $"cannot resume from {_stateFile.Path}: {plan.Reason}; remove the file to import from the start, "
+                    + $"or name another one with --state-file")
             : plan;
     }
 
@@ -98,7 +121,9 @@ internal sealed class ImportRunner(CommandSession session, ImportRequest request
             {
                 return await FindPlaceAsync(plan, cancellationToken);
             }
-            catch (WalrusException failure) when (failure is ServerErrorException { IsTransient: true } or OutcomeUnknownException && pauses.Next(session.Time.GetElapsedTime(began)) is { } pause)
+            catch (WalrusException failure)
+                when (failure is ServerErrorException { IsTransient: true } or OutcomeUnknownException
+                    && pauses.Next(session.Time.GetElapsedTime(began)) is { } pause)
             {
                 await Task.Delay(pause, session.Time, cancellationToken);
             }
@@ -115,7 +140,8 @@ internal sealed class ImportRunner(CommandSession session, ImportRequest request
             return request.Resume
                 ? throw new CliException(
                     ExitCode.Usage,
-                    $"--resume needs a topic with one partition, and '{request.Topic}' has {state.Partitions.Count}: the order across partitions is unknown; import without --resume")
+                    $"--resume needs a topic with one partition, and '{request.Topic}' has {state.Partitions.Count}: "
+                        + $"the order across partitions is unknown; import without --resume")
                 : null;
         }
 
@@ -124,7 +150,8 @@ internal sealed class ImportRunner(CommandSession session, ImportRequest request
             : (await TopicExtent.FindAsync(session.Client, request.Topic, partition: 0, cancellationToken)).End;
     }
 
-    private async Task MoveAsync(LineBatchReader reader, BatchSender sender, ImportRun run, ImportDisplay display, CancellationToken cancellationToken)
+    private async Task MoveAsync(
+        LineBatchReader reader, BatchSender sender, ImportRun run, ImportDisplay display, CancellationToken cancellationToken)
     {
         using var reading = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var batch = new LineBatch();
@@ -152,7 +179,8 @@ internal sealed class ImportRunner(CommandSession session, ImportRequest request
             finally
             {
                 Advance(run, batch, sender.Present);
-                await filling.ContinueWith(_ => { }, CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
+                await filling.ContinueWith(
+                    _ => { }, CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
             }
 
             display.Update(run.Elapsed, run.Lines, run.Bytes);
@@ -195,13 +223,16 @@ internal sealed class ImportRunner(CommandSession session, ImportRequest request
             case BatchEnd.LineTooLong:
                 throw new CliException(
                     ExitCode.Refused,
-                    $"line {line} is longer than {request.LineBytesMax} bytes, the most that a frame of {request.FrameBytesMax} bytes allows: shorten it, or raise the broker's --max-frame-bytes and pass the same value here");
+                    $"line {line} is longer than {request.LineBytesMax} bytes, the most that a frame of {request.FrameBytesMax} bytes "
+                        + $"allows: shorten it, or raise the broker's --max-frame-bytes and pass the same value here");
             case BatchEnd.LineNotUtf8 when form.IsUtf16:
-                throw new CliException(ExitCode.Refused, "the source is UTF-16, and lines have to be UTF-8: convert it with `iconv -f utf-16 -t utf-8`");
+                throw new CliException(
+                    ExitCode.Refused, "the source is UTF-16, and lines have to be UTF-8: convert it with `iconv -f utf-16 -t utf-8`");
             case BatchEnd.LineNotUtf8:
                 throw new CliException(
                     ExitCode.Refused,
-                    $"line {line} is not UTF-8, which the protocol demands: convert the source, such as with `iconv -f latin1 -t utf-8`, or take that line out");
+                    $"line {line} is not UTF-8, which the protocol demands: convert the source, such as with `iconv -f latin1 -t utf-8`, "
+                        + $"or take that line out");
         }
     }
 
@@ -215,7 +246,11 @@ internal sealed class ImportRunner(CommandSession session, ImportRequest request
 
     private void Save()
     {
-        _state = _state! with { Source = _source!.UpTo(_state.Bytes) with { Size = _state.Complete ? _state.Bytes : Math.Max(_source.Size, _state.Bytes) }, Address = session.Settings.Address.ToString() };
+        _state = _state! with
+        {
+            Source = _source!.UpTo(_state.Bytes) with { Size = _state.Complete ? _state.Bytes : Math.Max(_source.Size, _state.Bytes) },
+            Address = session.Settings.Address.ToString(),
+        };
         _stateFile!.Save(_state);
         _savedAt = session.Time.GetTimestamp();
         _isSaved = true;
@@ -233,7 +268,8 @@ internal sealed class ImportRunner(CommandSession session, ImportRequest request
         Save();
         if (hasOpenLine)
         {
-            display.Note("the last line has no newline and was skipped: use --resume once it is complete, or import without --resume to include it");
+            display.Note(
+                "the last line has no newline and was skipped: use --resume once it is complete, or import without --resume to include it");
         }
     }
 
@@ -260,8 +296,12 @@ internal sealed class ImportRunner(CommandSession session, ImportRequest request
 
     private Exception Explain(Exception exception, ImportRun run, bool mayStillLand, bool wasInterrupted)
     {
-        var imported = run.Lines > 0 ? $"imported so far: {Quantity.Lines(run.Lines)}" : wasInterrupted ? "no line is acknowledged yet" : "nothing is imported";
-        var hint = mayStillLand ? $"; the lines sent last may still be stored, which the topic does not show{(_isSaved ? ": --resume is safe only once the replicas can store again" : string.Empty)}"
+        var imported = run.Lines > 0 ? $"imported so far: {Quantity.Lines(run.Lines)}"
+            : wasInterrupted ? "no line is acknowledged yet"
+            : "nothing is imported";
+        var hint = mayStillLand
+            ? $"; the lines sent last may still be stored, which the topic does not "
+                + $"show{(_isSaved ? ": --resume is safe only once the replicas can store again" : string.Empty)}"
             : _isSaved ? $"; continue with --resume{(request.StateFile is null ? string.Empty : $" --state-file {request.StateFile}")}"
             : string.Empty;
         if (wasInterrupted && exception is OperationCanceledException)

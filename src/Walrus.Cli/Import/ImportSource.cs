@@ -39,7 +39,15 @@ internal sealed class ImportSource : IAsyncDisposable
         try
         {
             // Unbuffered: the line splitter reads large pieces itself.
-            var stream = new FileStream(path, new FileStreamOptions { Mode = FileMode.Open, Access = FileAccess.Read, Share = FileShare.ReadWrite | FileShare.Delete, BufferSize = 0 });
+            var stream = new FileStream(
+                path,
+                new FileStreamOptions
+                {
+                    Mode = FileMode.Open,
+                    Access = FileAccess.Read,
+                    Share = FileShare.ReadWrite | FileShare.Delete,
+                    BufferSize = 0,
+                });
             var content = stream.CanSeek ? await LookAsync(stream, path, cancellationToken) : null;
             return new ImportSource(stream, path, content, isOwned: true);
         }

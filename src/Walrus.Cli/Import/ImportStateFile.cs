@@ -33,7 +33,8 @@ internal sealed class ImportStateFile(string path)
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            throw new CliException(ExitCode.Refused, $"cannot read the state file {path}: {exception.Message.ReplaceLineEndings(" ")}", exception);
+            throw new CliException(
+                ExitCode.Refused, $"cannot read the state file {path}: {exception.Message.ReplaceLineEndings(" ")}", exception);
         }
 
         return ImportStateFormat.TryRead(bytes, out var state, out var reason) ? state : throw Unusable(reason);

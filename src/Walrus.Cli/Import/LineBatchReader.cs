@@ -27,7 +27,8 @@ internal enum BatchEnd
 /// True for a source that may pause, such as a pipe: a batch then ends when the next read would wait, so that lines go out as they come.
 /// </param>
 /// <param name="leavesOpenLine">True leaves a last line without a newline out: it may be half of one.</param>
-internal sealed class LineBatchReader(Stream source, int lineBytesMax, long linesBefore, long bytesBefore, bool waitsForLines, bool leavesOpenLine = false)
+internal sealed class LineBatchReader(
+    Stream source, int lineBytesMax, long linesBefore, long bytesBefore, bool waitsForLines, bool leavesOpenLine = false)
 {
     private readonly LineSplitter _splitter = new(lineBytesMax);
     private ReadOnlyMemory<byte>? _kept;

@@ -27,7 +27,8 @@ internal sealed class LineProducer(CommandSession session, ImportRequest request
         if (!_takesPutsOnly && lines.All(line => line.Length <= _lineBytesMax))
         {
             var result = await ProduceAsync(lines, cancellationToken);
-            if (result.FirstError is not ServerErrorException { Code: ServerErrorCode.UnknownCommand or ServerErrorCode.InvalidFrameLength })
+            if (result.FirstError
+                is not ServerErrorException { Code: ServerErrorCode.UnknownCommand or ServerErrorCode.InvalidFrameLength })
             {
                 return result;
             }
@@ -54,7 +55,8 @@ internal sealed class LineProducer(CommandSession session, ImportRequest request
     private async Task<PutBatchResult> ProduceAsync(IReadOnlyList<ReadOnlyMemory<byte>> lines, CancellationToken cancellationToken)
     {
         _producer ??= NewProducer();
-        Task<ProducedEntry>[] puts = [.. lines.Select(line => _producer.PutAsync(request.Topic, line, PutTarget.Partition(0), CancellationToken.None))];
+        Task<ProducedEntry>[] puts =
+            [.. lines.Select(line => _producer.PutAsync(request.Topic, line, PutTarget.Partition(0), CancellationToken.None))];
         var acknowledged = 0;
         try
         {

@@ -12,7 +12,8 @@ internal readonly record struct SourceForm(bool IsUtf16, bool HasMark, bool Ends
         {
             if (IsUtf16)
             {
-                yield return "the source looks like UTF-16, and its bytes are stored as they are: convert it first with `iconv -f utf-16 -t utf-8`";
+                yield return "the source looks like UTF-16, and its bytes are stored as they are: "
+                    + "convert it first with `iconv -f utf-16 -t utf-8`";
                 yield break;
             }
 

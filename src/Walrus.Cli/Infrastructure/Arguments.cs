@@ -50,7 +50,8 @@ internal static class Arguments
     }
 
     /// <summary>Parses validated setting arguments. Returns null if there are none.</summary>
-    public static SettingsPatch? PatchOf(string[]? words) => words is { Length: > 0 } && SettingsParser.TryParse(words, out var patch, out _) ? patch : null;
+    public static SettingsPatch? PatchOf(string[]? words) =>
+        words is { Length: > 0 } && SettingsParser.TryParse(words, out var patch, out _) ? patch : null;
 
     /// <summary>Reports an invalid topic name.</summary>
     public static void CheckTopic(string name, Action<string> addError)
@@ -62,7 +63,8 @@ internal static class Arguments
     }
 
     /// <summary>Creates an optional numeric option with range validation.</summary>
-    public static Option<long?> Number(string name, string description, string helpName, long min, long max = long.MaxValue, params string[] aliases) => new(name, aliases)
+    public static Option<long?> Number(
+        string name, string description, string helpName, long min, long max = long.MaxValue, params string[] aliases) => new(name, aliases)
     {
         Description = description,
         HelpName = helpName,
@@ -79,7 +81,9 @@ internal static class Arguments
     private static long? ParseNumber(ArgumentResult result, string name, long min, long max)
     {
         var text = result.Tokens[0].Value;
-        if (long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number) && number >= min && number <= max)
+        if (long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number)
+            && number >= min
+            && number <= max)
         {
             return number;
         }

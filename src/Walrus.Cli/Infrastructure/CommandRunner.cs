@@ -6,7 +6,9 @@ using Walrus.Cli.Terminal;
 
 namespace Walrus.Cli.Infrastructure;
 
-/// <summary>Runs the body of a command: opens its session, writes out its results, turns failures into a message and an exit code.</summary>
+/// <summary>
+/// Runs the body of a command: opens its session, writes out its results, turns failures into a message and an exit code.
+/// </summary>
 internal sealed class CommandRunner(CliContext context, GlobalOptions globals)
 {
     /// <summary>Sets the command's handler, which runs after connecting. Fails immediately without a broker.</summary>

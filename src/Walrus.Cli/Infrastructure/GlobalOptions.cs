@@ -35,7 +35,8 @@ internal sealed class GlobalOptions
         },
     };
 
-    private readonly Option<TimeSpan?> _timeout = DurationOption("--timeout", "Request timeout, such as 500ms, 5s or 2m (default: 30s)", recursive: true);
+    private readonly Option<TimeSpan?> _timeout =
+        DurationOption("--timeout", "Request timeout, such as 500ms, 5s or 2m (default: 30s)", recursive: true);
 
     private readonly Option<bool> _noColor = new("--no-color")
     {
@@ -48,7 +49,8 @@ internal sealed class GlobalOptions
         _addresses = addresses;
         _address = new Option<ServerList?>("--addr")
         {
-            Description = "Comma-separated broker addresses, a connection string or a saved name (default: WALRUS_ADDR, the saved `default`, or 127.0.0.1:8080)",
+            Description = "Comma-separated broker addresses, a connection string or a saved name (default: WALRUS_ADDR, "
+                + "the saved `default`, or 127.0.0.1:8080)",
             HelpName = "HOST:PORT,...",
             Recursive = true,
             CustomParser = result =>

@@ -11,12 +11,18 @@ namespace Walrus.Cli.Infrastructure;
 internal sealed class LoginOptions
 {
     private readonly Option<string?> _user = Text("--user", "NAME", "User to log in as (default: WALRUS_USER)");
-    private readonly Option<string?> _password = Text("--password-file", "FILE", "File whose first line is the password (default: WALRUS_PASSWORD_FILE, WALRUS_PASSWORD, or a prompt)");
-    private readonly Option<string?> _token = Text("--token-file", "FILE", "File with a JWT to log in with (default: WALRUS_TOKEN_FILE or WALRUS_TOKEN)");
-    private readonly Option<bool> _tls = new("--tls") { Description = "Connect with TLS (default: off, unless WALRUS_TLS=true)", Recursive = true };
-    private readonly Option<string?> _authorities = Text("--ca", "FILE", "PEM file of trusted CA certificates. Enables TLS (default: WALRUS_CA, or the system trust store)");
-    private readonly Option<string?> _certificate = Text("--cert", "FILE", "PEM file of the client certificate. Enables TLS (default: WALRUS_CERT)");
-    private readonly Option<string?> _key = Text("--key", "FILE", "PEM file of the client certificate's private key (default: WALRUS_KEY, or the --cert file)");
+    private readonly Option<string?> _password = Text(
+        "--password-file", "FILE", "File whose first line is the password (default: WALRUS_PASSWORD_FILE, WALRUS_PASSWORD, or a prompt)");
+    private readonly Option<string?> _token =
+        Text("--token-file", "FILE", "File with a JWT to log in with (default: WALRUS_TOKEN_FILE or WALRUS_TOKEN)");
+    private readonly Option<bool> _tls =
+        new("--tls") { Description = "Connect with TLS (default: off, unless WALRUS_TLS=true)", Recursive = true };
+    private readonly Option<string?> _authorities =
+        Text("--ca", "FILE", "PEM file of trusted CA certificates. Enables TLS (default: WALRUS_CA, or the system trust store)");
+    private readonly Option<string?> _certificate =
+        Text("--cert", "FILE", "PEM file of the client certificate. Enables TLS (default: WALRUS_CERT)");
+    private readonly Option<string?> _key =
+        Text("--key", "FILE", "PEM file of the client certificate's private key (default: WALRUS_KEY, or the --cert file)");
 
     /// <summary>Adds the options to the root command. Subcommands inherit them.</summary>
     public void AddTo(RootCommand root)
@@ -35,7 +41,11 @@ internal sealed class LoginOptions
         string? Said(Option<string?> option, string variable) => result.GetValue(option) ?? context.Environment(variable);
         try
         {
-            var security = address with { User = Said(_user, "WALRUS_USER") ?? address.User, UseTls = address.UseTls || result.GetValue(_tls) || context.Environment("WALRUS_TLS") is "true" or "1" };
+            var security = address with
+            {
+                User = Said(_user, "WALRUS_USER") ?? address.User,
+                UseTls = address.UseTls || result.GetValue(_tls) || context.Environment("WALRUS_TLS") is "true" or "1",
+            };
             var (authorities, certificate) = (Said(_authorities, "WALRUS_CA"), Said(_certificate, "WALRUS_CERT"));
             if (authorities is not null || certificate is not null)
             {
@@ -55,7 +65,10 @@ internal sealed class LoginOptions
 
             if (security is { User: { } user, Password: null })
             {
-                security = security with { Password = Password(Said(_password, "WALRUS_PASSWORD_FILE"), context, user, security.Certificate is null) };
+                security = security with
+                {
+                    Password = Password(Said(_password, "WALRUS_PASSWORD_FILE"), context, user, security.Certificate is null),
+                };
             }
 
             return security;
@@ -75,7 +88,12 @@ internal sealed class LoginOptions
 
     private static string? Password(string? file, CliContext context, string user, bool isNeeded) =>
         file is not null ? PasswordFile.Read(file)
-        : context.Environment("WALRUS_PASSWORD") ?? (isNeeded ? context.AskSecret($"password of {user}: ") ?? throw new CliException(ExitCode.Usage, $"the password of {user} is missing: give it with --password-file") : null);
+        : context.Environment("WALRUS_PASSWORD")
+            ?? (isNeeded
+                ? context.AskSecret($"password of {user}: ")
+                    ?? throw new CliException(ExitCode.Usage, $"the password of {user} is missing: give it with --password-file")
+                : null);
 
-    private static Option<string?> Text(string name, string value, string description) => new(name) { Description = description, HelpName = value, Recursive = true };
+    private static Option<string?> Text(string name, string value, string description) =>
+        new(name) { Description = description, HelpName = value, Recursive = true };
 }

@@ -18,7 +18,8 @@ internal static class BatchText
         Path.GetFileName(batch.Path),
         batch.Topic is { } topic ? $"{topic}/{batch.Partition}" : $"partition {batch.PartitionId}, topic unknown");
 
-    private static string Line(string offset, string count, string bytes, string time, string compression, string position, string file, string topic) =>
+    private static string Line(
+        string offset, string count, string bytes, string time, string compression, string position, string file, string topic) =>
         $"{offset,12}  {count,8}  {bytes,9}  {time,-24}  {compression,-11}  {position,12}  {file,-26}  {topic}";
 
     private static string Number(long number) => number.ToString(CultureInfo.InvariantCulture);

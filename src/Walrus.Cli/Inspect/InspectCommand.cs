@@ -12,7 +12,11 @@ internal static class InspectCommand
     {
         var directory = OfflineOptions.Directory();
         var json = OfflineOptions.Json();
-        var topic = new Option<string?>("--topic", "-t") { Description = "Show only this topic, with its segments and runs. All topics are still checked (default: all)", HelpName = "TOPIC" };
+        var topic = new Option<string?>("--topic", "-t")
+        {
+            Description = "Show only this topic, with its segments and runs. All topics are still checked (default: all)",
+            HelpName = "TOPIC",
+        };
         topic.Validators.Add(result => Arguments.CheckTopic(result.Tokens[0].Value, result.AddError));
         var batches = new Option<bool>("--batches") { Description = "Also list every record batch" };
         var verify = new Option<bool>("--verify") { Description = "Also verify every record batch in the pack files" };

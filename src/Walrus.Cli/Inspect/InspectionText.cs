@@ -41,7 +41,11 @@ internal sealed class InspectionText(SpectreText render)
         AppendDamages(text, found.Damages);
         if (found.IsIntact)
         {
-            _ = text.AppendLine(render.Markup(found.IsVerified ? "[green]intact[/]: every batch was read" : "[green]intact[/] as far as was looked: --verify reads every batch"));
+            _ = text.AppendLine(
+                render.Markup(
+                    found.IsVerified
+                        ? "[green]intact[/]: every batch was read"
+                        : "[green]intact[/] as far as was looked: --verify reads every batch"));
         }
         else
         {
@@ -86,14 +90,18 @@ internal sealed class InspectionText(SpectreText render)
     {
         if (opening.Report is not { } report)
         {
-            return opening.Opens ? "the recovery result is unknown: the store changed while it was read" : $"opening would be refused: {opening.Refusal}";
+            return opening.Opens
+                ? "the recovery result is unknown: the store changed while it was read"
+                : $"opening would be refused: {opening.Refusal}";
         }
 
         var how = report.WasClean ? "closed properly" : "not closed properly";
         var cut = report.CutAt is { } place
-            ? $"{Quantity.Count(report.BytesCut)} bytes of a torn, never confirmed end would be cut at byte {place.Position} of {place.Path}"
+            ? $"{Quantity.Count(report.BytesCut)} bytes of a torn, never confirmed end would be cut at byte {place.Position} of "
+                + $"{place.Path}"
             : "nothing would be cut";
-        return $"opening would succeed: {how}, {report.JournalFilesScanned} journal files and {Quantity.Bytes(report.BytesScanned)} scanned, "
+        return $"opening would succeed: {how}, {report.JournalFilesScanned} journal files and {Quantity.Bytes(report.BytesScanned)} "
+            + $"scanned, "
             + $"{Quantity.Count(report.RecordsValid)} records valid, {Quantity.Count(report.EntriesInJournal)} entries in them, {cut}";
     }
 
@@ -108,11 +116,27 @@ internal sealed class InspectionText(SpectreText render)
 
     private Table Journal(StoreInspection found)
     {
-        var table = render.Table("place", "file", "state", "header", "generation", "oldest", "previous", "created", "size", "records", "entries", "valid bytes", "stops at", "verdict");
+        var table = render.Table(
+            "place",
+            "file",
+            "state",
+            "header",
+            "generation",
+            "oldest",
+            "previous",
+            "created",
+            "size",
+            "records",
+            "entries",
+            "valid bytes",
+            "stops at",
+            "verdict");
         foreach (var file in found.Journal)
         {
             var stop = file.StopsAt is { } at ? $"{at}: {file.StopReason}" : "-";
-            var verdict = file.Verdict is { } known ? $"{Word(known)}{(file.Evidence is null ? string.Empty : $" ({file.Evidence})")}" : "-";
+            var verdict = file.Verdict is { } known
+                ? $"{Word(known)}{(file.Evidence is null ? string.Empty : $" ({file.Evidence})")}"
+                : "-";
             table.AddRow(
                 Cell(file.ChainPlace),
                 Path.GetFileName(file.Path).EscapeMarkup(),
@@ -135,7 +159,8 @@ internal sealed class InspectionText(SpectreText render)
 
     private Table Packs(StoreInspection found)
     {
-        var table = render.Table("pack", "file", "state", "header", "source", "size", "published", "frame", "runs", "entries", "batches read");
+        var table =
+            render.Table("pack", "file", "state", "header", "source", "size", "published", "frame", "runs", "entries", "batches read");
         foreach (var pack in found.Packs)
         {
             table.AddRow(
@@ -233,7 +258,11 @@ internal sealed class InspectionText(SpectreText render)
             {
                 foreach (var cursor in partition.Cursors)
                 {
-                    table.AddRow(topic.Name.Value.EscapeMarkup(), Cell(partition.Number), cursor.Name.Value.EscapeMarkup(), cursor.Position.ToString());
+                    table.AddRow(
+                        topic.Name.Value.EscapeMarkup(),
+                        Cell(partition.Number),
+                        cursor.Name.Value.EscapeMarkup(),
+                        cursor.Position.ToString());
                 }
             }
         }
@@ -246,5 +275,6 @@ internal sealed class InspectionText(SpectreText render)
     /// <summary><c>HeaderLost</c> as <c>header lost</c>.</summary>
     private static string Word<T>(T value)
         where T : struct, Enum =>
-        string.Concat(value.ToString().Select((c, i) => char.IsUpper(c) ? (i == 0 ? string.Empty : " ") + char.ToLowerInvariant(c) : c.ToString()));
+        string.Concat(
+            value.ToString().Select((c, i) => char.IsUpper(c) ? (i == 0 ? string.Empty : " ") + char.ToLowerInvariant(c) : c.ToString()));
 }

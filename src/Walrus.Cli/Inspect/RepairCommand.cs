@@ -11,7 +11,12 @@ internal static class RepairCommand
     public static Command Create(CommandRunner runner)
     {
         var directory = OfflineOptions.Directory();
-        var to = new Option<string>("--to") { Description = "Directory for the repaired store. Must be empty or missing", HelpName = "NEW", Required = true };
+        var to = new Option<string>("--to")
+        {
+            Description = "Directory for the repaired store. Must be empty or missing",
+            HelpName = "NEW",
+            Required = true,
+        };
         var keep = new Option<RepairKeep>("--keep")
         {
             Description = "Which side of an offset gap keeps the topic name. Other parts become separate topics (default: oldest)",
@@ -31,7 +36,8 @@ internal static class RepairCommand
             },
         };
         var json = OfflineOptions.Json();
-        var command = new Command("repair", "Copy the intact data of a corrupt store to a new directory and report losses. The source is not modified")
+        var command = new Command(
+            "repair", "Copy the intact data of a corrupt store to a new directory and report losses. The source is not modified")
         {
             directory, to, keep, json,
         };
@@ -49,7 +55,8 @@ internal static class RepairCommand
         return command;
     }
 
-    private static async Task<ExitCode> RunAsync(CommandSession session, RepairOptions options, bool json, CancellationToken cancellationToken)
+    private static async Task<ExitCode> RunAsync(
+        CommandSession session, RepairOptions options, bool json, CancellationToken cancellationToken)
     {
         var report = await OfflineOptions.RunAsync(() => StoreRepairs.Repair(options, session.Time, cancellationToken), cancellationToken);
         if (json)

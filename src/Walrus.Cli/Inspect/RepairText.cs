@@ -29,7 +29,8 @@ internal sealed class RepairText(SpectreText render)
             {
                 foreach (var cursor in partition.CursorsMoved)
                 {
-                    _ = text.AppendLine($"cursor '{cursor.Name}' of '{topic.Name}' partition {partition.Number} moved from {cursor.From} to {cursor.To}");
+                    _ = text.AppendLine(
+                        $"cursor '{cursor.Name}' of '{topic.Name}' partition {partition.Number} moved from {cursor.From} to {cursor.To}");
                 }
             }
         }
@@ -41,7 +42,9 @@ internal sealed class RepairText(SpectreText render)
             1 => "1 entry is lost",
             var count => $"{Quantity.Count(count)} entries are lost",
         };
-        return text.AppendLine($"{report.To} holds {Quantity.Count(report.Entries)} entries ({Quantity.Bytes(report.Bytes)}) and was read back; {lost}").ToString();
+        return text.AppendLine(
+            $"{report.To} holds {Quantity.Count(report.Entries)} entries ({Quantity.Bytes(report.Bytes)}) and was read back; {lost}")
+                .ToString();
     }
 
     private Table Partitions(RepairReport report)

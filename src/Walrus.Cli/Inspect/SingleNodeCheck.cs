@@ -4,8 +4,8 @@ using Walrus.Storage;
 namespace Walrus.Cli.Inspect;
 
 /// <summary>
-/// Detects the store of a single-node cluster (docs/internals/decisions/0009). Such a store keeps its id after a repair, so that the broker can start
-/// from it. In a larger cluster it needs a new id, because peers rely on data that it may have lost.
+/// Detects the store of a single-node cluster (docs/internals/decisions/0009). Such a store keeps its id after a repair, so that the broker
+/// can start from it. In a larger cluster it needs a new id, because peers rely on data that it may have lost.
 /// </summary>
 internal static class SingleNodeCheck
 {
@@ -23,8 +23,10 @@ internal static class SingleNodeCheck
         {
             using var record = JsonDocument.Parse(bytes);
             return record.RootElement is { ValueKind: JsonValueKind.Object } root
-                && root.TryGetProperty("phase"u8, out var phase) && phase is { ValueKind: JsonValueKind.String } && phase.ValueEquals("Member"u8)
-                && root.TryGetProperty("peers"u8, out var peers) && peers is { ValueKind: JsonValueKind.Array } && peers.GetArrayLength() == 0;
+                && root.TryGetProperty("phase"u8, out var phase) && phase is { ValueKind: JsonValueKind.String }
+                && phase.ValueEquals("Member"u8)
+                && root.TryGetProperty("peers"u8, out var peers) && peers is { ValueKind: JsonValueKind.Array }
+                && peers.GetArrayLength() == 0;
         }
         catch (JsonException)
         {

@@ -16,11 +16,14 @@ internal sealed class StoreExporter(CommandSession session, string topic, string
     /// <summary>Writes and flushes the entries, and returns their count.</summary>
     public async Task<long> WriteAsync(ByteOutput output, CancellationToken cancellationToken)
     {
-        var store = await OfflineOptions.RunAsync(() => StoreInspections.Inspect(new InspectionOptions { Directory = directory }, cancellationToken), cancellationToken);
+        var store = await OfflineOptions.RunAsync(
+            () => StoreInspections.Inspect(new InspectionOptions { Directory = directory }, cancellationToken), cancellationToken);
         var parts = StoredPart.Find(store, topic);
         if (parts.Count == 0)
         {
-            throw new CliException(ExitCode.Refused, $"the store in {directory} has no topic '{topic}': `walrus-cli inspect {directory}` lists those that it has");
+            throw new CliException(
+                ExitCode.Refused,
+                $"the store in {directory} has no topic '{topic}': `walrus-cli inspect {directory}` lists those that it has");
         }
 
         foreach (var part in parts)
@@ -31,7 +34,8 @@ internal sealed class StoreExporter(CommandSession session, string topic, string
         var byPlace = parts.ToDictionary(part => (part.Topic, part.Within));
         var results = session.ResultsFor(output);
         var written = 0L;
-        using var found = StoreInspections.Entries(directory, [.. parts.Select(part => part.Topic).Distinct()], cancellationToken).GetEnumerator();
+        using var found =
+            StoreInspections.Entries(directory, [.. parts.Select(part => part.Topic).Distinct()], cancellationToken).GetEnumerator();
         while (await OfflineOptions.RunAsync(found.MoveNext, cancellationToken))
         {
             var part = byPlace[(found.Current.Topic, found.Current.Partition)];

@@ -26,7 +26,11 @@ internal sealed record StoredPart(TopicName Topic, int Within, int Partition, lo
     {
         if (store.Topics.FirstOrDefault(topic => topic.Name.Value == name) is { } whole)
         {
-            return [.. whole.Partitions.Select(partition => new StoredPart(whole.Name, partition.Number, partition.Number, Segment: 0, partition.Start, partition.End))];
+            return
+            [
+                .. whole.Partitions.Select(partition =>
+                    new StoredPart(whole.Name, partition.Number, partition.Number, Segment: 0, partition.Start, partition.End)),
+            ];
         }
 
         if (!name.StartsWith(Segments, StringComparison.Ordinal))
@@ -34,10 +38,18 @@ internal sealed record StoredPart(TopicName Topic, int Within, int Partition, lo
             return [];
         }
 
-        var parts = store.Topics.Where(topic => topic.Name.Value.StartsWith($"{name}.", StringComparison.Ordinal)).Select(OfSegment).OfType<StoredPart>()
-            .OrderBy(part => part.Partition).ThenBy(part => part.Segment).ThenBy(part => part.Start).ThenByDescending(part => part.Topic.Value, StringComparer.Ordinal).ToList();
-        return [.. parts.Select((part, i) => parts.Skip(i + 1).FirstOrDefault(next => next.Partition != part.Partition || next.Segment != part.Segment) is { } next
-            && next.Partition == part.Partition ? part with { Next = next.Start } : part)];
+        var parts = store.Topics.Where(topic => topic.Name.Value.StartsWith($"{name}.", StringComparison.Ordinal))
+            .Select(OfSegment)
+            .OfType<StoredPart>()
+            .OrderBy(part => part.Partition)
+            .ThenBy(part => part.Segment)
+            .ThenBy(part => part.Start)
+            .ThenByDescending(part => part.Topic.Value, StringComparer.Ordinal)
+            .ToList();
+        return [
+            .. parts.Select((part, i) =>
+                parts.Skip(i + 1).FirstOrDefault(next => next.Partition != part.Partition || next.Segment != part.Segment) is { } next
+                && next.Partition == part.Partition ? part with { Next = next.Start } : part)];
     }
 
     private static StoredPart? OfSegment(TopicInspection topic)

@@ -20,32 +20,37 @@ internal sealed class OffsetJson : WriteOnlyJson<Offset>
 internal sealed class SegmentNumberJson : WriteOnlyJson<SegmentNumber>
 {
     /// <inheritdoc/>
-    public override void Write(Utf8JsonWriter writer, SegmentNumber value, JsonSerializerOptions options) => writer.WriteNumberValue(value.Value);
+    public override void Write(Utf8JsonWriter writer, SegmentNumber value, JsonSerializerOptions options) =>
+        writer.WriteNumberValue(value.Value);
 }
 
 internal sealed class ValueNameJson : WriteOnlyJson<ValueName>
 {
     /// <inheritdoc/>
-    public override void Write(Utf8JsonWriter writer, ValueName value, JsonSerializerOptions options) => writer.WriteStringValue(value.Value);
+    public override void Write(Utf8JsonWriter writer, ValueName value, JsonSerializerOptions options) =>
+        writer.WriteStringValue(value.Value);
 }
 
 /// <summary>Milliseconds since 1970-01-01 UTC.</summary>
 internal sealed class EntryTimestampJson : WriteOnlyJson<EntryTimestamp>
 {
     /// <inheritdoc/>
-    public override void Write(Utf8JsonWriter writer, EntryTimestamp value, JsonSerializerOptions options) => writer.WriteNumberValue(value.UnixMilliseconds);
+    public override void Write(Utf8JsonWriter writer, EntryTimestamp value, JsonSerializerOptions options) =>
+        writer.WriteNumberValue(value.UnixMilliseconds);
 }
 
 internal sealed class TopicNameJson : WriteOnlyJson<TopicName>
 {
     /// <inheritdoc/>
-    public override void Write(Utf8JsonWriter writer, TopicName value, JsonSerializerOptions options) => writer.WriteStringValue(value.Value);
+    public override void Write(Utf8JsonWriter writer, TopicName value, JsonSerializerOptions options) =>
+        writer.WriteStringValue(value.Value);
 }
 
 internal sealed class CursorNameJson : WriteOnlyJson<CursorName>
 {
     /// <inheritdoc/>
-    public override void Write(Utf8JsonWriter writer, CursorName value, JsonSerializerOptions options) => writer.WriteStringValue(value.Value);
+    public override void Write(Utf8JsonWriter writer, CursorName value, JsonSerializerOptions options) =>
+        writer.WriteStringValue(value.Value);
 }
 
 /// <summary><c>HeaderLost</c> as <c>"header_lost"</c>.</summary>

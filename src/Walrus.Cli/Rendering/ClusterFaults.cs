@@ -9,12 +9,18 @@ internal static class ClusterFaults
     /// <summary>One line for each cause; none when all is well.</summary>
     public static IReadOnlyList<string> Of(ClusterDocument cluster) =>
     [
-        .. cluster.Raft.Leader is null ? ["no leader is known: topics and settings cannot be changed, and nothing that fails is replaced"] : Array.Empty<string>(),
-        .. cluster.Nodes.Where(IsSilent).Select(static node => Line($"node {node.Id} ({node.Name}) does not respond: restart it, or remove it with `node remove {node.Id}`")),
+        .. cluster.Raft.Leader is null
+            ? ["no leader is known: topics and settings cannot be changed, and nothing that fails is replaced"]
+            : Array.Empty<string>(),
+        .. cluster.Nodes.Where(IsSilent).Select(static node =>
+            Line($"node {node.Id} ({node.Name}) does not respond: restart it, or remove it with `node remove {node.Id}`")),
         .. cluster.Nodes.Where(node => LacksVote(cluster, node)).Select(static node => Line(
             $"node {node.Id} ({node.Name}) has no vote yet: let it catch up before you stop another node, or run `node remove {node.Id}`")),
-        .. cluster.Nodes.Where(static node => node.Damaged > 0).Select(static node => Line($"node {node.Id} ({node.Name}) has {node.Damaged} corrupt replicas, which are replaced if an intact replica exists")),
-        .. cluster.UnderReplicatedSegments > 0 ? [Line($"{cluster.UnderReplicatedSegments} of {cluster.Segments} segments are under-replicated")] : Array.Empty<string>(),
+        .. cluster.Nodes.Where(static node => node.Damaged > 0).Select(static node =>
+            Line($"node {node.Id} ({node.Name}) has {node.Damaged} corrupt replicas, which are replaced if an intact replica exists")),
+        .. cluster.UnderReplicatedSegments > 0
+            ? [Line($"{cluster.UnderReplicatedSegments} of {cluster.Segments} segments are under-replicated")]
+            : Array.Empty<string>(),
     ];
 
     /// <summary>Whether an active member is unreachable.</summary>

@@ -13,12 +13,17 @@ internal static class ClusterTables
         var table = render.Table("partition", "segment", "leader", "state", "entries");
         var partitions = state.Partitions.Count > 0
             ? state.Partitions
-            : [new PartitionState(0, state.CurrentSegment, state.LeaderNode, state.LastSealedEntryOffset, 0, EndOffset: null, state.SealedSegments)];
+            :
+            [
+                new PartitionState(
+                    0, state.CurrentSegment, state.LeaderNode, state.LastSealedEntryOffset, 0, EndOffset: null, state.SealedSegments),
+            ];
         foreach (var partition in partitions)
         {
             foreach (var (segment, count) in partition.SealedSegments.OrderBy(pair => pair.Key))
             {
-                table.AddRow(Cell(partition.Partition), Cell(segment), LeaderOf(state, partition, segment), "[dim]sealed[/]", Quantity.Count(count));
+                table.AddRow(
+                    Cell(partition.Partition), Cell(segment), LeaderOf(state, partition, segment), "[dim]sealed[/]", Quantity.Count(count));
             }
 
             var open = partition.EndOffset is { } end ? Quantity.Count(end - partition.LastSealedEntryOffset) : "?";
@@ -43,7 +48,8 @@ internal static class ClusterTables
         table.AddRow("nodes", string.Join(", ", metrics.Nodes));
         if (metrics.Replication is { } replication)
         {
-            table.AddRow("replicated to", string.Join(", ", replication.OrderBy(pair => pair.Key).Select(pair => $"node {pair.Key}: {pair.Value}")));
+            table.AddRow(
+                "replicated to", string.Join(", ", replication.OrderBy(pair => pair.Key).Select(pair => $"node {pair.Key}: {pair.Value}")));
         }
 
         return render.Render(table);

@@ -42,8 +42,11 @@ internal sealed class CopyDisplay(CliConsole console, TimeProvider time, string 
 
             _shownAt = Elapsed;
             var seconds = Math.Max(Elapsed.TotalSeconds, 0.001);
-            var left = Entries > 0 && _total > Entries ? $", {Quantity.Duration(TimeSpan.FromSeconds(Math.Min(seconds * (_total - Entries) / Entries, 1e7)))} left" : "";
-            var text = $"{verb} {Math.Min(100, 100 * Entries / Math.Max(_total, 1))}%, {Quantity.Count(Entries)} of {Quantity.Count(_total)} entries, {Quantity.Bytes(Bytes)}, {Quantity.Bytes(Bytes / seconds)}/s{left}";
+            var left = Entries > 0 && _total > Entries
+                ? $", {Quantity.Duration(TimeSpan.FromSeconds(Math.Min(seconds * (_total - Entries) / Entries, 1e7)))} left"
+                : "";
+            var text = $"{verb} {Math.Min(100, 100 * Entries / Math.Max(_total, 1))}%, {Quantity.Count(Entries)} of "
+                + $"{Quantity.Count(_total)} entries, {Quantity.Bytes(Bytes)}, {Quantity.Bytes(Bytes / seconds)}/s{left}";
             if (console.Facts.ErrorIsTerminal)
             {
                 console.Error.Write(EraseLine + text[..Math.Min(text.Length, Math.Max(0, console.Facts.Width - 1))]);

@@ -23,17 +23,26 @@ internal static class FailureText
         OutcomeUnknownException { InnerException: ServerErrorException error } => (ExitCode.NoConnection,
             $"ERR {OneLine(error.Message)}; it may or may not have taken effect: check with `state` or `tail` before you retry"),
         OutcomeUnknownException => (ExitCode.NoConnection,
-            $"the connection to {address} broke before the response arrived, so the request may or may not have taken effect: check with `state` or `tail` before you retry"),
-        RequestTimeoutException { InnerException: ServerErrorException error } timeout => (timeout.IsOutcomeUnknown ? ExitCode.NoConnection : ExitCode.Refused,
-            $"ERR {error.Message}, and retries failed{(timeout.IsOutcomeUnknown ? "; it may still take effect: check with `state` or `tail` before you retry" : string.Empty)}"),
-        RequestTimeoutException { IsOutcomeUnknown: true, InnerException: OutcomeUnknownException { InnerException: ServerErrorException } last } => Describe(last, address),
+            $"the connection to {address} broke before the response arrived, so the request may or may not have taken effect: "
+                + $"check with `state` or `tail` before you retry"),
+        RequestTimeoutException { InnerException: ServerErrorException error } timeout =>
+            (timeout.IsOutcomeUnknown ? ExitCode.NoConnection : ExitCode.Refused,
+                $"ERR {error.Message}, and retries "
+                    + $"failed{(timeout.IsOutcomeUnknown ? "; it may still take effect: check with `state` or `tail` before you retry" : string.Empty)}"),
+        RequestTimeoutException
+        {
+            IsOutcomeUnknown: true,
+            InnerException: OutcomeUnknownException { InnerException: ServerErrorException } last,
+        } => Describe(last, address),
         RequestTimeoutException { IsOutcomeUnknown: false, InnerException: ConnectionFailedException failed } => Describe(failed, address),
         RequestTimeoutException { IsOutcomeUnknown: true } => (ExitCode.NoConnection,
-            $"{address} did not respond in time, so the request may or may not have taken effect: check with `state` or `tail` before you retry, or wait longer with --timeout"),
+            $"{address} did not respond in time, so the request may or may not have taken effect: "
+                + $"check with `state` or `tail` before you retry, or wait longer with --timeout"),
         RequestTimeoutException => (ExitCode.NoConnection,
             $"{address} did not respond in time: raise --timeout, or check --addr"),
         ProtocolViolationException => (ExitCode.NoConnection,
-            $"the server at {address} does not speak Walrus's client protocol: name the broker's client port with --addr (8080 unless set, not its Raft or HTTP port)"),
+            $"the server at {address} does not speak Walrus's client protocol: name the broker's client port with --addr (8080 unless set, "
+                + $"not its Raft or HTTP port)"),
         OffsetOutOfRangeException gone => (ExitCode.Refused, $"{OneLine(gone.Message)} Begin there with --from {gone.Start}"),
         NotSupportedException => (ExitCode.Refused, OneLine(exception.Message)),
         WalrusException other => (ExitCode.NoConnection, OneLine(other.Message)),

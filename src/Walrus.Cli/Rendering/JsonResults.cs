@@ -8,7 +8,9 @@ using Walrus.Protocol;
 
 namespace Walrus.Cli.Rendering;
 
-/// <summary>One JSON object per line; docs/internals/formats/cli-json.md lists the fields. STATE and METRICS go through as the broker wrote them.</summary>
+/// <summary>
+/// One JSON object per line; docs/internals/formats/cli-json.md lists the fields. STATE and METRICS go through as the broker wrote them.
+/// </summary>
 #pragma warning disable CA1001 // A JSON writer over a buffer in memory holds nothing to release.
 internal sealed class JsonResults : IResults
 #pragma warning restore CA1001

@@ -13,14 +13,16 @@ internal static class LevelText
 
     /// <summary>Returns a reminder if the format level can be raised, or null.</summary>
     public static string? Reminder(ClusterDocument cluster) => Possible(cluster) is var possible && possible > (cluster.Level ?? 0)
-        ? $"level {cluster.Level}, and every node knows {possible}: `walrus-cli cluster level {possible}` enables the new formats; until then you can downgrade"
+        ? $"level {cluster.Level}, and every node knows {possible}: `walrus-cli cluster level {possible}` enables the new formats; "
+            + $"until then you can downgrade"
         : null;
 
     /// <summary>The highest level that all members support, or the active level if a member is unreachable.</summary>
     private static int Possible(ClusterDocument cluster)
     {
         int inForce = cluster.Level ?? 0;
-        int lowest = cluster.Nodes.Where(node => node.Status != "removed").Select(node => node.Level ?? inForce).DefaultIfEmpty(inForce).Min();
+        int lowest =
+            cluster.Nodes.Where(node => node.Status != "removed").Select(node => node.Level ?? inForce).DefaultIfEmpty(inForce).Min();
         return Math.Max(inForce, lowest);
     }
 }

@@ -13,7 +13,9 @@ internal static class OperatorTables
         var raft = cluster.Raft;
         var leader = raft.Leader is { } id ? $"leader {id}" : "[red]no leader known[/]";
         var learners = raft.Learners.Count == 0 ? string.Empty : $", learners {List(raft.Learners)}";
-        var lacking = cluster.UnderReplicatedSegments == 0 ? "[green]0[/]" : $"[yellow]{Quantity.Count(cluster.UnderReplicatedSegments)}[/]";
+        var lacking = cluster.UnderReplicatedSegments == 0
+            ? "[green]0[/]"
+            : $"[yellow]{Quantity.Count(cluster.UnderReplicatedSegments)}[/]";
         string[] lines =
         [
             $"[bold]cluster[/] {cluster.ClusterId.EscapeMarkup()}, as node {cluster.AnsweredBy} knows it",
@@ -72,12 +74,18 @@ internal static class OperatorTables
 
     private static string[] RepairLine(ClusterRepairDocument? repair) => repair is null
         ? []
-        : [$"repair: {Quantity.Count(repair.Done)} of {Quantity.Count(repair.Done + repair.UnderWay + repair.Waiting)} replicas created, {Quantity.Count(repair.UnderWay)} in progress, {Quantity.Count(repair.Waiting)} waiting ({Quantity.Bytes(repair.BytesCopied)} copied)"];
+        :
+        [
+            $"repair: {Quantity.Count(repair.Done)} of {Quantity.Count(repair.Done + repair.UnderWay + repair.Waiting)} replicas created, "
+                + $"{Quantity.Count(repair.UnderWay)} in progress, {Quantity.Count(repair.Waiting)} waiting "
+                + $"({Quantity.Bytes(repair.BytesCopied)} copied)",
+        ];
 
     private static string LackingLine(ClusterNodeDocument node)
     {
         var damaged = node.Damaged > 0 ? $", [red]{Quantity.Count(node.Damaged.Value)} corrupt[/]" : string.Empty;
-        return $"node {Cell(node.Id)}: [yellow]{Quantity.Count(node.Lacking ?? 0)}[/] of {Quantity.Count(node.Replicas)} segments are incomplete{damaged}";
+        return $"node {Cell(node.Id)}: [yellow]{Quantity.Count(node.Lacking ?? 0)}[/] of {Quantity.Count(node.Replicas)} segments are "
+            + $"incomplete{damaged}";
     }
 
     private static string StatusOf(ClusterNodeDocument node) => node.Status switch

@@ -8,13 +8,15 @@ namespace Walrus.Cli.Settings;
 internal static class SettingsParser
 {
     /// <summary>The syntax summary for help and error messages.</summary>
-    public const string Usage = "replication_factor=N, acks=none|leader|quorum, segment_entries=N, segment_bytes=SIZE, retention_age=TIME|none, retention_bytes=SIZE|none; each also =default";
+    public const string Usage = "replication_factor=N, acks=none|leader|quorum, segment_entries=N, segment_bytes=SIZE, "
+        + "retention_age=TIME|none, retention_bytes=SIZE|none; each also =default";
 
     private const string DefaultWord = "default";
     private const string NoneWord = "none";
 
     /// <summary>Reads words of the form <c>NAME=VALUE</c>, at least one.</summary>
-    public static bool TryParse(IReadOnlyCollection<string> words, [NotNullWhen(true)] out SettingsPatch? patch, [NotNullWhen(false)] out string? error)
+    public static bool TryParse(
+        IReadOnlyCollection<string> words, [NotNullWhen(true)] out SettingsPatch? patch, [NotNullWhen(false)] out string? error)
     {
         patch = new SettingsPatch();
         error = words.Count == 0 ? "no setting is named: " + Usage : null;
@@ -67,7 +69,8 @@ internal static class SettingsParser
             SettingNames.ReplicationFactor => patch with { ReplicationFactor = new SettingChange<int>((int?)number) },
             SettingNames.SegmentEntries => patch with { SegmentEntries = change },
             SettingNames.SegmentBytes => patch with { SegmentBytes = change },
-            SettingNames.RetentionAge => patch with { RetentionAge = new SettingChange<TimeSpan>(number is { } age ? TimeSpan.FromMilliseconds(age) : null) },
+            SettingNames.RetentionAge =>
+                patch with { RetentionAge = new SettingChange<TimeSpan>(number is { } age ? TimeSpan.FromMilliseconds(age) : null) },
             _ => patch with { RetentionBytes = change },
         };
         return null;
@@ -85,10 +88,12 @@ internal static class SettingsParser
         long read = 0;
         var isRead = name switch
         {
-            SettingNames.RetentionAge => value == NoneWord || (UnitText.TryTime(value, out read) && read <= Limits.RetentionAgeMax.TotalMilliseconds),
+            SettingNames.RetentionAge =>
+                value == NoneWord || (UnitText.TryTime(value, out read) && read <= Limits.RetentionAgeMax.TotalMilliseconds),
             SettingNames.RetentionBytes => value == NoneWord || UnitText.TrySize(value, out read),
             SettingNames.SegmentBytes => UnitText.TrySize(value, out read),
-            SettingNames.ReplicationFactor => int.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var factor) && (read = factor) >= 0,
+            SettingNames.ReplicationFactor =>
+                int.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var factor) && (read = factor) >= 0,
             _ => long.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out read),
         };
         number = read;

@@ -2,7 +2,9 @@ using System.Globalization;
 
 namespace Walrus.Cli.Settings;
 
-/// <summary>Whole numbers with a unit, as settings are typed and shown: <c>7d</c>, <c>512MiB</c>. What is shown can be typed again. Pure.</summary>
+/// <summary>
+/// Whole numbers with a unit, as settings are typed and shown: <c>7d</c>, <c>512MiB</c>. What is shown can be typed again. Pure.
+/// </summary>
 internal static class UnitText
 {
     private static readonly (string Unit, long Factor)[] Times =
@@ -34,7 +36,9 @@ internal static class UnitText
         var digits = text.AsSpan().TrimEnd("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ");
         var word = text[digits.Length..];
         var factor = Array.Find(units, each => each.Unit.Equals(word, StringComparison.OrdinalIgnoreCase)).Factor;
-        if (factor == 0 || !long.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out number) || number > long.MaxValue / factor)
+        if (factor == 0
+            || !long.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out number)
+            || number > long.MaxValue / factor)
         {
             number = 0;
             return false;

@@ -29,7 +29,9 @@ internal static class NearestWord
         return nearest;
     }
 
-    /// <summary>Insertions, deletions, changes and swaps of neighbours that make one word the other (restricted Damerau-Levenshtein).</summary>
+    /// <summary>
+    /// Insertions, deletions, changes and swaps of neighbours that make one word the other (restricted Damerau-Levenshtein).
+    /// </summary>
     public static int Edits(string left, string right)
     {
         // Long input cannot be near any command, and the table below grows with it.

@@ -23,7 +23,10 @@ internal static class ShellCompletions
 
         if (info.Verb == ShellVerb.Defaults || (info.Verb == ShellVerb.Configure && earlier.Length > 1))
         {
-            return [.. SettingNames.All.Select(name => name + "=").Where(name => name.StartsWith(word, StringComparison.OrdinalIgnoreCase))];
+            return
+            [
+                .. SettingNames.All.Select(name => name + "=").Where(name => name.StartsWith(word, StringComparison.OrdinalIgnoreCase)),
+            ];
         }
 
         if (earlier.Length > 1)

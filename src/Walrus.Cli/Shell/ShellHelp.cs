@@ -11,7 +11,9 @@ internal static class ShellHelp
     {
         if (ShellVerbs.TryFind(word, out var info))
         {
-            return render.Markup($"[bold]{info.Usage.EscapeMarkup()}[/]\n  {info.Summary.EscapeMarkup()}\n  for example: [cyan]{info.Example.EscapeMarkup()}[/]") + "\n";
+            return render.Markup(
+                $"[bold]{info.Usage.EscapeMarkup()}[/]\n  {info.Summary.EscapeMarkup()}\n  for example: "
+                    + $"[cyan]{info.Example.EscapeMarkup()}[/]") + "\n";
         }
 
         var table = render.Table("command", "what it does");

@@ -26,7 +26,8 @@ internal static partial class ShellLineParser
     /// <summary>Validates the arguments after the group name.</summary>
     private static bool IsGroupLine(ShellVerb verb, string[] words) => verb switch
     {
-        ShellVerb.Take or ShellVerb.Receive => words.Length == 1 || (words.Length == 2 && TryNumber(words[1], 1, Limits.GroupEntriesMax, out _)),
+        ShellVerb.Take or ShellVerb.Receive =>
+            words.Length == 1 || (words.Length == 2 && TryNumber(words[1], 1, Limits.GroupEntriesMax, out _)),
         ShellVerb.Ack or ShellVerb.Release => words.Length > 1,
         ShellVerb.Extend => words.Length > 2 && DurationText.TryParse(words[1], out _),
         ShellVerb.Seek => words.Length is 2 or 3 && GroupsCommand.PlaceOf(words[1]) is not null

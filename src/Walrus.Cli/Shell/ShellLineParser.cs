@@ -167,14 +167,18 @@ internal static partial class ShellLineParser
 
         if (!TopicName.TryParse(name, out _))
         {
-            mistake = Invalid($"'{(name.Length > 60 ? name[..60] + "..." : name)}' is not a topic name: 1 to {Limits.NameCharsMax} bytes without white space and control characters");
+            mistake = Invalid(
+                $"'{(name.Length > 60 ? name[..60] + "..." : name)}' is not a topic name: "
+                    + $"1 to {Limits.NameCharsMax} bytes without white space and control characters");
             return false;
         }
 
         return true;
     }
 
-    /// <summary>The content of <paramref name="text"/> when it is one quoted string with nothing but blanks around it; null otherwise.</summary>
+    /// <summary>
+    /// The content of <paramref name="text"/> when it is one quoted string with nothing but blanks around it; null otherwise.
+    /// </summary>
     private static string? Unquote(ReadOnlySpan<char> text)
     {
         var quoted = text.Trim();

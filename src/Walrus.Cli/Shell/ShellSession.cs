@@ -57,7 +57,8 @@ internal sealed class ShellSession(CommandSession session, Func<string, CommandS
     private async Task GreetAsync(CancellationToken cancellationToken)
     {
         session.Output.WriteLine(session.OutputText.Markup(
-            $"[bold]Walrus[/] at [cyan]{session.Settings.Address.ToString().EscapeMarkup()}[/]. HELP explains the commands, Tab completes, Ctrl-D leaves."));
+            $"[bold]Walrus[/] at [cyan]{session.Settings.Address.ToString().EscapeMarkup()}[/]. HELP explains the commands, Tab completes, "
+                + $"Ctrl-D leaves."));
         await session.Output.FlushAsync(cancellationToken);
         await GuardAsync(_ => Task.CompletedTask, needsBroker: true, cancellationToken);
     }
@@ -96,7 +97,8 @@ internal sealed class ShellSession(CommandSession session, Func<string, CommandS
                 return;
             }
 
-            var code = await GuardAsync(token => ShellExecution.RunAsync(session, command, token), needsBroker: command.Verb != ShellVerb.Help, cancellationToken);
+            var code = await GuardAsync(
+                token => ShellExecution.RunAsync(session, command, token), needsBroker: command.Verb != ShellVerb.Help, cancellationToken);
             if (_isCutOff && history is null)
             {
                 return;
@@ -165,9 +167,11 @@ internal sealed class ShellSession(CommandSession session, Func<string, CommandS
             await session.ReconnectAsync();
             return Fail(ExitCode.Interrupted, "interrupted: the request may still have taken effect");
         }
-        catch (Exception exception) when (exception is not BrokenOutputException && FailureText.Describe(exception, session.Settings.Address) is { } failure)
+        catch (Exception exception)
+            when (exception is not BrokenOutputException && FailureText.Describe(exception, session.Settings.Address) is { } failure)
         {
-            _isCutOff = exception is ConnectionFailedException or RequestTimeoutException or ProtocolViolationException or OutcomeUnknownException { InnerException: ProtocolViolationException };
+            _isCutOff = exception is ConnectionFailedException or RequestTimeoutException or ProtocolViolationException
+                or OutcomeUnknownException { InnerException: ProtocolViolationException };
             return Fail(failure.Code, failure.Message);
         }
         finally

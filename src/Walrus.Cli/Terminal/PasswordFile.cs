@@ -15,7 +15,8 @@ internal static class PasswordFile
             return reader.ReadLine() switch
             {
                 null or "" => throw new CliException(ExitCode.Usage, $"{path} has no password in its first line"),
-                var garbled when garbled.AsSpan().ContainsAny('\0', '\uFFFD') => throw new CliException(ExitCode.Usage, $"{path} is not UTF-8: save it as that"),
+                var garbled when garbled.AsSpan().ContainsAny('\0', '\uFFFD') =>
+                    throw new CliException(ExitCode.Usage, $"{path} is not UTF-8: save it as that"),
                 var password => password,
             };
         }

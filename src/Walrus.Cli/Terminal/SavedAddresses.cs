@@ -24,7 +24,16 @@ internal sealed class SavedAddresses(string? path, string? fromEnvironment)
         {
             try
             {
-                return path is null || !File.Exists(path) ? [] : [.. File.ReadLines(path).Select(static line => line.Split([' ', '\t'], 2, StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)).Where(static words => words.Length == 2).Select(static words => KeyValuePair.Create(words[0], words[1]))];
+                return path is null || !File.Exists(path)
+                    ? []
+                    :
+                    [
+                        .. File.ReadLines(path)
+                        .Select(static line =>
+                            line.Split([' ', '\t'], 2, StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))
+                        .Where(static words => words.Length == 2)
+                        .Select(static words => KeyValuePair.Create(words[0], words[1])),
+                    ];
             }
             catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
             {
@@ -66,7 +75,8 @@ internal sealed class SavedAddresses(string? path, string? fromEnvironment)
 
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
         IEnumerable<KeyValuePair<string, string>> others = All.Where(saved => saved.Key != name);
-        var lines = (address is null ? others : others.Append(KeyValuePair.Create(name, address))).Select(static saved => $"{saved.Key} {saved.Value}");
+        var lines = (address is null ? others : others.Append(KeyValuePair.Create(name, address)))
+            .Select(static saved => $"{saved.Key} {saved.Value}");
         var isOwn = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write };
         if (!OperatingSystem.IsWindows())
         {

@@ -12,7 +12,8 @@ internal static class StandardStreams
     /// <summary>The console of this process.</summary>
     public static CliConsole Open()
     {
-        var error = new StreamWriter(Console.OpenStandardError(), new UTF8Encoding(encoderShouldEmitUTF8Identifier: false)) { AutoFlush = true };
+        var error =
+            new StreamWriter(Console.OpenStandardError(), new UTF8Encoding(encoderShouldEmitUTF8Identifier: false)) { AutoFlush = true };
         return new CliConsole(Console.OpenStandardInput(), new ByteOutput(OpenOutput()), error, ReadFacts());
     }
 

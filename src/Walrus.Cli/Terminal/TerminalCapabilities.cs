@@ -9,5 +9,6 @@ internal sealed record TerminalCapabilities(
     int Width)
 {
     /// <summary>Nothing is a terminal: pipes and files.</summary>
-    public static TerminalCapabilities None { get; } = new(InputIsTerminal: false, OutputIsTerminal: false, ErrorIsTerminal: false, ColoursAllowed: false, Width: 80);
+    public static TerminalCapabilities None { get; } =
+        new(InputIsTerminal: false, OutputIsTerminal: false, ErrorIsTerminal: false, ColoursAllowed: false, Width: 80);
 }

@@ -6,7 +6,8 @@ namespace Walrus.Cli.Topics;
 internal static class DefaultsChange
 {
     /// <summary>Changes the cluster's defaults, after reporting each topic whose retention that shortens.</summary>
-    public static async Task ApplyAsync(WalrusClient client, SettingsPatch change, Action<string> report, CancellationToken cancellationToken)
+    public static async Task ApplyAsync(
+        WalrusClient client, SettingsPatch change, Action<string> report, CancellationToken cancellationToken)
     {
         if (change.RetentionAge.Value > TimeSpan.Zero || change.RetentionBytes.Value > 0)
         {

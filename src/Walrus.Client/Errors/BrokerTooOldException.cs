@@ -10,7 +10,10 @@ public sealed class BrokerTooOldException : ServerErrorException
 {
     /// <summary>Creates the exception.</summary>
     public BrokerTooOldException()
-        : base("This broker supports only text values. Keys, headers, timestamps and binary values need a version above 0.1 and format level 1 (walrus-cli cluster level 1).", ServerErrorCode.UnknownCommand)
+        : base(
+            "This broker supports only text values. Keys, headers, timestamps and binary values need a version above 0.1 and format level "
+                + "1 (walrus-cli cluster level 1).",
+            ServerErrorCode.UnknownCommand)
     {
     }
 }

@@ -26,7 +26,9 @@ public class ServerErrorException : WalrusException
 
     /// <summary>Creates the most specific exception type for an error response.</summary>
     internal static ServerErrorException Of(string message) =>
-        ServerErrors.Classify(message) == ServerErrorCode.UnknownTopic ? new UnknownTopicException(message[UnknownTopicException.Start.Length..]) : new ServerErrorException(message);
+        ServerErrors.Classify(message) == ServerErrorCode.UnknownTopic
+            ? new UnknownTopicException(message[UnknownTopicException.Start.Length..])
+            : new ServerErrorException(message);
 
     /// <summary>True if the cluster is temporarily unavailable or the broker is at its connection limit.</summary>
     public override bool IsTransient => Code is ServerErrorCode.Unavailable or ServerErrorCode.TooManyConnections;

@@ -63,5 +63,7 @@ public sealed class Delivery
     public async Task<bool> ExtendAsync(TimeSpan visibility, CancellationToken cancellationToken = default) =>
         (await _client.ExtendAsync(_topic, _group, [Receipt], visibility, cancellationToken).ConfigureAwait(false)).Late.Count == 0;
 
-    private string Receipt => IsToBeAcknowledged ? Entry.Receipt : throw new InvalidOperationException("The entry was consumed with TAKE (at most once) and has no receipt.");
+    private string Receipt => IsToBeAcknowledged
+        ? Entry.Receipt
+        : throw new InvalidOperationException("The entry was consumed with TAKE (at most once) and has no receipt.");
 }

@@ -8,7 +8,8 @@ internal static class FullEntryLoader
     private const int OverheadBytesExpected = 512; // An estimate for the key, headers and batch header.
 
     /// <summary>Returns the full entries in the same order, with null for each entry that has since been deleted. Safe to retry.</summary>
-    public static async Task<EntryData?[]> ReadAsync(IReadRequests client, TopicName topic, IReadOnlyList<DeliveredEntry> entries, CancellationToken cancellationToken)
+    public static async Task<EntryData?[]> ReadAsync(
+        IReadRequests client, TopicName topic, IReadOnlyList<DeliveredEntry> entries, CancellationToken cancellationToken)
     {
         try
         {
@@ -20,20 +21,27 @@ internal static class FullEntryLoader
         }
     }
 
-    private static async Task<EntryData?[]> FindAsync(IReadRequests client, TopicName topic, IReadOnlyList<DeliveredEntry> entries, CancellationToken cancellationToken)
+    private static async Task<EntryData?[]> FindAsync(
+        IReadRequests client, TopicName topic, IReadOnlyList<DeliveredEntry> entries, CancellationToken cancellationToken)
     {
         EntryData?[] whole = new EntryData?[entries.Count];
-        int[] order = [.. Enumerable.Range(0, entries.Count).OrderBy(index => entries[index].Partition).ThenBy(index => entries[index].Offset)];
+        int[] order =
+            [.. Enumerable.Range(0, entries.Count).OrderBy(index => entries[index].Partition).ThenBy(index => entries[index].Offset)];
         int next = 0;
         while (next < order.Length)
         {
             DeliveredEntry first = entries[order[next]];
-            foreach (BatchRecord record in await ReadAsync(client, topic, first, BytesOf(entries, order, next), cancellationToken).ConfigureAwait(false))
+            foreach (BatchRecord record in await ReadAsync(client, topic, first, BytesOf(entries, order, next), cancellationToken)
+                .ConfigureAwait(false))
             {
-                while (next < order.Length && entries[order[next]] is var entry && entry.Partition == first.Partition && entry.Offset <= record.Offset.Value)
+                while (next < order.Length
+                    && entries[order[next]] is var entry
+                    && entry.Partition == first.Partition
+                    && entry.Offset <= record.Offset.Value)
                 {
                     // A recreated topic has different entries at these offsets.
-                    bool isSame = entry.Offset == record.Offset.Value && entry.Payload.Span.SequenceEqual(record.Value.GetValueOrDefault().Span);
+                    bool isSame =
+                        entry.Offset == record.Offset.Value && entry.Payload.Span.SequenceEqual(record.Value.GetValueOrDefault().Span);
                     whole[order[next++]] = isSame ? EntryData.Of(record) : null;
                 }
             }
@@ -44,11 +52,19 @@ internal static class FullEntryLoader
         return whole;
     }
 
-    private static async Task<IReadOnlyList<BatchRecord>> ReadAsync(IReadRequests client, TopicName topic, DeliveredEntry first, int bytes, CancellationToken cancellationToken)
+    private static async Task<IReadOnlyList<BatchRecord>> ReadAsync(
+        IReadRequests client, TopicName topic, DeliveredEntry first, int bytes, CancellationToken cancellationToken)
     {
         try
         {
-            return (await client.ReadBlockAsync(topic, TopicId.None, new SegmentNumber(0), first.Offset, first.Partition, bytes, cancellationToken).ConfigureAwait(false))?.Records ?? [];
+            return (await client.ReadBlockAsync(
+                topic,
+                TopicId.None,
+                new SegmentNumber(0),
+                first.Offset,
+                first.Partition,
+                bytes,
+                cancellationToken).ConfigureAwait(false))?.Records ?? [];
         }
         catch (ServerErrorException refused) when (refused.Code == ServerErrorCode.UnknownSegment)
         {
@@ -60,7 +76,11 @@ internal static class FullEntryLoader
     private static int BytesOf(IReadOnlyList<DeliveredEntry> entries, int[] order, int from)
     {
         long bytes = 0;
-        for (int index = from; index < order.Length && entries[order[index]].Partition == entries[order[from]].Partition && entries[order[index]].Offset - entries[order[from]].Offset == index - from; index++)
+        for (int index = from;
+            index < order.Length
+                && entries[order[index]].Partition == entries[order[from]].Partition
+                && entries[order[index]].Offset - entries[order[from]].Offset == index - from;
+            index++)
         {
             bytes += entries[order[index]].Payload.Length + OverheadBytesExpected;
         }

@@ -14,7 +14,8 @@ internal sealed class GroupConsumer(IGroupRequests client, WalrusClientOptions s
 
     private readonly PollDelay _pause = new(settings.TimeProvider, PauseMin, PauseMax);
 
-    public async IAsyncEnumerable<Delivery> ConsumeAsync(string topic, GroupRequest request, [EnumeratorCancellation] CancellationToken cancellationToken)
+    public async IAsyncEnumerable<Delivery> ConsumeAsync(
+        string topic, GroupRequest request, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         IGroupRequests receiving = client.CreateDedicated();
         await using (receiving.ConfigureAwait(false))
@@ -33,7 +34,10 @@ internal sealed class GroupConsumer(IGroupRequests client, WalrusClientOptions s
                 IReadOnlyList<DeliveredEntry> batch = await PersistAsync(
                     receiving, () => receiving.ReadGroupAsync(kind, topic, request, asking), cancellationToken).ConfigureAwait(false);
                 EntryData?[]? whole = options.IsWhole && batch.Count > 0
-                    ? await PersistAsync(receiving, () => FullEntryLoader.ReadAsync(receiving, new TopicName(topic), batch, asking), cancellationToken).ConfigureAwait(false)
+                    ? await PersistAsync(
+                        receiving,
+                        () => FullEntryLoader.ReadAsync(receiving, new TopicName(topic), batch, asking),
+                        cancellationToken).ConfigureAwait(false)
                     : null;
                 int handedOut = 0;
                 try

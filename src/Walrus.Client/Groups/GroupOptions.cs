@@ -39,7 +39,8 @@ public sealed record GroupOptions
     {
         if (Visibility < Limits.GroupVisibilityMin || Visibility > Limits.GroupVisibilityMax)
         {
-            throw new ArgumentException($"{nameof(Visibility)} must be from {Limits.GroupVisibilityMin} to {Limits.GroupVisibilityMax}, not {Visibility}.");
+            throw new ArgumentException(
+                $"{nameof(Visibility)} must be from {Limits.GroupVisibilityMin} to {Limits.GroupVisibilityMax}, not {Visibility}.");
         }
 
         if (BatchEntries is < 1 or > Limits.GroupEntriesMax)

@@ -13,9 +13,11 @@ internal interface IGroupRequests : IReadRequests, IAsyncDisposable
     Task<IReadOnlyList<DeliveredEntry>> ReadGroupAsync(
         RequestKind kind, string topic, GroupRequest request, CancellationToken cancellationToken);
 
-    Task<SettledReceipts> AckAsync(string topic, string group, IReadOnlyList<string> receipts, CancellationToken cancellationToken = default);
+    Task<SettledReceipts> AckAsync(
+        string topic, string group, IReadOnlyList<string> receipts, CancellationToken cancellationToken = default);
 
-    Task<SettledReceipts> ReleaseAsync(string topic, string group, IReadOnlyList<string> receipts, CancellationToken cancellationToken = default);
+    Task<SettledReceipts> ReleaseAsync(
+        string topic, string group, IReadOnlyList<string> receipts, CancellationToken cancellationToken = default);
 
     Task<SettledReceipts> ExtendAsync(
         string topic, string group, IReadOnlyList<string> receipts, TimeSpan visibility, CancellationToken cancellationToken = default);

@@ -49,7 +49,8 @@ public static class DeadLetter
     {
         ArgumentNullException.ThrowIfNull(client);
         int returned = 0;
-        await foreach (Delivery letter in client.ReceiveAsync(deadLetterTopic, ReturningGroup, new GroupOptions { IsWhole = true }, cancellationToken).ConfigureAwait(false))
+        await foreach (Delivery letter in client.ReceiveAsync(
+            deadLetterTopic, ReturningGroup, new GroupOptions { IsWhole = true }, cancellationToken).ConfigureAwait(false))
         {
             if (letter.Data.FindHeader(TopicHeader) is { } topic)
             {
@@ -88,10 +89,15 @@ public static class DeadLetter
         Value = letter.Value,
         Key = letter.Key,
         Time = letter.Time,
-        Headers = [.. letter.Headers.Where(static header => !IsOurs(header.Key)), Header(OnlyGroupHeader, letter.FindHeader(GroupHeader) ?? "")],
+        Headers =
+        [
+            .. letter.Headers.Where(static header => !IsOurs(header.Key)),
+            Header(OnlyGroupHeader, letter.FindHeader(GroupHeader) ?? ""),
+        ],
     };
 
     private static bool IsOurs(string name) => name.StartsWith(Start, StringComparison.Ordinal) || name == OnlyGroupHeader;
 
-    private static KeyValuePair<string, ReadOnlyMemory<byte>?> Header(string name, string value) => new(name, Encoding.UTF8.GetBytes(value));
+    private static KeyValuePair<string, ReadOnlyMemory<byte>?> Header(string name, string value) =>
+        new(name, Encoding.UTF8.GetBytes(value));
 }

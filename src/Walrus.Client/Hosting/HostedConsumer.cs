@@ -7,7 +7,13 @@ namespace Walrus.Client.Hosting;
 
 /// <summary>A background service that passes a group's deliveries to a handler, and retries through cluster outages.</summary>
 internal sealed partial class HostedConsumer<THandler>(
-    WalrusClient client, IServiceScopeFactory scopes, string topic, string group, WalrusConsumerOptions options, TimeProvider time, ILogger log) : BackgroundService
+    WalrusClient client,
+    IServiceScopeFactory scopes,
+    string topic,
+    string group,
+    WalrusConsumerOptions options,
+    TimeProvider time,
+    ILogger log) : BackgroundService
     where THandler : class, IWalrusHandler
 {
     private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(100);
@@ -17,7 +23,8 @@ internal sealed partial class HostedConsumer<THandler>(
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         // Fetch one entry at a time, because the visibility timeout of a buffered entry would not be renewed.
-        GroupOptions receiving = new() { Follow = true, BatchEntries = 1, IsWhole = true, Visibility = options.Visibility, RetryFor = TimeSpan.MaxValue };
+        GroupOptions receiving =
+            new() { Follow = true, BatchEntries = 1, IsWhole = true, Visibility = options.Visibility, RetryFor = TimeSpan.MaxValue };
         ParallelOptions parallel = new() { MaxDegreeOfParallelism = options.Concurrency, CancellationToken = stoppingToken };
         PollDelay pause = new(time, PauseMin, PauseMax);
         while (!stoppingToken.IsCancellationRequested)
@@ -26,7 +33,8 @@ internal sealed partial class HostedConsumer<THandler>(
             {
                 _ = await client.FindOrRegisterAsync(topic, stoppingToken).ConfigureAwait(false);
                 pause.Reset();
-                await Parallel.ForEachAsync(client.ReceiveAsync(topic, group, receiving, stoppingToken), parallel, HandleAsync).ConfigureAwait(false);
+                await Parallel.ForEachAsync(client.ReceiveAsync(topic, group, receiving, stoppingToken), parallel, HandleAsync)
+                    .ConfigureAwait(false);
             }
             catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
             {
@@ -53,7 +61,12 @@ internal sealed partial class HostedConsumer<THandler>(
         Func<Task> end = () => delivery.AckAsync(CancellationToken.None);
         try
         {
-            await ClientTelemetry.ProcessAsync((topic, delivery.Partition, delivery.Offset), group, delivery.Data.FindHeader, time, () => RunAsync(delivery, cancellationToken)).ConfigureAwait(false);
+            await ClientTelemetry.ProcessAsync(
+                (topic, delivery.Partition, delivery.Offset),
+                group,
+                delivery.Data.FindHeader,
+                time,
+                () => RunAsync(delivery, cancellationToken)).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
@@ -137,9 +150,13 @@ internal sealed partial class HostedConsumer<THandler>(
     [LoggerMessage(20, LogLevel.Warning, "The consumer of {Topic} in group {Group} continues after an error: {Reason}")]
     private partial void LogInterrupted(string topic, string group, string reason);
 
-    [LoggerMessage(21, LogLevel.Warning, "The handler of {Topic} for {Group} failed at partition {Partition}, offset {Offset}, try {Count}")]
+    [LoggerMessage(
+        21, LogLevel.Warning, "The handler of {Topic} for {Group} failed at partition {Partition}, offset {Offset}, try {Count}")]
     private partial void LogFailed(string topic, string group, int partition, long offset, int count, Exception failure);
 
-    [LoggerMessage(22, LogLevel.Error, "Partition {Partition}, offset {Offset} of {Topic} failed too often in group {Group} and was moved to {DeadLetters}")]
+    [LoggerMessage(
+        22,
+        LogLevel.Error,
+        "Partition {Partition}, offset {Offset} of {Topic} failed too often in group {Group} and was moved to {DeadLetters}")]
     private partial void LogDead(string topic, string group, int partition, long offset, string deadLetters);
 }

@@ -14,10 +14,12 @@ public sealed class WalrusHealthCheck(WalrusClient client) : IHealthCheck
         ArgumentNullException.ThrowIfNull(context);
         try
         {
-            await client.ConnectAsync(cancellationToken).ConfigureAwait(false); // One attempt: a request would wait longer than a health probe does.
+            // One attempt: a request would wait longer than a health probe does.
+            await client.ConnectAsync(cancellationToken).ConfigureAwait(false);
             ClusterMetrics metrics = await client.MetricsAsync(cancellationToken).ConfigureAwait(false);
             return metrics.CurrentLeader is null
-                ? new HealthCheckResult(context.Registration.FailureStatus, $"Node {metrics.Id} knows no leader of its cluster at the moment.")
+                ? new HealthCheckResult(
+                    context.Registration.FailureStatus, $"Node {metrics.Id} knows no leader of its cluster at the moment.")
                 : HealthCheckResult.Healthy($"Node {metrics.Id} is reachable.");
         }
         catch (WalrusException failure)

@@ -40,7 +40,8 @@ public static class WalrusServiceCollectionExtensions
     /// <param name="topic">The topic. Created if it does not exist.</param>
     /// <param name="group">The consumer group, shared by all application instances.</param>
     /// <param name="configure">Overrides the default options.</param>
-    public static IServiceCollection AddWalrusConsumer<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] THandler>(
+    public static IServiceCollection AddWalrusConsumer<[DynamicallyAccessedMembers(
+        DynamicallyAccessedMemberTypes.PublicConstructors)] THandler>(
         this IServiceCollection services, string topic, string group, Action<WalrusConsumerOptions>? configure = null)
         where THandler : class, IWalrusHandler
     {

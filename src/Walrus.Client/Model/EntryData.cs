@@ -58,9 +58,12 @@ public sealed class EntryData
         Time = TimeOf(record.Timestamp),
     };
 
-    internal BatchRecord ToRecord(DateTimeOffset now) => new(Value) { Key = Key, Headers = ClientTelemetry.WithTrace(Headers), Timestamp = EntryTimestamp.From(Time ?? now) };
+    internal BatchRecord ToRecord(DateTimeOffset now) =>
+        new(Value) { Key = Key, Headers = ClientTelemetry.WithTrace(Headers), Timestamp = EntryTimestamp.From(Time ?? now) };
 
     /// <summary>Returns null for an out-of-range timestamp, which a Kafka producer can write.</summary>
     private static DateTimeOffset? TimeOf(EntryTimestamp time) =>
-        time >= EntryTimestamp.From(DateTimeOffset.MinValue) && time <= EntryTimestamp.From(DateTimeOffset.MaxValue) ? time.ToDateTimeOffset() : null;
+        time >= EntryTimestamp.From(DateTimeOffset.MinValue) && time <= EntryTimestamp.From(DateTimeOffset.MaxValue)
+            ? time.ToDateTimeOffset()
+            : null;
 }

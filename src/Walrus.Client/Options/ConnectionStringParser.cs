@@ -11,7 +11,12 @@ internal static class ConnectionStringParser
     private const string Scheme = "walrus://";
 
     /// <summary>On failure, <paramref name="error"/> is a user-facing message.</summary>
-    public static bool TryRead(string? text, ClientSecurity before, out IReadOnlyList<ServerAddress> servers, out ClientSecurity security, [NotNullWhen(false)] out string? error)
+    public static bool TryRead(
+        string? text,
+        ClientSecurity before,
+        out IReadOnlyList<ServerAddress> servers,
+        out ClientSecurity security,
+        [NotNullWhen(false)] out string? error)
     {
         security = before;
         string rest = text ?? "";
@@ -24,11 +29,16 @@ internal static class ConnectionStringParser
         if (login >= 0)
         {
             string[] parts = rest[..login].Split(':', 2);
-            security = security with { User = Uri.UnescapeDataString(parts[0]), Password = parts.Length > 1 ? Uri.UnescapeDataString(parts[1]) : null };
+            security = security with
+            {
+                User = Uri.UnescapeDataString(parts[0]),
+                Password = parts.Length > 1 ? Uri.UnescapeDataString(parts[1]) : null,
+            };
             rest = rest[(login + 1)..];
         }
 
-        return ServerAddress.TryParseList(hasScheme ? rest.TrimEnd('/') : rest, out servers, out error) && TryReadSettings(settings, ref security, out error);
+        return ServerAddress.TryParseList(hasScheme ? rest.TrimEnd('/') : rest, out servers, out error)
+            && TryReadSettings(settings, ref security, out error);
     }
 
     private static bool TryReadSettings(string settings, ref ClientSecurity security, [NotNullWhen(false)] out string? error)
@@ -54,7 +64,9 @@ internal static class ConnectionStringParser
 
         try
         {
-            security = files.Count == 0 ? security : security.WithFiles(files.GetValueOrDefault("ca"), files.GetValueOrDefault("cert"), files.GetValueOrDefault("key"));
+            security = files.Count == 0
+                ? security
+                : security.WithFiles(files.GetValueOrDefault("ca"), files.GetValueOrDefault("cert"), files.GetValueOrDefault("key"));
             error = null;
             return true;
         }

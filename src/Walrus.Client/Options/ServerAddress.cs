@@ -132,7 +132,8 @@ public readonly record struct ServerAddress
     /// <inheritdoc/>
     public override int GetHashCode() => HashCode.Combine(Host, Port);
 
-    private static bool IsIPv6(string host) => IPAddress.TryParse(host, out IPAddress? ip) && ip.AddressFamily == AddressFamily.InterNetworkV6;
+    private static bool IsIPv6(string host) =>
+        IPAddress.TryParse(host, out IPAddress? ip) && ip.AddressFamily == AddressFamily.InterNetworkV6;
 
     private static bool IsHost(string host) =>
         host.Length is > 0 and <= HostCharsMax

@@ -46,7 +46,8 @@ public sealed class WalrusClientOptions
     public string Address
     {
         get => string.Join(',', Servers);
-        set => (_servers, Security) = ConnectionStringParser.TryRead(value, Security, out IReadOnlyList<ServerAddress> servers, out ClientSecurity security, out string? error)
+        set => (_servers, Security) = ConnectionStringParser.TryRead(
+            value, Security, out IReadOnlyList<ServerAddress> servers, out ClientSecurity security, out string? error)
             ? (servers, security)
             : throw new FormatException(error);
     }

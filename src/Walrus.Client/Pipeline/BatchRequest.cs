@@ -74,7 +74,9 @@ internal sealed class BatchRequest : PendingRequest
     /// </summary>
     private void Note(WalrusException fault)
     {
-        if (_firstError is null || (_firstError is ServerErrorException && fault is OutcomeUnknownException or RequestTimeoutException { IsOutcomeUnknown: true }))
+        if (_firstError is null
+            || (_firstError is ServerErrorException
+                && fault is OutcomeUnknownException or RequestTimeoutException { IsOutcomeUnknown: true }))
         {
             _firstError = fault;
         }

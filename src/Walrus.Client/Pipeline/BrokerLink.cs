@@ -206,7 +206,9 @@ internal sealed class BrokerLink : IAsyncDisposable
         Volatile.Write(ref _connection, null);
         bool isViolation = cause is ProtocolViolationException;
         bool isRefused = cause is ServerErrorException;
-        _queue.Break(request => cause is LoginExpiredException || (request.IsRepeatable && !isViolation && !isRefused), request => isRefused || (isViolation && request.IsRepeatable) ? cause : UnknownOutcome(address, request, cause));
+        _queue.Break(
+            request => cause is LoginExpiredException || (request.IsRepeatable && !isViolation && !isRefused),
+            request => isRefused || (isViolation && request.IsRepeatable) ? cause : UnknownOutcome(address, request, cause));
         if (_isStopping)
         {
             return;
@@ -336,7 +338,8 @@ internal sealed class BrokerLink : IAsyncDisposable
             _pause = pause;
         }
 
-        using ITimer timer = _time.CreateTimer(static state => ((TaskCompletionSource)state!).TrySetResult(), pause, length, Timeout.InfiniteTimeSpan);
+        using ITimer timer =
+            _time.CreateTimer(static state => ((TaskCompletionSource)state!).TrySetResult(), pause, length, Timeout.InfiniteTimeSpan);
         await pause.Task.ConfigureAwait(false);
         lock (_lock)
         {

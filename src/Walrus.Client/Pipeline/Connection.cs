@@ -36,7 +36,8 @@ internal sealed class Connection : IDisposable
     /// <exception cref="IOException">The connection ended during the login, or the broker does not speak TLS.</exception>
     /// <exception cref="LoginFailedException">The login or the certificate validation failed.</exception>
     /// <exception cref="OperationCanceledException">The operation was cancelled.</exception>
-    public static async Task<Connection> OpenAsync(ServerAddress address, WalrusClientOptions options, RequestQueue queue, WakeSignal work, CancellationToken cancellationToken)
+    public static async Task<Connection> OpenAsync(
+        ServerAddress address, WalrusClientOptions options, RequestQueue queue, WakeSignal work, CancellationToken cancellationToken)
     {
         Wire? wire = null;
         try
@@ -44,7 +45,8 @@ internal sealed class Connection : IDisposable
             wire = await Wire.OpenAsync(address, options.RequestTimeout, options.Security, cancellationToken).ConfigureAwait(false);
             if (options.Security.Token is { } token)
             {
-                await Login.ShowAsync(wire, address, await token(cancellationToken).ConfigureAwait(false), cancellationToken).ConfigureAwait(false);
+                await Login.ShowAsync(wire, address, await token(cancellationToken).ConfigureAwait(false), cancellationToken)
+                    .ConfigureAwait(false);
             }
             else if (options.Security is { User: { } user, Password: { } password })
             {
@@ -144,7 +146,9 @@ internal sealed class Connection : IDisposable
                 if (received == 0)
                 {
                     return new IOException(
-                        frames.IsMidFrame ? "the broker closed the connection in the middle of a response" : "the broker closed the connection");
+                        frames.IsMidFrame
+                            ? "the broker closed the connection in the middle of a response"
+                            : "the broker closed the connection");
                 }
 
                 long now = _time.GetTimestamp();
@@ -200,7 +204,8 @@ internal sealed class Connection : IDisposable
         }
 
         HasAnswered = true;
-        bool needsLogin = response.Kind == ResponseKind.Error && ServerErrors.Classify(response.ErrorMessage) == ServerErrorCode.NotAuthenticated;
+        bool needsLogin =
+            response.Kind == ResponseKind.Error && ServerErrors.Classify(response.ErrorMessage) == ServerErrorCode.NotAuthenticated;
         if (needsLogin && _security.Token is not null)
         {
             throw new LoginExpiredException();

@@ -26,7 +26,9 @@ internal static class Login
             }
         }
 
-        throw new LoginFailedException(address, ServerErrors.Classify(problem!) == ServerErrorCode.UnknownCommand ? "this broker version does not support logins" : problem!);
+        throw new LoginFailedException(
+            address,
+            ServerErrors.Classify(problem!) == ServerErrorCode.UnknownCommand ? "this broker version does not support logins" : problem!);
     }
 
     /// <summary>Authenticates with OAUTHBEARER.</summary>
@@ -34,7 +36,8 @@ internal static class Login
     /// <exception cref="IOException">The connection ended.</exception>
     public static async Task ShowAsync(Wire wire, ServerAddress address, string token, CancellationToken cancellationToken)
     {
-        (byte[]? answer, string? problem) = await AskAsync(wire, OAuthBearerMessage.Mechanism, OAuthBearerMessage.Write(token), cancellationToken).ConfigureAwait(false);
+        (byte[]? answer, string? problem) =
+            await AskAsync(wire, OAuthBearerMessage.Mechanism, OAuthBearerMessage.Write(token), cancellationToken).ConfigureAwait(false);
         if (answer is null)
         {
             throw new LoginFailedException(address, problem!);
@@ -42,7 +45,8 @@ internal static class Login
     }
 
     /// <summary>Returns null on success, or the reason for the failure.</summary>
-    private static async Task<string?> TryAsync(Wire wire, ScramMechanism mechanism, string user, string password, CancellationToken cancellationToken)
+    private static async Task<string?> TryAsync(
+        Wire wire, ScramMechanism mechanism, string user, string password, CancellationToken cancellationToken)
     {
         ScramClient scram = new(mechanism, user, password, Convert.ToBase64String(RandomNumberGenerator.GetBytes(NonceBytes)));
         (byte[]? answer, string? problem) = await AskAsync(wire, mechanism.NameOf(), scram.First, cancellationToken).ConfigureAwait(false);
@@ -60,7 +64,8 @@ internal static class Login
         return answer is null ? problem : scram.Trusts(answer) ? null : "the broker's SCRAM signature is invalid: it may be an impostor";
     }
 
-    private static async Task<(byte[]? Answer, string? Problem)> AskAsync(Wire wire, string word, byte[] message, CancellationToken cancellationToken)
+    private static async Task<(byte[]? Answer, string? Problem)> AskAsync(
+        Wire wire, string word, byte[] message, CancellationToken cancellationToken)
     {
         ArrayBufferWriter<byte> request = new();
         RequestWriter.WriteAuth(request, word, message);
@@ -70,7 +75,8 @@ internal static class Login
             rest = rest[await wire.SendAsync(rest, cancellationToken).ConfigureAwait(false)..];
         }
 
-        Response response = ResponseParser.Parse(RequestKind.Auth, new ReadOnlySequence<byte>(await ReceiveAsync(wire, cancellationToken).ConfigureAwait(false)));
+        Response response = ResponseParser.Parse(
+            RequestKind.Auth, new ReadOnlySequence<byte>(await ReceiveAsync(wire, cancellationToken).ConfigureAwait(false)));
         string text = Encoding.UTF8.GetString(response.Payload);
         text = text.StartsWith(LoginWords.Continue, StringComparison.Ordinal) ? text[LoginWords.Continue.Length..].Trim() : text;
         byte[] bytes = new byte[text.Length];

@@ -22,7 +22,9 @@ internal abstract class PendingRequest
 
     public CancellationToken CancellationToken { get; private set; }
 
-    /// <summary>True once the outcome is fixed. An idle object in the pool stays settled, so that a late cancellation finds nothing to do.</summary>
+    /// <summary>
+    /// True once the outcome is fixed. An idle object in the pool stays settled, so that a late cancellation finds nothing to do.
+    /// </summary>
     public bool IsSettled { get; private set; }
 
     /// <summary>True while in the send queue. A partly sent batch is both queued and in flight.</summary>
@@ -35,7 +37,9 @@ internal abstract class PendingRequest
     public int PendingResponseCount { get; private set; }
 
     /// <summary>True if the request is idempotent and can be resent after a connection failure.</summary>
-    public bool IsRepeatable => Kind is not (RequestKind.Put or RequestKind.Produce or RequestKind.Append or RequestKind.Get or RequestKind.Take or RequestKind.Delete or RequestKind.Seek or RequestKind.Forget);
+    public bool IsRepeatable =>
+        Kind is not (RequestKind.Put or RequestKind.Produce or RequestKind.Append or RequestKind.Get or RequestKind.Take
+            or RequestKind.Delete or RequestKind.Seek or RequestKind.Forget);
 
     /// <summary>True when nothing is left to write.</summary>
     public abstract bool IsWritten { get; }
@@ -115,7 +119,9 @@ internal abstract class PendingRequest
             return new BrokerTooOldException();
         }
 
-        return error.Code is ServerErrorCode.OutcomeUnknown or ServerErrorCode.UnknownProducer ? new OutcomeUnknownException($"{Description}: {error.Message}", error) : error;
+        return error.Code is ServerErrorCode.OutcomeUnknown or ServerErrorCode.UnknownProducer
+            ? new OutcomeUnknownException($"{Description}: {error.Message}", error)
+            : error;
     }
 
     /// <summary>Resets the write position for a resend.</summary>

@@ -23,7 +23,8 @@ internal sealed class RequestPipeline : IAsyncDisposable
     {
         _time = options.TimeProvider;
         _timeout = options.RequestTimeout;
-        _queue = new RequestQueue(options.MaxInFlight, (long)(options.RequestTimeout.TotalSeconds * options.TimeProvider.TimestampFrequency));
+        _queue = new RequestQueue(
+            options.MaxInFlight, (long)(options.RequestTimeout.TotalSeconds * options.TimeProvider.TimestampFrequency));
         ILogger logger = options.LoggerFactory?.CreateLogger(Log.Category) ?? NullLogger.Instance;
         _link = new BrokerLink(options, _queue, logger);
         _cancel = (state, token) => _queue.Cancel((PendingRequest)state!, token);
@@ -60,12 +61,16 @@ internal sealed class RequestPipeline : IAsyncDisposable
         }
     }
 
-    /// <summary>Ends everything: requests that were not sent fail with <see cref="ObjectDisposedException"/>, others as outcome unknown.</summary>
+    /// <summary>
+    /// Ends everything: requests that were not sent fail with <see cref="ObjectDisposedException"/>, others as outcome unknown.
+    /// </summary>
     public async ValueTask DisposeAsync()
     {
         ObjectDisposedException disposed = new(nameof(WalrusClient));
         ValueTask linkEnd = _link.DisposeAsync();
-        _queue.Close(() => new ObjectDisposedException(nameof(WalrusClient)), request => BrokerLink.UnknownOutcome(_link.Address, request, disposed));
+        _queue.Close(
+            () => new ObjectDisposedException(nameof(WalrusClient)),
+            request => BrokerLink.UnknownOutcome(_link.Address, request, disposed));
         await _timer.DisposeAsync().ConfigureAwait(false);
         await linkEnd.ConfigureAwait(false);
     }
@@ -125,7 +130,8 @@ internal sealed class RequestPipeline : IAsyncDisposable
         bool isUnknown = mayBeSent && !request.IsRepeatable;
         string what = mayBeSent ? "no response" : "could not be sent";
         return new RequestTimeoutException(
-            $"{request.Description}: {what} within {_timeout} ({_link.Address})." + (isUnknown ? " It may still have taken effect." : string.Empty),
+            $"{request.Description}: {what} within {_timeout} ({_link.Address})."
+                + (isUnknown ? " It may still have taken effect." : string.Empty),
             isUnknown);
     }
 }

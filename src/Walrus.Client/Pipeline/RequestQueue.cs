@@ -55,7 +55,9 @@ internal sealed class RequestQueue
     }
 
     /// <summary>Appends a request.</summary>
-    /// <exception cref="OperationCanceledException">The token is cancelled. It is read under the lock, so an earlier <see cref="Cancel"/> is not lost.</exception>
+    /// <exception cref="OperationCanceledException">
+    /// The token is cancelled. It is read under the lock, so an earlier <see cref="Cancel"/> is not lost.
+    /// </exception>
     /// <exception cref="ObjectDisposedException">The client was disposed; or whatever else <see cref="Close"/> was told.</exception>
     public void Submit(PendingRequest request, long now, CancellationToken cancellationToken)
     {

@@ -39,7 +39,8 @@ internal sealed class SingleRequest :
 
     public override bool IsWritten => _isWritten;
 
-    public override ReadOnlyMemory<byte> LentFrame => Kind == RequestKind.Produce && _payload.Length >= LentFrameBytesMin ? _payload : default;
+    public override ReadOnlyMemory<byte> LentFrame =>
+        Kind == RequestKind.Produce && _payload.Length >= LentFrameBytesMin ? _payload : default;
 
     /// <summary>Configures a request whose only argument is the topic.</summary>
     public SingleRequest As(RequestKind kind, TopicName topic = default)

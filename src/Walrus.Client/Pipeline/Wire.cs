@@ -19,7 +19,8 @@ internal sealed class Wire : IDisposable
     /// <exception cref="AuthenticationException">The broker's certificate is not trusted, or is for another name.</exception>
     /// <exception cref="IOException">The broker does not speak TLS.</exception>
     /// <exception cref="OperationCanceledException">The operation was cancelled.</exception>
-    public static async Task<Wire> OpenAsync(ServerAddress address, TimeSpan silenceMax, ClientSecurity security, CancellationToken cancellationToken)
+    public static async Task<Wire> OpenAsync(
+        ServerAddress address, TimeSpan silenceMax, ClientSecurity security, CancellationToken cancellationToken)
     {
         Wire wire = new(new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true });
         try

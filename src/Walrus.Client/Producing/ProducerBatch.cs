@@ -33,11 +33,13 @@ internal sealed class ProducerBatch(List<ProducerItem> items, InFlightPuts puts)
         FrameBuffer frame = new(FrameWriter.HeaderBytes);
         if (Kind == RequestKind.Produce)
         {
-            RequestWriter.WriteProduce(frame, topic, partition, stamp, items.ConvertAll(static item => item.Record.Value.GetValueOrDefault()));
+            RequestWriter.WriteProduce(
+                frame, topic, partition, stamp, items.ConvertAll(static item => item.Record.Value.GetValueOrDefault()));
         }
         else
         {
-            RequestWriter.WriteAppend(frame, topic, partition, RecordBatchWriter.Write([.. items.Select(static item => item.Record)], stamp));
+            RequestWriter.WriteAppend(
+                frame, topic, partition, RecordBatchWriter.Write([.. items.Select(static item => item.Record)], stamp));
         }
 
         _stamp = stamp;

@@ -126,7 +126,11 @@ internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int par
         catch (WalrusException cause)
         {
             // No batch was sent yet.
-            end = new SendAttemptResult(cause is ServerErrorException { Code: ServerErrorCode.UnknownCommand } ? SendAttemptOutcome.Refused : SendAttemptOutcome.NotNow, cause);
+            end = new SendAttemptResult(
+                cause is ServerErrorException { Code: ServerErrorCode.UnknownCommand }
+                    ? SendAttemptOutcome.Refused
+                    : SendAttemptOutcome.NotNow,
+                cause);
         }
 
         if (end.Fate != SendAttemptOutcome.Stored)
@@ -158,7 +162,8 @@ internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int par
             }
 
             ProducerBatch head = _window[0];
-            if (_window.Count < Limits.ProducerBatchesInFlightMax && await Task.WhenAny(head.Attempt!, Added()).ConfigureAwait(false) != head.Attempt)
+            if (_window.Count < Limits.ProducerBatchesInFlightMax
+                && await Task.WhenAny(head.Attempt!, Added()).ConfigureAwait(false) != head.Attempt)
             {
                 Fill();
                 continue;
@@ -204,7 +209,9 @@ internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int par
         }
         catch (OperationCanceledException)
         {
-            end = new SendAttemptResult(SendAttemptOutcome.Unknown, new OutcomeUnknownException($"PRODUCE {topic}: an earlier batch failed, and this one may have been sent."));
+            end = new SendAttemptResult(
+                SendAttemptOutcome.Unknown,
+                new OutcomeUnknownException($"PRODUCE {topic}: an earlier batch failed, and this one may have been sent."));
         }
 
         batch.MayBeStored |= end.Fate == SendAttemptOutcome.Unknown;
@@ -245,7 +252,9 @@ internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int par
         else if (parts.IsOver(head.Deadline))
         {
             string what = $"PRODUCE {topic}: not stored within {parts.Options.DeliveryTimeout}; the last attempt: {end.Cause?.Message}";
-            GiveUp(head, new RequestTimeoutException(head.MayBeStored ? what + " It may still be stored." : what, head.MayBeStored, end.Cause));
+            GiveUp(
+                head,
+                new RequestTimeoutException(head.MayBeStored ? what + " It may still be stored." : what, head.MayBeStored, end.Cause));
             GiveUpOthers(new RequestTimeoutException(what, isOutcomeUnknown: false, end.Cause));
         }
         else if (end.Fate == SendAttemptOutcome.OutOfOrder && !head.MayBeStored)
@@ -258,7 +267,9 @@ internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int par
 
     private void GiveUp(ProducerBatch head, Exception cause)
     {
-        Exception failure = head.MayBeStored && cause is not RequestTimeoutException ? new OutcomeUnknownException($"PRODUCE {topic}: it may be stored. {cause.Message}", cause) : cause;
+        Exception failure = head.MayBeStored && cause is not RequestTimeoutException
+            ? new OutcomeUnknownException($"PRODUCE {topic}: it may be stored. {cause.Message}", cause)
+            : cause;
         if (parts.Options.StopAtFailure)
         {
             Stop(failure);
@@ -304,7 +315,8 @@ internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int par
             if (mayBeStored && batch.MayBeStored)
             {
                 _ = _window.Remove(batch);
-                batch.Fail(new OutcomeUnknownException($"PRODUCE {topic}: a batch before this one failed permanently, and this one may be stored."));
+                batch.Fail(new OutcomeUnknownException(
+                    $"PRODUCE {topic}: a batch before this one failed permanently, and this one may be stored."));
             }
             else
             {

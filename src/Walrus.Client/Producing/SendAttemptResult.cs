@@ -23,13 +23,15 @@ internal enum SendAttemptOutcome
 internal readonly record struct SendAttemptResult(SendAttemptOutcome Fate, WalrusException? Cause = null)
 {
     /// <summary>Whether to fail over, because this server did not respond or could not reach the leader.</summary>
-    public bool IsServersFault => Cause is ConnectionFailedException or RequestTimeoutException or OutcomeUnknownException or ProtocolViolationException
+    public bool IsServersFault =>
+        Cause is ConnectionFailedException or RequestTimeoutException or OutcomeUnknownException or ProtocolViolationException
         || (Cause is ServerErrorException && Fate == SendAttemptOutcome.NotNow);
 
     /// <summary>Classifies a client exception.</summary>
     public static SendAttemptResult Of(WalrusException cause) => cause switch
     {
-        ConnectionFailedException or RequestTimeoutException { IsOutcomeUnknown: false } => new SendAttemptResult(SendAttemptOutcome.NotNow, cause),
+        ConnectionFailedException or RequestTimeoutException { IsOutcomeUnknown: false } =>
+            new SendAttemptResult(SendAttemptOutcome.NotNow, cause),
         OutcomeUnknownException { InnerException: ServerErrorException { Code: ServerErrorCode.UnknownProducer } } =>
             new SendAttemptResult(SendAttemptOutcome.OutOfOrder, cause),
         ServerErrorException error => new SendAttemptResult(Classify(error.Code), cause),

@@ -107,7 +107,12 @@ internal sealed class TopicRoute
         lock (_gate)
         {
             // Keep the existing senders, which hold the order of their queued entries.
-            _lanes = [.. _lanes.Take(partitions), .. Enumerable.Range(0, partitions).Skip(_lanes.Length).Select(partition => new ProducerLane(_parts, _topic, partition, Forget))];
+            _lanes =
+            [
+                .. _lanes.Take(partitions),
+                .. Enumerable.Range(0, partitions).Skip(_lanes.Length)
+                .Select(partition => new ProducerLane(_parts, _topic, partition, Forget)),
+            ];
             _isKnown = true;
             _isLooking = false;
             while (_early.TryDequeue(out ProducerItem? item))

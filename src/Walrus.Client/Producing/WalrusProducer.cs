@@ -46,10 +46,14 @@ public sealed class WalrusProducer : IAsyncDisposable
     /// <exception cref="ArgumentException">The payload is too long for a request, or the topic name is invalid.</exception>
     /// <exception cref="ProducerFullException">The buffer is full.</exception>
     /// <exception cref="WalrusException">It was not stored, or the outcome is unknown: see the type's remarks.</exception>
-    public Task<ProducedEntry> PutAsync(string topic, ReadOnlyMemory<byte> payload, PutTarget target = default, CancellationToken cancellationToken = default)
+    public Task<ProducedEntry> PutAsync(
+        string topic, ReadOnlyMemory<byte> payload, PutTarget target = default, CancellationToken cancellationToken = default)
     {
         BatchRecord record = new(payload) { Timestamp = EntryTimestamp.From(_options.TimeProvider.GetUtcNow()) };
-        return Put(topic, new ProducerItem(record, target, Deadline) { IsText = Utf8.IsValid(payload.Span), Bytes = payload.Length }, cancellationToken);
+        return Put(
+            topic,
+            new ProducerItem(record, target, Deadline) { IsText = Utf8.IsValid(payload.Span), Bytes = payload.Length },
+            cancellationToken);
     }
 
     /// <summary>Appends an entry with a key, headers and timestamp, and returns its partition and offset once acknowledged.</summary>
@@ -63,7 +67,8 @@ public sealed class WalrusProducer : IAsyncDisposable
     /// <exception cref="ProducerFullException">The buffer is full.</exception>
     /// <exception cref="BrokerTooOldException">The broker supports only text.</exception>
     /// <exception cref="WalrusException">It was not stored, or the outcome is unknown: see the type's remarks.</exception>
-    public Task<ProducedEntry> PutAsync(string topic, EntryData entry, PutTarget target = default, CancellationToken cancellationToken = default)
+    public Task<ProducedEntry> PutAsync(
+        string topic, EntryData entry, PutTarget target = default, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(entry);
         BatchRecord record = entry.ToRecord(_options.TimeProvider.GetUtcNow());
@@ -72,8 +77,12 @@ public sealed class WalrusProducer : IAsyncDisposable
     }
 
     /// <summary>Appends a record unchanged, even if its timestamp is not a valid date.</summary>
-    internal Task<ProducedEntry> PutRecordAsync(string topic, in BatchRecord record, PutTarget target, CancellationToken cancellationToken) =>
-        Put(topic, new ProducerItem(record, target, Deadline) { Bytes = (int)Math.Min(RecordBatchWriter.RecordBytesMax(record), int.MaxValue) }, cancellationToken);
+    internal Task<ProducedEntry> PutRecordAsync(
+        string topic, in BatchRecord record, PutTarget target, CancellationToken cancellationToken) =>
+        Put(
+            topic,
+            new ProducerItem(record, target, Deadline) { Bytes = (int)Math.Min(RecordBatchWriter.RecordBytesMax(record), int.MaxValue) },
+            cancellationToken);
 
     private long Deadline => _options.TimeProvider.GetTimestamp() + _deliveryTicks;
 
@@ -122,7 +131,8 @@ public sealed class WalrusProducer : IAsyncDisposable
         if (bytes > _options.MaxFrameBytes)
         {
             throw new ArgumentException(
-                $"An entry of {entryBytes} bytes makes a request of up to {bytes}; {nameof(WalrusProducerOptions.MaxFrameBytes)} is {_options.MaxFrameBytes}.", nameof(entryBytes));
+                $"An entry of {entryBytes} bytes makes a request of up to {bytes}; "
+                    + $"{nameof(WalrusProducerOptions.MaxFrameBytes)} is {_options.MaxFrameBytes}.", nameof(entryBytes));
         }
     }
 }

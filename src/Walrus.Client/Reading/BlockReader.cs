@@ -67,6 +67,7 @@ internal sealed class BlockReader(IReadRequests client, TopicName topic, int par
         }
     }
 
-    private Task<(Offset Base, IReadOnlyList<BatchRecord> Records)?> AskAsync(TopicId id, long index, CancellationToken cancellationToken) =>
+    private Task<(Offset Base, IReadOnlyList<BatchRecord> Records)?> AskAsync(
+        TopicId id, long index, CancellationToken cancellationToken) =>
         client.ReadBlockAsync(topic, id, new SegmentNumber(_segment), index, partition, _bytes, cancellationToken);
 }

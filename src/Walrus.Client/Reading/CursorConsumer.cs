@@ -6,7 +6,12 @@ namespace Walrus.Client;
 internal static class CursorConsumer
 {
     public static async IAsyncEnumerable<ReadOnlyMemory<byte>> ConsumeAsync(
-        IReadRequests client, string topic, PollDelay poll, bool follow, TimeProvider time, [EnumeratorCancellation] CancellationToken cancellationToken)
+        IReadRequests client,
+        string topic,
+        PollDelay poll,
+        bool follow,
+        TimeProvider time,
+        [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         // GET never redelivers, so a cancelled consumer still waits briefly for the response in flight.
         using CancellationTokenSource timeout = new(Timeout.InfiniteTimeSpan, time);
@@ -31,7 +36,8 @@ internal static class CursorConsumer
         }
     }
 
-    private static async ValueTask<ReadOnlyMemory<byte>?> TakeAsync(IReadRequests client, string topic, CancellationToken timeout, CancellationToken cancellationToken)
+    private static async ValueTask<ReadOnlyMemory<byte>?> TakeAsync(
+        IReadRequests client, string topic, CancellationToken timeout, CancellationToken cancellationToken)
     {
         try
         {

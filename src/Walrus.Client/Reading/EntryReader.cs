@@ -64,12 +64,14 @@ internal sealed class EntryReader
                     segmentBase = map.OffsetOf(new SegmentPosition(segment, 0)) ?? 0;
                 }
 
-                (FoundEntry? found, ServerErrorException? unknown) = await TakeAsync(map.CountOf(_at.Segment) ?? long.MaxValue, stop.Token).ConfigureAwait(false);
+                (FoundEntry? found, ServerErrorException? unknown) =
+                    await TakeAsync(map.CountOf(_at.Segment) ?? long.MaxValue, stop.Token).ConfigureAwait(false);
                 if (found is { } entry)
                 {
                     // Use the entry's actual index, because the requested index may be in a gap.
                     long index = Math.Max(entry.Next - 1, _at.Index);
-                    yield return new LogEntry(_at.Segment, index, _options.Partition, entry.Payload) { Offset = segmentBase + index, Data = entry.Data! };
+                    yield return new LogEntry(
+                        _at.Segment, index, _options.Partition, entry.Payload) { Offset = segmentBase + index, Data = entry.Data! };
                     await AdvanceAsync(entry).ConfigureAwait(false);
                     continue;
                 }
@@ -79,7 +81,8 @@ internal sealed class EntryReader
                 map = await MapAsync(cancellationToken).ConfigureAwait(false);
                 if (IsRemoved(map) || (unknown is not null && map.OffsetOf(_at) < map.StartOffset))
                 {
-                    long offset = before.OffsetOf(_at) ?? throw unknown ?? new ServerErrorException(ErrorTexts.UnknownSegment(_topic, new SegmentNumber(_at.Segment)));
+                    long offset = before.OffsetOf(_at)
+                        ?? throw unknown ?? new ServerErrorException(ErrorTexts.UnknownSegment(_topic, new SegmentNumber(_at.Segment)));
                     // Continue if the deleted segment was fully read; otherwise Resolve throws. The offset exceeds the log start if entries
                     // that were already read were truncated.
                     MoveTo(map.Resolve(ReadFrom.Offset(_isReached ? Math.Min(offset, map.StartOffset) : offset)));
@@ -155,7 +158,8 @@ internal sealed class EntryReader
         while (_coming.Count < _ahead.Window && _nextAsked < segmentEnd)
         {
 #pragma warning disable CA2012 // Each is taken off the queue and awaited once, or left to the collector with the reader.
-            _coming.Enqueue(_client.FetchAsync(_topic, _id, new SegmentNumber(_at.Segment), _nextAsked, _options.Partition, cancellationToken));
+            _coming.Enqueue(
+                _client.FetchAsync(_topic, _id, new SegmentNumber(_at.Segment), _nextAsked, _options.Partition, cancellationToken));
 #pragma warning restore CA2012
             _nextAsked++;
         }
@@ -164,7 +168,8 @@ internal sealed class EntryReader
     /// <summary>
     /// Returns the entry at the current position, if any, or the unknown-segment error. A following reader retries transient failures.
     /// </summary>
-    private async ValueTask<(FoundEntry? Found, ServerErrorException? Unknown)> TakeAsync(long segmentEnd, CancellationToken cancellationToken)
+    private async ValueTask<(FoundEntry? Found, ServerErrorException? Unknown)> TakeAsync(
+        long segmentEnd, CancellationToken cancellationToken)
     {
         while (true)
         {
@@ -254,7 +259,8 @@ internal sealed class EntryReader
             bool isRepeated = emptyAt == _at;
             emptyAt = _at;
             return isRepeated
-                ? throw new ProtocolViolationException($"The broker has nothing at index {_at.Index} of segment {_at.Segment}, which it says has {count} entries.")
+                ? throw new ProtocolViolationException(
+                    $"The broker has nothing at index {_at.Index} of segment {_at.Segment}, which it says has {count} entries.")
                 : false;
         }
 

@@ -8,5 +8,6 @@ namespace Walrus.Client;
 /// <param name="Data">The full entry, or null from a text-only broker.</param>
 internal readonly record struct FoundEntry(long Next, ReadOnlyMemory<byte> Payload, EntryData? Data)
 {
-    public static FoundEntry Of(long index, in BatchRecord record) => new(index + 1, record.Value.GetValueOrDefault(), EntryData.Of(record));
+    public static FoundEntry Of(long index, in BatchRecord record) =>
+        new(index + 1, record.Value.GetValueOrDefault(), EntryData.Of(record));
 }

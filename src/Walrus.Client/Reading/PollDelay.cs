@@ -12,7 +12,8 @@ internal sealed class PollDelay
     {
         if (min <= TimeSpan.Zero || max < min || max > Limits.ClientWaitMax)
         {
-            throw new ArgumentException($"Invalid poll delays {min} to {max}: they must be positive, ascending and at most {Limits.ClientWaitMax}.");
+            throw new ArgumentException(
+                $"Invalid poll delays {min} to {max}: they must be positive, ascending and at most {Limits.ClientWaitMax}.");
         }
 
         _time = time;

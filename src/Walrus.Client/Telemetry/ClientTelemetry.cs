@@ -5,8 +5,8 @@ using System.Text;
 namespace Walrus.Client.Telemetry;
 
 /// <summary>
-/// Spans and metrics of the client, named by OpenTelemetry's conventions for messaging. Source and meter are both called <see cref="Name"/>. Costs one check
-/// while there is no listener.
+/// Spans and metrics of the client, named by OpenTelemetry's conventions for messaging. Source and meter are both called
+/// <see cref="Name"/>. Costs one check while there is no listener.
 /// </summary>
 internal static class ClientTelemetry
 {
@@ -19,10 +19,14 @@ internal static class ClientTelemetry
 
     private static readonly ActivitySource Source = new(Name, Version);
     private static readonly Meter Meter = new(Name, Version);
-    private static readonly Histogram<double> Durations = Meter.CreateHistogram<double>("messaging.client.operation.duration", "s", "Duration of an operation, including retries.");
-    private static readonly Counter<long> Sent = Meter.CreateCounter<long>("messaging.client.sent.messages", "{message}", "Entries that the client attempted to send.");
-    private static readonly Counter<long> Consumed = Meter.CreateCounter<long>("messaging.client.consumed.messages", "{message}", "Entries delivered to this client's group consumers.");
-    private static readonly Histogram<double> Processed = Meter.CreateHistogram<double>("messaging.process.duration", "s", "Duration of a handler call.");
+    private static readonly Histogram<double> Durations =
+        Meter.CreateHistogram<double>("messaging.client.operation.duration", "s", "Duration of an operation, including retries.");
+    private static readonly Counter<long> Sent =
+        Meter.CreateCounter<long>("messaging.client.sent.messages", "{message}", "Entries that the client attempted to send.");
+    private static readonly Counter<long> Consumed =
+        Meter.CreateCounter<long>("messaging.client.consumed.messages", "{message}", "Entries delivered to this client's group consumers.");
+    private static readonly Histogram<double> Processed =
+        Meter.CreateHistogram<double>("messaging.process.duration", "s", "Duration of a handler call.");
 
     /// <summary>Whether any listener records spans or metrics of puts.</summary>
     public static bool IsOn => Source.HasListeners() || Durations.Enabled || Sent.Enabled;
@@ -60,7 +64,12 @@ internal static class ClientTelemetry
     }
 
     /// <summary>Records a handler call as a child of the trace context in the entry's headers.</summary>
-    public static async Task ProcessAsync((string Topic, int Partition, long Offset) entry, string group, Func<string, string?> findHeader, TimeProvider time, Func<Task> process)
+    public static async Task ProcessAsync(
+        (string Topic, int Partition, long Offset) entry,
+        string group,
+        Func<string, string?> findHeader,
+        TimeProvider time,
+        Func<Task> process)
     {
         string topic = entry.Topic;
         _ = ActivityContext.TryParse(findHeader(TraceParent), findHeader(TraceState), isRemote: true, out ActivityContext sender);
@@ -85,9 +94,11 @@ internal static class ClientTelemetry
     }
 
     /// <summary>Appends the current W3C trace context, unless the headers already have one.</summary>
-    public static IReadOnlyList<KeyValuePair<string, ReadOnlyMemory<byte>?>> WithTrace(IReadOnlyList<KeyValuePair<string, ReadOnlyMemory<byte>?>> headers)
+    public static IReadOnlyList<KeyValuePair<string, ReadOnlyMemory<byte>?>> WithTrace(
+        IReadOnlyList<KeyValuePair<string, ReadOnlyMemory<byte>?>> headers)
     {
-        if (Activity.Current is not { IdFormat: ActivityIdFormat.W3C, Id: { } id } span || headers.Any(static header => header.Key == TraceParent))
+        if (Activity.Current is not { IdFormat: ActivityIdFormat.W3C, Id: { } id } span
+            || headers.Any(static header => header.Key == TraceParent))
         {
             return headers;
         }

@@ -4,7 +4,8 @@ namespace Walrus.Cluster;
 internal static class AppendRejections
 {
     /// <summary>True if nothing was appended and a retry may succeed.</summary>
-    public static bool IsRefusal(this AppendStatus fate) => fate is AppendStatus.NotLeader or AppendStatus.RollingOver or AppendStatus.Busy or AppendStatus.Unprepared;
+    public static bool IsRefusal(this AppendStatus fate) =>
+        fate is AppendStatus.NotLeader or AppendStatus.RollingOver or AppendStatus.Busy or AppendStatus.Unprepared;
 
     /// <summary>
     /// Returns false if the append was rejected synchronously. Otherwise the caller must await <paramref name="taken"/> instead of the

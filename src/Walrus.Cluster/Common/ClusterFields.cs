@@ -58,5 +58,6 @@ internal static class ClusterFields
     }
 
     /// <summary>Decodes an error message. Returns null if it is too long or invalid UTF-8.</summary>
-    public static string? ReasonOf(ReadOnlySpan<byte> bytes) => bytes.Length <= Limits.PeerRefusalTextBytesMax && Utf8.IsValid(bytes) ? Encoding.UTF8.GetString(bytes) : null;
+    public static string? ReasonOf(ReadOnlySpan<byte> bytes) =>
+        bytes.Length <= Limits.PeerRefusalTextBytesMax && Utf8.IsValid(bytes) ? Encoding.UTF8.GetString(bytes) : null;
 }

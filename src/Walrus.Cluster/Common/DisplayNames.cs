@@ -11,7 +11,9 @@ public static class DisplayNames
     /// Formats a segment as <c>3 of orders/1 (7/1/3)</c>. The numeric ID matches the output of <c>walrus-cli inspect</c>.
     /// </summary>
     public static string NameOf(this ClusterMetadata state, SegmentId segment) =>
-        state.FindTopic(segment.Partition.Topic) is null ? segment.ToString() : $"{segment.Number} of {state.NameOf(segment.Partition)} ({segment})";
+        state.FindTopic(segment.Partition.Topic) is null
+            ? segment.ToString()
+            : $"{segment.Number} of {state.NameOf(segment.Partition)} ({segment})";
 
     /// <summary>Formats a node as <c>2 (orders-b)</c>, or as its ID if it has no name.</summary>
     public static string NameOf(this ClusterMetadata state, NodeId node) =>

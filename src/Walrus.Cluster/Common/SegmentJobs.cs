@@ -32,7 +32,8 @@ internal sealed class SegmentJobs(int runsMax, TimeSpan rest, TimeProvider time)
     /// Runs <paramref name="loop"/> until cancelled, then stops and awaits all jobs. An exception in the loop is passed to
     /// <paramref name="died"/> and rethrown.
     /// </summary>
-    public async Task RunAsync(TriggeredLoop loop, Func<CancellationToken, ValueTask> iteration, Action<Exception> died, CancellationToken cancellationToken)
+    public async Task RunAsync(
+        TriggeredLoop loop, Func<CancellationToken, ValueTask> iteration, Action<Exception> died, CancellationToken cancellationToken)
     {
         try
         {

@@ -25,7 +25,10 @@ public readonly record struct SequencedEntries(ProducerStamp Stamp, ReadOnlyMemo
                 bytes += length;
             }
 
-            return Count is >= 1 and <= Limits.ProducerBatchEntriesMax && bytes == Values.Length && Stamp.Id.Value is >= 1 and <= Limits.MetadataNumberMax && Stamp.Epoch.Value >= 0;
+            return Count is >= 1 and <= Limits.ProducerBatchEntriesMax
+                && bytes == Values.Length
+                && Stamp.Id.Value is >= 1 and <= Limits.MetadataNumberMax
+                && Stamp.Epoch.Value >= 0;
         }
     }
 }

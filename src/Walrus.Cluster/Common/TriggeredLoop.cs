@@ -5,7 +5,8 @@ namespace Walrus.Cluster;
 /// <summary>A loop that runs periodically and on demand. Triggers during an iteration coalesce into one.</summary>
 internal sealed class TriggeredLoop(TimeSpan interval, TimeProvider time)
 {
-    private readonly Channel<bool> _triggers = Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite, SingleReader = true });
+    private readonly Channel<bool> _triggers =
+        Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite, SingleReader = true });
 
     /// <summary>The maximum time between iterations. An iteration may change it.</summary>
     public TimeSpan Interval { get; set; } = interval;

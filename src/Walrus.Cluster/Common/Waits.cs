@@ -14,7 +14,8 @@ internal static class Waits
     }
 
     /// <summary>Runs <paramref name="wait"/> with a timeout and returns false if it expires. Cancellation by the caller throws.</summary>
-    public static async Task<bool> WithinAsync(this TimeProvider time, TimeSpan timeout, Func<CancellationToken, Task> wait, CancellationToken cancellationToken)
+    public static async Task<bool> WithinAsync(
+        this TimeProvider time, TimeSpan timeout, Func<CancellationToken, Task> wait, CancellationToken cancellationToken)
     {
         using CancellationTokenSource over = new(timeout, time);
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(over.Token, cancellationToken);
@@ -46,5 +47,6 @@ internal static class Waits
     }
 
     /// <summary>Awaits a task on the caller's scheduler, ignoring its exceptions.</summary>
-    public static ConfiguredTaskAwaitable Quietly(this Task task) => task.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+    public static ConfiguredTaskAwaitable Quietly(this Task task) =>
+        task.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
 }

@@ -21,17 +21,31 @@ internal sealed partial class CoordinationLog(ILogger logger, NodeId node)
         }
     }
 
-    public void NotTrimmed(PartitionId partition, SegmentNumber through, string reason) => LogNotTrimmed(logger, node, partition, through, reason);
+    public void NotTrimmed(PartitionId partition, SegmentNumber through, string reason) =>
+        LogNotTrimmed(logger, node, partition, through, reason);
 
-    [LoggerMessage(EventId = 2320, Level = LogLevel.Debug, Message = "Node {Node} coordinates partition {Partition} in segment {Segment}; its state was {How}")]
+    [LoggerMessage(
+        EventId = 2320,
+        Level = LogLevel.Debug,
+        Message = "Node {Node} coordinates partition {Partition} in segment {Segment}; its state was {How}")]
     private static partial void LogOwns(ILogger logger, NodeId node, PartitionId partition, SegmentNumber segment, string how);
 
-    [LoggerMessage(EventId = 2321, Level = LogLevel.Debug, Message = "Node {Node} no longer coordinates partition {Partition}: it does not lead segment {Segment}")]
+    [LoggerMessage(
+        EventId = 2321,
+        Level = LogLevel.Debug,
+        Message = "Node {Node} no longer coordinates partition {Partition}: it does not lead segment {Segment}")]
     private static partial void LogReleased(ILogger logger, NodeId node, PartitionId partition, SegmentNumber segment);
 
-    [LoggerMessage(EventId = 2322, Level = LogLevel.Warning, Message = "Node {Node} cannot coordinate partition {Partition} in segment {Segment} yet: {Problem} ({Count} failures so far)")]
-    private static partial void LogLoadFailed(ILogger logger, NodeId node, PartitionId partition, SegmentNumber segment, string problem, long count);
+    [LoggerMessage(
+        EventId = 2322,
+        Level = LogLevel.Warning,
+        Message = "Node {Node} cannot coordinate partition {Partition} in segment {Segment} yet: {Problem} ({Count} failures so far)")]
+    private static partial void LogLoadFailed(
+        ILogger logger, NodeId node, PartitionId partition, SegmentNumber segment, string problem, long count);
 
-    [LoggerMessage(EventId = 2323, Level = LogLevel.Warning, Message = "Node {Node}: trimming partition {Partition} through segment {Through} failed and will be retried: {Reason}")]
+    [LoggerMessage(
+        EventId = 2323,
+        Level = LogLevel.Warning,
+        Message = "Node {Node}: trimming partition {Partition} through segment {Through} failed and will be retried: {Reason}")]
     private static partial void LogNotTrimmed(ILogger logger, NodeId node, PartitionId partition, SegmentNumber through, string reason);
 }

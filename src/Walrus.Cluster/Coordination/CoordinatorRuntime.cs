@@ -11,7 +11,9 @@ namespace Walrus.Cluster;
 /// <param name="parts">The dependencies.</param>
 /// <param name="newState">Creates an empty state. The argument is true if replay starts at the partition's first record.</param>
 /// <param name="newOwner">Creates the coordinator once the snapshot is acknowledged.</param>
-public sealed class CoordinatorRuntime<TState, TOwner>(TopicName topic, CoordinatorDependencies parts, Func<bool, TState> newState, Func<OwnedSegment, TState, TOwner> newOwner) : IAsyncDisposable
+public sealed class CoordinatorRuntime<TState, TOwner>(
+    TopicName topic, CoordinatorDependencies parts, Func<bool, TState> newState, Func<OwnedSegment, TState, TOwner> newOwner)
+    : IAsyncDisposable
     where TState : class, IPartitionState
     where TOwner : class, ICoordinator<TState>
 {
@@ -51,7 +53,10 @@ public sealed class CoordinatorRuntime<TState, TOwner>(TopicName topic, Coordina
 
             if (_partitions.Length != known.Partitions.Length)
             {
-                _partitions = [.. Enumerable.Range(0, known.Partitions.Length).Select(number => new OwnedPartition<TOwner>(known.PartitionId(number)))];
+                _partitions =
+                [
+                    .. Enumerable.Range(0, known.Partitions.Length).Select(number => new OwnedPartition<TOwner>(known.PartitionId(number))),
+                ];
             }
 
             foreach (OwnedPartition<TOwner> owned in _partitions)
@@ -120,7 +125,10 @@ public sealed class CoordinatorRuntime<TState, TOwner>(TopicName topic, Coordina
                 owned.Become(OwnershipState.Loading, segment, cancellation);
                 effects.Add(() => Run(LoadAsync(owned, segment, partition, handedOn, cancellation)));
                 break;
-            case OwnershipStep.Stay when owned.State == OwnershipState.Serving && partition.First.Number != owned.Segment!.Number && !owned.IsTrimming && mayRetry:
+            case OwnershipStep.Stay when owned.State == OwnershipState.Serving
+                && partition.First.Number != owned.Segment!.Number
+                && !owned.IsTrimming
+                && mayRetry:
                 owned.IsTrimming = true;
                 effects.Add(() => Run(TrimAsync(owned, new SegmentNumber(held!.Number.Value - 1))));
                 break;
@@ -142,7 +150,8 @@ public sealed class CoordinatorRuntime<TState, TOwner>(TopicName topic, Coordina
         });
     }
 
-    private async Task LoadAsync(OwnedPartition<TOwner> owned, OwnedSegment segment, PartitionMetadata chain, TState? handedOn, CancellationTokenSource cancellation)
+    private async Task LoadAsync(
+        OwnedPartition<TOwner> owned, OwnedSegment segment, PartitionMetadata chain, TState? handedOn, CancellationTokenSource cancellation)
     {
         bool isServed = false;
         try
@@ -203,7 +212,8 @@ public sealed class CoordinatorRuntime<TState, TOwner>(TopicName topic, Coordina
         {
             ProposalOutcome outcome = default;
             TrimSegments trim = new(owned.Partition, through);
-            bool isAnswered = await parts.Time.WithinAsync(Limits.CursorTrimMax, async bound => outcome = await parts.Proposer.ProposeAsync(trim, bound), _stopping.Token);
+            bool isAnswered = await parts.Time.WithinAsync(
+                Limits.CursorTrimMax, async bound => outcome = await parts.Proposer.ProposeAsync(trim, bound), _stopping.Token);
             problem = !isAnswered ? "the request timed out" : outcome.IsSuccess ? null : outcome.Describe();
         }
         catch (Exception e)

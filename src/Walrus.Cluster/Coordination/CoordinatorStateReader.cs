@@ -13,7 +13,8 @@ public sealed class CoordinatorStateReader(IPartitionReader reader, IClusterView
     /// Replays the partition to its end. Returns a null state and the reason if it is unreadable. <paramref name="newState"/> receives true
     /// if replay starts at the partition's first record.
     /// </summary>
-    public async Task<(TState? State, string? Problem)> ReadAsync<TState>(PartitionId partition, Func<bool, TState> newState, CancellationToken cancellationToken)
+    public async Task<(TState? State, string? Problem)> ReadAsync<TState>(
+        PartitionId partition, Func<bool, TState> newState, CancellationToken cancellationToken)
         where TState : class, IPartitionState
     {
         string? problem = null;
@@ -52,7 +53,8 @@ public sealed class CoordinatorStateReader(IPartitionReader reader, IClusterView
 
             foreach (Entry entry in read.Entries)
             {
-                if (view.State.FindPartition(partition)?.At(entry.Offset) is not { } segment || !state.TryApply(segment.Number, entry.Value))
+                if (view.State.FindPartition(partition)?.At(entry.Offset) is not { } segment
+                    || !state.TryApply(segment.Number, entry.Value))
                 {
                     return $"partition {partition} has no valid record at {entry.Offset}";
                 }

@@ -35,10 +35,16 @@ internal sealed class StateLoader<TState>(IPartitionReader reader, IClusterView 
         if (segment.WasWritten)
         {
             Offset acknowledged = segment.AcknowledgedEnd;
-            Offset reached = await ReplayAsync(state, new SegmentId(segment.Partition, segment.Number), segment.Base, new Offset(Limits.MetadataNumberMax), cancellationToken);
+            Offset reached = await ReplayAsync(
+                state,
+                new SegmentId(segment.Partition, segment.Number),
+                segment.Base,
+                new Offset(Limits.MetadataNumberMax),
+                cancellationToken);
             if (reached < acknowledged)
             {
-                throw new IOException($"segment {segment.Number} was acknowledged up to {acknowledged}, but could only be read up to {reached}");
+                throw new IOException(
+                    $"segment {segment.Number} was acknowledged up to {acknowledged}, but could only be read up to {reached}");
             }
         }
 

@@ -16,7 +16,13 @@ internal sealed class CursorHost : IAsyncDisposable
     /// coordinator from serving stale state.
     /// </summary>
     public CursorHost(
-        IClusterView view, IPartitionAppender appender, IPartitionReader reader, IMetadataProposer proposer, TimeProvider time, ILoggerFactory loggers, CommittedEnds? ends = null)
+        IClusterView view,
+        IPartitionAppender appender,
+        IPartitionReader reader,
+        IMetadataProposer proposer,
+        TimeProvider time,
+        ILoggerFactory loggers,
+        CommittedEnds? ends = null)
     {
         ILogger logger = loggers.CreateLogger<CursorHost>();
         _parts = new CoordinatorContext(view, reader, new ReadAheadBudget(), time, new CursorLog(logger, view.Own.Node));
@@ -69,7 +75,10 @@ internal sealed class CursorHost : IAsyncDisposable
         if (!turn.Question.IsKnownIn(state))
         {
             // A topic ID at or above NextTopic was just created and has not reached the local metadata.
-            turn.Complete(turn.Question.Topic < state.NextTopic ? TResponse.Gone : TResponse.Unmoved($"the {TRequest.Noun}'s coordinator does not know the topic yet"));
+            turn.Complete(
+                turn.Question.Topic < state.NextTopic
+                    ? TResponse.Gone
+                    : TResponse.Unmoved($"the {TRequest.Noun}'s coordinator does not know the topic yet"));
             return null;
         }
 

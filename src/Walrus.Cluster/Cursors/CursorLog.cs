@@ -28,7 +28,10 @@ internal sealed partial class CursorLog(ILogger logger, NodeId node)
 
     public void GroupDied(GroupKey group, Exception cause) => LogGroupDied(logger, node, group, cause);
 
-    [LoggerMessage(EventId = 2302, Level = LogLevel.Warning, Message = "Node {Node} reloads the cursors of {Partition} in segment {Segment}: a position update failed with {Reason}")]
+    [LoggerMessage(
+        EventId = 2302,
+        Level = LogLevel.Warning,
+        Message = "Node {Node} reloads the cursors of {Partition} in segment {Segment}: a position update failed with {Reason}")]
     private static partial void LogBroken(ILogger logger, NodeId node, PartitionId partition, SegmentNumber segment, string reason);
 
     [LoggerMessage(EventId = 2303, Level = LogLevel.Error, Message = "Node {Node}: serving cursor {Cursor} failed")]
@@ -43,6 +46,9 @@ internal sealed partial class CursorLog(ILogger logger, NodeId node)
     [LoggerMessage(EventId = 2308, Level = LogLevel.Error, Message = "Node {Node}: serving consumer group {Group} failed")]
     private static partial void LogGroupDied(ILogger logger, NodeId node, GroupKey group, Exception cause);
 
-    [LoggerMessage(EventId = 2309, Level = LogLevel.Warning, Message = "Node {Node}: {Partition} has lost entries that were already delivered: consumers at offset {Place} resume at {End}")]
+    [LoggerMessage(
+        EventId = 2309,
+        Level = LogLevel.Warning,
+        Message = "Node {Node}: {Partition} has lost entries that were already delivered: consumers at offset {Place} resume at {End}")]
     private static partial void LogWasCut(ILogger logger, NodeId node, PartitionId partition, Offset place, Offset end);
 }

@@ -33,7 +33,8 @@ public enum CursorStatus
 /// <param name="Position">The cursor's next offset, for a seek or position query. Null if the cursor does not exist.</param>
 /// <param name="Entry">The consumed record, which no other caller receives.</param>
 /// <param name="Reason">The error message, or null.</param>
-public readonly record struct CursorRpcResponse(CursorStatus Fate, Offset? Position = null, Entry? Entry = null, string? Reason = null) : INativeCoordinatorResponse<CursorRpcResponse>
+public readonly record struct CursorRpcResponse(CursorStatus Fate, Offset? Position = null, Entry? Entry = null, string? Reason = null)
+    : INativeCoordinatorResponse<CursorRpcResponse>
 {
     /// <summary>The topic was deleted.</summary>
     public static CursorRpcResponse Gone { get; } = new(CursorStatus.TopicGone, Reason: "the topic was deleted");

@@ -10,7 +10,8 @@ public readonly record struct CursorOffset(PartitionId Partition, CursorName Nam
 /// A group's acknowledged offsets in one partition: everything below <paramref name="Position"/>, plus the sorted ranges in
 /// <paramref name="Done"/>.
 /// </summary>
-public readonly record struct GroupAcknowledgements(PartitionId Partition, CursorName Name, Offset Position, ImmutableArray<OffsetRange> Done);
+public readonly record struct GroupAcknowledgements(
+    PartitionId Partition, CursorName Name, Offset Position, ImmutableArray<OffsetRange> Done);
 
 /// <summary>Reads the committed positions of all cursors and native groups, for backups.</summary>
 public sealed class OffsetSnapshotReader(CoordinatorStateReader survey, IClusterView view)
@@ -22,14 +23,16 @@ public sealed class OffsetSnapshotReader(CoordinatorStateReader survey, ICluster
     /// Reads the positions in cursor topic partition <paramref name="share"/>, including all previously acknowledged updates. Returns an
     /// error message if it is unavailable.
     /// </summary>
-    public async Task<(ImmutableArray<CursorOffset> Cursors, ImmutableArray<GroupAcknowledgements> Groups, string? Problem)> ReadAsync(int share, CancellationToken cancellationToken)
+    public async Task<(ImmutableArray<CursorOffset> Cursors, ImmutableArray<GroupAcknowledgements> Groups, string? Problem)> ReadAsync(
+        int share, CancellationToken cancellationToken)
     {
         if (view.State.FindTopic(CursorTopic.Name) is not { } topic)
         {
             return ([], [], "the cursor topic has not been created yet");
         }
 
-        (CursorTable? table, string? problem) = await survey.ReadAsync(topic.PartitionId(share), static isWhole => new CursorTable(isWhole), cancellationToken);
+        (CursorTable? table, string? problem) =
+            await survey.ReadAsync(topic.PartitionId(share), static isWhole => new CursorTable(isWhole), cancellationToken);
         if (table is null)
         {
             return ([], [], problem);
@@ -38,7 +41,13 @@ public sealed class OffsetSnapshotReader(CoordinatorStateReader survey, ICluster
         ClusterMetadata state = view.State;
         table.RemoveDeletedTopics(state);
         return (
-            [.. table.Cursors.Select(cursor => new CursorOffset(cursor.Key.Partition, cursor.Key.Name, Still(state.FindPartition(cursor.Key.Partition), cursor.Position, cursor.Newest)))],
+            [
+                .. table.Cursors.Select(cursor =>
+                    new CursorOffset(
+                        cursor.Key.Partition,
+                        cursor.Key.Name,
+                        Still(state.FindPartition(cursor.Key.Partition), cursor.Position, cursor.Newest))),
+            ],
             [.. table.Groups.Items.Select(item => ReachOf(state, item))],
             null);
     }
@@ -62,5 +71,6 @@ public sealed class OffsetSnapshotReader(CoordinatorStateReader survey, ICluster
     }
 
     /// <summary>Rewinds a position if the log was truncated below it, because those offsets have been reused.</summary>
-    private static Offset Still(PartitionMetadata? partition, Offset position, SegmentNumber newest) => partition?.FindTruncation(position, newest) ?? position;
+    private static Offset Still(PartitionMetadata? partition, Offset position, SegmentNumber newest) =>
+        partition?.FindTruncation(position, newest) ?? position;
 }

@@ -38,15 +38,19 @@ internal sealed class SharedCursors : IAsyncDisposable
     /// requests are not ordered.
     /// </summary>
     public ValueTask<CursorRpcResponse> NextOfAnyAsync(TopicMetadata topic, int first, CursorName name) =>
-        topic.Partitions.Length == 1 ? NextAsync(topic.PartitionId(0), name, CancellationToken.None) : NextOfSeveralAsync(topic, first, name);
+        topic.Partitions.Length == 1
+            ? NextAsync(topic.PartitionId(0), name, CancellationToken.None)
+            : NextOfSeveralAsync(topic, first, name);
 
     /// <summary>
     /// Sets the cursor's next offset. An offset below the log start is raised to it, and one beyond the committed end is rejected. A
     /// cancelled request may have taken effect.
     /// </summary>
-    public ValueTask<CursorRpcResponse> CommitAsync(PartitionId partition, CursorName name, Offset position, CancellationToken cancellationToken) =>
+    public ValueTask<CursorRpcResponse> CommitAsync(
+        PartitionId partition, CursorName name, Offset position, CancellationToken cancellationToken) =>
         position.Value > Limits.MetadataNumberMax
-            ? new ValueTask<CursorRpcResponse>(new CursorRpcResponse(CursorStatus.Refused, Reason: $"offset {position} is beyond the committed end of partition {partition}"))
+            ? new ValueTask<CursorRpcResponse>(new CursorRpcResponse(
+                CursorStatus.Refused, Reason: $"offset {position} is beyond the committed end of partition {partition}"))
             : CallAsync(new CursorRpcRequest(CursorVerb.Place, new CursorKey(partition, name), position), cancellationToken);
 
     /// <summary>Returns the cursor's committed position.</summary>

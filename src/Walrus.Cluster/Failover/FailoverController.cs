@@ -23,7 +23,8 @@ internal sealed class FailoverController : IDisposable
     private bool _isLeading;
 
     /// <summary><paramref name="leads"/> reports whether this node is the Raft leader. It must be fast and thread-safe.</summary>
-    public FailoverController(IClusterView view, IMetadataProposer proposer, ISegmentPeers peers, Func<bool> leads, TimeProvider time, ILoggerFactory loggers)
+    public FailoverController(
+        IClusterView view, IMetadataProposer proposer, ISegmentPeers peers, Func<bool> leads, TimeProvider time, ILoggerFactory loggers)
     {
         _view = view;
         _leads = leads;
@@ -84,7 +85,8 @@ internal sealed class FailoverController : IDisposable
         // Scan all partitions only if something relevant changed.
         string silent = Silent(state);
         _loop.Interval = silent.Length > 0 || _runs.Resting > 0 ? Limits.FailoverInterval : Limits.FailoverRestInterval;
-        bool isSame = _seen is { } seen && ReferenceEquals(seen.State, state) && string.Equals(seen.Silent, silent, StringComparison.Ordinal);
+        bool isSame =
+            _seen is { } seen && ReferenceEquals(seen.State, state) && string.Equals(seen.Silent, silent, StringComparison.Ordinal);
         if (isSame && !hasEnded)
         {
             return;
@@ -110,7 +112,10 @@ internal sealed class FailoverController : IDisposable
 
         if (!isAny && _runs.Count == 0)
         {
-            _log.Rest(state.Nodes.Values.Where(node => node.Status is NodeStatus.Alive or NodeStatus.Draining && _silence.Of(node.Id) >= Limits.LeaderSilenceMax).Select(node => node.Id));
+            _log.Rest(
+                state.Nodes.Values.Where(
+                    node => node.Status is NodeStatus.Alive or NodeStatus.Draining && _silence.Of(node.Id) >= Limits.LeaderSilenceMax)
+                        .Select(node => node.Id));
         }
     }
 

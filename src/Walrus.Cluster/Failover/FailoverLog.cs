@@ -10,9 +10,12 @@ internal sealed partial class FailoverLog(ILogger log, Meter meter)
     /// <summary>Repair and retention use the same meter name.</summary>
     public const string MeterName = "Walrus.Cluster.Failover";
 
-    private readonly Counter<long> _sealsBegun = meter.CreateCounter<long>("walrus.failover.seals.begun", "{segment}", "Seals that this node began as the controller, by reason.");
-    private readonly Counter<long> _sealsEnded = meter.CreateCounter<long>("walrus.failover.seals.ended", "{segment}", "Seals that this node ended as the controller, by outcome.");
-    private readonly Histogram<double> _sealDuration = meter.CreateHistogram<double>("walrus.failover.seal.duration", "s", "From the beginning of a seal to the next open segment.");
+    private readonly Counter<long> _sealsBegun =
+        meter.CreateCounter<long>("walrus.failover.seals.begun", "{segment}", "Seals that this node began as the controller, by reason.");
+    private readonly Counter<long> _sealsEnded =
+        meter.CreateCounter<long>("walrus.failover.seals.ended", "{segment}", "Seals that this node ended as the controller, by outcome.");
+    private readonly Histogram<double> _sealDuration =
+        meter.CreateHistogram<double>("walrus.failover.seal.duration", "s", "From the beginning of a seal to the next open segment.");
 
     /// <summary>
     /// Segments whose seal is blocked by a full disk, to suppress repeated warnings. The value is true if the current attempt is blocked
@@ -31,11 +34,13 @@ internal sealed partial class FailoverLog(ILogger log, Meter meter)
     /// </summary>
     public void Rest(IEnumerable<NodeId> silent)
     {
-        foreach (IGrouping<(NodeId, SealReason), NodeId> taken in _taken.GroupBy(static item => (item.Leader, item.Reason), static item => item.Successor))
+        foreach (IGrouping<(NodeId, SealReason), NodeId> taken in
+            _taken.GroupBy(static item => (item.Leader, item.Reason), static item => item.Successor))
         {
             (NodeId leader, SealReason reason) = taken.Key;
             List<NodeId> successors = [.. taken];
-            string continuation = $"{(successors.Count == 1 ? "its segment continues" : $"its {successors.Count} segments continue")} on {DisplayNames.ListOf(successors)}";
+            string continuation = $"{(successors.Count == 1 ? "its segment continues" : $"its {successors.Count} segments continue")} on "
+                + $"{DisplayNames.ListOf(successors)}";
             switch (reason)
             {
                 case SealReason.LeaderSilent:
@@ -83,7 +88,8 @@ internal sealed partial class FailoverLog(ILogger log, Meter meter)
         }
     }
 
-    public void NotBegun(SegmentToSeal wanted, ProposalOutcome outcome) => LogNotBegun(log, wanted.Id, wanted.Segment.Epoch, outcome.Describe());
+    public void NotBegun(SegmentToSeal wanted, ProposalOutcome outcome) =>
+        LogNotBegun(log, wanted.Id, wanted.Segment.Epoch, outcome.Describe());
 
     public void TooLong(SegmentToSeal wanted, TimeSpan took)
     {
@@ -111,7 +117,8 @@ internal sealed partial class FailoverLog(ILogger log, Meter meter)
     {
         _ = _lackRoom.TryRemove(wanted.Id, out _);
         Take(wanted, open?.Leader ?? NodeIncarnation.None);
-        LogCompleted(log, wanted.Id, end, segment.Epoch, wanted.Reason, took, open?.Leader ?? NodeIncarnation.None, open?.Replicas.ToString() ?? "");
+        LogCompleted(
+            log, wanted.Id, end, segment.Epoch, wanted.Reason, took, open?.Leader ?? NodeIncarnation.None, open?.Replicas.ToString() ?? "");
     }
 
     public void Continued(SegmentToSeal wanted, NodeIncarnation leader, TimeSpan took)
@@ -121,7 +128,8 @@ internal sealed partial class FailoverLog(ILogger log, Meter meter)
         LogContinued(log, wanted.Id, wanted.Reason, took);
     }
 
-    public void NotCompleted(SegmentId segment, SegmentEpoch epoch, ProposalOutcome outcome) => LogNotCompleted(log, segment, epoch, outcome.Describe());
+    public void NotCompleted(SegmentId segment, SegmentEpoch epoch, ProposalOutcome outcome) =>
+        LogNotCompleted(log, segment, epoch, outcome.Describe());
 
     public void StoppedLeading(int running)
     {
@@ -140,7 +148,8 @@ internal sealed partial class FailoverLog(ILogger log, Meter meter)
         _ => "unfinished",
     };
 
-    private void Take(SegmentToSeal wanted, NodeIncarnation successor) => _taken.Enqueue((wanted.Segment.Leader.Node, wanted.Reason, successor.Node));
+    private void Take(SegmentToSeal wanted, NodeIncarnation successor) =>
+        _taken.Enqueue((wanted.Segment.Leader.Node, wanted.Reason, successor.Node));
 
     [LoggerMessage(2210, LogLevel.Debug, "Sealing segment {Segment}, epoch {Epoch}, led by {Leader}: {Reason}")]
     private static partial void LogBegan(ILogger logger, SegmentId segment, SegmentEpoch epoch, NodeIncarnation leader, SealReason reason);
@@ -148,14 +157,27 @@ internal sealed partial class FailoverLog(ILogger log, Meter meter)
     [LoggerMessage(2211, LogLevel.Debug, "Sealing segment {Segment} of epoch {Epoch} did not start: {Reason}")]
     private static partial void LogNotBegun(ILogger logger, SegmentId segment, SegmentEpoch epoch, string reason);
 
-    [LoggerMessage(2212, LogLevel.Debug, "Sealed segment {Segment} at {End} in epoch {Epoch} ({Reason}), after {Took}; next leader {Leader}, replicas {Replicas}")]
+    [LoggerMessage(
+        2212,
+        LogLevel.Debug,
+        "Sealed segment {Segment} at {End} in epoch {Epoch} ({Reason}), after {Took}; next leader {Leader}, replicas {Replicas}")]
     private static partial void LogCompleted(
-        ILogger logger, SegmentId segment, Offset end, SegmentEpoch epoch, SealReason reason, TimeSpan took, NodeIncarnation leader, string replicas);
+        ILogger logger,
+        SegmentId segment,
+        Offset end,
+        SegmentEpoch epoch,
+        SealReason reason,
+        TimeSpan took,
+        NodeIncarnation leader,
+        string replicas);
 
     [LoggerMessage(2213, LogLevel.Debug, "The metadata rejected the end of segment {Segment} in epoch {Epoch}: {Reason}")]
     private static partial void LogNotCompleted(ILogger logger, SegmentId segment, SegmentEpoch epoch, string reason);
 
-    [LoggerMessage(2214, LogLevel.Warning, "Sealing segment {Segment} ({Reason}) has taken {Took} and starts over: too few replicas are reachable and known to be complete")]
+    [LoggerMessage(
+        2214,
+        LogLevel.Warning,
+        "Sealing segment {Segment} ({Reason}) has taken {Took} and starts over: too few replicas are reachable and known to be complete")]
     private static partial void LogTooLong(ILogger logger, SegmentId segment, SealReason reason, TimeSpan took);
 
     [LoggerMessage(2215, LogLevel.Debug, "Aborted sealing segment {Segment} in epoch {Epoch}: {Reason}")]
@@ -173,13 +195,24 @@ internal sealed partial class FailoverLog(ILogger log, Meter meter)
     [LoggerMessage(2220, LogLevel.Error, "Unexpected exception while sealing segment {Segment}; retrying")]
     public partial void Failed(SegmentId segment, Exception exception);
 
-    [LoggerMessage(2221, LogLevel.Error, "Too few replicas of segment {Segment} are known to be complete, and no others remain. It is sealed at offset {End}, the end of the longest replica. Any acknowledged records after that offset are lost")]
+    [LoggerMessage(
+        2221,
+        LogLevel.Error,
+        "Too few replicas of segment {Segment} are known to be complete, and no others remain. It is sealed at offset {End}, "
+            + "the end of the longest replica. Any acknowledged records after that offset are lost")]
     public partial void Doubtful(SegmentId segment, Offset end);
 
-    [LoggerMessage(2222, LogLevel.Warning, "Segment {Segment} cannot be sealed, and its partition rejects writes, until node {Node} has disk space to complete its replica: trim or delete topics, or enlarge the volume")]
+    [LoggerMessage(
+        2222,
+        LogLevel.Warning,
+        "Segment {Segment} cannot be sealed, and its partition rejects writes, until node {Node} has disk space to complete its replica: "
+            + "trim or delete topics, or enlarge the volume")]
     private static partial void LogLacksRoom(ILogger logger, SegmentId segment, NodeId node);
 
-    [LoggerMessage(2228, LogLevel.Warning, "Too few replicas of segment {Segment} are reachable; copying it to node {Node} before its partition accepts writes again")]
+    [LoggerMessage(
+        2228,
+        LogLevel.Warning,
+        "Too few replicas of segment {Segment} are reachable; copying it to node {Node} before its partition accepts writes again")]
     public partial void SpareAdded(SegmentId segment, NodeId node);
 
     [LoggerMessage(2224, LogLevel.Warning, "Node {Node} is unreachable; {What}")]
@@ -194,7 +227,8 @@ internal sealed partial class FailoverLog(ILogger log, Meter meter)
     [LoggerMessage(2227, LogLevel.Information, "Node {Node} is reachable again")]
     private static partial void LogAnswers(ILogger logger, NodeId node);
 
-    [LoggerMessage(2223, LogLevel.Debug, "Segment {Segment} has never had an entry and stays open under its restarted node ({Reason}), after {Took}")]
+    [LoggerMessage(
+        2223, LogLevel.Debug, "Segment {Segment} has never had an entry and stays open under its restarted node ({Reason}), after {Took}")]
     private static partial void LogContinued(ILogger logger, SegmentId segment, SealReason reason, TimeSpan took);
 
     [LoggerMessage(2219, LogLevel.Critical, "The failover controller ended; no segment is sealed while this node leads")]

@@ -15,7 +15,11 @@ public static class FailoverPolicy
     /// <param name="silence">How long a node has been unreachable, or zero.</param>
     public static IEnumerable<SegmentToSeal> Decide(ClusterMetadata state, Func<NodeId, TimeSpan> silence)
     {
-        HashSet<NodeId> live = [.. state.Nodes.Values.Where(node => node.Status != NodeStatus.Removed && silence(node.Id) == TimeSpan.Zero).Select(node => node.Id)];
+        HashSet<NodeId> live =
+        [
+            .. state.Nodes.Values.Where(node => node.Status != NodeStatus.Removed && silence(node.Id) == TimeSpan.Zero)
+            .Select(node => node.Id),
+        ];
         foreach ((PartitionId id, _, PartitionMetadata partition) in state.Partitions())
         {
             SegmentMetadata last = partition.Last;

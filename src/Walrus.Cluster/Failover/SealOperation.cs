@@ -7,7 +7,8 @@ namespace Walrus.Cluster;
 /// Executes a failover seal: proposes BeginSeal, performs the I/O of a <see cref="SealCoordinator"/> and proposes the end offset. Supports
 /// concurrent seals.
 /// </summary>
-internal sealed class SealOperation(IClusterView view, IMetadataProposer proposer, ISegmentPeers peers, SealPlacement placement, FailoverLog log, TimeProvider time)
+internal sealed class SealOperation(
+    IClusterView view, IMetadataProposer proposer, ISegmentPeers peers, SealPlacement placement, FailoverLog log, TimeProvider time)
 {
     private readonly SegmentContents _contents = new(view, peers, time);
 
@@ -23,7 +24,8 @@ internal sealed class SealOperation(IClusterView view, IMetadataProposer propose
         {
             isDone = await BeginAsync(wanted, either.Token) is { } sealing
                 && await FindEndAsync(wanted, sealing, either.Token) is { } end
-                && (await ContinueAsync(wanted, sealing, end, start, either.Token) || await CompleteAsync(wanted, sealing, end, start, either.Token));
+                && (await ContinueAsync(wanted, sealing, end, start, either.Token)
+                    || await CompleteAsync(wanted, sealing, end, start, either.Token));
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
@@ -110,7 +112,9 @@ internal sealed class SealOperation(IClusterView view, IMetadataProposer propose
                 }
 
                 TimeSpan now = time.GetElapsedTime(start);
-                timer.Change(coordinator.Wake is { } wake ? (wake > now ? wake - now : TimeSpan.Zero) : Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+                timer.Change(
+                    coordinator.Wake is { } wake ? (wake > now ? wake - now : TimeSpan.Zero) : Timeout.InfiniteTimeSpan,
+                    Timeout.InfiniteTimeSpan);
                 Action<SealCoordinator, TimeSpan> input = await inputs.Reader.ReadAsync(cancellationToken);
                 input(coordinator, time.GetElapsedTime(start));
             }
@@ -118,7 +122,8 @@ internal sealed class SealOperation(IClusterView view, IMetadataProposer propose
         finally
         {
             await ended.CancelAsync();
-            await Task.WhenAll(performing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+            await Task.WhenAll(performing)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         }
     }
 
@@ -126,7 +131,11 @@ internal sealed class SealOperation(IClusterView view, IMetadataProposer propose
 
     /// <summary>Performs one request and queues its response for the seal coordinator.</summary>
     private async Task PerformAsync(
-        SealEffect effect, SegmentId segment, SegmentEpoch epoch, ChannelWriter<Action<SealCoordinator, TimeSpan>> responses, CancellationToken cancellationToken)
+        SealEffect effect,
+        SegmentId segment,
+        SegmentEpoch epoch,
+        ChannelWriter<Action<SealCoordinator, TimeSpan>> responses,
+        CancellationToken cancellationToken)
     {
         try
         {
@@ -144,13 +153,15 @@ internal sealed class SealOperation(IClusterView view, IMetadataProposer propose
         }
     }
 
-    private async ValueTask<Action<SealCoordinator, TimeSpan>> AskAsync(NodeId node, SealRequest request, CancellationToken cancellationToken)
+    private async ValueTask<Action<SealCoordinator, TimeSpan>> AskAsync(
+        NodeId node, SealRequest request, CancellationToken cancellationToken)
     {
         SealResponse? response = await peers.SealAsync(node, request, cancellationToken);
         return (to, now) => to.Sealed(node, response, now);
     }
 
-    private async ValueTask<Action<SealCoordinator, TimeSpan>> CopyAsync(CopyPart part, SegmentId segment, SegmentEpoch epoch, CancellationToken cancellationToken)
+    private async ValueTask<Action<SealCoordinator, TimeSpan>> CopyAsync(
+        CopyPart part, SegmentId segment, SegmentEpoch epoch, CancellationToken cancellationToken)
     {
         using SegmentChunk? piece = await peers.ReadAsync(
             part.Source, new ReadRequest(segment, part.From, part.Until, Limits.SegmentPieceBytesMax), cancellationToken);
@@ -160,12 +171,15 @@ internal sealed class SealOperation(IClusterView view, IMetadataProposer propose
         }
 
         if (piece.Header.Fate != ReplicaReadStatus.Batches
-            || !RecordBatches.TryMeasure(piece.Batches.Span, out (Offset First, Offset Next) range, out _) || range.First < part.From || range.Next > part.Until)
+            || !RecordBatches.TryMeasure(piece.Batches.Span, out (Offset First, Offset Next) range, out _)
+            || range.First < part.From
+            || range.Next > part.Until)
         {
             return (to, now) => to.SourceFailed(part, isLost: true, now);
         }
 
-        SealResponse? response = await peers.CompleteAsync(part.Target, new CompleteHeader(segment, epoch, part.From), piece.Batches, cancellationToken);
+        SealResponse? response =
+            await peers.CompleteAsync(part.Target, new CompleteHeader(segment, epoch, part.From), piece.Batches, cancellationToken);
         if (response is null && view.IsFull(part.Target))
         {
             log.LacksRoom(segment, part.Target);
@@ -179,16 +193,24 @@ internal sealed class SealOperation(IClusterView view, IMetadataProposer propose
     /// Reassigns a never-written segment to its restarted leader instead of sealing it, and returns true on success. Internal topics are
     /// excluded, because their segment numbers fence coordinators.
     /// </summary>
-    private async ValueTask<bool> ContinueAsync(SegmentToSeal wanted, SegmentMetadata segment, FoundEnd end, long start, CancellationToken cancellationToken)
+    private async ValueTask<bool> ContinueAsync(
+        SegmentToSeal wanted, SegmentMetadata segment, FoundEnd end, long start, CancellationToken cancellationToken)
     {
         ClusterMetadata state = view.State;
-        bool mayBe = end.IsCertain && end.Offset == segment.Base && state.Level > FormatLevel.First && state.FindTopic(wanted.Partition.Topic) is { IsInternal: false };
-        if (!mayBe || state.FindNode(segment.Leader.Node) is not { Status: NodeStatus.Alive, Life: var leader } || !view.CanLead(leader.Node) || !SealTransitions.MayContinue(segment, leader))
+        bool mayBe = end.IsCertain
+            && end.Offset == segment.Base
+            && state.Level > FormatLevel.First
+            && state.FindTopic(wanted.Partition.Topic) is { IsInternal: false };
+        if (!mayBe
+            || state.FindNode(segment.Leader.Node) is not { Status: NodeStatus.Alive, Life: var leader }
+            || !view.CanLead(leader.Node)
+            || !SealTransitions.MayContinue(segment, leader))
         {
             return false;
         }
 
-        ProposalOutcome outcome = await proposer.ProposeAsync(new ContinueSegment(wanted.Partition, segment.Number, segment.Epoch, segment.Coordinator, leader), cancellationToken);
+        ProposalOutcome outcome = await proposer.ProposeAsync(
+            new ContinueSegment(wanted.Partition, segment.Number, segment.Epoch, segment.Coordinator, leader), cancellationToken);
         if (outcome.IsSuccess)
         {
             log.Continued(wanted, leader, time.GetElapsedTime(start));
@@ -198,14 +220,16 @@ internal sealed class SealOperation(IClusterView view, IMetadataProposer propose
     }
 
     /// <summary>Proposes the end offset and the next segment. Returns true once the seal is committed.</summary>
-    private async ValueTask<bool> CompleteAsync(SegmentToSeal wanted, SegmentMetadata segment, FoundEnd end, long start, CancellationToken cancellationToken)
+    private async ValueTask<bool> CompleteAsync(
+        SegmentToSeal wanted, SegmentMetadata segment, FoundEnd end, long start, CancellationToken cancellationToken)
     {
         CompleteSeal? described = null;
         while (true)
         {
             if (placement.Next(wanted.Partition, segment) is { } next)
             {
-                CompleteSeal command = new(wanted.Partition, segment.Number, segment.Epoch, segment.Coordinator, end.Offset, next) { Spare = end.Spare };
+                CompleteSeal command =
+                    new(wanted.Partition, segment.Number, segment.Epoch, segment.Coordinator, end.Offset, next) { Spare = end.Spare };
                 described ??= await _contents.DescribeAsync(command, cancellationToken);
                 ProposalOutcome outcome = await proposer.ProposeAsync(described with { Next = next }, cancellationToken);
                 if (outcome.IsSuccess)

@@ -35,7 +35,8 @@ internal sealed class SealPlacement(IClusterView view, TimeProvider time)
     public bool NeedsAckQuorum(PartitionId partition, ReplicaSet replicas)
     {
         ClusterMetadata state = view.State;
-        int wanted = Math.Min(Factor(state, partition), state.Nodes.Values.Count(static node => node.Status is NodeStatus.Alive or NodeStatus.Joining));
+        int wanted = Math.Min(
+            Factor(state, partition), state.Nodes.Values.Count(static node => node.Status is NodeStatus.Alive or NodeStatus.Joining));
         return state.Level > FormatLevel.First && replicas.SealQuorum < replicas.AckQuorum && replicas.Count < wanted;
     }
 

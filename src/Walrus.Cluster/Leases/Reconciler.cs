@@ -6,7 +6,8 @@ namespace Walrus.Cluster;
 /// Passes the latest metadata to each of <paramref name="parts"/> in order, on every change and every <see cref="Limits.LeaseInterval"/>.
 /// Intermediate versions may be skipped.
 /// </summary>
-public sealed partial class Reconciler(IClusterView view, IReadOnlyList<Action<ClusterMetadata>> parts, TimeProvider time, ILogger<Reconciler> log)
+public sealed partial class Reconciler(
+    IClusterView view, IReadOnlyList<Action<ClusterMetadata>> parts, TimeProvider time, ILogger<Reconciler> log)
 {
     /// <summary>Runs until cancelled. An exception is fatal, because the node must not keep running on stale metadata.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)

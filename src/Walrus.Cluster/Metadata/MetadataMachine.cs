@@ -27,7 +27,9 @@ public sealed class MetadataMachine(IMetadataListener? listener = null)
             throw new MetadataLevelException(CommandLevels.Brings(decoded));
         }
 
-        MetadataTransition transition = decoded is null ? MetadataTransition.Refused(before, unreadable) : MetadataRules.Apply(before, decoded);
+        MetadataTransition transition = decoded is null
+            ? MetadataTransition.Refused(before, unreadable)
+            : MetadataRules.Apply(before, decoded);
         ClusterMetadata after = transition.State with { Version = new MetadataVersion(index) };
         Volatile.Write(ref _state, after);
         listener?.Applied(before, after, transition.Events);
@@ -50,7 +52,8 @@ public sealed class MetadataMachine(IMetadataListener? listener = null)
         ClusterMetadata? state = SnapshotCodec.Read(snapshot);
         if (state is null || state.Version.Value > index)
         {
-            throw new MetadataSnapshotException($"The snapshot of the metadata at log index {index}, {snapshot.Length} bytes, is malformed or inconsistent.");
+            throw new MetadataSnapshotException(
+                $"The snapshot of the metadata at log index {index}, {snapshot.Length} bytes, is malformed or inconsistent.");
         }
 
         // The version may be below the index, because not every Raft entry is a command.
@@ -71,7 +74,8 @@ public interface IMetadataListener
 
 /// <summary>The cluster's format level is newer than this build supports, so the node stops applying metadata.</summary>
 public sealed class MetadataLevelException(FormatLevel level) : Exception(
-    $"The cluster is at format level {level}, but this build supports at most level {FormatLevel.Newest}. Start the node with the build that the other nodes run.");
+    $"The cluster is at format level {level}, but this build supports at most level {FormatLevel.Newest}. "
+        + $"Start the node with the build that the other nodes run.");
 
 /// <summary>A metadata snapshot is unreadable. The node must stop applying metadata instead of treating it as empty.</summary>
 public sealed class MetadataSnapshotException(string message) : Exception(message);

@@ -11,7 +11,8 @@ public sealed record PlacementFacts(ImmutableArray<PlacementCandidate> Candidate
     /// <summary>
     /// The candidates with free disk space. If all disks are full, all candidates, because a leader must report that to clients.
     /// </summary>
-    public IEnumerable<PlacementCandidate> Leaders => Candidates.All(static candidate => candidate.IsFull) ? Candidates : Candidates.Where(static candidate => !candidate.IsFull);
+    public IEnumerable<PlacementCandidate> Leaders =>
+        Candidates.All(static candidate => candidate.IsFull) ? Candidates : Candidates.Where(static candidate => !candidate.IsFull);
 
     /// <summary>
     /// True if the reachable nodes form a majority of the intended replica count. With fewer, one disk failure could lose acknowledged
@@ -69,7 +70,8 @@ public sealed record PlacementFacts(ImmutableArray<PlacementCandidate> Candidate
     /// <summary>Returns a copy without the load of a segment that is being replaced.</summary>
     public PlacementFacts Without(SegmentMetadata replaced) => Changed(replaced.Leader.Node, replaced.Replicas, -1);
 
-    private PlacementFacts Changed(NodeId leader, ReplicaSet replicas, int change) => Loaded(node => replicas.Contains(node) ? (node == leader ? change : 0, change) : (0, 0));
+    private PlacementFacts Changed(NodeId leader, ReplicaSet replicas, int change) =>
+        Loaded(node => replicas.Contains(node) ? (node == leader ? change : 0, change) : (0, 0));
 
     private PlacementFacts Loaded(Func<NodeId, (int Leaderships, int Replicas)> more) => this with
     {
@@ -77,7 +79,11 @@ public sealed record PlacementFacts(ImmutableArray<PlacementCandidate> Candidate
         [
             .. from candidate in Candidates
                let load = more(candidate.Life.Node)
-               select candidate with { Leaderships = candidate.Leaderships + load.Leaderships, Replicas = candidate.Replicas + load.Replicas },
+               select candidate with
+               {
+                   Leaderships = candidate.Leaderships + load.Leaderships,
+                   Replicas = candidate.Replicas + load.Replicas,
+               },
         ],
     };
 }

@@ -22,7 +22,8 @@ public static class SegmentPlacement
         ImmutableArray<SegmentAssignment>.Builder placed = ImmutableArray.CreateBuilder<SegmentAssignment>(partitions);
         for (int i = 0; i < partitions; i++)
         {
-            PlacementCandidate leader = facts.Leaders.OrderBy(candidate => candidate.Leaderships).ThenBy(candidate => candidate.Replicas).First();
+            PlacementCandidate leader =
+                facts.Leaders.OrderBy(candidate => candidate.Leaderships).ThenBy(candidate => candidate.Replicas).First();
             SegmentAssignment assignment = new(leader.Life, Around(facts, leader.Life.Node, replicationFactor));
             placed.Add(assignment);
             facts = facts.With(assignment);
@@ -36,7 +37,8 @@ public static class SegmentPlacement
     /// skipping nodes whose load exceeds the minimum by more than <see cref="Limits.LeadershipSlackSegments"/> + 1.
     /// <paramref name="keepsLeader"/> keeps an eligible leader, for internal topics and <see cref="OpenSegmentFacts.NeedsStableLeader"/>.
     /// </summary>
-    public static SegmentAssignment? AfterRollover(PlacementFacts facts, SegmentMetadata current, int replicationFactor, bool keepsLeader = false)
+    public static SegmentAssignment? AfterRollover(
+        PlacementFacts facts, SegmentMetadata current, int replicationFactor, bool keepsLeader = false)
     {
         if (!facts.AreEnough(replicationFactor))
         {
@@ -86,7 +88,10 @@ public static class SegmentPlacement
 
         NodeId[] further =
         [
-            .. facts.Candidates.OrderBy(candidate => candidate.IsFull).ThenBy(candidate => candidate.Replicas).Select(candidate => candidate.Life.Node).Where(node => !kept.Contains(node)),
+            .. facts.Candidates.OrderBy(candidate => candidate.IsFull)
+            .ThenBy(candidate => candidate.Replicas)
+            .Select(candidate => candidate.Life.Node)
+            .Where(node => !kept.Contains(node)),
             .. present.Nodes.Where(facts.Away.Contains),
         ];
         kept.AddRange(further.Take(Math.Max(0, Math.Min(replicationFactor, Limits.ReplicationFactorMax) - kept.Count)));

@@ -7,9 +7,9 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Recovers producer state before a leader accepts idempotent writes (docs/internals/decisions/0010-producer-state.md). On a segment's first such
-/// batch, the leader fetches the state at the base offset, stores it on an ack quorum and marks the segment in the metadata. Later leaders
-/// recover from the last marked segment.
+/// Recovers producer state before a leader accepts idempotent writes (docs/internals/decisions/0010-producer-state.md). On a segment's
+/// first such batch, the leader fetches the state at the base offset, stores it on an ack quorum and marks the segment in the metadata.
+/// Later leaders recover from the last marked segment.
 /// </summary>
 /// <remarks>
 /// Call <see cref="RegisterWith"/> and <see cref="Load"/> before the network starts. Dispose this before the <see cref="SegmentHost"/>.
@@ -30,7 +30,14 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
     private ClusterMetadata _known = ClusterMetadata.Empty;
     private int _isDisposed;
 
-    public ProducerHost(LogEngine engine, SegmentHost segments, IClusterView view, IMetadataProposer proposer, INodeRpcClient calls, TimeProvider time, ILoggerFactory loggers)
+    public ProducerHost(
+        LogEngine engine,
+        SegmentHost segments,
+        IClusterView view,
+        IMetadataProposer proposer,
+        INodeRpcClient calls,
+        TimeProvider time,
+        ILoggerFactory loggers)
     {
         _view = view;
         _proposer = proposer;
@@ -189,7 +196,8 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
     /// Assembles the producer state at the end of <paramref name="last"/>, locally or else from all peers. Returns null if it is still
     /// incomplete.
     /// </summary>
-    private async Task<ProducerTable?> RecoverStateAsync(ClusterMetadata state, SegmentId segment, SegmentMetadata last, TimeSpan timeout, CancellationToken stop)
+    private async Task<ProducerTable?> RecoverStateAsync(
+        ClusterMetadata state, SegmentId segment, SegmentMetadata last, TimeSpan timeout, CancellationToken stop)
     {
         FetchProducerStateRequest ask = new(new SegmentId(segment.Partition, last.Number), last.SealedEnd!.Value) { Level = state.Level };
         ProducerTable table = new();
@@ -202,7 +210,8 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
             return table;
         }
 
-        NodeId[] others = [.. state.Nodes.Values.Where(node => node.Status != NodeStatus.Removed && node.Id != _view.Own.Node).Select(node => node.Id)];
+        NodeId[] others =
+            [.. state.Nodes.Values.Where(node => node.Status != NodeStatus.Removed && node.Id != _view.Own.Node).Select(node => node.Id)];
         List<Task<ProducerStateResponse?>> asking = [.. others.Select(node => AskAsync(node, ask, timeout, stop))];
         int answered = 0;
         while (asking.Count > 0 && known != ProducerStateCoverage.All)
@@ -250,18 +259,28 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
         }
     }
 
-    private async Task<ProducerStateResponse?> AskAsync(NodeId node, FetchProducerStateRequest ask, TimeSpan timeout, CancellationToken stop)
+    private async Task<ProducerStateResponse?> AskAsync(
+        NodeId node, FetchProducerStateRequest ask, TimeSpan timeout, CancellationToken stop)
     {
         using NodeResponse response = await _calls.AskAsync(
             node, ClusterChannels.Appends, ProducerService.Ask, new PeerPayload(ask.Encode()), timeout, stop);
-        return response.Fate == NodeResponseStatus.Answered && ProducerStateResponse.TryDecode(response.Payload.Span, ProducerClock.ElapsedOf(_time), out ProducerStateResponse read) ? read : null;
+        return response.Fate == NodeResponseStatus.Answered
+            && ProducerStateResponse.TryDecode(response.Payload.Span, ProducerClock.ElapsedOf(_time), out ProducerStateResponse read)
+            ? read
+            : null;
     }
 
     /// <summary>Stores the producer snapshot on an ack quorum of the replicas.</summary>
     private async Task<bool> KeepAsync(Lease lease, byte[] table, TimeSpan timeout, CancellationToken stop)
     {
         SegmentId segment = new(lease.Partition, lease.Segment);
-        List<Task<bool?>> keeping = [.. lease.Replicas.Nodes.Select(node => node == _view.Own.Node ? HereAsync(_service.KeepAsync(segment, table, stop)) : KeepThereAsync(node, segment, table, timeout, stop))];
+        List<Task<bool?>> keeping =
+        [
+            .. lease.Replicas.Nodes.Select(node =>
+                node == _view.Own.Node
+                    ? HereAsync(_service.KeepAsync(segment, table, stop))
+                    : KeepThereAsync(node, segment, table, timeout, stop)),
+        ];
         int kept = 0;
         while (keeping.Count > 0 && kept < lease.Replicas.AckQuorum)
         {
@@ -276,7 +295,12 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
     private async Task<bool?> KeepThereAsync(NodeId node, SegmentId segment, byte[] table, TimeSpan timeout, CancellationToken stop)
     {
         using NodeResponse response = await _calls.AskAsync(
-            node, ClusterChannels.Appends, ProducerService.Keep, new PeerPayload(new StoreProducerStateRequest(segment).Encode(), table), timeout, stop);
+            node,
+            ClusterChannels.Appends,
+            ProducerService.Keep,
+            new PeerPayload(new StoreProducerStateRequest(segment).Encode(), table),
+            timeout,
+            stop);
         return response.Fate == NodeResponseStatus.Answered && response.Payload.Span is [1];
     }
 }

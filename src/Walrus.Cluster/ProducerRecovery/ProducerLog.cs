@@ -15,18 +15,26 @@ internal sealed partial class ProducerLog(ILogger logger, NodeId node)
 
     public void Died(SegmentId segment, Exception cause) => LogDied(logger, node, segment, cause);
 
-    [LoggerMessage(2600, LogLevel.Debug, "Node {Node}: segment {Segment} accepts idempotent writes; {Producers} producers are known since segment {From}")]
+    [LoggerMessage(
+        2600,
+        LogLevel.Debug,
+        "Node {Node}: segment {Segment} accepts idempotent writes; {Producers} producers are known since segment {From}")]
     private static partial void LogOpened(ILogger logger, NodeId node, SegmentId segment, int producers, SegmentNumber from);
 
     [LoggerMessage(2601, LogLevel.Information, "Node {Node}: segment {Segment} waits for the producer state of segment {From}")]
     private static partial void LogWaiting(ILogger logger, NodeId node, SegmentId segment, SegmentNumber from);
 
-    [LoggerMessage(2602, LogLevel.Error, "Node {Node}: no node has the producer state from before segment {From}; segment {Segment} continues with the producers found in that segment. A retry of an older batch would be stored twice")]
+    [LoggerMessage(
+        2602,
+        LogLevel.Error,
+        "Node {Node}: no node has the producer state from before segment {From}; "
+            + "segment {Segment} continues with the producers found in that segment. A retry of an older batch would be stored twice")]
     private static partial void LogBaseLost(ILogger logger, NodeId node, SegmentId segment, SegmentNumber from);
 
     [LoggerMessage(2603, LogLevel.Error, "Node {Node}: the store failed while reading or writing producer state: {Reason}")]
     private static partial void LogStoreFailed(ILogger logger, NodeId node, string reason);
 
-    [LoggerMessage(2604, LogLevel.Error, "Node {Node}: stopped recovering producer state for segment {Segment}; idempotent writes to it are rejected")]
+    [LoggerMessage(
+        2604, LogLevel.Error, "Node {Node}: stopped recovering producer state for segment {Segment}; idempotent writes to it are rejected")]
     private static partial void LogDied(ILogger logger, NodeId node, SegmentId segment, Exception cause);
 }

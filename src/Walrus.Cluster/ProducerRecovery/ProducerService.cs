@@ -63,7 +63,8 @@ internal sealed class ProducerService(ProducerStore store, SegmentHost segments,
         }
     }
 
-    private async Task<ProducerStateResponse> AnswerAsync(FetchProducerStateRequest ask, (SegmentNumber Segment, ProducerTable Table)? kept, CancellationToken cancellationToken)
+    private async Task<ProducerStateResponse> AnswerAsync(
+        FetchProducerStateRequest ask, (SegmentNumber Segment, ProducerTable Table)? kept, CancellationToken cancellationToken)
     {
         if (kept is { } later && later.Segment.Value > ask.Segment.Number.Value)
         {

@@ -3,8 +3,8 @@ using Walrus.Cluster.Producers;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// The header of a request to store the producer snapshot at a segment's base offset (docs/internals/formats/producers.md). The table follows. The
-/// response is one byte, 1 on success.
+/// The header of a request to store the producer snapshot at a segment's base offset (docs/internals/formats/producers.md). The table
+/// follows. The response is one byte, 1 on success.
 /// </summary>
 internal readonly record struct StoreProducerStateRequest(SegmentId Segment)
 {

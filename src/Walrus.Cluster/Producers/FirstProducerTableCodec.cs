@@ -28,7 +28,11 @@ internal static class FirstProducerTableCodec
     public static byte[] Encode(ProducerTable table, ProducerClock now)
     {
         KeyValuePair<ProducerId, ProducerRecord>[] all =
-            [.. table.All.OrderByDescending(static pair => pair.Value.Seen).Take(Limits.ProducersKeptSilentMax).OrderBy(static pair => pair.Key)];
+            [
+                .. table.All.OrderByDescending(static pair => pair.Value.Seen)
+                .Take(Limits.ProducersKeptSilentMax)
+                .OrderBy(static pair => pair.Key),
+            ];
         byte[] bytes = new byte[HeadBytes + all.Sum(pair => RecordBytes + (pair.Value.Runs.Count * RunBytes))];
         SpanWriter writer = new(bytes);
         writer.Byte(Version);
@@ -81,7 +85,8 @@ internal static class FirstProducerTableCodec
         ProducerRecord record = new(new ProducerEpoch(reader.Checked(epoch, epoch >= 0)), at, runs) { Next = next };
         for (; runs > 0; runs--)
         {
-            SequenceRun run = new(new SequenceNumber(reader.Int32(int.MaxValue)), reader.Int32(Limits.ProducerRunEntriesMax), reader.Offset());
+            SequenceRun run =
+                new(new SequenceNumber(reader.Int32(int.MaxValue)), reader.Int32(Limits.ProducerRunEntriesMax), reader.Offset());
             if (run.Count == 0)
             {
                 return null;

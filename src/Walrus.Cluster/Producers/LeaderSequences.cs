@@ -24,7 +24,14 @@ internal sealed class LeaderSequences(ProducerTable table, ReplicaProducers copy
     /// appended. For a new batch, pass <paramref name="own"/> to <see cref="Finish"/>. For an in-flight duplicate, <paramref name="end"/>
     /// is the original's result; it is null if other batches must finish first.
     /// </summary>
-    public SequenceDecision Decide<TState>(in ProducerStamp stamp, int count, bool takesUnknown, TState state, Action<TState> append, out TaskCompletionSource<AppendOutcome>? own, out Task<AppendOutcome>? end)
+    public SequenceDecision Decide<TState>(
+        in ProducerStamp stamp,
+        int count,
+        bool takesUnknown,
+        TState state,
+        Action<TState> append,
+        out TaskCompletionSource<AppendOutcome>? own,
+        out Task<AppendOutcome>? end)
     {
         own = null;
         lock (_gate)

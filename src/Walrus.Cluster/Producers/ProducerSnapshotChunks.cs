@@ -3,8 +3,8 @@ using System.Buffers.Binary;
 namespace Walrus.Cluster.Producers;
 
 /// <summary>
-/// Splits a producer snapshot into log records and reassembles it (docs/internals/formats/producers.md). A small snapshot is one record, as in format
-/// level 0. Incomplete snapshots are ignored.
+/// Splits a producer snapshot into log records and reassembles it (docs/internals/formats/producers.md). A small snapshot is one record, as
+/// in format level 0. Incomplete snapshots are ignored.
 /// </summary>
 internal sealed class ProducerSnapshotChunks
 {
@@ -56,7 +56,11 @@ internal sealed class ProducerSnapshotChunks
         }
         else if (segment is <= -1 and >= -Limits.SegmentNumberMax && record.Length > PieceHeadBytes)
         {
-            AddPiece(new SegmentNumber(-segment), BinaryPrimitives.ReadInt32LittleEndian(record[4..]), BinaryPrimitives.ReadInt32LittleEndian(record[8..]), record[PieceHeadBytes..]);
+            AddPiece(
+                new SegmentNumber(-segment),
+                BinaryPrimitives.ReadInt32LittleEndian(record[4..]),
+                BinaryPrimitives.ReadInt32LittleEndian(record[8..]),
+                record[PieceHeadBytes..]);
         }
         else
         {

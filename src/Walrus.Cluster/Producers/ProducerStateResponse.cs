@@ -16,18 +16,24 @@ internal enum ProducerStateCoverage
     All = Base | Batches,
 }
 
-/// <summary>The response to a <see cref="FetchProducerStateRequest"/>: version (1 byte), coverage (1 byte) and the producer table.</summary>
+/// <summary>
+/// The response to a <see cref="FetchProducerStateRequest"/>: version (1 byte), coverage (1 byte) and the producer table.
+/// </summary>
 internal readonly record struct ProducerStateResponse(ProducerStateCoverage Knowledge, ProducerTable Table)
 {
     private const byte Version = 1;
 
-    public byte[] Encode(FormatLevel level, ProducerClock now) => [Version, (byte)Knowledge, .. ProducerTableCodec.Encode(Table, level, now)];
+    public byte[] Encode(FormatLevel level, ProducerClock now) =>
+        [Version, (byte)Knowledge, .. ProducerTableCodec.Encode(Table, level, now)];
 
     /// <summary>Returns false if the response is malformed.</summary>
     public static bool TryDecode(ReadOnlySpan<byte> bytes, TimeSpan now, out ProducerStateResponse response)
     {
         response = default;
-        if (bytes.Length < 2 || bytes[0] != Version || bytes[1] > (byte)ProducerStateCoverage.All || ProducerTableCodec.Decode(bytes[2..], now) is not { } table)
+        if (bytes.Length < 2
+            || bytes[0] != Version
+            || bytes[1] > (byte)ProducerStateCoverage.All
+            || ProducerTableCodec.Decode(bytes[2..], now) is not { } table)
         {
             return false;
         }

@@ -31,34 +31,39 @@ internal sealed class ProducerStore(LogEngine engine, TimeProvider time)
 
     /// <summary>Returns the latest snapshot, or null.</summary>
     public (SegmentNumber Segment, ProducerTable Table)? Find(PartitionId partition) =>
-        _kept.TryGetValue(partition, out Kept kept) && ProducerTableCodec.Decode(kept.State.Span, kept.At) is { } table ? (kept.Segment, table) : null;
+        _kept.TryGetValue(partition, out Kept kept) && ProducerTableCodec.Decode(kept.State.Span, kept.At) is { } table
+            ? (kept.Segment, table)
+            : null;
 
     /// <summary>
     /// Stores and flushes a snapshot, regardless of the fsync policy. Returns false if a later segment's snapshot exists.
     /// </summary>
     /// <exception cref="StorageException">The write has an unknown outcome.</exception>
-    public Task<bool> KeepAsync(PartitionId partition, SegmentNumber segment, ReadOnlyMemory<byte> state, CancellationToken cancellationToken) => TurnOf(partition).RunAsync(async () =>
-    {
-        cancellationToken.ThrowIfCancellationRequested();
-        if (_kept.TryGetValue(partition, out Kept before) && before.Segment.Value > segment.Value)
+    public Task<bool> KeepAsync(
+        PartitionId partition, SegmentNumber segment, ReadOnlyMemory<byte> state, CancellationToken cancellationToken) =>
+        TurnOf(partition).RunAsync(async () =>
         {
-            return false;
-        }
+            cancellationToken.ThrowIfCancellationRequested();
+            if (_kept.TryGetValue(partition, out Kept before) && before.Segment.Value > segment.Value)
+            {
+                return false;
+            }
 
-        Topic topic = await engine.CreateTopicAsync(NameOf(partition), cancellationToken: CancellationToken.None);
-        PartitionLog log = topic.Partitions[0];
-        Offset? first = null;
-        foreach (byte[] piece in ProducerSnapshotChunks.Cut(segment, state, Math.Min(Limits.ProducerPieceBytes, engine.BatchBytesMax / 2)))
-        {
-            AppendResult appended = await log.AppendAsync(piece, CancellationToken.None);
-            first ??= appended.First;
-        }
+            Topic topic = await engine.CreateTopicAsync(NameOf(partition), cancellationToken: CancellationToken.None);
+            PartitionLog log = topic.Partitions[0];
+            Offset? first = null;
+            foreach (byte[] piece in ProducerSnapshotChunks.Cut(
+                segment, state, Math.Min(Limits.ProducerPieceBytes, engine.BatchBytesMax / 2)))
+            {
+                AppendResult appended = await log.AppendAsync(piece, CancellationToken.None);
+                first ??= appended.First;
+            }
 
-        await engine.FlushAsync(CancellationToken.None);
-        _ = await log.TrimAsync(first!.Value, CancellationToken.None);
-        _kept[partition] = new Kept(segment, state, ProducerClock.ElapsedOf(time));
-        return true;
-    });
+            await engine.FlushAsync(CancellationToken.None);
+            _ = await log.TrimAsync(first!.Value, CancellationToken.None);
+            _kept[partition] = new Kept(segment, state, ProducerClock.ElapsedOf(time));
+            return true;
+        });
 
     /// <summary>Deletes the snapshots of deleted topics.</summary>
     public async Task DeleteAsync(Func<TopicId, bool> isGone, CancellationToken cancellationToken)
@@ -66,7 +71,8 @@ internal sealed class ProducerStore(LogEngine engine, TimeProvider time)
         foreach (PartitionId partition in _kept.Keys.Where(partition => isGone(partition.Topic)))
         {
             cancellationToken.ThrowIfCancellationRequested();
-            _ = await TurnOf(partition).RunAsync(async () => _kept.TryRemove(partition, out _) && await engine.DeleteTopicAsync(NameOf(partition), CancellationToken.None));
+            _ = await TurnOf(partition).RunAsync(async () =>
+                _kept.TryRemove(partition, out _) && await engine.DeleteTopicAsync(NameOf(partition), CancellationToken.None));
         }
     }
 
@@ -100,7 +106,9 @@ internal sealed class ProducerStore(LogEngine engine, TimeProvider time)
         }
 
         TimeSpan now = ProducerClock.ElapsedOf(time);
-        return pieces.Last is var (segment, state) && ProducerTableCodec.Decode(state, now) is not null ? new Kept(segment, state, now) : null;
+        return pieces.Last is var (segment, state) && ProducerTableCodec.Decode(state, now) is not null
+            ? new Kept(segment, state, now)
+            : null;
     }
 
     /// <summary>An encoded producer snapshot, and the monotonic time at which it was stored or loaded.</summary>

@@ -159,7 +159,11 @@ internal sealed class ProducerTable
     private void SortByLastSeen()
     {
         (ProducerRecord Record, ProducerId Id)[] all = [.. _producers.Select(static pair => (pair.Value, pair.Key))];
-        Array.Sort(all, static (left, right) => left.Record.Seen != right.Record.Seen ? left.Record.Seen.CompareTo(right.Record.Seen) : left.Id.CompareTo(right.Id));
+        Array.Sort(
+            all,
+            static (left, right) => left.Record.Seen != right.Record.Seen
+                ? left.Record.Seen.CompareTo(right.Record.Seen)
+                : left.Id.CompareTo(right.Id));
         _byLastSeen.Clear();
         foreach ((ProducerRecord record, ProducerId _) in all)
         {

@@ -3,8 +3,8 @@ using System.Buffers;
 namespace Walrus.Cluster.Producers;
 
 /// <summary>
-/// Serializes a <see cref="ProducerTable"/> for peers and disk, without in-flight batches (docs/internals/formats/producers.md). Decoding never
-/// throws.
+/// Serializes a <see cref="ProducerTable"/> for peers and disk, without in-flight batches (docs/internals/formats/producers.md). Decoding
+/// never throws.
 /// </summary>
 internal static class ProducerTableCodec
 {

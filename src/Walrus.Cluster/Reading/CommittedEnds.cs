@@ -15,7 +15,9 @@ internal sealed class CommittedEnds(IClusterView view, ISegmentPeers peers, Time
     /// cannot be confirmed.
     /// </summary>
     public ValueTask<bool> IsLedAsync(PartitionId partition, CancellationToken cancellationToken) =>
-        view.State.FindPartition(partition)?.Last is { } last && _leadership.IsLed(last) ? _leadership.HoldsAsync(partition, last, cancellationToken) : new ValueTask<bool>(false);
+        view.State.FindPartition(partition)?.Last is { } last && _leadership.IsLed(last)
+            ? _leadership.HoldsAsync(partition, last, cancellationToken)
+            : new ValueTask<bool>(false);
 
     /// <summary>
     /// Returns the confirmed leader's high watermark, or zero for a nonexistent partition. Returns null after

@@ -47,7 +47,8 @@ internal sealed class CommittedWait(IClusterView view, ISegmentPeers peers, ISeg
     }
 
     /// <summary>Completes when the partition's metadata changes.</summary>
-    private async Task ChangedAsync(PartitionId partition, PartitionMetadata seen, ClusterMetadata state, CancellationToken cancellationToken)
+    private async Task ChangedAsync(
+        PartitionId partition, PartitionMetadata seen, ClusterMetadata state, CancellationToken cancellationToken)
     {
         while (ReferenceEquals(state.FindPartition(partition), seen))
         {
@@ -69,7 +70,8 @@ internal sealed class CommittedWait(IClusterView view, ISegmentPeers peers, ISeg
     /// <summary>Long-polls the leader. Delays if it reports no new records, to avoid spinning.</summary>
     private async Task AskLeaderAsync(NodeId leader, WaitRequest request, CancellationToken cancellationToken)
     {
-        bool hasMore = view.IsLive(leader) && leader != view.Own.Node && await _longPolls.AskAsync(leader, request).WaitAsync(cancellationToken);
+        bool hasMore =
+            view.IsLive(leader) && leader != view.Own.Node && await _longPolls.AskAsync(leader, request).WaitAsync(cancellationToken);
         if (!hasMore)
         {
             await Task.Delay(Limits.SegmentWaitRetry, time, cancellationToken);

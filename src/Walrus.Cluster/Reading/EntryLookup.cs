@@ -69,7 +69,8 @@ public sealed class EntryLookup(IPartitionReader reader)
     {
         lock (_gate)
         {
-            PendingRead? near = _pendingReads.Find(other => other.Segment == own.Segment && own.At >= other.At && own.At - other.At < Limits.ClientReadAheadEntriesMax);
+            PendingRead? near = _pendingReads.Find(other =>
+                other.Segment == own.Segment && own.At >= other.At && own.At - other.At < Limits.ClientReadAheadEntriesMax);
             if (near is null)
             {
                 _pendingReads.Add(own);

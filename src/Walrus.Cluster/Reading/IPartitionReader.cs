@@ -14,7 +14,9 @@ public interface IPartitionReader
     /// <summary>Like <see cref="ReadAsync"/>, but the values stay in a pooled buffer (<see cref="PartitionRead.Lent"/>).</summary>
     ValueTask<PartitionRead> LendAsync(PartitionId partition, Offset from, int bytesMax, CancellationToken cancellationToken);
 
-    /// <summary>Like <see cref="ReadAsync"/>, but returns <see cref="PartitionReadStatus.AtEnd"/> at the end of <paramref name="segment"/>.</summary>
+    /// <summary>
+    /// Like <see cref="ReadAsync"/>, but returns <see cref="PartitionReadStatus.AtEnd"/> at the end of <paramref name="segment"/>.
+    /// </summary>
     ValueTask<PartitionRead> ReadSegmentAsync(SegmentId segment, Offset from, int bytesMax, CancellationToken cancellationToken);
 
     /// <summary>

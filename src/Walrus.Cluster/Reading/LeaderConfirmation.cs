@@ -15,7 +15,10 @@ internal sealed class LeaderConfirmation(IClusterView view, ISegmentPeers peers,
     /// </summary>
     public async ValueTask<bool> HoldsAsync(PartitionId partition, SegmentMetadata segment, CancellationToken cancellationToken) =>
         view.State.FindTopic(partition.Topic) is { } topic && view.State.SettingsOf(topic).Acks != AckPolicy.Quorum
-            ? await peers.ConfirmLeaderAsync(segment.Leader.Node, new ConfirmLeaderRequest(new SegmentId(partition, segment.Number), segment.Epoch), cancellationToken) is true
+            ? await peers.ConfirmLeaderAsync(
+                segment.Leader.Node,
+                new ConfirmLeaderRequest(new SegmentId(partition, segment.Number), segment.Epoch),
+                cancellationToken) is true
             : await _proof.HoldsAsync(partition, segment, cancellationToken);
 
     /// <summary>Waits for a metadata change or a short retry delay.</summary>

@@ -6,7 +6,8 @@ namespace Walrus.Cluster;
 /// Reads committed records from any node. Tries the local replica, then the leader of an unsealed segment, then the other replicas
 /// round-robin. Skips unreadable or incomplete replicas. Only the leader can report the log end.
 /// </summary>
-internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, ISegmentReplicas replicas, ReadLog log, TimeProvider time) : IPartitionReader
+internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, ISegmentReplicas replicas, ReadLog log, TimeProvider time)
+    : IPartitionReader
 {
     private readonly CommittedWait _wait = new(view, peers, replicas, time);
     private readonly LeaderConfirmation _leadership = new(view, peers, time);
@@ -28,13 +29,15 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
     /// Reads about <paramref name="bytesMax"/> bytes of committed batches, at least one, starting with the batch that contains
     /// <paramref name="from"/>. <paramref name="areStored"/> keeps them compressed. The caller releases <see cref="PartitionRead.Lent"/>.
     /// </summary>
-    public ValueTask<PartitionRead> ReadBatchesAsync(PartitionId partition, Offset from, int bytesMax, bool areStored, CancellationToken cancellationToken) =>
+    public ValueTask<PartitionRead> ReadBatchesAsync(
+        PartitionId partition, Offset from, int bytesMax, bool areStored, CancellationToken cancellationToken) =>
         PersistAsync(partition, new Place(from, bytesMax, AreBatches: true, AreStored: areStored), cancellationToken);
 
     /// <summary>
     /// Like <see cref="ReadBatchesAsync"/>, but returns <see cref="PartitionReadStatus.AtEnd"/> at the end of <paramref name="segment"/>.
     /// </summary>
-    public ValueTask<PartitionRead> ReadSegmentBatchesAsync(SegmentId segment, Offset from, int bytesMax, CancellationToken cancellationToken) =>
+    public ValueTask<PartitionRead> ReadSegmentBatchesAsync(
+        SegmentId segment, Offset from, int bytesMax, CancellationToken cancellationToken) =>
         PersistAsync(segment.Partition, new Place(from, bytesMax, Within: segment.Number, AreBatches: true), cancellationToken);
 
     /// <summary>
@@ -141,7 +144,9 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
 
             if ((place.Within is { } number ? chain.Find(number) : chain.At(place.From)) is not { } segment)
             {
-                return Ended(place.From < chain.Start || place.Within is null ? PartitionReadStatus.OutOfRange : PartitionReadStatus.Gone, chain.Start);
+                return Ended(
+                    place.From < chain.Start || place.Within is null ? PartitionReadStatus.OutOfRange : PartitionReadStatus.Gone,
+                    chain.Start);
             }
 
             if (place.From < Offset.Max(segment.Base, chain.Start))
@@ -156,7 +161,9 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
 
             PartitionRead read = await ReadAsync(partition, chain, segment, place, cancellationToken);
             bool hasMoved = !ReferenceEquals(view.State.FindPartition(partition), chain);
-            if (read.Fate != PartitionReadStatus.Unavailable || (!hasMoved && segment.IsSealed) || time.GetElapsedTime(began) >= Limits.ReadWaitMax)
+            if (read.Fate != PartitionReadStatus.Unavailable
+                || (!hasMoved && segment.IsSealed)
+                || time.GetElapsedTime(began) >= Limits.ReadWaitMax)
             {
                 return read with { Newest = chain.Last.Number };
             }
@@ -171,7 +178,8 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
     private async ValueTask<PartitionRead> ReadAsync(
         PartitionId partition, PartitionMetadata chain, SegmentMetadata segment, Place place, CancellationToken cancellationToken)
     {
-        ReadRequest request = new(new SegmentId(partition, segment.Number), place.From, segment.SealedEnd, place.BytesMax) { AreStored = place.AreStored };
+        ReadRequest request =
+            new(new SegmentId(partition, segment.Number), place.From, segment.SealedEnd, place.BytesMax) { AreStored = place.AreStored };
         bool isLed = _leadership.IsLed(segment);
         string? problem = null;
         string reason = segment.IsSealed ? "no replica is reachable" : "it is being sealed, or its leader is unreachable";
@@ -235,7 +243,9 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
         Offset until = request.Until ?? piece.Header.Committed;
         if (place.AreBatches)
         {
-            return RecordBatches.Until(piece.Batches, until) is { IsEmpty: false } batches ? Ended(PartitionReadStatus.Entries, default) with { Batches = batches, Lent = piece.Lend() } : null;
+            return RecordBatches.Until(piece.Batches, until) is { IsEmpty: false } batches
+                ? Ended(PartitionReadStatus.Entries, default) with { Batches = batches, Lent = piece.Lend() }
+                : null;
         }
 
         IReadOnlyList<Entry> entries = place.IsLent

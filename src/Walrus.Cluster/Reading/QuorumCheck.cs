@@ -38,7 +38,8 @@ internal sealed class QuorumCheck(ISegmentPeers peers, Func<NodeId, bool> isLive
                 return round.WaitAsync(cancellationToken);
             }
 
-            return (_open[request] ??= new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously)).Task.WaitAsync(cancellationToken);
+            return (_open[request] ??= new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously))
+                .Task.WaitAsync(cancellationToken);
         }
     }
 
@@ -48,7 +49,9 @@ internal sealed class QuorumCheck(ISegmentPeers peers, Func<NodeId, bool> isLive
         TaskCompletionSource<bool>? callers = null;
         while (true)
         {
-            await ((Task)round).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding | ConfigureAwaitOptions.ContinueOnCapturedContext);
+            await ((Task)round).ConfigureAwait(
+                ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding
+                    | ConfigureAwaitOptions.ContinueOnCapturedContext);
             callers?.SetFromTask(round);
             lock (_gate)
             {

@@ -2,7 +2,8 @@ namespace Walrus.Cluster;
 
 /// <summary>The result of a search by timestamp.</summary>
 /// <param name="Fate">
-/// <see cref="PartitionReadStatus.Entries"/> for a match. <see cref="PartitionReadStatus.AtEnd"/> only when every committed entry is known to be older.
+/// <see cref="PartitionReadStatus.Entries"/> for a match. <see cref="PartitionReadStatus.AtEnd"/> only when every committed entry is known
+/// to be older.
 /// </param>
 /// <param name="Offset">The offset of the match.</param>
 /// <param name="Time">The timestamp of the match.</param>

@@ -7,10 +7,13 @@ namespace Walrus.Cluster;
 /// Enforces time and size retention, including in open segments. Active only on the Raft leader. Skips internal topics, which their
 /// coordinators trim.
 /// </summary>
-internal sealed class ClusterRetention(IClusterView view, IMetadataProposer proposer, ISegmentPeers peers, Func<bool> leads, TimeProvider time, ILoggerFactory loggers) : IDisposable
+internal sealed class ClusterRetention(
+    IClusterView view, IMetadataProposer proposer, ISegmentPeers peers, Func<bool> leads, TimeProvider time, ILoggerFactory loggers)
+    : IDisposable
 {
     private readonly RetentionScan _look = new(view, peers, time);
-    private readonly RepairLog _log = new(loggers.CreateLogger<ClusterRetention>(), view.Own.Node, "walrus.retention.segments", "Partitions that retention tried to trim.");
+    private readonly RepairLog _log = new(
+        loggers.CreateLogger<ClusterRetention>(), view.Own.Node, "walrus.retention.segments", "Partitions that retention tried to trim.");
 
     /// <summary>The time between retention scans.</summary>
     internal TimeSpan Interval { get; init; } = Limits.ClusterRetentionInterval;
@@ -33,7 +36,12 @@ internal sealed class ClusterRetention(IClusterView view, IMetadataProposer prop
 
         ClusterMetadata state = view.State;
         ConcurrentBag<PartitionStart> starts = [];
-        ParallelOptions options = new() { MaxDegreeOfParallelism = Limits.SegmentSizeQuestionsMax, CancellationToken = cancellationToken, TaskScheduler = TaskScheduler.Current };
+        ParallelOptions options = new()
+        {
+            MaxDegreeOfParallelism = Limits.SegmentSizeQuestionsMax,
+            CancellationToken = cancellationToken,
+            TaskScheduler = TaskScheduler.Current,
+        };
         await Parallel.ForEachAsync(
             state.Partitions().Where(item => !item.Topic.IsInternal && state.SettingsOf(item.Topic).Retention != RetentionBounds.Keep),
             options,

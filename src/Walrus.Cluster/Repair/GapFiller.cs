@@ -7,9 +7,15 @@ namespace Walrus.Cluster;
 /// Repairs this node's incomplete, missing or corrupt replicas of sealed segments from other replicas. Throttled to
 /// <see cref="Limits.RepairBytesPerSecond"/>.
 /// </summary>
-internal sealed class GapFiller(IClusterView view, ISegmentReplicas replicas, ISealedReplicas copies, SegmentFill fill, TimeProvider time, ILoggerFactory loggers) : IDisposable
+internal sealed class GapFiller(
+    IClusterView view, ISegmentReplicas replicas, ISealedReplicas copies, SegmentFill fill, TimeProvider time, ILoggerFactory loggers)
+    : IDisposable
 {
-    private readonly RepairLog _log = new(loggers.CreateLogger<GapFiller>(), view.Own.Node, "walrus.repair.gaps", "Attempts to complete local replicas with missing records, by outcome.");
+    private readonly RepairLog _log = new(
+        loggers.CreateLogger<GapFiller>(),
+        view.Own.Node,
+        "walrus.repair.gaps",
+        "Attempts to complete local replicas with missing records, by outcome.");
     private readonly TriggeredLoop _loop = new(Limits.RepairInterval, time);
     private uint _turn;
 
@@ -96,14 +102,21 @@ internal sealed class GapFiller(IClusterView view, ISegmentReplicas replicas, IS
             }
 
             (CopyProgress fate, _) = await fill.RunAsync(
-                segment, source, (replacement.End, replacement.SealedEnd), copies.FillReplacementAsync, Limits.PeerWaitMax, cancellationToken);
+                segment,
+                source,
+                (replacement.End, replacement.SealedEnd),
+                copies.FillReplacementAsync,
+                Limits.PeerWaitMax,
+                cancellationToken);
             if (fate == CopyProgress.Whole && await copies.ReplaceAsync(segment, cancellationToken))
             {
                 _log.Healed(segment, source, time.GetElapsedTime(start));
                 return null;
             }
 
-            return fate is CopyProgress.NotNow or CopyProgress.Whole ? "the replacement replica does not accept writes now" : $"node {source} cannot serve the segment";
+            return fate is CopyProgress.NotNow or CopyProgress.Whole
+                ? "the replacement replica does not accept writes now"
+                : $"node {source} cannot serve the segment";
         });
         if (retryReason is not null && copies.ServeDamaged(segment))
         {

@@ -1,7 +1,8 @@
 namespace Walrus.Cluster;
 
 /// <summary>Reassigns a sealed segment: copies it to the new replicas, then proposes the new replica set.</summary>
-internal sealed class ReassignmentOperation(IClusterView view, IMetadataProposer proposer, ISegmentPeers peers, RepairLog log, TimeProvider time)
+internal sealed class ReassignmentOperation(
+    IClusterView view, IMetadataProposer proposer, ISegmentPeers peers, RepairLog log, TimeProvider time)
 {
     /// <summary>Returns true if the reassignment is committed or obsolete.</summary>
     public async Task<bool> RunAsync(ReplicaMove move, CancellationToken cancellationToken)
@@ -61,7 +62,8 @@ internal sealed class ReassignmentOperation(IClusterView view, IMetadataProposer
 
         return whole >= move.Wanted.AckQuorum
             ? null
-            : $"of the {move.Wanted.Count} replicas that would remain, {whole} {(whole == 1 ? "is" : "are")} known to be complete; {move.Wanted.AckQuorum} are needed before others are dropped";
+            : $"of the {move.Wanted.Count} replicas that would remain, {whole} {(whole == 1 ? "is" : "are")} known to be complete; "
+                + $"{move.Wanted.AckQuorum} are needed before others are dropped";
     }
 
     /// <summary>Makes <paramref name="node"/> complete its replica. Returns null on success, or an error message.</summary>
@@ -101,9 +103,12 @@ internal sealed class ReassignmentOperation(IClusterView view, IMetadataProposer
     }
 
     /// <summary>Returns the live replicas that <paramref name="node"/> can copy from.</summary>
-    private IEnumerable<NodeId> Sources(ReplicaMove move, NodeId node) => move.Expected.Nodes.Where(source => source != node && view.IsLive(source));
+    private IEnumerable<NodeId> Sources(ReplicaMove move, NodeId node) =>
+        move.Expected.Nodes.Where(source => source != node && view.IsLive(source));
 
     /// <summary>Returns the segment if its replica set is unchanged since planning.</summary>
     private SegmentMetadata? Present(ReplicaMove move) =>
-        view.State.FindPartition(move.Segment.Partition)?.Find(move.Segment.Number) is { } segment && segment.Replicas.Equals(move.Expected) ? segment : null;
+        view.State.FindPartition(move.Segment.Partition)?.Find(move.Segment.Number) is { } segment && segment.Replicas.Equals(move.Expected)
+            ? segment
+            : null;
 }

@@ -6,7 +6,8 @@ namespace Walrus.Cluster;
 /// <summary>Logs repair and retention events, and counts them by outcome in the counter <paramref name="instrument"/>.</summary>
 internal sealed partial class RepairLog(ILogger log, NodeId node, string instrument, string description) : IDisposable
 {
-    private readonly Counter<long> _segments = Meters.Of(FailoverLog.MeterName, node).CreateCounter<long>(instrument, "{segment}", description);
+    private readonly Counter<long> _segments =
+        Meters.Of(FailoverLog.MeterName, node).CreateCounter<long>(instrument, "{segment}", description);
 
     public void GapFilled(ReplicaGap gap, NodeId source, TimeSpan took)
     {
@@ -59,9 +60,11 @@ internal sealed partial class RepairLog(ILogger log, NodeId node, string instrum
 
     public void Dispose() => _segments.Meter.Dispose();
 
-    private void Count(bool isDone, int segments = 1) => _segments.Add(segments, new KeyValuePair<string, object?>("outcome", isDone ? "completed" : "failed"));
+    private void Count(bool isDone, int segments = 1) =>
+        _segments.Add(segments, new KeyValuePair<string, object?>("outcome", isDone ? "completed" : "failed"));
 
-    [LoggerMessage(2230, LogLevel.Information, "Completed the local replica of segment {Segment}, {From} to {End}, from node {Source}, in {Took}")]
+    [LoggerMessage(
+        2230, LogLevel.Information, "Completed the local replica of segment {Segment}, {From} to {End}, from node {Source}, in {Took}")]
     private static partial void LogGapFilled(ILogger logger, SegmentId segment, Offset from, Offset end, NodeId source, TimeSpan took);
 
     [LoggerMessage(2231, LogLevel.Warning, "The local replica of segment {Segment} is still missing offsets {From} to {End}: {Reason}")]
@@ -85,7 +88,11 @@ internal sealed partial class RepairLog(ILogger log, NodeId node, string instrum
     [LoggerMessage(2238, LogLevel.Warning, "The corrupt replica of segment {Segment} was replaced from node {Source}, in {Took}")]
     private static partial void LogHealed(ILogger logger, SegmentId segment, NodeId source, TimeSpan took);
 
-    [LoggerMessage(2239, LogLevel.Error, "The corrupt replica of segment {Segment} cannot be replaced now: {Reason}. Its readable part is served, reads of the corrupt part fail, and the repair will be retried")]
+    [LoggerMessage(
+        2239,
+        LogLevel.Error,
+        "The corrupt replica of segment {Segment} cannot be replaced now: {Reason}. Its readable part is served, "
+            + "reads of the corrupt part fail, and the repair will be retried")]
     private static partial void LogNotHealed(ILogger logger, SegmentId segment, string reason);
 
     [LoggerMessage(2236, LogLevel.Critical, "{What} stopped because of an unexpected exception")]

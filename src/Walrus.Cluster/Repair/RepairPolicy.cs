@@ -60,18 +60,22 @@ public static class RepairPolicy
         NodeId[] answering = [.. present.Nodes.Where(nodes.IsCandidate)];
         if (answering.Length == 0)
         {
-            NodeId[] joined = [.. present.Nodes, .. nodes.Further(present).Take(Math.Min(factor, Limits.ReplicationFactorMax - present.Count))];
+            NodeId[] joined =
+                [.. present.Nodes, .. nodes.Further(present).Take(Math.Min(factor, Limits.ReplicationFactorMax - present.Count))];
             return present.Nodes.Any(nodes.Answers) ? ReplicaSet.TryCreate(joined) ?? present : present;
         }
 
-        if (away.Length + answering.Length == present.Count && present.Count >= Math.Min(factor, nodes.Facts.Candidates.Length + away.Length))
+        if (away.Length + answering.Length == present.Count
+            && present.Count >= Math.Min(factor, nodes.Facts.Candidates.Length + away.Length))
         {
             return present;
         }
 
         // Replicas within the grace period still count towards the replication factor.
         ReplicaSet others = SegmentPlacement.ForRepair(
-            nodes.Facts, ReplicaSet.Of([.. present.Nodes.Where(node => !away.Contains(node))]), Math.Max(factor - away.Length, answering.Length));
+            nodes.Facts,
+            ReplicaSet.Of([.. present.Nodes.Where(node => !away.Contains(node))]),
+            Math.Max(factor - away.Length, answering.Length));
         return ReplicaSet.TryCreate([.. others.Nodes, .. away]) ?? present;
     }
 
@@ -85,7 +89,8 @@ public static class RepairPolicy
         public bool IsCandidate(NodeId node) => _candidates.Contains(node);
 
         /// <summary>True for a node that is unreachable but within the grace period, or that is rejoining after a disk loss.</summary>
-        public bool IsAway(NodeId node) => !IsCandidate(node) && silence(node) is var silent && silent < awayMax && state.FindNode(node)?.Status switch
+        public bool IsAway(NodeId node) =>
+            !IsCandidate(node) && silence(node) is var silent && silent < awayMax && state.FindNode(node)?.Status switch
         {
             NodeStatus.Alive => silent > TimeSpan.Zero,
             NodeStatus.Joining => true,
@@ -97,7 +102,10 @@ public static class RepairPolicy
 
         /// <summary>Returns the candidates outside <paramref name="present"/>, least loaded first and full disks last.</summary>
         public IEnumerable<NodeId> Further(ReplicaSet present) =>
-            Facts.Candidates.OrderBy(candidate => candidate.IsFull).ThenBy(candidate => candidate.Replicas).Select(candidate => candidate.Life.Node).Where(node => !present.Contains(node));
+            Facts.Candidates.OrderBy(candidate => candidate.IsFull)
+                .ThenBy(candidate => candidate.Replicas)
+                .Select(candidate => candidate.Life.Node)
+                .Where(node => !present.Contains(node));
     }
 }
 

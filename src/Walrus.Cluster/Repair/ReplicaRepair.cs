@@ -6,9 +6,15 @@ namespace Walrus.Cluster;
 /// Re-replicates under-replicated sealed segments, and moves them off draining and removed nodes. Active only on the Raft leader. Data is
 /// copied before the metadata changes, so a new replica is always complete.
 /// </summary>
-internal sealed class ReplicaRepair(IClusterView view, IMetadataProposer proposer, ISegmentPeers peers, Func<bool> leads, TimeProvider time, ILoggerFactory loggers) : IDisposable
+internal sealed class ReplicaRepair(
+    IClusterView view, IMetadataProposer proposer, ISegmentPeers peers, Func<bool> leads, TimeProvider time, ILoggerFactory loggers)
+    : IDisposable
 {
-    private readonly RepairLog _log = new(loggers.CreateLogger<ReplicaRepair>(), view.Own.Node, "walrus.repair.moves", "Attempts to change the replicas of sealed segments, by outcome.");
+    private readonly RepairLog _log = new(
+        loggers.CreateLogger<ReplicaRepair>(),
+        view.Own.Node,
+        "walrus.repair.moves",
+        "Attempts to change the replicas of sealed segments, by outcome.");
     private readonly FailureDetector _silence = new(view, time);
     private readonly Queue<ReplicaMove> _waiting = new();
     private readonly TriggeredLoop _loop = new(Limits.RepairInterval, time);
@@ -44,7 +50,9 @@ internal sealed class ReplicaRepair(IClusterView view, IMetadataProposer propose
 
         while (runs.HasRoom && Next(state, runs) is { } move)
         {
-            _hasBegun |= runs.TryBegin(move.Segment, stop => Progress.CountAsync(() => new ReassignmentOperation(view, proposer, peers, _log, time).RunAsync(move, stop)));
+            _hasBegun |= runs.TryBegin(
+                move.Segment,
+                stop => Progress.CountAsync(() => new ReassignmentOperation(view, proposer, peers, _log, time).RunAsync(move, stop)));
         }
 
         Progress.Planned(_waiting.Count);
@@ -55,11 +63,14 @@ internal sealed class ReplicaRepair(IClusterView view, IMetadataProposer propose
     /// </summary>
     private ReplicaMove? Next(ClusterMetadata state, SegmentJobs runs)
     {
-        if (_waiting.Count == 0 && runs.Count == 0 && (_hasBegun || _looked is not { } last || time.GetElapsedTime(last) >= Limits.RepairInterval))
+        if (_waiting.Count == 0
+            && runs.Count == 0
+            && (_hasBegun || _looked is not { } last || time.GetElapsedTime(last) >= Limits.RepairInterval))
         {
             _looked = time.GetTimestamp();
             _hasBegun = false;
-            foreach (ReplicaMove move in RepairPolicy.Decide(state, _silence.Of, Limits.ReplicaAwayMax, Limits.RepairMovesPerLookMax, view.IsFull))
+            foreach (ReplicaMove move in RepairPolicy.Decide(
+                state, _silence.Of, Limits.ReplicaAwayMax, Limits.RepairMovesPerLookMax, view.IsFull))
             {
                 _waiting.Enqueue(move);
             }

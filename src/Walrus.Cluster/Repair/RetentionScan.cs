@@ -27,7 +27,8 @@ internal sealed class RetentionScan(IClusterView view, ISegmentPeers peers, Time
     }
 
     /// <summary>Returns the new log start offset, or the current one if nothing has expired.</summary>
-    public async ValueTask<Offset> StartOfAsync(PartitionId id, PartitionMetadata partition, RetentionBounds bounds, CancellationToken cancellationToken)
+    public async ValueTask<Offset> StartOfAsync(
+        PartitionId id, PartitionMetadata partition, RetentionBounds bounds, CancellationToken cancellationToken)
     {
         if (_sizes.Count >= Limits.SegmentSizesKeptMax)
         {
@@ -54,11 +55,13 @@ internal sealed class RetentionScan(IClusterView view, ISegmentPeers peers, Time
         return reported.Length < most ? start : Offset.Max(start, reported[most - 1]);
     }
 
-    private async ValueTask<Offset> FirstYoungAsync(PartitionId id, PartitionMetadata partition, TimeSpan age, CancellationToken cancellationToken)
+    private async ValueTask<Offset> FirstYoungAsync(
+        PartitionId id, PartitionMetadata partition, TimeSpan age, CancellationToken cancellationToken)
     {
         Offset start = partition.Start;
         TimeSpan rest = age;
-        foreach (SegmentMetadata segment in partition.Segments.Where(segment => segment.SealedEnd is not { } end || end > Offset.Max(segment.Base, partition.Start)))
+        foreach (SegmentMetadata segment in partition.Segments.Where(segment =>
+            segment.SealedEnd is not { } end || end > Offset.Max(segment.Base, partition.Start)))
         {
             List<ReplicaAges> reported = [];
             foreach (NodeId node in segment.Replicas.Nodes.Where(view.IsLive))
@@ -81,7 +84,8 @@ internal sealed class RetentionScan(IClusterView view, ISegmentPeers peers, Time
         return start;
     }
 
-    private async ValueTask<Offset> FirstWithinAsync(PartitionId id, PartitionMetadata partition, long bytesMax, CancellationToken cancellationToken)
+    private async ValueTask<Offset> FirstWithinAsync(
+        PartitionId id, PartitionMetadata partition, long bytesMax, CancellationToken cancellationToken)
     {
         long left = bytesMax;
         for (int i = partition.Segments.Count - 1; i >= 0; i--)

@@ -7,7 +7,13 @@ namespace Walrus.Cluster.Replication;
 /// backoff. Without a <paramref name="Preparer"/>, idempotent writes are rejected.
 /// </summary>
 internal sealed record HostContext(
-    LogEngine Engine, SegmentHostOptions Options, ReplicationMeter Meter, ReplicationLog Log, PeerSenders Senders, TriggeredLoop Ticks, ISequencePreparer? Preparer)
+    LogEngine Engine,
+    SegmentHostOptions Options,
+    ReplicationMeter Meter,
+    ReplicationLog Log,
+    PeerSenders Senders,
+    TriggeredLoop Ticks,
+    ISequencePreparer? Preparer)
 {
     public AppendWaiter.Pool Waiters { get; } = new();
 

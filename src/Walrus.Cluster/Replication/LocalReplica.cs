@@ -79,7 +79,8 @@ internal sealed partial class LocalReplica(SegmentId id, Offset start, bool wasL
     public Offset? SealedEnd => Volatile.Read(ref _sealedEnd) is var end and not Unsealed ? new Offset(end) : null;
 
     /// <summary>Serializes seal and repair operations on this replica.</summary>
-    public AsyncFifoLock Sealing => Volatile.Read(ref _sealing) ?? Interlocked.CompareExchange(ref _sealing, new AsyncFifoLock(), null) ?? _sealing;
+    public AsyncFifoLock Sealing =>
+        Volatile.Read(ref _sealing) ?? Interlocked.CompareExchange(ref _sealing, new AsyncFifoLock(), null) ?? _sealing;
 
     /// <summary>Completes when the former local leader has no writes in flight.</summary>
     public Task LeaderEnded { get; private set; } = Task.CompletedTask;
@@ -124,9 +125,10 @@ internal sealed partial class LocalReplica(SegmentId id, Offset start, bool wasL
     /// The local arrival times of the first and last record. Null if the replica is empty or predates startup, or if the clock went
     /// backwards.
     /// </summary>
-    public SegmentTimes? Times => Volatile.Read(ref _firstAt) is var first and > 0 && Volatile.Read(ref _lastAt) is var last && last >= first
-        ? new SegmentTimes(new EntryTimestamp(first), new EntryTimestamp(last))
-        : null;
+    public SegmentTimes? Times =>
+        Volatile.Read(ref _firstAt) is var first and > 0 && Volatile.Read(ref _lastAt) is var last && last >= first
+            ? new SegmentTimes(new EntryTimestamp(first), new EntryTimestamp(last))
+            : null;
 
     /// <summary>Records the arrival time of an append.</summary>
     public void Arrived()
@@ -140,7 +142,8 @@ internal sealed partial class LocalReplica(SegmentId id, Offset start, bool wasL
     }
 
     /// <summary>Gets or creates the producer index.</summary>
-    public ReplicaProducers MakeProducers() => Producers ?? Interlocked.CompareExchange(ref _producers, new ReplicaProducers(parts.Time), null) ?? _producers;
+    public ReplicaProducers MakeProducers() =>
+        Producers ?? Interlocked.CompareExchange(ref _producers, new ReplicaProducers(parts.Time), null) ?? _producers;
 
     /// <summary>Evicts the producer index once a later snapshot supersedes it.</summary>
     public void ForgetProducers() => Volatile.Write(ref _producers, null);

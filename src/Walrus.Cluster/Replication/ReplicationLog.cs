@@ -50,13 +50,18 @@ internal sealed partial class ReplicationLog(ILogger logger)
         }
     }
 
-    [LoggerMessage(2000, LogLevel.Information, "Loaded replicas of {Copies} segments; {Promised} are fenced by a seal, {Doubted} may be truncated")]
+    [LoggerMessage(
+        2000, LogLevel.Information, "Loaded replicas of {Copies} segments; {Promised} are fenced by a seal, {Doubted} may be truncated")]
     public partial void Started(int copies, int promised, int doubted);
 
-    [LoggerMessage(2002, LogLevel.Warning, "Follower {Follower} of segment {Segment} reports more entries than its leader has; replication to it has stopped")]
+    [LoggerMessage(
+        2002,
+        LogLevel.Warning,
+        "Follower {Follower} of segment {Segment} reports more entries than its leader has; replication to it has stopped")]
     public partial void Contradicted(SegmentId segment, NodeId follower);
 
-    [LoggerMessage(2003, LogLevel.Debug, "Follower {Follower} of segment {Segment} rejects appends: it is fenced by a seal in epoch {Promised}")]
+    [LoggerMessage(
+        2003, LogLevel.Debug, "Follower {Follower} of segment {Segment} rejects appends: it is fenced by a seal in epoch {Promised}")]
     public partial void Refused(SegmentId segment, NodeId follower, SegmentEpoch promised);
 
     [LoggerMessage(2006, LogLevel.Error, "Unexpected exception while sending to node {Peer}; continuing")]
@@ -68,13 +73,17 @@ internal sealed partial class ReplicationLog(ILogger logger)
     [LoggerMessage(2008, LogLevel.Error, "{What} of segment {Segment} failed: {Reason}")]
     public partial void WorkFailed(string what, SegmentId segment, string reason);
 
-    [LoggerMessage(2009, LogLevel.Error, "Segment {Segment} was led by a previous run of this node, which cannot resume it; it has to be sealed")]
+    [LoggerMessage(
+        2009, LogLevel.Error, "Segment {Segment} was led by a previous run of this node, which cannot resume it; it has to be sealed")]
     public partial void NotResumed(SegmentId segment);
 
     [LoggerMessage(2010, LogLevel.Debug, "The local replica of segment {Segment} is fenced for epoch {Epoch} at offset {End}")]
     public partial void Promised(SegmentId segment, SegmentEpoch epoch, Offset end);
 
-    [LoggerMessage(2011, LogLevel.Warning, "The replica of segment {Segment} may have lost its tail when the operating system restarted; it is marked as possibly truncated")]
+    [LoggerMessage(
+        2011,
+        LogLevel.Warning,
+        "The replica of segment {Segment} may have lost its tail when the operating system restarted; it is marked as possibly truncated")]
     public partial void Doubted(SegmentId segment);
 
     [LoggerMessage(2012, LogLevel.Error, "A replication loop has stopped")]
@@ -83,13 +92,22 @@ internal sealed partial class ReplicationLog(ILogger logger)
     [LoggerMessage(2013, LogLevel.Debug, "The replica of segment {Segment} is deleted: {Reason}")]
     public partial void Deleted(SegmentId segment, string reason);
 
-    [LoggerMessage(2015, LogLevel.Warning, "Segment {Segment} was open when this node lost its previous store; the local replica is marked as possibly truncated, and the leader rolls the segment over")]
+    [LoggerMessage(
+        2015,
+        LogLevel.Warning,
+        "Segment {Segment} was open when this node lost its previous store; the local replica is marked as possibly truncated, "
+            + "and the leader rolls the segment over")]
     public partial void Forgotten(SegmentId segment);
 
-    [LoggerMessage(2016, LogLevel.Error, "The local replica of segment {Segment} is corrupt and is not read until it is replaced: {Reason}")]
+    [LoggerMessage(
+        2016, LogLevel.Error, "The local replica of segment {Segment} is corrupt and is not read until it is replaced: {Reason}")]
     public partial void Damaged(SegmentId segment, string reason);
 
-    [LoggerMessage(2017, LogLevel.Error, "The local replica of segment {Segment} is corrupt and is the only one; its readable part is served, reads of the corrupt part fail: {Reason}")]
+    [LoggerMessage(
+        2017,
+        LogLevel.Error,
+        "The local replica of segment {Segment} is corrupt and is the only one; its readable part is served, "
+            + "reads of the corrupt part fail: {Reason}")]
     public partial void OnlyCopyDamaged(SegmentId segment, string reason);
 
     [LoggerMessage(2001, LogLevel.Warning, "Node {From} sent an invalid replication message ({Count} so far)")]
@@ -101,6 +119,7 @@ internal sealed partial class ReplicationLog(ILogger logger)
     [LoggerMessage(2005, LogLevel.Warning, "Cannot store the leader's entries for segment {Segment}: {Reason} ({Count} so far)")]
     private static partial void LogNotStored(ILogger logger, SegmentId segment, string reason, long count);
 
-    [LoggerMessage(2014, LogLevel.Error, "The store has failed; this node neither leads nor follows any segment until it restarts: {Reason}")]
+    [LoggerMessage(
+        2014, LogLevel.Error, "The store has failed; this node neither leads nor follows any segment until it restarts: {Reason}")]
     private static partial void LogEngineFailed(ILogger logger, string reason);
 }

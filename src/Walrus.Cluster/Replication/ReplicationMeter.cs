@@ -16,9 +16,12 @@ internal sealed class ReplicationMeter : IDisposable
     {
         _meter = Meters.Of(Name, node);
         _sent = _meter.CreateCounter<long>("walrus.replication.sent", "By", "Bytes of batches sent to followers.");
-        _stored = _meter.CreateCounter<long>("walrus.replication.stored", "{entry}", "Entries received from leaders and stored as durably as the fsync schedule requires.");
-        _refused = _meter.CreateCounter<long>("walrus.replication.refused", "{message}", "Messages from leaders that were rejected, by reason.");
-        _ = _meter.CreateObservableGauge("walrus.replication.lag.max", lags, "{entry}", "Largest lag in entries over all segments, by follower.");
+        _stored = _meter.CreateCounter<long>(
+            "walrus.replication.stored", "{entry}", "Entries received from leaders and stored as durably as the fsync schedule requires.");
+        _refused = _meter.CreateCounter<long>(
+            "walrus.replication.refused", "{message}", "Messages from leaders that were rejected, by reason.");
+        _ = _meter.CreateObservableGauge(
+            "walrus.replication.lag.max", lags, "{entry}", "Largest lag in entries over all segments, by follower.");
         _ = _meter.CreateObservableGauge("walrus.segments.led", led, "{segment}", "Open segments that this node leads.");
         _ = _meter.CreateObservableGauge("walrus.segments.copies", copies, "{segment}", "Segment replicas on this node.");
     }
@@ -27,7 +30,8 @@ internal sealed class ReplicationMeter : IDisposable
 
     public void Stored(long entries) => _stored.Add(entries);
 
-    public void Refused(FollowerResponseStatus fate) => _refused.Add(1, new KeyValuePair<string, object?>("walrus.replication.reason", Reason(fate)));
+    public void Refused(FollowerResponseStatus fate) =>
+        _refused.Add(1, new KeyValuePair<string, object?>("walrus.replication.reason", Reason(fate)));
 
     public void Dispose() => _meter.Dispose();
 

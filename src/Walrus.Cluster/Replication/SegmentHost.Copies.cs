@@ -37,9 +37,10 @@ public sealed partial class SegmentHost
     /// Returns a local replica that is newer than anything in <paramref name="state"/>, or null. If the state is current, such a replica
     /// indicates lost metadata.
     /// </summary>
-    public SegmentId? FindUnknown(ClusterMetadata state) => AllCopies.FirstOrDefault(copy => state.FindPartition(copy.Id.Partition) is { } partition
-        ? copy.Id.Number.Value > partition.Last.Number.Value
-        : copy.Id.Partition.Topic >= state.NextTopic)?.Id;
+    public SegmentId? FindUnknown(ClusterMetadata state) =>
+        AllCopies.FirstOrDefault(copy => state.FindPartition(copy.Id.Partition) is { } partition
+            ? copy.Id.Number.Value > partition.Last.Number.Value
+            : copy.Id.Partition.Topic >= state.NextTopic)?.Id;
 
     /// <inheritdoc/>
     public ReplicaExtent? Find(SegmentId segment) =>
@@ -49,7 +50,9 @@ public sealed partial class SegmentHost
     /// <remarks>A read below the replica's trimmed start begins at that start.</remarks>
     public BatchReadResult? Read(SegmentId segment, Offset from, Offset end, int bytesMax, bool areStored = false)
     {
-        if (FindReplica(segment) is not { Log: { } log, IsOutOfService: false } copy || from < copy.Base || from >= Offset.Min(end, copy.End))
+        if (FindReplica(segment) is not { Log: { } log, IsOutOfService: false } copy
+            || from < copy.Base
+            || from >= Offset.Min(end, copy.End))
         {
             return null;
         }
@@ -115,7 +118,9 @@ public sealed partial class SegmentHost
         // A restarted node replays old metadata, in which a sealed segment can look open after its fence was discarded. It also does not
         // know what its previous incarnation acknowledged as leader.
         ClusterMetadata known = Volatile.Read(ref _known);
-        if (!IncludesThisIncarnation(known) || known.FindPartition(segment.Partition)?.Find(segment.Number) is not { } metadata || metadata.Leader.Node == _own.Node)
+        if (!IncludesThisIncarnation(known)
+            || known.FindPartition(segment.Partition)?.Find(segment.Number) is not { } metadata
+            || metadata.Leader.Node == _own.Node)
         {
             return false;
         }
@@ -169,7 +174,8 @@ public sealed partial class SegmentHost
 
     private LocalReplica? FindReplica(SegmentId segment) => Volatile.Read(ref _running)?.Copies.Find(segment);
 
-    private SegmentMetadata? FindSegment(SegmentId segment) => Volatile.Read(ref _known).FindPartition(segment.Partition)?.Find(segment.Number);
+    private SegmentMetadata? FindSegment(SegmentId segment) =>
+        Volatile.Read(ref _known).FindPartition(segment.Partition)?.Find(segment.Number);
 
     private async Task<SealResponse> SealAsync(LocalReplica copy, SegmentEpoch epoch, CancellationToken cancellationToken)
     {
@@ -209,7 +215,8 @@ public sealed partial class SegmentHost
         return new SealResponse(fate, log.End, epoch);
     }
 
-    private async Task<SealResponse> CompleteAsync(LocalReplica copy, SegmentEpoch epoch, Offset expected, ReadOnlyMemory<byte> batches, CancellationToken cancellationToken)
+    private async Task<SealResponse> CompleteAsync(
+        LocalReplica copy, SegmentEpoch epoch, Offset expected, ReadOnlyMemory<byte> batches, CancellationToken cancellationToken)
     {
         lock (copy.Gate)
         {
@@ -224,7 +231,8 @@ public sealed partial class SegmentHost
         return new SealResponse(SealStatus.Sealed, end, epoch);
     }
 
-    private async Task<Offset> FillAsync(Running running, LocalReplica copy, Offset expected, CopiedBatches batches, CancellationToken cancellationToken)
+    private async Task<Offset> FillAsync(
+        Running running, LocalReplica copy, Offset expected, CopiedBatches batches, CancellationToken cancellationToken)
     {
         PartitionLog log = await running.Copies.LogOfAsync(copy, cancellationToken);
         Offset sealedEnd = copy.SealedEnd!.Value;
@@ -263,7 +271,9 @@ public sealed partial class SegmentHost
             return log.End;
         }
 
-        ReplicaAppendResult result = await (copy is null ? log.AppendReplicaAsync(expected, batches.Bytes.Span, Origin(batches), CancellationToken.None) : StoreAndNote(copy, log, expected, batches));
+        ReplicaAppendResult result = await (copy is null
+            ? log.AppendReplicaAsync(expected, batches.Bytes.Span, Origin(batches), CancellationToken.None)
+            : StoreAndNote(copy, log, expected, batches));
         if (!_options.Fsync.IsEach)
         {
             await _engine.FlushAsync(CancellationToken.None);
@@ -272,11 +282,13 @@ public sealed partial class SegmentHost
         return result.End;
     }
 
-    private static ValueTask<ReplicaAppendResult> StoreAndNote(LocalReplica copy, PartitionLog log, Offset expected, in CopiedBatches batches)
+    private static ValueTask<ReplicaAppendResult> StoreAndNote(
+        LocalReplica copy, PartitionLog log, Offset expected, in CopiedBatches batches)
     {
         lock (copy.Gate)
         {
-            ValueTask<ReplicaAppendResult> storing = log.AppendReplicaAsync(expected, batches.Bytes.Span, Origin(batches), CancellationToken.None);
+            ValueTask<ReplicaAppendResult> storing =
+                log.AppendReplicaAsync(expected, batches.Bytes.Span, Origin(batches), CancellationToken.None);
             _ = copy.Note(batches.Bytes.Span);
             return storing;
         }

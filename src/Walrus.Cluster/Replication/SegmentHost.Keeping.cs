@@ -70,7 +70,9 @@ public sealed partial class SegmentHost
         foreach (KeyValuePair<SegmentId, long> asked in _kept)
         {
             // TryRemove fails if a concurrent request renewed the timestamp.
-            if (_options.Time.GetElapsedTime(asked.Value) >= Limits.CopyKeptMax && _kept.TryRemove(asked) && running.Copies.Find(asked.Key) is { } copy)
+            if (_options.Time.GetElapsedTime(asked.Value) >= Limits.CopyKeptMax
+                && _kept.TryRemove(asked)
+                && running.Copies.Find(asked.Key) is { } copy)
             {
                 DeleteUnlessNeeded(running, copy);
             }

@@ -26,7 +26,11 @@ public sealed partial class SegmentHost
 
         if (copy.WasLoaded && !copy.MakeProducers().IsScanned)
         {
-            await Task.Factory.StartNew(() => Scan(copy, log, end, cancellationToken), cancellationToken, TaskCreationOptions.DenyChildAttach, TaskScheduler.Current);
+            await Task.Factory.StartNew(
+                () => Scan(copy, log, end, cancellationToken),
+                cancellationToken,
+                TaskCreationOptions.DenyChildAttach,
+                TaskScheduler.Current);
         }
 
         lock (copy.Gate)

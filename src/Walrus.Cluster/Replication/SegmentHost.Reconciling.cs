@@ -19,7 +19,10 @@ public sealed partial class SegmentHost
     /// </summary>
     public void Reconcile(ClusterMetadata state)
     {
-        if (Volatile.Read(ref _running) is not { } running || state.Cluster == ClusterId.None || ReferenceEquals(state, _known) || state.Version < _known.Version)
+        if (Volatile.Read(ref _running) is not { } running
+            || state.Cluster == ClusterId.None
+            || ReferenceEquals(state, _known)
+            || state.Version < _known.Version)
         {
             return;
         }
@@ -72,7 +75,8 @@ public sealed partial class SegmentHost
     /// True once the metadata includes this incarnation, and therefore everything committed before the restart. The node must not follow
     /// leaders based on older metadata, because it has discarded the fences of sealed segments.
     /// </summary>
-    private bool IncludesThisIncarnation(ClusterMetadata state) => state.FindNode(_own.Node) is { } known && known.Incarnation >= _own.Incarnation;
+    private bool IncludesThisIncarnation(ClusterMetadata state) =>
+        state.FindNode(_own.Node) is { } known && known.Incarnation >= _own.Incarnation;
 
     private void ReconcileTopics(Running running, ClusterMetadata before, ClusterMetadata state)
     {
@@ -154,7 +158,10 @@ public sealed partial class SegmentHost
         else if (isHeld && mayFollow)
         {
             LocalReplica copy = running.Copies.Make(id, segment.Base, OnLog);
-            Follow(segment.Status == SegmentStatus.Open && copy.HasContinued(segment.Epoch) ? running.Copies.Continue(copy, OnLog) : copy, topic, segment);
+            Follow(
+                segment.Status == SegmentStatus.Open && copy.HasContinued(segment.Epoch) ? running.Copies.Continue(copy, OnLog) : copy,
+                topic,
+                segment);
         }
 
         void OnLog(LocalReplica copy) => this.OnLog(copy, topic, segment);

@@ -29,7 +29,10 @@ public sealed partial class SegmentHost : ISealedReplicas
 
     /// <inheritdoc/>
     public IReadOnlyList<SegmentId> Sealed =>
-        [.. AllCopies.Where(static copy => copy is { SealedEnd: { } end, Damage: null, IsGone: false } && end > copy.Base).Select(static copy => copy.Id)];
+        [
+            .. AllCopies.Where(static copy => copy is { SealedEnd: { } end, Damage: null, IsGone: false } && end > copy.Base)
+            .Select(static copy => copy.Id),
+        ];
 
     /// <inheritdoc/>
     public void MarkDamaged(SegmentId segment, StorageException damage)
@@ -75,7 +78,9 @@ public sealed partial class SegmentHost : ISealedReplicas
         try
         {
             using BatchReadResult read = log.ReadStoredBatches(at, bytesMax, Visibility.Written);
-            return read.Outcome == ReadOutcome.Entries ? new SealedPiece(read.Next, read.Batches.Length, read.Next >= end) : SealedPiece.Gone;
+            return read.Outcome == ReadOutcome.Entries
+                ? new SealedPiece(read.Next, read.Batches.Length, read.Next >= end)
+                : SealedPiece.Gone;
         }
         catch (TopicDeletedException)
         {
@@ -96,7 +101,8 @@ public sealed partial class SegmentHost : ISealedReplicas
     }
 
     /// <inheritdoc/>
-    public async ValueTask<Offset> FillReplacementAsync(SegmentId segment, Offset expected, CopiedBatches batches, CancellationToken cancellationToken)
+    public async ValueTask<Offset> FillReplacementAsync(
+        SegmentId segment, Offset expected, CopiedBatches batches, CancellationToken cancellationToken)
     {
         if (Volatile.Read(ref _running) is not { } running || FindReplica(segment) is not { SealedEnd: { } end, Damage: not null } copy)
         {

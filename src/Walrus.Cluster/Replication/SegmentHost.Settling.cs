@@ -39,7 +39,10 @@ public sealed partial class SegmentHost
         if (!Volatile.Read(ref _isSettling) && IncludesThisIncarnation(state))
         {
             Volatile.Write(ref _isSettling, true);
-            running.Work.Begin("Recording the data loss after a disk replacement", default, cancellationToken => SettleAsync(running, state, cancellationToken));
+            running.Work.Begin(
+                "Recording the data loss after a disk replacement",
+                default,
+                cancellationToken => SettleAsync(running, state, cancellationToken));
         }
 
         return false;
@@ -47,10 +50,14 @@ public sealed partial class SegmentHost
 
     private async Task SettleAsync(Running running, ClusterMetadata state, CancellationToken cancellationToken)
     {
-        var unsealed = state.Partitions().Select(item => (item.Id, item.Partition.Last)).Where(item => !item.Last.IsSealed && item.Last.Replicas.Contains(_own.Node));
+        var unsealed = state.Partitions().Select(item => (item.Id, item.Partition.Last))
+            .Where(item => !item.Last.IsSealed && item.Last.Replicas.Contains(_own.Node));
         foreach (var some in unsealed.Chunk(Limits.SegmentDoubtsAtOnceMax))
         {
-            await Task.WhenAll(some.Select(item => running.Copies.MarkPossiblyTruncatedAsync(new SegmentId(item.Id, item.Last.Number), item.Last.Base, cancellationToken)));
+            await Task.WhenAll(
+                some.Select(item =>
+                    running.Copies.MarkPossiblyTruncatedAsync(
+                        new SegmentId(item.Id, item.Last.Number), item.Last.Base, cancellationToken)));
         }
 
         await _engine.SetValueAsync(SettledMark, new byte[] { 1 }, cancellationToken);

@@ -17,7 +17,8 @@ namespace Walrus.Cluster;
 /// <para>Durability follows the engine's fsync policy. If the engine fails, appends fail and this node stops acknowledging; the engine's
 /// owner must react.</para>
 /// </remarks>
-public sealed partial class SegmentHost : IPartitionAppender, ISegmentReplicas, ILedSegments, IPeerMessageHandler, IPeerObserver, IAsyncDisposable
+public sealed partial class SegmentHost
+    : IPartitionAppender, ISegmentReplicas, ILedSegments, IPeerMessageHandler, IPeerObserver, IAsyncDisposable
 {
     private readonly LogEngine _engine;
     private readonly NodeIncarnation _own;
@@ -45,7 +46,8 @@ public sealed partial class SegmentHost : IPartitionAppender, ISegmentReplicas, 
     }
 
     /// <summary>A snapshot of the open segments that this node leads, as input for <see cref="RolloverPolicy"/>.</summary>
-    public IReadOnlyCollection<OpenSegmentFacts> Open => [.. _led.Select(led => led.Value.Describe(Volatile.Read(ref _known))).OfType<OpenSegmentFacts>()];
+    public IReadOnlyCollection<OpenSegmentFacts> Open =>
+        [.. _led.Select(led => led.Value.Describe(Volatile.Read(ref _known))).OfType<OpenSegmentFacts>()];
 
     /// <summary>The high watermarks of the partitions that this node leads.</summary>
     public IEnumerable<(PartitionId Partition, Offset End)> LedEnds => _led.Select(static led => (led.Key, led.Value.Committed));

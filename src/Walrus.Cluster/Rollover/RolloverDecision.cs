@@ -26,4 +26,5 @@ public enum RolloverReason
 }
 
 /// <summary>A segment that its leader should roll over now, with the reason and the next segment's placement.</summary>
-public sealed record RolloverDecision(PartitionId Partition, SegmentNumber Segment, SegmentEpoch Epoch, RolloverReason Reason, SegmentAssignment Next);
+public sealed record RolloverDecision(
+    PartitionId Partition, SegmentNumber Segment, SegmentEpoch Epoch, RolloverReason Reason, SegmentAssignment Next);

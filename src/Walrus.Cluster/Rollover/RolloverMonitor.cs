@@ -8,7 +8,8 @@ namespace Walrus.Cluster;
 /// Rolls over the segments that this node leads, when <see cref="RolloverPolicy"/> says so and on graceful shutdown. It drains a segment
 /// and proposes its exact end; new appends wait for the next segment.
 /// </summary>
-internal sealed partial class RolloverMonitor(IClusterView view, IMetadataProposer proposer, ILedSegments led, TimeSpan interval, TimeProvider time, ILogger<RolloverMonitor> log)
+internal sealed partial class RolloverMonitor(
+    IClusterView view, IMetadataProposer proposer, ILedSegments led, TimeSpan interval, TimeProvider time, ILogger<RolloverMonitor> log)
 {
     private readonly TriggeredLoop _loop = new(interval, time);
     private readonly TimeSpan _pause = interval < Limits.LeaseInterval ? interval : Limits.LeaseInterval;
@@ -52,7 +53,10 @@ internal sealed partial class RolloverMonitor(IClusterView view, IMetadataPropos
     {
         // Check more often on a full disk, because producers wait for the leadership to move.
         _loop.Interval = view.IsFull(view.Own.Node) && interval > Limits.FullDiskLookInterval ? Limits.FullDiskLookInterval : interval;
-        return RollAsync(RolloverPolicy.Decide(view.State, view.Own, led.Open, view.CanLead, EntriesMaxHere, view.IsFull), view.CanLead, cancellationToken);
+        return RollAsync(
+            RolloverPolicy.Decide(view.State, view.Own, led.Open, view.CanLead, EntriesMaxHere, view.IsFull),
+            view.CanLead,
+            cancellationToken);
     }
 
     /// <summary>Transfers all leaderships, or only that of one partition, to other live nodes. Does nothing if there are none.</summary>
@@ -93,14 +97,20 @@ internal sealed partial class RolloverMonitor(IClusterView view, IMetadataPropos
     /// <summary>
     /// Runs the rollovers in parallel. Those not caused by size are logged in one line per reason, because there can be thousands.
     /// </summary>
-    private async Task RollAsync(ImmutableArray<RolloverDecision> decisions, Func<NodeId, bool> mayLead, CancellationToken cancellationToken)
+    private async Task RollAsync(
+        ImmutableArray<RolloverDecision> decisions, Func<NodeId, bool> mayLead, CancellationToken cancellationToken)
     {
         ConcurrentQueue<(RolloverReason Reason, NodeId Successor)> moved = [];
         try
         {
             await Parallel.ForEachAsync(
                 decisions,
-                new ParallelOptions { MaxDegreeOfParallelism = Limits.RolloversAtOnceMax, CancellationToken = cancellationToken, TaskScheduler = TaskScheduler.Current },
+                new ParallelOptions
+                {
+                    MaxDegreeOfParallelism = Limits.RolloversAtOnceMax,
+                    CancellationToken = cancellationToken,
+                    TaskScheduler = TaskScheduler.Current,
+                },
                 async (decision, token) =>
                 {
                     if (await RollAsync(decision, mayLead, token) is { } successor && !IsAboutSize(decision.Reason))
@@ -111,7 +121,8 @@ internal sealed partial class RolloverMonitor(IClusterView view, IMetadataPropos
         }
         finally
         {
-            foreach (IGrouping<RolloverReason, NodeId> successors in moved.GroupBy(static item => item.Reason, static item => item.Successor))
+            foreach (IGrouping<RolloverReason, NodeId> successors in
+                moved.GroupBy(static item => item.Reason, static item => item.Successor))
             {
                 (string why, string what) = (WordsFor(successors.Key), Continuation([.. successors]));
                 LogMoved(view.Own.Node, why, what, successors.Key);
@@ -154,7 +165,8 @@ internal sealed partial class RolloverMonitor(IClusterView view, IMetadataPropos
         try
         {
             Offset? end = null;
-            if (!await time.WithinAsync(Limits.RolloverDrainMax, async token => end = await led.DrainAsync(segment, decision.Epoch, token), cancellationToken))
+            if (!await time.WithinAsync(
+                Limits.RolloverDrainMax, async token => end = await led.DrainAsync(segment, decision.Epoch, token), cancellationToken))
             {
                 // Too few replicas respond. Nothing was proposed yet, so reopening is safe.
                 LogTookTooLong(segment, Limits.RolloverDrainMax);
@@ -175,7 +187,8 @@ internal sealed partial class RolloverMonitor(IClusterView view, IMetadataPropos
     /// Proposes the seal until its outcome is known, and returns the next leader or null. Reopens the segment only if no proposal can still
     /// commit, because it would truncate newer appends.
     /// </summary>
-    private async ValueTask<NodeId?> SealAsync(RolloverDecision decision, Offset end, Func<NodeId, bool> mayLead, CancellationToken cancellationToken)
+    private async ValueTask<NodeId?> SealAsync(
+        RolloverDecision decision, Offset end, Func<NodeId, bool> mayLead, CancellationToken cancellationToken)
     {
         SegmentAssignment next = decision.Next;
         SegmentId segment = new(decision.Partition, decision.Segment);

@@ -16,7 +16,12 @@ public static class RolloverPolicy
     /// <param name="entriesMaxHere">Overrides the cluster's default record limit, but not a topic's own.</param>
     /// <param name="isFull">Identifies nodes with full disks.</param>
     public static ImmutableArray<RolloverDecision> Decide(
-        ClusterMetadata state, NodeIncarnation own, IEnumerable<OpenSegmentFacts> open, Func<NodeId, bool> isLive, long? entriesMaxHere = null, Func<NodeId, bool>? isFull = null)
+        ClusterMetadata state,
+        NodeIncarnation own,
+        IEnumerable<OpenSegmentFacts> open,
+        Func<NodeId, bool> isLive,
+        long? entriesMaxHere = null,
+        Func<NodeId, bool>? isFull = null)
     {
         PlacementFacts placement = PlacementFacts.From(state, isLive, isFull);
         bool cannotWrite = isFull?.Invoke(own.Node) == true;
@@ -34,9 +39,12 @@ public static class RolloverPolicy
                 ?? (tidied < Limits.TidyRolloversPerLookMax ? Tidy(state, own.Node, (facts, segment), settings, placement) : null);
             bool isLong = reason is RolloverReason.Entries or RolloverReason.Bytes; // Only a size limit was reached.
             bool keepsLeader = isLong && (facts.NeedsStableLeader || state.FindTopic(facts.Partition.Topic) is { IsInternal: true });
-            if (reason is { } why && SegmentPlacement.AfterRollover(placement, segment, settings.ReplicationFactor, keepsLeader) is { } next)
+            if (reason is { } why
+                && SegmentPlacement.AfterRollover(placement, segment, settings.ReplicationFactor, keepsLeader) is { } next)
             {
-                tidied += why is RolloverReason.Entries or RolloverReason.Bytes or RolloverReason.LeaderFull or RolloverReason.FollowerFull ? 0 : 1;
+                tidied += why is RolloverReason.Entries or RolloverReason.Bytes or RolloverReason.LeaderFull or RolloverReason.FollowerFull
+                    ? 0
+                    : 1;
                 placement = placement.Without(segment).With(next);
                 decisions.Add(new RolloverDecision(facts.Partition, facts.Segment, facts.Epoch, why, next));
             }
@@ -61,11 +69,15 @@ public static class RolloverPolicy
         return placement.AreEnough(settings.ReplicationFactor) && placement.HaveRoom(settings);
     }
 
-    private static (TopicSettings Settings, SegmentMetadata Segment)? Find(ClusterMetadata state, NodeIncarnation own, OpenSegmentFacts facts, long? entriesMaxHere)
+    private static (TopicSettings Settings, SegmentMetadata Segment)? Find(
+        ClusterMetadata state, NodeIncarnation own, OpenSegmentFacts facts, long? entriesMaxHere)
     {
         TopicMetadata? topic = state.FindTopic(facts.Partition.Topic);
         SegmentMetadata? segment = topic?.Find(facts.Partition.Number)?.Last;
-        bool isOwn = segment is { Status: SegmentStatus.Open } && segment.Number == facts.Segment && segment.Epoch == facts.Epoch && segment.Leader == own;
+        bool isOwn = segment is { Status: SegmentStatus.Open }
+            && segment.Number == facts.Segment
+            && segment.Epoch == facts.Epoch
+            && segment.Leader == own;
         if (!isOwn)
         {
             return null;
@@ -98,12 +110,17 @@ public static class RolloverPolicy
         // Replace a full follower early, because a second one could stall commits and prevent the rollover.
         ImmutableArray<PlacementCandidate> candidates = placement.Candidates;
         int full = candidates.Count(candidate => candidate.IsFull && segment.Replicas.Contains(candidate.Life.Node));
-        int fullNext = Math.Max(0, Math.Min(settings.ReplicationFactor, candidates.Length) - candidates.Count(candidate => !candidate.IsFull));
+        int fullNext =
+            Math.Max(0, Math.Min(settings.ReplicationFactor, candidates.Length) - candidates.Count(candidate => !candidate.IsFull));
         return full > fullNext ? RolloverReason.FollowerFull : null;
     }
 
     private static RolloverReason? Tidy(
-        ClusterMetadata state, NodeId own, (OpenSegmentFacts Facts, SegmentMetadata Metadata) open, TopicSettings settings, PlacementFacts placement)
+        ClusterMetadata state,
+        NodeId own,
+        (OpenSegmentFacts Facts, SegmentMetadata Metadata) open,
+        TopicSettings settings,
+        PlacementFacts placement)
     {
         SegmentMetadata segment = open.Metadata;
         ImmutableArray<PlacementCandidate> candidates = placement.Candidates;

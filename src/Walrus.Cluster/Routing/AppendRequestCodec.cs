@@ -29,6 +29,9 @@ internal static class AppendRequestCodec
         reader.Require(Version);
         (PartitionId partition, SegmentNumber segment) = reader.Segment();
         header = new AppendRequestHeader(partition, segment, reader.Natural());
-        return !reader.IsFailed && partition.Topic >= TopicId.First && partition.Number.Value < Limits.TopicPartitionsMax && segment.Value > 0;
+        return !reader.IsFailed
+            && partition.Topic >= TopicId.First
+            && partition.Number.Value < Limits.TopicPartitionsMax
+            && segment.Value > 0;
     }
 }

@@ -6,7 +6,8 @@ namespace Walrus.Cluster;
 /// <param name="Segment">The responder's latest known segment, or 0.</param>
 /// <param name="Epoch">That segment's epoch.</param>
 /// <param name="Reason">The storage error message, if any.</param>
-internal readonly record struct ForwardedAppendResponse(AppendStatus Fate, Offset Offset, SegmentNumber Segment, SegmentEpoch Epoch, string Reason);
+internal readonly record struct ForwardedAppendResponse(
+    AppendStatus Fate, Offset Offset, SegmentNumber Segment, SegmentEpoch Epoch, string Reason);
 
 /// <summary>Encodes responses to forwarded appends (docs/internals/formats/cursors.md).</summary>
 internal static class AppendResponseCodec

@@ -26,7 +26,9 @@ internal sealed class AppendRun(AppendRuns runs, PartitionId partition, SegmentE
         {
             lock (_lock)
             {
-                return _isOver ? Task.CompletedTask : (_over ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+                return _isOver
+                    ? Task.CompletedTask
+                    : (_over ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
             }
         }
     }

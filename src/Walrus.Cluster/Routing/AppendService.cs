@@ -6,7 +6,8 @@ namespace Walrus.Cluster;
 /// <summary>
 /// Serves appends forwarded by other nodes. Never forwards them again: a non-leader rejects them, and the sender waits for newer metadata.
 /// </summary>
-internal sealed class AppendService(IClusterView view, IPartitionAppender appender, AppendBackpressure room, TimeProvider time, RoutingLog log) : IPeerRequestHandler
+internal sealed class AppendService(
+    IClusterView view, IPartitionAppender appender, AppendBackpressure room, TimeProvider time, RoutingLog log) : IPeerRequestHandler
 {
     private readonly RejectedAppendRuns _broken = new(time);
 
@@ -27,7 +28,9 @@ internal sealed class AppendService(IClusterView view, IPartitionAppender append
 
     /// <summary>Starts the local append before the first await, which preserves each sender's order.</summary>
     public ValueTask<PeerReply> HandleAsync(PeerMessage request, CancellationToken cancellationToken) =>
-        request.Kind == SequencedKind ? TakeSequencedAsync(request) : request.Kind == BatchKind ? TakeBatchAsync(request) : TakeEntryAsync(request);
+        request.Kind == SequencedKind ? TakeSequencedAsync(request)
+            : request.Kind == BatchKind ? TakeBatchAsync(request)
+            : TakeEntryAsync(request);
 
     /// <summary>
     /// Rejects the rest of a run after the transport rejected one of its appends, so that a smaller append cannot overtake it.
@@ -60,7 +63,11 @@ internal sealed class AppendService(IClusterView view, IPartitionAppender append
         }
 
         SegmentMetadata? last = view.State.FindPartition(header.Partition)?.Last;
-        return Reply(IsOpenHere(last, header.Segment) ? await appender.AppendAsync(header.Partition, entries) : new AppendOutcome(AppendStatus.NotLeader), last);
+        return Reply(
+            IsOpenHere(last, header.Segment)
+                ? await appender.AppendAsync(header.Partition, entries)
+                : new AppendOutcome(AppendStatus.NotLeader),
+            last);
     }
 
     private async ValueTask<PeerReply> TakeEntryAsync(PeerMessage request)
@@ -95,7 +102,8 @@ internal sealed class AppendService(IClusterView view, IPartitionAppender append
     private static NodeIncarnation Sender(in PeerMessage request) => new(request.From.Node, request.From.Incarnation);
 
     /// <summary>True if this node leads the requested segment. A mismatch means that one side's metadata is stale.</summary>
-    private bool IsOpenHere(SegmentMetadata? last, SegmentNumber segment) => last is not null && last.Number == segment && last.Leader == view.Own;
+    private bool IsOpenHere(SegmentMetadata? last, SegmentNumber segment) =>
+        last is not null && last.Number == segment && last.Leader == view.Own;
 
     private PeerReply Unreadable(PeerMessage request)
     {
@@ -103,7 +111,11 @@ internal sealed class AppendService(IClusterView view, IPartitionAppender append
         return PeerReply.Refuse(Malformed, "The append request is malformed.");
     }
 
-    private PeerReply Reply(in AppendOutcome outcome, SegmentMetadata? last) => PeerReply.Answer(AppendResponseCodec.Encode(new ForwardedAppendResponse(
-        outcome.Fate == AppendStatus.UnknownProducer && view.State.Level == FormatLevel.First ? AppendStatus.Unknown : outcome.Fate,
-        outcome.Number > 0 ? new Offset(outcome.Number) : outcome.Offset, last?.Number ?? default, last?.Epoch ?? default, outcome.Failure?.Message ?? "")));
+    private PeerReply Reply(in AppendOutcome outcome, SegmentMetadata? last) =>
+        PeerReply.Answer(AppendResponseCodec.Encode(new ForwardedAppendResponse(
+            outcome.Fate == AppendStatus.UnknownProducer && view.State.Level == FormatLevel.First ? AppendStatus.Unknown : outcome.Fate,
+            outcome.Number > 0 ? new Offset(outcome.Number) : outcome.Offset,
+            last?.Number ?? default,
+            last?.Epoch ?? default,
+            outcome.Failure?.Message ?? "")));
 }

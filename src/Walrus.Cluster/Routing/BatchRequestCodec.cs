@@ -26,7 +26,10 @@ internal static class BatchRequestCodec
     {
         append = default;
         ReadOnlySpan<byte> bytes = request.Span;
-        if (!AppendRequestCodec.TryRead(bytes, out header) || bytes.Length < HeadBytes || bytes[AcksAt] > (byte)AckPolicy.Quorum || bytes[FlagsAt] > TakesUnknownFlag
+        if (!AppendRequestCodec.TryRead(bytes, out header)
+            || bytes.Length < HeadBytes
+            || bytes[AcksAt] > (byte)AckPolicy.Quorum
+            || bytes[FlagsAt] > TakesUnknownFlag
             || !ReadyBatch.TryTrust(request[HeadBytes..], out ReadyBatch batch))
         {
             return false;

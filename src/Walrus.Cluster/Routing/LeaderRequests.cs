@@ -16,18 +16,21 @@ internal sealed class LeaderRequests(INodeRpcClient calls, RoutingLog log, Cance
         switch (answer.Fate)
         {
             case NodeResponseStatus.Unlinked:
-                return new RetryReason(state, $"node {leader}, which leads segment {open.Number}, cannot be reached: {answer.Text}", leader);
+                return new RetryReason(
+                    state, $"node {leader}, which leads segment {open.Number}, cannot be reached: {answer.Text}", leader);
             case NodeResponseStatus.NotTaken:
                 return new RetryReason(state, $"node {leader}, which leads segment {open.Number}, rejected the append: {answer.Text}");
             case NodeResponseStatus.Lost:
-                append.Complete(new RoutedAppend(RoutingOutcome.Unknown, default, $"no response from node {leader}: {answer.Text}; the entry may be stored"));
+                append.Complete(new RoutedAppend(
+                    RoutingOutcome.Unknown, default, $"no response from node {leader}: {answer.Text}; the entry may be stored"));
                 return null;
         }
 
         if (!AppendResponseCodec.TryDecode(answer.Payload.Span, out ForwardedAppendResponse read))
         {
             log.Malformed(leader, "an append response");
-            append.Complete(new RoutedAppend(RoutingOutcome.Unknown, default, $"the response from node {leader} is malformed; the entry may be stored"));
+            append.Complete(new RoutedAppend(
+                RoutingOutcome.Unknown, default, $"the response from node {leader} is malformed; the entry may be stored"));
             return null;
         }
 
@@ -36,14 +39,16 @@ internal sealed class LeaderRequests(INodeRpcClient calls, RoutingLog log, Cance
             return new RetryReason(state, reason);
         }
 
-        RoutedAppend end = RoutedAppend.Of(new AppendOutcome(read.Fate, read.Offset) { Number = (int)Math.Min(read.Offset.Value, int.MaxValue) });
+        RoutedAppend end =
+            RoutedAppend.Of(new AppendOutcome(read.Fate, read.Offset) { Number = (int)Math.Min(read.Offset.Value, int.MaxValue) });
         return append.TryComplete(state, mayOvertake, read.Reason.Length > 0 ? end with { Reason = $"node {leader}: {read.Reason}" } : end);
     }
 
     /// <summary>Returns the error message for a retriable rejection, or null for a final result.</summary>
     private static string? FindRefusal(NodeId leader, SegmentNumber segment, in ForwardedAppendResponse answer) => answer.Fate switch
     {
-        AppendStatus.NotLeader => $"node {leader} does not lead segment {segment}; it knows of segment {answer.Segment} in epoch {answer.Epoch}",
+        AppendStatus.NotLeader =>
+            $"node {leader} does not lead segment {segment}; it knows of segment {answer.Segment} in epoch {answer.Epoch}",
         AppendStatus.RollingOver => $"node {leader} is rolling segment {segment} over",
         AppendStatus.Busy => $"too few followers of node {leader} are reachable and have disk space, or their backlog is too large",
         AppendStatus.Unprepared => $"node {leader} is recovering producer state",

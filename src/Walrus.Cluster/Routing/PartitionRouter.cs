@@ -21,11 +21,17 @@ internal sealed class PartitionRouter : IAsyncDisposable
     private readonly RetryQueues<PartitionId> _gates;
     private readonly RetryQueues<PartitionId> _sequencedGates;
     private readonly AppendRuns _runs;
-    private readonly TaskMap<AppendOutcome, ValueTuple, RoutedAppend> _ends = new(static (outcome, _) => RoutedAppend.Of(outcome), Limits.PooledRequestsMax);
+    private readonly TaskMap<AppendOutcome, ValueTuple, RoutedAppend> _ends =
+        new(static (outcome, _) => RoutedAppend.Of(outcome), Limits.PooledRequestsMax);
 
     /// <summary><paramref name="engineRoom"/> waits for capacity in the local storage engine.</summary>
     public PartitionRouter(
-        IClusterView view, IPartitionAppender appender, Func<CancellationToken, ValueTask> engineRoom, INodeRpcClient calls, TimeProvider time, ILoggerFactory loggers)
+        IClusterView view,
+        IPartitionAppender appender,
+        Func<CancellationToken, ValueTask> engineRoom,
+        INodeRpcClient calls,
+        TimeProvider time,
+        ILoggerFactory loggers)
     {
         Room = new AppendBackpressure(engineRoom, time);
         _view = view;
@@ -83,7 +89,8 @@ internal sealed class PartitionRouter : IAsyncDisposable
     /// Appends a valid idempotent batch. A duplicate is acknowledged with its original offset. Idempotent batches are ordered among
     /// themselves, but not relative to other appends.
     /// </summary>
-    public ValueTask<RoutedAppend> AppendAsync(PartitionId partition, in ProducerStamp stamp, ReadOnlySpan<int> lengths, in ReadOnlySequence<byte> values) =>
+    public ValueTask<RoutedAppend> AppendAsync(
+        PartitionId partition, in ProducerStamp stamp, ReadOnlySpan<int> lengths, in ReadOnlySequence<byte> values) =>
         Submit(_sequencedGates, new PendingSequenced(this, partition, stamp, lengths, values));
 
     /// <summary>Appends an encoded batch. It is ordered before the task is returned, and the caller may then reuse its buffer.</summary>
@@ -94,8 +101,10 @@ internal sealed class PartitionRouter : IAsyncDisposable
         if ((isSequenced || !_runs.IsUnderWay(partition)) && !gates.IsClosed(partition))
         {
             // The producer's previous batch may still be in flight to another leader.
-            bool mayOvertake = append.TakesUnknownProducers && append.Batch.Producer is { } stamp && Producers.IsUnderWay(partition, stamp.Id);
-            if (_appender.AppendAsync(partition, mayOvertake ? append with { TakesUnknownProducers = false } : append).IsTaken(out ValueTask<AppendOutcome> local, out _))
+            bool mayOvertake =
+                append.TakesUnknownProducers && append.Batch.Producer is { } stamp && Producers.IsUnderWay(partition, stamp.Id);
+            if (_appender.AppendAsync(partition, mayOvertake ? append with { TakesUnknownProducers = false } : append)
+                .IsTaken(out ValueTask<AppendOutcome> local, out _))
             {
                 return _ends.Apply(local, default);
             }

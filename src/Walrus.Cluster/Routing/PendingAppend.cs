@@ -13,7 +13,8 @@ internal sealed class PendingAppend : PendingCall
 
     public override bool HasOwnOrder => false;
 
-    public override ValueTask<AppendOutcome> AppendHere(IPartitionAppender appender) => appender.AppendAsync(Partition, new ReadOnlySequence<byte>(Values));
+    public override ValueTask<AppendOutcome> AppendHere(IPartitionAppender appender) =>
+        appender.AppendAsync(Partition, new ReadOnlySequence<byte>(Values));
 
     protected override void WriteHead(Span<byte> into, in AppendRequestHeader header) => AppendRequestCodec.Write(into, header);
 }

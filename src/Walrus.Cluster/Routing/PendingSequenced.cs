@@ -9,7 +9,8 @@ internal sealed class PendingSequenced : PendingCall
     private readonly int[] _lengths;
     private readonly ProducerStamp _stamp;
 
-    public PendingSequenced(PartitionRouter router, PartitionId partition, in ProducerStamp stamp, ReadOnlySpan<int> lengths, in ReadOnlySequence<byte> values)
+    public PendingSequenced(
+        PartitionRouter router, PartitionId partition, in ProducerStamp stamp, ReadOnlySpan<int> lengths, in ReadOnlySequence<byte> values)
         : base(router, partition, SequencedRequestCodec.HeadBytes(lengths.Length), (int)values.Length, stamp.Id)
     {
         _stamp = stamp;
@@ -24,5 +25,6 @@ internal sealed class PendingSequenced : PendingCall
     public override ValueTask<AppendOutcome> AppendHere(IPartitionAppender appender) =>
         appender.AppendAsync(Partition, new SequencedEntries(_stamp, _lengths, Values));
 
-    protected override void WriteHead(Span<byte> into, in AppendRequestHeader header) => SequencedRequestCodec.Write(into, header, _stamp, _lengths);
+    protected override void WriteHead(Span<byte> into, in AppendRequestHeader header) =>
+        SequencedRequestCodec.Write(into, header, _stamp, _lengths);
 }

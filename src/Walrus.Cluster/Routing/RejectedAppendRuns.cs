@@ -27,7 +27,11 @@ internal sealed class RejectedAppendRuns(TimeProvider time)
 
         // Run IDs increase per incarnation, so a late rejection must not replace a newer run.
         Refusal refused = new(run, fate, time.GetTimestamp());
-        _ = _last.AddOrUpdate((sender, partition), static (_, refused) => refused, static (_, known, refused) => known.Run > refused.Run ? known : refused, refused);
+        _ = _last.AddOrUpdate(
+            (sender, partition),
+            static (_, refused) => refused,
+            static (_, known, refused) => known.Run > refused.Run ? known : refused,
+            refused);
         if (_last.Count >= Volatile.Read(ref _tidyAt))
         {
             foreach ((var key, Refusal refusal) in _last)

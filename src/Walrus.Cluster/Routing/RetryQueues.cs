@@ -6,7 +6,8 @@ namespace Walrus.Cluster;
 /// Retries routed requests while preserving their order per key. Normally a request is sent immediately. After a rejection, it and all
 /// later requests of its key are queued; the first is retried, and once it gets through the rest are pipelined.
 /// </summary>
-internal sealed partial class RetryQueues<TKey>(IClusterView view, INodeRpcClient calls, PeerLane lane, TimeProvider time, RoutingLog log, AppendBackpressure? room = null)
+internal sealed partial class RetryQueues<TKey>(
+    IClusterView view, INodeRpcClient calls, PeerLane lane, TimeProvider time, RoutingLog log, AppendBackpressure? room = null)
     : IAsyncDisposable
     where TKey : notnull
 {
@@ -37,7 +38,8 @@ internal sealed partial class RetryQueues<TKey>(IClusterView view, INodeRpcClien
 
         lock (_lock)
         {
-            return _gates.TryGetValue(key, out RetryQueue<TKey>? gate) && (call is not { HasWaited: true } || gate.Head?.Ticket < call.Ticket);
+            return _gates.TryGetValue(key, out RetryQueue<TKey>? gate)
+                && (call is not { HasWaited: true } || gate.Head?.Ticket < call.Ticket);
         }
     }
 
@@ -108,7 +110,10 @@ internal sealed partial class RetryQueues<TKey>(IClusterView view, INodeRpcClien
                 return false;
             }
 
-            end ??= _isStopped ? Stops : gate?.Count >= Limits.RouteWaitersMax || _bytes + call.Bytes > Limits.RouteWaitingBytesMax ? "too many requests are already waiting" : null;
+            end ??= _isStopped ? Stops
+                : gate?.Count >= Limits.RouteWaitersMax || _bytes + call.Bytes > Limits.RouteWaitingBytesMax
+                    ? "too many requests are already waiting"
+                : null;
             if (end is null)
             {
                 gate ??= _gates[key] = opened = new RetryQueue<TKey>(key);

@@ -46,7 +46,10 @@ public readonly record struct RoutedAppend(RoutingOutcome Fate, Offset Offset = 
     internal static RoutedAppend Of(in AppendOutcome outcome) => outcome.Fate switch
     {
         AppendStatus.Acknowledged => new RoutedAppend(RoutingOutcome.Acknowledged, outcome.Offset),
-        AppendStatus.Unknown => new RoutedAppend(RoutingOutcome.Unknown, default, outcome.Failure?.Message ?? "too few replicas responded, or the segment was sealed while the entry waited; it may be stored"),
+        AppendStatus.Unknown => new RoutedAppend(
+            RoutingOutcome.Unknown,
+            default,
+            outcome.Failure?.Message ?? "too few replicas responded, or the segment was sealed while the entry waited; it may be stored"),
         AppendStatus.OutOfOrder => new RoutedAppend(RoutingOutcome.OutOfOrder) { Number = outcome.Number },
         AppendStatus.Fenced => new RoutedAppend(RoutingOutcome.Fenced) { Number = outcome.Number },
         AppendStatus.TooManyProducers => new RoutedAppend(RoutingOutcome.TooManyProducers),

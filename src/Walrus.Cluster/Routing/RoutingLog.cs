@@ -33,13 +33,19 @@ internal sealed partial class RoutingLog(ILogger logger, NodeId node)
 
     public void AttemptDied(Exception cause) => LogAttemptDied(logger, node, cause);
 
-    [LoggerMessage(EventId = 2400, Level = LogLevel.Warning, Message = "Node {Node}: no leader accepted a request for {Place} in time; last reason: {Reason} ({Count} requests so far)")]
+    [LoggerMessage(
+        EventId = 2400,
+        Level = LogLevel.Warning,
+        Message = "Node {Node}: no leader accepted a request for {Place} in time; last reason: {Reason} ({Count} requests so far)")]
     private static partial void LogGaveUp(ILogger logger, NodeId node, object place, string reason, long count);
 
     [LoggerMessage(EventId = 2401, Level = LogLevel.Error, Message = "Node {Node}: cannot decode {What} from node {From} ({Count} so far)")]
     private static partial void LogMalformed(ILogger logger, NodeId node, string what, NodeId from, long count);
 
-    [LoggerMessage(EventId = 2402, Level = LogLevel.Error, Message = "Node {Node}: routing failed, and the requests waiting for a leader were aborted")]
+    [LoggerMessage(
+        EventId = 2402,
+        Level = LogLevel.Error,
+        Message = "Node {Node}: routing failed, and the requests waiting for a leader were aborted")]
     private static partial void LogPumpDied(ILogger logger, NodeId node, Exception cause);
 
     [LoggerMessage(EventId = 2403, Level = LogLevel.Error, Message = "Node {Node}: forwarding an entry to its leader failed")]

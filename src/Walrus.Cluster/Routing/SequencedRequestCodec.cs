@@ -1,7 +1,8 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Encodes a forwarded idempotent batch: append header, producer ID, epoch, sequence, value lengths and values (docs/internals/formats/producers.md).
+/// Encodes a forwarded idempotent batch: append header, producer ID, epoch, sequence, value lengths and values
+/// (docs/internals/formats/producers.md).
 /// </summary>
 internal static class SequencedRequestCodec
 {
@@ -30,7 +31,8 @@ internal static class SequencedRequestCodec
     {
         SpanReader reader = new(request.Span);
         bool hasHeader = AppendRequestCodec.TryRead(reader.Bytes(AppendRequestCodec.HeaderBytes), out header);
-        ProducerStamp stamp = new(new ProducerId(reader.Int64()), new ProducerEpoch((short)reader.UInt16()), new SequenceNumber(reader.Int32(int.MaxValue)));
+        ProducerStamp stamp =
+            new(new ProducerId(reader.Int64()), new ProducerEpoch((short)reader.UInt16()), new SequenceNumber(reader.Int32(int.MaxValue)));
         int[] lengths = new int[reader.Int32(Math.Min(Limits.ProducerBatchEntriesMax, reader.Remaining / sizeof(int)))];
         for (int index = 0; index < lengths.Length; index++)
         {

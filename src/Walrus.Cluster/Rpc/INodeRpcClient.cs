@@ -7,7 +7,8 @@ internal interface INodeRpcClient
 {
     /// <summary>Sends a request and waits for the result. The request is ordered and copied before the task is returned.</summary>
     /// <exception cref="OperationCanceledException">The token was cancelled. The request may still be executed.</exception>
-    ValueTask<NodeResponse> AskAsync(NodeId node, PeerChannel channel, MessageKind kind, PeerPayload request, TimeSpan timeout, CancellationToken cancellationToken);
+    ValueTask<NodeResponse> AskAsync(
+        NodeId node, PeerChannel channel, MessageKind kind, PeerPayload request, TimeSpan timeout, CancellationToken cancellationToken);
 
     /// <summary>Waits until the lane to a node is connected. For an unknown node, waits until cancelled.</summary>
     Task ConnectedAsync(NodeId node, PeerLane lane, CancellationToken cancellationToken);
@@ -29,7 +30,8 @@ internal enum NodeResponseStatus
 }
 
 /// <summary>The result of a request to another node: a response payload, valid until disposal, or an error message.</summary>
-internal readonly record struct NodeResponse(NodeResponseStatus Fate, ReadOnlyMemory<byte> Payload, string Text, IDisposable? Owner = null) : IDisposable
+internal readonly record struct NodeResponse(NodeResponseStatus Fate, ReadOnlyMemory<byte> Payload, string Text, IDisposable? Owner = null)
+    : IDisposable
 {
     /// <inheritdoc/>
     public void Dispose() => Owner?.Dispose();

@@ -14,9 +14,11 @@ internal sealed class ScrubMeter : IDisposable
     public ScrubMeter(NodeId node, Func<int> damaged)
     {
         _meter = Meters.Of(Name, node);
-        _found = _meter.CreateCounter<long>("walrus.scrub.damaged", "{segment}", "Sealed local replicas that the scrubber or a read found corrupt.");
+        _found = _meter.CreateCounter<long>(
+            "walrus.scrub.damaged", "{segment}", "Sealed local replicas that the scrubber or a read found corrupt.");
         _healed = _meter.CreateCounter<long>("walrus.scrub.healed", "{segment}", "Corrupt replicas that were replaced from another node.");
-        _ = _meter.CreateObservableGauge("walrus.scrub.copies.damaged", damaged, "{segment}", "Corrupt local replicas that are not replaced yet.");
+        _ = _meter.CreateObservableGauge(
+            "walrus.scrub.copies.damaged", damaged, "{segment}", "Corrupt local replicas that are not replaced yet.");
     }
 
     public void Found() => _found.Add(1);

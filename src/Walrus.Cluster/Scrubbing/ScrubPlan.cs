@@ -21,7 +21,12 @@ internal sealed class ScrubPlan(TimeSpan every)
     /// <summary>Starts a round. <paramref name="chance"/>, a random number from 0 to below 1, selects the first replica.</summary>
     public void Begin(IEnumerable<SegmentId> copies, double chance, TimeSpan now)
     {
-        _round = [.. copies.OrderBy(copy => copy.Partition.Topic.Value).ThenBy(copy => copy.Partition.Number.Value).ThenBy(copy => copy.Number.Value)];
+        _round =
+        [
+            .. copies.OrderBy(copy => copy.Partition.Topic.Value)
+            .ThenBy(copy => copy.Partition.Number.Value)
+            .ThenBy(copy => copy.Number.Value),
+        ];
         _first = (int)(_round.Length * chance);
         _taken = 0;
         _began = now;

@@ -8,7 +8,8 @@ namespace Walrus.Cluster;
 /// Periodically verifies the checksums of this node's sealed replicas, at a limited rate. Marks corrupt replicas, which
 /// <see cref="GapFiller"/> then replaces.
 /// </summary>
-internal sealed partial class Scrubber(NodeId node, ISealedReplicas copies, ScrubOptions options, TimeProvider time, Random chance, ILoggerFactory loggers) : IDisposable
+internal sealed partial class Scrubber(
+    NodeId node, ISealedReplicas copies, ScrubOptions options, TimeProvider time, Random chance, ILoggerFactory loggers) : IDisposable
 {
     private readonly ILogger _log = loggers.CreateLogger<Scrubber>();
     private readonly ScrubPlan _plan = new(options.Every);
@@ -16,7 +17,8 @@ internal sealed partial class Scrubber(NodeId node, ISealedReplicas copies, Scru
     private readonly Counters _counted = new(Meters.Of(ScrubMeter.Name, node));
 
     /// <summary>Scrubs until cancelled, or returns immediately if disabled. Unexpected exceptions are logged and rethrown.</summary>
-    public Task RunAsync(CancellationToken cancellationToken) => ScrubAllAsync(cancellationToken).ReportingDefectsAsync(LogDied, cancellationToken);
+    public Task RunAsync(CancellationToken cancellationToken) =>
+        ScrubAllAsync(cancellationToken).ReportingDefectsAsync(LogDied, cancellationToken);
 
     /// <summary>Call only after <see cref="RunAsync"/> has completed.</summary>
     public void Dispose() => _counted.Meter.Dispose();
@@ -83,9 +85,11 @@ internal sealed partial class Scrubber(NodeId node, ISealedReplicas copies, Scru
 
     private sealed record Counters(Meter Meter)
     {
-        public Counter<long> Bytes { get; } = Meter.CreateCounter<long>("walrus.scrub.bytes", "By", "Bytes of sealed replicas that were verified against their checksums.");
+        public Counter<long> Bytes { get; } =
+            Meter.CreateCounter<long>("walrus.scrub.bytes", "By", "Bytes of sealed replicas that were verified against their checksums.");
 
-        public Counter<long> Rounds { get; } = Meter.CreateCounter<long>("walrus.scrub.rounds", "{round}", "Completed scrub rounds over all sealed replicas.");
+        public Counter<long> Rounds { get; } =
+            Meter.CreateCounter<long>("walrus.scrub.rounds", "{round}", "Completed scrub rounds over all sealed replicas.");
     }
 }
 

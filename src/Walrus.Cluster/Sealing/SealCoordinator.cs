@@ -198,7 +198,8 @@ internal sealed class SealCoordinator(ReplicaSet set, SegmentEpoch epoch, TimeSp
     }
 
     /// <summary>True if every remaining replica has reported its end offset.</summary>
-    private bool HaveAllReported() => Array.TrueForAll(_replicas, replica => replica.IsRemoved || replica.End is not null || replica.Doubtful is not null)
+    private bool HaveAllReported() =>
+        Array.TrueForAll(_replicas, replica => replica.IsRemoved || replica.End is not null || replica.Doubtful is not null)
         && Array.Exists(_replicas, replica => !replica.IsRemoved);
 
     private Offset? Length(SealReplica replica) => replica.End ?? (IsDoubtful ? replica.Doubtful : null);

@@ -10,7 +10,9 @@ internal sealed class SegmentContents(IClusterView view, ISegmentPeers peers, Ti
     public async ValueTask<CompleteSeal> DescribeAsync(CompleteSeal command, CancellationToken cancellationToken)
     {
         ClusterMetadata state = view.State;
-        if (state.Level == FormatLevel.First || state.FindPartition(command.Partition)?.Find(command.Segment) is not { } segment || command.End <= segment.Base)
+        if (state.Level == FormatLevel.First
+            || state.FindPartition(command.Partition)?.Find(command.Segment) is not { } segment
+            || command.End <= segment.Base)
         {
             return command;
         }
@@ -19,7 +21,9 @@ internal sealed class SegmentContents(IClusterView view, ISegmentPeers peers, Ti
         NodeId[] asked = [.. segment.Replicas.Nodes.Where(node => node == view.Own.Node || view.IsLive(node))];
         var responses = new ReplicaStats?[asked.Length];
         _ = await time.WithinAsync(
-            Limits.SealStragglerPatience, token => Task.WhenAll(asked.Select(async (node, i) => responses[i] = await peers.DescribeAsync(node, request, token))), cancellationToken);
+            Limits.SealStragglerPatience,
+            token => Task.WhenAll(asked.Select(async (node, i) => responses[i] = await peers.DescribeAsync(node, request, token))),
+            cancellationToken);
         cancellationToken.ThrowIfCancellationRequested();
         return Describe(command, segment.Base, [.. responses.OfType<ReplicaStats>()]);
     }

@@ -26,7 +26,8 @@ internal sealed class LocalReplicaReader(ISegmentReplicas replicas, RepairProgre
         BatchReadResult? read;
         try
         {
-            read = replicas.Read(request.Segment, from, end, Math.Clamp(request.BytesMax, 1, Limits.SegmentPieceBytesMax), request.AreStored);
+            read = replicas.Read(
+                request.Segment, from, end, Math.Clamp(request.BytesMax, 1, Limits.SegmentPieceBytesMax), request.AreStored);
         }
         catch (TopicDeletedException)
         {
@@ -58,7 +59,8 @@ internal sealed class LocalReplicaReader(ISegmentReplicas replicas, RepairProgre
             return now;
         }
 
-        bool hasMoved = await time.WithinAsync(request.MaxWait, token => replicas.CommittedBeyondAsync(request.Segment, request.Seen, token).AsTask(), cancellationToken);
+        bool hasMoved = await time.WithinAsync(
+            request.MaxWait, token => replicas.CommittedBeyondAsync(request.Segment, request.Seen, token).AsTask(), cancellationToken);
         return hasMoved ? Extent(request) : now;
     }
 
@@ -73,7 +75,8 @@ internal sealed class LocalReplicaReader(ISegmentReplicas replicas, RepairProgre
         }
 
         using SegmentChunk last = Read(new ReadRequest(request.Segment, new Offset(request.SealedEnd.Value - 1), request.SealedEnd, 1));
-        return RecordBatches.TryRead(last.Batches.Span, Offset.Zero, request.SealedEnd, out IReadOnlyList<Entry> entries, out _) && entries.Count > 0
+        return RecordBatches.TryRead(last.Batches.Span, Offset.Zero, request.SealedEnd, out IReadOnlyList<Entry> entries, out _)
+            && entries.Count > 0
             ? new SegmentSize(replicas.BytesOf(request.Segment), entries[^1].Timestamp)
             : null;
     }
@@ -121,7 +124,8 @@ internal sealed class LocalReplicaReader(ISegmentReplicas replicas, RepairProgre
         IReadOnlyList<ReplicaGap> gaps = replicas.Gaps;
         IReadOnlyList<SegmentId> damaged = replicas.Damaged;
         (int moves, int underWay, long done, long bytes) = progress.Read();
-        ImmutableArray<SegmentId> segments = [.. gaps.Where(gap => gap.From < gap.SealedEnd).Select(gap => gap.Segment).Concat(damaged).Distinct()];
+        ImmutableArray<SegmentId> segments =
+            [.. gaps.Where(gap => gap.From < gap.SealedEnd).Select(gap => gap.Segment).Concat(damaged).Distinct()];
         int waiting = Math.Max(0, segments.Length + moves - underWay);
         ImmutableArray<SegmentId> named = [.. segments.Take(Limits.RepairReportSegmentsMax)];
         return new ReplicaRepairReport(replicas.IsSettled, Lacking: segments.Length, waiting, underWay, done, bytes, damaged.Count, named);

@@ -12,7 +12,8 @@ internal static class OriginalAges
     /// Queries the replicas. Returns null if too few respond or the segment is not sealed; the records then count as new and are retained
     /// longer.
     /// </summary>
-    public static async ValueTask<IReadOnlyList<StoredAge>?> AskAsync(IClusterView view, ISegmentPeers peers, SegmentId id, CancellationToken cancellationToken)
+    public static async ValueTask<IReadOnlyList<StoredAge>?> AskAsync(
+        IClusterView view, ISegmentPeers peers, SegmentId id, CancellationToken cancellationToken)
     {
         if (view.State.FindPartition(id.Partition)?.Find(id.Number) is not { IsSealed: true } segment)
         {
@@ -40,7 +41,11 @@ internal static class OriginalAges
     /// For each offset the lesser of two ages. Each list ascends by offset, and its first age also holds for the offsets before it.
     /// </summary>
     internal static StoredAge[] Younger(IReadOnlyList<StoredAge> one, IReadOnlyList<StoredAge> other) =>
-        [.. one.Concat(other).Select(stored => stored.From).Distinct().Order().Select(from => new StoredAge(from, TimeSpan.FromTicks(Math.Min(TicksAt(one, from), TicksAt(other, from)))))];
+        [
+            .. one.Concat(other).Select(stored => stored.From).Distinct().Order()
+            .Select(from => new StoredAge(from, TimeSpan.FromTicks(Math.Min(TicksAt(one, from), TicksAt(other, from))))),
+        ];
 
-    private static long TicksAt(IReadOnlyList<StoredAge> ages, Offset at) => ages.LastOrDefault(stored => stored.From <= at, ages[0]).Age.Ticks;
+    private static long TicksAt(IReadOnlyList<StoredAge> ages, Offset at) =>
+        ages.LastOrDefault(stored => stored.From <= at, ages[0]).Age.Ticks;
 }

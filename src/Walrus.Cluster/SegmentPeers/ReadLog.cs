@@ -11,8 +11,10 @@ internal sealed partial class ReadLog(Meter meter, ILoggerFactory loggers) : IDi
     public const string MeterName = "Walrus.Cluster.Reading";
 
     private readonly ILogger _log = loggers.CreateLogger("Walrus.Cluster.PartitionReader");
-    private readonly Counter<long> _damaged = meter.CreateCounter<long>("walrus.reading.copies.unreadable", "{read}", "Reads of a local replica that failed and were served from another node.");
-    private readonly Counter<long> _remote = meter.CreateCounter<long>("walrus.reading.remote", "{read}", "Reads sent to another node, by outcome.");
+    private readonly Counter<long> _damaged = meter.CreateCounter<long>(
+        "walrus.reading.copies.unreadable", "{read}", "Reads of a local replica that failed and were served from another node.");
+    private readonly Counter<long> _remote =
+        meter.CreateCounter<long>("walrus.reading.remote", "{read}", "Reads sent to another node, by outcome.");
     private long _damages;
     private long _nonsense;
 
@@ -53,7 +55,11 @@ internal sealed partial class ReadLog(Meter meter, ILoggerFactory loggers) : IDi
 
     public void Dispose() => meter.Dispose();
 
-    [LoggerMessage(2100, LogLevel.Error, "The local replica of segment {Segment} cannot be read from offset {From}; readers are served from another node: {Reason} ({Count} such reads)")]
+    [LoggerMessage(
+        2100,
+        LogLevel.Error,
+        "The local replica of segment {Segment} cannot be read from offset {From}; readers are served from another node: "
+            + "{Reason} ({Count} such reads)")]
     private static partial void LogUnreadable(ILogger logger, SegmentId segment, Offset from, string reason, long count);
 
     [LoggerMessage(2101, LogLevel.Error, "Node {Node} returned invalid batches for segment {Segment}: {Fault} ({Count} so far)")]

@@ -17,10 +17,14 @@ internal sealed class ReadService(LocalReplicaReader copies) : IPeerRequestHandl
         return request.Kind.Value switch
         {
             SegmentMessages.Read when ReadRequest.TryDecode(payload.Span) is { } read => await ReadAsync(read, cancellationToken),
-            SegmentMessages.Wait when WaitRequest.TryDecode(payload.Span) is { } wait => PeerReply.Answer((await copies.WaitAsync(wait, cancellationToken)).Encode()),
-            SegmentMessages.Ages when AgesRequest.TryDecode(payload.Span) is { } ages => PeerReply.Answer(ReplicaAges.Encode(copies.AgesOf(ages))),
-            SegmentMessages.Time when TimeRequest.TryDecode(payload.Span) is { } time => PeerReply.Answer(TimeResponse.Encode(copies.FindTime(time))),
-            SegmentMessages.Size when SizeRequest.TryDecode(payload.Span) is { } size => PeerReply.Answer(SegmentSize.Encode(copies.Measure(size))),
+            SegmentMessages.Wait when WaitRequest.TryDecode(payload.Span) is { } wait =>
+                PeerReply.Answer((await copies.WaitAsync(wait, cancellationToken)).Encode()),
+            SegmentMessages.Ages when AgesRequest.TryDecode(payload.Span) is { } ages =>
+                PeerReply.Answer(ReplicaAges.Encode(copies.AgesOf(ages))),
+            SegmentMessages.Time when TimeRequest.TryDecode(payload.Span) is { } time =>
+                PeerReply.Answer(TimeResponse.Encode(copies.FindTime(time))),
+            SegmentMessages.Size when SizeRequest.TryDecode(payload.Span) is { } size =>
+                PeerReply.Answer(SegmentSize.Encode(copies.Measure(size))),
             SegmentMessages.Report when payload.IsEmpty => PeerReply.Answer(copies.Report().Encode()),
             SegmentMessages.Report => PeerReply.Refuse(SegmentMessages.Malformed, "the repair status request is malformed"),
             _ => PeerReply.Refuse(SegmentMessages.Malformed, "the segment request is malformed"),

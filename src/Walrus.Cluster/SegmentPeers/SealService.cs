@@ -5,7 +5,8 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>Serves seal and repair requests for local replicas, from this node and on <see cref="ClusterChannels.Sealing"/>.</summary>
-internal sealed partial class SealService(IClusterView view, ISegmentReplicas replicas, CopyWork copies, ILoggerFactory loggers) : IPeerRequestHandler
+internal sealed partial class SealService(IClusterView view, ISegmentReplicas replicas, CopyWork copies, ILoggerFactory loggers)
+    : IPeerRequestHandler
 {
     private readonly ILogger _log = loggers.CreateLogger<SealService>();
 
@@ -17,15 +18,21 @@ internal sealed partial class SealService(IClusterView view, ISegmentReplicas re
         {
             byte[]? response = request.Kind.Value switch
             {
-                SegmentMessages.Seal when SealRequest.TryDecode(payload.Span) is { } seal => SealResponseCodec.Encode(await SealAsync(seal, cancellationToken)),
+                SegmentMessages.Seal when SealRequest.TryDecode(payload.Span) is { } seal =>
+                    SealResponseCodec.Encode(await SealAsync(seal, cancellationToken)),
                 SegmentMessages.Complete when CompleteHeader.TryDecode(payload.Span) is { } complete =>
                     SealResponseCodec.Encode(await CompleteAsync(complete, payload[CompleteHeader.Bytes..], cancellationToken)),
-                SegmentMessages.Stand when ConfirmLeaderRequest.TryDecode(payload.Span) is { } stand => ConfirmLeaderRequest.EncodeAnswer(AcceptsLeader(stand)),
-                SegmentMessages.Content when ContentRequest.TryDecode(payload.Span) is { } content => ContentRequest.EncodeAnswer(Describe(content)),
-                SegmentMessages.Copy when CopyRequest.TryDecode(payload.Span) is { } copy => (await CopyAsync(copy, cancellationToken)).Encode(),
+                SegmentMessages.Stand when ConfirmLeaderRequest.TryDecode(payload.Span) is { } stand =>
+                    ConfirmLeaderRequest.EncodeAnswer(AcceptsLeader(stand)),
+                SegmentMessages.Content when ContentRequest.TryDecode(payload.Span) is { } content =>
+                    ContentRequest.EncodeAnswer(Describe(content)),
+                SegmentMessages.Copy when CopyRequest.TryDecode(payload.Span) is { } copy =>
+                    (await CopyAsync(copy, cancellationToken)).Encode(),
                 _ => null,
             };
-            return response is null ? PeerReply.Refuse(SegmentMessages.Malformed, "the segment request is malformed") : PeerReply.Answer(response);
+            return response is null
+                ? PeerReply.Refuse(SegmentMessages.Malformed, "the segment request is malformed")
+                : PeerReply.Answer(response);
         }
         catch (StorageException failure)
         {
@@ -62,7 +69,8 @@ internal sealed partial class SealService(IClusterView view, ISegmentReplicas re
     /// Appends missing records to a fenced replica. Storage errors are rethrown, and logged except for a full disk, which is logged
     /// elsewhere.
     /// </summary>
-    public async ValueTask<SealResponse> CompleteAsync(CompleteHeader header, ReadOnlyMemory<byte> batches, CancellationToken cancellationToken)
+    public async ValueTask<SealResponse> CompleteAsync(
+        CompleteHeader header, ReadOnlyMemory<byte> batches, CancellationToken cancellationToken)
     {
         try
         {
@@ -78,7 +86,8 @@ internal sealed partial class SealService(IClusterView view, ISegmentReplicas re
     /// <summary>Copies a segment to this node for one time slice.</summary>
     public async ValueTask<CopyResponse> CopyAsync(CopyRequest request, CancellationToken cancellationToken)
     {
-        if (view.State.FindPartition(request.Segment.Partition)?.Find(request.Segment.Number) is not { } segment || segment.SealedEnd != request.SealedEnd)
+        if (view.State.FindPartition(request.Segment.Partition)?.Find(request.Segment.Number) is not { } segment
+            || segment.SealedEnd != request.SealedEnd)
         {
             return new CopyResponse(CopyProgress.NotNow, Offset.Zero);
         }
@@ -101,7 +110,10 @@ internal sealed partial class SealService(IClusterView view, ISegmentReplicas re
         }
     }
 
-    [LoggerMessage(2200, LogLevel.Error, "The local replica of segment {Segment} may be truncated; the other replicas decide the seal in epoch {Epoch}")]
+    [LoggerMessage(
+        2200,
+        LogLevel.Error,
+        "The local replica of segment {Segment} may be truncated; the other replicas decide the seal in epoch {Epoch}")]
     private static partial void LogMaybeTruncated(ILogger logger, SegmentId segment, SegmentEpoch epoch);
 
     [LoggerMessage(2201, LogLevel.Error, "Sealing segment {Segment} in epoch {Epoch} failed on this node: {Reason}")]

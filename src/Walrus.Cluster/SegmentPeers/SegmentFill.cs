@@ -3,7 +3,8 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>Fetches a sealed segment's missing records from another node, in chunks and at the repair rate limit.</summary>
-internal sealed class SegmentFill(IClusterView view, ISegmentReplicas replicas, ISegmentPeers peers, RepairThrottle pace, ReadLog log, TimeProvider time)
+internal sealed class SegmentFill(
+    IClusterView view, ISegmentReplicas replicas, ISegmentPeers peers, RepairThrottle pace, ReadLog log, TimeProvider time)
 {
     public RepairProgress Progress { get; init; } = new();
 
@@ -38,7 +39,9 @@ internal sealed class SegmentFill(IClusterView view, ISegmentReplicas replicas, 
             }
 
             using SegmentChunk? piece = await peers.ReadAsync(
-                source, new ReadRequest(segment, end, sealedEnd, Limits.SegmentPieceBytesMax) { AreStored = view.State.Level > FormatLevel.First }, cancellationToken);
+                source,
+                new ReadRequest(segment, end, sealedEnd, Limits.SegmentPieceBytesMax) { AreStored = view.State.Level > FormatLevel.First },
+                cancellationToken);
             if (piece is not { Header.Fate: ReplicaReadStatus.Batches } || !IsSound(source, segment, end, piece))
             {
                 return new CopyResponse(CopyProgress.SourceFailed, end);

@@ -27,7 +27,8 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
         Log = ReadLog.Of(_own, loggers);
         _copies = new LocalReplicaReader(replicas, Progress, Log, time);
         _reads = new ReadService(_copies);
-        Fill = new SegmentFill(view, replicas, this, new RepairThrottle(Limits.RepairBytesPerSecond, time), Log, time) { Progress = Progress };
+        Fill = new SegmentFill(
+            view, replicas, this, new RepairThrottle(Limits.RepairBytesPerSecond, time), Log, time) { Progress = Progress };
         _copyWork = new CopyWork(replicas, Fill, time);
         _seals = new SealService(view, replicas, _copyWork, loggers);
     }
@@ -44,7 +45,12 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
     public void RegisterWith(PeerServices services)
     {
         Register(services, ClusterChannels.Reading, _reads,
-            SegmentMessages.Read, SegmentMessages.Wait, SegmentMessages.Size, SegmentMessages.Report, SegmentMessages.Ages, SegmentMessages.Time);
+            SegmentMessages.Read,
+            SegmentMessages.Wait,
+            SegmentMessages.Size,
+            SegmentMessages.Report,
+            SegmentMessages.Ages,
+            SegmentMessages.Time);
         Register(services, ClusterChannels.Sealing, _seals,
             SegmentMessages.Seal, SegmentMessages.Complete, SegmentMessages.Copy, SegmentMessages.Stand, SegmentMessages.Content);
     }
@@ -58,7 +64,14 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
     /// <summary>Gets a node's missing replicas and repair progress, or null on timeout.</summary>
     public ValueTask<ReplicaRepairReport?> ReportAsync(NodeId node, CancellationToken cancellationToken) => node == _own
         ? new(_copies.Report())
-        : AskAsync(node, ClusterChannels.Reading, SegmentMessages.Report, default, Limits.RepairReportPatience, ReplicaRepairReport.TryDecode, cancellationToken);
+        : AskAsync(
+            node,
+            ClusterChannels.Reading,
+            SegmentMessages.Report,
+            default,
+            Limits.RepairReportPatience,
+            ReplicaRepairReport.TryDecode,
+            cancellationToken);
 
     /// <inheritdoc/>
     async ValueTask<SegmentChunk?> ISegmentPeers.ReadAsync(NodeId node, ReadRequest request, CancellationToken cancellationToken)
@@ -68,7 +81,13 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
             return _copies.Read(request);
         }
 
-        NodeResponse response = await _calls.AskAsync(node, ClusterChannels.Reading, new MessageKind(SegmentMessages.Read), request.Encode(), Limits.SegmentReadPatience, cancellationToken);
+        NodeResponse response = await _calls.AskAsync(
+            node,
+            ClusterChannels.Reading,
+            new MessageKind(SegmentMessages.Read),
+            request.Encode(),
+            Limits.SegmentReadPatience,
+            cancellationToken);
         if (response.Fate == NodeResponseStatus.Answered && ReplicaReadHeader.TryDecode(response.Payload.Span) is { } header)
         {
             Log.Remote(header.Fate);
@@ -104,37 +123,91 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
     /// <inheritdoc/>
     ValueTask<ReplicaAges?> ISegmentPeers.AgesAsync(NodeId node, AgesRequest request, CancellationToken cancellationToken) => node == _own
         ? new(_copies.AgesOf(request))
-        : AskAsync(node, ClusterChannels.Reading, SegmentMessages.Ages, request.Encode(), Limits.SegmentReadPatience, ReplicaAges.TryDecode, cancellationToken);
+        : AskAsync(
+            node,
+            ClusterChannels.Reading,
+            SegmentMessages.Ages,
+            request.Encode(),
+            Limits.SegmentReadPatience,
+            ReplicaAges.TryDecode,
+            cancellationToken);
 
     /// <inheritdoc/>
-    ValueTask<TimeResponse?> ISegmentPeers.FindTimeAsync(NodeId node, TimeRequest request, CancellationToken cancellationToken) => node == _own
-        ? new(_copies.FindTime(request))
-        : AskAsync(node, ClusterChannels.Reading, SegmentMessages.Time, request.Encode(), Limits.SegmentReadPatience, TimeResponse.TryDecode, cancellationToken);
+    ValueTask<TimeResponse?> ISegmentPeers.FindTimeAsync(NodeId node, TimeRequest request, CancellationToken cancellationToken) =>
+        node == _own
+            ? new(_copies.FindTime(request))
+            : AskAsync(
+                node,
+                ClusterChannels.Reading,
+                SegmentMessages.Time,
+                request.Encode(),
+                Limits.SegmentReadPatience,
+                TimeResponse.TryDecode,
+                cancellationToken);
 
     /// <inheritdoc/>
-    ValueTask<bool?> ISegmentPeers.ConfirmLeaderAsync(NodeId node, ConfirmLeaderRequest request, CancellationToken cancellationToken) => node == _own
-        ? new(_seals.AcceptsLeader(request))
-        : AskAsync(node, ClusterChannels.Sealing, SegmentMessages.Stand, request.Encode(), Limits.SegmentReadPatience, ConfirmLeaderRequest.TryDecodeAnswer, cancellationToken);
+    ValueTask<bool?> ISegmentPeers.ConfirmLeaderAsync(NodeId node, ConfirmLeaderRequest request, CancellationToken cancellationToken) =>
+        node == _own
+            ? new(_seals.AcceptsLeader(request))
+            : AskAsync(
+                node,
+                ClusterChannels.Sealing,
+                SegmentMessages.Stand,
+                request.Encode(),
+                Limits.SegmentReadPatience,
+                ConfirmLeaderRequest.TryDecodeAnswer,
+                cancellationToken);
 
     /// <inheritdoc/>
-    ValueTask<ReplicaStats?> ISegmentPeers.DescribeAsync(NodeId node, ContentRequest request, CancellationToken cancellationToken) => node == _own
-        ? new(_seals.Describe(request))
-        : AskAsync(node, ClusterChannels.Sealing, SegmentMessages.Content, request.Encode(), Limits.SegmentReadPatience, ContentRequest.TryDecodeAnswer, cancellationToken);
+    ValueTask<ReplicaStats?> ISegmentPeers.DescribeAsync(NodeId node, ContentRequest request, CancellationToken cancellationToken) =>
+        node == _own
+            ? new(_seals.Describe(request))
+            : AskAsync(
+                node,
+                ClusterChannels.Sealing,
+                SegmentMessages.Content,
+                request.Encode(),
+                Limits.SegmentReadPatience,
+                ContentRequest.TryDecodeAnswer,
+                cancellationToken);
 
     /// <inheritdoc/>
     ValueTask<SealResponse?> ISegmentPeers.SealAsync(NodeId node, SealRequest request, CancellationToken cancellationToken) => node == _own
         ? OwnAsync(_seals.SealAsync(request, cancellationToken))
-        : AskAsync(node, ClusterChannels.Sealing, SegmentMessages.Seal, request.Encode(), Limits.SealPatience, SealResponseCodec.TryDecode, cancellationToken);
+        : AskAsync(
+            node,
+            ClusterChannels.Sealing,
+            SegmentMessages.Seal,
+            request.Encode(),
+            Limits.SealPatience,
+            SealResponseCodec.TryDecode,
+            cancellationToken);
 
     /// <inheritdoc/>
-    ValueTask<SealResponse?> ISegmentPeers.CompleteAsync(NodeId node, CompleteHeader header, ReadOnlyMemory<byte> batches, CancellationToken cancellationToken) => node == _own
+    ValueTask<SealResponse?> ISegmentPeers.CompleteAsync(
+        NodeId node, CompleteHeader header, ReadOnlyMemory<byte> batches, CancellationToken cancellationToken) => node == _own
         ? OwnAsync(_seals.CompleteAsync(header, batches, cancellationToken))
-        : AskAsync(node, ClusterChannels.Sealing, SegmentMessages.Complete, new PeerPayload(header.Encode(), batches), Limits.SealPatience, SealResponseCodec.TryDecode, cancellationToken);
+        : AskAsync(
+            node,
+            ClusterChannels.Sealing,
+            SegmentMessages.Complete,
+            new PeerPayload(header.Encode(), batches),
+            Limits.SealPatience,
+            SealResponseCodec.TryDecode,
+            cancellationToken);
 
     /// <inheritdoc/>
-    async ValueTask<CopyResponse?> ISegmentPeers.CopyAsync(NodeId node, CopyRequest request, CancellationToken cancellationToken) => node == _own
-        ? await _seals.CopyAsync(request, cancellationToken)
-        : await AskAsync(node, ClusterChannels.Sealing, SegmentMessages.Copy, request.Encode(), Limits.CopyPatience, CopyResponse.TryDecode, cancellationToken);
+    async ValueTask<CopyResponse?> ISegmentPeers.CopyAsync(NodeId node, CopyRequest request, CancellationToken cancellationToken) =>
+        node == _own
+            ? await _seals.CopyAsync(request, cancellationToken)
+            : await AskAsync(
+                node,
+                ClusterChannels.Sealing,
+                SegmentMessages.Copy,
+                request.Encode(),
+                Limits.CopyPatience,
+                CopyResponse.TryDecode,
+                cancellationToken);
 
     /// <inheritdoc/>
     public void Dispose()
@@ -161,7 +234,13 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
     }
 
     private async ValueTask<T?> AskAsync<T>(
-        NodeId node, PeerChannel channel, ushort kind, PeerPayload question, TimeSpan timeout, Func<ReadOnlySpan<byte>, T?> read, CancellationToken cancellationToken)
+        NodeId node,
+        PeerChannel channel,
+        ushort kind,
+        PeerPayload question,
+        TimeSpan timeout,
+        Func<ReadOnlySpan<byte>, T?> read,
+        CancellationToken cancellationToken)
     {
         using NodeResponse response = await _calls.AskAsync(node, channel, new MessageKind(kind), question, timeout, cancellationToken);
         return response.Fate == NodeResponseStatus.Answered ? read(response.Payload.Span) : default;

@@ -8,5 +8,6 @@ internal readonly record struct CopyRequest(SegmentId Segment, NodeId Source, Of
     public byte[] Encode() => SegmentWire.Request(0, Segment, Source.Value, SealedEnd.Value);
 
     public static CopyRequest? TryDecode(ReadOnlySpan<byte> bytes) =>
-        SegmentWire.Read(bytes, 0, static (ref reader, _) => new CopyRequest(reader.Segment(), new NodeId(reader.Number()), reader.Offset()));
+        SegmentWire.Read(
+            bytes, 0, static (ref reader, _) => new CopyRequest(reader.Segment(), new NodeId(reader.Number()), reader.Offset()));
 }

@@ -22,5 +22,6 @@ internal readonly record struct CopyResponse(CopyProgress Progress, Offset End)
     public byte[] Encode() => SegmentWire.Answer((byte)Progress, End.Value);
 
     public static CopyResponse? TryDecode(ReadOnlySpan<byte> bytes) =>
-        SegmentWire.Read(bytes, (byte)CopyProgress.SourceFailed, static (ref reader, code) => new CopyResponse((CopyProgress)code, reader.Offset()));
+        SegmentWire.Read(
+            bytes, (byte)CopyProgress.SourceFailed, static (ref reader, code) => new CopyResponse((CopyProgress)code, reader.Offset()));
 }

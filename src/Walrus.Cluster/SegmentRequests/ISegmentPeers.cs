@@ -25,7 +25,8 @@ internal interface ISegmentPeers
     ValueTask<SealResponse?> SealAsync(NodeId node, SealRequest request, CancellationToken cancellationToken);
 
     /// <summary>Appends missing records to a fenced replica. <paramref name="batches"/> must not change until the task completes.</summary>
-    ValueTask<SealResponse?> CompleteAsync(NodeId node, CompleteHeader header, ReadOnlyMemory<byte> batches, CancellationToken cancellationToken);
+    ValueTask<SealResponse?> CompleteAsync(
+        NodeId node, CompleteHeader header, ReadOnlyMemory<byte> batches, CancellationToken cancellationToken);
 
     /// <summary>Makes a node copy a sealed segment for one time slice.</summary>
     ValueTask<CopyResponse?> CopyAsync(NodeId node, CopyRequest request, CancellationToken cancellationToken);

@@ -45,7 +45,8 @@ public interface ISegmentReplicas
 
     /// <summary>Durably appends missing records to a replica that is fenced at <paramref name="epoch"/>.</summary>
     /// <exception cref="StorageException">The batches could not be stored.</exception>
-    ValueTask<SealResponse> CompleteAsync(SegmentId segment, SegmentEpoch epoch, Offset expected, ReadOnlyMemory<byte> batches, CancellationToken cancellationToken);
+    ValueTask<SealResponse> CompleteAsync(
+        SegmentId segment, SegmentEpoch epoch, Offset expected, ReadOnlyMemory<byte> batches, CancellationToken cancellationToken);
 
     /// <summary>The missing or incomplete replicas of sealed segments, as of the last reconciliation. Unordered.</summary>
     IReadOnlyList<ReplicaGap> Gaps { get; }

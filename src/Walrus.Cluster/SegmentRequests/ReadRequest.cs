@@ -21,7 +21,8 @@ internal readonly record struct ReadRequest(SegmentId Segment, Offset From, Offs
 
     public byte[] Encode()
     {
-        SpanWriter writer = SegmentWire.Begin((byte)((Until is null ? 0 : HasUntil) | (AreStored ? StoredFlag : 0)), Bytes, out byte[] bytes);
+        SpanWriter writer =
+            SegmentWire.Begin((byte)((Until is null ? 0 : HasUntil) | (AreStored ? StoredFlag : 0)), Bytes, out byte[] bytes);
         writer.Segment(Segment);
         writer.Int64(From.Value);
         writer.Int64(Until?.Value ?? 0);

@@ -29,7 +29,8 @@ public sealed record ReplicaAges(Offset End, long Bytes, Offset Within, Immutabl
     /// <summary>Encodes the response. Null means that the node has no complete replica.</summary>
     internal static byte[] Encode(ReplicaAges? ages)
     {
-        SpanWriter writer = SegmentWire.Begin(ages is null ? (byte)0 : (byte)1, FixedBytes + ((ages?.Ages.Length ?? 0) * AgeBytes), out byte[] bytes);
+        SpanWriter writer =
+            SegmentWire.Begin(ages is null ? (byte)0 : (byte)1, FixedBytes + ((ages?.Ages.Length ?? 0) * AgeBytes), out byte[] bytes);
         writer.Int64(ages?.End.Value ?? 0);
         writer.Int64(ages?.Bytes ?? 0);
         writer.Int64(ages?.Within.Value ?? 0);

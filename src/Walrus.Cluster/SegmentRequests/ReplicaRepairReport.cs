@@ -21,7 +21,8 @@ public sealed record ReplicaRepairReport(
 
     internal byte[] Encode()
     {
-        SpanWriter writer = SegmentWire.Begin(IsSettled ? (byte)1 : (byte)0, HeadBytes + (Segments.Length * ClusterFields.SegmentBytes), out byte[] bytes);
+        SpanWriter writer =
+            SegmentWire.Begin(IsSettled ? (byte)1 : (byte)0, HeadBytes + (Segments.Length * ClusterFields.SegmentBytes), out byte[] bytes);
         writer.Numbers(Lacking, Waiting, UnderWay, Done, Bytes, Damaged);
         writer.Int32(Segments.Length);
         foreach (SegmentId segment in Segments)
@@ -36,9 +37,11 @@ public sealed record ReplicaRepairReport(
     {
         SpanReader reader = SegmentWire.Open(bytes, 1, out byte code);
         bool isSettled = code == 1;
-        ReplicaRepairReport report = new(isSettled, reader.Number(), reader.Number(), reader.Number(), reader.Number(), reader.Number(), reader.Number(), []);
+        ReplicaRepairReport report =
+            new(isSettled, reader.Number(), reader.Number(), reader.Number(), reader.Number(), reader.Number(), reader.Number(), []);
         int count = reader.Int32(Limits.RepairReportSegmentsMax);
-        ImmutableArray<SegmentId>.Builder segments = ImmutableArray.CreateBuilder<SegmentId>(Math.Min(count, reader.Remaining / ClusterFields.SegmentBytes));
+        ImmutableArray<SegmentId>.Builder segments =
+            ImmutableArray.CreateBuilder<SegmentId>(Math.Min(count, reader.Remaining / ClusterFields.SegmentBytes));
         for (int i = 0; i < count && !reader.IsFailed; i++)
         {
             segments.Add(reader.Segment());

@@ -28,7 +28,8 @@ internal sealed class SegmentChunk(ReplicaReadHeader header, ReadOnlyMemory<byte
         }
 
         _owner = null;
-        return new PooledValues(owner, MemoryMarshal.TryGetArray(Batches, out ArraySegment<byte> part) ? part.Array!.Length : Batches.Length);
+        return new PooledValues(
+            owner, MemoryMarshal.TryGetArray(Batches, out ArraySegment<byte> part) ? part.Array!.Length : Batches.Length);
     }
 
     /// <summary>The error message of a failed local read. Null for remote reads.</summary>
@@ -36,5 +37,8 @@ internal sealed class SegmentChunk(ReplicaReadHeader header, ReadOnlyMemory<byte
 
     /// <summary>Creates a result without batches.</summary>
     internal static SegmentChunk Without(ReplicaReadStatus fate, ReplicaExtent? extent = null, string? problem = null) =>
-        new(new ReplicaReadHeader(fate, extent?.Committed ?? Offset.Zero, extent?.End ?? Offset.Zero), ReadOnlyMemory<byte>.Empty, null) { Problem = problem };
+        new(
+            new ReplicaReadHeader(fate, extent?.Committed ?? Offset.Zero, extent?.End ?? Offset.Zero),
+            ReadOnlyMemory<byte>.Empty,
+            null) { Problem = problem };
 }

@@ -1,8 +1,8 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// The common layout of replica messages (docs/internals/formats/segment-requests.md): version, code, two reserved bytes, the segment ID in requests,
-/// and 64-bit fields.
+/// The common layout of replica messages (docs/internals/formats/segment-requests.md): version, code, two reserved bytes, the segment ID in
+/// requests, and 64-bit fields.
 /// </summary>
 internal static class SegmentWire
 {

@@ -29,7 +29,9 @@ internal readonly record struct TimeResponse((Offset Offset, EntryTimestamp Time
 
     /// <summary>Encodes the response. Null means that the node has no complete replica.</summary>
     public static byte[] Encode(TimeResponse? response) => SegmentWire.Answer(
-        response is not { } known ? NoCopy : known.First is null ? None : Found, response?.First?.Offset.Value ?? 0, response?.First?.Time.UnixMilliseconds ?? 0);
+        response is not { } known ? NoCopy : known.First is null ? None : Found,
+        response?.First?.Offset.Value ?? 0,
+        response?.First?.Time.UnixMilliseconds ?? 0);
 
     /// <summary>Returns null if the response is malformed or the node has no complete replica.</summary>
     public static TimeResponse? TryDecode(ReadOnlySpan<byte> bytes)

@@ -20,5 +20,6 @@ internal readonly record struct WaitRequest(SegmentId Segment, Offset Seen, Time
     }
 
     public static WaitRequest? TryDecode(ReadOnlySpan<byte> bytes) => SegmentWire.Read(bytes, 0, static (ref reader, _) =>
-        new WaitRequest(reader.Segment(), reader.Offset(), TimeSpan.FromMilliseconds(reader.Int32((int)Limits.SegmentWaitMax.TotalMilliseconds))));
+        new WaitRequest(
+            reader.Segment(), reader.Offset(), TimeSpan.FromMilliseconds(reader.Int32((int)Limits.SegmentWaitMax.TotalMilliseconds))));
 }

@@ -3,7 +3,8 @@ namespace Walrus.Cluster;
 /// <summary>
 /// Combines the local metadata, peer liveness and disk status. A null <paramref name="isFull"/> means that no disk is full.
 /// </summary>
-public sealed class ClusterView(NodeIncarnation own, MetadataFeed feed, PeerLiveness liveness, Func<NodeIncarnation, bool>? isFull = null) : IClusterView
+public sealed class ClusterView(NodeIncarnation own, MetadataFeed feed, PeerLiveness liveness, Func<NodeIncarnation, bool>? isFull = null)
+    : IClusterView
 {
     /// <inheritdoc/>
     public NodeIncarnation Own => own;

@@ -40,7 +40,9 @@ public sealed class FullDisks : IPeerMessageHandler, IPeerObserver
 
     /// <summary>True if the node's disk is known to be full. Reports from older incarnations are ignored.</summary>
     public bool IsFull(NodeIncarnation life) =>
-        life.Node == _own ? _engine.IsDiskFull : Volatile.Read(ref _others).TryGetValue(life.Node, out Incarnation reported) && reported >= life.Incarnation;
+        life.Node == _own
+            ? _engine.IsDiskFull
+            : Volatile.Read(ref _others).TryGetValue(life.Node, out Incarnation reported) && reported >= life.Incarnation;
 
     /// <summary>Registers the notification handler. Call before the network starts.</summary>
     public void RegisterWith(PeerServices services) => services.OnMessage(ClusterChannels.Notices, Kind, this).Observe(this);

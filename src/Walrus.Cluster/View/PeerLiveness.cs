@@ -15,12 +15,14 @@ public sealed class PeerLiveness : IPeerObserver
     public bool IsLive(NodeId node) => Volatile.Read(ref _live).ContainsKey(node);
 
     /// <summary>True if the peer is connected and has not restarted since this incarnation.</summary>
-    public bool IsLive(NodeIncarnation life) => Volatile.Read(ref _live).TryGetValue(life.Node, out Incarnation incarnation) && incarnation <= life.Incarnation;
+    public bool IsLive(NodeIncarnation life) =>
+        Volatile.Read(ref _live).TryGetValue(life.Node, out Incarnation incarnation) && incarnation <= life.Incarnation;
 
     /// <inheritdoc/>
     public void Connected(PeerIdentity peer, PeerLane lane)
     {
-        if (lane == PeerLane.Urgent && ImmutableInterlocked.Update(ref _live, static (live, peer) => live.SetItem(peer.Node, peer.Incarnation), peer))
+        if (lane == PeerLane.Urgent
+            && ImmutableInterlocked.Update(ref _live, static (live, peer) => live.SetItem(peer.Node, peer.Incarnation), peer))
         {
             Changed?.Invoke(this, EventArgs.Empty);
         }

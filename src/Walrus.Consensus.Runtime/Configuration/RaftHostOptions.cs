@@ -42,7 +42,8 @@ public sealed record RaftHostOptions
         Snapshots.Check();
         if (Start == RaftStart.Found && !InitialMembers.IsVoter(Raft.Id))
         {
-            throw new ArgumentException($"Node {Raft.Id} bootstraps a cluster, so it must be one of the {nameof(InitialMembers)}.", nameof(InitialMembers));
+            throw new ArgumentException(
+                $"Node {Raft.Id} bootstraps a cluster, so it must be one of the {nameof(InitialMembers)}.", nameof(InitialMembers));
         }
     }
 }

@@ -22,7 +22,8 @@ public sealed record SnapshotPolicy
     }
 
     /// <summary>Returns the last index to discard after a snapshot, or <paramref name="logBase"/> if there is nothing to discard.</summary>
-    public LogIndex CompactThrough(LogIndex snapshot, LogIndex logBase) => LogIndex.Max(logBase, new LogIndex(snapshot.Value - EntriesKept));
+    public LogIndex CompactThrough(LogIndex snapshot, LogIndex logBase) =>
+        LogIndex.Max(logBase, new LogIndex(snapshot.Value - EntriesKept));
 
     internal void Check()
     {

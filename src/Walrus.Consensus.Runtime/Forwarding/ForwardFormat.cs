@@ -1,8 +1,8 @@
 namespace Walrus.Consensus.Runtime;
 
 /// <summary>
-/// The wire format of forwarded proposals and reads (docs/internals/formats/raft-forwarding.md). Decoding never throws. The peer link provides
-/// framing and checksums.
+/// The wire format of forwarded proposals and reads (docs/internals/formats/raft-forwarding.md). Decoding never throws. The peer link
+/// provides framing and checksums.
 /// </summary>
 internal static class ForwardFormat
 {

@@ -28,16 +28,20 @@ public sealed class RaftClient(PeerChannel channel, IResultCodec codec, TimeProv
     internal TimeSpan Timeout { get; init; } = Limits.ForwardTimeout;
 
     /// <summary>Registers the forwarding handlers. Call before the network starts.</summary>
-    public void RegisterWith(PeerServices services) => services.OnRequest(channel, ProposalKind, _service).OnRequest(channel, ReadKind, _service);
+    public void RegisterWith(PeerServices services) =>
+        services.OnRequest(channel, ProposalKind, _service).OnRequest(channel, ReadKind, _service);
 
     /// <summary>Attaches the peer network and the local host. Call once.</summary>
     /// <exception cref="ArgumentException">The network's frame size limit is too small.</exception>
     public void Join(PeerNetwork network, RaftHost host)
     {
-        int bytesMax = Math.Max(ForwardFormat.RequestHeadBytes + Limits.ProposalBytesMax, ForwardFormat.AnswerHeadBytes + Limits.ForwardAnswerBytesMax);
+        int bytesMax = Math.Max(
+            ForwardFormat.RequestHeadBytes + Limits.ProposalBytesMax, ForwardFormat.AnswerHeadBytes + Limits.ForwardAnswerBytesMax);
         if (network.Options.FrameBytesMax < bytesMax)
         {
-            throw new ArgumentException($"Forwarded proposals need frames of {bytesMax} bytes, but FrameBytesMax is {network.Options.FrameBytesMax}.", nameof(network));
+            throw new ArgumentException(
+                $"Forwarded proposals need frames of {bytesMax} bytes, but FrameBytesMax is {network.Options.FrameBytesMax}.",
+                nameof(network));
         }
 
         host.RoleChanged += (_, _) => _news.Raise();
@@ -83,10 +87,12 @@ public sealed class RaftClient(PeerChannel channel, IResultCodec codec, TimeProv
             : new RaftResult(RaftOutcome.Stopped);
     }
 
-    private RaftHost Joined() => Volatile.Read(ref _host) ?? throw new InvalidOperationException($"Call {nameof(Join)} before proposing or reading.");
+    private RaftHost Joined() =>
+        Volatile.Read(ref _host) ?? throw new InvalidOperationException($"Call {nameof(Join)} before proposing or reading.");
 
     /// <summary>Retries until the outcome is final.</summary>
-    private async ValueTask<RaftResult> RunAsync(RaftHost host, Peers.MessageKind kind, ReadOnlyMemory<byte> command, CancellationToken cancellationToken)
+    private async ValueTask<RaftResult> RunAsync(
+        RaftHost host, Peers.MessageKind kind, ReadOnlyMemory<byte> command, CancellationToken cancellationToken)
     {
         LeaderRedirect course = new(host.Status.Id, isRepeatable: kind == ReadKind);
         while (true)
@@ -111,22 +117,26 @@ public sealed class RaftClient(PeerChannel channel, IResultCodec codec, TimeProv
             if (step == RedirectStep.Pause)
             {
                 // Back off briefly. A leader change ends the wait early.
-                await news.WaitAsync(Limits.ForwardPause, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+                await news.WaitAsync(Limits.ForwardPause, time, cancellationToken)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
             }
         }
     }
 
-    private static ValueTask<RaftResult> AskHereAsync(RaftHost host, Peers.MessageKind kind, ReadOnlyMemory<byte> command, CancellationToken cancellationToken) =>
+    private static ValueTask<RaftResult> AskHereAsync(
+        RaftHost host, Peers.MessageKind kind, ReadOnlyMemory<byte> command, CancellationToken cancellationToken) =>
         kind == ReadKind ? host.ReadIndexAsync(cancellationToken) : host.ProposeAsync(command, cancellationToken);
 
-    private async ValueTask<RaftResult> AskAsync(NodeId to, Peers.MessageKind kind, ReadOnlyMemory<byte> command, CancellationToken cancellationToken)
+    private async ValueTask<RaftResult> AskAsync(
+        NodeId to, Peers.MessageKind kind, ReadOnlyMemory<byte> command, CancellationToken cancellationToken)
     {
         if (to.IsNone || _network!.Find(RaftMember.NodeOf(to)) is not { } link)
         {
             return new RaftResult(to.IsNone ? RaftOutcome.NotLeader : RaftOutcome.Busy);
         }
 
-        using PeerResponse response = await link.RequestAsync(channel, kind, new PeerPayload(ForwardFormat.RequestHead, command), Timeout, cancellationToken);
+        using PeerResponse response =
+            await link.RequestAsync(channel, kind, new PeerPayload(ForwardFormat.RequestHead, command), Timeout, cancellationToken);
         return response.IsAnswered ? Read(response.Payload.Span, to, kind) : new RaftResult(EndOf(response));
     }
 
@@ -148,7 +158,10 @@ public sealed class RaftClient(PeerChannel channel, IResultCodec codec, TimeProv
     {
         bool isUndone = response.Outcome is PeerOutcome.LinkDown or PeerOutcome.QueueFull
             || (response.Outcome == PeerOutcome.Refused
-                && (response.Code == PeerErrorCode.Busy || response.Code == PeerErrorCode.Stopping || response.Code == PeerErrorCode.UnknownKind || response.Code == ForwardService.Unreadable));
+                && (response.Code == PeerErrorCode.Busy
+                    || response.Code == PeerErrorCode.Stopping
+                    || response.Code == PeerErrorCode.UnknownKind
+                    || response.Code == ForwardService.Unreadable));
         return isUndone ? RaftOutcome.Busy : RaftOutcome.Unknown;
     }
 }

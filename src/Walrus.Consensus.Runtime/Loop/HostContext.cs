@@ -14,7 +14,17 @@ internal sealed class HostContext : IDisposable
         Machine = new MachineDriver(machine);
         Transport = transport;
         Log = new RuntimeLog(options.Logging.CreateLogger(RuntimeLog.Category));
-        _status = new RaftStatus(options.Raft.Id, Role.Follower, NodeId.None, Term.Zero, LogPosition.Zero, LogIndex.Zero, LogIndex.Zero, MemberSet.Empty, [], store.Loss);
+        _status = new RaftStatus(
+            options.Raft.Id,
+            Role.Follower,
+            NodeId.None,
+            Term.Zero,
+            LogPosition.Zero,
+            LogIndex.Zero,
+            LogIndex.Zero,
+            MemberSet.Empty,
+            [],
+            store.Loss);
         Meter = new RuntimeMeter(options.Raft.Id, () => Status);
     }
 

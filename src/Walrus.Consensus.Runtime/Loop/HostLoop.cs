@@ -48,11 +48,13 @@ internal sealed class HostLoop(HostContext parts, RaftNode core, Action roleChan
     {
         ImmutableArray<FollowerStatus> followers = [.. core.Members.All.Select(FollowerOf).OfType<FollowerStatus>()];
         LogIndex applied = parts.Machine.Applied.Index;
-        parts.Status = new RaftStatus(core.Id, core.Role, core.Leader, core.Term, core.Last, core.Committed, applied, core.Members, followers, parts.Store.Loss);
+        parts.Status = new RaftStatus(
+            core.Id, core.Role, core.Leader, core.Term, core.Last, core.Committed, applied, core.Members, followers, parts.Store.Loss);
         parts.Applied.Reached(applied); // After the status, so that a woken waiter sees the index there, too.
     }
 
-    private FollowerStatus? FollowerOf(NodeId member) => core.ProgressOf(member) is { } progress ? new FollowerStatus(member, progress.State, progress.Matched) : null;
+    private FollowerStatus? FollowerOf(NodeId member) =>
+        core.ProgressOf(member) is { } progress ? new FollowerStatus(member, progress.State, progress.Matched) : null;
 
     private bool TakeInputs()
     {

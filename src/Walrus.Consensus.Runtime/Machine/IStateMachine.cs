@@ -33,4 +33,7 @@ public interface IStateMachine
 /// The state machine threw, so its state is undefined and the host stops. <see cref="Exception.InnerException"/> is the cause.
 /// </summary>
 public sealed class MachineFailedException(string during, Exception cause)
-    : Exception($"The state machine failed during {during}: {cause?.Message} This node has left the metadata group; fix the cause and restart the node.", cause);
+    : Exception(
+        $"The state machine failed during {during}: {cause?.Message} This node has left the metadata group; "
+            + $"fix the cause and restart the node.",
+        cause);

@@ -27,7 +27,8 @@ internal sealed class PendingProposals<T>
 
     /// <summary>Sets a deadline, in ticks, on proposals that have none. The next leader may still commit them.</summary>
     public void LeadershipLost(long deadline) =>
-        _waiting = new(_waiting.UnorderedItems.Select(item => (item.Element with { Deadline = item.Element.Deadline ?? deadline }, item.Priority)));
+        _waiting = new(
+            _waiting.UnorderedItems.Select(item => (item.Element with { Deadline = item.Element.Deadline ?? deadline }, item.Priority)));
 
     /// <summary>Removes and returns the timed-out proposals, whose outcome is unknown.</summary>
     public T[] Expire(long now)

@@ -8,7 +8,8 @@ namespace Walrus.Consensus.Runtime;
 public readonly record struct RaftResult(RaftOutcome End, LogPosition Position = default, NodeId Leader = default, object? Answer = null);
 
 /// <summary>
-/// The outcome of a Raft request. The values up to <see cref="Unknown"/> are part of the wire format (docs/internals/formats/raft-forwarding.md).
+/// The outcome of a Raft request. The values up to <see cref="Unknown"/> are part of the wire format
+/// (docs/internals/formats/raft-forwarding.md).
 /// </summary>
 public enum RaftOutcome
 {

@@ -26,12 +26,14 @@ internal sealed partial class EngineStore
         }
     }
 
-    private static async ValueTask<EngineStore> OpenClaimedAsync(LogEngine engine, RaftHostOptions options, CancellationToken cancellationToken)
+    private static async ValueTask<EngineStore> OpenClaimedAsync(
+        LogEngine engine, RaftHostOptions options, CancellationToken cancellationToken)
     {
         NodeId node = options.Raft.Id;
         StoreFacts facts = Survey(engine);
         StoreDiagnosis diagnosis = StoreDiagnosis.Of(facts, node, options.Start);
-        long lastNumber = facts.Topics.Select(topic => topic.Number).Append(facts.State?.Log ?? 0).Append(facts.State?.Snapshot?.Number ?? 0).Max();
+        long lastNumber =
+            facts.Topics.Select(topic => topic.Number).Append(facts.State?.Log ?? 0).Append(facts.State?.Snapshot?.Number ?? 0).Max();
         switch (diagnosis.Verdict)
         {
             case StoreVerdict.Refuse:
@@ -76,12 +78,18 @@ internal sealed partial class EngineStore
             Store = engine.StoreId,
             HasState = !value.IsEmpty,
             State = StateValueCodec.TryDecode(value.Span, out StateValue? state) ? state : null,
-            Topics = [.. engine.EnumerateTopics().Select(Found).OfType<FoundTopic>().OrderBy(topic => StoreNames.Of(topic.Kind, topic.Number).Value, StringComparer.Ordinal)],
+            Topics =
+            [
+                .. engine.EnumerateTopics().Select(Found).OfType<FoundTopic>()
+                .OrderBy(topic => StoreNames.Of(topic.Kind, topic.Number).Value, StringComparer.Ordinal),
+            ],
         };
     }
 
     private static FoundTopic? Found(Topic topic) =>
-        StoreNames.TryParse(topic.Name, out StoreTopicKind kind, out long number) ? new FoundTopic(kind, number, topic.Partitions[0].Start, topic.Partitions[0].End) : null;
+        StoreNames.TryParse(topic.Name, out StoreTopicKind kind, out long number)
+            ? new FoundTopic(kind, number, topic.Partitions[0].Start, topic.Partitions[0].End)
+            : null;
 
     /// <summary>
     /// Builds the state after data loss. Keeps the term, if readable, to reject stale leaders. Drops the vote and the initial members.

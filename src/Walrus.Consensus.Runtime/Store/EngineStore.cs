@@ -72,7 +72,8 @@ internal sealed partial class EngineStore : IRaftStore
 
     /// <inheritdoc/>
     public ReadOnlyMemory<byte> ReadWholeSnapshot() =>
-        _snapshot!.ReadWhole() ?? throw new RestoredStateException($"The snapshot at {_snapshot.Snapshot.Position} does not match its checksum.");
+        _snapshot!.ReadWhole()
+        ?? throw new RestoredStateException($"The snapshot at {_snapshot.Snapshot.Position} does not match its checksum.");
 
     /// <inheritdoc/>
     public async ValueTask PersistAsync(Ready ready)
@@ -125,7 +126,8 @@ internal sealed partial class EngineStore : IRaftStore
         long oldLog = _state.Log;
         SnapshotTopic? oldSnapshot = _snapshot;
         long number = Interlocked.Increment(ref _lastNumber);
-        Topic topic = await _engine.CreateTopicAsync(StoreNames.Of(StoreTopicKind.Log, number), new Offset(snapshot.Position.Index.Value + 1), isEssential: true);
+        Topic topic = await _engine.CreateTopicAsync(
+            StoreNames.Of(StoreTopicKind.Log, number), new Offset(snapshot.Position.Index.Value + 1), isEssential: true);
         await SetAsync(_state with
         {
             HardState = _hardState,
@@ -211,7 +213,8 @@ internal sealed partial class EngineStore : IRaftStore
         return written;
     }
 
-    private static async ValueTask FinishAsync(ValueTask<AppendResult> appended, ValueTask durable, IReadOnlyList<LogEntry> entries, int written)
+    private static async ValueTask FinishAsync(
+        ValueTask<AppendResult> appended, ValueTask durable, IReadOnlyList<LogEntry> entries, int written)
     {
         try
         {
@@ -231,7 +234,8 @@ internal sealed partial class EngineStore : IRaftStore
     {
         if (result.First.Value != first.Index.Value)
         {
-            throw new BrokenInvariantException($"Entry {first.Index} of the Raft log was written at offset {result.First}: another writer uses its topic.");
+            throw new BrokenInvariantException(
+                $"Entry {first.Index} of the Raft log was written at offset {result.First}: another writer uses its topic.");
         }
     }
 

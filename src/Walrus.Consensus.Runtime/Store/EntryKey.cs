@@ -25,6 +25,9 @@ internal static class EntryKey
         LogPosition position = reader.Position();
         term = position.Term;
         kind = (EntryKind)reader.Byte();
-        return reader.IsComplete && position.Index == index && term > Term.Zero && kind is (EntryKind.Command or EntryKind.NoOp or EntryKind.Membership or EntryKind.Barrier);
+        return reader.IsComplete
+            && position.Index == index
+            && term > Term.Zero
+            && kind is (EntryKind.Command or EntryKind.NoOp or EntryKind.Membership or EntryKind.Barrier);
     }
 }

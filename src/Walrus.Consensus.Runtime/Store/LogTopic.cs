@@ -78,10 +78,12 @@ internal sealed class LogTopic(PartitionLog partition, int batchBytesMax)
         LogIndex at = from;
         while (at <= through && bytesMax > 0)
         {
-            using StoredEntries read = partition.Read(new Offset(at.Value), (int)Math.Clamp(bytesMax, 1, Limits.RaftBatchBytesMax), Visibility.Written);
+            using StoredEntries read =
+                partition.Read(new Offset(at.Value), (int)Math.Clamp(bytesMax, 1, Limits.RaftBatchBytesMax), Visibility.Written);
             if (read.Outcome != Storage.ReadOutcome.Entries)
             {
-                throw new RestoredStateException($"Entry {at} of the Raft log is missing: {partition.Topic} holds {read.Start} to {read.End}.");
+                throw new RestoredStateException(
+                    $"Entry {at} of the Raft log is missing: {partition.Topic} holds {read.Start} to {read.End}.");
             }
 
             foreach (EntryView view in read.Entries)
@@ -103,7 +105,8 @@ internal sealed class LogTopic(PartitionLog partition, int batchBytesMax)
     {
         if (view.Offset.Value != index.Value || !EntryKey.TryRead(view.Key, index, out Term term, out EntryKind kind))
         {
-            throw new RestoredStateException($"The record at offset {view.Offset} of {partition.Topic} is not entry {index} of a Raft log.");
+            throw new RestoredStateException(
+                $"The record at offset {view.Offset} of {partition.Topic} is not entry {index} of a Raft log.");
         }
 
         return new LogEntry(index, term, kind, view.Value.ToArray());

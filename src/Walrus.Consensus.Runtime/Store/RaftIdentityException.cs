@@ -4,8 +4,9 @@ namespace Walrus.Consensus.Runtime;
 /// The store belongs to another node than the one that is to be started, and the options do not allow taking it over. Nothing was changed.
 /// </summary>
 public sealed class RaftIdentityException(NodeId found, NodeId wanted)
-    : Exception($"This store belongs to node {found}, not to node {wanted}. Start node {found}; or, if node {wanted} is new to the cluster and "
-        + $"the state of node {found} can be discarded, start with {nameof(RaftStart)}.{nameof(RaftStart.Join)}.")
+    : Exception(
+        $"This store belongs to node {found}, not to node {wanted}. Start node {found}; or, if node {wanted} is new to the cluster and "
+            + $"the state of node {found} can be discarded, start with {nameof(RaftStart)}.{nameof(RaftStart.Join)}.")
 {
     /// <summary>The node that the store belongs to.</summary>
     public NodeId Found { get; } = found;

@@ -49,7 +49,9 @@ internal sealed class RecentEntries(long bytesMax)
             return false;
         }
 
-        for (int at = _from + (int)(from - _entries[_from].Index); at < _entries.Count && _entries[at].Index <= through && bytesBudget > 0; at++)
+        for (int at = _from + (int)(from - _entries[_from].Index);
+            at < _entries.Count && _entries[at].Index <= through && bytesBudget > 0;
+            at++)
         {
             into.Add(_entries[at]);
             bytesBudget -= _entries[at].Bytes;

@@ -81,13 +81,18 @@ internal readonly record struct StoreDiagnosis(StoreVerdict Verdict, string? Los
     {
         if (state.Snapshot is not { } snapshot)
         {
-            return state.Base == LogPosition.Zero ? null : Lost($"Its Raft log begins after {state.Base}, but the snapshot before it is missing.");
+            return state.Base == LogPosition.Zero
+                ? null
+                : Lost($"Its Raft log begins after {state.Base}, but the snapshot before it is missing.");
         }
 
-        return Find(facts, StoreTopicKind.Snapshot, snapshot.Number) is null ? Lost($"Its snapshot at {snapshot.Snapshot.Position} is missing.") : null;
+        return Find(facts, StoreTopicKind.Snapshot, snapshot.Number) is null
+            ? Lost($"Its snapshot at {snapshot.Snapshot.Position} is missing.")
+            : null;
     }
 
-    private static FoundTopic? Find(StoreFacts facts, StoreTopicKind kind, long number) => facts.Topics.FirstOrDefault(topic => topic.Kind == kind && topic.Number == number);
+    private static FoundTopic? Find(StoreFacts facts, StoreTopicKind kind, long number) =>
+        facts.Topics.FirstOrDefault(topic => topic.Kind == kind && topic.Number == number);
 
     private static StoreDiagnosis Lost(string what) => new(StoreVerdict.Lost, what);
 }

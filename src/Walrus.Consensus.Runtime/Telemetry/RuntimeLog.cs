@@ -36,10 +36,14 @@ internal sealed partial class RuntimeLog(ILogger logger)
     [LoggerMessage(1, LogLevel.Information, "Node {Node} starts in term {Term} with a log up to {Last}; members {Members}")]
     public partial void Started(NodeId node, Term term, LogPosition last, MemberSet members);
 
-    [LoggerMessage(2, LogLevel.Error, "Node {Node} may not vote: {Loss} Stop it, move its data directory away, and start it again with the same node id and --join.")]
+    [LoggerMessage(
+        2,
+        LogLevel.Error,
+        "Node {Node} may not vote: {Loss} Stop it, move its data directory away, and start it again with the same node id and --join.")]
     public partial void Lost(NodeId node, string loss);
 
-    [LoggerMessage(3, LogLevel.Warning, "Node {Node} takes over the store of node {Former}, whose Raft log, votes and snapshots are dropped")]
+    [LoggerMessage(
+        3, LogLevel.Warning, "Node {Node} takes over the store of node {Former}, whose Raft log, votes and snapshots are dropped")]
     public partial void TookOver(NodeId node, NodeId former);
 
     [LoggerMessage(4, LogLevel.Information, "Node {Node} is {Role}; leader {Leader}, term {Term}")]
@@ -57,7 +61,8 @@ internal sealed partial class RuntimeLog(ILogger logger)
     [LoggerMessage(7, LogLevel.Information, "Node {Node} installed its leader's snapshot at {Position}, {Bytes} bytes")]
     public partial void SnapshotInstalled(NodeId node, LogPosition position, long bytes);
 
-    [LoggerMessage(8, LogLevel.Warning, "Node {Node} received a snapshot at {Position} that does not match its checksum; fetching it again")]
+    [LoggerMessage(
+        8, LogLevel.Warning, "Node {Node} received a snapshot at {Position} that does not match its checksum; fetching it again")]
     public partial void SnapshotDamaged(NodeId node, LogPosition position);
 
     [LoggerMessage(9, LogLevel.Warning, "Node {Node} could not take a snapshot ({Reason}); its log grows until it can")]

@@ -20,20 +20,30 @@ internal sealed class RuntimeMeter : IDisposable
 
     public RuntimeMeter(NodeId node, Func<RaftStatus> status)
     {
-        _meter = new Meter(new MeterOptions(Name) { Version = Version, Tags = [new KeyValuePair<string, object?>("walrus.node.id", RaftMember.NodeOf(node).Value)] });
+        _meter = new Meter(new MeterOptions(Name)
+        {
+            Version = Version,
+            Tags = [new KeyValuePair<string, object?>("walrus.node.id", RaftMember.NodeOf(node).Value)],
+        });
         _steps = _meter.CreateCounter<long>("walrus.raft.messages", "{message}", "Raft messages received, by outcome.");
-        _dropped = _meter.CreateCounter<long>("walrus.raft.messages.dropped", "{message}", "Messages from other nodes that were dropped because the queue was full.");
-        _unreadable = _meter.CreateCounter<long>("walrus.raft.messages.unreadable", "{message}", "Messages that could not be decoded or named a wrong sender.");
+        _dropped = _meter.CreateCounter<long>(
+            "walrus.raft.messages.dropped", "{message}", "Messages from other nodes that were dropped because the queue was full.");
+        _unreadable = _meter.CreateCounter<long>(
+            "walrus.raft.messages.unreadable", "{message}", "Messages that could not be decoded or named a wrong sender.");
         _proposals = _meter.CreateCounter<long>("walrus.raft.proposals", "{proposal}", "Proposals and membership changes, by outcome.");
         _snapshots = _meter.CreateCounter<long>("walrus.raft.snapshots", "{snapshot}", "Snapshots, by outcome.");
-        _persists = _meter.CreateHistogram<double>("walrus.raft.persist.duration", "s", "How long it took to make term, vote and entries durable.");
+        _persists =
+            _meter.CreateHistogram<double>("walrus.raft.persist.duration", "s", "How long it took to make term, vote and entries durable.");
         _ = _meter.CreateObservableGauge("walrus.raft.term", () => status().Term.Value, "{term}", "The newest term seen.");
-        _ = _meter.CreateObservableGauge("walrus.raft.committed", () => status().Committed.Value, "{entry}", "The last entry known to be committed.");
+        _ = _meter.CreateObservableGauge(
+            "walrus.raft.committed", () => status().Committed.Value, "{entry}", "The last entry known to be committed.");
         _ = _meter.CreateObservableGauge("walrus.raft.applied", () => status().Applied.Value, "{entry}", "The last entry applied.");
-        _ = _meter.CreateObservableGauge("walrus.raft.leader", () => status().IsLeader ? 1 : 0, "{node}", "1 on the node that leads, else 0.");
+        _ = _meter.CreateObservableGauge(
+            "walrus.raft.leader", () => status().IsLeader ? 1 : 0, "{node}", "1 on the node that leads, else 0.");
     }
 
-    public void Stepped(StepOutcome outcome) => _steps.Add(1, new KeyValuePair<string, object?>("walrus.raft.outcome", OutcomeName(outcome)));
+    public void Stepped(StepOutcome outcome) =>
+        _steps.Add(1, new KeyValuePair<string, object?>("walrus.raft.outcome", OutcomeName(outcome)));
 
     public void Dropped() => _dropped.Add(1);
 

@@ -13,7 +13,8 @@ internal sealed class Voting(NodeContext parts)
     public void Answer(VoteRequest request)
     {
         TermAndRole standing = parts.TermAndRole;
-        bool hasVote = parts.Rules.HasVoteFor(request.From, standing.Vote, standing.Leader) || (request.IsPreVote && request.Term > standing.Term);
+        bool hasVote =
+            parts.Rules.HasVoteFor(request.From, standing.Vote, standing.Leader) || (request.IsPreVote && request.Term > standing.Term);
         bool isGranted = hasVote && parts.Rules.IsUpToDate(request.Last, parts.Log.Last);
         if (isGranted && !request.IsPreVote)
         {

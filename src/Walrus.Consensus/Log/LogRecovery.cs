@@ -15,7 +15,9 @@ internal static class LogRecovery
         Check(start <= reader.Last, "the log ends before the snapshot");
         MembershipHistory memberships = new(start, reader.Snapshot?.Members ?? restored.InitialMembers);
         TermRuns terms = ReadEntries(reader, memberships);
-        Check(reader.Snapshot is not { } snapshot || (terms.TryGet(start, out Term term) && term == snapshot.Position.Term), "log and snapshot differ");
+        Check(
+            reader.Snapshot is not { } snapshot || (terms.TryGet(start, out Term term) && term == snapshot.Position.Term),
+            "log and snapshot differ");
         Check(restored.HardState.Committed <= terms.Last.Index, "committed entries are missing");
         return new RaftLog(reader, terms, memberships, LogIndex.Max(start, restored.HardState.Committed));
     }

@@ -6,7 +6,8 @@ namespace Walrus.Consensus;
 /// </summary>
 internal sealed class TermRuns
 {
-    private static readonly Comparer<LogPosition> ByIndex = Comparer<LogPosition>.Create(static (left, right) => left.Index.CompareTo(right.Index));
+    private static readonly Comparer<LogPosition> ByIndex =
+        Comparer<LogPosition>.Create(static (left, right) => left.Index.CompareTo(right.Index));
 
     private readonly List<LogPosition> _runs = []; // The first position of each run, starting with the base.
     private LogIndex _last;

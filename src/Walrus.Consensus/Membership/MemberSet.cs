@@ -44,7 +44,8 @@ public sealed class MemberSet : IEquatable<MemberSet>
     /// <summary>Creates a membership with voters only.</summary>
     /// <exception cref="ArgumentException">The IDs are invalid; see <see cref="TryCreate"/>.</exception>
     public static MemberSet OfVoters(params ReadOnlySpan<NodeId> voters) =>
-        TryCreate(voters.ToArray(), []) ?? throw new ArgumentException($"Specify at most {Limits.VotersMax} distinct voters with positive ids.", nameof(voters));
+        TryCreate(voters.ToArray(), [])
+        ?? throw new ArgumentException($"Specify at most {Limits.VotersMax} distinct voters with positive ids.", nameof(voters));
 
     /// <summary>True if <paramref name="node"/> is a voter.</summary>
     public bool IsVoter(NodeId node) => Voters.BinarySearch(node) >= 0;
@@ -57,14 +58,18 @@ public sealed class MemberSet : IEquatable<MemberSet>
 
     /// <inheritdoc/>
     public bool Equals(MemberSet? other) =>
-        other is not null && Voters.AsSpan().SequenceEqual(other.Voters.AsSpan()) && Learners.AsSpan().SequenceEqual(other.Learners.AsSpan());
+        other is not null
+        && Voters.AsSpan().SequenceEqual(other.Voters.AsSpan())
+        && Learners.AsSpan().SequenceEqual(other.Learners.AsSpan());
 
     /// <inheritdoc/>
     public override bool Equals(object? obj) => Equals(obj as MemberSet);
 
     /// <inheritdoc/>
-    public override int GetHashCode() => HashCode.Combine(Voters.Length, Learners.Length, Voters.FirstOrDefault(), Learners.FirstOrDefault());
+    public override int GetHashCode() =>
+        HashCode.Combine(Voters.Length, Learners.Length, Voters.FirstOrDefault(), Learners.FirstOrDefault());
 
     /// <summary>Formats the set as <c>{voters + learners}</c>.</summary>
-    public override string ToString() => Learners.IsEmpty ? $"{{{string.Join(' ', Voters)}}}" : $"{{{string.Join(' ', Voters)} + {string.Join(' ', Learners)}}}";
+    public override string ToString() =>
+        Learners.IsEmpty ? $"{{{string.Join(' ', Voters)}}}" : $"{{{string.Join(' ', Voters)} + {string.Join(' ', Learners)}}}";
 }

@@ -10,7 +10,8 @@ public abstract record Message(NodeId From, NodeId To, Term Term);
 /// RequestVote (paper, section 5.2) or PreVote (thesis 9.6). <paramref name="Last"/> is the candidate's last log position.
 /// <paramref name="IsTransfer"/> marks a leadership transfer, which voters honour even while the leader is alive (thesis 4.2.3).
 /// </summary>
-public sealed record VoteRequest(NodeId From, NodeId To, Term Term, LogPosition Last, bool IsPreVote, bool IsTransfer) : Message(From, To, Term);
+public sealed record VoteRequest(NodeId From, NodeId To, Term Term, LogPosition Last, bool IsPreVote, bool IsTransfer)
+    : Message(From, To, Term);
 
 /// <summary>
 /// The response to a <see cref="VoteRequest"/>. <paramref name="Term"/> is the requested term if the vote is granted, and the voter's term
@@ -22,7 +23,8 @@ public sealed record VoteReply(NodeId From, NodeId To, Term Term, bool IsPreVote
 /// AppendEntries (paper, section 5.3). <paramref name="Previous"/> is the position before the first entry. <paramref name="Entries"/> is
 /// empty in a probe or a commit index update.
 /// </summary>
-public sealed record AppendRequest(NodeId From, NodeId To, Term Term, LogPosition Previous, IReadOnlyList<LogEntry> Entries, LogIndex Committed)
+public sealed record AppendRequest(
+    NodeId From, NodeId To, Term Term, LogPosition Previous, IReadOnlyList<LogEntry> Entries, LogIndex Committed)
     : Message(From, To, Term);
 
 /// <summary>
@@ -33,7 +35,8 @@ public sealed record AppendRequest(NodeId From, NodeId To, Term Term, LogPositio
 /// A rejection with index 0 comes from a node in a newer term, or from a node that may not vote. The latter reports in the hint how far it
 /// has received the log.
 /// </remarks>
-public sealed record AppendReply(NodeId From, NodeId To, Term Term, LogIndex Index, bool IsRejected, LogPosition Hint) : Message(From, To, Term);
+public sealed record AppendReply(NodeId From, NodeId To, Term Term, LogIndex Index, bool IsRejected, LogPosition Hint)
+    : Message(From, To, Term);
 
 /// <summary>
 /// Maintains leadership and confirms it for the ReadIndex round <paramref name="Round"/> (thesis 6.4). <paramref name="Committed"/> never
@@ -50,7 +53,8 @@ public sealed record HeartbeatReply(NodeId From, NodeId To, Term Term, long Roun
 /// One chunk of InstallSnapshot (paper, section 7). <paramref name="Position"/> is the byte offset of <paramref name="Data"/> within the
 /// snapshot.
 /// </summary>
-public sealed record SnapshotChunk(NodeId From, NodeId To, Term Term, Snapshot Snapshot, long Position, ReadOnlyMemory<byte> Data) : Message(From, To, Term);
+public sealed record SnapshotChunk(NodeId From, NodeId To, Term Term, Snapshot Snapshot, long Position, ReadOnlyMemory<byte> Data)
+    : Message(From, To, Term);
 
 /// <summary>
 /// Reports the byte offset of the next expected snapshot chunk. A completed install is acknowledged with an <see cref="AppendReply"/>

@@ -25,7 +25,10 @@ internal static class MessageRules
 
     private static bool IsSound(AppendRequest append)
     {
-        if (!IsSound(append.Previous) || !IsSound(append.Committed) || append.Entries is null || append.Entries.Count > Limits.AppendEntriesMax)
+        if (!IsSound(append.Previous)
+            || !IsSound(append.Committed)
+            || append.Entries is null
+            || append.Entries.Count > Limits.AppendEntriesMax)
         {
             return false;
         }

@@ -45,7 +45,8 @@ internal sealed class AppendSender(NodeContext parts)
         }
 
         LogIndex committed = parts.Log.Committed;
-        parts.Outbox.Add(new AppendRequest(parts.Id, to.Id, parts.TermAndRole.Term, new LogPosition(previous, previousTerm), entries, committed));
+        parts.Outbox.Add(
+            new AppendRequest(parts.Id, to.Id, parts.TermAndRole.Term, new LogPosition(previous, previousTerm), entries, committed));
         to.Sent(previous + entries.Length, entries.Length, bytes, committed);
         return true;
     }

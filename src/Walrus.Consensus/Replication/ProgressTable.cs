@@ -16,7 +16,8 @@ internal sealed class ProgressTable(NodeContext parts)
     public void FollowMembership()
     {
         IEnumerable<NodeId> others = parts.Members.All.Where(node => node != parts.Id);
-        _others = new(others.ToDictionary(static node => node, node => Find(node) ?? new Progress(node, parts.Log.Last.Index.Next, parts.Options)));
+        _others = new(
+            others.ToDictionary(static node => node, node => Find(node) ?? new Progress(node, parts.Log.Last.Index.Next, parts.Options)));
     }
 
     /// <summary>

@@ -90,5 +90,6 @@ internal sealed class SnapshotReceiver(NodeContext parts)
     private void AnswerInstalled(NodeId leader) => parts.Acknowledge(leader, parts.Log.Committed);
 
     private void AnswerNext(NodeId leader, Snapshot snapshot) =>
-        parts.Outbox.Add(new SnapshotReply(parts.Id, leader, parts.TermAndRole.Term, snapshot.Position, _receiving == snapshot ? _received : 0));
+        parts.Outbox.Add(
+            new SnapshotReply(parts.Id, leader, parts.TermAndRole.Term, snapshot.Position, _receiving == snapshot ? _received : 0));
 }

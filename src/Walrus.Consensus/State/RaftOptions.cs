@@ -42,14 +42,20 @@ public sealed record RaftOptions
     internal void Check()
     {
         Check(Id.Value > 0, nameof(Id), "positive");
-        Check(ElectionTicks is >= Limits.ElectionTicksMin and <= Limits.ElectionTicksMax, nameof(ElectionTicks), $"{Limits.ElectionTicksMin} to {Limits.ElectionTicksMax}");
+        Check(
+            ElectionTicks is >= Limits.ElectionTicksMin and <= Limits.ElectionTicksMax,
+            nameof(ElectionTicks),
+            $"{Limits.ElectionTicksMin} to {Limits.ElectionTicksMax}");
         Check(HeartbeatTicks > 0 && HeartbeatTicks < ElectionTicks, nameof(HeartbeatTicks), "positive and below the election ticks");
         Check(AppendBytes is > 0 and <= Limits.AppendBytesMax, nameof(AppendBytes), $"1 to {Limits.AppendBytesMax}");
         Check(AppendsInFlight is > 0 and <= Limits.AppendsInFlightMax, nameof(AppendsInFlight), $"1 to {Limits.AppendsInFlightMax}");
         Check(AppendBytesInFlight > 0, nameof(AppendBytesInFlight), "positive");
         Check(UncommittedBytes > 0, nameof(UncommittedBytes), "positive");
         Check(ApplyBytes > 0, nameof(ApplyBytes), "positive");
-        Check(SnapshotChunkBytes is > 0 and <= Limits.SnapshotChunkBytesMax, nameof(SnapshotChunkBytes), $"1 to {Limits.SnapshotChunkBytesMax}");
+        Check(
+            SnapshotChunkBytes is > 0 and <= Limits.SnapshotChunkBytesMax,
+            nameof(SnapshotChunkBytes),
+            $"1 to {Limits.SnapshotChunkBytesMax}");
     }
 
     private static void Check(bool isSound, string name, string range)

@@ -59,7 +59,8 @@ public sealed class Ready
 
     internal bool IsEmpty =>
         HardState is null && Install is null && SoftState is null
-        && EarlyMessageList.Count + EntryList.Count + SnapshotWriteList.Count + MessageList.Count + CommittedList.Count + ReadList.Count == 0;
+        && EarlyMessageList.Count + EntryList.Count + SnapshotWriteList.Count + MessageList.Count + CommittedList.Count + ReadList.Count
+            == 0;
 
     internal void Clear()
     {

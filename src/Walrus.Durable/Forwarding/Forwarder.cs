@@ -110,7 +110,8 @@ internal sealed partial class Forwarder : IAsyncDisposable
         {
             await foreach (StoredEntry entry in _store.ReadAsync(_stop.Token).ConfigureAwait(false))
             {
-                TargetPartition place = new(entry.Topic, entry.Partition ?? _target.Choose(entry, await CountAsync(entry.Topic).ConfigureAwait(false)));
+                TargetPartition place =
+                    new(entry.Topic, entry.Partition ?? _target.Choose(entry, await CountAsync(entry.Topic).ConfigureAwait(false)));
                 if (entry.Number < _store.StateOf(place)?.Next)
                 {
                     Finish([entry]);
@@ -147,7 +148,8 @@ internal sealed partial class Forwarder : IAsyncDisposable
 
             try
             {
-                await _store.SetPartitionsAsync(topic, await _target.CountPartitionsAsync(topic, _stop.Token).ConfigureAwait(false)).ConfigureAwait(false);
+                await _store.SetPartitionsAsync(topic, await _target.CountPartitionsAsync(topic, _stop.Token).ConfigureAwait(false))
+                    .ConfigureAwait(false);
                 Say(null);
             }
             catch (TargetException failure)

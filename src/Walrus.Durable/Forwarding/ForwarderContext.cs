@@ -4,4 +4,8 @@ namespace Walrus.Durable.Forwarding;
 
 /// <summary>The dependencies that all partition senders of a producer share.</summary>
 internal sealed record ForwarderContext(
-    TimeProvider Time, Action<IEnumerable<StoredEntry>> Arrived, Action<TargetPartition, string?> Report, CancellationToken Stop, CancellationToken Abort);
+    TimeProvider Time,
+    Action<IEnumerable<StoredEntry>> Arrived,
+    Action<TargetPartition, string?> Report,
+    CancellationToken Stop,
+    CancellationToken Abort);

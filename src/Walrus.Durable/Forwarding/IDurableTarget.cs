@@ -26,13 +26,15 @@ internal interface IDurableTarget : IAsyncDisposable
 
     /// <summary>Sends entries in order and returns the new checkpoint, which may cover only some of them.</summary>
     /// <exception cref="TargetException">Delivery was not confirmed.</exception>
-    Task<LaneState> SendAsync(TargetPartition place, LaneState state, IReadOnlyList<StoredEntry> entries, CancellationToken cancellationToken);
+    Task<LaneState> SendAsync(
+        TargetPartition place, LaneState state, IReadOnlyList<StoredEntry> entries, CancellationToken cancellationToken);
 }
 
 /// <summary>
 /// A send failed or has an unknown outcome, and will be retried. <paramref name="needsRescan"/> requires a scan of the partition first.
 /// </summary>
-internal sealed class TargetException(string message, bool needsRescan = false, Exception? innerException = null) : Exception(message, innerException)
+internal sealed class TargetException(string message, bool needsRescan = false, Exception? innerException = null)
+    : Exception(message, innerException)
 {
     public bool NeedsRescan { get; } = needsRescan;
 }

@@ -14,7 +14,8 @@ internal sealed class Lane(TargetPartition place, EntryStore store, IDurableTarg
     private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(5);
 
     // The forwarder limits the total across partitions.
-    private readonly Channel<StoredEntry> _waiting = Channel.CreateUnbounded<StoredEntry>(new UnboundedChannelOptions { SingleReader = true });
+    private readonly Channel<StoredEntry> _waiting =
+        Channel.CreateUnbounded<StoredEntry>(new UnboundedChannelOptions { SingleReader = true });
     private readonly List<StoredEntry> _batch = [];
     private LaneState? _state = store.StateOf(place);
     private int _failures;
@@ -84,7 +85,9 @@ internal sealed class Lane(TargetPartition place, EntryStore store, IDurableTarg
         }
 
         int bytes = 0;
-        while (_batch.Count < EntriesMax && _waiting.Reader.TryPeek(out StoredEntry? next) && (bytes == 0 || bytes + next.Bytes <= BytesMax))
+        while (_batch.Count < EntriesMax
+            && _waiting.Reader.TryPeek(out StoredEntry? next)
+            && (bytes == 0 || bytes + next.Bytes <= BytesMax))
         {
             _ = _waiting.Reader.TryRead(out _);
             _batch.Add(next);
@@ -121,6 +124,7 @@ internal sealed class Lane(TargetPartition place, EntryStore store, IDurableTarg
     private async Task PauseAsync()
     {
         TimeSpan pause = PauseMin * (1 << Math.Min(_failures++, 10));
-        await Task.Delay(pause < PauseMax ? pause : PauseMax, parts.Time, parts.Stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.Delay(pause < PauseMax ? pause : PauseMax, parts.Time, parts.Stop)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 }

@@ -44,10 +44,12 @@ internal sealed class WalrusTarget : IDurableTarget
     }
 
     /// <inheritdoc/>
-    public int Choose(StoredEntry entry, int partitions) => (int)((entry.Data.Key is { } key ? Crc32C.Compute(key.Span) : entry.Turn) % (uint)partitions);
+    public int Choose(StoredEntry entry, int partitions) =>
+        (int)((entry.Data.Key is { } key ? Crc32C.Compute(key.Span) : entry.Turn) % (uint)partitions);
 
     /// <inheritdoc/>
-    public async Task<LaneState> BeginAsync(TargetPartition place, LaneState? state, long first, bool needsRescan, CancellationToken cancellationToken)
+    public async Task<LaneState> BeginAsync(
+        TargetPartition place, LaneState? state, long first, bool needsRescan, CancellationToken cancellationToken)
     {
         if (state is { } known && !needsRescan)
         {
@@ -56,7 +58,9 @@ internal sealed class WalrusTarget : IDurableTarget
 
         try
         {
-            (long next, long from) = state is { } last ? await LookAsync(place, last, cancellationToken).ConfigureAwait(false) : (first, await EndOfAsync(place, cancellationToken).ConfigureAwait(false));
+            (long next, long from) = state is { } last
+                ? await LookAsync(place, last, cancellationToken).ConfigureAwait(false)
+                : (first, await EndOfAsync(place, cancellationToken).ConfigureAwait(false));
             ProducerGrant grant = await _client.NewProducerAsync(cancellationToken).ConfigureAwait(false);
             return new LaneState(next, from) { Producer = new ProducerStamp(grant.Id, grant.Epoch, SequenceNumber.First) };
         }
@@ -67,14 +71,21 @@ internal sealed class WalrusTarget : IDurableTarget
     }
 
     /// <inheritdoc/>
-    public async Task<LaneState> SendAsync(TargetPartition place, LaneState state, IReadOnlyList<StoredEntry> entries, CancellationToken cancellationToken)
+    public async Task<LaneState> SendAsync(
+        TargetPartition place, LaneState state, IReadOnlyList<StoredEntry> entries, CancellationToken cancellationToken)
     {
         ArrayBufferWriter<byte> frame = new();
-        RequestWriter.WriteAppend(frame, place.Topic, place.Partition, RecordBatchWriter.Write([.. entries.Select(entry => entry.ToSend(_log).ToRecord(_time.GetUtcNow()))], state.Producer));
+        RequestWriter.WriteAppend(
+            frame,
+            place.Topic,
+            place.Partition,
+            RecordBatchWriter.Write([.. entries.Select(entry => entry.ToSend(_log).ToRecord(_time.GetUtcNow()))], state.Producer));
         try
         {
             // After a producer expires, the broker accepts its first batch again as new. Scan before sending that batch.
-            if (state.Producer.First == SequenceNumber.First && (await LookAsync(place, state, cancellationToken).ConfigureAwait(false)).Next is var next && next > entries[0].Number)
+            if (state.Producer.First == SequenceNumber.First
+                && (await LookAsync(place, state, cancellationToken).ConfigureAwait(false)).Next is var next
+                && next > entries[0].Number)
             {
                 return After(state, entries, entries.Count(entry => entry.Number < next));
             }
@@ -92,7 +103,8 @@ internal sealed class WalrusTarget : IDurableTarget
         }
         catch (WalrusException failure)
         {
-            throw new TargetException(failure.Message, SendAttemptResult.Of(failure).Fate == SendAttemptOutcome.OutOfOrder || IsFenced(failure), failure);
+            throw new TargetException(
+                failure.Message, SendAttemptResult.Of(failure).Fate == SendAttemptOutcome.OutOfOrder || IsFenced(failure), failure);
         }
     }
 
@@ -122,15 +134,20 @@ internal sealed class WalrusTarget : IDurableTarget
         ReadOptions options = new() { Partition = place.Partition };
         try
         {
-            await foreach (LogEntry entry in _client.ReadAsync(place.Topic.Value, ReadFrom.Offset(from), options, cancellationToken).ConfigureAwait(false))
+            await foreach (LogEntry entry in _client.ReadAsync(place.Topic.Value, ReadFrom.Offset(from), options, cancellationToken)
+                .ConfigureAwait(false))
             {
                 from = entry.Offset + 1;
-                next = StoredEntry.NumberOf(entry.Data.FindHeader(StoredEntry.Header), _log) is { } number ? Math.Max(next, number + 1) : next;
+                next = StoredEntry.NumberOf(entry.Data.FindHeader(StoredEntry.Header), _log) is { } number
+                    ? Math.Max(next, number + 1)
+                    : next;
             }
         }
         catch (OffsetOutOfRangeException gone)
         {
-            return gone.Start > last.From ? await LookAsync(place, last with { From = gone.Start }, cancellationToken).ConfigureAwait(false) : throw new TargetException(gone.Message, needsRescan: true, gone);
+            return gone.Start > last.From
+                ? await LookAsync(place, last with { From = gone.Start }, cancellationToken).ConfigureAwait(false)
+                : throw new TargetException(gone.Message, needsRescan: true, gone);
         }
         catch (ServerErrorException refusal) when (refusal.Code == ServerErrorCode.AccessDenied)
         {

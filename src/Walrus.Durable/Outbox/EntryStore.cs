@@ -39,10 +39,13 @@ internal sealed class EntryStore : IAsyncDisposable
 
     public static async Task<EntryStore> OpenAsync(DurableProducerOptions options, CancellationToken cancellationToken)
     {
-        LogEngine engine = await LogEngine.OpenAsync(new LogOptions { Directory = options.Directory, Faults = options.Faults, Time = options.Time, Logging = options.Logging }, cancellationToken).ConfigureAwait(false);
+        LogEngine engine = await LogEngine.OpenAsync(
+            new LogOptions { Directory = options.Directory, Faults = options.Faults, Time = options.Time, Logging = options.Logging },
+            cancellationToken).ConfigureAwait(false);
         try
         {
-            Topic entries = await engine.CreateTopicAsync(new TopicName("entries"), cancellationToken: cancellationToken).ConfigureAwait(false);
+            Topic entries =
+                await engine.CreateTopicAsync(new TopicName("entries"), cancellationToken: cancellationToken).ConfigureAwait(false);
             Topic notes = await engine.CreateTopicAsync(new TopicName("notes"), cancellationToken: cancellationToken).ConfigureAwait(false);
             notes.Partitions[0].UsesDiskReserve = true; // Checkpoints must be writable on a full disk, because trimming depends on them.
             EntryStore store = new(engine, entries.Partitions[0], notes.Partitions[0], options.Time);
@@ -60,7 +63,8 @@ internal sealed class EntryStore : IAsyncDisposable
     public async ValueTask AppendAsync(TopicName topic, EntryData entry, int? partition, CancellationToken cancellationToken)
     {
         uint turn = entry.Key is null ? Interlocked.Increment(ref _turn) : 0;
-        _ = await _entries.AppendAsync([StoredEntry.ToNew(topic, entry, partition, turn, _time.GetUtcNow())], cancellationToken).ConfigureAwait(false);
+        _ = await _entries.AppendAsync([StoredEntry.ToNew(topic, entry, partition, turn, _time.GetUtcNow())], cancellationToken)
+            .ConfigureAwait(false);
     }
 
     /// <summary>Reads all retained entries, then follows new ones.</summary>
@@ -80,7 +84,8 @@ internal sealed class EntryStore : IAsyncDisposable
         _known.TryGetValue(KeyOf(topic), out byte[]? text) ? int.Parse(Encoding.ASCII.GetString(text), CultureInfo.InvariantCulture) : null;
 
     /// <summary>Durably records the partition count.</summary>
-    public Task SetPartitionsAsync(TopicName topic, int partitions) => NoteAsync(KeyOf(topic), Encoding.ASCII.GetBytes(partitions.ToString(CultureInfo.InvariantCulture)));
+    public Task SetPartitionsAsync(TopicName topic, int partitions) =>
+        NoteAsync(KeyOf(topic), Encoding.ASCII.GetBytes(partitions.ToString(CultureInfo.InvariantCulture)));
 
     /// <summary>The partition's checkpoint, or null if nothing was sent to it.</summary>
     public LaneState? StateOf(TargetPartition place) => _known.TryGetValue(KeyOf(place), out byte[]? text) ? LaneState.Of(text) : null;
@@ -97,7 +102,8 @@ internal sealed class EntryStore : IAsyncDisposable
 
     private static string KeyOf(TopicName topic) => "topic " + topic.Value;
 
-    private static string KeyOf(TargetPartition place) => string.Create(CultureInfo.InvariantCulture, $"partition {place.Partition} {place.Topic.Value}");
+    private static string KeyOf(TargetPartition place) =>
+        string.Create(CultureInfo.InvariantCulture, $"partition {place.Partition} {place.Topic.Value}");
 
     private void Recall()
     {
@@ -122,7 +128,11 @@ internal sealed class EntryStore : IAsyncDisposable
         try
         {
             bool isLong = _notes.End - _notes.Start >= NotesKept + _known.Count;
-            NewEntry[] notes = [.. (isLong ? _known.ToArray() : []).Append(KeyValuePair.Create(key, value)).Select(static note => new NewEntry(note.Value) { Key = Encoding.UTF8.GetBytes(note.Key) })];
+            NewEntry[] notes =
+            [
+                .. (isLong ? _known.ToArray() : []).Append(KeyValuePair.Create(key, value))
+                .Select(static note => new NewEntry(note.Value) { Key = Encoding.UTF8.GetBytes(note.Key) }),
+            ];
             AppendResult stored = await _notes.AppendAsync(notes).ConfigureAwait(false);
             _known[key] = value; // Publish only after the write is durable, because trimming relies on it.
             if (isLong)

@@ -27,11 +27,18 @@ internal readonly record struct LaneState(long Next, long From)
 
     public static LaneState Of(ReadOnlySpan<byte> bytes)
     {
-        long[] numbers = [.. Encoding.ASCII.GetString(bytes).Split(' ').Select(static word => long.Parse(word, NumberStyles.None, CultureInfo.InvariantCulture))];
-        return numbers.Length != Words ? throw new InvalidDataException("The stored partition state is malformed.") : new LaneState(numbers[0], numbers[1])
-        {
-            Producer = new ProducerStamp(new ProducerId(numbers[2]), new ProducerEpoch((short)numbers[3]), new SequenceNumber((int)numbers[4])),
-            IsSettled = numbers[5] != 0,
-        };
+        long[] numbers =
+        [
+            .. Encoding.ASCII.GetString(bytes).Split(' ')
+            .Select(static word => long.Parse(word, NumberStyles.None, CultureInfo.InvariantCulture)),
+        ];
+        return numbers.Length != Words
+            ? throw new InvalidDataException("The stored partition state is malformed.")
+            : new LaneState(numbers[0], numbers[1])
+            {
+                Producer = new ProducerStamp(
+                    new ProducerId(numbers[2]), new ProducerEpoch((short)numbers[3]), new SequenceNumber((int)numbers[4])),
+                IsSettled = numbers[5] != 0,
+            };
     }
 }

@@ -45,7 +45,8 @@ internal sealed record StoredEntry(long Number, TopicName Topic, int? Partition,
     /// <exception cref="InvalidDataException">Something else wrote to the log.</exception>
     public static StoredEntry Of(Entry entry)
     {
-        if (entry.Headers is not [.., { Name: Place, Value: { Length: > TopicAt } place }] || !TopicName.TryParse(Encoding.UTF8.GetString(place.Span[TopicAt..]), out TopicName topic))
+        if (entry.Headers is not [.., { Name: Place, Value: { Length: > TopicAt } place }]
+            || !TopicName.TryParse(Encoding.UTF8.GetString(place.Span[TopicAt..]), out TopicName topic))
         {
             throw new InvalidDataException($"The entry at {entry.Offset} was not written by a durable producer.");
         }
@@ -54,11 +55,15 @@ internal sealed record StoredEntry(long Number, TopicName Topic, int? Partition,
         {
             Value = (place.Span[0] & IsNull) != 0 ? default(ReadOnlyMemory<byte>?) : entry.Value,
             Key = entry.Key,
-            Headers = [.. entry.Headers.Take(entry.Headers.Count - 1).Select(static header => KeyValuePair.Create(header.Name, header.Value))],
+            Headers =
+            [
+                .. entry.Headers.Take(entry.Headers.Count - 1).Select(static header => KeyValuePair.Create(header.Name, header.Value)),
+            ],
             Time = entry.Timestamp.ToDateTimeOffset(),
         };
         int? partition = (place.Span[0] & HasPartition) != 0 ? BinaryPrimitives.ReadInt32LittleEndian(place.Span[1..]) : null;
-        return new StoredEntry(entry.Offset.Value, topic, partition, BinaryPrimitives.ReadUInt32LittleEndian(place.Span[(1 + sizeof(int))..]), data);
+        return new StoredEntry(
+            entry.Offset.Value, topic, partition, BinaryPrimitives.ReadUInt32LittleEndian(place.Span[(1 + sizeof(int))..]), data);
     }
 
     /// <summary>Adds the header that identifies the log and the entry number.</summary>
@@ -72,5 +77,7 @@ internal sealed record StoredEntry(long Number, TopicName Topic, int? Partition,
 
     /// <summary>Parses the entry number from a header. Returns null if another log wrote it.</summary>
     public static long? NumberOf(string? header, Guid log) =>
-        header?.Split(':') is [{ } id, { } number] && id == log.ToString("N") && long.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out long found) ? found : null;
+        header?.Split(':') is [{ } id, { } number]
+            && id == log.ToString("N")
+            && long.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out long found) ? found : null;
 }

@@ -53,7 +53,8 @@ internal sealed partial class ClassicGroup
         KafkaError error = Find(request.Member, out GroupMember? member);
         error = error != KafkaError.None ? error
             : request.Member.Generation != Generation ? KafkaError.IllegalGeneration
-            : Contradicts(request.ProtocolType, ProtocolType) || Contradicts(request.Protocol, Protocol) ? KafkaError.InconsistentGroupProtocol
+            : Contradicts(request.ProtocolType, ProtocolType) || Contradicts(request.Protocol, Protocol)
+                ? KafkaError.InconsistentGroupProtocol
             : Phase == GroupPhase.PreparingRebalance ? KafkaError.RebalanceInProgress
             : KafkaError.None;
         if (error != KafkaError.None)
@@ -110,10 +111,12 @@ internal sealed partial class ClassicGroup
     {
         GroupMember[] others = [.. _members.Values.Where(member => member != self)];
         return others.Length == 0
-            || (request.ProtocolType == ProtocolType && request.Protocols.Any(protocol => others.All(member => member.Supports(protocol.Name))));
+            || (request.ProtocolType == ProtocolType
+                && request.Protocols.Any(protocol => others.All(member => member.Supports(protocol.Name))));
     }
 
-    private void JoinAgain(GroupMember member, JoinGroupRequest request, GroupClient client, object asker, TimeSpan now, GroupEffects effects)
+    private void JoinAgain(
+        GroupMember member, JoinGroupRequest request, GroupClient client, object asker, TimeSpan now, GroupEffects effects)
     {
         bool isReplaced = request.MemberId.Length == 0; // A restarted static member, which fences its previous instance.
         string formerId = member.Id;
@@ -207,11 +210,15 @@ internal sealed partial class ClassicGroup
     /// <summary>
     /// The group's rebalance timeout. It has a minimum, because zero would make the timer spin while waiting for a static member.
     /// </summary>
-    private TimeSpan LongestRebalance() => _members.Values.Select(member => member.RebalanceTimeout).Append(KafkaLimits.RebalanceTimeoutMin).Max();
+    private TimeSpan LongestRebalance() =>
+        _members.Values.Select(member => member.RebalanceTimeout).Append(KafkaLimits.RebalanceTimeoutMin).Max();
 
     private void CompleteJoinIfAllAreHere(TimeSpan now, GroupEffects effects)
     {
-        if (Phase == GroupPhase.PreparingRebalance && _firstBalanceEndsLatest is null && _expected.Count == 0 && _members.Values.All(member => member.Joining is not null))
+        if (Phase == GroupPhase.PreparingRebalance
+            && _firstBalanceEndsLatest is null
+            && _expected.Count == 0
+            && _members.Values.All(member => member.Joining is not null))
         {
             CompleteJoin(now, effects);
         }
@@ -260,8 +267,13 @@ internal sealed partial class ClassicGroup
     /// <summary>Selects the protocol that most members prefer, among those that all support.</summary>
     private string Vote()
     {
-        string[] common = [.. _members.Values.First().Protocols.Select(protocol => protocol.Name).Where(name => _members.Values.All(member => member.Supports(name)))];
-        return _members.Values.Select(member => member.Protocols.First(protocol => common.Contains(protocol.Name, StringComparer.Ordinal)).Name)
+        string[] common =
+        [
+            .. _members.Values.First().Protocols.Select(protocol => protocol.Name)
+            .Where(name => _members.Values.All(member => member.Supports(name))),
+        ];
+        return _members.Values.Select(member =>
+            member.Protocols.First(protocol => common.Contains(protocol.Name, StringComparer.Ordinal)).Name)
             .GroupBy(name => name, StringComparer.Ordinal)
             .MaxBy(votes => votes.Count())!.Key;
     }
@@ -317,5 +329,6 @@ internal sealed partial class ClassicGroup
     private StaticLeaderJoinResponse ReturnedLeader(GroupMember member, string formerId) =>
         new(JoinedOf(member) with { SkipsAssignment = true }, JoinedOf(member) with { Leader = formerId, Members = [] });
 
-    private JoinedMember[] AllJoined() => [.. _members.Values.Select(member => new JoinedMember(member.Id, member.InstanceId, member.MetadataFor(Protocol)))];
+    private JoinedMember[] AllJoined() =>
+        [.. _members.Values.Select(member => new JoinedMember(member.Id, member.InstanceId, member.MetadataFor(Protocol)))];
 }

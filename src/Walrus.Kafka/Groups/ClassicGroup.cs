@@ -165,7 +165,9 @@ internal sealed partial class ClassicGroup(string name, TimeSpan firstDelay, Fun
             return KafkaError.None;
         }
 
-        GroupMember? member = leaving is { InstanceId: { } instance } ? FindInstance(instance) : _members.GetValueOrDefault(leaving.MemberId);
+        GroupMember? member = leaving is { InstanceId: { } instance }
+            ? FindInstance(instance)
+            : _members.GetValueOrDefault(leaving.MemberId);
         if (member is null)
         {
             return KafkaError.UnknownMemberId;
@@ -220,7 +222,9 @@ internal sealed partial class ClassicGroup(string name, TimeSpan firstDelay, Fun
         if (reference.InstanceId is { } instance)
         {
             GroupMember? present = FindInstance(instance);
-            return present is null ? KafkaError.UnknownMemberId : present.Id != reference.MemberId ? KafkaError.FencedInstanceId : KafkaError.None;
+            return present is null ? KafkaError.UnknownMemberId
+                : present.Id != reference.MemberId ? KafkaError.FencedInstanceId
+                : KafkaError.None;
         }
 
         return member is null ? KafkaError.UnknownMemberId : KafkaError.None;

@@ -8,7 +8,8 @@ public abstract record GroupRecord(string Group);
 /// leader are null for an empty group.
 /// </summary>
 public sealed record GroupStored(
-    string Group, string ProtocolType, int Generation, string? Protocol, string? Leader, IReadOnlyList<StoredMember> Members) : GroupRecord(Group);
+    string Group, string ProtocolType, int Generation, string? Protocol, string? Leader, IReadOnlyList<StoredMember> Members)
+    : GroupRecord(Group);
 
 /// <summary>A persisted group member, with its subscription metadata and assignment.</summary>
 public sealed record StoredMember(

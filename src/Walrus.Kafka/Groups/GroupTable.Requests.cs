@@ -10,7 +10,8 @@ public sealed partial class GroupTable
     public void Join(JoinGroupRequest request, short version, GroupClient client, object asker, TimeSpan now, GroupEffects effects)
     {
         KafkaError refusal = request.Group.Length == 0 ? KafkaError.InvalidGroupId
-            : request.SessionTimeout < KafkaLimits.SessionTimeoutMin || request.SessionTimeout > KafkaLimits.SessionTimeoutMax ? KafkaError.InvalidSessionTimeout
+            : request.SessionTimeout < KafkaLimits.SessionTimeoutMin || request.SessionTimeout > KafkaLimits.SessionTimeoutMax
+                ? KafkaError.InvalidSessionTimeout
             : request.ProtocolType.Length == 0 || request.Protocols.Count == 0 ? KafkaError.InconsistentGroupProtocol
             : request.Protocols.Sum(protocol => (long)protocol.Metadata.Length) > KafkaLimits.MemberBytesMax ? KafkaError.InvalidRequest
             : request.MemberId.Length > 0 && !_groups.ContainsKey(request.Group) ? KafkaError.UnknownMemberId
@@ -78,7 +79,11 @@ public sealed partial class GroupTable
     /// Handles OffsetCommit. The returned error applies to all partitions. The commit is durable once its records are stored.
     /// </summary>
     public KafkaError Commit(
-        string group, in MemberReference member, IReadOnlyList<KeyValuePair<PositionKey, GroupPosition>> positions, TimeSpan now, GroupEffects effects)
+        string group,
+        in MemberReference member,
+        IReadOnlyList<KeyValuePair<PositionKey, GroupPosition>> positions,
+        TimeSpan now,
+        GroupEffects effects)
     {
         bool isThere = _groups.ContainsKey(group);
         if (!isThere && (member.Generation >= 0 || _groups.Count >= KafkaLimits.GroupsPerCoordinatorMax))
@@ -118,7 +123,11 @@ public sealed partial class GroupTable
             return [];
         }
 
-        HashSet<string> read = [.. entry!.Group.Members.SelectMany(member => Subscription.TopicsOf(member.MetadataFor(entry.Group.Protocol ?? member.Protocols[0].Name)))];
+        HashSet<string> read =
+        [
+            .. entry!.Group.Members.SelectMany(member =>
+                Subscription.TopicsOf(member.MetadataFor(entry.Group.Protocol ?? member.Protocols[0].Name))),
+        ];
         PositionKey[] free = [.. positions.Where(position => !read.Contains(position.Topic)).Select(position => position.Key)];
         PositionsForgotten record = new(group, free);
         if (free.Any(entry.Positions.ContainsKey))
@@ -158,12 +167,25 @@ public sealed partial class GroupTable
 
         bool isStable = entry.Group.Phase == GroupPhase.Stable;
         string? protocol = isStable ? entry.Group.Protocol : null;
-        return new DescribedGroup(KafkaError.None, group, entry.Group.Phase.ToString(), entry.Group.ProtocolType, protocol ?? "", [.. entry.Group.Members.Select(member =>
-            new DescribedMember(member.Id, member.InstanceId, member.Client.ClientId, member.Client.Host, member.MetadataFor(protocol), isStable ? member.Assignment : default))], rights);
+        return new DescribedGroup(
+            KafkaError.None,
+            group,
+            entry.Group.Phase.ToString(),
+            entry.Group.ProtocolType,
+            protocol ?? "",
+            [.. entry.Group.Members.Select(member =>
+                new DescribedMember(
+                    member.Id,
+                    member.InstanceId,
+                    member.Client.ClientId,
+                    member.Client.Host,
+                    member.MetadataFor(protocol),
+                    isStable ? member.Assignment : default))], rights);
     }
 
     /// <summary>Lists this coordinator's groups.</summary>
-    public IEnumerable<ListedGroup> List() => _groups.Values.Select(entry => new ListedGroup(entry.Name, entry.Group.ProtocolType, entry.Group.Phase.ToString()));
+    public IEnumerable<ListedGroup> List() =>
+        _groups.Values.Select(entry => new ListedGroup(entry.Name, entry.Group.ProtocolType, entry.Group.Phase.ToString()));
 }
 
 /// <summary>Parses the subscription metadata of the <c>consumer</c> protocol type.</summary>

@@ -1,7 +1,8 @@
 namespace Walrus.Kafka;
 
 /// <summary>An ACL binding with Kafka's wire codes. The principal has the form <c>User:name</c>.</summary>
-public readonly record struct AclEntry(sbyte Resource, string Name, sbyte Pattern, string Principal, string Host, sbyte Operation, sbyte Permission)
+public readonly record struct AclEntry(
+    sbyte Resource, string Name, sbyte Pattern, string Principal, string Host, sbyte Operation, sbyte Permission)
 {
     /// <summary>The DENY permission type.</summary>
     public const sbyte Deny = 2;
@@ -9,11 +10,13 @@ public readonly record struct AclEntry(sbyte Resource, string Name, sbyte Patter
     /// <summary>The ALLOW permission type.</summary>
     public const sbyte Allow = 3;
 
-    internal static AclEntry Read(ref KafkaReader from) => new(from.Int8(), from.Text(), from.Int8(), from.Text(), from.Text(), from.Int8(), from.Int8());
+    internal static AclEntry Read(ref KafkaReader from) =>
+        new(from.Int8(), from.Text(), from.Int8(), from.Text(), from.Text(), from.Int8(), from.Int8());
 }
 
 /// <summary>An ACL binding filter. Null and <see cref="Any"/> match every value.</summary>
-public readonly record struct AclFilter(sbyte Resource, string? Name, sbyte Pattern, string? Principal, string? Host, sbyte Operation, sbyte Permission)
+public readonly record struct AclFilter(
+    sbyte Resource, string? Name, sbyte Pattern, string? Principal, string? Host, sbyte Operation, sbyte Permission)
 {
     /// <summary>The filter code that matches every value.</summary>
     public const sbyte Any = 1;

@@ -23,8 +23,8 @@ public readonly record struct ConfigChange(string Name, ConfigOperation Operatio
 public sealed record ConfigChanges(ConfigResource Type, string Name, IReadOnlyList<ConfigChange> Changes);
 
 /// <summary>
-/// The AlterConfigs (API key 33) or IncrementalAlterConfigs (44) request. <c>ValidateOnly</c> is <c>validate_only</c>. <c>ReplacesAll</c> is
-/// true for AlterConfigs, which resets omitted configs.
+/// The AlterConfigs (API key 33) or IncrementalAlterConfigs (44) request. <c>ValidateOnly</c> is <c>validate_only</c>. <c>ReplacesAll</c>
+/// is true for AlterConfigs, which resets omitted configs.
 /// </summary>
 public sealed record AlterConfigsRequest(IReadOnlyList<ConfigChanges> Resources, bool ValidateOnly, bool ReplacesAll)
 {
@@ -33,13 +33,16 @@ public sealed record AlterConfigsRequest(IReadOnlyList<ConfigChanges> Resources,
         new ConfigChange(at.Text(), ConfigOperation.Set, at.NullableText()));
 
     /// <summary>Reads the fields of IncrementalAlterConfigs.</summary>
-    public static AlterConfigsRequest ReadIncremental(ref KafkaReader from) => Read(ref from, replacesAll: false, static (ref KafkaReader at) =>
-        new ConfigChange(at.Text(), (ConfigOperation)at.Int8(), at.NullableText()));
+    public static AlterConfigsRequest ReadIncremental(ref KafkaReader from) =>
+        Read(ref from, replacesAll: false, static (ref KafkaReader at) =>
+            new ConfigChange(at.Text(), (ConfigOperation)at.Int8(), at.NullableText()));
 
     private static AlterConfigsRequest Read(ref KafkaReader from, bool replacesAll, ReadItem<ConfigChange> change)
     {
         AlterConfigsRequest request = new(
-            from.Structs((ref KafkaReader at) => new ConfigChanges((ConfigResource)at.Int8(), at.Text(), at.Structs(change))), from.Bool(), replacesAll);
+            from.Structs((ref KafkaReader at) => new ConfigChanges((ConfigResource)at.Int8(), at.Text(), at.Structs(change))),
+            from.Bool(),
+            replacesAll);
         from.EndStruct();
         return request;
     }

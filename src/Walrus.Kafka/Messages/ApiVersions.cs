@@ -6,7 +6,9 @@ public sealed record ApiVersionsRequest(string? Software, string? SoftwareVersio
     /// <summary>Decodes the request body.</summary>
     public static ApiVersionsRequest Read(ref KafkaReader from)
     {
-        ApiVersionsRequest request = from.Version >= 3 ? new ApiVersionsRequest(from.Text(), from.Text()) : new ApiVersionsRequest(null, null);
+        ApiVersionsRequest request = from.Version >= 3
+            ? new ApiVersionsRequest(from.Text(), from.Text())
+            : new ApiVersionsRequest(null, null);
         from.EndStruct();
         return request;
     }

@@ -13,7 +13,10 @@ public sealed record CreatePartitionsRequest(IReadOnlyList<GrowingTopic> Topics,
     {
         CreatePartitionsRequest request = new(
             from.Structs(static (ref KafkaReader at) => new GrowingTopic(
-                at.Text(), at.Int32(), at.NullableStructs<IReadOnlyList<int>>(static (ref KafkaReader inner) => inner.Values(static (ref KafkaReader last) => last.Int32())))),
+                at.Text(),
+                at.Int32(),
+                at.NullableStructs<IReadOnlyList<int>>(static (ref KafkaReader inner) =>
+                    inner.Values(static (ref KafkaReader last) => last.Int32())))),
             TimeSpan.FromMilliseconds(Math.Max(from.Int32(), 0)),
             from.Bool());
         from.EndStruct();

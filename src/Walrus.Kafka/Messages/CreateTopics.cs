@@ -12,7 +12,8 @@ public sealed record ReplicaAssignment(int Partition, IReadOnlyList<int> Nodes);
 /// <summary>
 /// A topic in a CreateTopics request. The partition count and replication factor are -1 to use the defaults or a manual assignment.
 /// </summary>
-public sealed record NewTopic(string Name, int Partitions, short Replicas, IReadOnlyList<ReplicaAssignment> Assignments, IReadOnlyList<NamedValue> Configs);
+public sealed record NewTopic(
+    string Name, int Partitions, short Replicas, IReadOnlyList<ReplicaAssignment> Assignments, IReadOnlyList<NamedValue> Configs);
 
 /// <summary>The CreateTopics request (API key 19). <c>ValidateOnly</c> is <c>validate_only</c>.</summary>
 public sealed record CreateTopicsRequest(IReadOnlyList<NewTopic> Topics, TimeSpan Timeout, bool ValidateOnly)
@@ -25,7 +26,8 @@ public sealed record CreateTopicsRequest(IReadOnlyList<NewTopic> Topics, TimeSpa
                 at.Text(),
                 at.Int32(),
                 at.Int16(),
-                at.Structs(static (ref KafkaReader inner) => new ReplicaAssignment(inner.Int32(), inner.Values(static (ref KafkaReader last) => last.Int32()))),
+                at.Structs(static (ref KafkaReader inner) =>
+                    new ReplicaAssignment(inner.Int32(), inner.Values(static (ref KafkaReader last) => last.Int32()))),
                 at.Structs(NamedValue.Read))),
             TimeSpan.FromMilliseconds(Math.Max(from.Int32(), 0)),
             from.Bool());

@@ -9,7 +9,8 @@ public sealed record DeleteRecordsRequest(IReadOnlyList<TopicItems<RecordsBefore
     /// <summary>Decodes the request body.</summary>
     public static DeleteRecordsRequest Read(ref KafkaReader from)
     {
-        DeleteRecordsRequest request = new(TopicItems<RecordsBefore>.ReadAll(ref from, static (ref KafkaReader at) => new RecordsBefore(at.Int32(), at.Int64())));
+        DeleteRecordsRequest request =
+            new(TopicItems<RecordsBefore>.ReadAll(ref from, static (ref KafkaReader at) => new RecordsBefore(at.Int32(), at.Int64())));
         _ = from.Int32();
         from.EndStruct();
         return request;

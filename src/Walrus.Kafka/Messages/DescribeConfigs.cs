@@ -75,7 +75,8 @@ public sealed record DescribeConfigsRequest(IReadOnlyList<ConfigQuery> Resources
 public sealed record DescribedConfig(string Name, string? Value, ConfigSource Source, ConfigType Type, bool IsReadOnly = false);
 
 /// <summary>The DescribeConfigs result for one resource.</summary>
-public sealed record DescribedResource(KafkaError Error, ConfigResource Type, string Name, IReadOnlyList<DescribedConfig> Configs, string? Reason = null);
+public sealed record DescribedResource(
+    KafkaError Error, ConfigResource Type, string Name, IReadOnlyList<DescribedConfig> Configs, string? Reason = null);
 
 /// <summary>The DescribeConfigs response.</summary>
 public sealed record DescribeConfigsResponse(IReadOnlyList<DescribedResource> Resources, bool HasSynonyms) : IKafkaResponse

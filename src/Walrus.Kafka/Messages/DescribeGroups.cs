@@ -47,7 +47,13 @@ public sealed record DescribeGroupsResponse(IReadOnlyList<DescribedGroup> Groups
         }
 
         DescribeGroupsResponse answer = new(from.Structs(static (ref KafkaReader at) => new DescribedGroup(
-            (KafkaError)at.Int16(), at.Text(), at.Text(), at.Text(), at.Text(), at.Structs(ReadMember), at.Version >= 3 ? at.Int32() : MetadataResponse.RightsNotRequested)));
+            (KafkaError)at.Int16(),
+            at.Text(),
+            at.Text(),
+            at.Text(),
+            at.Text(),
+            at.Structs(ReadMember),
+            at.Version >= 3 ? at.Int32() : MetadataResponse.RightsNotRequested)));
         from.EndStruct();
         return answer;
     }

@@ -14,7 +14,14 @@ public sealed record FetchTopic(TopicReference Topic, IReadOnlyList<FetchPartiti
 /// <c>Session</c> is 0 without a fetch session.
 /// </summary>
 public sealed record FetchRequest(
-    int Replica, TimeSpan WaitMax, int BytesMin, int BytesMax, bool IsReadCommitted, int Session, int SessionEpoch, IReadOnlyList<FetchTopic> Topics)
+    int Replica,
+    TimeSpan WaitMax,
+    int BytesMin,
+    int BytesMax,
+    bool IsReadCommitted,
+    int Session,
+    int SessionEpoch,
+    IReadOnlyList<FetchTopic> Topics)
 {
     /// <summary>Decodes the request body.</summary>
     public static FetchRequest Read(ref KafkaReader from)
@@ -30,7 +37,8 @@ public sealed record FetchRequest(
             from.Structs(ReadTopic));
         if (from.Version >= 7)
         {
-            _ = from.Structs(static (ref KafkaReader at) => (ReadReference(ref at), at.Values(static (ref KafkaReader inner) => inner.Int32())));
+            _ = from.Structs(static (ref KafkaReader at) =>
+                (ReadReference(ref at), at.Values(static (ref KafkaReader inner) => inner.Int32())));
         }
 
         if (from.Version >= 11)

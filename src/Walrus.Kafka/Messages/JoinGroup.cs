@@ -5,7 +5,13 @@ public readonly record struct GroupProtocol(string Name, ReadOnlyMemory<byte> Me
 
 /// <summary>The JoinGroup request (API key 11). The member ID is empty on the first join. Protocols are in order of preference.</summary>
 public sealed record JoinGroupRequest(
-    string Group, TimeSpan SessionTimeout, TimeSpan RebalanceTimeout, string MemberId, string? InstanceId, string ProtocolType, IReadOnlyList<GroupProtocol> Protocols)
+    string Group,
+    TimeSpan SessionTimeout,
+    TimeSpan RebalanceTimeout,
+    string MemberId,
+    string? InstanceId,
+    string ProtocolType,
+    IReadOnlyList<GroupProtocol> Protocols)
 {
     /// <summary>Decodes the request body.</summary>
     public static JoinGroupRequest Read(ref KafkaReader from)

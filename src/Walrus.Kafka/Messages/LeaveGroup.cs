@@ -10,16 +10,18 @@ public sealed record LeaveGroupRequest(string Group, IReadOnlyList<LeavingMember
     public static LeaveGroupRequest Read(ref KafkaReader from)
     {
         string group = from.Text();
-        LeaveGroupRequest request = new(group, from.Version < 3 ? [new LeavingMember(from.Text(), null)] : from.Structs(static (ref KafkaReader at) =>
-        {
-            LeavingMember member = new(at.Text(), at.NullableText());
-            if (at.Version >= 5)
+        LeaveGroupRequest request = new(
+            group,
+            from.Version < 3 ? [new LeavingMember(from.Text(), null)] : from.Structs(static (ref KafkaReader at) =>
             {
-                _ = at.NullableText();
-            }
+                LeavingMember member = new(at.Text(), at.NullableText());
+                if (at.Version >= 5)
+                {
+                    _ = at.NullableText();
+                }
 
-            return member;
-        }));
+                return member;
+            }));
         from.EndStruct();
         return request;
     }

@@ -34,16 +34,24 @@ public sealed record KafkaBroker(int Id, string Host, int Port);
 
 /// <summary>A partition in a Metadata response. Reachable replicas are reported as in sync, and the others as offline.</summary>
 public sealed record MetadataPartition(
-    KafkaError Error, int Partition, int Leader, int LeaderEpoch, IReadOnlyList<int> Replicas, IReadOnlyList<int> InSync, IReadOnlyList<int> Offline);
+    KafkaError Error,
+    int Partition,
+    int Leader,
+    int LeaderEpoch,
+    IReadOnlyList<int> Replicas,
+    IReadOnlyList<int> InSync,
+    IReadOnlyList<int> Offline);
 
 /// <summary>
 /// A topic in a Metadata response. The name is null for an unknown topic ID. <c>Rights</c> is the authorized-operations bit field.
 /// </summary>
-public sealed record MetadataTopic(KafkaError Error, string? Name, Guid Id, bool IsInternal, IReadOnlyList<MetadataPartition> Partitions, int Rights);
+public sealed record MetadataTopic(
+    KafkaError Error, string? Name, Guid Id, bool IsInternal, IReadOnlyList<MetadataPartition> Partitions, int Rights);
 
 /// <summary>The Metadata response.</summary>
 public sealed record MetadataResponse(
-    IReadOnlyList<KafkaBroker> Brokers, string? ClusterId, int Controller, IReadOnlyList<MetadataTopic> Topics, int ClusterRights) : IKafkaResponse
+    IReadOnlyList<KafkaBroker> Brokers, string? ClusterId, int Controller, IReadOnlyList<MetadataTopic> Topics, int ClusterRights)
+    : IKafkaResponse
 {
     /// <summary>The value of an authorized-operations field that the client did not request.</summary>
     public const int RightsNotRequested = int.MinValue;

@@ -72,7 +72,9 @@ public sealed record OffsetCommitResponse(IReadOnlyList<TopicItems<PartitionErro
             _ = from.Int32();
         }
 
-        OffsetCommitResponse answer = new(TopicItems<PartitionError>.ReadAll(ref from, static (ref KafkaReader at) => new PartitionError(at.Int32(), (KafkaError)at.Int16())));
+        OffsetCommitResponse answer = new(
+            TopicItems<PartitionError>.ReadAll(
+                ref from, static (ref KafkaReader at) => new PartitionError(at.Int32(), (KafkaError)at.Int16())));
         from.EndStruct();
         return answer;
     }

@@ -4,7 +4,8 @@ namespace Walrus.Kafka;
 public readonly record struct ProducePartition(int Partition, ReadOnlyMemory<byte>? Records);
 
 /// <summary>The Produce request (API key 0). <c>Acks</c> is 0 for no response, 1 for the leader and -1 for a quorum of replicas.</summary>
-public sealed record ProduceRequest(string? TransactionalId, short Acks, TimeSpan Timeout, IReadOnlyList<TopicItems<ProducePartition>> Topics)
+public sealed record ProduceRequest(
+    string? TransactionalId, short Acks, TimeSpan Timeout, IReadOnlyList<TopicItems<ProducePartition>> Topics)
 {
     /// <summary>Decodes the request body.</summary>
     public static ProduceRequest Read(ref KafkaReader from)
@@ -13,7 +14,8 @@ public sealed record ProduceRequest(string? TransactionalId, short Acks, TimeSpa
             from.NullableText(),
             from.Int16(),
             TimeSpan.FromMilliseconds(Math.Max(from.Int32(), 0)),
-            TopicItems<ProducePartition>.ReadAll(ref from, static (ref KafkaReader at) => new ProducePartition(at.Int32(), at.NullableBytes())));
+            TopicItems<ProducePartition>.ReadAll(
+                ref from, static (ref KafkaReader at) => new ProducePartition(at.Int32(), at.NullableBytes())));
         from.EndStruct();
         return request;
     }

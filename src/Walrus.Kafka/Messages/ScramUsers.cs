@@ -43,7 +43,8 @@ public sealed record DescribeScramUsersResponse(KafkaError Error, IReadOnlyList<
 public readonly record struct ScramDeletion(string User, sbyte Mechanism);
 
 /// <summary>A SCRAM credential to create or replace. <c>Stretched</c> is the salted password that the client derived with PBKDF2.</summary>
-public readonly record struct ScramUpsertion(string User, sbyte Mechanism, int Iterations, ReadOnlyMemory<byte> Salt, ReadOnlyMemory<byte> Stretched);
+public readonly record struct ScramUpsertion(
+    string User, sbyte Mechanism, int Iterations, ReadOnlyMemory<byte> Salt, ReadOnlyMemory<byte> Stretched);
 
 /// <summary>The AlterUserScramCredentials request (API key 51).</summary>
 public sealed record AlterScramUsersRequest(IReadOnlyList<ScramDeletion> Deletions, IReadOnlyList<ScramUpsertion> Upsertions)

@@ -8,7 +8,12 @@ public readonly record struct MemberAssignment(string MemberId, ReadOnlyMemory<b
 /// requires the protocol type and name.
 /// </summary>
 public sealed record SyncGroupRequest(
-    string Group, MemberReference Member, string? ProtocolType, string? Protocol, bool ChecksProtocol, IReadOnlyList<MemberAssignment> Assignments)
+    string Group,
+    MemberReference Member,
+    string? ProtocolType,
+    string? Protocol,
+    bool ChecksProtocol,
+    IReadOnlyList<MemberAssignment> Assignments)
 {
     /// <summary>Decodes the request body.</summary>
     public static SyncGroupRequest Read(ref KafkaReader from)
@@ -28,7 +33,8 @@ public sealed record SyncGroupRequest(
 }
 
 /// <summary>The SyncGroup response.</summary>
-public sealed record SyncGroupResponse(KafkaError Error, string? ProtocolType, string? Protocol, ReadOnlyMemory<byte> Assignment) : IKafkaResponse
+public sealed record SyncGroupResponse(KafkaError Error, string? ProtocolType, string? Protocol, ReadOnlyMemory<byte> Assignment)
+    : IKafkaResponse
 {
     /// <summary>Creates an error response.</summary>
     public static SyncGroupResponse Failed(KafkaError error) => new(error, null, null, default);

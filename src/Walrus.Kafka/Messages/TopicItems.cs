@@ -29,9 +29,10 @@ internal static class TopicItemsWriter
         });
 
     /// <summary>Writes topics whose partitions carry only an error code.</summary>
-    public static void Errors(this KafkaWriter to, IReadOnlyCollection<TopicItems<PartitionError>> topics) => to.Topics(topics, static (at, partition) =>
-    {
-        at.Int32(partition.Partition);
-        at.Error(partition.Error);
-    });
+    public static void Errors(this KafkaWriter to, IReadOnlyCollection<TopicItems<PartitionError>> topics) =>
+        to.Topics(topics, static (at, partition) =>
+        {
+            at.Int32(partition.Partition);
+            at.Error(partition.Error);
+        });
 }

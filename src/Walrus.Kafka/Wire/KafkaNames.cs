@@ -7,7 +7,9 @@ public static class KafkaNames
 
     /// <summary>Whether the name has 1 to 249 ASCII letters, digits, dots, underscores or hyphens, and is not "." or "..".</summary>
     public static bool IsValid(string name) =>
-        name.Length is > 0 and <= CharsMax && name is not "." and not ".." && name.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter is '.' or '_' or '-');
+        name.Length is > 0 and <= CharsMax
+        && name is not "." and not ".."
+        && name.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter is '.' or '_' or '-');
 
     /// <summary>True for the names of Kafka's internal topics, which clients and tools hide or treat specially.</summary>
     public static bool IsReserved(string name) =>

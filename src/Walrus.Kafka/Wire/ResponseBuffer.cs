@@ -40,7 +40,8 @@ public sealed class ResponseBuffer : IBufferWriter<byte>
     }
 
     /// <summary>Completes the current response by writing its length prefix.</summary>
-    public void End() => BinaryPrimitives.WriteInt32BigEndian(_written.AsSpan(_lengthAt), checked((int)(Length - _lengthBefore - sizeof(int))));
+    public void End() =>
+        BinaryPrimitives.WriteInt32BigEndian(_written.AsSpan(_lengthAt), checked((int)(Length - _lengthBefore - sizeof(int))));
 
     /// <inheritdoc/>
     public void Advance(int count) => _length += count;

@@ -45,7 +45,8 @@ internal static class CommandLine
         }
 
         string? password = environment.GetValueOrDefault("WALRUS_ADMIN_PASSWORD");
-        string? problem = Contradiction(parsed, flags) ?? (parsed.GetValue(flags.AdminPasswordFile) is { } file ? SecretFile.Read("--admin-password-file", file, out password) : null);
+        string? problem = Contradiction(parsed, flags)
+            ?? (parsed.GetValue(flags.AdminPasswordFile) is { } file ? SecretFile.Read("--admin-password-file", file, out password) : null);
         return problem is not null
             ? new OptionsOutcome.UsageError(problem)
             : flags.Listeners.Apply(parsed, Combine(parsed, flags, EnvironmentSettings.Apply(new NodeOptions(), environment)) with
@@ -90,7 +91,8 @@ internal static class CommandLine
         ClientCertificates = parsed.GetValue(flags.ClientCertificateRules),
         PeerTlsTakesPlain = parsed.GetValue(flags.PeerTlsMode) == TlsMode.Accept,
         Tokens = parsed.GetValue(flags.TokenIssuer) is { } issuer
-            ? new TokenOptions(issuer, parsed.GetValue(flags.TokenAudience)!, parsed.GetValue(flags.TokenUserClaim)!, parsed.GetValue(flags.TokenKeys))
+            ? new TokenOptions(
+                issuer, parsed.GetValue(flags.TokenAudience)!, parsed.GetValue(flags.TokenUserClaim)!, parsed.GetValue(flags.TokenKeys))
             : null,
         ReplicationFactor = (int)parsed.GetValue(flags.ReplicationFactor),
         Acks = parsed.GetValue(flags.Acks),

@@ -18,7 +18,11 @@ internal static class EnvironmentSettings
         List<string> warnings = [.. options.Warnings];
         long? segmentEntries = Number(environment, "WALRUS_MAX_SEGMENT_ENTRIES", 1, Limits.MetadataNumberMax, warnings);
         long? monitorCheck = Number(
-            environment, "WALRUS_MONITOR_CHECK_MS", (long)Limits.MonitorIntervalMin.TotalMilliseconds, (long)Limits.MonitorIntervalMax.TotalMilliseconds, warnings);
+            environment,
+            "WALRUS_MONITOR_CHECK_MS",
+            (long)Limits.MonitorIntervalMin.TotalMilliseconds,
+            (long)Limits.MonitorIntervalMax.TotalMilliseconds,
+            warnings);
         options = options with
         {
             SegmentEntriesMax = segmentEntries ?? Limits.SegmentEntriesDefault,

@@ -28,7 +28,13 @@ internal sealed class Flags
 {
     private delegate bool TryParse<T>(string text, out T value);
 
-    public Option<long> NodeId { get; } = Flag("--node-id", "N", "Node ID, 1 or greater and unique in the cluster. It cannot change after the first start.", 1L, "a whole number from 1", TryNodeId);
+    public Option<long> NodeId { get; } = Flag(
+        "--node-id",
+        "N",
+        "Node ID, 1 or greater and unique in the cluster. It cannot change after the first start.",
+        1L,
+        "a whole number from 1",
+        TryNodeId);
 
     public Option<string?> DataDirectory { get; } = OptionalPath("--data-dir", "Data directory (default: WALRUS_DATA_DIR, or ./data).");
 
@@ -37,54 +43,91 @@ internal sealed class Flags
     public Option<string> RaftHost { get; } = Host("--raft-host", "Bind address for connections from other nodes.", "127.0.0.1");
 
     public Option<string?> RaftAdvertiseHost { get; } =
-        Flag<string?>("--raft-advertise-host", "HOST", "Host that other nodes use to reach this node (default: --raft-host).", null, HostRule, FlagParsers.TryHost!);
+        Flag<string?>(
+            "--raft-advertise-host",
+            "HOST",
+            "Host that other nodes use to reach this node (default: --raft-host).",
+            null,
+            HostRule,
+            FlagParsers.TryHost!);
 
     public Option<string?> NodeName { get; } = Flag<string?>(
         "--node-name", "NAME", "Display name of this node (default: node-N).", null,
         $"1 to {Limits.NodeNameCharsMax} printable characters without spaces", TryNodeName);
 
     public Option<string?> ClientAdvertiseHost { get; } =
-        Flag<string?>("--client-advertise-host", "HOST", "Host advertised to clients (default: --client-host).", null, HostRule, FlagParsers.TryHost!);
+        Flag<string?>(
+            "--client-advertise-host",
+            "HOST",
+            "Host advertised to clients (default: --client-host).",
+            null,
+            HostRule,
+            FlagParsers.TryHost!);
 
     public Option<PeerAddress?> ClientAdvertise { get; } = Flag<PeerAddress?>(
-        "--client-advertise", "HOST:PORT", "Host and port advertised to clients, for use with port forwarding (default: --client-advertise-host and --client-port).", null, AddressRule, TryAddress);
+        "--client-advertise",
+        "HOST:PORT",
+        "Host and port advertised to clients, for use with port forwarding (default: --client-advertise-host and --client-port).",
+        null,
+        AddressRule,
+        TryAddress);
 
     public ListenerFlags Listeners { get; } = new();
 
     public Option<OnOff> Kafka { get; } = Switch("--kafka", "Enables the Kafka protocol on the client ports.");
 
-    public Option<OnOff> KafkaCreateTopics { get; } = Switch("--kafka-create-topics", "Creates missing topics automatically for Kafka clients, like auto.create.topics.enable.");
+    public Option<OnOff> KafkaCreateTopics { get; } =
+        Switch("--kafka-create-topics", "Creates missing topics automatically for Kafka clients, like auto.create.topics.enable.");
 
     public Option<long> KafkaPartitions { get; } = Number(
-        "--kafka-partitions", "N", "Default partition count for topics that Kafka clients create, like num.partitions.", 1, 1, Limits.TopicPartitionsMax);
+        "--kafka-partitions",
+        "N",
+        "Default partition count for topics that Kafka clients create, like num.partitions.",
+        1,
+        1,
+        Limits.TopicPartitionsMax);
 
     public Option<int?> KafkaPort { get; } = Flag<int?>(
-        "--kafka-port", "PORT", "Additional client port, such as 9092. 0 selects a free port (default: none).", null, $"a port from 0 to {FlagParsers.PortMax}", TryOptionalPort);
+        "--kafka-port",
+        "PORT",
+        "Additional client port, such as 9092. 0 selects a free port (default: none).",
+        null,
+        $"a port from 0 to {FlagParsers.PortMax}",
+        TryOptionalPort);
 
     public Option<long> ReplicationFactor { get; } = Number(
         "--replication-factor", "N", "Default replication factor, capped by the number of nodes. Used only when bootstrapping a cluster.",
         Limits.ReplicationFactorDefault, 1, Limits.ReplicationFactorMax);
 
     public Option<AckPolicy> Acks { get; } = Flag(
-        "--acks", "none|leader|quorum", "Default acknowledgement policy of topics. Used only when bootstrapping a cluster.", AckPolicy.Quorum, "none, leader or quorum", TryAcks);
+        "--acks",
+        "none|leader|quorum",
+        "Default acknowledgement policy of topics. Used only when bootstrapping a cluster.",
+        AckPolicy.Quorum,
+        "none, leader or quorum",
+        TryAcks);
 
-    public Option<string?> PeerCertificate { get; } = OptionalPath("--peer-cert", "PEM certificate for mutual TLS between nodes. Requires --peer-key and --peer-ca.");
+    public Option<string?> PeerCertificate { get; } =
+        OptionalPath("--peer-cert", "PEM certificate for mutual TLS between nodes. Requires --peer-key and --peer-ca.");
 
     public Option<string?> PeerKey { get; } = OptionalPath("--peer-key", "PEM private key for --peer-cert.");
 
-    public Option<string?> PeerAuthorities { get; } = OptionalPath("--peer-ca", "PEM file with the CA certificates that verify other nodes.");
+    public Option<string?> PeerAuthorities { get; } =
+        OptionalPath("--peer-ca", "PEM file with the CA certificates that verify other nodes.");
 
     public Option<string?> CertificatesDirectory { get; } = OptionalPath(
         "--certs-dir", "Enables TLS on all ports with ca.crt, node.crt and node.key from this directory. walrus-cli certs creates them.");
 
-    public Option<TlsMode> ClientTlsMode { get; } = TlsModeFlag("--client-tls", "When TLS is configured, require rejects plaintext clients. accept allows them, for a migration to TLS.");
+    public Option<TlsMode> ClientTlsMode { get; } = TlsModeFlag(
+        "--client-tls", "When TLS is configured, require rejects plaintext clients. accept allows them, for a migration to TLS.");
 
     public Option<ClientCertificateOptions?> ClientCertificateRules { get; } = Flag<ClientCertificateOptions?>(
         "--client-cert-rules", "RULES",
         "Maps client certificates to users, like Kafka's ssl.principal.mapping.rules (default: every subject maps to its common name).",
         null, "NONE, or a list of DEFAULT and rules such as RULE:CN=([^,]+),O=Acme/$1/", ClientCertificateOptions.TryParse);
 
-    public Option<TlsMode> PeerTlsMode { get; } = TlsModeFlag("--peer-tls", "When peer TLS is configured, require rejects plaintext nodes. accept allows them, for a migration to TLS.");
+    public Option<TlsMode> PeerTlsMode { get; } = TlsModeFlag(
+        "--peer-tls", "When peer TLS is configured, require rejects plaintext nodes. accept allows them, for a migration to TLS.");
 
     public Option<string?> AdminPasswordFile { get; } = OptionalPath(
         "--admin-password-file",
@@ -98,59 +141,96 @@ internal sealed class Flags
         "--token-issuer", "URL", "Enables OAuth bearer tokens (JWT) from this issuer. Signing keys are found by OpenID Connect discovery.",
         null, "an address such as https://login.example; http is allowed only for localhost", TryIssuer);
 
-    public Option<string?> TokenAudience { get; } = Flag<string?>("--token-audience", "NAME", "Required audience (aud claim) of bearer tokens.", "walrus", "a name", TryNotEmpty);
+    public Option<string?> TokenAudience { get; } =
+        Flag<string?>("--token-audience", "NAME", "Required audience (aud claim) of bearer tokens.", "walrus", "a name", TryNotEmpty);
 
-    public Option<string?> TokenUserClaim { get; } = Flag<string?>("--token-user-claim", "CLAIM", "Bearer token claim that contains the user name.", "sub", "the name of a claim", TryNotEmpty);
+    public Option<string?> TokenUserClaim { get; } = Flag<string?>(
+        "--token-user-claim", "CLAIM", "Bearer token claim that contains the user name.", "sub", "the name of a claim", TryNotEmpty);
 
-    public Option<string?> TokenKeys { get; } = OptionalPath("--token-keys", "JSON Web Key Set file with the signing keys of --token-issuer. Replaces discovery.");
+    public Option<string?> TokenKeys { get; } =
+        OptionalPath("--token-keys", "JSON Web Key Set file with the signing keys of --token-issuer. Replaces discovery.");
 
-    public Option<bool> RecoverAccess { get; } = new("--recover-access") { Description = "Gives native and HTTP clients on localhost full access for this run. Use it to replace a lost administrator password." };
+    public Option<bool> RecoverAccess { get; } = new("--recover-access")
+    {
+        Description =
+            "Gives native and HTTP clients on localhost full access for this run. Use it to replace a lost administrator password.",
+    };
 
-    public Option<int> ClientPort { get; } = Port("--client-port", "Port for native and Kafka clients. 0 selects a free port.", 8080, "--port");
+    public Option<int> ClientPort { get; } =
+        Port("--client-port", "Port for native and Kafka clients. 0 selects a free port.", 8080, "--port");
 
     public Option<string> ClientHost { get; } = Host("--client-host", "Bind address for client connections.", "127.0.0.1");
 
-    public Option<int> HttpPort { get; } = Port("--http-port", "Port for the web console, /healthz, /readyz and /metrics. 0 selects a free port.", 8081);
+    public Option<int> HttpPort { get; } =
+        Port("--http-port", "Port for the web console, /healthz, /readyz and /metrics. 0 selects a free port.", 8081);
 
-    public Option<string> HttpHost { get; } = Host("--http-host", "Bind address for the web console, health checks and metrics.", "127.0.0.1");
+    public Option<string> HttpHost { get; } =
+        Host("--http-host", "Bind address for the web console, health checks and metrics.", "127.0.0.1");
 
     public Option<ConsoleMode?> Console { get; } = Flag<ConsoleMode?>(
-        "--console", "on|read-only|off", "Web console mode (default: on). Without authentication, remote hosts are served only if this flag is set explicitly.",
+        "--console",
+        "on|read-only|off",
+        "Web console mode (default: on). Without authentication, remote hosts are served only if this flag is set explicitly.",
         null, "on, read-only or off", TryConsole);
 
-    public Option<bool> NoHttp { get; } = new("--no-http") { Description = "Disables the HTTP listener for the web console, health checks and metrics." };
+    public Option<bool> NoHttp { get; } =
+        new("--no-http") { Description = "Disables the HTTP listener for the web console, health checks and metrics." };
 
     public Option<FsyncSchedule> Fsync { get; } = Flag(
-        "--fsync", "each|none|INTERVAL", "When writes are flushed to disk: each (before every acknowledgement), none, or an interval such as 200ms.",
+        "--fsync",
+        "each|none|INTERVAL",
+        "When writes are flushed to disk: each (before every acknowledgement), none, or an interval such as 200ms.",
         FsyncSchedule.SyncEach, "each, none, or an interval from 1ms to 3600s such as 200ms", FsyncSchedule.TryParse);
 
     public Option<long> FrameBytesMax { get; } = Number(
-        "--max-frame-bytes", "BYTES", "Maximum size of a native request or a Kafka record batch. A topic's max.message.bytes can raise it.", Limits.FrameBytesDefault, Limits.FrameBytesMin, Limits.FrameBytesMax);
+        "--max-frame-bytes",
+        "BYTES",
+        "Maximum size of a native request or a Kafka record batch. A topic's max.message.bytes can raise it.",
+        Limits.FrameBytesDefault,
+        Limits.FrameBytesMin,
+        Limits.FrameBytesMax);
 
     public Option<long> ConnectionsMax { get; } = Number(
         "--max-connections", "N", "Maximum number of concurrent client connections.", Limits.ConnectionsDefault, 1, Limits.ConnectionsMax);
 
     public Option<long> ClientMemoryBytes { get; } = Number(
-        "--client-memory-bytes", "BYTES", "Memory budget for all client requests and responses. 0 means an eighth of the heap limit.", 0, 0, 1L << 40);
+        "--client-memory-bytes",
+        "BYTES",
+        "Memory budget for all client requests and responses. 0 means an eighth of the heap limit.",
+        0,
+        0,
+        1L << 40);
 
     public Option<TimeSpan> FrameIdle { get; } = Flag(
         "--idle-frame-timeout", "TIME", "Closes a connection that stalls for this long in the middle of a request.",
         Limits.FrameIdleDefault, "a time from 100ms to 60m such as 30s", TryFrameIdle);
 
     public Option<long> JournalFileBytes { get; } = Flag(
-        "--journal-file-bytes", "BYTES", "Size of each journal (write-ahead log) file. Must be a multiple of 4096.", Limits.JournalFileBytesDefault,
+        "--journal-file-bytes",
+        "BYTES",
+        "Size of each journal (write-ahead log) file. Must be a multiple of 4096.",
+        Limits.JournalFileBytesDefault,
         $"a multiple of 4096 from {Limits.JournalFileBytesMin} to {Limits.JournalFileBytesMax}", TryJournalFileBytes);
 
     public Option<long> JournalFiles { get; } = Number(
-        "--journal-files", "N", "Maximum number of journal (write-ahead log) files.", Limits.JournalFilesDefault, Limits.JournalFilesMin, Limits.JournalFilesMax);
+        "--journal-files",
+        "N",
+        "Maximum number of journal (write-ahead log) files.",
+        Limits.JournalFilesDefault,
+        Limits.JournalFilesMin,
+        Limits.JournalFilesMax);
 
     public Option<BackendChoice> JournalBackend { get; } = Flag(
         "--journal-backend", "auto|mapped|mapped-reads|positioned|io-uring",
         "I/O backend of the journal. auto selects the best one for --fsync on this system.",
-        default, "auto, mapped, mapped-reads, positioned or io-uring", (string text, out BackendChoice choice) => BackendChoice.TryParse(text, out choice));
+        default,
+        "auto, mapped, mapped-reads, positioned or io-uring",
+        (string text, out BackendChoice choice) => BackendChoice.TryParse(text, out choice));
 
     public Option<PackCompression?> PackCompression { get; } = Flag<PackCompression?>(
-        "--pack-compression", "none|auto|CODEC[:LEVEL]", "Compression of long-term data files: none, auto, zstd, lz4, gzip or brotli (default: WALRUS_PACK_COMPRESSION, or none).",
+        "--pack-compression",
+        "none|auto|CODEC[:LEVEL]",
+        "Compression of long-term data files: none, auto, zstd, lz4, gzip or brotli (default: WALRUS_PACK_COMPRESSION, or none).",
         null, PackCompressionRule, Storage.PackCompression.TryParse!);
 
     public Option<string?> LogFile { get; } = OptionalPath("--log-file", "Appends the log to this file, in addition to stderr.");
@@ -159,12 +239,18 @@ internal sealed class Flags
         "--log-format", "text|json", "Format of the log output.", Broker.Configuration.LogFormat.Text, "text or json", TryLogFormat);
 
     public Option<PeerAddress?> Join { get; } = Flag<PeerAddress?>(
-        "--join", "HOST:PORT", "Peer address (--raft-port) of an existing node. This node joins its cluster at the first start.", null, AddressRule, TryAddress);
+        "--join",
+        "HOST:PORT",
+        "Peer address (--raft-port) of an existing node. This node joins its cluster at the first start.",
+        null,
+        AddressRule,
+        TryAddress);
 
     public Option<PeerAddress[]> InitialPeers { get; } = new("--initial-peer")
     {
         HelpName = "HOST:PORT",
-        Description = "Peer address of an initial node. Repeat for each, in the same order on all nodes. The first one bootstraps the cluster.",
+        Description =
+            "Peer address of an initial node. Repeat for each, in the same order on all nodes. The first one bootstraps the cluster.",
         CustomParser = ParseAddresses,
     };
 
@@ -173,12 +259,18 @@ internal sealed class Flags
         Limits.ScrubBytesPerSecondDefault, 0, Limits.ScrubBytesPerSecondMax);
 
     public Option<TimeSpan> ScrubEvery { get; } = Flag(
-        "--scrub-every", "TIME", "Interval between background checksum verification passes.", Limits.ScrubEveryDefault, "a time from 100ms to 366d such as 12h", TryScrubEvery);
+        "--scrub-every",
+        "TIME",
+        "Interval between background checksum verification passes.",
+        Limits.ScrubEveryDefault,
+        "a time from 100ms to 366d such as 12h",
+        TryScrubEvery);
 
     public Option<bool> Version { get; } = new("--version") { Description = "Prints the version and exits." };
 
     /// <summary>Describes the syntax that <see cref="Storage.PackCompression.TryParse"/> accepts.</summary>
-    internal const string PackCompressionRule = "none, auto, or zstd (1 to 19), lz4 (0 to 12), gzip (1 to 9) or brotli (0 to 11), such as zstd or zstd:3";
+    internal const string PackCompressionRule =
+        "none, auto, or zstd (1 to 19), lz4 (0 to 12), gzip (1 to 9) or brotli (0 to 11), such as zstd or zstd:3";
 
     private const string AddressRule = "an address such as 10.0.0.1:6000";
 
@@ -187,7 +279,8 @@ internal sealed class Flags
     public IEnumerable<Option> All =>
     [
         NodeId, DataDirectory, ClientHost, ClientPort, HttpHost, HttpPort, NoHttp, Console, Fsync, FrameBytesMax, ConnectionsMax, FrameIdle,
-        JournalFileBytes, JournalFiles, PackCompression, JournalBackend, LogFile, LogFormat, NodeName, RaftHost, RaftPort, RaftAdvertiseHost, ClientAdvertiseHost, ClientAdvertise, Kafka, KafkaPort, KafkaCreateTopics, KafkaPartitions, Join, InitialPeers,
+        JournalFileBytes, JournalFiles, PackCompression, JournalBackend, LogFile, LogFormat, NodeName, RaftHost, RaftPort,
+        RaftAdvertiseHost, ClientAdvertiseHost, ClientAdvertise, Kafka, KafkaPort, KafkaCreateTopics, KafkaPartitions, Join, InitialPeers,
         Listeners.Bound, Listeners.Advertised, AdminUser, ClientMemoryBytes,
         ReplicationFactor, Acks, ScrubRate, ScrubEvery, PeerCertificate, PeerKey, PeerAuthorities, CertificatesDirectory,
         ClientTlsMode, ClientCertificateRules, PeerTlsMode, AdminPasswordFile, TokenIssuer, TokenAudience, TokenUserClaim,
@@ -197,7 +290,8 @@ internal sealed class Flags
     private static bool TryNodeId(string text, out long id) =>
         FlagParsers.TryNumber(text, 1, Limits.NodeIdMax, out id);
 
-    private static Option<OnOff> Switch(string name, string description) => Flag(name, "on|off", description, OnOff.On, "on or off", TrySwitch);
+    private static Option<OnOff> Switch(string name, string description) =>
+        Flag(name, "on|off", description, OnOff.On, "on or off", TrySwitch);
 
     private static bool TrySwitch(string text, out OnOff value)
     {
@@ -205,14 +299,16 @@ internal sealed class Flags
         return text is "on" or "off";
     }
 
-    private static Option<TlsMode> TlsModeFlag(string name, string description) => Flag(name, "accept|require", description, TlsMode.Require, "accept or require", static (string text, out TlsMode mode) =>
-    {
-        mode = text == "accept" ? TlsMode.Accept : TlsMode.Require;
-        return text is "accept" or "require";
-    });
+    private static Option<TlsMode> TlsModeFlag(string name, string description) =>
+        Flag(name, "accept|require", description, TlsMode.Require, "accept or require", static (string text, out TlsMode mode) =>
+        {
+            mode = text == "accept" ? TlsMode.Accept : TlsMode.Require;
+            return text is "accept" or "require";
+        });
 
     private static bool TryIssuer(string text, out Uri? issuer) =>
-        Uri.TryCreate(text, UriKind.Absolute, out issuer) && (issuer.Scheme == Uri.UriSchemeHttps || (issuer.Scheme == Uri.UriSchemeHttp && issuer.IsLoopback));
+        Uri.TryCreate(text, UriKind.Absolute, out issuer)
+        && (issuer.Scheme == Uri.UriSchemeHttps || (issuer.Scheme == Uri.UriSchemeHttp && issuer.IsLoopback));
 
     private static bool TryOptionalPort(string text, out int? port)
     {
@@ -298,22 +394,24 @@ internal sealed class Flags
         (string text, out long number) => FlagParsers.TryNumber(text, min, max, out number));
 
     /// <summary>Defines a flag with a value. The last occurrence wins, so that arguments can override a container's entry point.</summary>
-    private static Option<T> Flag<T>(string name, string value, string description, T fallback, string rule, TryParse<T> parse, params string[] aliases) => new(name, aliases)
-    {
-        Arity = ArgumentArity.OneOrMore,
-        HelpName = value,
-        Description = description,
-        DefaultValueFactory = _ => fallback,
-        CustomParser = result =>
+    private static Option<T> Flag<T>(
+        string name, string value, string description, T fallback, string rule, TryParse<T> parse, params string[] aliases) =>
+        new(name, aliases)
         {
-            Token token = result.Tokens[^1];
-            if (parse(token.Value, out T parsed))
+            Arity = ArgumentArity.OneOrMore,
+            HelpName = value,
+            Description = description,
+            DefaultValueFactory = _ => fallback,
+            CustomParser = result =>
             {
-                return parsed;
-            }
+                Token token = result.Tokens[^1];
+                if (parse(token.Value, out T parsed))
+                {
+                    return parsed;
+                }
 
-            result.AddError($"{name}: '{token.Value}' is not {rule}.");
-            return fallback;
-        },
-    };
+                result.AddError($"{name}: '{token.Value}' is not {rule}.");
+                return fallback;
+            },
+        };
 }

@@ -20,7 +20,8 @@ internal sealed class ListenerFlags
     public Option<string[]> Advertised { get; } = new("--advertised-listener")
     {
         HelpName = "NAME://HOST:PORT",
-        Description = "Address advertised for the --listener of this name (default: its bind address). The name kafka refers to --kafka-port.",
+        Description =
+            "Address advertised for the --listener of this name (default: its bind address). The name kafka refers to --kafka-port.",
     };
 
     /// <summary>Adds the listeners to <paramref name="options"/>, or returns a usage error.</summary>
@@ -45,14 +46,17 @@ internal sealed class ListenerFlags
                 return Malformed(Advertised, text);
             }
 
-            if (name == KafkaPortName && options.KafkaPort is { } port && listeners.TryAdd(name, new(name, options.Client with { Port = port })))
+            if (name == KafkaPortName
+                && options.KafkaPort is { } port
+                && listeners.TryAdd(name, new(name, options.Client with { Port = port })))
             {
                 options = options with { KafkaPort = null };
             }
 
             if (!listeners.TryGetValue(name, out NamedListener? listener))
             {
-                return new OptionsOutcome.UsageError($"{Advertised.Name}: no listener is named '{name}'. Add --listener {name}://HOST:PORT.");
+                return new OptionsOutcome.UsageError(
+                    $"{Advertised.Name}: no listener is named '{name}'. Add --listener {name}://HOST:PORT.");
             }
 
             listeners[name] = listener with { Advertised = advertised };

@@ -39,7 +39,8 @@ public sealed record PeerOptions
     {
         if (Identity.Node.Value <= 0 || Identity.Incarnation.Value <= 0 || Identity.Cluster == ClusterId.None)
         {
-            throw new ArgumentException("The identity needs a cluster ID, a positive node ID and a positive incarnation.", nameof(Identity));
+            throw new ArgumentException(
+                "The identity needs a cluster ID, a positive node ID and a positive incarnation.", nameof(Identity));
         }
 
         CheckBounds();
@@ -61,7 +62,8 @@ public sealed record PeerOptions
 
         if (IdleTimeout <= KeepAlive)
         {
-            throw new ArgumentException($"The idle timeout ({IdleTimeout}) must be longer than the keep-alive ({KeepAlive}).", nameof(IdleTimeout));
+            throw new ArgumentException(
+                $"The idle timeout ({IdleTimeout}) must be longer than the keep-alive ({KeepAlive}).", nameof(IdleTimeout));
         }
     }
 }

@@ -149,7 +149,8 @@ internal abstract class FrameConnection(IDuplexPipe transport, PeerIdentity peer
         {
             await complete();
         }
-        catch (Exception broken) when (broken is IOException or OperationCanceledException or ObjectDisposedException or InvalidOperationException)
+        catch (Exception broken)
+            when (broken is IOException or OperationCanceledException or ObjectDisposedException or InvalidOperationException)
         {
             // The underlying stream was already broken, which the close reason reports.
         }
@@ -255,7 +256,8 @@ internal abstract class FrameConnection(IDuplexPipe transport, PeerIdentity peer
             for (int sent = 0; sent < chunk.Bytes; sent += Limits.PeerFlushBytes)
             {
                 ReadOnlyMemory<byte> rest = chunk.Written[sent..];
-                FlushResult flushed = await transport.Output.WriteAsync(rest[..Math.Min(rest.Length, Limits.PeerFlushBytes)], CancellationToken.None);
+                FlushResult flushed =
+                    await transport.Output.WriteAsync(rest[..Math.Min(rest.Length, Limits.PeerFlushBytes)], CancellationToken.None);
                 if (flushed.IsCompleted || flushed.IsCanceled)
                 {
                     return false;

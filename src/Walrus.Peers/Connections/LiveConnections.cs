@@ -19,8 +19,10 @@ internal sealed class LiveConnections : IDisposable
     {
         _time = time;
         _sweptAt = time.GetTimestamp();
-        _between = time.CreateTimer(static state => ((LiveConnections)state!).Sweep(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-        _regular = time.CreateTimer(static state => ((LiveConnections)state!).Sweep(), this, Limits.PeerSweepIntervalMax, Limits.PeerSweepIntervalMax);
+        _between = time.CreateTimer(
+            static state => ((LiveConnections)state!).Sweep(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _regular = time.CreateTimer(
+            static state => ((LiveConnections)state!).Sweep(), this, Limits.PeerSweepIntervalMax, Limits.PeerSweepIntervalMax);
     }
 
     /// <summary>Outbound and inbound connections, oldest first.</summary>
@@ -34,11 +36,13 @@ internal sealed class LiveConnections : IDisposable
     public bool IsConnected(NodeId node) => All.Exists(connection => connection.Peer.Node == node);
 
     /// <summary>Closes the matching connections. Outbound links then reconnect.</summary>
-    public void Close(LinkEndReason reason, Predicate<FrameConnection> which) => All.FindAll(which).ForEach(connection => connection.Close(reason));
+    public void Close(LinkEndReason reason, Predicate<FrameConnection> which) =>
+        All.FindAll(which).ForEach(connection => connection.Close(reason));
 
     /// <summary>Ends the connections with older incarnations of a node.</summary>
     public void Outdate(PeerIdentity newest) =>
-        Close(LinkEndReason.Replaced, connection => connection.Peer.Node == newest.Node && connection.Peer.Incarnation < newest.Incarnation);
+        Close(
+            LinkEndReason.Replaced, connection => connection.Peer.Node == newest.Node && connection.Peer.Incarnation < newest.Incarnation);
 
     public void Dispose()
     {

@@ -29,7 +29,8 @@ internal readonly record struct Liveness(TimeSpan KeepAlive, TimeSpan Idle)
     }
 
     /// <summary>Adds a duration to a <see cref="TimeProvider"/> timestamp.</summary>
-    public static long After(long timestamp, TimeSpan by, TimeProvider time) => timestamp + (long)(by.TotalSeconds * time.TimestampFrequency);
+    public static long After(long timestamp, TimeSpan by, TimeProvider time) =>
+        timestamp + (long)(by.TotalSeconds * time.TimestampFrequency);
 
     public LivenessAction Judge(long waitingSince, long sentAt, long now, TimeProvider time)
     {
@@ -42,5 +43,6 @@ internal readonly record struct Liveness(TimeSpan KeepAlive, TimeSpan Idle)
     }
 
     /// <summary>Returns the idle deadline, or the maximum value if no read is pending.</summary>
-    public long Deadline(long waitingSince, TimeProvider time) => waitingSince == NotWaiting ? long.MaxValue : After(waitingSince, Idle, time);
+    public long Deadline(long waitingSince, TimeProvider time) =>
+        waitingSince == NotWaiting ? long.MaxValue : After(waitingSince, Idle, time);
 }

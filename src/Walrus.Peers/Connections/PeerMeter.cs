@@ -11,17 +11,28 @@ internal sealed class PeerMeter(Meter meter) : IDisposable
     private static readonly string[] Ends = [.. Enum.GetNames<LinkEndReason>().Select(Words)];
     private static readonly string[] Outcomes = [.. Enum.GetNames<PeerOutcome>().Select(Words)];
 
-    private readonly UpDownCounter<long> _active = meter.CreateUpDownCounter<long>("walrus.peers.connections", "{connection}", "Connections between nodes that passed the handshake, by direction and lane.");
-    private readonly Counter<long> _ended = meter.CreateCounter<long>("walrus.peers.connections.ended", "{connection}", "Connections between nodes that ended, by reason.");
-    private readonly Counter<long> _refused = meter.CreateCounter<long>("walrus.peers.handshakes.refused", "{handshake}", "Handshakes that failed, by reason and by the rejecting side.");
-    private readonly Counter<long> _framesSent = meter.CreateCounter<long>("walrus.peers.frames.sent", "{frame}", "Frames sent to peers, by lane.");
-    private readonly Counter<long> _framesReceived = meter.CreateCounter<long>("walrus.peers.frames.received", "{frame}", "Frames received, by lane.");
+    private readonly UpDownCounter<long> _active = meter.CreateUpDownCounter<long>(
+        "walrus.peers.connections", "{connection}", "Connections between nodes that passed the handshake, by direction and lane.");
+    private readonly Counter<long> _ended =
+        meter.CreateCounter<long>("walrus.peers.connections.ended", "{connection}", "Connections between nodes that ended, by reason.");
+    private readonly Counter<long> _refused = meter.CreateCounter<long>(
+        "walrus.peers.handshakes.refused", "{handshake}", "Handshakes that failed, by reason and by the rejecting side.");
+    private readonly Counter<long> _framesSent =
+        meter.CreateCounter<long>("walrus.peers.frames.sent", "{frame}", "Frames sent to peers, by lane.");
+    private readonly Counter<long> _framesReceived =
+        meter.CreateCounter<long>("walrus.peers.frames.received", "{frame}", "Frames received, by lane.");
     private readonly Counter<long> _bytesSent = meter.CreateCounter<long>("walrus.peers.sent", "By", "Bytes sent to peers, by lane.");
     private readonly Counter<long> _bytesReceived = meter.CreateCounter<long>("walrus.peers.received", "By", "Bytes received, by lane.");
-    private readonly Counter<long> _lost = meter.CreateCounter<long>("walrus.peers.messages.dropped", "{message}", "Messages that were not sent, or were queued when their connection ended, by reason.");
-    private readonly Counter<long> _unhandled = meter.CreateCounter<long>("walrus.peers.messages.unhandled", "{message}", "Messages and requests that no service is registered for.");
-    private readonly Counter<long> _handlerFailures = meter.CreateCounter<long>("walrus.peers.handlers.failed", "{call}", "Handlers that ended with an exception; each is a defect.");
-    private readonly Counter<long> _requests = meter.CreateCounter<long>("walrus.peers.requests", "{request}", "Requests to other nodes, by outcome.");
+    private readonly Counter<long> _lost = meter.CreateCounter<long>(
+        "walrus.peers.messages.dropped",
+        "{message}",
+        "Messages that were not sent, or were queued when their connection ended, by reason.");
+    private readonly Counter<long> _unhandled = meter.CreateCounter<long>(
+        "walrus.peers.messages.unhandled", "{message}", "Messages and requests that no service is registered for.");
+    private readonly Counter<long> _handlerFailures =
+        meter.CreateCounter<long>("walrus.peers.handlers.failed", "{call}", "Handlers that ended with an exception; each is a defect.");
+    private readonly Counter<long> _requests =
+        meter.CreateCounter<long>("walrus.peers.requests", "{request}", "Requests to other nodes, by outcome.");
 
     public static PeerMeter Of(NodeId node) => new(new Meter(new MeterOptions(Name) { Tags = [new("walrus.node.id", node.Value)] }));
 
@@ -35,7 +46,9 @@ internal sealed class PeerMeter(Meter meter) : IDisposable
 
     /// <summary>Counts a failed handshake. <paramref name="isOurs"/> is true if this node rejected the peer.</summary>
     public void Refused(HandshakeError reason, bool isOurs) => _refused.Add(
-        1, new KeyValuePair<string, object?>("reason", Words(reason.ToString())), new KeyValuePair<string, object?>("by", isOurs ? "us" : "them"));
+        1,
+        new KeyValuePair<string, object?>("reason", Words(reason.ToString())),
+        new KeyValuePair<string, object?>("by", isOurs ? "us" : "them"));
 
     public void Sent(PeerLane lane, int frames, long bytes)
     {
@@ -50,7 +63,8 @@ internal sealed class PeerMeter(Meter meter) : IDisposable
     }
 
     /// <summary>A message was not queued.</summary>
-    public void Dropped(SendOutcome why) => _lost.Add(1, new KeyValuePair<string, object?>("reason", why == SendOutcome.QueueFull ? "queue_full" : "link_down"));
+    public void Dropped(SendOutcome why) =>
+        _lost.Add(1, new KeyValuePair<string, object?>("reason", why == SendOutcome.QueueFull ? "queue_full" : "link_down"));
 
     /// <summary>Counts queued messages that were lost when their connection closed.</summary>
     public void Lost(int messages) => _lost.Add(messages, new KeyValuePair<string, object?>("reason", "link_lost"));
@@ -69,5 +83,7 @@ internal sealed class PeerMeter(Meter meter) : IDisposable
 
     /// <summary>Converts PascalCase to snake_case.</summary>
     private static string Words(string name) =>
-        string.Concat(name.Select((letter, index) => char.IsUpper(letter) && index > 0 ? $"_{char.ToLowerInvariant(letter)}" : $"{char.ToLowerInvariant(letter)}"));
+        string.Concat(
+            name.Select((letter, index) =>
+                char.IsUpper(letter) && index > 0 ? $"_{char.ToLowerInvariant(letter)}" : $"{char.ToLowerInvariant(letter)}"));
 }

@@ -1,8 +1,8 @@
 namespace Walrus.Peers;
 
 /// <summary>
-/// The reason for a failed handshake. Values up to 99 are sent on the wire (docs/internals/formats/peer-frames.md); a newer node may send unknown
-/// values.
+/// The reason for a failed handshake. Values up to 99 are sent on the wire (docs/internals/formats/peer-frames.md); a newer node may send
+/// unknown values.
 /// </summary>
 public enum HandshakeError
 {

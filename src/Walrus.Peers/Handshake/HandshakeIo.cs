@@ -6,11 +6,13 @@ namespace Walrus.Peers;
 /// <summary>Sends and receives the frames of a handshake.</summary>
 internal static class HandshakeIo
 {
-    public static ValueTask<FlushResult> SendAsync(PipeWriter output, FrameKind kind, byte[] payload, CancellationToken cancellationToken) =>
+    public static ValueTask<FlushResult> SendAsync(
+        PipeWriter output, FrameKind kind, byte[] payload, CancellationToken cancellationToken) =>
         SendAsync(output, new FrameHeader(kind), payload, cancellationToken);
 
     public static ValueTask<FlushResult> RejectAsync(PipeWriter output, Verdict verdict, CancellationToken cancellationToken) =>
-        SendAsync(output, new FrameHeader(FrameKind.Reject, Code: (ushort)verdict.Refusal), PeerErrorText.Write(verdict.Text), cancellationToken);
+        SendAsync(
+            output, new FrameHeader(FrameKind.Reject, Code: (ushort)verdict.Refusal), PeerErrorText.Write(verdict.Text), cancellationToken);
 
     /// <summary>Receives one frame. Bytes after it stay in the pipe.</summary>
     /// <exception cref="IOException">The connection broke.</exception>

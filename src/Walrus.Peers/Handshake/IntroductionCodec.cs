@@ -59,7 +59,8 @@ internal static class IntroductionCodec
         Guid? nonce = reader.Remaining >= MembershipProof.NonceBytes ? reader.Guid() : null;
         bool isNamed = node.Value > 0 && incarnation.Value > 0;
         bool isGuest = node.IsNone && incarnation.Value == 0;
-        if (reader.IsFailed || lane > PeerLane.Bulk || reserved != 0 || !(isNamed || isGuest) || expected.Value < 0 || versions.Min > versions.Max
+        if (reader.IsFailed || lane > PeerLane.Bulk || reserved != 0 || !(isNamed || isGuest) || expected.Value < 0
+            || versions.Min > versions.Max
             || !PeerAddress.TryCreate(host, port, out PeerAddress advertised))
         {
             return false;

@@ -3,8 +3,8 @@ using System.Security.Cryptography;
 namespace Walrus.Peers;
 
 /// <summary>
-/// Mutual challenge-response with the cluster secret (docs/internals/formats/peer-frames.md). Both signatures cover the hello and a nonce of each
-/// side, so a recorded handshake cannot be replayed. Their labels differ, so one cannot be reflected as the other.
+/// Mutual challenge-response with the cluster secret (docs/internals/formats/peer-frames.md). Both signatures cover the hello and a nonce
+/// of each side, so a recorded handshake cannot be replayed. Their labels differ, so one cannot be reflected as the other.
 /// </summary>
 /// <param name="secret">This node's secret.</param>
 /// <param name="hello">The payload of the hello frame as it was sent, including the client's nonce.</param>

@@ -50,7 +50,8 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
         if (versions.Common(hello.Versions) is not { } version)
         {
             return Verdict.Refuse(
-                HandshakeError.Version, $"node {own.Node} speaks protocol versions {versions}, node {hello.Identity.Node} speaks {hello.Versions}");
+                HandshakeError.Version,
+                $"node {own.Node} speaks protocol versions {versions}, node {hello.Identity.Node} speaks {hello.Versions}");
         }
 
         if (hello.Identity.Level < _required)
@@ -70,7 +71,8 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
         if (isFellow && !hello.Expected.IsNone && hello.Expected != own.Node)
         {
             return Verdict.Refuse(
-                HandshakeError.WrongNode, $"this is node {own.Node} at {own.Advertised}; node {hello.Identity.Node} expected node {hello.Expected}");
+                HandshakeError.WrongNode,
+                $"this is node {own.Node} at {own.Advertised}; node {hello.Identity.Node} expected node {hello.Expected}");
         }
 
         return ValidateIdentity(hello.Identity, version, isConnected);
@@ -82,7 +84,8 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
         if (welcome.Versions.Min != welcome.Versions.Max || versions.Common(welcome.Versions) is not { } version)
         {
             return Verdict.Refuse(
-                HandshakeError.Version, $"node {welcome.Identity.Node} chose protocol version {welcome.Versions}, node {own.Node} speaks {versions}");
+                HandshakeError.Version,
+                $"node {welcome.Identity.Node} chose protocol version {welcome.Versions}, node {own.Node} speaks {versions}");
         }
 
         if (welcome.Identity.Level < _required)
@@ -163,14 +166,16 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
 
     private Verdict BelowLevel(PeerIdentity other) => Verdict.Refuse(
         HandshakeError.Level,
-        $"the cluster is at level {_required}, and the build of {(other.Node.IsNone ? "the node" : $"node {other.Node}")} at {other.Advertised} supports only level {other.Level}: install a newer release there");
+        $"the cluster is at level {_required}, and the build of {(other.Node.IsNone ? "the node" : $"node {other.Node}")} at "
+            + $"{other.Advertised} supports only level {other.Level}: install a newer release there");
 
     private Verdict ValidateIdentity(PeerIdentity other, ushort version, Func<NodeId, bool> isConnected)
     {
         if (other.Cluster != own.Cluster)
         {
             return Verdict.Refuse(
-                HandshakeError.WrongCluster, $"node {own.Node} belongs to cluster {own.Cluster}, node {other.Node} to cluster {other.Cluster}");
+                HandshakeError.WrongCluster,
+                $"node {own.Node} belongs to cluster {own.Cluster}, node {other.Node} to cluster {other.Cluster}");
         }
 
         if (other.Node == own.Node)
@@ -194,11 +199,14 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
         {
             return Verdict.Refuse(
                 HandshakeError.StaleIncarnation,
-                $"node {other.Node} connected as stale incarnation {other.Incarnation} from {other.Advertised}; incarnation {known.Incarnation} was seen at {known.Advertised}");
+                $"node {other.Node} connected as stale incarnation {other.Incarnation} from {other.Advertised}; "
+                    + $"incarnation {known.Incarnation} was seen at {known.Advertised}");
         }
 
         return other.Incarnation == known.Incarnation && other.Advertised != known.Advertised && isConnected(other.Node)
-            ? Verdict.Refuse(HandshakeError.NodeTwice, $"{known.Advertised} and {other.Advertised} both claim to be node {other.Node}, incarnation {other.Incarnation}")
+            ? Verdict.Refuse(
+                HandshakeError.NodeTwice,
+                $"{known.Advertised} and {other.Advertised} both claim to be node {other.Node}, incarnation {other.Incarnation}")
             : Verdict.Accept(version);
     }
 }
@@ -210,7 +218,8 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
 /// <param name="Version">The negotiated protocol version.</param>
 /// <param name="Other">The peer's hello or welcome. Null on failure.</param>
 /// <param name="IsNewer">True if connections of the peer's older incarnation must be closed.</param>
-internal readonly record struct Verdict(HandshakeError Refusal, string Text, bool IsOurs = false, ushort Version = 0, Introduction? Other = null, bool IsNewer = false)
+internal readonly record struct Verdict(
+    HandshakeError Refusal, string Text, bool IsOurs = false, ushort Version = 0, Introduction? Other = null, bool IsNewer = false)
 {
     public bool IsAccepted => Refusal == HandshakeError.None;
 

@@ -36,7 +36,9 @@ public readonly record struct PeerAddress
     {
         address = default;
         int colon = text?.LastIndexOf(':') ?? -1;
-        if (text is null || colon < 1 || !int.TryParse(text.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture, out int port))
+        if (text is null
+            || colon < 1
+            || !int.TryParse(text.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture, out int port))
         {
             return false;
         }

@@ -10,7 +10,8 @@ internal sealed class CallTable
     /// <summary>
     /// Reserves capacity for a request and returns null, or returns the error code. <see cref="Remove"/> releases the capacity.
     /// </summary>
-    public PeerErrorCode? Refuses(int bytes) => _places.TryEnter(bytes) ? null : _places.IsClosed ? PeerErrorCode.Stopping : PeerErrorCode.Busy;
+    public PeerErrorCode? Refuses(int bytes) =>
+        _places.TryEnter(bytes) ? null : _places.IsClosed ? PeerErrorCode.Stopping : PeerErrorCode.Busy;
 
     public void Add(RunningCall call)
     {

@@ -54,7 +54,8 @@ internal sealed class InboundConnection(SecuredTransport transport, Introduction
             return LinkEndReason.None;
         }
 
-        await Inbox(frame.Header.Channel).AddAsync(new InboxItem(frame.Header, registration, Context.Payloads.Copy(frame.Payload), Call: null));
+        await Inbox(frame.Header.Channel)
+            .AddAsync(new InboxItem(frame.Header, registration, Context.Payloads.Copy(frame.Payload), Call: null));
         return LinkEndReason.None;
     }
 
@@ -77,7 +78,8 @@ internal sealed class InboundConnection(SecuredTransport transport, Introduction
         if (_calls.Refuses((int)frame.Payload.Length) is { } refusal)
         {
             _handlers.TurnAway(frame, registration);
-            await RefuseAsync(header, refusal, refusal == PeerErrorCode.Stopping ? "the node is stopping" : "too many requests are in flight");
+            await RefuseAsync(
+                header, refusal, refusal == PeerErrorCode.Stopping ? "the node is stopping" : "too many requests are in flight");
             return LinkEndReason.None;
         }
 
@@ -137,7 +139,9 @@ internal sealed class InboundConnection(SecuredTransport transport, Introduction
     {
         PeerReply reply = await _handlers.AnswerAsync(call, registration);
         FrameHeader header = new(
-            reply.Refusal is null ? FrameKind.Answer : FrameKind.Refusal, Code: reply.Refusal?.Value ?? 0, Correlation: call.Header.Correlation);
+            reply.Refusal is null ? FrameKind.Answer : FrameKind.Refusal,
+            Code: reply.Refusal?.Value ?? 0,
+            Correlation: call.Header.Correlation);
         try
         {
             PeerPayload payload = reply.Refusal is null ? reply.Payload : PeerErrorText.Write(reply.Text);

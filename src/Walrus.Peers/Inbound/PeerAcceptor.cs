@@ -37,7 +37,8 @@ internal sealed partial class PeerAcceptor(PeerContext context, Action<PeerIdent
         try
         {
             await using ServerHandshake handshake = new(connection, context);
-            Verdict verdict = await (hasPlace ? handshake.ShakeHandsAsync(_open.Task, _closing.Token) : handshake.TurnAwayAsync(Places.IsClosed));
+            Verdict verdict =
+                await (hasPlace ? handshake.ShakeHandsAsync(_open.Task, _closing.Token) : handshake.TurnAwayAsync(Places.IsClosed));
             isOrderly = verdict.Other is { } hello
                 ? ConnectionEnding.IsOrderly(await ServeAsync(handshake.Transport, hello, verdict))
                 : verdict.Refusal is not (HandshakeError.TimedOut or HandshakeError.Tls);
@@ -127,7 +128,8 @@ internal sealed partial class PeerAcceptor(PeerContext context, Action<PeerIdent
         }
         else
         {
-            LogEnded(context.Log, hello.IsGuest ? LogLevel.Debug : LogLevel.Information, peer, hello.Lane, ended.Reason, ended.Rejection ?? "");
+            LogEnded(
+                context.Log, hello.IsGuest ? LogLevel.Debug : LogLevel.Information, peer, hello.Lane, ended.Reason, ended.Rejection ?? "");
         }
     }
 

@@ -41,7 +41,8 @@ internal sealed partial class ServerHandshake(ConnectionContext connection, Peer
                 return await RejectAsync(verdict, either.Token);
             }
 
-            Introduction welcome = new(new VersionRange(verdict.Version, verdict.Version), hello.Lane, context.Options.Identity, hello.Identity.Node);
+            Introduction welcome =
+                new(new VersionRange(verdict.Version, verdict.Version), hello.Lane, context.Options.Identity, hello.Identity.Node);
             await HandshakeIo.SendAsync(Transport.Pipes.Output, FrameKind.Welcome, IntroductionCodec.Write(welcome), either.Token);
             return verdict;
         }
@@ -94,7 +95,12 @@ internal sealed partial class ServerHandshake(ConnectionContext connection, Peer
     {
         context.Meter.Refused(verdict.Refusal, isOurs: true);
         string remote = connection.RemoteEndPoint?.ToString() ?? connection.ConnectionId;
-        LogRefused(context.Log, verdict.Refusal == HandshakeError.Stopping ? LogLevel.Debug : LogLevel.Warning, remote, verdict.Refusal, verdict.Text);
+        LogRefused(
+            context.Log,
+            verdict.Refusal == HandshakeError.Stopping ? LogLevel.Debug : LogLevel.Warning,
+            remote,
+            verdict.Refusal,
+            verdict.Text);
         if (verdict.Refusal < HandshakeError.TimedOut)
         {
             await HandshakeIo.RejectAsync(Transport.Pipes.Output, verdict, cancellationToken);

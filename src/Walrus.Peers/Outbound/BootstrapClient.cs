@@ -35,10 +35,17 @@ public sealed class BootstrapClient
     /// <paramref name="unreached"/> and returns <see cref="PeerOutcome.LinkDown"/> with a null identity.
     /// </summary>
     public async Task<(PeerResponse Answer, PeerIdentity? Member)> AskAsync(
-        PeerAddress member, PeerChannel channel, MessageKind kind, PeerPayload request, TimeSpan timeout, Action<HandshakeError, string> unreached, CancellationToken cancellationToken)
+        PeerAddress member,
+        PeerChannel channel,
+        MessageKind kind,
+        PeerPayload request,
+        TimeSpan timeout,
+        Action<HandshakeError, string> unreached,
+        CancellationToken cancellationToken)
     {
         using PeerContext context = new(_options, new PeerServices(), _time, NullLogger.Instance);
-        (OutboundConnection? connection, Verdict verdict) = await new Dialler(_connections, context).ConnectAsync(member, NodeId.None, channel.Lane, cancellationToken);
+        (OutboundConnection? connection, Verdict verdict) =
+            await new Dialler(_connections, context).ConnectAsync(member, NodeId.None, channel.Lane, cancellationToken);
         if (connection is null)
         {
             unreached(verdict.Refusal, verdict.Text);

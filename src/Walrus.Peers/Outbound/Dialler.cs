@@ -12,7 +12,8 @@ internal sealed class Dialler(IConnectionFactory connections, PeerContext contex
     /// Makes one connection attempt. <see cref="PeerOptions.HandshakeTimeout"/> applies separately to connecting and to the handshake. The
     /// caller runs and releases the connection, which is null on failure.
     /// </summary>
-    public async Task<(OutboundConnection? Connection, Verdict Verdict)> ConnectAsync(PeerAddress address, NodeId expected, PeerLane lane, CancellationToken cancellationToken)
+    public async Task<(OutboundConnection? Connection, Verdict Verdict)> ConnectAsync(
+        PeerAddress address, NodeId expected, PeerLane lane, CancellationToken cancellationToken)
     {
         ConnectionContext socket;
         try
@@ -53,7 +54,10 @@ internal sealed class Dialler(IConnectionFactory connections, PeerContext contex
         }
         catch (IOException broken)
         {
-            return (null, new Verdict(context.Options.Tls is not null && transport.Stream is null ? HandshakeError.Tls : HandshakeError.Unreachable, broken.Message));
+            return (null,
+                new Verdict(
+                    context.Options.Tls is not null && transport.Stream is null ? HandshakeError.Tls : HandshakeError.Unreachable,
+                    broken.Message));
         }
         finally
         {

@@ -35,7 +35,14 @@ internal sealed partial class LinkEvents(NodeId peer, PeerLane lane, PeerContext
         context.Meter.Refused(verdict.Refusal, verdict.IsOurs);
         if (isNew)
         {
-            LogRefused(context.Log, verdict.Refusal == HandshakeError.Stopping ? LogLevel.Information : LogLevel.Warning, peer.Value, lane, verdict.Refusal, verdict.IsOurs ? "this node" : "the other side", verdict.Text);
+            LogRefused(
+                context.Log,
+                verdict.Refusal == HandshakeError.Stopping ? LogLevel.Information : LogLevel.Warning,
+                peer.Value,
+                lane,
+                verdict.Refusal,
+                verdict.IsOurs ? "this node" : "the other side",
+                verdict.Text);
             Tell(observer => observer.Refused(peer, lane, verdict.Refusal, verdict.IsOurs, verdict.Text));
         }
     }
@@ -65,7 +72,8 @@ internal sealed partial class LinkEvents(NodeId peer, PeerLane lane, PeerContext
     private static partial void LogDisconnected(ILogger logger, long peer, PeerLane lane, LinkEndReason reason, int lost);
 
     [LoggerMessage(EventId = 3002, Message = "No connection to node {Peer}, {Lane}: {Refusal} by {Side}: {Text}")]
-    private static partial void LogRefused(ILogger logger, LogLevel level, long peer, PeerLane lane, HandshakeError refusal, string side, string text);
+    private static partial void LogRefused(
+        ILogger logger, LogLevel level, long peer, PeerLane lane, HandshakeError refusal, string side, string text);
 
     [LoggerMessage(3003, LogLevel.Error, "Unexpected exception on the link to node {Peer}, {Lane}")]
     private static partial void LogDefect(ILogger logger, long peer, PeerLane lane, Exception exception);

@@ -1,7 +1,8 @@
 namespace Walrus.Peers;
 
 /// <summary>Maintains one outbound connection to a peer, reconnecting with backoff.</summary>
-internal sealed class LinkLane(NodeId peer, PeerLane lane, PeerAddress first, Dialler dialler, Func<double> chance, PeerContext context) : IDisposable
+internal sealed class LinkLane(NodeId peer, PeerLane lane, PeerAddress first, Dialler dialler, Func<double> chance, PeerContext context)
+    : IDisposable
 {
     private readonly Lock _gate = new();
     private readonly LinkEvents _events = new(peer, lane, context);

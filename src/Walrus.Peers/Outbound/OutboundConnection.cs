@@ -3,7 +3,8 @@ using Microsoft.AspNetCore.Connections;
 namespace Walrus.Peers;
 
 /// <summary>The client side of a peer connection. Sends messages and requests, and correlates the responses.</summary>
-internal sealed class OutboundConnection(ConnectionContext socket, SecuredTransport transport, PeerIdentity peer, PeerLane lane, PeerContext context)
+internal sealed class OutboundConnection(
+    ConnectionContext socket, SecuredTransport transport, PeerIdentity peer, PeerLane lane, PeerContext context)
     : FrameConnection(transport.Pipes, peer, lane, context)
 {
     private readonly Lock _gate = new();
@@ -40,7 +41,8 @@ internal sealed class OutboundConnection(ConnectionContext socket, SecuredTransp
     }
 
     /// <summary>Sends a request. The payload may change once this method has returned its task.</summary>
-    public async ValueTask<PeerResponse> RequestAsync(FrameHeader header, PeerPayload payload, TimeSpan timeout, CancellationToken cancellationToken)
+    public async ValueTask<PeerResponse> RequestAsync(
+        FrameHeader header, PeerPayload payload, TimeSpan timeout, CancellationToken cancellationToken)
     {
         TaskCompletionSource<PeerResponse> response = new(TaskCreationOptions.RunContinuationsAsynchronously);
         long deadline = Liveness.After(Context.Time.GetTimestamp(), timeout, Context.Time);
@@ -141,5 +143,6 @@ internal sealed class OutboundConnection(ConnectionContext socket, SecuredTransp
     }
 
     /// <summary>Best effort: if the queue is full, the remote handler finishes and its response is dropped.</summary>
-    private void SendCancel(ulong correlation) => Queue.TryAdd(new FrameHeader(FrameKind.Cancel, Correlation: correlation), PeerPayload.Empty);
+    private void SendCancel(ulong correlation) =>
+        Queue.TryAdd(new FrameHeader(FrameKind.Cancel, Correlation: correlation), PeerPayload.Empty);
 }

@@ -26,7 +26,8 @@ public sealed class PeerLink
 
     /// <summary>Completes when a lane is connected; it may be lost again by then.</summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
-    public Task WaitConnectedAsync(PeerLane lane, CancellationToken cancellationToken) => _lanes[(int)lane].Connected.WaitAsync(cancellationToken);
+    public Task WaitConnectedAsync(PeerLane lane, CancellationToken cancellationToken) =>
+        _lanes[(int)lane].Connected.WaitAsync(cancellationToken);
 
     /// <summary>
     /// Queues a one-way message without waiting. The payload is copied before the call returns. Does not allocate in steady state.
@@ -105,7 +106,9 @@ public sealed class PeerLink
     {
         if (payload.Length > _context.Options.FrameBytesMax)
         {
-            throw new ArgumentException($"A payload of {payload.Length} bytes is larger than the {_context.Options.FrameBytesMax} that a frame may have.", nameof(payload));
+            throw new ArgumentException(
+                $"A payload of {payload.Length} bytes is larger than the {_context.Options.FrameBytesMax} that a frame may have.",
+                nameof(payload));
         }
     }
 

@@ -15,11 +15,13 @@ public sealed class PeerServices
 
     /// <summary>Registers a handler of one-way messages.</summary>
     /// <exception cref="InvalidOperationException">There is one for that channel and kind, or the network has started.</exception>
-    public PeerServices OnMessage(PeerChannel channel, MessageKind kind, IPeerMessageHandler handler) => Add(channel, kind, new Registration(Message: handler));
+    public PeerServices OnMessage(PeerChannel channel, MessageKind kind, IPeerMessageHandler handler) =>
+        Add(channel, kind, new Registration(Message: handler));
 
     /// <summary>Registers a handler of requests.</summary>
     /// <exception cref="InvalidOperationException">There is one for that channel and kind, or the network has started.</exception>
-    public PeerServices OnRequest(PeerChannel channel, MessageKind kind, IPeerRequestHandler handler) => Add(channel, kind, new Registration(Request: handler));
+    public PeerServices OnRequest(PeerChannel channel, MessageKind kind, IPeerRequestHandler handler) =>
+        Add(channel, kind, new Registration(Request: handler));
 
     /// <summary>
     /// Registers a request handler that joining nodes without an ID may also call (<see cref="PeerOptions.TakesGuests"/>).
@@ -41,7 +43,9 @@ public sealed class PeerServices
 
     /// <summary>Returns the frame's handler, or null if there is none or the sender may not call it.</summary>
     internal Registration? Find(in FrameHeader header, bool isGuest) =>
-        _closed is not null && _closed.TryGetValue((header.Channel, header.Code), out Registration? found) && (found.IsForGuests || !isGuest) ? found : null;
+        _closed is not null
+            && _closed.TryGetValue((header.Channel, header.Code), out Registration? found)
+            && (found.IsForGuests || !isGuest) ? found : null;
 
     private PeerServices Add(PeerChannel channel, MessageKind kind, Registration registration)
     {

@@ -42,7 +42,8 @@ public sealed class PeerTls : IDisposable
     /// Reloads the certificates for future handshakes. The old certificates are not disposed, because handshakes may be using them. Throws
     /// like <see cref="FromPemFiles"/>, and then keeps the old certificates.
     /// </summary>
-    public void Reread(string certificatePath, string keyPath, string authoritiesPath) => _now = Read(certificatePath, keyPath, authoritiesPath);
+    public void Reread(string certificatePath, string keyPath, string authoritiesPath) =>
+        _now = Read(certificatePath, keyPath, authoritiesPath);
 
     /// <summary>Releases the certificates; the network that uses them must have stopped.</summary>
     public void Dispose()
@@ -61,7 +62,8 @@ public sealed class PeerTls : IDisposable
     /// <summary>Performs the client TLS handshake, or returns the plain transport if <paramref name="tls"/> is null.</summary>
     /// <exception cref="AuthenticationException">The certificate is untrusted or names another node.</exception>
     /// <exception cref="IOException">The peer does not use TLS or disconnected.</exception>
-    internal static async ValueTask<SecuredTransport> DialAsync(PeerTls? tls, ConnectionContext connection, NodeId expected, CancellationToken cancellationToken)
+    internal static async ValueTask<SecuredTransport> DialAsync(
+        PeerTls? tls, ConnectionContext connection, NodeId expected, CancellationToken cancellationToken)
     {
         if (tls is null || tls._withoutTls.TryRemove(expected, out _))
         {
@@ -76,7 +78,8 @@ public sealed class PeerTls : IDisposable
         };
         if (expected.IsNone)
         {
-            options.RemoteCertificateValidationCallback = static (_, _, _, errors) => (errors & ~SslPolicyErrors.RemoteCertificateNameMismatch) == SslPolicyErrors.None;
+            options.RemoteCertificateValidationCallback =
+                static (_, _, _, errors) => (errors & ~SslPolicyErrors.RemoteCertificateNameMismatch) == SslPolicyErrors.None;
         }
 
         SslStream stream = new(new PipeStream(connection.Transport));
@@ -94,7 +97,8 @@ public sealed class PeerTls : IDisposable
     /// <summary>Performs the server TLS handshake. <see cref="Names"/> checks the node name after the hello.</summary>
     /// <exception cref="AuthenticationException">The certificate is missing or untrusted.</exception>
     /// <exception cref="IOException">The peer does not use TLS or disconnected.</exception>
-    internal static async ValueTask<SecuredTransport> AcceptAsync(PeerTls? tls, ConnectionContext connection, CancellationToken cancellationToken) =>
+    internal static async ValueTask<SecuredTransport> AcceptAsync(
+        PeerTls? tls, ConnectionContext connection, CancellationToken cancellationToken) =>
         tls is null || (tls.TakesPlain && await IsPlainAsync(connection.Transport.Input, cancellationToken))
             ? new SecuredTransport(connection.Transport, null, null)
             : await tls.ServeAsync(connection.Transport, accepts: null, cancellationToken);
@@ -108,7 +112,8 @@ public sealed class PeerTls : IDisposable
     /// <summary>
     /// Authenticates as the server. Requires a trusted client certificate unless <paramref name="accepts"/> overrides validation.
     /// </summary>
-    private async ValueTask<SecuredTransport> ServeAsync(IDuplexPipe pipes, RemoteCertificateValidationCallback? accepts, CancellationToken cancellationToken)
+    private async ValueTask<SecuredTransport> ServeAsync(
+        IDuplexPipe pipes, RemoteCertificateValidationCallback? accepts, CancellationToken cancellationToken)
     {
         SslServerAuthenticationOptions options = new()
         {
@@ -172,7 +177,8 @@ public sealed class PeerTls : IDisposable
     /// <summary>The node's certificate with its private key, the intermediate certificates and the trusted CAs.</summary>
     private sealed record Certificates(X509Certificate2 Own, X509Certificate2Collection Between, X509Certificate2Collection Authorities)
     {
-        public SslStreamCertificateContext OwnContext() => SslStreamCertificateContext.Create(Own, [.. Between, .. Authorities], offline: true);
+        public SslStreamCertificateContext OwnContext() =>
+            SslStreamCertificateContext.Create(Own, [.. Between, .. Authorities], offline: true);
 
         public X509ChainPolicy ChainPolicy()
         {

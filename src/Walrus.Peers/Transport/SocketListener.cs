@@ -37,7 +37,8 @@ public sealed class SocketListener : IConnectionListener
                 socket.NoDelay = true;
                 return new SocketConnection(socket, _readAheadBytes, ++_accepted);
             }
-            catch (Exception ended) when (ended is ObjectDisposedException or SocketException { SocketErrorCode: SocketError.OperationAborted })
+            catch (Exception ended)
+                when (ended is ObjectDisposedException or SocketException { SocketErrorCode: SocketError.OperationAborted })
             {
                 return null;
             }

@@ -18,7 +18,8 @@ internal sealed class SocketPipes : IDuplexPipe
     /// </summary>
     public SocketPipes(NetworkStream stream, int readAheadBytes, Action onEnd)
     {
-        Pipe received = new(new PipeOptions(pauseWriterThreshold: readAheadBytes, resumeWriterThreshold: readAheadBytes / 2, useSynchronizationContext: false));
+        Pipe received = new(new PipeOptions(
+            pauseWriterThreshold: readAheadBytes, resumeWriterThreshold: readAheadBytes / 2, useSynchronizationContext: false));
         Input = received.Reader;
         Output = PipeWriter.Create(stream, new StreamPipeWriterOptions(minimumBufferSize: LargePieceBytes, leaveOpen: true));
         Receiving = ReceiveAsync(stream.Socket, received.Writer, onEnd);

@@ -10,7 +10,8 @@ public sealed class FreeList<T>(int keptMax)
     private const int StacksMax = 8;
     private const int StackItemsMax = 8_192;
 
-    private readonly ProcessorStack[] _stacks = MakeStacks(Math.Clamp(Math.Min(Environment.ProcessorCount, keptMax), 1, StacksMax), keptMax);
+    private readonly ProcessorStack[] _stacks =
+        MakeStacks(Math.Clamp(Math.Min(Environment.ProcessorCount, keptMax), 1, StacksMax), keptMax);
 
     /// <summary>Returns a pooled object, or null if the pool is empty.</summary>
     public T? Take()
@@ -36,7 +37,8 @@ public sealed class FreeList<T>(int keptMax)
         return isKept;
     }
 
-    private static ProcessorStack[] MakeStacks(int count, int keptMax) => [.. Enumerable.Range(0, count).Select(_ => new ProcessorStack(Math.Clamp(keptMax / count, 0, StackItemsMax)))];
+    private static ProcessorStack[] MakeStacks(int count, int keptMax) =>
+        [.. Enumerable.Range(0, count).Select(_ => new ProcessorStack(Math.Clamp(keptMax / count, 0, StackItemsMax)))];
 
     /// <summary>Gets its whole array at once, which keeps two stacks on separate cache lines. Nothing under its lock can throw.</summary>
     private sealed class ProcessorStack(int capacity)

@@ -44,7 +44,8 @@ public ref struct SpanReader(ReadOnlySpan<byte> from)
     public byte Byte() => Bytes(sizeof(byte)) is [var value] ? value : (byte)0;
 
     /// <summary>Two bytes.</summary>
-    public ushort UInt16() => Bytes(sizeof(ushort)) is { IsEmpty: false } bytes ? BinaryPrimitives.ReadUInt16LittleEndian(bytes) : (ushort)0;
+    public ushort UInt16() =>
+        Bytes(sizeof(ushort)) is { IsEmpty: false } bytes ? BinaryPrimitives.ReadUInt16LittleEndian(bytes) : (ushort)0;
 
     /// <summary>Four bytes.</summary>
     public uint UInt32() => Bytes(sizeof(uint)) is { IsEmpty: false } bytes ? BinaryPrimitives.ReadUInt32LittleEndian(bytes) : 0;

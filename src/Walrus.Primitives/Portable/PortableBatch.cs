@@ -32,13 +32,21 @@ public readonly record struct PortableBatch(int Bytes, Offset Base, Offset End, 
         int counted = BinaryPrimitives.ReadInt32BigEndian(header[8..]);
         int lastDelta = BinaryPrimitives.ReadInt32BigEndian(header[23..]);
         int count = BinaryPrimitives.ReadInt32BigEndian(header[57..]);
-        if (first is < 0 or > Limits.MetadataNumberMax || counted < HeaderBytes - UncountedBytes || counted > Limits.BatchBytesMax - UncountedBytes || count < 1 || lastDelta < count - 1)
+        if (first is < 0 or > Limits.MetadataNumberMax
+            || counted < HeaderBytes - UncountedBytes
+            || counted > Limits.BatchBytesMax - UncountedBytes
+            || count < 1
+            || lastDelta < count - 1)
         {
             return false;
         }
 
         batch = new PortableBatch(
-            counted + UncountedBytes, new Offset(first), new Offset(first + lastDelta + 1), count, new EntryTimestamp(BinaryPrimitives.ReadInt64BigEndian(header[35..])));
+            counted + UncountedBytes,
+            new Offset(first),
+            new Offset(first + lastDelta + 1),
+            count,
+            new EntryTimestamp(BinaryPrimitives.ReadInt64BigEndian(header[35..])));
         return true;
     }
 

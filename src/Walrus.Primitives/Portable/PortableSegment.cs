@@ -11,7 +11,8 @@ namespace Walrus;
 /// <param name="Segment">The segment.</param>
 /// <param name="Epoch">The segment epoch. Within an epoch, an offset always identifies the same entry.</param>
 /// <param name="First">The first offset. The first batch may start earlier.</param>
-public readonly record struct PortableSegment(Guid Topic, PartitionNumber Partition, SegmentNumber Segment, SegmentEpoch Epoch, Offset First)
+public readonly record struct PortableSegment(
+    Guid Topic, PartitionNumber Partition, SegmentNumber Segment, SegmentEpoch Epoch, Offset First)
 {
     /// <summary>Bytes of the header, which come first in the file.</summary>
     public const int HeaderBytes = 64;
@@ -22,7 +23,8 @@ public readonly record struct PortableSegment(Guid Topic, PartitionNumber Partit
     private static ReadOnlySpan<byte> Beginning => "WSEG\u0001\0\0\0"u8;
 
     /// <summary>The name of the file with the entries up to <paramref name="end"/>, in a folder of the topic's own.</summary>
-    public string FileName(Offset end) => string.Create(CultureInfo.InvariantCulture, $"{Partition}-{Segment}.{Epoch}-{First}-{end}.segment");
+    public string FileName(Offset end) =>
+        string.Create(CultureInfo.InvariantCulture, $"{Partition}-{Segment}.{Epoch}-{First}-{end}.segment");
 
     /// <summary>Writes the header.</summary>
     /// <param name="into">At least <see cref="HeaderBytes"/>.</param>
@@ -55,12 +57,16 @@ public readonly record struct PortableSegment(Guid Topic, PartitionNumber Partit
         int number = reader.Int32();
         long epoch = reader.Int64();
         long first = reader.Int64();
-        if (partition is < 0 or >= Limits.TopicPartitionsMax || number is < 1 or > Limits.SegmentNumberMax || epoch is < 0 or > Limits.MetadataNumberMax || first is < 0 or > Limits.MetadataNumberMax)
+        if (partition is < 0 or >= Limits.TopicPartitionsMax
+            || number is < 1 or > Limits.SegmentNumberMax
+            || epoch is < 0 or > Limits.MetadataNumberMax
+            || first is < 0 or > Limits.MetadataNumberMax)
         {
             return false;
         }
 
-        segment = new PortableSegment(topic, new PartitionNumber(partition), new SegmentNumber(number), new SegmentEpoch(epoch), new Offset(first));
+        segment = new PortableSegment(
+            topic, new PartitionNumber(partition), new SegmentNumber(number), new SegmentEpoch(epoch), new Offset(first));
         return true;
     }
 }

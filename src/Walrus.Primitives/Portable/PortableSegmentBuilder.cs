@@ -33,7 +33,10 @@ public sealed class PortableSegmentBuilder(PortableSegment segment)
     {
         while (!batches.IsEmpty)
         {
-            if (!PortableBatch.TryMeasure(batches, out PortableBatch batch) || batch.Bytes > batches.Length || batch.End <= _so.End || !PortableBatch.IsIntact(batches[..batch.Bytes], out ReadOnlySpan<byte> prefix))
+            if (!PortableBatch.TryMeasure(batches, out PortableBatch batch)
+                || batch.Bytes > batches.Length
+                || batch.End <= _so.End
+                || !PortableBatch.IsIntact(batches[..batch.Bytes], out ReadOnlySpan<byte> prefix))
             {
                 return false;
             }
@@ -58,7 +61,11 @@ public sealed class PortableSegmentBuilder(PortableSegment segment)
     {
         byte[] tail = new byte[_index.Count + PortableSegmentTrailer.Bytes];
         _index.CopyTo(tail);
-        (_so with { IndexCount = _index.Count / PortableSegmentTrailer.IndexItemBytes, IndexChecksum = Crc32C.Compute(tail.AsSpan(0, _index.Count)) }).Write(tail.AsSpan(_index.Count));
+        (_so with
+        {
+            IndexCount = _index.Count / PortableSegmentTrailer.IndexItemBytes,
+            IndexChecksum = Crc32C.Compute(tail.AsSpan(0, _index.Count)),
+        }).Write(tail.AsSpan(_index.Count));
         return tail;
     }
 

@@ -10,7 +10,8 @@ namespace Walrus;
 /// <param name="IndexCount">The number of index items.</param>
 /// <param name="BatchChecksum">CRC-32C of the first 21 bytes of each batch, which the batch CRCs do not cover.</param>
 /// <param name="IndexChecksum">CRC-32C of the index.</param>
-public readonly record struct PortableSegmentTrailer(Offset End, long Entries, long BatchBytes, EntryTimestamp Latest, int IndexCount, uint BatchChecksum, uint IndexChecksum)
+public readonly record struct PortableSegmentTrailer(
+    Offset End, long Entries, long BatchBytes, EntryTimestamp Latest, int IndexCount, uint BatchChecksum, uint IndexChecksum)
 {
     /// <summary>Bytes of the trailer, which come last in the file.</summary>
     public const int Bytes = 52;
@@ -33,7 +34,9 @@ public readonly record struct PortableSegmentTrailer(Offset End, long Entries, l
     public static bool TryRead(ReadOnlySpan<byte> trailer, long fileBytes, out PortableSegmentTrailer read)
     {
         read = default;
-        if (trailer.Length != Bytes || !trailer[MagicAt..].StartsWith(Magic) || BinaryPrimitives.ReadUInt32LittleEndian(trailer[ChecksumAt..]) != Crc32C.Compute(trailer[..ChecksumAt]))
+        if (trailer.Length != Bytes
+            || !trailer[MagicAt..].StartsWith(Magic)
+            || BinaryPrimitives.ReadUInt32LittleEndian(trailer[ChecksumAt..]) != Crc32C.Compute(trailer[..ChecksumAt]))
         {
             return false;
         }

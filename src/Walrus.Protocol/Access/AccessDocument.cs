@@ -14,7 +14,8 @@ public sealed record AccessDocument(string Mode, IReadOnlyList<UserDocument> Use
 /// <param name="Mechanisms">The user's SCRAM mechanisms; none for a user of certificates or tokens.</param>
 /// <param name="SentBytesMax">The send quota in bytes per second per node; null if unlimited.</param>
 /// <param name="ReceivedBytesMax">The receive quota in bytes per second per node; null if unlimited.</param>
-public sealed record UserDocument(string Name, bool IsAdministrator, IReadOnlyList<string> Mechanisms, long? SentBytesMax, long? ReceivedBytesMax);
+public sealed record UserDocument(
+    string Name, bool IsAdministrator, IReadOnlyList<string> Mechanisms, long? SentBytesMax, long? ReceivedBytesMax);
 
 /// <summary>An ACL entry. Operations and resource types use Kafka's names in lower case.</summary>
 /// <param name="User">The name, or <c>*</c> for every user.</param>
@@ -24,7 +25,8 @@ public sealed record UserDocument(string Name, bool IsAdministrator, IReadOnlyLi
 /// <param name="IsPrefix">Whether the name is a prefix.</param>
 /// <param name="Host">The client's address, or <c>*</c>.</param>
 /// <param name="IsDenied">Whether this is a deny rule, which overrides every allow.</param>
-public sealed record GrantDocument(string User, string Operation, string Resource, string Name, bool IsPrefix = false, string Host = "*", bool IsDenied = false);
+public sealed record GrantDocument(
+    string User, string Operation, string Resource, string Name, bool IsPrefix = false, string Host = "*", bool IsDenied = false);
 
 /// <summary>The argument of an ACCESS that changes something; applied atomically. Omitted fields stay unchanged.</summary>
 public sealed record AccessPatch

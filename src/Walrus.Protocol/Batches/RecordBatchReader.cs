@@ -37,13 +37,15 @@ public static class RecordBatchReader
         }
 
         int counted = BinaryPrimitives.ReadInt32BigEndian(batch[8..]);
-        if (counted < RecordBatchWriter.HeaderBytes - RecordBatchWriter.UncountedBytes || counted > batch.Length - RecordBatchWriter.UncountedBytes)
+        if (counted < RecordBatchWriter.HeaderBytes - RecordBatchWriter.UncountedBytes
+            || counted > batch.Length - RecordBatchWriter.UncountedBytes)
         {
             return false;
         }
 
         bytes = counted + RecordBatchWriter.UncountedBytes;
-        return Crc32C.Compute(batch[RecordBatchWriter.ChecksumFrom..bytes]) == BinaryPrimitives.ReadUInt32BigEndian(batch[RecordBatchWriter.ChecksumAt..]);
+        return Crc32C.Compute(batch[RecordBatchWriter.ChecksumFrom..bytes])
+            == BinaryPrimitives.ReadUInt32BigEndian(batch[RecordBatchWriter.ChecksumAt..]);
     }
 
     private static bool TryReadBatch(ReadOnlyMemory<byte> batch, List<BatchRecord> records)
@@ -62,7 +64,9 @@ public static class RecordBatchReader
         Fields rest = new(batch[RecordBatchWriter.HeaderBytes..]);
         for (int index = 0; index < count; index++)
         {
-            if (!rest.TryNumber(out long bytes) || !rest.TryTake(bytes, out ReadOnlyMemory<byte> body) || !TryReadRecord(body, offset, time, appended, out BatchRecord record))
+            if (!rest.TryNumber(out long bytes)
+                || !rest.TryTake(bytes, out ReadOnlyMemory<byte> body)
+                || !TryReadRecord(body, offset, time, appended, out BatchRecord record))
             {
                 return false;
             }
@@ -77,7 +81,8 @@ public static class RecordBatchReader
     {
         Fields rest = new(body);
         record = default;
-        if (!rest.TryTake(1, out _) || !rest.TryNumber(out long timeDelta) || !rest.TryNumber(out long offsetDelta) || offsetDelta < 0 || offset > long.MaxValue - offsetDelta
+        if (!rest.TryTake(1, out _) || !rest.TryNumber(out long timeDelta) || !rest.TryNumber(out long offsetDelta) || offsetDelta < 0
+            || offset > long.MaxValue - offsetDelta
             || !rest.TryField(out ReadOnlyMemory<byte>? key) || !rest.TryField(out ReadOnlyMemory<byte>? value)
             || !rest.TryNumber(out long count) || count < 0 || count > Limits.EntryHeadersMax)
         {
@@ -87,7 +92,9 @@ public static class RecordBatchReader
         KeyValuePair<string, ReadOnlyMemory<byte>?>[] headers = count == 0 ? [] : new KeyValuePair<string, ReadOnlyMemory<byte>?>[count];
         for (int index = 0; index < headers.Length; index++)
         {
-            if (!rest.TryField(out ReadOnlyMemory<byte>? name) || name is not { } bytes || !rest.TryField(out ReadOnlyMemory<byte>? content))
+            if (!rest.TryField(out ReadOnlyMemory<byte>? name)
+                || name is not { } bytes
+                || !rest.TryField(out ReadOnlyMemory<byte>? content))
             {
                 return false;
             }
@@ -95,7 +102,13 @@ public static class RecordBatchReader
             headers[index] = new(Encoding.UTF8.GetString(bytes.Span), content);
         }
 
-        record = new BatchRecord(value) { Offset = new Offset(offset + offsetDelta), Timestamp = new EntryTimestamp(appended ?? unchecked(time + timeDelta)), Key = key, Headers = headers };
+        record = new BatchRecord(value)
+        {
+            Offset = new Offset(offset + offsetDelta),
+            Timestamp = new EntryTimestamp(appended ?? unchecked(time + timeDelta)),
+            Key = key,
+            Headers = headers,
+        };
         return rest.IsEmpty;
     }
 

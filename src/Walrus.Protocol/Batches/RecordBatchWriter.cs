@@ -113,7 +113,8 @@ public static class RecordBatchWriter
     private static long BodyBytes(in BatchRecord record, long timeDelta, int offsetDelta)
     {
         int headers = record.Headers?.Count ?? 0;
-        long bytes = 1L + VarInt.Length(timeDelta) + VarInt.Length(offsetDelta) + FieldBytes(record.Key?.Length) + FieldBytes(record.Value?.Length) + VarInt.Length(headers);
+        long bytes = 1L + VarInt.Length(timeDelta) + VarInt.Length(offsetDelta) + FieldBytes(record.Key?.Length)
+            + FieldBytes(record.Value?.Length) + VarInt.Length(headers);
         for (int index = 0; index < headers; index++)
         {
             (string name, ReadOnlyMemory<byte>? value) = record.Headers![index];

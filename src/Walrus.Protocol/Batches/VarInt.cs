@@ -3,7 +3,8 @@ using System.Numerics;
 namespace Walrus.Protocol;
 
 /// <summary>
-/// The numbers in records: zigzag, then seven bits a byte, lowest first, the top bit set in all bytes but the last (docs/internals/formats/record-batch.md).
+/// The numbers in records: zigzag, then seven bits a byte, lowest first, the top bit set in all bytes but the last
+/// (docs/internals/formats/record-batch.md).
 /// </summary>
 internal static class VarInt
 {

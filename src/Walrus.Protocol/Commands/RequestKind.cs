@@ -60,7 +60,9 @@ public enum RequestKind
     /// <summary><c>PRODUCER</c>, an extension: allocates a unique producer id.</summary>
     Producer,
 
-    /// <summary><c>PRODUCE topic partition producer epoch sequence lengths payload</c>, an extension: a batch that may be sent again.</summary>
+    /// <summary>
+    /// <c>PRODUCE topic partition producer epoch sequence lengths payload</c>, an extension: a batch that may be sent again.
+    /// </summary>
     Produce,
 
     /// <summary><c>TAKE topic group [max [wait]]</c>, an extension.</summary>

@@ -31,6 +31,7 @@ public static class RequestKinds
         RequestKind.Produce => "PRODUCE",
         RequestKind.Append => "APPEND",
         RequestKind.Read => "READ",
-        _ => GroupKinds.WordOf(kind) ?? throw new ArgumentOutOfRangeException(nameof(kind), kind, "This kind of request has no command word."),
+        _ => GroupKinds.WordOf(kind)
+            ?? throw new ArgumentOutOfRangeException(nameof(kind), kind, "This kind of request has no command word."),
     };
 }

@@ -23,7 +23,8 @@ public sealed record SavedTopicDocument(string Name, long Id, Guid Uuid, int Par
 /// <param name="Cursors">Cursors, the shared one of GET among them.</param>
 /// <param name="Groups">Consumer groups, an item for each partition.</param>
 /// <param name="KafkaGroups">Positions that Kafka's clients have committed.</param>
-public sealed record PositionsDocument(IReadOnlyList<SavedCursorDocument> Cursors, IReadOnlyList<SavedGroupDocument> Groups, IReadOnlyList<SavedCommitDocument> KafkaGroups);
+public sealed record PositionsDocument(
+    IReadOnlyList<SavedCursorDocument> Cursors, IReadOnlyList<SavedGroupDocument> Groups, IReadOnlyList<SavedCommitDocument> KafkaGroups);
 
 /// <summary>A cursor's saved offset.</summary>
 /// <param name="Topic">The topic's name.</param>

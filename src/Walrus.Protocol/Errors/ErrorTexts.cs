@@ -68,13 +68,15 @@ public static class ErrorTexts
     private const string OutcomeUnknownStart = "outcome unknown";
 
     /// <summary>The frame's declared <paramref name="length"/> exceeds the broker's limit of <paramref name="max"/> bytes.</summary>
-    public static string FrameTooLong(uint length, int max) => $"{InvalidFrameLength}: {length} bytes, and the broker takes {max} (--max-frame-bytes)";
+    public static string FrameTooLong(uint length, int max) =>
+        $"{InvalidFrameLength}: {length} bytes, and the broker takes {max} (--max-frame-bytes)";
 
     /// <summary>The topic argument is missing.</summary>
     public static string RequiresTopic(RequestKind kind) => kind switch
     {
         RequestKind.Register or RequestKind.Put or RequestKind.Get or RequestKind.Fetch or RequestKind.State
-            or RequestKind.Describe or RequestKind.Delete or RequestKind.Trim or RequestKind.Configure or RequestKind.Produce or RequestKind.Append or RequestKind.Read => $"{RequestKinds.WordOf(kind)} requires a topic",
+            or RequestKind.Describe or RequestKind.Delete or RequestKind.Trim or RequestKind.Configure or RequestKind.Produce
+            or RequestKind.Append or RequestKind.Read => $"{RequestKinds.WordOf(kind)} requires a topic",
         >= RequestKind.Take and <= RequestKind.Forget => $"{RequestKinds.WordOf(kind)} requires a topic",
         _ => throw new ArgumentOutOfRangeException(nameof(kind), kind, "This command takes no topic."),
     };
@@ -119,7 +121,9 @@ public static class ErrorTexts
     /// <summary>No topic of this name was registered.</summary>
     public static string UnknownTopic(TopicName topic) => string.Concat("unknown topic ", topic.Value);
 
-    /// <summary>FETCH or TRIM of a partition that the topic does not have (an extension: the plain protocol knows partition 0 only).</summary>
+    /// <summary>
+    /// FETCH or TRIM of a partition that the topic does not have (an extension: the plain protocol knows partition 0 only).
+    /// </summary>
     public static string UnknownPartition(TopicName topic, int partition) => $"unknown partition {partition} of topic {topic.Value}";
 
     /// <summary>FETCH or TRIM of a segment that the partition does not have: 0, or beyond the current one.</summary>

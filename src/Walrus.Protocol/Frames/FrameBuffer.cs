@@ -113,7 +113,8 @@ public sealed class FrameBuffer : IBufferWriter<byte>, IDisposable
             return;
         }
 
-        byte[] larger = ArrayPool<byte>.Shared.Rent(Math.Max(checked(WrittenBytes + wanted), (int)Math.Min(2L * _bytes.Length, Array.MaxLength)));
+        byte[] larger =
+            ArrayPool<byte>.Shared.Rent(Math.Max(checked(WrittenBytes + wanted), (int)Math.Min(2L * _bytes.Length, Array.MaxLength)));
         _bytes.AsSpan(0, WrittenBytes).CopyTo(larger);
         if (_bytes.Length > 0)
         {

@@ -44,7 +44,9 @@ public sealed class FrameReader
     /// <summary>True if the last read ended inside a frame. The idle timeout then applies.</summary>
     public bool IsMidFrame { get; private set; }
 
-    /// <summary>After <see cref="FrameReadStatus.InvalidLength"/> and <see cref="FrameReadStatus.Fatal"/>: the length that the frame announced.</summary>
+    /// <summary>
+    /// After <see cref="FrameReadStatus.InvalidLength"/> and <see cref="FrameReadStatus.Fatal"/>: the length that the frame announced.
+    /// </summary>
     public uint RefusedLength { get; private set; }
 
     /// <summary>

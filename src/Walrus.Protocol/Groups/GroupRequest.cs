@@ -22,7 +22,9 @@ public sealed record GroupRequest
     /// <summary>TAKE, RECEIVE: entries at most, 1 to <see cref="Limits.GroupEntriesMax"/>.</summary>
     public int EntriesMax { get; init; } = 1;
 
-    /// <summary>TAKE, RECEIVE: how long to wait for the first entry, in whole milliseconds, at most <see cref="Limits.GroupWaitMax"/>.</summary>
+    /// <summary>
+    /// TAKE, RECEIVE: how long to wait for the first entry, in whole milliseconds, at most <see cref="Limits.GroupWaitMax"/>.
+    /// </summary>
     public TimeSpan Wait { get; init; }
 
     /// <summary>

@@ -15,7 +15,8 @@ public sealed record SettledReceipts(int Done, IReadOnlyList<string> Late)
     public static SettledReceipts? TryParse(ReadOnlySpan<byte> bytes)
     {
         string[] words = Encoding.ASCII.GetString(bytes).Split(' ');
-        return int.TryParse(words[0], NumberStyles.None, CultureInfo.InvariantCulture, out int done) && !Array.Exists(words, string.IsNullOrEmpty)
+        return int.TryParse(words[0], NumberStyles.None, CultureInfo.InvariantCulture, out int done)
+            && !Array.Exists(words, string.IsNullOrEmpty)
             ? new SettledReceipts(done, words[1..])
             : null;
     }

@@ -38,7 +38,8 @@ public readonly struct Request
     public TopicId TopicId { get; init; }
 
     /// <summary>
-    /// PUT: everything after the second space, byte for byte; may be empty. Valid UTF-8, as the whole frame is. APPEND: the batch, not yet validated.
+    /// PUT: everything after the second space, byte for byte; may be empty. Valid UTF-8, as the whole frame is. APPEND: the batch, not yet
+    /// validated.
     /// </summary>
     public ReadOnlySequence<byte> Payload { get; init; }
 
@@ -46,8 +47,8 @@ public readonly struct Request
     public ProducerStamp Producer { get; init; }
 
     /// <summary>
-    /// PRODUCE: bytes of each entry in <see cref="Payload"/>, 1 to <see cref="Limits.ProducerBatchEntriesMax"/> of them, together as long as that; each entry
-    /// is UTF-8 by itself.
+    /// PRODUCE: bytes of each entry in <see cref="Payload"/>, 1 to <see cref="Limits.ProducerBatchEntriesMax"/> of them, together as long
+    /// as that; each entry is UTF-8 by itself.
     /// </summary>
     public ReadOnlyMemory<int> Lengths { get; init; }
 

@@ -20,9 +20,14 @@ public static partial class RequestParser
         return words switch
         {
             [] => Request.Refused(AccessErrors.AuthRequiresMechanism),
-            [var mechanism] when mechanism != LoginWords.Continue => new Request { Kind = RequestKind.Auth, Login = new LoginRequest(mechanism, ReadOnlyMemory<byte>.Empty) },
+            [var mechanism] when mechanism != LoginWords.Continue =>
+                new Request { Kind = RequestKind.Auth, Login = new LoginRequest(mechanism, ReadOnlyMemory<byte>.Empty) },
             [var mechanism, var text] when TryBase64(text, out byte[]? message) =>
-                new Request { Kind = RequestKind.Auth, Login = new LoginRequest(mechanism == LoginWords.Continue ? null : mechanism, message) },
+                new Request
+                {
+                    Kind = RequestKind.Auth,
+                    Login = new LoginRequest(mechanism == LoginWords.Continue ? null : mechanism, message),
+                },
             _ => Request.Refused(AccessErrors.AuthRequiresBase64),
         };
     }

@@ -35,7 +35,8 @@ public static partial class RequestParser
             && TryNumber(segmentWord, int.MaxValue, out long segment)
             && TryNumber(indexWord, long.MaxValue, out long index)
             && TryNumber(bytesWord, int.MaxValue, out long bytes) && bytes > 0
-            && (IsBlank(rest) || (TryNumber(NextWord(ref rest), Limits.MetadataNumberMax, out id) && id >= TopicId.First.Value && IsBlank(rest)))
+            && (IsBlank(rest)
+                || (TryNumber(NextWord(ref rest), Limits.MetadataNumberMax, out id) && id >= TopicId.First.Value && IsBlank(rest)))
             ? new Request
             {
                 Kind = RequestKind.Read,

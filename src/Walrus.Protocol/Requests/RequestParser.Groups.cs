@@ -32,12 +32,14 @@ public static partial class RequestParser
         }
 
         CursorName name = default;
-        if (kind != RequestKind.Groups && (!CursorName.TryParse(group, out name) || group.StartsWith("__walrus_", StringComparison.Ordinal)))
+        if (kind != RequestKind.Groups
+            && (!CursorName.TryParse(group, out name) || group.StartsWith("__walrus_", StringComparison.Ordinal)))
         {
             return Request.Refused(GroupErrors.InvalidGroupName(group));
         }
 
-        (GroupRequest? request, string? error) = Read(kind, new GroupRequest { Group = name }, words.AsSpan(Math.Min(words.Length, kind == RequestKind.Groups ? 1 : 2)));
+        (GroupRequest? request, string? error) =
+            Read(kind, new GroupRequest { Group = name }, words.AsSpan(Math.Min(words.Length, kind == RequestKind.Groups ? 1 : 2)));
         error ??= arguments.Length > kept.Length ? GroupErrors.TooManyReceipts : null;
         return error is null ? new Request { Kind = kind, Topic = topic, Group = request } : Request.Refused(error);
     }

@@ -32,7 +32,14 @@ public static partial class RequestParser
 
         long index = 0;
         return (IsBlank(rest) || TryNumber(NextWord(ref rest), Limits.MetadataNumberMax, out index)) && IsBlank(rest)
-            ? new Request { Kind = RequestKind.Trim, Topic = topic, Segment = new SegmentNumber((int)segment), Partition = (int)partition, Index = index }
+            ? new Request
+            {
+                Kind = RequestKind.Trim,
+                Topic = topic,
+                Segment = new SegmentNumber((int)segment),
+                Partition = (int)partition,
+                Index = index,
+            }
             : Request.Refused(ErrorTexts.TooManyArguments(RequestKind.Trim));
     }
 

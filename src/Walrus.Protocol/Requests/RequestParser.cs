@@ -32,7 +32,9 @@ public static partial class RequestParser
             return Request.Refused(ErrorTexts.InvalidUtf8);
         }
 
-        ReadOnlySequence<byte> command = isBinary || BeginsWith(body, "PUT "u8) || BeginsWith(body, "PRODUCE "u8) ? body : WithoutBlankEnd(body);
+        ReadOnlySequence<byte> command = isBinary || BeginsWith(body, "PUT "u8) || BeginsWith(body, "PRODUCE "u8)
+            ? body
+            : WithoutBlankEnd(body);
         int headBytes = (int)Math.Min(command.Length, HeadBytesMax);
         if (command.FirstSpan.Length >= headBytes)
         {
@@ -81,7 +83,9 @@ public static partial class RequestParser
             return isCut || !IsBlank(rest) ? Request.Refused(ErrorTexts.TooManyArguments(kind)) : new Request { Kind = kind };
         }
 
-        return GroupKinds.Contains(kind) ? ParseGroup(kind, body.Slice(head.Length - rest.Length), names) : ParseTopic(kind, body, head, rest, names);
+        return GroupKinds.Contains(kind)
+            ? ParseGroup(kind, body.Slice(head.Length - rest.Length), names)
+            : ParseTopic(kind, body, head, rest, names);
     }
 
     private static Request ParseTopic(

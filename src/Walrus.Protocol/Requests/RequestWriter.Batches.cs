@@ -7,7 +7,8 @@ namespace Walrus.Protocol;
 public static partial class RequestWriter
 {
     /// <summary>The maximum size of an APPEND frame, excluding the batch.</summary>
-    public static int AppendOverheadBytesMax(TopicName topic) => FrameWriter.HeaderBytes + CommandWords.Append.Length + (3 * Blank.Length) + NameBytes(topic) + NumberBytesMax;
+    public static int AppendOverheadBytesMax(TopicName topic) =>
+        FrameWriter.HeaderBytes + CommandWords.Append.Length + (3 * Blank.Length) + NameBytes(topic) + NumberBytesMax;
 
     /// <summary><c>APPEND topic partition batch</c></summary>
     /// <param name="output">Where the frame goes.</param>
@@ -30,9 +31,14 @@ public static partial class RequestWriter
     }
 
     /// <summary><c>READ topic partition segment index bytes [id]</c></summary>
-    public static void WriteRead(IBufferWriter<byte> output, TopicName topic, int partition, SegmentNumber segment, long index, int bytesMax, TopicId id)
+    public static void WriteRead(
+        IBufferWriter<byte> output, TopicName topic, int partition, SegmentNumber segment, long index, int bytesMax, TopicId id)
     {
         string tail = id == TopicId.None ? "" : $" {id}";
-        Write(output, CommandWords.Read, topic, Encoding.ASCII.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{partition} {segment} {index} {bytesMax}{tail}")));
+        Write(
+            output,
+            CommandWords.Read,
+            topic,
+            Encoding.ASCII.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{partition} {segment} {index} {bytesMax}{tail}")));
     }
 }

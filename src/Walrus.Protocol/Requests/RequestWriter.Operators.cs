@@ -104,7 +104,8 @@ public static partial class RequestWriter
         WriteWords(output, word, Format(node.Value, number), further);
     }
 
-    private static void WriteWords(IBufferWriter<byte> output, ReadOnlySpan<byte> word, ReadOnlySpan<byte> argument, ReadOnlySpan<byte> further)
+    private static void WriteWords(
+        IBufferWriter<byte> output, ReadOnlySpan<byte> word, ReadOnlySpan<byte> argument, ReadOnlySpan<byte> further)
     {
         ArgumentNullException.ThrowIfNull(output);
         int bodyBytes = word.Length + Blank.Length + argument.Length + (further.IsEmpty ? 0 : Blank.Length + further.Length);

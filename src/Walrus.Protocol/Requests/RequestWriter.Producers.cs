@@ -44,7 +44,11 @@ public static partial class RequestWriter
 
         Span<byte> frame = output.GetSpan(checked((int)ProduceOverheadBytesMax(topic, entries.Count) + payloadBytes));
         Span<byte> rest = frame[FrameWriter.HeaderBytes..];
-        _ = Utf8.TryWrite(rest, CultureInfo.InvariantCulture, $"PRODUCE {topic.Value} {partition} {producer.Id} {producer.Epoch} {producer.First} ", out int written);
+        _ = Utf8.TryWrite(
+            rest,
+            CultureInfo.InvariantCulture,
+            $"PRODUCE {topic.Value} {partition} {producer.Id} {producer.Epoch} {producer.First} ",
+            out int written);
         for (int index = 0; index < entries.Count; index++)
         {
             rest = rest[written..];

@@ -58,7 +58,8 @@ public sealed class TopicNameCache
     }
 
     /// <summary>Only a name outside ASCII has more bytes than characters, and has to be encoded for the comparison.</summary>
-    private static bool Spell(ReadOnlySpan<byte> bytes, string name) => bytes.Length == name.Length ? Ascii.Equals(bytes, name) : SpellWide(bytes, name);
+    private static bool Spell(ReadOnlySpan<byte> bytes, string name) =>
+        bytes.Length == name.Length ? Ascii.Equals(bytes, name) : SpellWide(bytes, name);
 
     private static bool SpellWide(ReadOnlySpan<byte> bytes, string name)
     {

@@ -35,13 +35,17 @@ public static class ResponseParser
 
         return asked switch
         {
-            RequestKind.Register or RequestKind.Put or RequestKind.Delete or RequestKind.Trim or RequestKind.Configure or RequestKind.SetDefaults
-                or RequestKind.Remove or RequestKind.Drain or RequestKind.Undrain or RequestKind.Level or RequestKind.Auth or RequestKind.SetAccess or RequestKind.Restore or RequestKind.Producer or RequestKind.Produce or RequestKind.Append => ParseDone(body, head),
+            RequestKind.Register or RequestKind.Put or RequestKind.Delete or RequestKind.Trim or RequestKind.Configure
+                or RequestKind.SetDefaults
+                or RequestKind.Remove or RequestKind.Drain or RequestKind.Undrain or RequestKind.Level or RequestKind.Auth
+                or RequestKind.SetAccess or RequestKind.Restore or RequestKind.Producer or RequestKind.Produce or RequestKind.Append =>
+                    ParseDone(body, head),
             RequestKind.Get or RequestKind.Take or RequestKind.Receive => ParseEntry(body, head),
             RequestKind.Ack or RequestKind.Release or RequestKind.Extend or RequestKind.Seek or RequestKind.Forget => ParseDone(body, head),
             RequestKind.Fetch or RequestKind.Read => ParseFetched(body, head),
             RequestKind.State or RequestKind.Metrics or RequestKind.Topics or RequestKind.Cluster or RequestKind.Describe
-                or RequestKind.Defaults or RequestKind.Access or RequestKind.Save or RequestKind.Group or RequestKind.Groups => ParseJson(body, head),
+                or RequestKind.Defaults or RequestKind.Access or RequestKind.Save or RequestKind.Group or RequestKind.Groups =>
+                    ParseJson(body, head),
             _ => throw new ArgumentOutOfRangeException(nameof(asked), asked, "Unknown kind of request."),
         };
     }

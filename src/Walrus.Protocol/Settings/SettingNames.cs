@@ -22,7 +22,8 @@ public static class SettingNames
     public const string RetentionBytes = "retention_bytes";
 
     /// <summary>All setting names, in display order.</summary>
-    public static IReadOnlyList<string> All { get; } = [ReplicationFactor, Acks, SegmentEntries, SegmentBytes, RetentionAge, RetentionBytes];
+    public static IReadOnlyList<string> All { get; } =
+        [ReplicationFactor, Acks, SegmentEntries, SegmentBytes, RetentionAge, RetentionBytes];
 
     /// <summary>Returns the mode's name on the wire.</summary>
     public static string WordOf(AckMode mode) => mode switch

@@ -1,6 +1,9 @@
 namespace Walrus.Protocol;
 
-/// <summary>A change of a topic's settings, or of the cluster's defaults: what is not given stays as it is. As JSON: <see cref="SettingsPatchJson"/>.</summary>
+/// <summary>
+/// A change of a topic's settings, or of the cluster's defaults: what is not given stays as it is. As JSON:
+/// <see cref="SettingsPatchJson"/>.
+/// </summary>
 public sealed record SettingsPatch
 {
     /// <summary>1 to <see cref="Limits.ReplicationFactorMax"/>.</summary>

@@ -5,8 +5,8 @@ using System.Text.Json;
 namespace Walrus.Protocol;
 
 /// <summary>
-/// A <see cref="SettingsPatch"/> as a JSON object: a field for each setting that changes, null for one that follows the default again. Strict: unknown fields
-/// are rejected.
+/// A <see cref="SettingsPatch"/> as a JSON object: a field for each setting that changes, null for one that follows the default again.
+/// Strict: unknown fields are rejected.
 /// </summary>
 public static class SettingsPatchJson
 {
@@ -46,7 +46,8 @@ public static class SettingsPatchJson
     /// Parses and validates a patch. Input above <see cref="Limits.SettingsJsonBytesMax"/> is rejected. On failure,
     /// <paramref name="error"/> is a user-facing message.
     /// </summary>
-    public static bool TryRead(in ReadOnlySequence<byte> json, [NotNullWhen(true)] out SettingsPatch? patch, [NotNullWhen(false)] out string? error)
+    public static bool TryRead(
+        in ReadOnlySequence<byte> json, [NotNullWhen(true)] out SettingsPatch? patch, [NotNullWhen(false)] out string? error)
     {
         patch = null;
         if (json.Length > Limits.SettingsJsonBytesMax)
@@ -91,7 +92,8 @@ public static class SettingsPatchJson
             if (With(patch, name, ref reader) is not { } changed)
             {
                 return SettingNames.All.Contains(name, StringComparer.Ordinal)
-                    ? $"{name} must be {(name == SettingNames.Acks ? "\"none\", \"leader\" or \"quorum\"" : "a whole number")}, or null for the default"
+                    ? $"{name} must be {(name == SettingNames.Acks ? "\"none\", \"leader\" or \"quorum\"" : "a whole number")}, "
+                        + $"or null for the default"
                     : $"unknown setting {Shown(name)}";
             }
 
@@ -128,7 +130,10 @@ public static class SettingsPatchJson
         SettingChange<long> change = new(isNull ? null : number);
         return name switch
         {
-            SettingNames.ReplicationFactor => patch with { ReplicationFactor = new SettingChange<int>(isNull ? null : (int)Math.Clamp(number, int.MinValue, int.MaxValue)) },
+            SettingNames.ReplicationFactor => patch with
+            {
+                ReplicationFactor = new SettingChange<int>(isNull ? null : (int)Math.Clamp(number, int.MinValue, int.MaxValue)),
+            },
             SettingNames.SegmentEntries => patch with { SegmentEntries = change },
             SettingNames.SegmentBytes => patch with { SegmentBytes = change },
             SettingNames.RetentionAge => patch with { RetentionAge = new SettingChange<TimeSpan>(isNull ? null : Milliseconds(number)) },
@@ -143,7 +148,8 @@ public static class SettingsPatchJson
         : number < 0 ? TimeSpan.FromMilliseconds(-1)
         : TimeSpan.FromMilliseconds(number);
 
-    private static string Shown(string name) => name.Length <= Limits.SettingNameCharsShown ? name : name[..Limits.SettingNameCharsShown] + "...";
+    private static string Shown(string name) =>
+        name.Length <= Limits.SettingNameCharsShown ? name : name[..Limits.SettingNameCharsShown] + "...";
 
     private static void WriteNumber(Utf8JsonWriter json, string name, bool isGiven, long? value)
     {

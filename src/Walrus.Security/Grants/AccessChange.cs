@@ -105,7 +105,8 @@ public static class AccessChanges
     {
         SetUser set => Set(table, set.User),
         RevokeUser revoke => Revoke(table, revoke.Name),
-        DropUser drop => table with { Users = table.Users.Remove(drop.Name), Grants = [.. table.Grants.Where(grant => grant.User != drop.Name)] },
+        DropUser drop =>
+            table with { Users = table.Users.Remove(drop.Name), Grants = [.. table.Grants.Where(grant => grant.User != drop.Name)] },
         AddGrant add => table with { Grants = table.Grants.Add(add.Grant) },
         DropGrant drop => table with { Grants = table.Grants.Remove(drop.Grant) },
         SetMode set => table with { Mode = set.Mode },

@@ -18,8 +18,12 @@ public sealed class AccessRules
     internal AccessRules(AccessTable table)
     {
         _table = table;
-        _literal = table.Grants.Where(grant => grant.Pattern == NamePattern.Literal).GroupBy(grant => (grant.Resource, grant.Name)).ToDictionary(group => group.Key, group => group.ToArray());
-        _prefixed = table.Grants.Where(grant => grant.Pattern == NamePattern.Prefix).GroupBy(grant => (grant.Resource, grant.Name)).ToDictionary(group => group.Key, group => group.ToArray());
+        _literal = table.Grants.Where(grant => grant.Pattern == NamePattern.Literal)
+            .GroupBy(grant => (grant.Resource, grant.Name))
+            .ToDictionary(group => group.Key, group => group.ToArray());
+        _prefixed = table.Grants.Where(grant => grant.Pattern == NamePattern.Prefix)
+            .GroupBy(grant => (grant.Resource, grant.Name))
+            .ToDictionary(group => group.Key, group => group.ToArray());
         _prefixLengths = [.. _prefixed.Keys.Select(key => key.Item2.Length).Distinct().Order()];
 
         // Subjects and IPv6 addresses have several spellings. Grants keep theirs, and are compared in the canonical one.
@@ -81,7 +85,8 @@ public sealed class AccessRules
             && (named == subject || (grant.IsDenied && SubjectName.Contains(subject, named))));
 
     private IEnumerable<Grant> About(ResourceKind resource, string name) =>
-        _prefixLengths.Where(length => length <= name.Length).SelectMany(length => _prefixed.GetValueOrDefault((resource, name[..length]), []))
+        _prefixLengths.Where(length => length <= name.Length)
+            .SelectMany(length => _prefixed.GetValueOrDefault((resource, name[..length]), []))
             .Concat(_literal.GetValueOrDefault((resource, name), []))
             .Concat(name == Grant.Any ? [] : _literal.GetValueOrDefault((resource, Grant.Any), []));
 

@@ -42,7 +42,8 @@ public sealed record AccessTable
     public long Version { get; init; }
 
     /// <summary>The users by name.</summary>
-    public ImmutableSortedDictionary<string, User> Users { get; init; } = ImmutableSortedDictionary.Create<string, User>(StringComparer.Ordinal);
+    public ImmutableSortedDictionary<string, User> Users { get; init; } =
+        ImmutableSortedDictionary.Create<string, User>(StringComparer.Ordinal);
 
     /// <summary>The set of all grants.</summary>
     public ImmutableSortedSet<Grant> Grants { get; init; } = [];

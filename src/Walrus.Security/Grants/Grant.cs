@@ -82,7 +82,9 @@ public enum Operation : byte
 /// <param name="Pattern">Whether the name is literal or a prefix.</param>
 /// <param name="Operation">The operation.</param>
 /// <param name="IsDenied">True for a deny rule, which overrides every allow rule.</param>
-public readonly record struct Grant(string User, string Host, ResourceKind Resource, string Name, NamePattern Pattern, Operation Operation, bool IsDenied) : IComparable<Grant>
+public readonly record struct Grant(
+    string User, string Host, ResourceKind Resource, string Name, NamePattern Pattern, Operation Operation, bool IsDenied)
+    : IComparable<Grant>
 {
     /// <summary>The wildcard that matches every user, host or resource name.</summary>
     public const string Any = "*";
@@ -124,5 +126,8 @@ public readonly record struct Grant(string User, string Host, ResourceKind Resou
 
     /// <summary>Whether a user, host or resource name is non-empty, within the length limit and free of control characters.</summary>
     internal static bool IsText(string? text) =>
-        !string.IsNullOrEmpty(text) && text.Length <= Limits.UserNameBytesMax && Encoding.UTF8.GetByteCount(text) <= Limits.UserNameBytesMax && !text.Any(char.IsControl);
+        !string.IsNullOrEmpty(text)
+        && text.Length <= Limits.UserNameBytesMax
+        && Encoding.UTF8.GetByteCount(text) <= Limits.UserNameBytesMax
+        && !text.Any(char.IsControl);
 }

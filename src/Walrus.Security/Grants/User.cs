@@ -44,7 +44,8 @@ public sealed record User(string Name)
 
     /// <inheritdoc/>
     public bool Equals(User? other) =>
-        other is not null && Name == other.Name && IsAdministrator == other.IsAdministrator && SentBytesMax == other.SentBytesMax && ReceivedBytesMax == other.ReceivedBytesMax
+        other is not null && Name == other.Name && IsAdministrator == other.IsAdministrator && SentBytesMax == other.SentBytesMax
+        && ReceivedBytesMax == other.ReceivedBytesMax
         && Credentials.SequenceEqual(other.Credentials);
 
     /// <inheritdoc/>

@@ -13,12 +13,14 @@ public static class OAuthBearerMessage
     private const string Scheme = "Bearer ";
 
     /// <summary>Encodes the client message for a token.</summary>
-    public static byte[] Write(string token) => Encoding.UTF8.GetBytes($"n,,{Separator}{Authorization}{Scheme}{token}{Separator}{Separator}");
+    public static byte[] Write(string token) =>
+        Encoding.UTF8.GetBytes($"n,,{Separator}{Authorization}{Scheme}{token}{Separator}{Separator}");
 
     /// <summary>Extracts the token from a client message. Returns null if there is none.</summary>
     public static string? Read(ReadOnlySpan<byte> message)
     {
-        string? field = (ScramText.Read(message) ?? "").Split(Separator).FirstOrDefault(static field => field.StartsWith(Authorization, StringComparison.Ordinal));
+        string? field = (ScramText.Read(message) ?? "").Split(Separator)
+            .FirstOrDefault(static field => field.StartsWith(Authorization, StringComparison.Ordinal));
         return field is null ? null : OfHeader(field[Authorization.Length..]);
     }
 
@@ -26,6 +28,8 @@ public static class OAuthBearerMessage
     public static string? OfHeader(string header)
     {
         ArgumentNullException.ThrowIfNull(header);
-        return header.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase) && header[Scheme.Length..].Trim() is { Length: > 0 } token ? token : null;
+        return header.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase) && header[Scheme.Length..].Trim() is { Length: > 0 } token
+            ? token
+            : null;
     }
 }

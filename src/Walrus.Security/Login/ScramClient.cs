@@ -19,7 +19,8 @@ public sealed class ScramClient(ScramMechanism mechanism, string user, string pa
     {
         string text = ScramText.Read(answer) ?? "";
         string[] attributes = text.Split(',');
-        if (ScramText.Value(attributes, 0, 'r') is not { } joint || !joint.StartsWith(nonce, StringComparison.Ordinal) || joint.Length == nonce.Length
+        if (ScramText.Value(attributes, 0, 'r') is not { } joint || !joint.StartsWith(nonce, StringComparison.Ordinal)
+            || joint.Length == nonce.Length
             || ScramText.Base64(ScramText.Value(attributes, 1, 's')) is not { Length: > 0 and <= Limits.SaltBytesMax } salt
             || !int.TryParse(ScramText.Value(attributes, 2, 'i'), NumberStyles.None, CultureInfo.InvariantCulture, out int iterations)
             || iterations is < Limits.PasswordIterationsMin or > Limits.PasswordIterationsMax)
@@ -44,5 +45,7 @@ public sealed class ScramClient(ScramMechanism mechanism, string user, string pa
 
     /// <summary>Verifies the signature in the server-final message, which authenticates the server.</summary>
     public bool Trusts(ReadOnlySpan<byte> answer) =>
-        ScramText.Base64(ScramText.Value((ScramText.Read(answer) ?? "").Split(','), 0, 'v')) is { } signature && _expected.Length > 0 && CryptographicOperations.FixedTimeEquals(signature, _expected);
+        ScramText.Base64(ScramText.Value((ScramText.Read(answer) ?? "").Split(','), 0, 'v')) is { } signature
+        && _expected.Length > 0
+        && CryptographicOperations.FixedTimeEquals(signature, _expected);
 }

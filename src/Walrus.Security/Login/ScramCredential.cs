@@ -4,7 +4,8 @@ using System.Security.Cryptography;
 namespace Walrus.Security;
 
 /// <summary>A stored SCRAM credential (RFC 5802). It can verify a password, but is not sufficient to log in. Compared by value.</summary>
-public sealed record ScramCredential(ScramMechanism Mechanism, int Iterations, ImmutableArray<byte> Salt, ImmutableArray<byte> StoredKey, ImmutableArray<byte> ServerKey)
+public sealed record ScramCredential(
+    ScramMechanism Mechanism, int Iterations, ImmutableArray<byte> Salt, ImmutableArray<byte> StoredKey, ImmutableArray<byte> ServerKey)
 {
     /// <summary>The salt length for new credentials, in bytes.</summary>
     public const int SaltBytes = 16;
@@ -18,11 +19,13 @@ public sealed record ScramCredential(ScramMechanism Mechanism, int Iterations, I
         && ServerKey.Length == Mechanism.BytesOf();
 
     /// <summary>Derives a credential from a password and a random salt of <see cref="SaltBytes"/> bytes.</summary>
-    public static ScramCredential Of(ScramMechanism mechanism, string password, ReadOnlySpan<byte> salt, int iterations = Limits.PasswordIterationsDefault) =>
+    public static ScramCredential Of(
+        ScramMechanism mechanism, string password, ReadOnlySpan<byte> salt, int iterations = Limits.PasswordIterationsDefault) =>
         OfStretched(mechanism, mechanism.Stretch(password, salt, iterations), salt, iterations);
 
     /// <summary>Derives a credential from a salted password (the PBKDF2 output), as Kafka's admin clients send it.</summary>
-    public static ScramCredential OfStretched(ScramMechanism mechanism, ReadOnlySpan<byte> stretched, ReadOnlySpan<byte> salt, int iterations) => new(
+    public static ScramCredential OfStretched(
+        ScramMechanism mechanism, ReadOnlySpan<byte> stretched, ReadOnlySpan<byte> salt, int iterations) => new(
         mechanism,
         iterations,
         [.. salt],
@@ -39,7 +42,8 @@ public sealed record ScramCredential(ScramMechanism Mechanism, int Iterations, I
     /// <inheritdoc/>
     public bool Equals(ScramCredential? other) =>
         other is not null && Mechanism == other.Mechanism && Iterations == other.Iterations
-        && Salt.AsSpan().SequenceEqual(other.Salt.AsSpan()) && StoredKey.AsSpan().SequenceEqual(other.StoredKey.AsSpan()) && ServerKey.AsSpan().SequenceEqual(other.ServerKey.AsSpan());
+        && Salt.AsSpan().SequenceEqual(other.Salt.AsSpan()) && StoredKey.AsSpan().SequenceEqual(other.StoredKey.AsSpan())
+        && ServerKey.AsSpan().SequenceEqual(other.ServerKey.AsSpan());
 
     /// <inheritdoc/>
     public override int GetHashCode()

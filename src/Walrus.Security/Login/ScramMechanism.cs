@@ -33,14 +33,21 @@ public static class ScramMechanisms
     };
 
     /// <summary>Returns the hash length in bytes.</summary>
-    internal static int BytesOf(this ScramMechanism mechanism) => mechanism == ScramMechanism.Sha512 ? SHA512.HashSizeInBytes : SHA256.HashSizeInBytes;
+    internal static int BytesOf(this ScramMechanism mechanism) =>
+        mechanism == ScramMechanism.Sha512 ? SHA512.HashSizeInBytes : SHA256.HashSizeInBytes;
 
-    internal static byte[] Hash(this ScramMechanism mechanism, ReadOnlySpan<byte> data) => mechanism == ScramMechanism.Sha512 ? SHA512.HashData(data) : SHA256.HashData(data);
+    internal static byte[] Hash(this ScramMechanism mechanism, ReadOnlySpan<byte> data) =>
+        mechanism == ScramMechanism.Sha512 ? SHA512.HashData(data) : SHA256.HashData(data);
 
     internal static byte[] Sign(this ScramMechanism mechanism, ReadOnlySpan<byte> key, ReadOnlySpan<byte> data) =>
         mechanism == ScramMechanism.Sha512 ? HMACSHA512.HashData(key, data) : HMACSHA256.HashData(key, data);
 
     /// <summary>Computes SCRAM's SaltedPassword with PBKDF2, which is deliberately slow.</summary>
-    internal static byte[] Stretch(this ScramMechanism mechanism, string password, ReadOnlySpan<byte> salt, int iterations) => Rfc2898DeriveBytes.Pbkdf2(
-        password, salt, iterations, mechanism == ScramMechanism.Sha512 ? HashAlgorithmName.SHA512 : HashAlgorithmName.SHA256, mechanism.BytesOf());
+    internal static byte[] Stretch(this ScramMechanism mechanism, string password, ReadOnlySpan<byte> salt, int iterations) =>
+        Rfc2898DeriveBytes.Pbkdf2(
+            password,
+            salt,
+            iterations,
+            mechanism == ScramMechanism.Sha512 ? HashAlgorithmName.SHA512 : HashAlgorithmName.SHA256,
+            mechanism.BytesOf());
 }

@@ -29,13 +29,17 @@ public sealed class ScramServer(ScramMechanism mechanism, CredentialLookup find,
     {
         // The GS2 header. Channel binding is not supported, and an authorization identity must equal the user name.
         string[] parts = message.Split(',', 3);
-        if (parts.Length < 3 || parts[0] is not ("n" or "y") || (parts[1].Length > 0 && !parts[1].StartsWith("a=", StringComparison.Ordinal)))
+        if (parts.Length < 3
+            || parts[0] is not ("n" or "y")
+            || (parts[1].Length > 0 && !parts[1].StartsWith("a=", StringComparison.Ordinal)))
         {
             return LoginStep.Failed;
         }
 
         string[] attributes = parts[2].Split(',');
-        if (ScramText.Value(attributes, 0, 'n') is not { } name || ScramText.Unescape(name) is not { } user || ScramText.Value(attributes, 1, 'r') is not { } theirs
+        if (ScramText.Value(attributes, 0, 'n') is not { } name
+            || ScramText.Unescape(name) is not { } user
+            || ScramText.Value(attributes, 1, 'r') is not { } theirs
             || (parts[1].Length > 0 && ScramText.Unescape(parts[1][2..]) != user) || attributes.Length > 2)
         {
             return LoginStep.Failed; // Extensions, such as delegation tokens, are not supported.
@@ -46,7 +50,10 @@ public sealed class ScramServer(ScramMechanism mechanism, CredentialLookup find,
         _theirs = theirs;
         _nonce = theirs + nonce;
         _credential = find(user, mechanism);
-        string salt = Convert.ToBase64String(_credential is { } known ? known.Salt.AsSpan() : mechanism.Sign(secret, ScramText.Bytes(user)).AsSpan(0, ScramCredential.SaltBytes));
+        string salt = Convert.ToBase64String(
+            _credential is { } known
+                ? known.Salt.AsSpan()
+                : mechanism.Sign(secret, ScramText.Bytes(user)).AsSpan(0, ScramCredential.SaltBytes));
         string answer = $"r={_nonce},s={salt},i={_credential?.Iterations ?? Limits.PasswordIterationsDefault}";
         _begun = $"{parts[2]},{answer}";
         return new LoginStep(LoginState.GoesOn, ScramText.Bytes(answer));
@@ -56,13 +63,15 @@ public sealed class ScramServer(ScramMechanism mechanism, CredentialLookup find,
     /// Tolerates librdkafka versions that repeat the client nonce. This is safe: the server nonce prevents replay, and the proof covers the
     /// text as sent.
     /// </summary>
-    private bool IsNonce(string? text) => text is not null && text.StartsWith(_theirs, StringComparison.Ordinal) && text.EndsWith(_nonce, StringComparison.Ordinal);
+    private bool IsNonce(string? text) =>
+        text is not null && text.StartsWith(_theirs, StringComparison.Ordinal) && text.EndsWith(_nonce, StringComparison.Ordinal);
 
     private LoginStep End(string message)
     {
         int proofAt = message.LastIndexOf(",p=", StringComparison.Ordinal);
         string[] attributes = message.Split(',');
-        if (proofAt < 0 || ScramText.Value(attributes, 0, 'c') != Convert.ToBase64String(ScramText.Bytes(_binding)) || !IsNonce(ScramText.Value(attributes, 1, 'r'))
+        if (proofAt < 0 || ScramText.Value(attributes, 0, 'c') != Convert.ToBase64String(ScramText.Bytes(_binding))
+            || !IsNonce(ScramText.Value(attributes, 1, 'r'))
             || ScramText.Base64(message[(proofAt + 3)..]) is not { } proof || proof.Length != mechanism.BytesOf() || _credential is null)
         {
             return LoginStep.Failed;
@@ -81,7 +90,10 @@ public sealed class ScramServer(ScramMechanism mechanism, CredentialLookup find,
         }
 
         return CryptographicOperations.FixedTimeEquals(mechanism.Hash(key), _credential.StoredKey.AsSpan())
-            ? new LoginStep(LoginState.Done, ScramText.Bytes($"v={Convert.ToBase64String(mechanism.Sign(_credential.ServerKey.AsSpan(), said))}"), _user)
+            ? new LoginStep(
+                LoginState.Done,
+                ScramText.Bytes($"v={Convert.ToBase64String(mechanism.Sign(_credential.ServerKey.AsSpan(), said))}"),
+                _user)
             : LoginStep.Failed;
     }
 }

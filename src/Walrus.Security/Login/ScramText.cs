@@ -32,7 +32,9 @@ internal static class ScramText
 
     /// <summary>The value of the attribute at <paramref name="index"/>, when it has that letter.</summary>
     public static string? Value(string[] attributes, int index, char letter) =>
-        index < attributes.Length && attributes[index].Length > 2 && attributes[index][0] == letter && attributes[index][1] == '=' ? attributes[index][2..] : null;
+        index < attributes.Length && attributes[index].Length > 2 && attributes[index][0] == letter && attributes[index][1] == '='
+            ? attributes[index][2..]
+            : null;
 
     public static byte[]? Base64(string? text)
     {
@@ -41,12 +43,15 @@ internal static class ScramText
     }
 
     /// <summary>Escapes commas and equals signs in a user name.</summary>
-    public static string Escape(string name) => name.Replace("=", "=3D", StringComparison.Ordinal).Replace(",", "=2C", StringComparison.Ordinal);
+    public static string Escape(string name) =>
+        name.Replace("=", "=3D", StringComparison.Ordinal).Replace(",", "=2C", StringComparison.Ordinal);
 
     /// <summary>Unescapes a user name. Returns null for an invalid escape sequence.</summary>
     public static string? Unescape(string name)
     {
         string plain = name.Replace("=2C", ",", StringComparison.Ordinal).Replace("=3D", "\0", StringComparison.Ordinal);
-        return plain.Contains('=', StringComparison.Ordinal) || name.Contains('\0', StringComparison.Ordinal) ? null : plain.Replace('\0', '=');
+        return plain.Contains('=', StringComparison.Ordinal) || name.Contains('\0', StringComparison.Ordinal)
+            ? null
+            : plain.Replace('\0', '=');
     }
 }

@@ -56,7 +56,9 @@ public sealed record FsyncSchedule
         : IsEach ? "each" : "none";
 
     private static FsyncSchedule? EveryOrNull(string number, TimeSpan unit) =>
-        int.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out int units) && unit * units >= Limits.FsyncIntervalMin && unit * units <= Limits.FsyncIntervalMax
+        int.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out int units)
+            && unit * units >= Limits.FsyncIntervalMin
+            && unit * units <= Limits.FsyncIntervalMax
             ? Every(unit * units)
             : null;
 }

@@ -6,5 +6,6 @@ namespace Walrus.Storage;
 public readonly record struct LogStatistics(long Entries, long Bytes)
 {
     /// <summary>Adds two statistics.</summary>
-    public static LogStatistics operator +(LogStatistics left, LogStatistics right) => new(left.Entries + right.Entries, left.Bytes + right.Bytes);
+    public static LogStatistics operator +(LogStatistics left, LogStatistics right) =>
+        new(left.Entries + right.Entries, left.Bytes + right.Bytes);
 }

@@ -51,7 +51,9 @@ public sealed record PackCompression
     /// <summary>A codec, at its default level or another: zstd 1 to 19, lz4 0 to 12, gzip 1 to 9, brotli 0 to 11.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The codec has no such level.</exception>
     public static PackCompression Of(PackCodec codec, int? level = null) =>
-        TryMake(codec, level, out PackCompression made) ? made : throw new ArgumentOutOfRangeException(nameof(level), level, $"The compression level is not valid for {codec}.");
+        TryMake(codec, level, out PackCompression made)
+            ? made
+            : throw new ArgumentOutOfRangeException(nameof(level), level, $"The compression level is not valid for {codec}.");
 
     /// <summary>
     /// Parses <c>none</c>, <c>auto</c>, <c>zstd</c>, <c>lz4</c>, <c>gzip</c> or <c>brotli</c>. A codec may have a level, as in

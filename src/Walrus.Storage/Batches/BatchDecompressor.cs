@@ -90,7 +90,8 @@ internal sealed class BatchDecompressor(Codecs codecs)
             {
                 case DecompressStatus.Done:
                     plain = into[..(BatchHeader.Bytes + written)];
-                    (header with { Attributes = header.PlainAttributes, BatchLength = plain.Length - BatchHeader.UncountedBytes }).Write(plain);
+                    (header with { Attributes = header.PlainAttributes, BatchLength = plain.Length - BatchHeader.UncountedBytes })
+                        .Write(plain);
                     return DecompressFault.None;
                 case DecompressStatus.TooSmall when bytes < EntriesBytesMax:
                     bytes = (int)Math.Min(bytes * (long)GuessFactor, EntriesBytesMax);

@@ -107,7 +107,8 @@ public sealed class BatchIntake : IDisposable
         return header.BaseOffset != Offset.Zero ? IntakeFault.NoBatch
             // Brotli is a Walrus extension that Kafka clients cannot read.
             : header.Compression == CompressionCode.Brotli ? IntakeFault.Compression
-            : (header.Attributes & RejectedAttributes) != 0 || (hasProducer && (header.ProducerEpoch < 0 || header.BaseSequence < 0)) ? IntakeFault.Marks
+            : (header.Attributes & RejectedAttributes) != 0 || (hasProducer && (header.ProducerEpoch < 0 || header.BaseSequence < 0))
+                ? IntakeFault.Marks
             : IntakeFault.None;
     }
 
@@ -144,7 +145,9 @@ public sealed class BatchIntake : IDisposable
             bytes = WithTime(bytes, header with { MaxTimestamp = latest });
         }
 
-        return ReadyBatch.TryTrust(bytes, out ReadyBatch batch) ? new IntakeResult(IntakeFault.None, batch, []) : new IntakeResult(IntakeFault.Entries, default, []);
+        return ReadyBatch.TryTrust(bytes, out ReadyBatch batch)
+            ? new IntakeResult(IntakeFault.None, batch, [])
+            : new IntakeResult(IntakeFault.Entries, default, []);
     }
 
     private static byte[] WithTime(ReadOnlyMemory<byte> batch, in BatchHeader header)

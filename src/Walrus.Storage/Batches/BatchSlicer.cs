@@ -48,7 +48,9 @@ internal static class BatchSlicer
             _ = entry.TryWrite(ref writer, timeShift: 0, header.BaseOffset - first);
         }
 
-        return taken.Count > 0 && !reader.IsMalformed ? Seal(slice[..(BatchHeader.Bytes + writer.Written)], taken, taken.BaseOffset - header.BaseOffset) : null;
+        return taken.Count > 0 && !reader.IsMalformed
+            ? Seal(slice[..(BatchHeader.Bytes + writer.Written)], taken, taken.BaseOffset - header.BaseOffset)
+            : null;
     }
 
     private static byte[] Seal(byte[] sealedSlice, in BatchHeader header, long skipped)

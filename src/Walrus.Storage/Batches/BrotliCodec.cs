@@ -49,6 +49,8 @@ internal sealed class BrotliCodec : ICodec
         ReadOnlySpan<byte> stream = compressed[HeadBytes..];
         using BrotliDecoder decoder = default;
         OperationStatus status = decoder.Decompress(stream, into[..(int)claimed], out int consumed, out written);
-        return status == OperationStatus.Done && consumed == stream.Length && written == claimed ? DecompressStatus.Done : DecompressStatus.Damaged;
+        return status == OperationStatus.Done && consumed == stream.Length && written == claimed
+            ? DecompressStatus.Done
+            : DecompressStatus.Damaged;
     }
 }

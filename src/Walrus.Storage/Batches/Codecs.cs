@@ -6,7 +6,8 @@ namespace Walrus.Storage.Batches;
 internal sealed class Codecs : IDisposable
 {
     /// <summary>Indexed by the three-bit <see cref="CompressionCode"/>.</summary>
-    private readonly ICodec?[] _byCode = [null, new GzipCodec(), new SnappyCodec(), new Lz4Codec(), new ZstdCodec(), null, null, new BrotliCodec()];
+    private readonly ICodec?[] _byCode =
+        [null, new GzipCodec(), new SnappyCodec(), new Lz4Codec(), new ZstdCodec(), null, null, new BrotliCodec()];
 
     /// <summary>Returns null for an unknown codec id.</summary>
     public ICodec? Find(CompressionCode code) => _byCode[(int)code];

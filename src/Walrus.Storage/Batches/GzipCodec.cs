@@ -70,6 +70,8 @@ internal sealed class GzipCodec : ICodec
         }
 
         // GZipStream does not detect truncated input, so check the size.
-        return written == BinaryPrimitives.ReadUInt32LittleEndian(compressed[^sizeof(uint)..]) ? DecompressStatus.Done : DecompressStatus.Damaged;
+        return written == BinaryPrimitives.ReadUInt32LittleEndian(compressed[^sizeof(uint)..])
+            ? DecompressStatus.Done
+            : DecompressStatus.Damaged;
     }
 }

@@ -20,7 +20,9 @@ internal interface ICodec
     /// <summary>The codec id in the batch attributes.</summary>
     CompressionCode Code { get; }
 
-    /// <summary>Compresses; returns the bytes written, 0 when they do not fit (<see cref="CompressionBound.For"/> always suffices).</summary>
+    /// <summary>
+    /// Compresses; returns the bytes written, 0 when they do not fit (<see cref="CompressionBound.For"/> always suffices).
+    /// </summary>
     int Compress(ReadOnlySpan<byte> plain, Span<byte> into, int level);
 
     /// <summary>Returns the uncompressed size declared in the input, or null. The value is untrusted but never negative.</summary>

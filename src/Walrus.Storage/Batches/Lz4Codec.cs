@@ -59,7 +59,8 @@ internal sealed class Lz4Codec : ICodec
 
             // An incompressible block is stored uncompressed.
             Span<byte> room = into[(at + sizeof(uint))..^sizeof(uint)];
-            int bytes = Blocks.Encode(block, room[..Math.Min(room.Length, block.Length - 1)], level < HighLevelFrom ? LZ4Level.L00_FAST : (LZ4Level)level);
+            int bytes = Blocks.Encode(
+                block, room[..Math.Min(room.Length, block.Length - 1)], level < HighLevelFrom ? LZ4Level.L00_FAST : (LZ4Level)level);
             bool isPlain = bytes <= 0;
             if (isPlain && !block.TryCopyTo(room))
             {
@@ -92,7 +93,9 @@ internal sealed class Lz4Codec : ICodec
     {
         written = 0;
         const int flagsAt = sizeof(uint);
-        if (compressed.Length <= flagsAt + 2 || BinaryPrimitives.ReadUInt32LittleEndian(compressed) != FrameMagic || (compressed[flagsAt] & (VersionBits | HasDictionary)) != Version)
+        if (compressed.Length <= flagsAt + 2
+            || BinaryPrimitives.ReadUInt32LittleEndian(compressed) != FrameMagic
+            || (compressed[flagsAt] & (VersionBits | HasDictionary)) != Version)
         {
             return DecompressStatus.Damaged;
         }
@@ -105,7 +108,9 @@ internal sealed class Lz4Codec : ICodec
             at += sizeof(uint);
             if (head == 0)
             {
-                return compressed.Length - at == ((flags & ContentChecksum) != 0 ? sizeof(uint) : 0) ? DecompressStatus.Done : DecompressStatus.Damaged;
+                return compressed.Length - at == ((flags & ContentChecksum) != 0 ? sizeof(uint) : 0)
+                    ? DecompressStatus.Done
+                    : DecompressStatus.Damaged;
             }
 
             long bytes = head & ~PlainBlock;

@@ -23,7 +23,8 @@ internal readonly ref struct RawEntry(byte attributes, long timeDelta, long offs
 
         ReadOnlySpan<byte> body = rest.Slice(lengthBytes, (int)length);
         rest = rest[(lengthBytes + (int)length)..];
-        if (!VarInt.TryRead(body[1..], out long time, out int timeBytes) || !VarInt.TryRead(body[(1 + timeBytes)..], out long offset, out int offsetBytes))
+        if (!VarInt.TryRead(body[1..], out long time, out int timeBytes)
+            || !VarInt.TryRead(body[(1 + timeBytes)..], out long offset, out int offsetBytes))
         {
             return false;
         }

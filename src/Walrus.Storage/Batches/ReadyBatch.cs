@@ -22,7 +22,8 @@ public readonly struct ReadyBatch
         Span = header.LastOffsetDelta + 1;
         MaxTimestamp = header.MaxTimestamp;
         Producer = header.ProducerId > 0
-            ? new ProducerStamp(new ProducerId(header.ProducerId), new ProducerEpoch(header.ProducerEpoch), new SequenceNumber(header.BaseSequence))
+            ? new ProducerStamp(
+                new ProducerId(header.ProducerId), new ProducerEpoch(header.ProducerEpoch), new SequenceNumber(header.BaseSequence))
             : null;
     }
 

@@ -13,9 +13,14 @@ internal static class EngineGauges
         meter.CreateObservableGauge(
             "walrus.storage.unflushed.bytes", () => context.Flusher.UnflushedBytes, "By", "Entry bytes written but not yet flushed.");
         meter.CreateObservableGauge(
-            "walrus.storage.staged.bytes", () => context.Budget.Bytes, "By", "Bytes of appends that are queued and not yet in the journal.");
+            "walrus.storage.staged.bytes",
+            () => context.Budget.Bytes,
+            "By",
+            "Bytes of appends that are queued and not yet in the journal.");
         meter.CreateObservableGauge("walrus.storage.topics", () => context.Catalog.TopicCount, "{topic}", "Number of topics in the store.");
-        meter.CreateObservableGauge("walrus.storage.packs", () => context.Catalog.PackCount, "{pack}", "Number of pack files in the store.");
-        meter.CreateObservableGauge("walrus.storage.state", () => (int)context.Health.State, null, "0: open; 1: failed, reads only; 2: closed.");
+        meter.CreateObservableGauge(
+            "walrus.storage.packs", () => context.Catalog.PackCount, "{pack}", "Number of pack files in the store.");
+        meter.CreateObservableGauge(
+            "walrus.storage.state", () => (int)context.Health.State, null, "0: open; 1: failed, reads only; 2: closed.");
     }
 }

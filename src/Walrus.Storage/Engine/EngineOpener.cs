@@ -118,15 +118,24 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
 
         // Each file must fit a checkpoint, a record of half its size, and a PackPublished record for every other file.
         ArgumentOutOfRangeException.ThrowIfGreaterThan(
-            JournalWriter.ReserveBytes(options.JournalFilesMax, options.JournalFileBytes), options.JournalFileBytes / Limits.CheckpointShareOfFile / 2, nameof(options.JournalFilesMax));
+            JournalWriter.ReserveBytes(options.JournalFilesMax, options.JournalFileBytes),
+            options.JournalFileBytes / Limits.CheckpointShareOfFile / 2,
+            nameof(options.JournalFilesMax));
     }
 
     private EngineParts Assemble(RecoveryOutcome outcome, IDisposable directoryLock)
     {
         TimeProvider time = options.Time;
         var times = new AppendTimeRecorder(new StoreClock(time, outcome.Clock));
-        var ring = new JournalRing(files, _folders.Journal, options.JournalFileBytes, options.JournalFilesMax, [.. outcome.Scan.JournalFiles.Select(file => file.File)], outcome.Scan.NextNumber) { FillsFiles = options.Fsync.IsEach };
-        var catalog = new StoreCatalog(options.JournalFileBytes, JournalWriter.ReserveBytes(ring.FilesEverMax, ring.FileBytes)) { Clock = times.Clock };
+        var ring = new JournalRing(
+            files,
+            _folders.Journal,
+            options.JournalFileBytes,
+            options.JournalFilesMax,
+            [.. outcome.Scan.JournalFiles.Select(file => file.File)],
+            outcome.Scan.NextNumber) { FillsFiles = options.Fsync.IsEach };
+        var catalog = new StoreCatalog(
+            options.JournalFileBytes, JournalWriter.ReserveBytes(ring.FilesEverMax, ring.FileBytes)) { Clock = times.Clock };
         JournalStage stage = OpenStage(ring);
         var events = new EngineEvents(time);
         var writer = new JournalWriter(outcome.Identity, ring, stage, catalog.Checkpoint, time, events)
@@ -153,18 +162,28 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
             Writer = writer,
             Flusher = flusher,
             Committer = committer,
-            Reserve = new DiskReserve(files, _folders.Root, DiskReserve.BytesFor(options.JournalFileBytes, options.JournalFilesMax), () => ring.BytesToCome),
+            Reserve = new DiskReserve(
+                files, _folders.Root, DiskReserve.BytesFor(options.JournalFileBytes, options.JournalFilesMax), () => ring.BytesToCome),
             Catalog = catalog,
-            Packs = new PackSet(files, _folders.Packs, outcome.Identity, number => Path.Combine(_folders.Journal, JournalFileName.Of(number))),
+            Packs = new PackSet(
+                files, _folders.Packs, outcome.Identity, number => Path.Combine(_folders.Journal, JournalFileName.Of(number))),
             Decompressor = new BatchDecompressor(codecs),
             ReadAhead = new PackReadAhead(files.WantsReadAhead(_folders.Root)),
             Reads = new RecentReads(time),
             Times = times,
             Consistency = options.Consistency,
             FlushesEach = options.Fsync.IsEach,
-            Direct = options.Fsync.IsEach ? null : new DirectAppend(committer, writer, flusher, new StageDrainer(writer, health), meter, times, new BatchBuilder(ArrayPool<byte>.Shared)),
+            Direct = options.Fsync.IsEach
+                ? null
+                : new DirectAppend(
+                    committer, writer, flusher, new StageDrainer(writer, health), meter, times, new BatchBuilder(ArrayPool<byte>.Shared)),
         };
-        return new EngineParts(context, options, files, Encode(codecs, log, ring, writer)) { Stage = stage, Codecs = codecs, DirectoryLock = directoryLock };
+        return new EngineParts(context, options, files, Encode(codecs, log, ring, writer))
+        {
+            Stage = stage,
+            Codecs = codecs,
+            DirectoryLock = directoryLock,
+        };
     }
 
     /// <summary>Chooses the format level. <paramref name="stored"/> is null for a new store.</summary>
@@ -175,7 +194,10 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
     }
 
     private PackEncoding Encode(Codecs codecs, StorageLog log, JournalRing ring, JournalWriter writer) => new(
-        codecs, CodecChoice.Of(options.PackCompression), () => new PackPressure(ring.FullCount, options.JournalFilesMax, writer.End.Offset, options.JournalFileBytes), log);
+        codecs,
+        CodecChoice.Of(options.PackCompression),
+        () => new PackPressure(ring.FullCount, options.JournalFilesMax, writer.End.Offset, options.JournalFileBytes),
+        log);
 
     /// <summary>
     /// Creates the write buffer, which is file-backed unless every append is flushed. The old file has already been recovered. It must be
@@ -218,7 +240,8 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
         var inChain = walked.Select(file => file.File).ToHashSet();
 
         // Reuse the newest discarded file first. Otherwise a crash during this open could leave a gap in the generations.
-        foreach (ScannedFile file in outcome.Scan.JournalFiles.Where(file => !inChain.Contains(file.File)).OrderByDescending(static file => file.Header.Generation))
+        foreach (ScannedFile file in outcome.Scan.JournalFiles.Where(file => !inChain.Contains(file.File))
+            .OrderByDescending(static file => file.Header.Generation))
         {
             context.Ring.AddFree(file.File);
         }

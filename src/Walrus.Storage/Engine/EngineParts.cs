@@ -26,9 +26,16 @@ internal sealed class EngineParts : IDisposable
         var merger = new PackMerger(encoding, context.Catalog, context.Packs, context.Committer);
         Context = context;
         _history = new ArchiveWriter(context, packer, keeper, options.Keeping, compresses);
-        _maintenance = new StoreMaintenance(context, merger, files, new MaintenanceOptions(options.Merging, compresses, options.RetentionInterval, options.BackgroundBytesPerSecond));
+        _maintenance = new StoreMaintenance(
+            context,
+            merger,
+            files,
+            new MaintenanceOptions(options.Merging, compresses, options.RetentionInterval, options.BackgroundBytesPerSecond));
         _archiver = new JournalArchiver(context, _history);
-        _background = context.FlushesEach ? null : new BackgroundFlusher(context.Flusher, context.Writer, context.Committer, context.Workers, options.Fsync.Interval, context.Time);
+        _background = context.FlushesEach
+            ? null
+            : new BackgroundFlusher(
+                context.Flusher, context.Writer, context.Committer, context.Workers, options.Fsync.Interval, context.Time);
     }
 
     public EngineContext Context { get; }

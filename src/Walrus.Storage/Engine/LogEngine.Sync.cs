@@ -30,7 +30,9 @@ public sealed partial class LogEngine
     public Topic CreateTopic(TopicName name, int partitions = 1)
     {
         CheckTopic(name, partitions);
-        return FindTopic(name) is { IsDurable: true } existing ? existing : Run(new CreateTopicCommand(name, partitions, Offset.Zero, _context));
+        return FindTopic(name) is { IsDurable: true } existing
+            ? existing
+            : Run(new CreateTopicCommand(name, partitions, Offset.Zero, _context));
     }
 
     /// <summary>The synchronous version of <see cref="CreateTopicAsync(TopicName, Offset, bool, CancellationToken)"/>.</summary>
@@ -40,7 +42,9 @@ public sealed partial class LogEngine
     public Topic CreateTopic(TopicName name, Offset start, bool isEssential = false)
     {
         CheckTopic(name, start);
-        return FindTopic(name) is { IsDurable: true } existing ? existing : Run(new CreateTopicCommand(name, 1, start, _context, isEssential));
+        return FindTopic(name) is { IsDurable: true } existing
+            ? existing
+            : Run(new CreateTopicCommand(name, 1, start, _context, isEssential));
     }
 
     /// <summary>The synchronous version of <see cref="DeleteTopicAsync"/>.</summary>
@@ -65,9 +69,11 @@ public sealed partial class LogEngine
 
     private static EngineOpener Opener(LogOptions options)
     {
-        JournalBackendInUse backend = JournalBackends.Choose(options.Backend, options.Fsync, options.MayUseIoUring, OperatingSystem.IsLinux());
+        JournalBackendInUse backend =
+            JournalBackends.Choose(options.Backend, options.Fsync, options.MayUseIoUring, OperatingSystem.IsLinux());
         OsFileSystem files = new(backend, UringSupport.TryCreate);
-        return new EngineOpener(options, options.Faults is { } faults ? new FailingFileSystem(files, faults) : files, EngineOpener.CreateStoreIdentity);
+        return new EngineOpener(
+            options, options.Faults is { } faults ? new FailingFileSystem(files, faults) : files, EngineOpener.CreateStoreIdentity);
     }
 
     private static void CheckTopic(TopicName name, int partitions)
@@ -81,7 +87,9 @@ public sealed partial class LogEngine
     {
         if (!name.IsPlain)
         {
-            throw new ArgumentException($"'{name}' is not a valid topic name for an engine: 1 to {Limits.NameCharsMax} of [a-zA-Z0-9._-], not '.' or '..'.", nameof(name));
+            throw new ArgumentException(
+                $"'{name}' is not a valid topic name for an engine: 1 to {Limits.NameCharsMax} of [a-zA-Z0-9._-], not '.' or '..'.",
+                nameof(name));
         }
     }
 

@@ -33,7 +33,8 @@ public sealed partial class LogEngine
     /// <exception cref="ArgumentOutOfRangeException">More than <see cref="Limits.ValueBytesMax"/> bytes, or no such durability.</exception>
     /// <exception cref="TooManyValuesException">The value count or checkpoint size limit is reached.</exception>
     /// <exception cref="StorageException">The engine has failed or is closed, or the disk is full.</exception>
-    public async ValueTask SetValueAsync(ValueName name, ReadOnlyMemory<byte> value, Durability durability, CancellationToken cancellationToken = default) =>
+    public async ValueTask SetValueAsync(
+        ValueName name, ReadOnlyMemory<byte> value, Durability durability, CancellationToken cancellationToken = default) =>
         _ = await RunAsync(NewSetValue(name, value.Span, durability), cancellationToken);
 
     /// <summary>

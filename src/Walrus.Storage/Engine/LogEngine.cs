@@ -92,7 +92,8 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="start"/> is beyond <see cref="Limits.StartOffsetMax"/>.</exception>
     /// <exception cref="TooManyTopicsException">The checkpoint has no space for another topic.</exception>
     /// <exception cref="StorageException">The engine has failed or is closed, or the disk is full.</exception>
-    public async ValueTask<Topic> CreateTopicAsync(TopicName name, Offset start, bool isEssential = false, CancellationToken cancellationToken = default)
+    public async ValueTask<Topic> CreateTopicAsync(
+        TopicName name, Offset start, bool isEssential = false, CancellationToken cancellationToken = default)
     {
         CheckTopic(name, start);
         return FindTopic(name) is { IsDurable: true } existing
@@ -143,7 +144,8 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
     /// <see cref="Limits.EventsPerWatcherMax"/> events receives <see cref="EngineEvent.EventsDropped"/>. The subscription starts when
     /// enumeration starts.
     /// </summary>
-    public IAsyncEnumerable<EngineEvent> WatchAsync(CancellationToken cancellationToken = default) => _context.Events.WatchAsync(cancellationToken);
+    public IAsyncEnumerable<EngineEvent> WatchAsync(CancellationToken cancellationToken = default) =>
+        _context.Events.WatchAsync(cancellationToken);
 
     /// <summary>
     /// Clean shutdown: finishes what was staged, flushes, packs the journal, and releases the directory. Later appends fail. Never throws

@@ -17,7 +17,9 @@ public static class WalrusLogServiceCollectionExtensions
         ArgumentNullException.ThrowIfNull(services);
         ArgumentNullException.ThrowIfNull(options);
         services.TryAddSingleton(provider => LogEngine.Open(
-            options.Logging is NullLoggerFactory && provider.GetService<ILoggerFactory>() is { } loggers ? options with { Logging = loggers } : options));
+            options.Logging is NullLoggerFactory && provider.GetService<ILoggerFactory>() is { } loggers
+                ? options with { Logging = loggers }
+                : options));
         return services;
     }
 }

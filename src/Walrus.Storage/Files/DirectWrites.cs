@@ -9,7 +9,10 @@ internal sealed class DirectWrites(SafeFileHandle handle) : IDisposable
 
     /// <summary>Reopens the file with O_DIRECT. Returns null if that fails.</summary>
     public static DirectWrites? TryOpen(string path) =>
-        OperatingSystem.IsLinux() && Environment.Is64BitProcess && LibC.OpenDirect is { } flags && LibC.TryOpen(path, flags, out _) is { } opened ? new DirectWrites(opened) : null;
+        OperatingSystem.IsLinux()
+            && Environment.Is64BitProcess
+            && LibC.OpenDirect is { } flags
+            && LibC.TryOpen(path, flags, out _) is { } opened ? new DirectWrites(opened) : null;
 
     /// <summary>
     /// Writes the leading whole blocks of the buffer's first <paramref name="count"/> bytes and returns how many bytes they were: 0 where

@@ -45,7 +45,9 @@ public sealed class DiskFaults
         }
 
         _gate.ExitReadLock();
-        throw operation == FailingFileSystem.Flushing ? FileFaults.FlushFailure(InputOutput, path) : FileFaults.FromErrno(InputOutput, operation, path);
+        throw operation == FailingFileSystem.Flushing
+            ? FileFaults.FlushFailure(InputOutput, path)
+            : FileFaults.FromErrno(InputOutput, operation, path);
     }
 
     internal readonly ref struct Passage(ReaderWriterLockSlim gate)

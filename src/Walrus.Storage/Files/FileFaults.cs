@@ -39,7 +39,8 @@ internal static class FileFaults
     public static StorageException FromErrno(int errno, string operation, string path) => Make(ClassifyErrno(errno), operation, path, null);
 
     /// <summary>Wraps any flush error in <see cref="FlushFailedException"/>, because a flush is never safe to retry.</summary>
-    public static FlushFailedException FlushFailure(Exception exception, string path) => new(path, Reason(Classify(exception), exception), exception);
+    public static FlushFailedException FlushFailure(Exception exception, string path) =>
+        new(path, Reason(Classify(exception), exception), exception);
 
     /// <summary>Translates the errno of a failed flush.</summary>
     public static FlushFailedException FlushFailure(int errno, string path) => new(path, Reason(ClassifyErrno(errno), null));

@@ -33,7 +33,8 @@ internal static class FileFlush
         }
 
         // Without O_DIRECTORY, whose value differs between processors: flushing a plain file here does no harm.
-        using SafeFileHandle handle = LibC.TryOpen(directory, LibC.OpenReadOnly, out int unopened) ?? throw FileFaults.FromErrno(unopened, "open", directory);
+        using SafeFileHandle handle =
+            LibC.TryOpen(directory, LibC.OpenReadOnly, out int unopened) ?? throw FileFaults.FromErrno(unopened, "open", directory);
         if (!OperatingSystem.IsLinux())
         {
             Portable(handle, directory);

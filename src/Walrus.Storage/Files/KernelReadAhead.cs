@@ -14,7 +14,9 @@ internal static class KernelReadAhead
     {
         try
         {
-            return OperatingSystem.IsLinux() && FindDevice(File.ReadLines(Mounts), Path.GetFullPath(directory)) is { } device ? BytesOf(device, "/sys") : null;
+            return OperatingSystem.IsLinux() && FindDevice(File.ReadLines(Mounts), Path.GetFullPath(directory)) is { } device
+                ? BytesOf(device, "/sys")
+                : null;
         }
         catch (Exception e) when (FileFaults.IsFault(e))
         {
@@ -27,11 +29,14 @@ internal static class KernelReadAhead
     {
         // A disk partition uses its parent's setting. Resolve the symlink first, because .NET normalizes ".." lexically.
         string disk = Path.Combine(system, "dev/block", device);
-        string? above = Directory.Exists(disk) ? Path.GetDirectoryName(Directory.ResolveLinkTarget(disk, returnFinalTarget: true)?.FullName) : null;
+        string? above = Directory.Exists(disk)
+            ? Path.GetDirectoryName(Directory.ResolveLinkTarget(disk, returnFinalTarget: true)?.FullName)
+            : null;
         foreach (string place in (string[])[$"{disk}/queue", $"{above}/queue", Path.Combine(system, "class/bdi", device)])
         {
             string path = Path.Combine(place, "read_ahead_kb");
-            if (File.Exists(path) && long.TryParse(File.ReadAllText(path).Trim(), NumberStyles.None, CultureInfo.InvariantCulture, out long kib))
+            if (File.Exists(path)
+                && long.TryParse(File.ReadAllText(path).Trim(), NumberStyles.None, CultureInfo.InvariantCulture, out long kib))
             {
                 return kib * 1024;
             }

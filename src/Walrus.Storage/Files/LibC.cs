@@ -57,7 +57,8 @@ internal static partial class LibC
 
     /// <summary>Calls fallocate, retrying on EINTR.</summary>
     [SupportedOSPlatform("linux")]
-    public static int? ErrorOfReserve(SafeFileHandle file, int mode, long offset, long length) => ErrorOf(file, handle => Reserve(handle, mode, offset, length));
+    public static int? ErrorOfReserve(SafeFileHandle file, int mode, long offset, long length) =>
+        ErrorOf(file, handle => Reserve(handle, mode, offset, length));
 
     /// <summary>Calls flock, retrying on EINTR.</summary>
     public static int? ErrorOfLock(SafeFileHandle file, int operation) => ErrorOf(file, handle => Lock(handle, operation));

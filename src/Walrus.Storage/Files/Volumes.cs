@@ -31,7 +31,8 @@ internal static class Volumes
     }
 
     /// <summary>True if the file is known to be on a copy-on-write file system, where overwrites can fail with ENOSPC.</summary>
-    public static bool CopiesOnWrite(string file) => TypeOf(file) is { } type && (_copying.Contains(type) || (type == Overlay && SharesBlocks(file)));
+    public static bool CopiesOnWrite(string file) =>
+        TypeOf(file) is { } type && (_copying.Contains(type) || (type == Overlay && SharesBlocks(file)));
 
     /// <summary>
     /// Probes for reflink support under overlayfs by cloning a file onto itself, which changes nothing. EINVAL means that reflinks are
@@ -41,8 +42,11 @@ internal static class Volumes
     {
         try
         {
-            using SafeFileHandle handle = File.OpenHandle(file, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete);
-            return OperatingSystem.IsLinux() && (LibC.ShareBlocks(handle, LibC.ShareBlocksRequest, handle) == 0 || Marshal.GetLastPInvokeError() == FileFaults.InvalidArgument);
+            using SafeFileHandle handle =
+                File.OpenHandle(file, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete);
+            return OperatingSystem.IsLinux()
+                && (LibC.ShareBlocks(handle, LibC.ShareBlocksRequest, handle) == 0
+                    || Marshal.GetLastPInvokeError() == FileFaults.InvalidArgument);
         }
         catch (Exception e) when (FileFaults.IsFault(e))
         {

@@ -55,7 +55,8 @@ internal sealed class BatchBuilder(ArrayPool<byte> pool) : IDisposable
         {
             for (int i = 0; i < headers.Count; i++)
             {
-                bytes += (2 * VarInt.Int32BytesMax) + (long)Encoding.UTF8.GetMaxByteCount(headers[i].Name?.Length ?? 0) + (headers[i].Value?.Length ?? 0);
+                bytes += (2 * VarInt.Int32BytesMax) + (long)Encoding.UTF8.GetMaxByteCount(headers[i].Name?.Length ?? 0)
+                    + (headers[i].Value?.Length ?? 0);
             }
         }
 
@@ -74,7 +75,8 @@ internal sealed class BatchBuilder(ArrayPool<byte> pool) : IDisposable
 
     /// <summary>Adds an entry with a key and without headers; copies both.</summary>
     /// <exception cref="EntryTooLargeException">The batch would exceed a size or count limit.</exception>
-    public void Add(EntryTimestamp timestamp, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) => Add(timestamp, hasKey: true, key, value, headers: null);
+    public void Add(EntryTimestamp timestamp, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) =>
+        Add(timestamp, hasKey: true, key, value, headers: null);
 
     /// <summary>Copies an entry into the batch. Uses <paramref name="defaultTimestamp"/> if the entry has none.</summary>
     /// <exception cref="EntryTooLargeException">A size, entry count or header count limit is exceeded.</exception>
@@ -84,10 +86,12 @@ internal sealed class BatchBuilder(ArrayPool<byte> pool) : IDisposable
 
     /// <summary>Adds an entry from its parts; copies them.</summary>
     /// <inheritdoc cref="Add(EntryTimestamp, in NewEntry)" path="/exception"/>
-    public void Add(EntryTimestamp timestamp, bool hasKey, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, IReadOnlyList<EntryHeader>? headers)
+    public void Add(
+        EntryTimestamp timestamp, bool hasKey, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, IReadOnlyList<EntryHeader>? headers)
     {
         long timestampDelta = Count == 0 ? 0 : unchecked(timestamp.UnixMilliseconds - _baseTimestamp.UnixMilliseconds);
-        long fields = BytesWithLength(hasKey ? key.Length : null) + BytesWithLength(value.Length) + (headers is null ? 1 : HeadersBytes(headers));
+        long fields =
+            BytesWithLength(hasKey ? key.Length : null) + BytesWithLength(value.Length) + (headers is null ? 1 : HeadersBytes(headers));
         SpanWriter writer = BeginEntry(1L + VarInt.Length(timestampDelta) + VarInt.Length(Count) + fields, timestampDelta);
         WriteOptional(ref writer, hasKey, key);
         WriteOptional(ref writer, isPresent: true, value);
@@ -184,7 +188,8 @@ internal sealed class BatchBuilder(ArrayPool<byte> pool) : IDisposable
         long bytes = VarInt.Length(count);
         for (int i = 0; i < count; i++)
         {
-            string name = headers![i].Name ?? throw new ArgumentException("A header needs a name; it may be empty, not null.", nameof(headers));
+            string name =
+                headers![i].Name ?? throw new ArgumentException("A header needs a name; it may be empty, not null.", nameof(headers));
             bytes += BytesWithLength(StrictUtf8.GetByteCount(name)) + BytesWithLength(headers[i].Value?.Length);
         }
 

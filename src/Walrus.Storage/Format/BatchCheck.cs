@@ -53,7 +53,8 @@ internal static class BatchCheck
             _ when batch[16] != BatchHeader.Magic => BatchFault.BadMagic,
             < BatchHeader.Bytes or > Limits.BatchBytesMax => BatchFault.BadLength,
             _ when total != batch.Length => total > batch.Length ? BatchFault.Truncated : BatchFault.BadLength,
-            _ when Crc32C.Compute(batch[BatchHeader.PrefixBytes..]) != BinaryPrimitives.ReadUInt32BigEndian(batch[17..]) => BatchFault.BadCrc,
+            _ when Crc32C.Compute(batch[BatchHeader.PrefixBytes..]) != BinaryPrimitives.ReadUInt32BigEndian(batch[17..]) =>
+                BatchFault.BadCrc,
             _ => BatchHeader.TryRead(batch, out header) && IsCountPossible(header) ? BatchFault.None : BatchFault.BadCount,
         };
     }
@@ -81,5 +82,7 @@ internal static class BatchCheck
     }
 
     private static bool IsCountPossible(in BatchHeader header) =>
-        header.Count is > 0 and <= Limits.BatchEntriesMax && header.LastOffsetDelta >= header.Count - 1 && header.LastOffsetDelta < int.MaxValue;
+        header.Count is > 0 and <= Limits.BatchEntriesMax
+        && header.LastOffsetDelta >= header.Count - 1
+        && header.LastOffsetDelta < int.MaxValue;
 }

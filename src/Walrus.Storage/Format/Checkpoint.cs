@@ -36,7 +36,8 @@ internal sealed record Checkpoint(
 
     private static IEnumerable<CheckpointItem> ItemsOf(CheckpointPartition partition)
     {
-        yield return new CheckpointItem.Partition(partition.Id, partition.Offsets.From, partition.Offsets.To, partition.FirstSegment, partition.FirstBase);
+        yield return new CheckpointItem.Partition(
+            partition.Id, partition.Offsets.From, partition.Offsets.To, partition.FirstSegment, partition.FirstBase);
         SegmentNumber number = partition.FirstSegment;
         foreach (Offset end in partition.SealedEnds)
         {

@@ -45,7 +45,8 @@ internal abstract record CheckpointItem(CheckpointItem.Tag Kind)
             Tag.Stored => new Stored(new PartitionId(reader.UInt32()), AppendTimeRange.Read(ref reader)),
             _ => null,
         };
-        if (item is null or Cursor { Owner.Value: 0 } or Segment { Owner.Value: 0 } or Stored { Owner.Value: 0 } or Value { Body.Value.IsEmpty: true })
+        if (item is null or Cursor { Owner.Value: 0 } or Segment { Owner.Value: 0 } or Stored { Owner.Value: 0 }
+            or Value { Body.Value.IsEmpty: true })
         {
             reader.Fail();
         }
@@ -101,11 +102,13 @@ internal abstract record CheckpointItem(CheckpointItem.Tag Kind)
     /// A partition's offsets: u32 id, i64 start, i64 end, i32 oldest segment number, i64 that segment's base offset (which may be below the
     /// start).
     /// </summary>
-    internal sealed record Partition(PartitionId Id, Offset Start, Offset End, SegmentNumber FirstSegment, Offset FirstBase) : CheckpointItem(Tag.Partition)
+    internal sealed record Partition(PartitionId Id, Offset Start, Offset End, SegmentNumber FirstSegment, Offset FirstBase)
+        : CheckpointItem(Tag.Partition)
     {
         private protected override int FieldBytes => sizeof(uint) + sizeof(long) + sizeof(long) + sizeof(int) + sizeof(long);
 
-        private bool IsPossible => Id != PartitionId.None && Start <= End && FirstSegment.Value >= SegmentNumber.First.Value && FirstBase <= End;
+        private bool IsPossible =>
+            Id != PartitionId.None && Start <= End && FirstSegment.Value >= SegmentNumber.First.Value && FirstBase <= End;
 
         /// <summary>Returns null if the fields are inconsistent.</summary>
         internal static Partition? ReadBounds(ref SpanReader reader)

@@ -10,7 +10,8 @@ internal static class CheckpointWriter
     public const int PartHeaderBytes = sizeof(uint) + sizeof(byte);
 
     /// <summary>Encodes a checkpoint as padded records that must be written directly after the journal file header.</summary>
-    public static IReadOnlyList<byte[]> Records(IReadOnlyList<CheckpointItem> items, Generation generation, JournalPosition flushedTo, ChecksumSeed salt)
+    public static IReadOnlyList<byte[]> Records(
+        IReadOnlyList<CheckpointItem> items, Generation generation, JournalPosition flushedTo, ChecksumSeed salt)
     {
         List<byte[]> records = [];
         int position = JournalFileHeader.Bytes;
@@ -18,7 +19,13 @@ internal static class CheckpointWriter
         {
             byte[] record = new byte[RecordFrame.PaddedBytes(RecordFrame.Bytes + part.Length)];
             part.CopyTo(record, RecordFrame.Bytes);
-            RecordFrame.Write(record.AsSpan(0, RecordFrame.Bytes + part.Length), RecordKind.CheckpointPart, default, generation, flushedTo, salt.At(position));
+            RecordFrame.Write(
+                record.AsSpan(0, RecordFrame.Bytes + part.Length),
+                RecordKind.CheckpointPart,
+                default,
+                generation,
+                flushedTo,
+                salt.At(position));
             records.Add(record);
             position += record.Length;
         }

@@ -46,7 +46,8 @@ internal static class EntryFields
     }
 
     /// <summary>A copy of a field that may be null.</summary>
-    public static ReadOnlyMemory<byte>? ToOptional(bool isPresent, ReadOnlySpan<byte> bytes) => isPresent ? bytes.ToArray() : default(ReadOnlyMemory<byte>?);
+    public static ReadOnlyMemory<byte>? ToOptional(bool isPresent, ReadOnlySpan<byte> bytes) =>
+        isPresent ? bytes.ToArray() : default(ReadOnlyMemory<byte>?);
 
     /// <summary>Copies validated headers. Invalid UTF-8 in names becomes U+FFFD.</summary>
     public static IReadOnlyList<EntryHeader> ToHeaders(ReadOnlySpan<byte> bytes, int count)

@@ -12,7 +12,13 @@ public readonly ref struct EntryView
 
     /// <summary><paramref name="headers"/> have passed <see cref="EntryFields.AreHeaders"/>.</summary>
     internal EntryView(
-        Offset offset, EntryTimestamp timestamp, bool hasKey, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, int headerCount, ReadOnlySpan<byte> headers)
+        Offset offset,
+        EntryTimestamp timestamp,
+        bool hasKey,
+        ReadOnlySpan<byte> key,
+        ReadOnlySpan<byte> value,
+        int headerCount,
+        ReadOnlySpan<byte> headers)
     {
         Offset = offset;
         Timestamp = timestamp;
@@ -48,7 +54,8 @@ public readonly ref struct EntryView
     internal Entry ToEntry(ref ValueBlocks values) => With(values.Copy(Value));
 
     /// <summary>Copies the key and headers. The value is a slice of the source buffer <paramref name="lender"/>.</summary>
-    internal Entry ToEntry(ReadOnlyMemory<byte> lender) => With(lender.Span.Overlaps(Value, out int at) ? lender.Slice(at, Value.Length) : default);
+    internal Entry ToEntry(ReadOnlyMemory<byte> lender) =>
+        With(lender.Span.Overlaps(Value, out int at) ? lender.Slice(at, Value.Length) : default);
 
     private Entry With(ReadOnlyMemory<byte> value) => new(Offset, Timestamp, value)
     {

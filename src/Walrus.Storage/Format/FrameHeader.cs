@@ -83,7 +83,8 @@ internal enum FrameCheck
 /// A validated frame header. <paramref name="Length"/> includes the header but not padding. <paramref name="FlushedTo"/> is the durable end
 /// of the journal when the record was written.
 /// </summary>
-internal readonly record struct FrameHeader(int Length, RecordKind Kind, PartitionId Partition, Generation Generation, JournalPosition FlushedTo)
+internal readonly record struct FrameHeader(
+    int Length, RecordKind Kind, PartitionId Partition, Generation Generation, JournalPosition FlushedTo)
 {
     public int BodyBytes => Length - RecordFrame.Bytes;
 

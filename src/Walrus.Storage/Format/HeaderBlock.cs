@@ -52,10 +52,12 @@ internal static class HeaderBlock
     }
 
     /// <summary>Writes the checksum.</summary>
-    public static void End(Span<byte> block) => BinaryPrimitives.WriteUInt32LittleEndian(block[CrcAt..Bytes], Crc32C.Compute(block[..CrcAt]));
+    public static void End(Span<byte> block) =>
+        BinaryPrimitives.WriteUInt32LittleEndian(block[CrcAt..Bytes], Crc32C.Compute(block[..CrcAt]));
 
     /// <summary>Validates the magic, checksum and version, in that order. The outputs are valid only on success.</summary>
-    public static HeaderCheck TryBegin(ReadOnlySpan<byte> from, ReadOnlySpan<byte> magic, uint newest, out uint version, out SpanReader fields)
+    public static HeaderCheck TryBegin(
+        ReadOnlySpan<byte> from, ReadOnlySpan<byte> magic, uint newest, out uint version, out SpanReader fields)
     {
         version = 0;
         fields = default;

@@ -23,7 +23,8 @@ internal readonly record struct JournalPosition(Generation Generation, int Offse
 
     /// <summary>Undoes <see cref="Packed"/>.</summary>
     /// <exception cref="OverflowException">The offset does not fit 31 bits: no <see cref="Packed"/> gave this number.</exception>
-    public static JournalPosition FromPacked(ulong packed) => new(new Generation(packed >> OffsetBits), checked((int)(packed & uint.MaxValue)));
+    public static JournalPosition FromPacked(ulong packed) =>
+        new(new Generation(packed >> OffsetBits), checked((int)(packed & uint.MaxValue)));
 
     /// <summary>Decodes an untrusted packed position. Returns false if it is invalid.</summary>
     public static bool TryFromPacked(ulong packed, out JournalPosition position)
@@ -34,7 +35,8 @@ internal readonly record struct JournalPosition(Generation Generation, int Offse
     }
 
     /// <summary>Orders by generation, then offset.</summary>
-    public int CompareTo(JournalPosition other) => Generation == other.Generation ? Offset.CompareTo(other.Offset) : Generation.CompareTo(other.Generation);
+    public int CompareTo(JournalPosition other) =>
+        Generation == other.Generation ? Offset.CompareTo(other.Offset) : Generation.CompareTo(other.Generation);
 
     /// <summary>Generation and offset, for messages.</summary>
     public override string ToString() => $"{Generation}:{Offset}";

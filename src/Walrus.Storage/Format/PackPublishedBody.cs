@@ -4,7 +4,8 @@ namespace Walrus.Storage.Format;
 /// Records that a durable pack replaces a journal generation: u64 pack id, u64 generation, i64 file size, u32 footer CRC. The size and CRC
 /// identify the exact file.
 /// </summary>
-internal readonly record struct PackPublishedBody(PackId Pack, Generation Generation, long FileBytes, uint FooterCrc) : IRecordBody<PackPublishedBody>
+internal readonly record struct PackPublishedBody(PackId Pack, Generation Generation, long FileBytes, uint FooterCrc)
+    : IRecordBody<PackPublishedBody>
 {
     public const int FixedBytes = sizeof(ulong) + sizeof(ulong) + sizeof(long) + sizeof(uint);
 

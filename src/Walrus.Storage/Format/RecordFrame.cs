@@ -39,7 +39,13 @@ internal static class RecordFrame
 
     /// <summary>Writes the frame header for a body in a separate buffer.</summary>
     public static void Write(
-        Span<byte> frame, ReadOnlySpan<byte> body, RecordKind kind, PartitionId partition, Generation generation, JournalPosition flushedTo, ChecksumSeed salt)
+        Span<byte> frame,
+        ReadOnlySpan<byte> body,
+        RecordKind kind,
+        PartitionId partition,
+        Generation generation,
+        JournalPosition flushedTo,
+        ChecksumSeed salt)
     {
         int length = Bytes + body.Length;
         if (length < LengthMin(kind))
@@ -56,7 +62,8 @@ internal static class RecordFrame
     }
 
     /// <summary>Validates a complete record without throwing. A batch body also needs <see cref="BatchCheck.Verify"/>.</summary>
-    public static FrameCheck TryRead(ReadOnlySpan<byte> from, Generation expected, ChecksumSeed salt, int recordBytesMax, out FrameHeader header)
+    public static FrameCheck TryRead(
+        ReadOnlySpan<byte> from, Generation expected, ChecksumSeed salt, int recordBytesMax, out FrameHeader header)
     {
         FrameCheck check = TryPeek(from, expected, salt, recordBytesMax, out FrameHeader peeked);
         if (check == FrameCheck.Good && peeked.Length > from.Length)
@@ -71,7 +78,8 @@ internal static class RecordFrame
     /// <summary>
     /// Like <see cref="TryRead"/>, but needs only the bytes that the frame CRC covers. Gives a batch's length before it is read.
     /// </summary>
-    public static FrameCheck TryPeek(ReadOnlySpan<byte> from, Generation expected, ChecksumSeed salt, int recordBytesMax, out FrameHeader header)
+    public static FrameCheck TryPeek(
+        ReadOnlySpan<byte> from, Generation expected, ChecksumSeed salt, int recordBytesMax, out FrameHeader header)
     {
         header = default;
         if (from.Length < Bytes)
@@ -104,7 +112,8 @@ internal static class RecordFrame
         }
 
         bool isReservedZero = from[5] == 0 && from[6] == 0 && from[7] == 0;
-        if (!isReservedZero || !JournalPosition.TryFromPacked(BinaryPrimitives.ReadUInt64LittleEndian(from[24..]), out JournalPosition flushedTo))
+        if (!isReservedZero
+            || !JournalPosition.TryFromPacked(BinaryPrimitives.ReadUInt64LittleEndian(from[24..]), out JournalPosition flushedTo))
         {
             return FrameCheck.BadReserved;
         }

@@ -3,7 +3,8 @@ namespace Walrus.Storage.Format;
 /// <summary>
 /// A retention change: u32 first partition id, i64 maximum age in ms, i64 maximum bytes, u8 delete-consumed flag. Zero means unlimited.
 /// </summary>
-internal readonly record struct TopicConfiguredBody(PartitionId FirstPartition, RetentionPolicy Retention) : IRecordBody<TopicConfiguredBody>
+internal readonly record struct TopicConfiguredBody(PartitionId FirstPartition, RetentionPolicy Retention)
+    : IRecordBody<TopicConfiguredBody>
 {
     public const int FixedBytes = sizeof(uint) + sizeof(long) + sizeof(long) + sizeof(byte);
 

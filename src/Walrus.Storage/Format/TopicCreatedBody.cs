@@ -4,7 +4,8 @@ namespace Walrus.Storage.Format;
 /// A topic creation: u8 length and ASCII name, u32 first partition id, i32 partition count, i64 start offset. Partition ids are
 /// consecutive. In a checkpoint, the start is 0 and partition items carry the offsets.
 /// </summary>
-internal readonly record struct TopicCreatedBody(TopicName Name, PartitionId FirstPartition, int Partitions, Offset Start = default) : IRecordBody<TopicCreatedBody>
+internal readonly record struct TopicCreatedBody(TopicName Name, PartitionId FirstPartition, int Partitions, Offset Start = default)
+    : IRecordBody<TopicCreatedBody>
 {
     public int Bytes => sizeof(byte) + Name.Value.Length + sizeof(uint) + sizeof(int) + sizeof(long);
 

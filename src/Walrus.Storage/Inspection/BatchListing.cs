@@ -19,18 +19,27 @@ internal sealed class BatchListing(IFileSystem files, StoreFolders folders, Topi
         IEnumerable<BatchInspection> packed = survey.Packs
             .Where(pack => pack.Length is not null && !pack.IsForeign)
             .OrderBy(pack => pack.Id.Value)
-            .SelectMany(pack => Walk(survey, pack.Path, pack.Check == HeaderCheck.Good ? pack.Header.Source : null, long.MaxValue, FileChecksumSeed.OfPack(identity.Salt), cancellation));
+            .SelectMany(pack =>
+                Walk(
+                    survey,
+                    pack.Path,
+                    pack.Check == HeaderCheck.Good ? pack.Header.Source : null,
+                    long.MaxValue,
+                    FileChecksumSeed.OfPack(identity.Salt),
+                    cancellation));
         IEnumerable<BatchInspection> journalled = survey.Journals
             .Where(file => file.Walk is not null)
             .OrderBy(file => file.Generation!.Value.Value)
-            .SelectMany(file => Walk(survey, file.Path, file.Generation, file.RecordsEnd, FileChecksumSeed.OfJournal(identity.Salt), cancellation));
+            .SelectMany(file =>
+                Walk(survey, file.Path, file.Generation, file.RecordsEnd, FileChecksumSeed.OfJournal(identity.Salt), cancellation));
         foreach (BatchInspection batch in packed.Concat(journalled).Where(batch => only is null || batch.Topic == only))
         {
             yield return batch;
         }
     }
 
-    private static IEnumerable<BatchInspection> Walk(StoreScanner survey, string path, Generation? generation, long end, FileChecksumSeed salt, CancellationToken cancellation)
+    private static IEnumerable<BatchInspection> Walk(
+        StoreScanner survey, string path, Generation? generation, long end, FileChecksumSeed salt, CancellationToken cancellation)
     {
         using IFile? file = survey.Files.TryOpen(path, damages: []);
         using TolerantWindow? window = file is null ? null : new TolerantWindow(file, end, cancellation);

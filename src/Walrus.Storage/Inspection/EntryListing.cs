@@ -40,6 +40,7 @@ internal sealed class EntryListing(IFileSystem files, StoreFolders folders, IRea
     {
         using RecordBuffer room = new();
         var at = new BatchLocation(take.Piece.Path, batch.Position, topic);
-        return RecordBatches.ReadChecked(PackDecompression.Plain(decompressor, batch.Bytes.Span, batch.Header, room, at), take.From, batch.Next);
+        return RecordBatches.ReadChecked(
+            PackDecompression.Plain(decompressor, batch.Bytes.Span, batch.Header, room, at), take.From, batch.Next);
     }
 }

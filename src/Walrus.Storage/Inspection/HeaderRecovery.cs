@@ -40,7 +40,9 @@ internal static class HeaderRecovery
     {
         HashSet<ChecksumSeed> given = [];
         int candidates = 0;
-        for (long position = HeaderBlock.Bytes; position + RecordFrame.Bytes <= window.End && candidates < CandidatesMax; position += RecordFrame.Alignment)
+        for (long position = HeaderBlock.Bytes;
+            position + RecordFrame.Bytes <= window.End && candidates < CandidatesMax;
+            position += RecordFrame.Alignment)
         {
             ReadOnlySpan<byte> bytes = window.From(position, RecordFrame.Bytes + BatchHeader.PrefixBytes);
             if (!IsCandidate(bytes, out _))
@@ -73,7 +75,8 @@ internal static class HeaderRecovery
 
         // The seed is unknown, so accept frames that fail only the CRC check.
         return generation.Value is > 0 and <= uint.MaxValue
-            && RecordFrame.TryPeek(bytes, generation, default, RecordFrame.RecordBytesMax, out _) is FrameCheck.Good or FrameCheck.BadCrc or FrameCheck.Truncated;
+            && RecordFrame.TryPeek(bytes, generation, default, RecordFrame.RecordBytesMax, out _)
+                is FrameCheck.Good or FrameCheck.BadCrc or FrameCheck.Truncated;
     }
 
     private static long ValidBytes(ByteWindow window, long position, Generation generation, FileChecksumSeed salt)

@@ -8,7 +8,10 @@ namespace Walrus.Storage.Inspection;
 internal sealed class InspectionBuilder(StoreScanner survey, TopicName? only)
 {
     public IReadOnlyList<JournalFileInspection> Journal() =>
-        [.. survey.Journals.OrderBy(file => file.ChainPlace ?? int.MaxValue).ThenBy(file => file.Path, StringComparer.Ordinal).Select(OfJournal)];
+        [
+            .. survey.Journals.OrderBy(file => file.ChainPlace ?? int.MaxValue)
+            .ThenBy(file => file.Path, StringComparer.Ordinal).Select(OfJournal),
+        ];
 
     public IReadOnlyList<PackInspection> Packs() => [.. survey.Packs.OrderBy(pack => pack.Id.Value).Select(OfPack)];
 
@@ -60,7 +63,8 @@ internal sealed class InspectionBuilder(StoreScanner survey, TopicName? only)
             OldestLive = isGood ? file.Header.OldestLive.Value : null,
             Previous = isGood && file.Header.Previous != default ? file.Header.Previous.ToString() : null,
             Created = isGood ? file.Header.Created : null,
-            Records = (walk?.Kinds ?? []).OrderBy(pair => pair.Key).ToDictionary(pair => pair.Key.ToString(), pair => pair.Value, StringComparer.Ordinal),
+            Records = (walk?.Kinds ?? []).OrderBy(pair => pair.Key)
+                .ToDictionary(pair => pair.Key.ToString(), pair => pair.Value, StringComparer.Ordinal),
             ValidBytes = walk?.ValidBytes ?? 0,
             Entries = walk?.Entries ?? 0,
             StopsAt = walk?.StopsAt,
@@ -114,7 +118,8 @@ internal sealed class InspectionBuilder(StoreScanner survey, TopicName? only)
         };
     }
 
-    private TopicInspection OfTopic(TopicCreatedBody created) => new(created.Name, [.. survey.State.Store.PartitionsOf(created).Select(OfPartition)]);
+    private TopicInspection OfTopic(TopicCreatedBody created) =>
+        new(created.Name, [.. survey.State.Store.PartitionsOf(created).Select(OfPartition)]);
 
     private PartitionInspection OfPartition(RecoveredPartition partition)
     {
@@ -131,11 +136,19 @@ internal sealed class InspectionBuilder(StoreScanner survey, TopicName? only)
             Bytes = takes.Select(take => take.Piece).Distinct(ReferenceEqualityComparer.Instance).Sum(piece => ((Piece)piece!).Bytes),
             Missing = sequence.Missing,
             Segments = [.. SegmentsOf(partition)],
-            Cursors = [.. partition.Cursors.OrderBy(pair => pair.Key.Value, StringComparer.Ordinal).Select(pair => new CursorInspection(pair.Key, pair.Value))],
+            Cursors =
+            [
+                .. partition.Cursors.OrderBy(pair => pair.Key.Value, StringComparer.Ordinal)
+                .Select(pair => new CursorInspection(pair.Key, pair.Value)),
+            ],
         };
     }
 
     /// <summary>Builds the segment list from the sealed end offsets. The last segment is open.</summary>
-    private static IEnumerable<SegmentSpan> SegmentsOf(RecoveredPartition partition) => partition.SealedEnds.Prepend(partition.FirstBase).Select(
-        (first, i) => new SegmentSpan(new SegmentNumber(partition.FirstSegment.Value + i), first, i < partition.SealedEnds.Count ? partition.SealedEnds[i] : null));
+    private static IEnumerable<SegmentSpan> SegmentsOf(RecoveredPartition partition) =>
+        partition.SealedEnds.Prepend(partition.FirstBase).Select(
+            (first, i) => new SegmentSpan(
+                new SegmentNumber(partition.FirstSegment.Value + i),
+                first,
+                i < partition.SealedEnds.Count ? partition.SealedEnds[i] : null));
 }

@@ -11,7 +11,8 @@ internal static class JournalFileClassifier
     /// <summary>Classifies the files and returns those to scan, oldest first.</summary>
     public static IReadOnlyList<InspectedJournalFile> Assign(IReadOnlyList<InspectedJournalFile> files, Guid? store)
     {
-        InspectedJournalFile[] headed = [.. files.Where(file => file.Check == HeaderCheck.Good && (store is null || file.Header.Store.Id == store))];
+        InspectedJournalFile[] headed =
+            [.. files.Where(file => file.Check == HeaderCheck.Good && (store is null || file.Header.Store.Id == store))];
         Generation oldest = headed.Length > 0 ? headed.MaxBy(file => file.Header.Generation.Value)!.Header.OldestLive : default;
         HashSet<Generation> taken = [];
         List<InspectedJournalFile> walked = [];
@@ -20,7 +21,8 @@ internal static class JournalFileClassifier
         foreach (InspectedJournalFile file in files.OrderBy(file => file.Check == HeaderCheck.Good ? 0 : 1))
         {
             file.State = StateOf(file, store, oldest, headed);
-            if (file.State is not (JournalFileState.InUse or JournalFileState.HeaderLost or JournalFileState.Blank) || file.Generation is not { } generation)
+            if (file.State is not (JournalFileState.InUse or JournalFileState.HeaderLost or JournalFileState.Blank)
+                || file.Generation is not { } generation)
             {
                 continue;
             }
@@ -48,14 +50,17 @@ internal static class JournalFileClassifier
         return walked;
     }
 
-    private static JournalFileState StateOf(InspectedJournalFile file, Guid? store, Generation oldest, InspectedJournalFile[] headed) => file.Check switch
-    {
-        HeaderCheck.Blank => JournalFileState.Blank,
-        not HeaderCheck.Good => file.Generation is { } told && IsAlive(told, oldest, headed) ? JournalFileState.HeaderLost : JournalFileState.Unreadable,
-        _ when store is not null && file.Header.Store.Id != store => JournalFileState.Foreign,
-        _ when file.Header.Generation < oldest => JournalFileState.Free,
-        _ => IsAlive(file.Header.Generation, oldest, headed) ? JournalFileState.InUse : JournalFileState.CutOff,
-    };
+    private static JournalFileState StateOf(InspectedJournalFile file, Guid? store, Generation oldest, InspectedJournalFile[] headed) =>
+        file.Check switch
+        {
+            HeaderCheck.Blank => JournalFileState.Blank,
+            not HeaderCheck.Good => file.Generation is { } told && IsAlive(told, oldest, headed)
+                ? JournalFileState.HeaderLost
+                : JournalFileState.Unreadable,
+            _ when store is not null && file.Header.Store.Id != store => JournalFileState.Foreign,
+            _ when file.Header.Generation < oldest => JournalFileState.Free,
+            _ => IsAlive(file.Header.Generation, oldest, headed) ? JournalFileState.InUse : JournalFileState.CutOff,
+        };
 
     private static bool IsAlive(Generation generation, Generation oldest, InspectedJournalFile[] headed) =>
         generation >= oldest
@@ -65,7 +70,8 @@ internal static class JournalFileClassifier
 
     private static void SetEnd(InspectedJournalFile file, Generation generation, InspectedJournalFile[] headed)
     {
-        foreach (InspectedJournalFile later in headed.Where(later => later.Header.Previous != default && later.Header.Previous.Generation == generation))
+        foreach (InspectedJournalFile later in headed.Where(later =>
+            later.Header.Previous != default && later.Header.Previous.Generation == generation))
         {
             file.RecordsEnd = Math.Min(file.RecordsEnd, later.Header.Previous.Offset);
             file.IsEndKnown = true;

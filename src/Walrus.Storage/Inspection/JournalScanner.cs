@@ -6,7 +6,13 @@ using Walrus.Storage.Recovery;
 namespace Walrus.Storage.Inspection;
 
 /// <summary>Scans the active journal twice: to classify each file's tail, then to replay it into a <see cref="TolerantReplay"/>.</summary>
-internal sealed class JournalScanner(IFileSystem files, TolerantReplay fold, List<FoundCorruption> damages, ChecksumSeed salt, EntryCheck? entries, CancellationToken cancellation)
+internal sealed class JournalScanner(
+    IFileSystem files,
+    TolerantReplay fold,
+    List<FoundCorruption> damages,
+    ChecksumSeed salt,
+    EntryCheck? entries,
+    CancellationToken cancellation)
 {
     /// <summary>Scans the files. Valid records after a torn write are replayed only if <paramref name="keepsTorn"/> is true.</summary>
     public void Run(IReadOnlyList<InspectedJournalFile> walked, bool keepsTorn)
@@ -110,7 +116,9 @@ internal sealed class JournalScanner(IFileSystem files, TolerantReplay fold, Lis
         if (walk.Verdict == JournalVerdict.Corrupt)
         {
             // Only invalid data before the known flushed position counts as corruption.
-            damages.AddRange(walk.Suspicions.Where(found => new JournalPosition(stop.Generation, (int)Math.Min(found.Position, int.MaxValue)) < flushed));
+            damages.AddRange(
+                walk.Suspicions.Where(found =>
+                    new JournalPosition(stop.Generation, (int)Math.Min(found.Position, int.MaxValue)) < flushed));
         }
 
         if (file.State == JournalFileState.HeaderLost && (!isLast || walk.FlushedAnywhere.Generation >= file.Generation.Value))
@@ -120,7 +128,8 @@ internal sealed class JournalScanner(IFileSystem files, TolerantReplay fold, Lis
 
         if (file.Check == HeaderCheck.Good && file.Length < file.Header.FileBytes)
         {
-            damages.Add(new FoundCorruption(file.Path, file.Length, $"the file is truncated: it was created with {file.Header.FileBytes} bytes"));
+            damages.Add(
+                new FoundCorruption(file.Path, file.Length, $"the file is truncated: it was created with {file.Header.FileBytes} bytes"));
         }
     }
 
@@ -129,7 +138,8 @@ internal sealed class JournalScanner(IFileSystem files, TolerantReplay fold, Lis
     /// </summary>
     private void Reach(InspectedJournalFile file, RecordScan scan)
     {
-        if (scan is { IsFrameGood: true, Base: { } first } && damages.Exists(damage => damage.Path == file.Path && damage.Position == scan.Position))
+        if (scan is { IsFrameGood: true, Base: { } first }
+            && damages.Exists(damage => damage.Path == file.Path && damage.Position == scan.Position))
         {
             fold.Reach(scan.Owner, first.Next);
         }

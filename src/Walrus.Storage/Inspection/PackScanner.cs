@@ -62,7 +62,8 @@ internal sealed class PackScanner(
             (long bytes, uint footerCrc) = pack.Published is { } published
                 ? (published.FileBytes, published.FooterCrc)
                 : (file.Length, StatedFooterCrc(file));
-            return PackReader.Open(file, identity, pack.Id, bytes, footerCrc, _ => files.Open(pack.KeptPath ?? pack.Path, FileOpening.ExistingReadOnly));
+            return PackReader.Open(
+                file, identity, pack.Id, bytes, footerCrc, _ => files.Open(pack.KeptPath ?? pack.Path, FileOpening.ExistingReadOnly));
         }
         catch (StoreCorruptException damage)
         {
@@ -79,7 +80,9 @@ internal sealed class PackScanner(
     private static uint StatedFooterCrc(IFile file)
     {
         Span<byte> end = stackalloc byte[PackTrailer.Bytes];
-        return file.Length >= end.Length && file.Read(file.Length - end.Length, end) == end.Length && PackTrailer.TryRead(end, out PackTrailer trailer)
+        return file.Length >= end.Length
+            && file.Read(file.Length - end.Length, end) == end.Length
+            && PackTrailer.TryRead(end, out PackTrailer trailer)
             ? trailer.FooterCrc
             : 0;
     }
@@ -138,7 +141,10 @@ internal sealed class PackScanner(
 
     /// <summary>Returns the run's byte ranges, or its full extent if the index is corrupt.</summary>
     private List<(long From, long To)> RangesOf(PackReader reader, PackRun run) =>
-        QueryIndex(run, () => reader.RangesOf(run).Select(range => (range.Position, range.Position + range.Bytes)).ToList(), [(run.Position, run.End)]);
+        QueryIndex(
+            run,
+            () => reader.RangesOf(run).Select(range => (range.Position, range.Position + range.Bytes)).ToList(),
+            [(run.Position, run.End)]);
 
     /// <summary>Returns the run's first untrimmed offset, or null.</summary>
     private Offset? FirstNeeded(in PackRun run)
@@ -148,7 +154,9 @@ internal sealed class PackScanner(
             return run.First;
         }
 
-        return fold.Store.Find(run.Partition) is { } partition && partition.Start < run.Next ? Offset.Max(partition.Start, run.First) : null;
+        return fold.Store.Find(run.Partition) is { } partition && partition.Start < run.Next
+            ? Offset.Max(partition.Start, run.First)
+            : null;
     }
 
     /// <summary>Collects valid batches. Returns the next expected offset, or null after corruption.</summary>
@@ -204,7 +212,8 @@ internal sealed class PackScanner(
         }
         else if (!scan.IsPaddingZero)
         {
-            NoteIfPublished(new FoundCorruption(path, scan.Position, "the padding after a batch is not zero", frame.Partition, batch.BaseOffset));
+            NoteIfPublished(
+                new FoundCorruption(path, scan.Position, "the padding after a batch is not zero", frame.Partition, batch.BaseOffset));
         }
 
         if (pack.Published is not null && batch.BaseOffset < limit)
@@ -225,7 +234,8 @@ internal sealed class PackScanner(
         catch (StorageException fault)
         {
             var corrupt = fault as StoreCorruptException;
-            NoteIfPublished(new FoundCorruption(pack.Path, corrupt?.Position ?? run.IndexPosition, corrupt?.Reason ?? fault.Message, run.Partition));
+            NoteIfPublished(
+                new FoundCorruption(pack.Path, corrupt?.Position ?? run.IndexPosition, corrupt?.Reason ?? fault.Message, run.Partition));
             return otherwise;
         }
     }

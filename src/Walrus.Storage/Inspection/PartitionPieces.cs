@@ -13,7 +13,15 @@ internal sealed class PartitionPieces(PartitionId id)
     /// Adds the part of a batch below <paramref name="limit"/>. Returns false if it is out of order. <paramref name="from"/> marks a
     /// preceding offset gap as intentional.
     /// </summary>
-    public bool Add(string path, PieceRank rank, in BatchHeader batch, long position, in FrameHeader frame, Offset limit, Offset? from = null, bool isKept = false)
+    public bool Add(
+        string path,
+        PieceRank rank,
+        in BatchHeader batch,
+        long position,
+        in FrameHeader frame,
+        Offset limit,
+        Offset? from = null,
+        bool isKept = false)
     {
         Offset first = from is { } known ? Offset.Min(known, batch.BaseOffset) : batch.BaseOffset;
         Piece? last = _pieces.Count > 0 && _pieces[^1].Path == path && _pieces[^1].Rank == rank ? _pieces[^1] : null;
@@ -29,7 +37,9 @@ internal sealed class PartitionPieces(PartitionId id)
 
         if (last is null || first > last.Next)
         {
-            _pieces.Add(last = new Piece(path, rank, frame.Generation, first, position, rank == PieceRank.Journal ? [] : null) { Ranges = isKept ? [] : null });
+            _pieces.Add(
+                last = new Piece(
+                    path, rank, frame.Generation, first, position, rank == PieceRank.Journal ? [] : null) { Ranges = isKept ? [] : null });
         }
 
         last.Add(batch, position, frame);
@@ -100,7 +110,8 @@ internal sealed class PartitionPieces(PartitionId id)
             Piece best = open.Aggregate(static (better, piece) => IsBetter(piece, better) ? piece : better);
 
             // Stop where a higher-priority fragment starts.
-            Offset to = byFirst.Skip(upcoming).TakeWhile(later => later.First < best.Next).FirstOrDefault(later => IsBetter(later, best))?.First ?? best.Next;
+            Offset to = byFirst.Skip(upcoming).TakeWhile(
+                later => later.First < best.Next).FirstOrDefault(later => IsBetter(later, best))?.First ?? best.Next;
             takes.Add(new Take(best, at, to));
             at = to;
         }

@@ -12,14 +12,16 @@ namespace Walrus.Storage.Inspection;
 internal readonly record struct FoundBatch(BatchHeader Header, ReadOnlyMemory<byte> Bytes, long Position, Offset Next);
 
 /// <summary>Reads the batches of partition fragments. Keeps the last file open until disposed.</summary>
-internal sealed class PieceReader(IFileSystem files, ChecksumSeed salt, BatchDecompressor decompressor, CancellationToken cancellation) : IDisposable
+internal sealed class PieceReader(IFileSystem files, ChecksumSeed salt, BatchDecompressor decompressor, CancellationToken cancellation)
+    : IDisposable
 {
     private IFile? _file;
     private byte[] _record = [];
 
     /// <summary>Yields the batches that overlap the range. Supports one enumeration at a time.</summary>
     public IEnumerable<FoundBatch> Read(Take take) =>
-        Walk(take.Piece).Where(batch => batch.Next > take.From && batch.Header.BaseOffset < take.To).Select(batch => batch with { Next = Offset.Min(batch.Next, take.To) });
+        Walk(take.Piece).Where(batch => batch.Next > take.From && batch.Header.BaseOffset < take.To)
+            .Select(batch => batch with { Next = Offset.Min(batch.Next, take.To) });
 
     /// <summary>
     /// Shrinks a journal range to whole batches, so that entries from before and after a truncation are never mixed. Pack batches may be

@@ -48,7 +48,8 @@ internal sealed class ReadOnlyFiles(IFileSystem inner) : IFileSystem
     }
 
     /// <inheritdoc/>
-    public void Rename(string from, string to) => throw new InvalidOperationException($"'{from}' cannot be renamed: the store is opened for inspection only.");
+    public void Rename(string from, string to) =>
+        throw new InvalidOperationException($"'{from}' cannot be renamed: the store is opened for inspection only.");
 
     /// <inheritdoc/>
     public void FlushDirectory(string directory)
@@ -63,7 +64,8 @@ internal sealed class ReadOnlyFiles(IFileSystem inner) : IFileSystem
     public IDisposable Lock(string path) => throw new InvalidOperationException("A store that is opened for inspection cannot be locked.");
 
     /// <inheritdoc/>
-    public IJournalFile OpenJournalFile(string path, long length) => new PositionedJournalFile(Open(path, FileOpening.ExistingReadOnly), length);
+    public IJournalFile OpenJournalFile(string path, long length) =>
+        new PositionedJournalFile(Open(path, FileOpening.ExistingReadOnly), length);
 
     /// <summary>A read-only file with an in-memory write overlay.</summary>
     private sealed class ReadOnlyFile(IFile file, List<(long Position, byte[] Bytes)> written) : IFile

@@ -8,7 +8,8 @@ namespace Walrus.Storage.Inspection;
 internal static class StagedEnd
 {
     /// <summary>Overlays the buffered records on the newest journal file, in memory.</summary>
-    public static void Lay(ReadOnlyFiles files, string stagePath, InspectedJournalFile last, ChecksumSeed salt, CancellationToken cancellation)
+    public static void Lay(
+        ReadOnlyFiles files, string stagePath, InspectedJournalFile last, ChecksumSeed salt, CancellationToken cancellation)
     {
         if (last.Generation is not { } generation
             || !files.List(Path.GetDirectoryName(stagePath)!).Contains(Path.GetFileName(stagePath), StringComparer.Ordinal)

@@ -44,7 +44,8 @@ public static class StoreInspections
     /// <param name="cancellationToken">Ends the enumeration.</param>
     /// <exception cref="DirectoryInUseException">An engine has the store open: read through it.</exception>
     /// <exception cref="StorageException">See <see cref="Inspect"/>.</exception>
-    public static IEnumerable<FoundEntries> Entries(string directory, IReadOnlyList<TopicName>? topics, CancellationToken cancellationToken = default)
+    public static IEnumerable<FoundEntries> Entries(
+        string directory, IReadOnlyList<TopicName>? topics, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(directory);
         return Read(new StoreFolders(Path.GetFullPath(directory)), topics, cancellationToken);

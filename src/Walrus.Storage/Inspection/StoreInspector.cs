@@ -29,7 +29,10 @@ internal sealed class StoreInspector(IFileSystem files, InspectionOptions option
     private static StoreInspection WithoutTransientErrors(StoreInspection found) => found with
     {
         Opening = found.Opening.Opens ? found.Opening : new OpeningInspection(Opens: true, null, null),
-        Journal = [.. found.Journal.Select(file => file.Verdict == JournalVerdict.Corrupt ? file with { Verdict = null, Evidence = null } : file)],
+        Journal =
+        [
+            .. found.Journal.Select(file => file.Verdict == JournalVerdict.Corrupt ? file with { Verdict = null, Evidence = null } : file),
+        ],
     };
 
     private StoreInspection Look(CancellationToken cancellation)
@@ -38,7 +41,8 @@ internal sealed class StoreInspector(IFileSystem files, InspectionOptions option
         OpeningInspection opening = TryOpen(survey, out StoreDamage? refusal);
         var view = new InspectionBuilder(survey, options.Topic);
         List<StoreDamage> damages = [.. survey.Damages, .. view.MissingEntries(_folders.Root)];
-        if (refusal is not null && !damages.Exists(damage => damage.Path == refusal.Path && (damage.Position == refusal.Position || damage.Topic is null)))
+        if (refusal is not null
+            && !damages.Exists(damage => damage.Path == refusal.Path && (damage.Position == refusal.Position || damage.Topic is null)))
         {
             damages.Insert(0, refusal);
         }
@@ -65,7 +69,8 @@ internal sealed class StoreInspector(IFileSystem files, InspectionOptions option
         var open = new LogOptions { Directory = _folders.Root, JournalFileBytes = FileBytes(survey) };
         try
         {
-            return new OpeningInspection(Opens: true, null, new EngineOpener(open, new ReadOnlyFiles(files), EngineOpener.CreateStoreIdentity).Examine());
+            return new OpeningInspection(
+                Opens: true, null, new EngineOpener(open, new ReadOnlyFiles(files), EngineOpener.CreateStoreIdentity).Examine());
         }
         catch (StoreCorruptException corrupt)
         {
@@ -82,7 +87,8 @@ internal sealed class StoreInspector(IFileSystem files, InspectionOptions option
     /// <summary>The size of the store's own journal files: it decides how large a checkpoint may be.</summary>
     private static long FileBytes(StoreScanner survey)
     {
-        long largest = survey.Journals.Where(file => file.Check == HeaderCheck.Good).Select(file => file.Header.FileBytes).DefaultIfEmpty(0).Max();
+        long largest =
+            survey.Journals.Where(file => file.Check == HeaderCheck.Good).Select(file => file.Header.FileBytes).DefaultIfEmpty(0).Max();
         return Math.Clamp(largest, Limits.JournalFileBytesDefault, Limits.JournalFileBytesMax);
     }
 }

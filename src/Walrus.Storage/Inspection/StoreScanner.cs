@@ -33,7 +33,12 @@ internal sealed class StoreScanner(IFileSystem files, StoreFolders folders, Canc
     public IEnumerable<StoreDamage> Damages =>
         from damage in _damages
         let owner = State.Store.Find(damage.Owner ?? PartitionId.None)
-        select new StoreDamage(damage.Path, damage.Position, damage.Reason) { Topic = owner?.Topic, Partition = owner?.Number, Offset = damage.Offset };
+        select new StoreDamage(damage.Path, damage.Position, damage.Reason)
+        {
+            Topic = owner?.Topic,
+            Partition = owner?.Number,
+            Offset = damage.Offset,
+        };
 
     /// <summary>Files that are not the engine's.</summary>
     public IReadOnlyList<string> Foreign => _foreign;
@@ -163,7 +168,8 @@ internal sealed class StoreScanner(IFileSystem files, StoreFolders folders, Canc
             return all.GroupBy(identity => identity).MaxBy(group => group.Count())!.Key;
         }
 
-        foreach ((string path, bool isJournal) in _journals.Select(file => (file.Path, true)).Concat(_packs.Select(pack => (pack.Path, false))))
+        foreach ((string path, bool isJournal) in _journals.Select(file => (file.Path, true))
+            .Concat(_packs.Select(pack => (pack.Path, false))))
         {
             using IFile file = Files.Open(path, FileOpening.ExistingReadOnly);
             using var window = new TolerantWindow(file, long.MaxValue, cancellation);
@@ -182,7 +188,9 @@ internal sealed class StoreScanner(IFileSystem files, StoreFolders folders, Canc
         {
             using IFile opened = Files.Open(file.Path, FileOpening.ExistingReadOnly);
             using var window = new TolerantWindow(opened, long.MaxValue, cancellation);
-            file.Generation = Identity is { } identity ? HeaderRecovery.FindGeneration(window, FileChecksumSeed.OfJournal(identity.Salt)) : null;
+            file.Generation = Identity is { } identity
+                ? HeaderRecovery.FindGeneration(window, FileChecksumSeed.OfJournal(identity.Salt))
+                : null;
         }
 
         IReadOnlyList<InspectedJournalFile> walked = JournalFileClassifier.Assign(_journals, Identity?.Id);
@@ -192,7 +200,8 @@ internal sealed class StoreScanner(IFileSystem files, StoreFolders folders, Canc
             {
                 JournalFileState.Foreign => $"the file belongs to store {file.Header.Store.Id}, not to {Identity?.Id}",
                 JournalFileState.Duplicate => $"generation {file.Generation} exists twice",
-                JournalFileState.Unreadable when Identity is null => $"the journal file's header is corrupt ({file.Check}) and no valid records follow",
+                JournalFileState.Unreadable when Identity is null =>
+                    $"the journal file's header is corrupt ({file.Check}) and no valid records follow",
                 JournalFileState.Unreadable when file.Check == HeaderCheck.BadVersion => "the file has an unsupported format version",
                 _ when file.Length is < Limits.JournalFileBytesMin or > Limits.JournalFileBytesMax =>
                     $"invalid journal file size {file.Length}: the file is truncated or is not a journal file",
@@ -223,13 +232,15 @@ internal sealed class StoreScanner(IFileSystem files, StoreFolders folders, Canc
             pack.Published = published;
         }
 
-        ILookup<Generation, InspectedJournalFile> byUse = _journals.Where(file => file.Check == HeaderCheck.Good).ToLookup(file => file.Header.Generation);
+        ILookup<Generation, InspectedJournalFile> byUse =
+            _journals.Where(file => file.Check == HeaderCheck.Good).ToLookup(file => file.Header.Generation);
         foreach (InspectedPack pack in _packs)
         {
             FindKept(pack, byUse);
         }
 
-        foreach (InspectedPack pack in _packs.Where(pack => pack.Check == HeaderCheck.Good && Identity is { } identity && pack.Header.Store.Salt != identity.Salt))
+        foreach (InspectedPack pack in _packs.Where(pack =>
+            pack.Check == HeaderCheck.Good && Identity is { } identity && pack.Header.Store.Salt != identity.Salt))
         {
             pack.IsForeign = true;
             _damages.Add(new FoundCorruption(pack.Path, 0, $"the pack belongs to store {pack.Header.Store.Id}, not to {Identity?.Id}"));
@@ -241,7 +252,8 @@ internal sealed class StoreScanner(IFileSystem files, StoreFolders folders, Canc
     {
         bool isGood = pack.Check == HeaderCheck.Good;
         Generation source = isGood ? pack.Header.Source : pack.Published?.Generation ?? default;
-        if (byUse[source].FirstOrDefault() is not { } file || (isGood && (pack.Header.KeptFile is not { } number || Path.GetFileName(file.Path) != JournalFileName.Of(number))))
+        if (byUse[source].FirstOrDefault() is not { } file
+            || (isGood && (pack.Header.KeptFile is not { } number || Path.GetFileName(file.Path) != JournalFileName.Of(number))))
         {
             return;
         }

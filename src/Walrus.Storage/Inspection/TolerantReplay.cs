@@ -107,7 +107,8 @@ internal sealed class TolerantReplay
     private string? Apply(in TopicCreatedBody created)
     {
         TopicName name = created.Name;
-        if (Store.Topics.FirstOrDefault(topic => topic.Name == name) is { Partitions: > 0 } old && old.FirstPartition != created.FirstPartition)
+        if (Store.Topics.FirstOrDefault(topic => topic.Name == name) is { Partitions: > 0 } old
+            && old.FirstPartition != created.FirstPartition)
         {
             // The name is being reused, so the old topic's delete record was lost.
             _ = Store.Apply(new TopicDeletedBody(old.Name, old.FirstPartition));

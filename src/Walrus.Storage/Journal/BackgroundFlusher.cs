@@ -16,7 +16,8 @@ internal sealed class BackgroundFlusher : IDisposable
     private volatile bool _stopping;
 
     /// <summary>A null <paramref name="interval"/> disables timed flushes.</summary>
-    public BackgroundFlusher(Flusher flusher, JournalWriter writer, Committer committer, EngineWorkers workers, TimeSpan? interval, TimeProvider time)
+    public BackgroundFlusher(
+        Flusher flusher, JournalWriter writer, Committer committer, EngineWorkers workers, TimeSpan? interval, TimeProvider time)
     {
         _flusher = flusher;
         _writer = writer;

@@ -40,5 +40,6 @@ internal sealed class DiskThroughputEstimator
     }
 
     /// <summary>Scales the sample's throughput over <paramref name="time"/> to a window size.</summary>
-    private double BytesAt(TimeSpan time) => time > TimeSpan.Zero ? _stretchBytes * (Limits.JournalBehindTime / time) : double.PositiveInfinity;
+    private double BytesAt(TimeSpan time) =>
+        time > TimeSpan.Zero ? _stretchBytes * (Limits.JournalBehindTime / time) : double.PositiveInfinity;
 }

@@ -26,7 +26,9 @@ internal sealed class EngineHealth(Type engine, ILockedDirectory? place)
     /// <summary>Records the first failure. Reports file errors as <see cref="StoreGoneException"/> if the directory was removed.</summary>
     public void Fail(StorageException fault)
     {
-        StorageException cause = fault is FileAccessException && place is { IsGone: true } ? new StoreGoneException(place.Directory) : fault;
+        StorageException cause = fault is FileAccessException && place is { IsGone: true }
+            ? new StoreGoneException(place.Directory)
+            : fault;
         if (Interlocked.CompareExchange(ref _failure, cause, null) is null)
         {
             OnFailed?.Invoke(cause);

@@ -232,7 +232,8 @@ internal sealed class Flusher(JournalWriter writer, EngineHealth health, Storage
         }
         catch (Exception fault)
         {
-            FlushFailedException failure = fault as FlushFailedException ?? new FlushFailedException(writer.Current.File.Path, fault.Message, fault);
+            FlushFailedException failure =
+                fault as FlushFailedException ?? new FlushFailedException(writer.Current.File.Path, fault.Message, fault);
             _ = activity?.SetStatus(ActivityStatusCode.Error, failure.Message);
             health.Fail(failure);
             throw failure;

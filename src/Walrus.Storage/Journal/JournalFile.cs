@@ -8,7 +8,8 @@ namespace Walrus.Storage.Journal;
 /// Bytes below <see cref="Written"/> are in the file. Bytes from there to <see cref="End"/> are in the write buffer
 /// (<see cref="JournalStage"/>).
 /// </remarks>
-internal sealed class JournalFile(IJournalFile file, Generation generation, int end, JournalStage? stage = null, DiskFullRetryWriter? writes = null)
+internal sealed class JournalFile(
+    IJournalFile file, Generation generation, int end, JournalStage? stage = null, DiskFullRetryWriter? writes = null)
 {
     private readonly Lock _drainGate = new();
     private readonly DiskFullRetryWriter _writes = writes ?? new DiskFullRetryWriter();

@@ -14,7 +14,8 @@ namespace Walrus.Storage.Journal;
 /// A file's header is durably zeroed before the file is reused. Otherwise power loss could leave an old header above new records, which
 /// would look like corruption.
 /// </remarks>
-internal sealed class JournalRing(IFileSystem files, string directory, long fileBytes, int filesMax, IReadOnlyList<IJournalFile> found, int nextNumber) : IDisposable
+internal sealed class JournalRing(
+    IFileSystem files, string directory, long fileBytes, int filesMax, IReadOnlyList<IJournalFile> found, int nextNumber) : IDisposable
 {
     private readonly ConcurrentQueue<JournalFile> _full = new();
     private readonly Queue<IJournalFile> _free = new();

@@ -14,7 +14,12 @@ namespace Walrus.Storage.Journal;
 /// that free space. Small records are buffered in <see cref="JournalStage"/> to save system calls.
 /// </remarks>
 internal sealed class JournalWriter(
-    StoreIdentity identity, JournalRing ring, JournalStage stage, Func<IEnumerable<CheckpointItem>> checkpoint, TimeProvider time, EngineEvents events)
+    StoreIdentity identity,
+    JournalRing ring,
+    JournalStage stage,
+    Func<IEnumerable<CheckpointItem>> checkpoint,
+    TimeProvider time,
+    EngineEvents events)
 {
     private readonly WritebackPacer _behind = new(time);
     private readonly OpenBatchBuffer _note = new(stage);
@@ -27,7 +32,8 @@ internal sealed class JournalWriter(
     private int _level;
 
     /// <summary>The active journal file.</summary>
-    public JournalFile Current => _current ?? throw new InvalidOperationException("The journal has no current file before the first generation.");
+    public JournalFile Current =>
+        _current ?? throw new InvalidOperationException("The journal has no current file before the first generation.");
 
     /// <summary>The end (exclusive) of the records written to the OS, flushed or not.</summary>
     public JournalPosition End => Volatile.Read(ref _current)?.EndPosition ?? default;
@@ -42,7 +48,8 @@ internal sealed class JournalWriter(
     /// <summary>
     /// The oldest generation that recovery may replay after power loss. Retained files from this generation on must not be modified.
     /// </summary>
-    public Generation OldestReplayable => Volatile.Read(ref _walk) is var walk && FlushedTo.Generation >= walk.Began ? walk.Oldest : walk.OldestBefore;
+    public Generation OldestReplayable =>
+        Volatile.Read(ref _walk) is var walk && FlushedTo.Generation >= walk.Began ? walk.Oldest : walk.OldestBefore;
 
     /// <summary>The store's format level. Changed by <see cref="TryRaise"/>.</summary>
     public FormatLevel Level
@@ -65,7 +72,8 @@ internal sealed class JournalWriter(
 
     /// <summary>Returns the bytes reserved in each file for records that free space.</summary>
     public static int ReserveBytes(int filesMax, long fileBytes) =>
-        (RecordFrame.PaddedBytes(RecordFrame.Bytes + PackPublishedBody.FixedBytes) * (filesMax + 2)) + RecordFrame.PaddedBytes(RecordFrame.Bytes) + FreeingReserveBytes(fileBytes);
+        (RecordFrame.PaddedBytes(RecordFrame.Bytes + PackPublishedBody.FixedBytes) * (filesMax + 2))
+        + RecordFrame.PaddedBytes(RecordFrame.Bytes) + FreeingReserveBytes(fileBytes);
 
     /// <summary>Enables write-behind. False when every append is flushed.</summary>
     public bool WritesBehind { get; init; }
@@ -118,7 +126,8 @@ internal sealed class JournalWriter(
     /// True when no next file is ready, and <paramref name="queuedBytes"/> more would reach the current one's headroom. Any thread.
     /// </summary>
     public bool IsJournalNearlyFull(long queuedBytes) =>
-        !ring.IsNextReady && Current.End + queuedBytes + _reserveBytes > ring.FileBytes - (ring.FileBytes / Limits.JournalHeadroomShareOfFile);
+        !ring.IsNextReady
+        && Current.End + queuedBytes + _reserveBytes > ring.FileBytes - (ring.FileBytes / Limits.JournalHeadroomShareOfFile);
 
     /// <summary>Appends a record into reserved space and returns its position. Call <see cref="WriteOut"/> before publishing it.</summary>
     public int Append(ReadOnlySpan<byte> record) => Append(record[..RecordFrame.Bytes], record[RecordFrame.Bytes..]);
@@ -177,7 +186,11 @@ internal sealed class JournalWriter(
         {
             JournalFile current = Current;
             int staged = _next - current.Written;
-            return staged > 0 && !stage.IsKept && current.File.LinksFlush && stage.Piece(current.Written, staged).Length >= staged && Dirty.Count == 1;
+            return staged > 0
+                && !stage.IsKept
+                && current.File.LinksFlush
+                && stage.Piece(current.Written, staged).Length >= staged
+                && Dirty.Count == 1;
         }
     }
 
@@ -232,9 +245,13 @@ internal sealed class JournalWriter(
         Writes.Write(file, 0, block);
         Volatile.Write(ref _walk, new Walk(generation, oldestLive, _walk.Oldest));
 
-        var next = new JournalFile(file, generation, JournalFileHeader.Bytes, stage, Writes) { WritesBehind = WritesBehind && file.CanWriteBehind ? _behind : null };
+        var next = new JournalFile(file, generation, JournalFileHeader.Bytes, stage, Writes)
+        {
+            WritesBehind = WritesBehind && file.CanWriteBehind ? _behind : null,
+        };
         next.WritesBehind?.Follow(next);
-        foreach (byte[] record in CheckpointWriter.Records([.. checkpoint().Where(item => item.Since <= Level)], generation, FlushedTo, identity.Salt))
+        foreach (byte[] record in CheckpointWriter.Records(
+            [.. checkpoint().Where(item => item.Since <= Level)], generation, FlushedTo, identity.Salt))
         {
             next.Append(record);
         }
@@ -264,7 +281,8 @@ internal sealed class JournalWriter(
         return true;
     }
 
-    private static int FreeingReserveBytes(long fileBytes) => (int)Math.Max(Limits.JournalFreeingReserveBytes, fileBytes / Limits.JournalFreeingShareOfFile);
+    private static int FreeingReserveBytes(long fileBytes) =>
+        (int)Math.Max(Limits.JournalFreeingReserveBytes, fileBytes / Limits.JournalFreeingShareOfFile);
 
     /// <summary>Bytes at the end of the file that a record must leave free.</summary>
     private int KeptFrom(JournalReserve reserve) => reserve switch

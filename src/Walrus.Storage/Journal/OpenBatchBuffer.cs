@@ -43,7 +43,12 @@ internal sealed class OpenBatchBuffer(JournalStage stage)
         for (ReadOnlySpan<byte> rest = noted[frame.Length..]; RawEntry.TryTake(ref rest, out RawEntry entry);)
         {
             EntryTimestamp time = new(header.BaseTimestamp.UnixMilliseconds + entry.TimeDelta);
-            header = header with { LastOffsetDelta = header.Count, Count = header.Count + 1, MaxTimestamp = time > header.MaxTimestamp ? time : header.MaxTimestamp };
+            header = header with
+            {
+                LastOffsetDelta = header.Count,
+                Count = header.Count + 1,
+                MaxTimestamp = time > header.MaxTimestamp ? time : header.MaxTimestamp,
+            };
         }
 
         byte[] padded = new byte[RecordFrame.PaddedBytes(noted.Length)];

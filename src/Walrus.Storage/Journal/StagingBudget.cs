@@ -62,7 +62,8 @@ internal sealed class StagingBudget(Func<long> queueBytesMax, Func<bool> isRingS
     private static bool Fits(long staged, int bytes) => staged + bytes <= Limits.StagedBytesMax || staged == 0;
 
     /// <summary>Also fails on contention.</summary>
-    private bool TryTake(int bytes) => Bytes is var staged && Fits(staged, bytes) && Interlocked.CompareExchange(ref _bytes, staged + bytes, staged) == staged;
+    private bool TryTake(int bytes) =>
+        Bytes is var staged && Fits(staged, bytes) && Interlocked.CompareExchange(ref _bytes, staged + bytes, staged) == staged;
 
     /// <summary>
     /// Admits waiters one at a time, in order. The first waiter proceeds after the next commit without rechecking, so new callers cannot

@@ -40,7 +40,8 @@ internal sealed class WritebackPacer(TimeProvider time) : PoolJob
     /// <summary>
     /// The unflushed size at which appends wait. Not reduced on disks where every flush is slow, because that would only lower throughput.
     /// </summary>
-    public long UnflushedBytesMax => _canFlushQuickly ? Math.Clamp(2L * _pace.Bytes, Limits.UnflushedBytesMin, Limits.UnflushedBytesMax) : Limits.UnflushedBytesMax;
+    public long UnflushedBytesMax =>
+        _canFlushQuickly ? Math.Clamp(2L * _pace.Bytes, Limits.UnflushedBytesMin, Limits.UnflushedBytesMax) : Limits.UnflushedBytesMax;
 
     private int PieceBytes => (WindowBytes / PiecesOfWindow) & -PageBytesMax;
 

@@ -39,7 +39,8 @@ internal static class ArchivePolicy
 
         long stretchBytes = file.LiveBytes / file.Stretches;
         return file.IsLate
-            ? stretchBytes >= bounds.LateStretchBytesMin || (file.Partitions <= Limits.KeptLatePartitionsMax && stretchBytes >= bounds.BatchBytesMin)
+            ? stretchBytes >= bounds.LateStretchBytesMin
+                || (file.Partitions <= Limits.KeptLatePartitionsMax && stretchBytes >= bounds.BatchBytesMin)
             : !file.Compresses && stretchBytes >= bounds.StretchBytesMin && file.LiveBytes / file.Batches >= bounds.BatchBytesMin;
     }
 }

@@ -5,7 +5,8 @@ using Walrus.Storage.Topics;
 namespace Walrus.Storage.Packing;
 
 /// <summary>Archives full journal files by retaining or rewriting them, as <see cref="ArchivePolicy"/> decides.</summary>
-internal sealed class ArchiveWriter(EngineContext context, Packer packer, JournalFileRetainer keeper, ArchiveThresholds bounds, bool compresses)
+internal sealed class ArchiveWriter(
+    EngineContext context, Packer packer, JournalFileRetainer keeper, ArchiveThresholds bounds, bool compresses)
 {
     /// <summary>
     /// Never retain files if every append is flushed (recycled files flush three times faster), or if the disk is nearly full.
@@ -28,7 +29,9 @@ internal sealed class ArchiveWriter(EngineContext context, Packer packer, Journa
         context.Catalog.ReservePackSpace();
         try
         {
-            return isFull && MayKeep && ArchivePolicy.Keeps(FactsOf(file, runs), bounds) ? keeper.Write(file, runs) : packer.Write(file, runs, rest);
+            return isFull && MayKeep && ArchivePolicy.Keeps(FactsOf(file, runs), bounds)
+                ? keeper.Write(file, runs)
+                : packer.Write(file, runs, rest);
         }
         catch (StorageException)
         {
@@ -45,12 +48,14 @@ internal sealed class ArchiveWriter(EngineContext context, Packer packer, Journa
     {
         foreach ((PartitionLog log, _) in pack.Runs)
         {
-            int row = pack.Reader.FindRow(log.Id) ?? throw new InvalidOperationException("The new pack is missing a partition that was just written to it.");
+            int row = pack.Reader.FindRow(log.Id)
+                ?? throw new InvalidOperationException("The new pack is missing a partition that was just written to it.");
             log.Index.Repack(pack.Body.Generation, new PackedRun(pack.Reader, row));
         }
 
         context.Packs.Add(pack.Reader);
-        context.Events.Watched?.Raise(new EngineEvent.PackPublished((long)pack.Body.Pack.Value, (long)pack.Body.Generation.Value, pack.Body.FileBytes));
+        context.Events.Watched?.Raise(
+            new EngineEvent.PackPublished((long)pack.Body.Pack.Value, (long)pack.Body.Generation.Value, pack.Body.FileBytes));
     }
 
     /// <summary>Retains or recycles an archived journal file. <paramref name="pack"/> is null if the file had no live entries.</summary>
@@ -89,6 +94,11 @@ internal sealed class ArchiveWriter(EngineContext context, Packer packer, Journa
             batches += run.Slots.Length;
         }
 
-        return new JournalFileStats(file.File.Length, bytes, batches, stretches, runs.Length) { WasCut = file.WasCut, IsLate = context.Ring.IsLate, Compresses = compresses };
+        return new JournalFileStats(file.File.Length, bytes, batches, stretches, runs.Length)
+        {
+            WasCut = file.WasCut,
+            IsLate = context.Ring.IsLate,
+            Compresses = compresses,
+        };
     }
 }

@@ -33,7 +33,8 @@ internal sealed class JournalArchiver : IDisposable
     private JournalRing Ring => _context.Ring;
 
     /// <summary>Retained files are not recycled, so prepare the next file before archiving. A fast writer would otherwise stall.</summary>
-    private bool IsNextDue => _context.Writer.IsNextWanted || _context.Committer.IsStarved || (_keptLast && Ring.FullCount > 0 && !Ring.IsLateWithNext);
+    private bool IsNextDue =>
+        _context.Writer.IsNextWanted || _context.Committer.IsStarved || (_keptLast && Ring.FullCount > 0 && !Ring.IsLateWithNext);
 
     public void Start()
     {

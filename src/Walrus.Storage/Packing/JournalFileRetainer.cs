@@ -74,7 +74,11 @@ internal sealed class JournalFileRetainer(IFileSystem files, StoreCatalog catalo
             if (index.Count > itemsBefore && index[^1].End == slot.Position && index[^1].Bytes < Limits.PackIndexStrideBytes)
             {
                 PackIndexItem item = index[^1];
-                index[^1] = item with { Bytes = item.Bytes + (uint)padded, MaxTimestamp = slot.MaxTimestamp > item.MaxTimestamp ? slot.MaxTimestamp : item.MaxTimestamp };
+                index[^1] = item with
+                {
+                    Bytes = item.Bytes + (uint)padded,
+                    MaxTimestamp = slot.MaxTimestamp > item.MaxTimestamp ? slot.MaxTimestamp : item.MaxTimestamp,
+                };
             }
             else
             {
@@ -86,7 +90,19 @@ internal sealed class JournalFileRetainer(IFileSystem files, StoreCatalog catalo
         Offset next = slots[^1].Next;
         int items = index.Count - itemsBefore;
         return new PackRun(
-            partition, run.First, next, position, bytes, PlainBytes: bytes, slots.Length, next - run.First - run.Holes, min, max, IndexPosition: 0, items, IndexCrc: 0)
+            partition,
+            run.First,
+            next,
+            position,
+            bytes,
+            PlainBytes: bytes,
+            slots.Length,
+            next - run.First - run.Holes,
+            min,
+            max,
+            IndexPosition: 0,
+            items,
+            IndexCrc: 0)
         {
             Between = (uint)(index[^1].End - position - bytes),
         };

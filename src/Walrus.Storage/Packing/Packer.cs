@@ -22,7 +22,8 @@ internal sealed class Packer(PackEncoding encoding, StoreCatalog catalog, PackSe
         try
         {
             PackId id = catalog.TakePack();
-            (PackPublishedBody body, PackReader reader) = packSet.Write(id, file.Generation, target => WriteFile(target, id, file, runs, rest));
+            (PackPublishedBody body, PackReader reader) =
+                packSet.Write(id, file.Generation, target => WriteFile(target, id, file, runs, rest));
             _ = activity?.SetTag("walrus.pack.bytes", body.FileBytes);
             meter.Packed(body.FileBytes, reader.Runs.Sum(run => run.PlainBytes));
             return new WrittenPack(body, runs, reader);
@@ -78,7 +79,8 @@ internal sealed class Packer(PackEncoding encoding, StoreCatalog catalog, PackSe
 
     private void CheckFrame(ReadOnlySpan<byte> record, JournalFile source, in BatchSlot slot, PartitionLog log)
     {
-        if (RecordFrame.TryRead(record, source.Generation, packSet.Identity.Salt.At(slot.Position), record.Length, out FrameHeader frame) != FrameCheck.Good
+        if (RecordFrame.TryRead(record, source.Generation, packSet.Identity.Salt.At(slot.Position), record.Length, out FrameHeader frame)
+            != FrameCheck.Good
             || frame.Partition != log.Id)
         {
             throw new StoreCorruptException(source.File.Path, slot.Position, "a record does not match its checksum", log.Topic, slot.Base);

@@ -28,7 +28,9 @@ internal sealed class PackBatchWriter(PackWriter writer, PackEncoding encoding) 
     public void Add(ReadOnlySpan<byte> batch, bool isChecked = false)
     {
         // Verify the CRC before merging replaces it. PackWriter reports a corrupt batch.
-        bool isIntact = isChecked ? BatchHeader.TryRead(batch, out BatchHeader header) : BatchCheck.VerifyHeader(batch, out header) == BatchFault.None;
+        bool isIntact = isChecked
+            ? BatchHeader.TryRead(batch, out BatchHeader header)
+            : BatchCheck.VerifyHeader(batch, out header) == BatchFault.None;
         if (!_joiner.IsEmpty && isIntact && _joiner.TryAdd(batch, _joinedBytesMax))
         {
             return;

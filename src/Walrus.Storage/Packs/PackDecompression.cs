@@ -16,7 +16,10 @@ internal static class PackDecompression
         {
             _ = BatchHeader.TryRead(batch, out BatchHeader header);
             if (header.IsCompressed && header.NextOffset > from
-                && (!mayBeCompressed || header.Compression == CompressionCode.Brotli || header.BaseOffset < from || header.NextOffset > until))
+                && (!mayBeCompressed
+                    || header.Compression == CompressionCode.Brotli
+                    || header.BaseOffset < from
+                    || header.NextOffset > until))
             {
                 return true;
             }
@@ -29,7 +32,8 @@ internal static class PackDecompression
     /// Decompresses batches from offset <paramref name="from"/>, up to <paramref name="bytesMax"/> of output but at least one batch.
     /// </summary>
     /// <exception cref="StoreCorruptException">The first batch cannot be decompressed.</exception>
-    public static PlainRecords Decompress(BatchDecompressor decompressor, in PackBatches read, in BatchLocation at, Offset from, int bytesMax)
+    public static PlainRecords Decompress(
+        BatchDecompressor decompressor, in PackBatches read, in BatchLocation at, Offset from, int bytesMax)
     {
         using RecordBuffer records = new();
         int stored = 0;
@@ -40,7 +44,9 @@ internal static class PackDecompression
             if (header.NextOffset > from)
             {
                 int before = records.Bytes;
-                DecompressFault fault = before > 0 && !Fits(decompressor, batch, header, bytesMax - before) ? DecompressFault.TooLarge : Add(decompressor, batch, header, records);
+                DecompressFault fault = before > 0 && !Fits(decompressor, batch, header, bytesMax - before)
+                    ? DecompressFault.TooLarge
+                    : Add(decompressor, batch, header, records);
                 if (fault != DecompressFault.None || (before > 0 && records.Bytes > bytesMax))
                 {
                     if (before == 0)
@@ -66,7 +72,8 @@ internal static class PackDecompression
     /// <summary>
     /// Returns the uncompressed batch, using the empty buffer <paramref name="room"/> if necessary. Throws if the data is corrupt.
     /// </summary>
-    public static ReadOnlySpan<byte> Plain(BatchDecompressor decompressor, ReadOnlySpan<byte> batch, BatchHeader header, RecordBuffer room, BatchLocation at)
+    public static ReadOnlySpan<byte> Plain(
+        BatchDecompressor decompressor, ReadOnlySpan<byte> batch, BatchHeader header, RecordBuffer room, BatchLocation at)
     {
         if (!header.IsCompressed)
         {
@@ -78,9 +85,11 @@ internal static class PackDecompression
     }
 
     private static bool Fits(BatchDecompressor decompressor, ReadOnlySpan<byte> batch, in BatchHeader header, int bytesLeft) =>
-        RecordFrame.PaddedBytes(RecordFrame.Bytes + (header.IsCompressed ? decompressor.ClaimedBytes(batch, header) : batch.Length)) <= bytesLeft;
+        RecordFrame.PaddedBytes(RecordFrame.Bytes + (header.IsCompressed ? decompressor.ClaimedBytes(batch, header) : batch.Length))
+        <= bytesLeft;
 
-    private static DecompressFault Add(BatchDecompressor decompressor, ReadOnlySpan<byte> batch, in BatchHeader header, RecordBuffer records)
+    private static DecompressFault Add(
+        BatchDecompressor decompressor, ReadOnlySpan<byte> batch, in BatchHeader header, RecordBuffer records)
     {
         if (header.IsCompressed)
         {
@@ -93,7 +102,11 @@ internal static class PackDecompression
     }
 
     private static StoreCorruptException Fault(DecompressFault fault, in BatchLocation at, in BatchHeader header) => new(
-        at.Path, at.Position, $"a compressed batch (code {(int)header.Compression}) cannot be decompressed ({fault})", at.Topic, header.BaseOffset);
+        at.Path,
+        at.Position,
+        $"a compressed batch (code {(int)header.Compression}) cannot be decompressed ({fault})",
+        at.Topic,
+        header.BaseOffset);
 }
 
 /// <summary>The location and topic of a batch, for error messages.</summary>

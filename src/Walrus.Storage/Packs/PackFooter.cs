@@ -59,7 +59,10 @@ internal static class PackFooter
         {
             bool isInPlace = keptBytes is { } kept
                 ? run.Position >= HeaderBlock.Bytes && run.Position <= kept && run.Bytes <= kept && run.End <= kept
-                : run.Position == at && run.Bytes <= footerPosition - at && run.Between == 0 && (run.IndexItems - 1L) * Limits.PackIndexStrideBytes < run.Bytes;
+                : run.Position == at
+                    && run.Bytes <= footerPosition - at
+                    && run.Between == 0
+                    && (run.IndexItems - 1L) * Limits.PackIndexStrideBytes < run.Bytes;
             if (run.Partition <= before || !isInPlace || !IsPossible(run))
             {
                 return false;

@@ -48,7 +48,12 @@ internal sealed class PackReader : IDisposable
     /// </summary>
     /// <exception cref="StoreCorruptException">The file is corrupt or is a different pack.</exception>
     public static PackReader Open(
-        IReadOnlyFile file, StoreIdentity identity, PackId id, long expectedBytes, uint expectedFooterCrc, Func<int, IReadOnlyFile>? openKept = null)
+        IReadOnlyFile file,
+        StoreIdentity identity,
+        PackId id,
+        long expectedBytes,
+        uint expectedFooterCrc,
+        Func<int, IReadOnlyFile>? openKept = null)
     {
         if (file.Length != expectedBytes || expectedBytes < PackHeader.Bytes + PackFooter.HeadBytes + PackTrailer.Bytes)
         {
@@ -307,7 +312,8 @@ internal sealed class PackReader : IDisposable
 
     private PackRunIndex IndexOf(in PackRun run) => PackRunIndex.Read(_file, run, IsKept);
 
-    private int RowOf(in PackRun run) => FindRow(run.Partition) ?? throw new InvalidOperationException("The partition run belongs to a different pack.");
+    private int RowOf(in PackRun run) =>
+        FindRow(run.Partition) ?? throw new InvalidOperationException("The partition run belongs to a different pack.");
 
     private long CheckFound(in PackRun run, long found) =>
         found >= run.Position && found < run.End && found % RecordFrame.Alignment == 0

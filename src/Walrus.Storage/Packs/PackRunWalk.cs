@@ -66,7 +66,8 @@ internal struct PackRunWalk(string path, PackHeader pack, PackRun run, long star
 
     private readonly FrameHeader Peek(ReadOnlySpan<byte> from)
     {
-        FrameCheck check = RecordFrame.TryPeek(from, pack.Source, pack.SaltAt(_position), RecordFrame.RecordBytesMax, out FrameHeader frame);
+        FrameCheck check =
+            RecordFrame.TryPeek(from, pack.Source, pack.SaltAt(_position), RecordFrame.RecordBytesMax, out FrameHeader frame);
         if (check != FrameCheck.Good)
         {
             throw Corrupt($"a frame header of partition {run.Partition} is corrupt ({check})");

@@ -4,8 +4,8 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage.Packs;
 
 /// <summary>
-/// Writes a pack sequentially (docs/internals/formats/pack.md). Add batches in partition and offset order, then call <see cref="Finish"/>. Not
-/// thread-safe. The caller disposes the file, flushes its directory, and deletes it after any exception.
+/// Writes a pack sequentially (docs/internals/formats/pack.md). Add batches in partition and offset order, then call <see cref="Finish"/>.
+/// Not thread-safe. The caller disposes the file, flushes its directory, and deletes it after any exception.
 /// </summary>
 internal sealed class PackWriter : IDisposable
 {
@@ -128,7 +128,8 @@ internal sealed class PackWriter : IDisposable
         else if (partition < _runs[^1].Partition || header.BaseOffset < _runs[^1].Next)
         {
             throw new InvalidOperationException(
-                $"Batch out of order: partition {partition} offset {header.BaseOffset} after partition {_runs[^1].Partition} offset {_runs[^1].Next}.");
+                $"Batch out of order: partition {partition} offset {header.BaseOffset} after partition {_runs[^1].Partition} offset "
+                    + $"{_runs[^1].Next}.");
         }
 
         _runs[^1] = Count(_runs[^1], header, stored.Length, plainBytes, min, max);

@@ -23,7 +23,8 @@ internal sealed class RetainedFileReader(IReadOnlyFile pack, IReadOnlyFile kept,
         if (check != HeaderCheck.Good || header.Store != pack.Store || header.Generation != pack.Source || header.FileBytes > kept.Length)
         {
             throw kept.Corrupt(0, check == HeaderCheck.Good
-                ? $"the retained journal file has generation {header.Generation} and {header.FileBytes} bytes; expected generation {pack.Source}"
+                ? $"the retained journal file has generation {header.Generation} and {header.FileBytes} bytes; "
+                    + $"expected generation {pack.Source}"
                 : $"the retained journal file's header is corrupt ({check})");
         }
     }
@@ -37,7 +38,8 @@ internal sealed class RetainedFileReader(IReadOnlyFile pack, IReadOnlyFile kept,
     }
 
     /// <summary>As <see cref="PackReader.BytesBehind"/>.</summary>
-    public long BytesBehind(in PackRun run, int row, Offset offset) => StretchesOf(run, row).Sum(item => item.Base >= offset ? item.Bytes : 0L);
+    public long BytesBehind(in PackRun run, int row, Offset offset) =>
+        StretchesOf(run, row).Sum(item => item.Base >= offset ? item.Bytes : 0L);
 
     /// <summary>As <see cref="PackReader.BytesBetween"/>.</summary>
     public long BytesBetween(in PackRun run, int row, long from, long to)
@@ -118,7 +120,9 @@ internal sealed class RetainedFileReader(IReadOnlyFile pack, IReadOnlyFile kept,
             while (!isFull && at < stretches.Length)
             {
                 int last = at;
-                while (last + 1 < stretches.Length && stretches[last + 1].Position == stretches[last].End && stretches[last].End - position < into.Length - used)
+                while (last + 1 < stretches.Length
+                    && stretches[last + 1].Position == stretches[last].End
+                    && stretches[last].End - position < into.Length - used)
                 {
                     last++;
                 }

@@ -109,7 +109,8 @@ internal sealed class DirectoryScan(IFileSystem files, StoreFolders folders) : I
         }
 
         // Files older than the oldest live generation are archived and need not be opened.
-        Generation oldest = found.Where(file => file.Check == HeaderCheck.Good).Select(file => file.Header).OrderBy(header => header.Generation.Value).LastOrDefault().OldestLive;
+        Generation oldest = found.Where(file => file.Check == HeaderCheck.Good).Select(file => file.Header)
+            .OrderBy(header => header.Generation.Value).LastOrDefault().OldestLive;
         foreach (ScannedFile file in found)
         {
             bool isIdle = file.Check == HeaderCheck.Good && file.Header.Generation < oldest;
@@ -123,7 +124,8 @@ internal sealed class DirectoryScan(IFileSystem files, StoreFolders folders) : I
         long length = file.Length;
         if (length is < Limits.JournalFileBytesMin or > Limits.JournalFileBytesMax)
         {
-            throw new StoreCorruptException(path, length, $"invalid journal file size {length}: the file is truncated or is not a journal file");
+            throw new StoreCorruptException(
+                path, length, $"invalid journal file size {length}: the file is truncated or is not a journal file");
         }
 
         byte[] block = new byte[JournalFileHeader.Bytes];

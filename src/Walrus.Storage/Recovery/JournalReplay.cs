@@ -55,7 +55,10 @@ internal sealed class JournalReplay(IReadOnlyList<ChainLink> chain, StoreIdentit
         while (position < end)
         {
             FoundRecord record = reader.At(position);
-            if (!record.IsGood && isLast && tail is not null && tail.TryTake(position, end, generation, identity.Salt, out FoundRecord staged))
+            if (!record.IsGood
+                && isLast
+                && tail is not null
+                && tail.TryTake(position, end, generation, identity.Salt, out FoundRecord staged))
             {
                 // The crashed process wrote this record only to the write buffer. Copy it to the journal.
                 scanned.File.Write(position, staged.Bytes[..staged.Frame.PaddedBytes]);
@@ -137,7 +140,8 @@ internal sealed class JournalReplay(IReadOnlyList<ChainLink> chain, StoreIdentit
             partition.Times = partition.Times.With(header.BaseOffset, begun.Store);
         }
 
-        partition.AddBatch(file, new BatchSlot(header.BaseOffset, header.Span, position, frame.Length, header.MaxTimestamp), header.Span - header.Count);
+        partition.AddBatch(
+            file, new BatchSlot(header.BaseOffset, header.Span, position, frame.Length, header.MaxTimestamp), header.Span - header.Count);
         _entries += header.Count;
         return null;
     }

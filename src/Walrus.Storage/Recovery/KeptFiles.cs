@@ -8,7 +8,8 @@ namespace Walrus.Storage.Recovery;
 /// <summary>Identifies journal files that packs retain. These files must never be recycled.</summary>
 internal sealed class KeptFiles(IFileSystem files, StoreFolders folders, IReadOnlyList<ScannedFile> journal)
 {
-    private readonly Dictionary<Generation, ScannedFile> _byUse = journal.Where(file => file.Check == HeaderCheck.Good).ToDictionary(file => file.Header.Generation);
+    private readonly Dictionary<Generation, ScannedFile> _byUse =
+        journal.Where(file => file.Check == HeaderCheck.Good).ToDictionary(file => file.Header.Generation);
 
     /// <summary>
     /// Returns the journal file that <paramref name="pack"/> retains. Returns null for an ordinary pack, or if the file was recycled.

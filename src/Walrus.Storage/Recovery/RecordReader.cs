@@ -48,7 +48,8 @@ internal sealed class RecordReader(ByteWindow window, Generation generation, Fil
     public static int NextCandidate(ReadOnlySpan<byte> bytes, Generation first, Generation last)
     {
         int at = 0;
-        while (at + RecordFrame.Bytes <= bytes.Length && RecordFrame.GenerationOf(bytes[at..]).Value - first.Value > last.Value - first.Value)
+        while (at + RecordFrame.Bytes <= bytes.Length
+            && RecordFrame.GenerationOf(bytes[at..]).Value - first.Value > last.Value - first.Value)
         {
             at += RecordFrame.Alignment;
         }

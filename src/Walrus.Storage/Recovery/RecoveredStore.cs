@@ -34,9 +34,11 @@ internal sealed class RecoveredStore
     public RecoveredPartition this[PartitionId id] => _partitions[id];
 
     /// <summary>The topic's partitions in order.</summary>
-    public IEnumerable<RecoveredPartition> PartitionsOf(TopicCreatedBody topic) => Enumerable.Range(0, topic.Partitions).Select(number => this[topic.IdOf(number)]);
+    public IEnumerable<RecoveredPartition> PartitionsOf(TopicCreatedBody topic) =>
+        Enumerable.Range(0, topic.Partitions).Select(number => this[topic.IdOf(number)]);
 
-    public RetentionPolicy RetentionOf(in TopicCreatedBody topic) => _retention.GetValueOrDefault(topic.FirstPartition, RetentionPolicy.Keep);
+    public RetentionPolicy RetentionOf(in TopicCreatedBody topic) =>
+        _retention.GetValueOrDefault(topic.FirstPartition, RetentionPolicy.Keep);
 
     /// <summary>Loads a checkpoint. Returns an error description or null.</summary>
     public string? Restore(IReadOnlyList<CheckpointItem> items)
@@ -69,7 +71,8 @@ internal sealed class RecoveredStore
     /// <summary>Applies a control record other than a checkpoint part. Returns an error description or null.</summary>
     public string? Apply(in FrameHeader frame, ReadOnlySpan<byte> body) => frame.Kind switch
     {
-        RecordKind.Trimmed or RecordKind.Cut or RecordKind.CursorDeleted or RecordKind.Stored when Find(frame.Partition) is null => Missing(frame.Partition),
+        RecordKind.Trimmed or RecordKind.Cut or RecordKind.CursorDeleted or RecordKind.Stored when Find(frame.Partition) is null =>
+            Missing(frame.Partition),
         RecordKind.TopicCreated when TopicCreatedBody.TryRead(body, out TopicCreatedBody created) => Apply(created),
         RecordKind.CursorMoved when CursorMovedBody.TryRead(body, out CursorMovedBody moved) => Apply(frame.Partition, moved),
         RecordKind.SegmentSealed when SegmentSealedBody.TryRead(body, out SegmentSealedBody seal) => Apply(frame.Partition, seal),
@@ -81,7 +84,8 @@ internal sealed class RecoveredStore
         RecordKind.Cut when TruncatedBody.TryRead(body, out TruncatedBody cut) => this[frame.Partition].Apply(cut),
         RecordKind.CursorDeleted when CursorDeletedBody.TryRead(body, out CursorDeletedBody gone) => this[frame.Partition].Apply(gone),
         RecordKind.ValueSet when ValueSetBody.TryRead(body, out ValueSetBody set) => Apply(set),
-        RecordKind.Stored when AppendTimeBody.TryRead(body, out AppendTimeBody stored) => Apply(stored.At) ?? this[frame.Partition].Apply(stored, frame.Generation),
+        RecordKind.Stored when AppendTimeBody.TryRead(body, out AppendTimeBody stored) =>
+            Apply(stored.At) ?? this[frame.Partition].Apply(stored, frame.Generation),
         RecordKind.FlushMark or RecordKind.Closed => null,
         RecordKind.CheckpointPart => "unexpected checkpoint record outside a checkpoint",
         _ => Unreadable(frame.Kind),
@@ -100,7 +104,8 @@ internal sealed class RecoveredStore
         for (int i = 0; i < created.Partitions; i++)
         {
             PartitionId id = created.IdOf(i);
-            if (!_partitions.TryAdd(id, new RecoveredPartition(id, created.Name, i) { Start = created.Start, End = created.Start, FirstBase = created.Start }))
+            if (!_partitions.TryAdd(
+                id, new RecoveredPartition(id, created.Name, i) { Start = created.Start, End = created.Start, FirstBase = created.Start }))
             {
                 return $"partition {id.Value} is created twice";
             }
@@ -111,9 +116,11 @@ internal sealed class RecoveredStore
         return null;
     }
 
-    public string? Apply(PartitionId owner, in CursorMovedBody moved) => Find(owner) is { } partition ? partition.Apply(moved) : Missing(owner);
+    public string? Apply(PartitionId owner, in CursorMovedBody moved) =>
+        Find(owner) is { } partition ? partition.Apply(moved) : Missing(owner);
 
-    public string? Apply(PartitionId owner, in SegmentSealedBody seal) => Find(owner) is { } partition ? partition.Apply(seal) : Missing(owner);
+    public string? Apply(PartitionId owner, in SegmentSealedBody seal) =>
+        Find(owner) is { } partition ? partition.Apply(seal) : Missing(owner);
 
     public string? Apply(in PackPublishedBody published)
     {

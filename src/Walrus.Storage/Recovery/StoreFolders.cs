@@ -22,5 +22,6 @@ internal sealed record StoreFolders(string Root)
         name is JournalName or PacksName or "lost+found" || name.StartsWith(LockName, StringComparison.Ordinal);
 
     /// <summary>Returns the paths of entries that do not belong to the store.</summary>
-    public IEnumerable<string> Foreign(IEnumerable<string> names) => names.Where(name => !IsKnown(name)).Select(name => Path.Combine(Root, name));
+    public IEnumerable<string> Foreign(IEnumerable<string> names) =>
+        names.Where(name => !IsKnown(name)).Select(name => Path.Combine(Root, name));
 }

@@ -44,7 +44,13 @@ internal sealed class StoreRecovery(IFileSystem files, StoreFolders folders, Fun
         var published = replay.Store.Packs.Select(pack => pack.Pack).ToHashSet();
         PackId[] unpublished = [.. scan.PackFiles.Where(id => !published.Contains(id))];
         IReadOnlyList<string> givenUp = SetKeptApart(scan, ref replay, unpublished);
-        return new RecoveryOutcome(identity, replay, next, scan) { Unpublished = unpublished, GivenUp = givenUp, Level = chain[^1].Scanned.Header.Level, Begun = chain[^1].Scanned.Header.Created };
+        return new RecoveryOutcome(identity, replay, next, scan)
+        {
+            Unpublished = unpublished,
+            GivenUp = givenUp,
+            Level = chain[^1].Scanned.Header.Level,
+            Begun = chain[^1].Scanned.Header.Created,
+        };
     }
 
     /// <summary>Starts a new store after checking that no data exists. Zeroed headers alone could also be corruption.</summary>
@@ -102,7 +108,8 @@ internal sealed class StoreRecovery(IFileSystem files, StoreFolders folders, Fun
 
         // If a file's index was never published, the file is still part of the journal.
         var walked = replay.Files.Select(file => file.File).ToHashSet();
-        ScannedFile[] givenUp = [.. unpublished.Select(id => kept.Find(id)).OfType<ScannedFile>().Where(file => !walked.Contains(file.File))];
+        ScannedFile[] givenUp =
+            [.. unpublished.Select(id => kept.Find(id)).OfType<ScannedFile>().Where(file => !walked.Contains(file.File))];
         var apart = history.Select(file => file.File).ToHashSet();
         replay = replay with { Files = [.. replay.Files.Where(file => !apart.Contains(file.File))] };
         scan.TakeOut([.. history, .. givenUp]);
@@ -116,7 +123,8 @@ internal sealed class StoreRecovery(IFileSystem files, StoreFolders folders, Fun
         {
             if (!scan.PackFiles.Contains(pack.Pack))
             {
-                throw new StoreCorruptException(Path.Combine(folders.Packs, PackFile.Name(pack.Pack)), 0, "a pack file referenced by the journal is missing");
+                throw new StoreCorruptException(
+                    Path.Combine(folders.Packs, PackFile.Name(pack.Pack)), 0, "a pack file referenced by the journal is missing");
             }
         }
     }
@@ -140,7 +148,8 @@ internal sealed record RecoveryOutcome(StoreIdentity Identity, ReplayResult? Rep
     public EntryTimestamp? Begun { get; init; }
 
     /// <summary>The last known clock readings.</summary>
-    public StoreInstant? Clock => Store.Clock ?? (Begun is { } begun ? new StoreInstant(begun.UnixMilliseconds, begun.UnixMilliseconds) : null);
+    public StoreInstant? Clock =>
+        Store.Clock ?? (Begun is { } begun ? new StoreInstant(begun.UnixMilliseconds, begun.UnixMilliseconds) : null);
 
     public RecoveredStore Store { get; } = Replay?.Store ?? new RecoveredStore();
 

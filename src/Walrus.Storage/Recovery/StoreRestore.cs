@@ -52,7 +52,9 @@ internal sealed class StoreRestore(RecoveredStore store, StoreFolders folders, E
             RecoveredPartition recovered = store[id];
             var index = new PartitionIndex(id, recovered.Start, recovered.End, Layout(recovered, [.. packed[id]]))
             {
-                Times = recovered.Start == recovered.End ? context.Times.Began : recovered.Times.With(recovered.End, context.Times.Clock.Now),
+                Times = recovered.Start == recovered.End
+                    ? context.Times.Began
+                    : recovered.Times.With(recovered.End, context.Times.Clock.Now),
                 TimedAt = context.Times.BeganAt,
             };
             var chain = new SegmentChain(recovered.FirstSegment, recovered.FirstBase);
@@ -103,7 +105,8 @@ internal sealed class StoreRestore(RecoveredStore store, StoreFolders folders, E
         List<JournalRun> journaled = [];
 
         // Ignore runs below the log start offset. Keep a partly trimmed run whole.
-        foreach ((_, Offset first, Offset next, object run) in all.Where(run => run.Next > partition.Start).OrderByDescending(run => run.Generation.Value))
+        foreach ((_, Offset first, Offset next, object run) in all.Where(run => run.Next > partition.Start)
+            .OrderByDescending(run => run.Generation.Value))
         {
             if (limit <= partition.Start)
             {

@@ -26,7 +26,9 @@ internal static class SuspectFile
             position += RecordReader.NextCandidate(window.From(position, Covered), first, new Generation(uint.MaxValue));
             ReadOnlySpan<byte> bytes = window.From(position, Covered);
             Generation named = bytes.Length >= RecordFrame.Bytes ? RecordFrame.GenerationOf(bytes) : default;
-            if (named >= first && named > newest && RecordFrame.TryPeek(bytes, named, salt.At(position), RecordFrame.RecordBytesMax, out _) == FrameCheck.Good)
+            if (named >= first
+                && named > newest
+                && RecordFrame.TryPeek(bytes, named, salt.At(position), RecordFrame.RecordBytesMax, out _) == FrameCheck.Good)
             {
                 newest = named;
             }

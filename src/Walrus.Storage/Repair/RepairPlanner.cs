@@ -26,8 +26,10 @@ internal sealed class RepairPlanner(TolerantReplay state, RepairKeep keep, Func<
         List<RepairedTopic> report = [];
         foreach (TopicCreatedBody created in state.Store.Topics.OrderBy(topic => topic.FirstPartition.Value))
         {
-            (CheckpointPartition New, RepairedPartition Report)[] planned = [.. state.Store.PartitionsOf(created).Select(old => PlanPartition(old, created))];
-            topics.Add(new CheckpointTopic(created.Name, state.Store.RetentionOf(created), [.. planned.Select(partition => partition.New)]));
+            (CheckpointPartition New, RepairedPartition Report)[] planned =
+                [.. state.Store.PartitionsOf(created).Select(old => PlanPartition(old, created))];
+            topics.Add(
+                new CheckpointTopic(created.Name, state.Store.RetentionOf(created), [.. planned.Select(partition => partition.New)]));
             report.Add(new RepairedTopic(created.Name, IsNameLost: false, [.. planned.Select(partition => partition.Report)]));
         }
 
@@ -77,7 +79,8 @@ internal sealed class RepairPlanner(TolerantReplay state, RepairKeep keep, Func<
         PartitionSequence sequence = PartitionSequence.Of(pieces, Offset.Zero, Offset.Zero, tighten);
         TopicName name = _names.ForOrphan(pieces.Id.Value);
         Offset first = sequence.Stretches.Count > 0 ? sequence.Stretches[0].Offsets.From : Offset.Zero;
-        List<SavedRange> saved = [.. sequence.Stretches.Select((stretch, i) => Salvage(i == 0 ? name : _names.For(name, null, stretch.Offsets.From), stretch))];
+        List<SavedRange> saved =
+            [.. sequence.Stretches.Select((stretch, i) => Salvage(i == 0 ? name : _names.For(name, null, stretch.Offsets.From), stretch))];
         return new RepairedTopic(name, IsNameLost: true, [new RepairedPartition
         {
             Number = 0,
@@ -105,6 +108,11 @@ internal sealed class RepairPlanner(TolerantReplay state, RepairKeep keep, Func<
         Offset[] ends = [.. old.SealedEnds.Where(end => end <= planned.Offsets.To)];
         int gone = ends.TakeWhile(end => end <= planned.Offsets.From).Count();
         Offset firstBase = gone > 0 ? ends[gone - 1] : Offset.Min(old.FirstBase, planned.Offsets.From);
-        return planned with { FirstSegment = new SegmentNumber(old.FirstSegment.Value + gone), FirstBase = firstBase, SealedEnds = ends[gone..] };
+        return planned with
+        {
+            FirstSegment = new SegmentNumber(old.FirstSegment.Value + gone),
+            FirstBase = firstBase,
+            SealedEnds = ends[gone..],
+        };
     }
 }

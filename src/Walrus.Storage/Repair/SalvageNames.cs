@@ -18,7 +18,8 @@ internal sealed class SalvageNames(IEnumerable<TopicName> taken)
     }
 
     /// <summary>For a partition whose topic is unknown.</summary>
-    public TopicName ForOrphan(uint partition) => Take(string.Create(CultureInfo.InvariantCulture, $"salvaged-partition-{partition}"), string.Empty);
+    public TopicName ForOrphan(uint partition) =>
+        Take(string.Create(CultureInfo.InvariantCulture, $"salvaged-partition-{partition}"), string.Empty);
 
     private TopicName Take(string stem, string suffix)
     {

@@ -19,7 +19,8 @@ internal sealed class StoreRepair(IFileSystem files, RepairOptions options, Func
         StoreScanner survey = StoreScanner.Run(files, _from, deep: true, keepsTorn: true, cancellation);
         if (survey.Identity is not { } identity)
         {
-            throw new RepairFailedException($"Nothing in '{_from.Root}' can be salvaged: no file header is readable, and no record identifies its store.");
+            throw new RepairFailedException(
+                $"Nothing in '{_from.Root}' can be salvaged: no file header is readable, and no record identifies its store.");
         }
 
         using Codecs codecs = new();
@@ -81,10 +82,14 @@ internal sealed class StoreRepair(IFileSystem files, RepairOptions options, Func
 
     /// <summary>Returns the source's format level, so that the same build can read the repaired store.</summary>
     private static FormatLevel LevelOf(StoreScanner survey) =>
-        survey.Journals.Where(file => file.Check == HeaderCheck.Good).Select(file => file.Header.Level).DefaultIfEmpty(FormatLevel.Newest).Max();
+        survey.Journals.Where(file => file.Check == HeaderCheck.Good).Select(file => file.Header.Level)
+            .DefaultIfEmpty(FormatLevel.Newest).Max();
 
     private static long FileBytes(StoreScanner survey) =>
-        survey.Journals.Where(file => file.Check == HeaderCheck.Good).Select(file => file.Header.FileBytes).DefaultIfEmpty(Limits.JournalFileBytesDefault).Max();
+        survey.Journals.Where(file => file.Check == HeaderCheck.Good)
+            .Select(file => file.Header.FileBytes)
+            .DefaultIfEmpty(Limits.JournalFileBytesDefault)
+            .Max();
 
     private void CheckTarget()
     {
@@ -106,21 +111,27 @@ internal sealed class StoreRepair(IFileSystem files, RepairOptions options, Func
         }
 
         bool isEmpty = files.List(_to.Root).All(name => StoreFolders.IsKnown(name)
-            && (!files.DirectoryExists(Path.Combine(_to.Root, name)) || name == "lost+found" || files.List(Path.Combine(_to.Root, name)).Count == 0));
+            && (!files.DirectoryExists(Path.Combine(_to.Root, name))
+                || name == "lost+found"
+                || files.List(Path.Combine(_to.Root, name)).Count == 0));
         if (!isEmpty)
         {
-            throw new ArgumentException($"The repair target '{_to.Root}' is not empty. Choose another directory, or empty it if an earlier repair left it unfinished.");
+            throw new ArgumentException(
+                $"The repair target '{_to.Root}' is not empty. Choose another directory, "
+                    + $"or empty it if an earlier repair left it unfinished.");
         }
     }
 
     /// <summary>Verifies that the new store opens and matches the plan. Returns its entry count.</summary>
     private long ReadBack(RepairPlan plan, CancellationToken cancellation)
     {
-        StoreInspection found = new StoreInspector(files, new InspectionOptions { Directory = _to.Root, Verify = true }).Run(isInUse: false, null, cancellation);
+        StoreInspection found = new StoreInspector(files, new InspectionOptions { Directory = _to.Root, Verify = true })
+            .Run(isInUse: false, null, cancellation);
         if (!found.IsIntact || !found.Opening.Opens)
         {
             throw new RepairFailedException(
-                $"The new store in '{_to.Root}' failed verification ({found.Opening.Refusal ?? found.Damages[0].ToString()}). Check that disk.");
+                $"The new store in '{_to.Root}' failed verification ({found.Opening.Refusal ?? found.Damages[0].ToString()}). "
+                    + $"Check that disk.");
         }
 
         var partitions = found.Topics.SelectMany(topic => topic.Partitions).ToDictionary(partition => partition.Id);
@@ -130,7 +141,9 @@ internal sealed class StoreRepair(IFileSystem files, RepairOptions options, Func
                 || new OffsetRange(written.Start, written.End) != planned.Offsets
                 || written.Missing.Count > 0)
             {
-                throw new RepairFailedException($"The new store in '{_to.Root}' does not hold offsets {planned.Offsets} of partition {planned.Id.Value} as it should. This is a defect.");
+                throw new RepairFailedException(
+                    $"The new store in '{_to.Root}' does not hold offsets {planned.Offsets} of partition {planned.Id.Value} as it should. "
+                        + $"This is a defect.");
             }
         }
 

@@ -11,7 +11,8 @@ namespace Walrus.Storage.Repair;
 /// Writes a new store as packs plus one cleanly closed journal file. The journal is renamed into place last, so incomplete output cannot be
 /// opened.
 /// </summary>
-internal sealed class StoreWriter(IFileSystem files, StoreFolders folders, StoreIdentity identity, FormatLevel level, BatchDecompressor decompressor) : IDisposable
+internal sealed class StoreWriter(
+    IFileSystem files, StoreFolders folders, StoreIdentity identity, FormatLevel level, BatchDecompressor decompressor) : IDisposable
 {
     private readonly List<PackPublishedBody> _packs = [];
     private readonly List<string> _made = [];
@@ -156,7 +157,8 @@ internal sealed class StoreWriter(IFileSystem files, StoreFolders folders, Store
         {
             file.Allocate(fileBytes);
             byte[] block = new byte[JournalFileHeader.Bytes];
-            new JournalFileHeader(identity, generation, fileBytes, OldestLive: generation, Previous: default, now) { Level = level }.Write(block);
+            new JournalFileHeader(identity, generation, fileBytes, OldestLive: generation, Previous: default, now) { Level = level }
+                .Write(block);
             file.Write(0, block);
             int at = JournalFileHeader.Bytes;
             foreach (byte[] record in records)

@@ -7,10 +7,17 @@ namespace Walrus.Storage;
 /// <summary>The engine's log messages. They never contain entry data.</summary>
 internal sealed partial class StorageLog(ILogger logger)
 {
-    [LoggerMessage(1, LogLevel.Information, "Opened {Directory}: {Topics} topics, {Records} journal records, {Packs} packs in {Milliseconds} ms (closed cleanly before: {WasClean})")]
+    [LoggerMessage(
+        1,
+        LogLevel.Information,
+        "Opened {Directory}: {Topics} topics, {Records} journal records, {Packs} packs in {Milliseconds} ms (closed cleanly before: "
+            + "{WasClean})")]
     private partial void LogOpened(string directory, int topics, long records, int packs, double milliseconds, bool wasClean);
 
-    [LoggerMessage(2, LogLevel.Warning, "Truncated {Bytes} bytes of a torn write at byte {Position} of {Path}; the data was never acknowledged as durable")]
+    [LoggerMessage(
+        2,
+        LogLevel.Warning,
+        "Truncated {Bytes} bytes of a torn write at byte {Position} of {Path}; the data was never acknowledged as durable")]
     private partial void LogCut(long bytes, long position, string path);
 
     [LoggerMessage(3, LogLevel.Warning, "Ignored a file in the data directory that does not belong to the engine: {Path}")]
@@ -25,10 +32,15 @@ internal sealed partial class StorageLog(ILogger logger)
     [LoggerMessage(10, LogLevel.Information, "Disk space is available again; appends are accepted")]
     public partial void RoomIsBack();
 
-    [LoggerMessage(6, LogLevel.Warning, "The journal was not archived at shutdown ({Reason}); archiving resumes at the next start. No data is lost.")]
+    [LoggerMessage(
+        6, LogLevel.Warning, "The journal was not archived at shutdown ({Reason}); archiving resumes at the next start. No data is lost.")]
     public partial void NotPacked(string reason);
 
-    [LoggerMessage(9, LogLevel.Error, "{Codec} produced a batch that does not decompress to its input; packs are written uncompressed until the next open. Nothing is lost.")]
+    [LoggerMessage(
+        9,
+        LogLevel.Error,
+        "{Codec} produced a batch that does not decompress to its input; packs are written uncompressed until the next open. "
+            + "Nothing is lost.")]
     public partial void CodecDistrusted(CompressionCode codec);
 
     [LoggerMessage(20, LogLevel.Warning, "The journal is written with backend {Backend} instead of {Wanted}: {Reason}")]
@@ -42,7 +54,11 @@ internal sealed partial class StorageLog(ILogger logger)
         }
     }
 
-    [LoggerMessage(11, LogLevel.Warning, "This machine's clock is {Days:0.#} days after the newest entry. If it is wrong, correct it now: retention by age is suspended for an hour, then the clock is trusted")]
+    [LoggerMessage(
+        11,
+        LogLevel.Warning,
+        "This machine's clock is {Days:0.#} days after the newest entry. If it is wrong, correct it now: "
+            + "retention by age is suspended for an hour, then the clock is trusted")]
     public partial void ClockDoubted(double days);
 
     [LoggerMessage(7, LogLevel.Warning, "Pack file maintenance failed and will be retried: {Reason}")]

@@ -33,15 +33,23 @@ internal sealed class StorageMeter : IDisposable
             Tags = [new KeyValuePair<string, object?>(StorageActivities.DirectoryTag, directory)],
         });
         Activities = new StorageActivities(directory);
-        _ = _meter.CreateObservableCounter("walrus.storage.appends", () => Volatile.Read(ref _entries), "{entry}", "Entries written to the journal.");
-        _ = _meter.CreateObservableCounter("walrus.storage.append.bytes", () => Volatile.Read(ref _bytes), "By", "Bytes of entry records written to the journal, overhead included.");
-        _ = _meter.CreateObservableCounter("walrus.storage.append.batches", () => Volatile.Read(ref _batches), "{batch}", "Record batches written to the journal.");
-        _appends = _meter.CreateHistogram<double>("walrus.storage.append.duration", "s", "Time from the first append of a batch to its acknowledgement.");
+        _ = _meter.CreateObservableCounter(
+            "walrus.storage.appends", () => Volatile.Read(ref _entries), "{entry}", "Entries written to the journal.");
+        _ = _meter.CreateObservableCounter(
+            "walrus.storage.append.bytes",
+            () => Volatile.Read(ref _bytes),
+            "By",
+            "Bytes of entry records written to the journal, overhead included.");
+        _ = _meter.CreateObservableCounter(
+            "walrus.storage.append.batches", () => Volatile.Read(ref _batches), "{batch}", "Record batches written to the journal.");
+        _appends = _meter.CreateHistogram<double>(
+            "walrus.storage.append.duration", "s", "Time from the first append of a batch to its acknowledgement.");
         _flushes = _meter.CreateHistogram<double>("walrus.storage.flush.duration", "s", "How long each flush of the journal took.");
         _packBytes = _meter.CreateCounter<long>("walrus.storage.pack.bytes", "By", "Bytes of packs written.");
         _packPlainBytes = _meter.CreateCounter<long>(
             "walrus.storage.pack.plain.bytes", "By", "Uncompressed size of the entries written to pack files.");
-        _cutBytes = _meter.CreateCounter<long>("walrus.storage.recovery.cut.bytes", "By", "Bytes of torn writes truncated during recovery.");
+        _cutBytes =
+            _meter.CreateCounter<long>("walrus.storage.recovery.cut.bytes", "By", "Bytes of torn writes truncated during recovery.");
         _mergedPacks = _meter.CreateCounter<long>("walrus.storage.merge.packs", "{pack}", "Packs that were merged, rewritten or deleted.");
         _mergedBytes = _meter.CreateCounter<long>("walrus.storage.merge.bytes", "By", "Bytes written by pack merges and rewrites.");
     }

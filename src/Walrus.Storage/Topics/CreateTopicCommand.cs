@@ -4,7 +4,8 @@ using Walrus.Storage.Journal;
 namespace Walrus.Storage.Topics;
 
 /// <summary>Durably creates a topic, or returns the existing topic.</summary>
-internal sealed class CreateTopicCommand(TopicName name, int partitions, Offset start, EngineContext context, bool isEssential = false) : JournalCommand<Topic>
+internal sealed class CreateTopicCommand(TopicName name, int partitions, Offset start, EngineContext context, bool isEssential = false)
+    : JournalCommand<Topic>
 {
     private Topic? _topic;
 
@@ -55,7 +56,8 @@ internal sealed class CreateTopicCommand(TopicName name, int partitions, Offset 
 
     private PartitionLog NewPartition(PartitionId id, int number)
     {
-        var index = new PartitionIndex(id, start, start, PartitionLayout.Empty) { Times = context.Times.Began, TimedAt = context.Times.BeganAt };
+        var index =
+            new PartitionIndex(id, start, start, PartitionLayout.Empty) { Times = context.Times.Began, TimedAt = context.Times.BeganAt };
         return new PartitionLog(name, number, index, new SegmentChain(SegmentNumber.First, start), context);
     }
 }

@@ -13,7 +13,13 @@ namespace Walrus.Storage.Topics;
 /// The batch closes when it is full, before any other write or timed flush, and when the partition is read.
 /// </remarks>
 internal sealed class DirectAppend(
-    Committer committer, JournalWriter writer, Flusher flusher, StageDrainer drainer, StorageMeter meter, AppendTimeRecorder times, BatchBuilder builder)
+    Committer committer,
+    JournalWriter writer,
+    Flusher flusher,
+    StageDrainer drainer,
+    StorageMeter meter,
+    AppendTimeRecorder times,
+    BatchBuilder builder)
 {
     private const int SharedEntryBytesMax = Limits.JournalOpenBatchBytesMax / 4;
 
@@ -85,7 +91,10 @@ internal sealed class DirectAppend(
     /// batch for the complete one.
     /// </summary>
     private bool MayShare(PartitionIndex index, in AppendedEntries entries, int bytesMax) =>
-        ReferenceEquals(index, _index) && entries.Batch.IsEmpty && bytesMax > BatchBuilder.EntryBytesMax(0) && bytesMax <= SharedEntryBytesMax;
+        ReferenceEquals(index, _index)
+        && entries.Batch.IsEmpty
+        && bytesMax > BatchBuilder.EntryBytesMax(0)
+        && bytesMax <= SharedEntryBytesMax;
 
     private bool MayWrite(PartitionIndex index, int recordBytes) =>
         !index.IsDeleted && committer.MayWrite && !flusher.IsOverdue && writer.Fits(AppendTimeRecorder.RecordBytes + recordBytes);
@@ -155,7 +164,8 @@ internal sealed class DirectAppend(
         }
     }
 
-    private Span<byte> Finish() => builder.Finish(_index!.Next, writer.Current.Generation, _index.Partition, writer.FlushedTo, writer.NextChecksumSeed);
+    private Span<byte> Finish() =>
+        builder.Finish(_index!.Next, writer.Current.Generation, _index.Partition, writer.FlushedTo, writer.NextChecksumSeed);
 
     /// <summary>Makes the record at <paramref name="position"/> visible to readers and wakes background workers if needed.</summary>
     private void Publish(int position)

@@ -23,7 +23,11 @@ internal sealed class EntryCache
         for (int age = 0; age < Ways; age++)
         {
             Batch? batch = Volatile.Read(ref _batches[PlaceOf(set, newest - age)]);
-            if (batch is not null && batch.Partition == partition && ReferenceEquals(batch.Cuts, cuts) && at >= batch.Entries[0].Offset && at <= batch.Entries[^1].Offset)
+            if (batch is not null
+                && batch.Partition == partition
+                && ReferenceEquals(batch.Cuts, cuts)
+                && at >= batch.Entries[0].Offset
+                && at <= batch.Entries[^1].Offset)
             {
                 return batch.Entries[EntryOrder.Find(batch.Entries, at)];
             }

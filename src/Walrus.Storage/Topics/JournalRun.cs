@@ -101,7 +101,8 @@ internal sealed class JournalRun(JournalFile file, Offset first, int countExpect
     /// <summary>
     /// The index of the batch that holds <paramref name="offset"/>, or of the first one after it; the count when there is none.
     /// </summary>
-    public static int Find(ReadOnlySpan<BatchSlot> slots, Offset offset) => Sorted.Find(slots, offset, static (in slot, at) => slot.Next <= at);
+    public static int Find(ReadOnlySpan<BatchSlot> slots, Offset offset) =>
+        Sorted.Find(slots, offset, static (in slot, at) => slot.Next <= at);
 }
 
 /// <summary>The location of a batch in a journal file.</summary>

@@ -8,7 +8,8 @@ public sealed partial class PartitionLog
     /// </summary>
     /// <exception cref="EntryTooLargeException">A size limit is exceeded. Nothing was written.</exception>
     /// <exception cref="StorageException">The topic was deleted, the disk is full, or the engine has failed or is closed.</exception>
-    public ValueTask<AppendResult> AppendAsync(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, CancellationToken cancellationToken = default)
+    public ValueTask<AppendResult> AppendAsync(
+        ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, CancellationToken cancellationToken = default)
     {
         cancellationToken.ThrowIfCancellationRequested();
         ThrowIfNotAppendable();
@@ -31,7 +32,8 @@ public sealed partial class PartitionLog
     /// <exception cref="ArgumentException">The batch is empty.</exception>
     /// <exception cref="EntryTooLargeException">A size limit is exceeded. Nothing was written.</exception>
     /// <exception cref="StorageException">The topic was deleted, the disk is full, or the engine has failed or is closed.</exception>
-    public ValueTask<AppendResult> AppendAsync(ReadOnlySpan<NewEntry> batch, ProducerStamp producer, CancellationToken cancellationToken = default)
+    public ValueTask<AppendResult> AppendAsync(
+        ReadOnlySpan<NewEntry> batch, ProducerStamp producer, CancellationToken cancellationToken = default)
     {
         cancellationToken.ThrowIfCancellationRequested();
         ThrowIfNotAppendable();

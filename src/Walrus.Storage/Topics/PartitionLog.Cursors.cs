@@ -29,7 +29,9 @@ public sealed partial class PartitionLog
 
         if (!name.IsPlain)
         {
-            throw new ArgumentException($"'{name}' is not a valid cursor name for an engine: 1 to {Limits.NameCharsMax} of [a-zA-Z0-9._-], not '.' or '..'.", nameof(name));
+            throw new ArgumentException(
+                $"'{name}' is not a valid cursor name for an engine: 1 to {Limits.NameCharsMax} of [a-zA-Z0-9._-], not '.' or '..'.",
+                nameof(name));
         }
 
         if (_cursors.Count >= Limits.PartitionCursorsMax || !_context.Catalog.TryReserveCheckpointSpace(CheckpointSize.OfCursor(name)))

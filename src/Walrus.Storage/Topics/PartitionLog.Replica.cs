@@ -82,13 +82,18 @@ public sealed partial class PartitionLog
     public ValueTask<AppendResult> AppendAsync(in ReadyBatch batch)
     {
         ThrowIfNotAppendable();
-        return Submit(_context.Writer.Level < StoreLevels.Compression && BatchHeader.TryRead(batch.Bytes.Span, out BatchHeader header) && header.IsCompressed ? batch.In(Decompress(batch, header)) : batch);
+        return Submit(
+            _context.Writer.Level < StoreLevels.Compression
+                && BatchHeader.TryRead(batch.Bytes.Span, out BatchHeader header)
+                && header.IsCompressed ? batch.In(Decompress(batch, header)) : batch);
     }
 
     private byte[] Decompress(in ReadyBatch batch, in BatchHeader header)
     {
         using RecordBuffer plain = new();
-        Invariant.Holds(_context.Decompressor.TryDecompress(batch.Bytes.Span, header, plain) == DecompressFault.None, "a validated batch can be decompressed");
+        Invariant.Holds(
+            _context.Decompressor.TryDecompress(batch.Bytes.Span, header, plain) == DecompressFault.None,
+            "a validated batch can be decompressed");
         return plain.FirstBatch.ToArray();
     }
 
@@ -102,12 +107,14 @@ public sealed partial class PartitionLog
         return task;
     }
 
-    private ValueTask<ReplicaAppendResult> Submit(Offset expected, ReadOnlySpan<byte> recordBatches, in ReplicaOrigin origin, bool mayRunHere)
+    private ValueTask<ReplicaAppendResult> Submit(
+        Offset expected, ReadOnlySpan<byte> recordBatches, in ReplicaOrigin origin, bool mayRunHere)
     {
         ThrowIfNotAppendable();
         FormatLevel level = _context.Writer.Level;
         ReplicaRules rules = new(level >= StoreLevels.Holes, origin.MayLeaveOut, level >= StoreLevels.Compression);
-        if (ReplicaCheck.Fault(recordBatches, rules, origin.HasInflated ? null : _context.Decompressor, out int recordBytes, out int position) is { } reason)
+        if (ReplicaCheck.Fault(
+            recordBatches, rules, origin.HasInflated ? null : _context.Decompressor, out int recordBytes, out int position) is { } reason)
         {
             throw new BatchRefusedException(Topic, position, reason);
         }
@@ -125,7 +132,8 @@ public sealed partial class PartitionLog
     {
         if (recordBytes > _context.Writer.RecordBytesMax)
         {
-            throw new EntryTooLargeException("The size in bytes of batches that are appended at once", recordBytes, _context.Writer.RecordBytesMax);
+            throw new EntryTooLargeException(
+                "The size in bytes of batches that are appended at once", recordBytes, _context.Writer.RecordBytesMax);
         }
 
         _context.Budget.Take(recordBytes);

@@ -23,7 +23,8 @@ public sealed partial class PartitionLog
         Chain = chain;
         _context = context;
         Staging = new Staging(this, context);
-        _reader = new PartitionReader(index, topic, context.Writer.Store.Salt, context.EntryCache, context.Decompressor, context.ReadAhead, context.Reads);
+        _reader = new PartitionReader(
+            index, topic, context.Writer.Store.Salt, context.EntryCache, context.Decompressor, context.ReadAhead, context.Reads);
     }
 
     /// <summary>The topic that this is a partition of.</summary>
@@ -196,7 +197,9 @@ public sealed partial class PartitionLog
         {
             try
             {
-                long said = ReadEntry(new Offset(known.From.Value - 1), Visibility.Written) is { } last ? clock.Wall.UnixMilliseconds - last.Timestamp.UnixMilliseconds : 0;
+                long said = ReadEntry(new Offset(known.From.Value - 1), Visibility.Written) is { } last
+                    ? clock.Wall.UnixMilliseconds - last.Timestamp.UnixMilliseconds
+                    : 0;
                 return TimeSpan.FromMilliseconds(Math.Max(said, Age(known.Begin).TotalMilliseconds));
             }
             catch (StorageException)

@@ -10,7 +10,8 @@ internal sealed partial class PartitionReader
         PartitionLayout layout = index.View(Visibility.Written, out Offset end);
         foreach (PackedRun packed in layout.Packed)
         {
-            if (packed.Run.MaxTimestamp >= time && FirstIn(Offset.Max(SeekTime(packed, time), index.Start), Offset.Min(packed.Next, end), time) is { } found)
+            if (packed.Run.MaxTimestamp >= time
+                && FirstIn(Offset.Max(SeekTime(packed, time), index.Start), Offset.Min(packed.Next, end), time) is { } found)
             {
                 return found;
             }
@@ -22,7 +23,9 @@ internal sealed partial class PartitionReader
         {
             foreach (BatchSlot slot in run.Slots)
             {
-                if (slot.Base < end && slot.MaxTimestamp >= time && FirstIn(Offset.Max(slot.Base, index.Start), slot.Next, time) is { } found)
+                if (slot.Base < end
+                    && slot.MaxTimestamp >= time
+                    && FirstIn(Offset.Max(slot.Base, index.Start), slot.Next, time) is { } found)
                 {
                     return found;
                 }

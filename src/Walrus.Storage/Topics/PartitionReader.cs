@@ -13,7 +13,13 @@ namespace Walrus.Storage.Topics;
 /// changed, the read is retried. Otherwise the data is corrupt.
 /// </summary>
 internal sealed partial class PartitionReader(
-    PartitionIndex index, TopicName topic, ChecksumSeed salt, EntryCache cache, BatchDecompressor decompressor, PackReadAhead ahead, RecentReads reads)
+    PartitionIndex index,
+    TopicName topic,
+    ChecksumSeed salt,
+    EntryCache cache,
+    BatchDecompressor decompressor,
+    PackReadAhead ahead,
+    RecentReads reads)
 {
     /// <summary>
     /// Reads from an offset. With <paramref name="mayBeCompressed"/>, batches may stay compressed, so their entries cannot be enumerated.
@@ -131,7 +137,8 @@ internal sealed partial class PartitionReader(
                 return ReadResult.Of(buffer, at, from, next, index.Start, end);
             }
 
-            PlainRecords plain = PackDecompression.Decompress(decompressor, batches, new BatchLocation(run.File.File.Path, slots[first].Position, topic), from, bytesMax);
+            PlainRecords plain = PackDecompression.Decompress(
+                decompressor, batches, new BatchLocation(run.File.File.Path, slots[first].Position, topic), from, bytesMax);
             ArrayPool<byte>.Shared.Return(buffer);
             return ReadResult.Of(plain.Buffer, plain.Bytes, from, Offset.Min(plain.Next, next), index.Start, end);
         }
@@ -142,7 +149,8 @@ internal sealed partial class PartitionReader(
         Interlocked.MemoryBarrier();
         return index.Layout.FindRun(run.File) is null
             ? null
-            : throw new StoreCorruptException(run.File.File.Path, slots[first].Position, "a batch does not match its checksum", topic, slots[first].Base);
+            : throw new StoreCorruptException(
+                run.File.File.Path, slots[first].Position, "a batch does not match its checksum", topic, slots[first].Base);
     }
 
     /// <summary>Returns the leading contiguous batches, limited to a size that stays in the CPU cache.</summary>
@@ -230,7 +238,8 @@ internal sealed partial class PartitionReader(
                 Invariant.Holds(read.Batches > 0, "a pack contains the offsets listed in its footer");
                 if (PackDecompression.IsNeeded(read, from, Offset.Min(packed.Next, end), mayBeCompressed))
                 {
-                    PlainRecords plain = PackDecompression.Decompress(decompressor, read, new BatchLocation(packed.Pack.BatchesPath, position, topic), from, bytesMax);
+                    PlainRecords plain = PackDecompression.Decompress(
+                        decompressor, read, new BatchLocation(packed.Pack.BatchesPath, position, topic), from, bytesMax);
                     RecordRead(packed, position, packed.Pack.PositionAfter(packed.Run, position, plain.StoredBytes), plain.Next);
                     return ReadResult.Of(plain.Buffer, plain.Bytes, from, Least(plain.Next, packed.Next, end), index.Start, end);
                 }

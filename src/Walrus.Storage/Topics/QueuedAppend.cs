@@ -63,7 +63,8 @@ internal abstract class QueuedAppend(EngineContext context) : StagedWork
         JournalFile file = writer.Current;
         Span<byte> frame = stackalloc byte[RecordFrame.Bytes];
         RecordFrame.Write(frame, batch, RecordKind.Batch, Log.Id, file.Generation, writer.FlushedTo, writer.NextChecksumSeed);
-        var slot = new BatchSlot(header.BaseOffset, header.Span, writer.Append(frame, batch), frame.Length + batch.Length, header.MaxTimestamp);
+        var slot = new BatchSlot(
+            header.BaseOffset, header.Span, writer.Append(frame, batch), frame.Length + batch.Length, header.MaxTimestamp);
         Log.Index.Add(file, slot, header.Span - header.Count);
         context.Flusher.CountBytes(slot.RecordBytes);
         context.Meter.Appended(header.Count, slot.RecordBytes);

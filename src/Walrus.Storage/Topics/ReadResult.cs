@@ -140,5 +140,14 @@ public sealed class ReadResult : IDisposable
 
     /// <summary>Takes ownership of a pooled buffer that starts with <paramref name="bytes"/> bytes of verified records.</summary>
     internal static ReadResult Of(byte[] buffer, int bytes, Offset from, Offset next, Offset start, Offset end) =>
-        new() { Outcome = ReadOutcome.Entries, Start = start, End = Offset.Max(end, next), From = from, Next = next, _buffer = buffer, _bytes = bytes };
+        new()
+        {
+            Outcome = ReadOutcome.Entries,
+            Start = start,
+            End = Offset.Max(end, next),
+            From = from,
+            Next = next,
+            _buffer = buffer,
+            _bytes = bytes,
+        };
 }

@@ -18,7 +18,12 @@ public static class RecordBatches
     public static bool TryMeasure(ReadOnlySpan<byte> batches, out (Offset First, Offset Next) range, out string fault)
     {
         range = default;
-        fault = ReplicaCheck.Fault(batches, new ReplicaRules(MayHaveHoles: true, MayLeaveOut: true, MayBeCompressed: true), decompressor: null, out _, out int position) is { } reason ? $"the batch at byte {position} is invalid: {reason}" : "";
+        fault = ReplicaCheck.Fault(
+            batches,
+            new ReplicaRules(MayHaveHoles: true, MayLeaveOut: true, MayBeCompressed: true),
+            decompressor: null,
+            out _,
+            out int position) is { } reason ? $"the batch at byte {position} is invalid: {reason}" : "";
         if (fault.Length > 0)
         {
             return false;
@@ -43,7 +48,8 @@ public static class RecordBatches
 
         batches = batches[header.TotalBytes..];
         ProducerStamp? producer = header is { ProducerId: > 0, ProducerEpoch: >= 0, BaseSequence: >= 0 }
-            ? new ProducerStamp(new ProducerId(header.ProducerId), new ProducerEpoch(header.ProducerEpoch), new SequenceNumber(header.BaseSequence))
+            ? new ProducerStamp(
+                new ProducerId(header.ProducerId), new ProducerEpoch(header.ProducerEpoch), new SequenceNumber(header.BaseSequence))
             : null;
         summary = new BatchSummary(header.BaseOffset, header.Count, header.MaxTimestamp, producer) { Next = header.NextOffset };
         return true;
@@ -56,7 +62,9 @@ public static class RecordBatches
     public static ReadOnlyMemory<byte> Until(ReadOnlyMemory<byte> batches, Offset until)
     {
         int whole = 0;
-        while (BatchHeader.TryRead(batches.Span[whole..], out BatchHeader header) && header.TotalBytes <= batches.Length - whole && header.NextOffset <= until)
+        while (BatchHeader.TryRead(batches.Span[whole..], out BatchHeader header)
+            && header.TotalBytes <= batches.Length - whole
+            && header.NextOffset <= until)
         {
             whole += header.TotalBytes;
         }
@@ -71,7 +79,9 @@ public static class RecordBatches
     public static ReadOnlyMemory<byte> Within(ReadOnlyMemory<byte> batches, int bytesMax, bool hasFirst)
     {
         int whole = 0;
-        while (BatchHeader.TryRead(batches.Span[whole..], out BatchHeader header) && header.TotalBytes <= batches.Length - whole && ((hasFirst && whole == 0) || header.TotalBytes <= bytesMax - whole))
+        while (BatchHeader.TryRead(batches.Span[whole..], out BatchHeader header)
+            && header.TotalBytes <= batches.Length - whole
+            && ((hasFirst && whole == 0) || header.TotalBytes <= bytesMax - whole))
         {
             whole += header.TotalBytes;
         }

@@ -46,5 +46,6 @@ internal sealed class SealSegmentCommand(PartitionLog log, SegmentNumber expecte
     }
 
     /// <inheritdoc/>
-    protected override void AfterCommit() => context.Events.Watched?.Raise(new EngineEvent.SegmentSealed(log.Topic, log.Number, expected, _end));
+    protected override void AfterCommit() =>
+        context.Events.Watched?.Raise(new EngineEvent.SegmentSealed(log.Topic, log.Number, expected, _end));
 }

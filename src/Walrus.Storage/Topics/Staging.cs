@@ -12,12 +12,19 @@ internal sealed class Staging(PartitionLog log, EngineContext context)
     /// <summary>Encodes one entry. <paramref name="blocks"/> says that the caller waits for the result on its own thread.</summary>
     /// <exception cref="EntryTooLargeException">Nothing was staged.</exception>
     public ValueTask<AppendResult> Append(ReadOnlySpan<byte> value, bool blocks) =>
-        Append(new AppendedEntries { Value = value }, CheckSize(BatchBuilder.EntryBytesMax(value.Length), "The entry"), producer: null, blocks);
+        Append(
+            new AppendedEntries { Value = value },
+            CheckSize(BatchBuilder.EntryBytesMax(value.Length), "The entry"),
+            producer: null,
+            blocks);
 
     /// <summary>Encodes one entry with a key.</summary>
     /// <exception cref="EntryTooLargeException">Nothing was staged.</exception>
     public ValueTask<AppendResult> Append(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, bool blocks) => Append(
-        new AppendedEntries { HasKey = true, Key = key, Value = value }, CheckSize(BatchBuilder.EntryBytesMax((long)key.Length + value.Length), "The entry"), producer: null, blocks);
+        new AppendedEntries { HasKey = true, Key = key, Value = value },
+        CheckSize(BatchBuilder.EntryBytesMax((long)key.Length + value.Length), "The entry"),
+        producer: null,
+        blocks);
 
     /// <summary>Appends entries atomically in one batch. Queues nothing if an entry is invalid or a limit is exceeded.</summary>
     public ValueTask<AppendResult> Append(ReadOnlySpan<NewEntry> batch, ProducerStamp? producer, bool blocks)
@@ -141,7 +148,10 @@ internal sealed class Staging(PartitionLog log, EngineContext context)
     {
         int max = Math.Min(Limits.CoalescedBatchBytesMax, context.Writer.RecordBytesMax);
         int barriers = context.Committer.Barriers;
-        isNew = _open is null || _open.Barriers != barriers || _open.Builder.RecordBytes + bytes > max || _open.Builder.Count + entries > Limits.BatchEntriesMax
+        isNew = _open is null
+            || _open.Barriers != barriers
+            || _open.Builder.RecordBytes + bytes > max
+            || _open.Builder.Count + entries > Limits.BatchEntriesMax
             || !_open.Builder.MayJoin(producer);
         if (isNew)
         {

@@ -14,7 +14,8 @@ internal sealed class StoreCatalog(long journalFileBytes, int reserveBytes = 0)
 {
     private readonly ConcurrentDictionary<TopicName, Topic> _topics = new();
     private readonly ConcurrentDictionary<PartitionId, PartitionLog> _partitions = new();
-    private readonly long _checkpointBytesMax = Math.Min(journalFileBytes / Limits.CheckpointShareOfFile, BytesWithPacksMax(journalFileBytes, reserveBytes));
+    private readonly long _checkpointBytesMax =
+        Math.Min(journalFileBytes / Limits.CheckpointShareOfFile, BytesWithPacksMax(journalFileBytes, reserveBytes));
 
     // A higher limit, so that topics and cursors cannot use up the space that packs need.
     private readonly long _checkpointBytesWithPacksMax = BytesWithPacksMax(journalFileBytes, reserveBytes);
@@ -98,7 +99,8 @@ internal sealed class StoreCatalog(long journalFileBytes, int reserveBytes = 0)
     /// </summary>
     public bool TryReserveCheckpointSpace(int bytes, bool isEssential = false)
     {
-        if (Interlocked.Add(ref _checkpointBytes, bytes) <= (isEssential ? (_checkpointBytesMax + _checkpointBytesWithPacksMax) / 2 : _checkpointBytesMax))
+        if (Interlocked.Add(ref _checkpointBytes, bytes)
+            <= (isEssential ? (_checkpointBytesMax + _checkpointBytesWithPacksMax) / 2 : _checkpointBytesMax))
         {
             return true;
         }
@@ -140,7 +142,8 @@ internal sealed class StoreCatalog(long journalFileBytes, int reserveBytes = 0)
         int spansMax = SpansMax();
         IEnumerable<CheckpointTopic> topics = _topics.Values.Select(
             topic => new CheckpointTopic(topic.Name, topic.Retention, [.. topic.Partitions.Select(log => OfPartition(log, spansMax))]));
-        return new Checkpoint(NextPartition, new PackId(Volatile.Read(ref _nextPack)), Values.All, _packs, topics) { Clock = Clock?.Instant }.Items();
+        return new Checkpoint(
+            NextPartition, new PackId(Volatile.Read(ref _nextPack)), Values.All, _packs, topics) { Clock = Clock?.Instant }.Items();
     }
 
     /// <summary>
@@ -156,7 +159,8 @@ internal sealed class StoreCatalog(long journalFileBytes, int reserveBytes = 0)
     /// </summary>
     private int SpansMax()
     {
-        long room = Math.Min(journalFileBytes / Limits.StoredTimesShareOfFile, _checkpointBytesWithPacksMax - Interlocked.Read(ref _checkpointBytes));
+        long room = Math.Min(
+            journalFileBytes / Limits.StoredTimesShareOfFile, _checkpointBytesWithPacksMax - Interlocked.Read(ref _checkpointBytes));
         return (int)Math.Max(0, room / CheckpointItem.Stored.TotalBytes / Math.Max(1, _partitions.Count));
     }
 

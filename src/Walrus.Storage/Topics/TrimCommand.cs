@@ -7,7 +7,8 @@ namespace Walrus.Storage.Topics;
 /// Advances the log start offset. Takes effect only after the flush, so trimmed entries never reappear. If <paramref name="of"/> is given,
 /// does nothing if the log was truncated after that snapshot.
 /// </summary>
-internal sealed class TrimCommand(PartitionLog log, Offset start, EngineContext context, TruncationHistory? of = null) : JournalCommand<Offset>
+internal sealed class TrimCommand(PartitionLog log, Offset start, EngineContext context, TruncationHistory? of = null)
+    : JournalCommand<Offset>
 {
     /// <inheritdoc/>
     public override bool FreesSpace => true;

@@ -11,19 +11,36 @@ public sealed class DocumentedLimitTests
     {
         { "`--max-frame-bytes BYTES`", $"{Limits.FrameBytesDefault}", [$"{Limits.FrameBytesMin} to {Limits.FrameBytesMax}"] },
         { "`--max-connections N`", $"{Limits.ConnectionsDefault}", [] },
-        { "`--idle-frame-timeout TIME`", $"{Limits.FrameIdleDefault.TotalSeconds}s", [$"`{Limits.FrameIdleMin.TotalMilliseconds}ms` to `{Limits.FrameIdleMax.TotalMinutes}m`"] },
-        { "`--journal-file-bytes BYTES`", $"{Limits.JournalFileBytesDefault}", [$"{Limits.JournalFileBytesMin} to {Limits.JournalFileBytesMax}"] },
+        {
+            "`--idle-frame-timeout TIME`",
+            $"{Limits.FrameIdleDefault.TotalSeconds}s",
+            [$"`{Limits.FrameIdleMin.TotalMilliseconds}ms` to `{Limits.FrameIdleMax.TotalMinutes}m`"]
+        },
+        {
+            "`--journal-file-bytes BYTES`",
+            $"{Limits.JournalFileBytesDefault}",
+            [$"{Limits.JournalFileBytesMin} to {Limits.JournalFileBytesMax}"]
+        },
         { "`--journal-files N`", $"{Limits.JournalFilesDefault}", [$"{Limits.JournalFilesMin} to {Limits.JournalFilesMax}"] },
-        { @"`--fsync each\|none\|INTERVAL`", "each", [$"`{Limits.FsyncIntervalMin.TotalMilliseconds}ms` to `{Limits.FsyncIntervalMax.TotalSeconds}s`"] },
+        {
+            @"`--fsync each\|none\|INTERVAL`",
+            "each",
+            [$"`{Limits.FsyncIntervalMin.TotalMilliseconds}ms` to `{Limits.FsyncIntervalMax.TotalSeconds}s`"]
+        },
         { "`WALRUS_MAX_SEGMENT_ENTRIES`", $"{Limits.SegmentEntriesDefault}", [] },
-        { "`WALRUS_MONITOR_CHECK_MS`", $"{Limits.MonitorIntervalDefault.TotalMilliseconds}", [$"at least {Limits.MonitorIntervalMin.TotalMilliseconds}"] },
+        {
+            "`WALRUS_MONITOR_CHECK_MS`",
+            $"{Limits.MonitorIntervalDefault.TotalMilliseconds}",
+            [$"at least {Limits.MonitorIntervalMin.TotalMilliseconds}"]
+        },
     };
 
     [Theory]
     [MemberData(nameof(Rows))]
     public void Configuration_FlagOrVariable_StatesTheDefaultAndTheRangeOfTheLimits(string name, string fallback, string[] ranges)
     {
-        string row = Repository.Read("docs/configuration.md").Split('\n').Where(line => line.StartsWith($"| {name} |", StringComparison.Ordinal)).ShouldHaveSingleItem();
+        string row = Repository.Read("docs/configuration.md").Split('\n')
+            .Where(line => line.StartsWith($"| {name} |", StringComparison.Ordinal)).ShouldHaveSingleItem();
 
         row.ShouldStartWith($"| {name} | {fallback} |");
         foreach (string range in ranges)

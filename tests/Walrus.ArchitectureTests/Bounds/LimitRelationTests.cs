@@ -47,7 +47,9 @@ public sealed class LimitRelationTests
         (bytes - 1).ShouldBeLessThan(int.MaxValue);
     }
 
-    /// <summary>The node promises less than 300 MB of memory of its own under load; what the engine may hold must leave room for the rest.</summary>
+    /// <summary>
+    /// The node promises less than 300 MB of memory of its own under load; what the engine may hold must leave room for the rest.
+    /// </summary>
     [Fact]
     public void EngineBuffers_TogetherWithTheCache_LeaveRoomInTheNode()
     {

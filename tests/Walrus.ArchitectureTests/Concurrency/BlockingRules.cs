@@ -3,7 +3,9 @@ using Mono.Cecil.Cil;
 
 namespace Walrus.ArchitectureTests.Concurrency;
 
-/// <summary>Compiled code that blocks a thread on a task. Read from the assemblies, because in source a property named Result says little.</summary>
+/// <summary>
+/// Compiled code that blocks a thread on a task. Read from the assemblies, because in source a property named Result says little.
+/// </summary>
 internal static class BlockingRules
 {
     /// <summary>Methods that may block, with the reason; by full name without parameters.</summary>
@@ -18,7 +20,8 @@ internal static class BlockingRules
         select $"{item.Method} calls {item.Call}";
 
     /// <summary>Entries of <see cref="Allowed"/> that block no more.</summary>
-    public static IEnumerable<string> CheckAllowed(IEnumerable<TypeDefinition> types) => Allowed.Keys.Except(Blocking(types).Select(item => item.Method), StringComparer.Ordinal);
+    public static IEnumerable<string> CheckAllowed(IEnumerable<TypeDefinition> types) =>
+        Allowed.Keys.Except(Blocking(types).Select(item => item.Method), StringComparer.Ordinal);
 
     private static IEnumerable<(string Method, string Call)> Blocking(IEnumerable<TypeDefinition> types) =>
         from type in types
@@ -53,7 +56,9 @@ internal static class BlockingRules
     private static bool IsCompletionGuard(MethodReference called) =>
         IsTask(called.DeclaringType) && called.Name is "get_IsCompletedSuccessfully" or "get_IsCompleted";
 
-    /// <summary>AsTask().GetAwaiter().GetResult(): how a value task is waited for that has not completed, whatever was asked before.</summary>
+    /// <summary>
+    /// AsTask().GetAwaiter().GetResult(): how a value task is waited for that has not completed, whatever was asked before.
+    /// </summary>
     private static bool WaitsForATask(MethodReference[] called) =>
         string.Join(' ', called.Select(method => method.Name)).Contains("AsTask GetAwaiter GetResult", StringComparison.Ordinal);
 

@@ -19,7 +19,8 @@ public sealed class ConcurrencyTests : IDisposable
 
     [Fact]
     public void TestClasses_ThatCleanUpAsynchronously_AreAsked() =>
-        DisposalRules.Check(Repository.Sources("tests")).ShouldBeNone("xunit 2 never calls IAsyncDisposable of a test class; implement IAsyncLifetime:");
+        DisposalRules.Check(Repository.Sources("tests"))
+            .ShouldBeNone("xunit 2 never calls IAsyncDisposable of a test class; implement IAsyncLifetime:");
 
     [Theory]
     [InlineData("class A : IAsyncDisposable { [Fact] void M() { } }", true)]
@@ -35,7 +36,8 @@ public sealed class ConcurrencyTests : IDisposable
 
     [Fact]
     public void MethodsAllowedToBlock_AllStillDo() =>
-        BlockingRules.CheckAllowed(SourceAssemblies.All.SelectMany(item => item.Assembly.AllTypes())).ShouldBeNone("No exception is needed any more for:");
+        BlockingRules.CheckAllowed(SourceAssemblies.All.SelectMany(item => item.Assembly.AllTypes()))
+            .ShouldBeNone("No exception is needed any more for:");
 
     [Fact]
     public void Statics_InSource_CannotChange() =>
@@ -84,7 +86,11 @@ public sealed class ConcurrencyTests : IDisposable
     private TypeDefinition[] Samples(string name)
     {
         string full = $"Walrus.ArchitectureTests.Concurrency.Samples.{name}";
-        TypeDefinition[] found = [.. _thisAssembly.AllTypes().Where(type => type.FullName == full || type.FullName.StartsWith(full + "/", StringComparison.Ordinal))];
+        TypeDefinition[] found =
+        [
+            .. _thisAssembly.AllTypes()
+            .Where(type => type.FullName == full || type.FullName.StartsWith(full + "/", StringComparison.Ordinal)),
+        ];
         found.ShouldNotBeEmpty();
         return found;
     }

@@ -8,7 +8,10 @@ internal static class StaticRules
     private static readonly string[] MutableNamespaces = ["System.Collections.Concurrent"];
 
     private static readonly string[] MutableCollections =
-        ["Dictionary`2", "List`1", "HashSet`1", "Queue`1", "Stack`1", "LinkedList`1", "PriorityQueue`2", "SortedDictionary`2", "SortedList`2", "SortedSet`1"];
+        [
+            "Dictionary`2", "List`1", "HashSet`1", "Queue`1", "Stack`1", "LinkedList`1", "PriorityQueue`2", "SortedDictionary`2",
+            "SortedList`2", "SortedSet`1",
+        ];
 
     public static IEnumerable<string> Check(IEnumerable<TypeDefinition> types) =>
         from type in types
@@ -25,5 +28,6 @@ internal static class StaticRules
     }
 
     private static bool IsMutableCollection(TypeReference type) =>
-        MutableNamespaces.Contains(type.Namespace, StringComparer.Ordinal) || MutableCollections.Contains(type.Name, StringComparer.Ordinal);
+        MutableNamespaces.Contains(type.Namespace, StringComparer.Ordinal)
+        || MutableCollections.Contains(type.Name, StringComparer.Ordinal);
 }

@@ -7,7 +7,9 @@ namespace Walrus.ArchitectureTests.Concurrency;
 /// <summary>What is written about waiting: tests do not sleep, and nothing starts work that nobody can await.</summary>
 internal static class WaitRules
 {
-    /// <summary>Files that pause for real: they watch other processes, which tell nothing by themselves, or go easy on the machine.</summary>
+    /// <summary>
+    /// Files that pause for real: they watch other processes, which tell nothing by themselves, or go easy on the machine.
+    /// </summary>
     public static readonly IReadOnlySet<string> MayPause = new HashSet<string>(StringComparer.Ordinal)
     {
         "tests/Walrus.EndToEnd.Tests/Load/GroupWorker.cs",
@@ -49,14 +51,16 @@ internal static class WaitRules
         return (target.ToString(), access.Name.Identifier.Text) switch
         {
             ("Thread" or "System.Threading.Thread", "Sleep") => true,
-            ("Task" or "System.Threading.Tasks.Task", "Delay") => arguments is [var time, ..] && !time.ToString().Contains("Infinite", StringComparison.Ordinal) && !TakesClock(arguments),
+            ("Task" or "System.Threading.Tasks.Task", "Delay") =>
+                arguments is [var time, ..] && !time.ToString().Contains("Infinite", StringComparison.Ordinal) && !TakesClock(arguments),
             _ => false,
         };
     }
 
     private static bool TakesClock(SeparatedSyntaxList<ArgumentSyntax> arguments) =>
         arguments.Count == 3 || (arguments.Count == 2 && arguments[1].ToString() is var second
-            && (second.Contains("time", StringComparison.OrdinalIgnoreCase) || second.Contains("clock", StringComparison.OrdinalIgnoreCase)));
+            && (second.Contains("time", StringComparison.OrdinalIgnoreCase)
+                || second.Contains("clock", StringComparison.OrdinalIgnoreCase)));
 
     private static bool IsAsync(SyntaxTokenList modifiers) => modifiers.Any(SyntaxKind.AsyncKeyword);
 

@@ -31,7 +31,8 @@ public sealed class DeploymentTests
         string root = Directory.CreateDirectory(folder.File("my projects")).FullName;
         await File.WriteAllTextAsync(Path.Combine(root, "Makefile"), Repository.Read("Makefile"));
 
-        using Process make = Process.Start(new ProcessStartInfo("make", ["-n", "-C", root, "pack"]) { RedirectStandardOutput = true, UseShellExecute = false })!;
+        using Process make = Process.Start(
+            new ProcessStartInfo("make", ["-n", "-C", root, "pack"]) { RedirectStandardOutput = true, UseShellExecute = false })!;
 
         (await make.StandardOutput.ReadToEndAsync()).ShouldContain($"'{root}/eng/pack' '{root}/out/packages'");
     }

@@ -10,8 +10,15 @@ public sealed partial class FailureModelTests
     [Fact]
     public void Table_OfScenarios_NamesTestsThatExist()
     {
-        string[] lines = [.. Repository.Read("docs/internals/failure-model.md").Replace("\n ", " ", StringComparison.Ordinal).Split('\n').Where(line => Row().IsMatch(line))];
-        lines.Select(line => int.Parse(Row().Match(line).Groups["number"].Value, System.Globalization.CultureInfo.InvariantCulture)).ShouldBe(Enumerable.Range(1, Scenarios));
+        string[] lines =
+        [
+            .. Repository.Read("docs/internals/failure-model.md")
+            .Replace("\n ", " ", StringComparison.Ordinal)
+            .Split('\n')
+            .Where(line => Row().IsMatch(line)),
+        ];
+        lines.Select(line => int.Parse(Row().Match(line).Groups["number"].Value, System.Globalization.CultureInfo.InvariantCulture))
+            .ShouldBe(Enumerable.Range(1, Scenarios));
         Dictionary<string, string[]> sources = [];
         foreach (string line in lines)
         {
@@ -21,10 +28,17 @@ public sealed partial class FailureModelTests
             {
                 if (!sources.TryGetValue(name.Groups["type"].Value, out string[]? texts))
                 {
-                    sources[name.Groups["type"].Value] = texts = [.. Directory.EnumerateFiles(Path.Combine(Repository.Root, "tests"), $"{name.Groups["type"].Value}.cs", SearchOption.AllDirectories).Select(File.ReadAllText)];
+                    sources[name.Groups["type"].Value] = texts =
+                    [
+                        .. Directory.EnumerateFiles(
+                            Path.Combine(Repository.Root, "tests"),
+                            $"{name.Groups["type"].Value}.cs",
+                            SearchOption.AllDirectories).Select(File.ReadAllText),
+                    ];
                 }
 
-                texts.Any(text => text.Contains($" {name.Groups["method"].Value}(", StringComparison.Ordinal)).ShouldBeTrue($"{name.Value} is not in the tests");
+                texts.Any(text => text.Contains($" {name.Groups["method"].Value}(", StringComparison.Ordinal))
+                    .ShouldBeTrue($"{name.Value} is not in the tests");
             }
         }
     }

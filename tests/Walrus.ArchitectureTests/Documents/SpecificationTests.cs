@@ -2,7 +2,9 @@ using System.Text.RegularExpressions;
 
 namespace Walrus.ArchitectureTests.Documents;
 
-/// <summary>spec/README.md names actions and invariants: each is in a module, in the explorer, and, where it says so, in the code.</summary>
+/// <summary>
+/// spec/README.md names actions and invariants: each is in a module, in the explorer, and, where it says so, in the code.
+/// </summary>
 public sealed partial class SpecificationTests
 {
     private const string Explorer = "tests/Walrus.Explorer.Tests";
@@ -13,18 +15,24 @@ public sealed partial class SpecificationTests
         string modules = Modules();
         string explorer = Sources(Explorer);
         string code = Sources("src/Walrus.Cluster");
-        Match[] rows = [.. Rows("## Actions").Where(row => row.Groups["cells"].Captures.Count == 3 && Name().IsMatch(row.Groups["cells"].Captures[0].Value))];
+        Match[] rows =
+        [
+            .. Rows("## Actions")
+            .Where(row => row.Groups["cells"].Captures.Count == 3 && Name().IsMatch(row.Groups["cells"].Captures[0].Value)),
+        ];
         rows.Length.ShouldBeGreaterThan(20);
         foreach (Match row in rows)
         {
             string action = Name().Match(row.Groups["cells"].Captures[0].Value).Groups["name"].Value;
-            Regex.IsMatch(modules, $@"^{action}(\(| ==)", RegexOptions.Multiline, TimeSpan.FromSeconds(1)).ShouldBeTrue($"{action} is in no module");
+            Regex.IsMatch(modules, $@"^{action}(\(| ==)", RegexOptions.Multiline, TimeSpan.FromSeconds(1))
+                .ShouldBeTrue($"{action} is in no module");
             explorer.ShouldContain($"const string {action} =", Case.Sensitive, action);
             foreach (Match name in Name().Matches(row.Groups["cells"].Captures[1].Value))
             {
                 foreach (string part in name.Groups["name"].Value.Split('.'))
                 {
-                    Regex.IsMatch(code, $@"\b{part}\b", RegexOptions.None, TimeSpan.FromSeconds(10)).ShouldBeTrue($"{part} is not in src/Walrus.Cluster");
+                    Regex.IsMatch(code, $@"\b{part}\b", RegexOptions.None, TimeSpan.FromSeconds(10))
+                        .ShouldBeTrue($"{part} is not in src/Walrus.Cluster");
                 }
             }
 
@@ -46,9 +54,16 @@ public sealed partial class SpecificationTests
             string invariant = Name().Match(row.Groups["cells"].Captures[0].Value).Groups["name"].Value;
             foreach (string module in row.Groups["cells"].Captures[2].Value.Split(','))
             {
-                Regex.IsMatch(Repository.Read($"spec/{module.Trim()}.tla"), $"^{invariant} ==", RegexOptions.Multiline, TimeSpan.FromSeconds(1)).ShouldBeTrue($"{invariant} is not in {module}");
-                string[] configurations = [.. Directory.EnumerateFiles(Path.Combine(Repository.Root, "spec"), $"{module.Trim()}*.cfg").Select(File.ReadAllText)];
-                configurations.ShouldContain(text => text.Contains($"    {invariant}\n", StringComparison.Ordinal), $"{invariant} is checked by no .cfg of {module}");
+                Regex.IsMatch(
+                    Repository.Read($"spec/{module.Trim()}.tla"),
+                    $"^{invariant} ==",
+                    RegexOptions.Multiline,
+                    TimeSpan.FromSeconds(1)).ShouldBeTrue($"{invariant} is not in {module}");
+                string[] configurations =
+                    [.. Directory.EnumerateFiles(Path.Combine(Repository.Root, "spec"), $"{module.Trim()}*.cfg").Select(File.ReadAllText)];
+                configurations.ShouldContain(
+                    text => text.Contains($"    {invariant}\n", StringComparison.Ordinal),
+                    $"{invariant} is checked by no .cfg of {module}");
             }
 
             explorer.ShouldContain($"\"{invariant}: ", Case.Sensitive, invariant);
@@ -73,7 +88,8 @@ public sealed partial class SpecificationTests
         return text[start..end].Split('\n').Select(line => Row().Match(line)).Where(row => row.Success);
     }
 
-    private static string Modules() => string.Concat(Directory.EnumerateFiles(Path.Combine(Repository.Root, "spec"), "*.tla").Select(File.ReadAllText));
+    private static string Modules() =>
+        string.Concat(Directory.EnumerateFiles(Path.Combine(Repository.Root, "spec"), "*.tla").Select(File.ReadAllText));
 
     private static string Sources(string folder) =>
         string.Concat(Directory.EnumerateFiles(Path.Combine(Repository.Root, folder), "*.cs", SearchOption.AllDirectories)

@@ -4,7 +4,9 @@ using Mono.Cecil.Cil;
 
 namespace Walrus.ArchitectureTests.Folders;
 
-/// <summary>Which folders of one project use which others: the first folder below the project counts, by the types that the compiled code names.</summary>
+/// <summary>
+/// Which folders of one project use which others: the first folder below the project counts, by the types that the compiled code names.
+/// </summary>
 internal sealed class FolderGraph
 {
     private readonly SortedDictionary<(string From, string To), SortedSet<string>> _uses = [];
@@ -16,7 +18,8 @@ internal sealed class FolderGraph
         foreach (SourceFile file in files)
         {
             string[] parts = file.Path.Split('/');
-            foreach (MemberDeclarationSyntax type in file.Syntax.DescendantNodes(node => node is not BaseTypeDeclarationSyntax).OfType<MemberDeclarationSyntax>())
+            foreach (MemberDeclarationSyntax type in file.Syntax.DescendantNodes(node => node is not BaseTypeDeclarationSyntax)
+                .OfType<MemberDeclarationSyntax>())
             {
                 if (NameOf(type) is { } name)
                 {
@@ -61,7 +64,8 @@ internal sealed class FolderGraph
     }
 
     /// <summary>The folders that use themselves by way of others.</summary>
-    public IEnumerable<string> InCycles() => _uses.Keys.Select(use => use.From).Distinct().Where(folder => ReachedFrom(folder).Contains(folder));
+    public IEnumerable<string> InCycles() =>
+        _uses.Keys.Select(use => use.From).Distinct().Where(folder => ReachedFrom(folder).Contains(folder));
 
     /// <summary>Each use that is part of a circle, the least used first: there it is cut most easily.</summary>
     public IEnumerable<string> Circular() =>
@@ -72,7 +76,8 @@ internal sealed class FolderGraph
 
     /// <summary>The type references between the pairs of folders that <paramref name="matches"/> selects.</summary>
     public IEnumerable<string> References(Func<string, string, bool> matches) =>
-        _uses.Where(use => matches(use.Key.From, use.Key.To)).Select(use => $"{use.Key.From} -> {use.Key.To}: {string.Join(", ", use.Value)}");
+        _uses.Where(use => matches(use.Key.From, use.Key.To))
+            .Select(use => $"{use.Key.From} -> {use.Key.To}: {string.Join(", ", use.Value)}");
 
     private HashSet<string> ReachedFrom(string folder)
     {
@@ -103,7 +108,8 @@ internal sealed class FolderGraph
     {
         IEnumerable<TypeReference?> used = method.Parameters.Select(parameter => parameter.ParameterType)
             .Append(method.ReturnType)
-            .Concat(method.GenericParameters.SelectMany(parameter => parameter.Constraints).Select(constraint => constraint.ConstraintType));
+            .Concat(
+                method.GenericParameters.SelectMany(parameter => parameter.Constraints).Select(constraint => constraint.ConstraintType));
         return !method.HasBody
             ? used
             : used.Concat(method.Body.Variables.Select(variable => variable.VariableType))

@@ -4,10 +4,12 @@ namespace Walrus.ArchitectureTests.Folders;
 
 public sealed class FolderTests
 {
-    private const string Remedy = "Folders are layers: what a folder uses never uses it (docs/ARCHITECTURE.md). Move a type to where it belongs, or hand in what the lower folder needs:";
+    private const string Remedy = "Folders are layers: what a folder uses never uses it (docs/ARCHITECTURE.md). "
+        + "Move a type to where it belongs, or hand in what the lower folder needs:";
 
     [Fact]
-    public void Folders_OfEverySourceProject_UseOneAnotherInOneDirection() => SourceAssemblies.All.SelectMany(item => Check(item.Project, item.Assembly)).ShouldBeNone(Remedy);
+    public void Folders_OfEverySourceProject_UseOneAnotherInOneDirection() =>
+        SourceAssemblies.All.SelectMany(item => Check(item.Project, item.Assembly)).ShouldBeNone(Remedy);
 
     [Fact]
     public void Check_ANewCircle_IsFoundWithTheUseThatClosesIt()
@@ -23,7 +25,12 @@ public sealed class FolderTests
     [Fact]
     public void Graph_OfAnAssembly_SeesWhatMethodsUse()
     {
-        Dictionary<string, string> folders = new(StringComparer.Ordinal) { [typeof(FolderTests).FullName!] = "Tests", [typeof(FolderGraph).FullName!] = "Graphs", [typeof(Repository).FullName!] = "" };
+        Dictionary<string, string> folders = new(StringComparer.Ordinal)
+        {
+            [typeof(FolderTests).FullName!] = "Tests",
+            [typeof(FolderGraph).FullName!] = "Graphs",
+            [typeof(Repository).FullName!] = "",
+        };
         using AssemblyDefinition own = AssemblyDefinition.ReadAssembly(typeof(FolderTests).Assembly.Location);
         FolderGraph graph = new();
         graph.Add(own, folders);

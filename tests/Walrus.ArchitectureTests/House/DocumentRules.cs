@@ -10,7 +10,9 @@ internal static partial class DocumentRules
         from document in documents
         from link in Link().Matches(document.Text)
         let target = link.Groups["target"].Value.Split('#')[0]
-        where target.Length > 0 && !target.Contains("://", StringComparison.Ordinal) && !target.StartsWith("mailto:", StringComparison.Ordinal)
+        where target.Length > 0
+            && !target.Contains("://", StringComparison.Ordinal)
+            && !target.StartsWith("mailto:", StringComparison.Ordinal)
         let full = Path.Combine(Path.GetDirectoryName(document.Path) ?? "", target)
         where !exists(full)
         select $"{document.Path}: {target}";
@@ -29,7 +31,8 @@ internal static partial class DocumentRules
     public static IEnumerable<string> CheckDecisions(IEnumerable<string> fileNames, string index)
     {
         string[] decisions = [.. fileNames.Where(name => name is not ("README.md" or "0000-template.md"))];
-        IEnumerable<string> unlisted = decisions.Where(name => !index.Contains($"]({name})", StringComparison.Ordinal)).Select(name => $"{name} is not in the index");
+        IEnumerable<string> unlisted =
+            decisions.Where(name => !index.Contains($"]({name})", StringComparison.Ordinal)).Select(name => $"{name} is not in the index");
         IEnumerable<string> shared = from name in decisions
                                      group name by name.Split('-')[0] into same
                                      where same.Count() > 1

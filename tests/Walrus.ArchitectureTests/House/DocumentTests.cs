@@ -14,7 +14,8 @@ public sealed class DocumentTests
     public void Decisions_AllOfThem_AreInTheIndex() =>
         DocumentRules.CheckDecisions(
             Repository.Files("docs/internals/decisions", "*.md").Select(path => Path.GetFileName(path)),
-            Repository.Read("docs/internals/decisions/README.md")).ShouldBeNone("docs/internals/decisions/README.md lists each decision once, under its own number:");
+            Repository.Read("docs/internals/decisions/README.md"))
+                .ShouldBeNone("docs/internals/decisions/README.md lists each decision once, under its own number:");
 
     [Theory]
     [InlineData("[a](there.md)", false)]

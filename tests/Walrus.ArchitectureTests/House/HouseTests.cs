@@ -23,7 +23,8 @@ public sealed class HouseTests
 
     [Fact]
     public void MissingReadmes_OfAProjectWithoutOne_IsFound() =>
-        MissingReadmes(["Walrus.A", "Walrus.B"], path => path.Contains("Walrus.A", StringComparison.Ordinal)).ShouldBe(["src/Walrus.B/README.md"]);
+        MissingReadmes(["Walrus.A", "Walrus.B"], path => path.Contains("Walrus.A", StringComparison.Ordinal))
+            .ShouldBe(["src/Walrus.B/README.md"]);
 
     [Fact]
     public void MissingProjects_OfOneBesideTheSolution_IsFound()

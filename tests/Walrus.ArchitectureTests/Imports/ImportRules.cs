@@ -1,6 +1,8 @@
 namespace Walrus.ArchitectureTests.Imports;
 
-/// <summary>Who may import whom (docs/ARCHITECTURE.md). A project that is not listed here fails the build's tests until somebody decides.</summary>
+/// <summary>
+/// Who may import whom (docs/ARCHITECTURE.md). A project that is not listed here fails the build's tests until somebody decides.
+/// </summary>
 internal static class ImportRules
 {
     /// <summary>The table, by project.</summary>
@@ -11,7 +13,15 @@ internal static class ImportRules
         ["Walrus.Security"] = new(["Walrus.Primitives"], [], IsPure: true),
         ["Walrus.Kafka"] = new(["Walrus.Primitives"], [], IsPure: true),
         ["Walrus.Consensus"] = new(["Walrus.Primitives"], [], IsPure: true),
-        ["Walrus.Storage"] = new(["Walrus.Primitives"], ["K4os.Compression.LZ4", "Microsoft.Extensions.DependencyInjection.Abstractions", "Microsoft.Extensions.Logging.Abstractions", "System.IO.Hashing", "ZstdSharp.Port"]),
+        ["Walrus.Storage"] = new(
+            ["Walrus.Primitives"],
+            [
+                "K4os.Compression.LZ4",
+                "Microsoft.Extensions.DependencyInjection.Abstractions",
+                "Microsoft.Extensions.Logging.Abstractions",
+                "System.IO.Hashing",
+                "ZstdSharp.Port",
+            ]),
         ["Walrus.Peers"] = new(["Walrus.Primitives", "Walrus.Protocol"], ["Microsoft.Extensions.Logging.Abstractions"]),
         ["Walrus.Consensus.Runtime"] = new(
             ["Walrus.Primitives", "Walrus.Storage", "Walrus.Consensus", "Walrus.Peers"],
@@ -20,14 +30,26 @@ internal static class ImportRules
             ["Walrus.Primitives", "Walrus.Security", "Walrus.Storage", "Walrus.Peers"],
             ["Microsoft.Extensions.Logging.Abstractions"]),
         ["Walrus.Broker"] = new(
-            ["Walrus.Primitives", "Walrus.Storage", "Walrus.Protocol", "Walrus.Consensus", "Walrus.Consensus.Runtime", "Walrus.Peers", "Walrus.Cluster", "Walrus.Kafka", "Walrus.Security"],
-            ["Microsoft.IdentityModel.JsonWebTokens", "Microsoft.IdentityModel.Protocols.OpenIdConnect", "Microsoft.TypeScript.MSBuild", "OpenTelemetry", "OpenTelemetry.Exporter.OpenTelemetryProtocol"]),
-        ["Walrus.Node"] = new(["Walrus.Primitives", "Walrus.Storage", "Walrus.Peers", "Walrus.Cluster", "Walrus.Broker"], ["System.CommandLine"]),
+            [
+                "Walrus.Primitives", "Walrus.Storage", "Walrus.Protocol", "Walrus.Consensus", "Walrus.Consensus.Runtime", "Walrus.Peers",
+                "Walrus.Cluster", "Walrus.Kafka", "Walrus.Security",
+            ],
+            [
+                "Microsoft.IdentityModel.JsonWebTokens",
+                "Microsoft.IdentityModel.Protocols.OpenIdConnect",
+                "Microsoft.TypeScript.MSBuild",
+                "OpenTelemetry",
+                "OpenTelemetry.Exporter.OpenTelemetryProtocol",
+            ]),
+        ["Walrus.Node"] =
+            new(["Walrus.Primitives", "Walrus.Storage", "Walrus.Peers", "Walrus.Cluster", "Walrus.Broker"], ["System.CommandLine"]),
         ["Walrus.Client"] = new(
             ["Walrus.Primitives", "Walrus.Protocol", "Walrus.Security"],
-            ["Microsoft.Extensions.DependencyInjection.Abstractions", "Microsoft.Extensions.Diagnostics.HealthChecks.Abstractions", "Microsoft.Extensions.Hosting.Abstractions",
+            ["Microsoft.Extensions.DependencyInjection.Abstractions", "Microsoft.Extensions.Diagnostics.HealthChecks.Abstractions",
+                "Microsoft.Extensions.Hosting.Abstractions",
                 "Microsoft.Extensions.Logging.Abstractions", "Microsoft.Extensions.Options"]),
-        ["Walrus.Durable"] = new(["Walrus.Primitives", "Walrus.Protocol", "Walrus.Storage", "Walrus.Client"], ["Microsoft.Extensions.Logging.Abstractions"]),
+        ["Walrus.Durable"] =
+            new(["Walrus.Primitives", "Walrus.Protocol", "Walrus.Storage", "Walrus.Client"], ["Microsoft.Extensions.Logging.Abstractions"]),
         ["Walrus.Durable.Kafka"] = new(["Walrus.Primitives", "Walrus.Client", "Walrus.Durable"], ["Confluent.Kafka"]),
         ["Walrus.Aspire"] = new([], ["Aspire.Hosting", "Nerdbank.MessagePack"]),
         ["Walrus.Cli"] = new(
@@ -39,10 +61,14 @@ internal static class ImportRules
     public const string OfflineFolder = "src/Walrus.Cli/Inspect/";
 
     private static readonly string[] ImpureAssemblies =
-        ["System.Net.Sockets", "System.Net.Http", "System.Net.Security", "System.Diagnostics.Process", "System.IO.FileSystem", "System.IO.Pipes"];
+        [
+            "System.Net.Sockets", "System.Net.Http", "System.Net.Security", "System.Diagnostics.Process", "System.IO.FileSystem",
+            "System.IO.Pipes",
+        ];
 
     /// <summary>Findings about one project: unlisted, or referencing what its rule does not name.</summary>
-    public static IEnumerable<string> Check(string project, IEnumerable<string> projects, IEnumerable<string> packages, IEnumerable<string> assemblies)
+    public static IEnumerable<string> Check(
+        string project, IEnumerable<string> projects, IEnumerable<string> packages, IEnumerable<string> assemblies)
     {
         if (!Table.TryGetValue(project, out ImportRule? rule))
         {
@@ -60,7 +86,8 @@ internal static class ImportRules
             yield return $"{project} -> package {package}";
         }
 
-        foreach (string assembly in assemblies.Where(assembly => rule.IsPure && ImpureAssemblies.Contains(assembly, StringComparer.Ordinal)))
+        foreach (string assembly in assemblies.Where(assembly =>
+            rule.IsPure && ImpureAssemblies.Contains(assembly, StringComparer.Ordinal)))
         {
             yield return $"{project} -> {assembly}, but it is pure";
         }

@@ -5,7 +5,8 @@ namespace Walrus.ArchitectureTests.Imports;
 
 public sealed class ImportTests
 {
-    private const string Remedy = "Imports go one way (docs/ARCHITECTURE.md). Move the code, or decide otherwise in docs/internals/decisions and change ImportRules:";
+    private const string Remedy =
+        "Imports go one way (docs/ARCHITECTURE.md). Move the code, or decide otherwise in docs/internals/decisions and change ImportRules:";
 
     [Fact]
     public void ProjectFiles_OfEverySourceProject_ReferenceOnlyWhatTheTableNames() =>
@@ -56,14 +57,16 @@ public sealed class ImportTests
     private static IEnumerable<string> CheckProjectFile(string project)
     {
         XDocument file = XDocument.Load(Repository.ProjectFile(project));
-        IEnumerable<string> projects = file.Descendants("ProjectReference").Select(item => Path.GetFileNameWithoutExtension(item.Attribute("Include")!.Value.Replace('\\', '/')));
+        IEnumerable<string> projects = file.Descendants("ProjectReference")
+            .Select(item => Path.GetFileNameWithoutExtension(item.Attribute("Include")!.Value.Replace('\\', '/')));
         IEnumerable<string> packages = file.Descendants("PackageReference").Select(item => item.Attribute("Include")!.Value);
         return ImportRules.Check(project, projects, packages, []);
     }
 
     private static IEnumerable<string> CheckAssembly(string project, AssemblyDefinition assembly)
     {
-        Dictionary<string, string> projectsByAssembly = Repository.SourceProjects().ToDictionary(SourceAssemblies.AssemblyName, StringComparer.Ordinal);
+        Dictionary<string, string> projectsByAssembly =
+            Repository.SourceProjects().ToDictionary(SourceAssemblies.AssemblyName, StringComparer.Ordinal);
         string[] names = [.. assembly.MainModule.AssemblyReferences.Select(reference => reference.Name)];
         return ImportRules.Check(project, names.Where(projectsByAssembly.ContainsKey).Select(name => projectsByAssembly[name]), [], names);
     }

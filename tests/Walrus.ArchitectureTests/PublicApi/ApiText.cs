@@ -4,14 +4,17 @@ using System.Text;
 
 namespace Walrus.ArchitectureTests.PublicApi;
 
-/// <summary>Writes the public surface of an assembly as text that reads like C# and whose diffs show what a change promises or breaks.</summary>
+/// <summary>
+/// Writes the public surface of an assembly as text that reads like C# and whose diffs show what a change promises or breaks.
+/// </summary>
 internal static class ApiText
 {
     public static string Of(IEnumerable<Type> types)
     {
         MemberText members = new();
         StringBuilder text = new();
-        foreach (IGrouping<string, Type> space in types.Where(IsReachable).GroupBy(type => type.Namespace ?? "").OrderBy(group => group.Key, StringComparer.Ordinal))
+        foreach (IGrouping<string, Type> space in types.Where(IsReachable).GroupBy(type => type.Namespace ?? "")
+            .OrderBy(group => group.Key, StringComparer.Ordinal))
         {
             text.Append("namespace ").Append(space.Key).Append('\n');
             foreach (Type type in space.OrderBy(TypeText.Declared, StringComparer.Ordinal))
@@ -30,7 +33,9 @@ internal static class ApiText
     }
 
     private static bool IsReachable(Type type) =>
-        type.IsNested ? (type.IsNestedPublic || type.IsNestedFamily || type.IsNestedFamORAssem) && IsReachable(type.DeclaringType!) : type.IsPublic;
+        type.IsNested
+            ? (type.IsNestedPublic || type.IsNestedFamily || type.IsNestedFamORAssem) && IsReachable(type.DeclaringType!)
+            : type.IsPublic;
 
     private static bool IsDelegate(Type type) => type.IsSubclassOf(typeof(Delegate));
 
@@ -75,9 +80,14 @@ internal static class ApiText
 
     /// <summary>The compiler gives every record, and nothing else, a PrintMembers of its own.</summary>
     private static bool IsRecord(Type type) =>
-        type.GetMethod("PrintMembers", BindingFlags.Instance | BindingFlags.NonPublic | BindingFlags.DeclaredOnly, [typeof(StringBuilder)]) is not null;
+        type.GetMethod(
+            "PrintMembers",
+            BindingFlags.Instance | BindingFlags.NonPublic | BindingFlags.DeclaredOnly,
+            [typeof(StringBuilder)]) is not null;
 
-    /// <summary>The base class and the interfaces that neither it nor another interface brings along; a record's own equality is left out.</summary>
+    /// <summary>
+    /// The base class and the interfaces that neither it nor another interface brings along; a record's own equality is left out.
+    /// </summary>
     private static IEnumerable<Type> Bases(Type type)
     {
         if (type.IsEnum)

@@ -39,7 +39,8 @@ internal sealed class MemberText
 
     private static bool IsVisible(FieldInfo field) => field.IsPublic || field.IsFamily || field.IsFamilyOrAssembly;
 
-    private static bool IsVisible(MethodBase? method) => method is not null && (method.IsPublic || method.IsFamily || method.IsFamilyOrAssembly);
+    private static bool IsVisible(MethodBase? method) =>
+        method is not null && (method.IsPublic || method.IsFamily || method.IsFamilyOrAssembly);
 
     private static bool IsVisible(PropertyInfo property) =>
         (IsVisible(property.GetMethod) || IsVisible(property.SetMethod)) && property.Name != "EqualityContract";
@@ -95,7 +96,8 @@ internal sealed class MemberText
         string name = property.GetIndexParameters().Length > 0 ? $"this[{Parameters(shown)}]" : property.Name;
         string get = IsVisible(property.GetMethod) ? "get; " : "";
         string set = !IsVisible(property.SetMethod) ? "" : IsInit(property.SetMethod!) ? "init; " : "set; ";
-        return $"{Access(shown)}{Modifiers(shown)}{required}{byRef}{TypeText.Of(property.PropertyType, _nullability.Create(property))} {name} {{ {get}{set}}}";
+        return $"{Access(shown)}{Modifiers(shown)}{required}{byRef}{TypeText.Of(property.PropertyType, _nullability.Create(property))} "
+            + $"{name} {{ {get}{set}}}";
     }
 
     private static bool IsInit(MethodInfo setter) =>
@@ -108,7 +110,9 @@ internal sealed class MemberText
 
     private string Method(MethodInfo method)
     {
-        string generic = method.IsGenericMethod ? $"<{string.Join(", ", method.GetGenericArguments().Select(argument => argument.Name))}>" : "";
+        string generic = method.IsGenericMethod
+            ? $"<{string.Join(", ", method.GetGenericArguments().Select(argument => argument.Name))}>"
+            : "";
         return $"{Access(method)}{Modifiers(method)}{Return(method)} {method.Name}{generic}({Parameters(method)})";
     }
 

@@ -55,7 +55,10 @@ internal static partial class WordRules
         where name != root && full != name && !full.StartsWith(name + ".", StringComparison.Ordinal) || name.Length < root.Length
         select $"{file.At(declared)}: {name}, expected {full} or {root}";
 
-    [GeneratedRegex(@"\b(TO" + @"DO|FIX" + @"ME|HA" + @"CK|X" + @"XX|NotImpl" + @"ementedException)\b|\b[Ff]or " + @"now\b", RegexOptions.ExplicitCapture, 1000)]
+    [GeneratedRegex(
+        @"\b(TO" + @"DO|FIX" + @"ME|HA" + @"CK|X" + @"XX|NotImpl" + @"ementedException)\b|\b[Ff]or " + @"now\b",
+        RegexOptions.ExplicitCapture,
+        1000)]
     private static partial Regex Leftover();
 
     [GeneratedRegex(@"#pragma warning disable +[A-Za-z]+[0-9]+", RegexOptions.ExplicitCapture, 1000)]

@@ -19,7 +19,8 @@ public sealed class WordTests
 
     [Fact]
     public void Namespaces_Everywhere_FollowTheFolders() =>
-        WordRules.CheckNamespaces(Repository.Sources("src", "tests"), RootNamespace).ShouldBeNone("The folder tree is the table of contents:");
+        WordRules.CheckNamespaces(Repository.Sources("src", "tests"), RootNamespace)
+            .ShouldBeNone("The folder tree is the table of contents:");
 
     [Theory]
     [InlineData("// TO" + "DO: later", true)]
@@ -58,7 +59,8 @@ public sealed class WordTests
     [InlineData("Walrus", true)]
     [InlineData("Other", true)]
     public void CheckNamespaces_ByFolder_IsFound(string name, bool found) =>
-        WordRules.CheckNamespaces([SourceFile.Parse("src/Walrus.X/One/Two/A.cs", $"namespace {name};")], project => project).Any().ShouldBe(found);
+        WordRules.CheckNamespaces([SourceFile.Parse("src/Walrus.X/One/Two/A.cs", $"namespace {name};")], project => project)
+            .Any().ShouldBe(found);
 
     /// <summary>Walrus.Primitives alone lives in the namespace that all share, so that its ids need no using.</summary>
     private static string RootNamespace(string project)

@@ -33,5 +33,6 @@ public sealed class BenchBoundTests
     }
 
     [Fact]
-    public void Lanes_AreFewEnoughForTheirEntries() => ((long)Limits.BenchLanesMax * Limits.BenchEntryBytesMin).ShouldBeLessThan(16 * 1024 * 1024);
+    public void Lanes_AreFewEnoughForTheirEntries() =>
+        ((long)Limits.BenchLanesMax * Limits.BenchEntryBytesMin).ShouldBeLessThan(16 * 1024 * 1024);
 }

@@ -60,7 +60,12 @@ public sealed class BenchCommandTests
     {
         await using FakeBroker broker = Broker(out List<string> asked);
         using TempDirectory directory = new();
-        CliResult result = await RunByCountAsync(broker, IsPut, "produce --connections 2 --depth 3 --topics 2 --partitions 2 --acks leader --json", "--plot", directory.File("plot.svg"));
+        CliResult result = await RunByCountAsync(
+            broker,
+            IsPut,
+            "produce --connections 2 --depth 3 --topics 2 --partitions 2 --acks leader --json",
+            "--plot",
+            directory.File("plot.svg"));
 
         result.Code.ShouldBe(0, result.Error);
         JsonElement report = JsonDocument.Parse(result.Out).RootElement;
@@ -128,7 +133,8 @@ public sealed class BenchCommandTests
         bool hasPut = false;
         CliResult result = await RunByCountAsync(broker, FindsOneAfterAPut, "mixed --connections 2 --json");
         result.Code.ShouldBe(0, result.Error);
-        JsonDocument.Parse(result.Out).RootElement.GetProperty("loads").EnumerateArray().ShouldAllBe(load => load.GetProperty("entries").GetInt64() > 0);
+        JsonDocument.Parse(result.Out).RootElement.GetProperty("loads").EnumerateArray()
+            .ShouldAllBe(load => load.GetProperty("entries").GetInt64() > 0);
 
         // Both have their turns in the measured time: neither can let all of it pass while the other stands still.
         bool FindsOneAfterAPut(string request)
@@ -161,7 +167,8 @@ public sealed class BenchCommandTests
 
             return Fate.Answer;
         };
-        CliResult result = await harness.RunAsync([.. "bench produce --name load --warm-up 1ms --duration 10m --addr".Split(' '), broker.Address]);
+        CliResult result =
+            await harness.RunAsync([.. "bench produce --name load --warm-up 1ms --duration 10m --addr".Split(' '), broker.Address]);
         result.Code.ShouldBe((int)ExitCode.Interrupted);
         result.Out.ShouldContain("(ended early: interrupted)");
         result.Out.ShouldContain("entries/s");
@@ -237,9 +244,13 @@ public sealed class BenchCommandTests
 
     private static bool IsGet(string request) => request.StartsWith("GET", StringComparison.Ordinal);
 
-    private static Task<CliResult> RunAsync(FakeBroker broker, string words, params string[] more) => CliHarness.RunOnceAsync(Arguments(broker, words, more));
+    private static Task<CliResult> RunAsync(FakeBroker broker, string words, params string[] more) =>
+        CliHarness.RunOnceAsync(Arguments(broker, words, more));
 
-    /// <summary>A millisecond passes with each request that <paramref name="counts"/>, and no other time: what is measured does not depend on how fast the machine is, or whether it stands still for a while.</summary>
+    /// <summary>
+    /// A millisecond passes with each request that <paramref name="counts"/>, and no other time: what is measured does not depend on how
+    /// fast the machine is, or whether it stands still for a while.
+    /// </summary>
     private static async Task<CliResult> RunByCountAsync(FakeBroker broker, Func<string, bool> counts, string words, params string[] more)
     {
         RecordingClock clock = new() { StandsStill = true };
@@ -260,7 +271,9 @@ public sealed class BenchCommandTests
         return ["bench", .. words.Split(' '), .. given, .. duration, .. more];
     }
 
-    /// <summary>A broker that also knows what a benchmark asks beyond Walrus: settings, deletion, and groups that take in the order of the topic.</summary>
+    /// <summary>
+    /// A broker that also knows what a benchmark asks beyond Walrus: settings, deletion, and groups that take in the order of the topic.
+    /// </summary>
     private static FakeBroker Broker(out List<string> asked)
     {
         List<string> requests = [];
@@ -279,7 +292,10 @@ public sealed class BenchCommandTests
                     List<byte[]> log = broker.Topics[words[1]].Partitions[0];
                     string[] entries = [.. log.Skip(next).Select(entry => Encoding.UTF8.GetString(entry))];
                     taken[words[1]] = log.Count;
-                    return entries.Length == 0 ? "EMPTY" : $"OK {entries.Length}\n" + string.Concat(entries.Select((entry, i) => $"0 {next + i} 1 - {entry.Length}\n{entry}\n"));
+                    return entries.Length == 0
+                        ? "EMPTY"
+                        : $"OK {entries.Length}\n"
+                            + string.Concat(entries.Select((entry, i) => $"0 {next + i} 1 - {entry.Length}\n{entry}\n"));
                 default:
                     return null;
             }

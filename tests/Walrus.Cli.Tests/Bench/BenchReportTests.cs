@@ -16,7 +16,9 @@ public sealed class BenchReportTests
     public void Text_SaysWhatWasDoneHowFastAndWhatItCost()
     {
         string text = BenchText.Of(Report());
-        text.ShouldContain("produce: 8 connections to 2 nodes, depth 4, entries of 100 bytes, 3 topics of 2 partitions, acks leader, open loop at 5,000 operations/s\n");
+        text.ShouldContain(
+            "produce: 8 connections to 2 nodes, depth 4, entries of 100 bytes, 3 topics of 2 partitions, acks leader, "
+                + "open loop at 5,000 operations/s\n");
         text.ShouldContain("measured 10.0 s after 2.0 s of warm-up (ended early: interrupted)\n");
         text.ShouldContain("produce           5,000 entries/s  488.3 KiB/s\n");
         text.ShouldContain("latency of 1,000: p50 5.0");
@@ -33,7 +35,8 @@ public sealed class BenchReportTests
     [InlineData(1.2345, "1.23 ms")]
     [InlineData(12.345, "12.3 ms")]
     [InlineData(1234.5, "1.23 s")]
-    public void Time_HasDigitsThatCount(double milliseconds, string text) => BenchText.Time(TimeSpan.FromMilliseconds(milliseconds)).ShouldBe(text);
+    public void Time_HasDigitsThatCount(double milliseconds, string text) =>
+        BenchText.Time(TimeSpan.FromMilliseconds(milliseconds)).ShouldBe(text);
 
     [Fact]
     public void Json_HasEveryFigure()
@@ -70,23 +73,28 @@ public sealed class BenchReportTests
         curves.Length.ShouldBe(4, "one over percentiles, three over time");
         foreach (XElement curve in curves)
         {
-            double[][] points = [.. curve.Attribute("points")!.Value.Split(' ').Select(point => point.Split(',').Select(double.Parse).ToArray())];
+            double[][] points =
+                [.. curve.Attribute("points")!.Value.Split(' ').Select(point => point.Split(',').Select(double.Parse).ToArray())];
             points.Length.ShouldBeGreaterThan(1);
             points.ShouldAllBe(point => point[0] >= 80 && point[0] <= 870);
             points.Zip(points.Skip(1)).ShouldAllBe(pair => pair.First[0] <= pair.Second[0]);
             points.ShouldAllBe(point => (point[1] >= 70 && point[1] <= 330) || (point[1] >= 410 && point[1] <= 640));
         }
 
-        double[] curveOverPercentiles = [.. curves[0].Attribute("points")!.Value.Split(' ').Select(point => double.Parse(point.Split(',')[1]))];
+        double[] curveOverPercentiles =
+            [.. curves[0].Attribute("points")!.Value.Split(' ').Select(point => double.Parse(point.Split(',')[1]))];
         curveOverPercentiles.ShouldBeInOrder(SortDirection.Descending, "a higher percentile is never faster");
     }
 
     [Fact]
     public void Plot_OfNothing_HasItsFramesAndNoPoint()
     {
-        XElement plot = XElement.Parse(LatencyPlot.Of(Report() with { Loads = [new LoadResult("produce", 0, 0, default, [], [], 1, "<no> & none")], Measured = TimeSpan.Zero }));
+        XElement plot = XElement.Parse(
+            LatencyPlot.Of(
+                Report() with { Loads = [new LoadResult("produce", 0, 0, default, [], [], 1, "<no> & none")], Measured = TimeSpan.Zero }));
         plot.Elements().Count(element => element.Name.LocalName == "rect").ShouldBe(3, "the background and two frames");
-        plot.Elements().Where(element => element.Name.LocalName == "polyline").ShouldAllBe(curve => curve.Attribute("points")!.Value.Length == 0);
+        plot.Elements().Where(element => element.Name.LocalName == "polyline")
+            .ShouldAllBe(curve => curve.Attribute("points")!.Value.Length == 0);
     }
 
     [Fact]
@@ -137,8 +145,28 @@ public sealed class BenchReportTests
             Name = "bench",
             Timeout = TimeSpan.FromSeconds(1),
         };
-        LoadResult load = new("produce", 50_000, 5_000_000, LatencySummary.Of(histogram), [.. LoadResult.Shares.Select(histogram.AtShare)], series.Intervals(), 3, "out of luck");
-        NodeUsage[] nodes = [new("127.0.0.1:8081", TimeSpan.FromSeconds(4.5), 50 * 1024 * 1024, null, null), new("127.0.0.1:9", null, null, null, "connection refused")];
-        return new BenchReport(plan, TimeSpan.FromSeconds(10), [load], nodes, TimeSpan.FromSeconds(2), LatencySummary.Of(histogram), 7, BenchReport.Interrupted);
+        LoadResult load = new(
+            "produce",
+            50_000,
+            5_000_000,
+            LatencySummary.Of(histogram),
+            [.. LoadResult.Shares.Select(histogram.AtShare)],
+            series.Intervals(),
+            3,
+            "out of luck");
+        NodeUsage[] nodes =
+        [
+            new("127.0.0.1:8081", TimeSpan.FromSeconds(4.5), 50 * 1024 * 1024, null, null),
+            new("127.0.0.1:9", null, null, null, "connection refused"),
+        ];
+        return new BenchReport(
+            plan,
+            TimeSpan.FromSeconds(10),
+            [load],
+            nodes,
+            TimeSpan.FromSeconds(2),
+            LatencySummary.Of(histogram),
+            7,
+            BenchReport.Interrupted);
     }
 }

@@ -6,30 +6,32 @@ namespace Walrus.Cli.Tests.Bench;
 
 public sealed class LatencyHistogramTests
 {
-    private static readonly Arbitrary<long[]> Latencies = Gen.Choose(0, 40).SelectMany(power => Gen.Choose(0, int.MaxValue).Select(low => ((1L << power) + low) % Limits.BenchLatencyMax.Ticks))
+    private static readonly Arbitrary<long[]> Latencies = Gen.Choose(0, 40)
+        .SelectMany(power => Gen.Choose(0, int.MaxValue).Select(low => ((1L << power) + low) % Limits.BenchLatencyMax.Ticks))
         .NonEmptyListOf().Select(list => list.ToArray()).ToArbitrary();
 
     [Theory]
     [InlineData(LatencyHistogram.PreciseBits)]
     [InlineData(LatencyHistogram.CoarseBits)]
-    public void AtShare_AnyLatenciesAndShare_IsTheRightOneOrAboveItByLessThanABucket(int bits) => Prop.ForAll(Latencies, Gen.Choose(0, 1000).ToArbitrary(), (ticks, promille) =>
-    {
-        LatencyHistogram histogram = new(bits);
-        foreach (long each in ticks)
+    public void AtShare_AnyLatenciesAndShare_IsTheRightOneOrAboveItByLessThanABucket(int bits) =>
+        Prop.ForAll(Latencies, Gen.Choose(0, 1000).ToArbitrary(), (ticks, promille) =>
         {
-            histogram.Record(TimeSpan.FromTicks(each));
-        }
+            LatencyHistogram histogram = new(bits);
+            foreach (long each in ticks)
+            {
+                histogram.Record(TimeSpan.FromTicks(each));
+            }
 
-        long[] sorted = [.. ticks.Order()];
-        double share = promille / 1000.0;
-        long right = sorted[Math.Max(1, (int)Math.Ceiling(ticks.Length * share)) - 1];
-        long said = histogram.AtShare(share).Ticks;
-        said.ShouldBeGreaterThanOrEqualTo(right);
-        (said - right).ShouldBeLessThanOrEqualTo(right >> bits);
-        histogram.Count.ShouldBe(ticks.Length);
-        histogram.Max.Ticks.ShouldBe(sorted[^1]);
-        histogram.AtShare(1).ShouldBe(histogram.Max);
-    }).ShouldHold();
+            long[] sorted = [.. ticks.Order()];
+            double share = promille / 1000.0;
+            long right = sorted[Math.Max(1, (int)Math.Ceiling(ticks.Length * share)) - 1];
+            long said = histogram.AtShare(share).Ticks;
+            said.ShouldBeGreaterThanOrEqualTo(right);
+            (said - right).ShouldBeLessThanOrEqualTo(right >> bits);
+            histogram.Count.ShouldBe(ticks.Length);
+            histogram.Max.Ticks.ShouldBe(sorted[^1]);
+            histogram.AtShare(1).ShouldBe(histogram.Max);
+        }).ShouldHold();
 
     [Fact]
     public void Record_BelowZeroAndBeyondTheLongest_CountsAtTheEnds()

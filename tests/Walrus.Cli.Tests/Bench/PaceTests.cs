@@ -10,18 +10,19 @@ public sealed class PaceTests
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
     [Fact]
-    public void Schedule_AnyRate_IsEvenAndCountsWhatItSays() => Prop.ForAll(Gen.Choose(1, Limits.BenchRateMax).ToArbitrary(), Gen.Choose(0, int.MaxValue).ToArbitrary(), (rate, number) =>
-    {
-        const long TicksPerSecond = 1_000_000_000;
-        OpenLoopSchedule schedule = new(17, rate, TicksPerSecond);
-        long due = schedule.DueAt(number);
-        Math.Abs((due - 17) - ((double)number * TicksPerSecond / rate)).ShouldBeLessThan(2 + (number * 1e-6));
-        schedule.DueAt(number + 1L).ShouldBeGreaterThan(due);
-        schedule.CountBefore(due).ShouldBeLessThanOrEqualTo(number);
-        schedule.CountBefore(due + 1).ShouldBe(number + 1L);
-        schedule.CountBefore(17).ShouldBe(0);
-        schedule.DueAt(rate * 3600L).ShouldBe(17 + (TicksPerSecond * 3600), "an hour later it is exact still");
-    }).ShouldHold();
+    public void Schedule_AnyRate_IsEvenAndCountsWhatItSays() =>
+        Prop.ForAll(Gen.Choose(1, Limits.BenchRateMax).ToArbitrary(), Gen.Choose(0, int.MaxValue).ToArbitrary(), (rate, number) =>
+        {
+            const long TicksPerSecond = 1_000_000_000;
+            OpenLoopSchedule schedule = new(17, rate, TicksPerSecond);
+            long due = schedule.DueAt(number);
+            Math.Abs((due - 17) - ((double)number * TicksPerSecond / rate)).ShouldBeLessThan(2 + (number * 1e-6));
+            schedule.DueAt(number + 1L).ShouldBeGreaterThan(due);
+            schedule.CountBefore(due).ShouldBeLessThanOrEqualTo(number);
+            schedule.CountBefore(due + 1).ShouldBe(number + 1L);
+            schedule.CountBefore(17).ShouldBe(0);
+            schedule.DueAt(rate * 3600L).ShouldBe(17 + (TicksPerSecond * 3600), "an hour later it is exact still");
+        }).ShouldHold();
 
     [Fact]
     public async Task OpenLoop_LaneThatWasHeldUp_BeginsLateAndCountsFromWhenItWasToBegin()

@@ -64,7 +64,8 @@ public sealed class ImportBoundTests
     {
         ImportStateFile file = new(directory.File("state"));
         SourceIdentity source = new(1_000, DateTimeOffset.UnixEpoch, 1_000, "ab");
-        file.Save(new ImportState(ImportState.CurrentVersion, source, "h:1", "logs", 40, Lines: 10, LastLineStart: 90, Bytes: 100, Complete: false));
+        file.Save(new ImportState(
+            ImportState.CurrentVersion, source, "h:1", "logs", 40, Lines: 10, LastLineStart: 90, Bytes: 100, Complete: false));
         string text = File.ReadAllText(file.Path);
         File.WriteAllText(file.Path, text.PadRight(bytes), new UTF8Encoding(encoderShouldEmitUTF8Identifier: false));
         new FileInfo(file.Path).Length.ShouldBe(bytes);

@@ -123,12 +123,16 @@ internal sealed class FakeBroker : IAsyncDisposable
         var words = text.Split(' ', 3);
         if (words[0] is "METRICS")
         {
-            return Utf8("{\"id\":1,\"state\":\"Leader\",\"current_leader\":1,\"current_term\":4,\"last_log_index\":57,\"last_applied\":{\"index\":57},\"membership_config\":{\"membership\":{\"configs\":[[1]],\"nodes\":{\"1\":{}}}},\"replication\":{\"1\":{\"index\":57}}}");
+            return Utf8(
+                "{\"id\":1,\"state\":\"Leader\",\"current_leader\":1,\"current_term\":4,\"last_log_index\":57,"
+                    + "\"last_applied\":{\"index\":57},\"membership_config\":{\"membership\":{\"configs\":[[1]],\"nodes\":{\"1\":{}}}},"
+                    + "\"replication\":{\"1\":{\"index\":57}}}");
         }
 
         if (words[0] is "TOPICS")
         {
-            var topics = Topics.OrderBy(pair => pair.Key, StringComparer.Ordinal).Select(pair => $"{{\"name\":\"{pair.Key}\",\"partitions\":{pair.Value.Partitions.Length}}}");
+            var topics = Topics.OrderBy(pair => pair.Key, StringComparer.Ordinal)
+                .Select(pair => $"{{\"name\":\"{pair.Key}\",\"partitions\":{pair.Value.Partitions.Length}}}");
             return Utf8($"{{\"topics\":[{string.Join(',', topics)}]}}");
         }
 

@@ -33,6 +33,7 @@ internal sealed class FakeTopic(int partitions, int segmentEntries)
     {
         var current = CurrentSegment(partition);
         var counts = string.Join(',', Enumerable.Range(1, current - 1).Select(segment => $"\"{segment}\":{segmentEntries}"));
-        return $"\"current_segment\":{current},\"leader_node\":1,\"last_sealed_entry_offset\":{(current - 1) * segmentEntries},\"sealed_segments\":{{{counts}}}";
+        return $"\"current_segment\":{current},\"leader_node\":1,\"last_sealed_entry_offset\":{(current - 1) * segmentEntries},"
+            + $"\"sealed_segments\":{{{counts}}}";
     }
 }

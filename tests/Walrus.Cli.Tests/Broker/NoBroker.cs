@@ -3,7 +3,9 @@ using System.Net.Sockets;
 
 namespace Walrus.Cli.Tests.Broker;
 
-/// <summary>An address at which nobody listens: connections are refused. The port is held, so that no other test's broker is given it meanwhile.</summary>
+/// <summary>
+/// An address at which nobody listens: connections are refused. The port is held, so that no other test's broker is given it meanwhile.
+/// </summary>
 internal sealed class NoBroker : IDisposable
 {
     private readonly Socket _held = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);

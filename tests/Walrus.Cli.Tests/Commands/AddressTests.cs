@@ -37,7 +37,8 @@ public sealed class AddressTests : IDisposable
         (await RunAsync(null, "completion", "words", typed)).Out.Split('\n').ShouldContain(word);
 
     [Fact]
-    public async Task Completion_ForAShell_IsAScript() => (await RunAsync(null, "completion", "bash")).Out.ShouldContain("complete -o default -F _walrus_cli walrus-cli");
+    public async Task Completion_ForAShell_IsAScript() =>
+        (await RunAsync(null, "completion", "bash")).Out.ShouldContain("complete -o default -F _walrus_cli walrus-cli");
 
     private async Task<(int Code, string Out, string Error)> RunAsync(string? fromEnvironment, params string[] arguments)
     {

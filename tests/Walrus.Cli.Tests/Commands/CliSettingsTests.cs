@@ -13,6 +13,7 @@ public sealed class CliSettingsTests
     [InlineData(30, 30, 10)]
     [InlineData(30, 2, 2)]
     public void TimeoutWhenRetried_OfSomeTime_LeavesSomeForAnotherConnection(double retryFor, double timeout, double expected) =>
-        new CliSettings(new ServerList([new ServerAddress("localhost", 8080)]), OutputFormat.Text, TimeSpan.FromSeconds(timeout), Colours: false)
+        new CliSettings(
+            new ServerList([new ServerAddress("localhost", 8080)]), OutputFormat.Text, TimeSpan.FromSeconds(timeout), Colours: false)
             .TimeoutWhenRetried(TimeSpan.FromSeconds(retryFor)).ShouldBe(TimeSpan.FromSeconds(expected));
 }

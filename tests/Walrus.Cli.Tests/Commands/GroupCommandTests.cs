@@ -14,7 +14,10 @@ public sealed class GroupCommandTests
     public async Task Consume_WithoutAck_TakesOneAtATimeUntilThereIsNone()
     {
         List<string> asked = [];
-        await using var broker = new FakeBroker { Answers = request => Remember(asked, request) < 3 ? $"OK 1\n0 {asked.Count} 1 - 3\nn-{asked.Count}\n" : "EMPTY" };
+        await using var broker = new FakeBroker
+        {
+            Answers = request => Remember(asked, request) < 3 ? $"OK 1\n0 {asked.Count} 1 - 3\nn-{asked.Count}\n" : "EMPTY",
+        };
 
         (await Run(broker, "consume", "logs", "--group", "billing")).ShouldBe((0, "n-1\nn-2\n", string.Empty));
         asked.ShouldBe(["TAKE logs billing 1 0", "TAKE logs billing 1 0", "TAKE logs billing 1 0"]);
@@ -34,7 +37,8 @@ public sealed class GroupCommandTests
             },
         };
 
-        var (code, output, error) = await Run(broker, "consume", "logs", "-g", "billing", "--ack", "--visibility", "2m", "--count", "2", "--output", "json");
+        var (code, output, error) =
+            await Run(broker, "consume", "logs", "-g", "billing", "--ack", "--visibility", "2m", "--count", "2", "--output", "json");
         code.ShouldBe(0);
         output.ShouldBe(
             """
@@ -70,17 +74,21 @@ public sealed class GroupCommandTests
             Answers = request =>
             {
                 Remember(asked, request);
-                return request == "GROUPS logs" ? """{"topic":"logs","groups":["a","b"]}""" : request == "GROUPS none" ? """{"topic":"none","groups":[]}""" : "OK";
+                return request == "GROUPS logs" ? """{"topic":"logs","groups":["a","b"]}"""
+                    : request == "GROUPS none" ? """{"topic":"none","groups":[]}"""
+                    : "OK";
             },
         };
 
         (await Run(broker, "groups", "list", "logs")).Out.ShouldBe("a\nb\n");
-        (await Run(broker, "groups", "list", "logs", "--output", "json")).Out.ShouldBe("{\"topic\":\"logs\",\"group\":\"a\"}\n{\"topic\":\"logs\",\"group\":\"b\"}\n");
+        (await Run(broker, "groups", "list", "logs", "--output", "json")).Out
+            .ShouldBe("{\"topic\":\"logs\",\"group\":\"a\"}\n{\"topic\":\"logs\",\"group\":\"b\"}\n");
         (await Run(broker, "groups", "list", "none")).Error.ShouldContain("no consumer groups");
         (await Run(broker, "groups", "seek", "logs", "a", "start")).Out.ShouldBe("OK\n");
         (await Run(broker, "groups", "seek", "logs", "a", "17", "--partition", "2")).Out.ShouldBe("OK\n");
         (await Run(broker, "groups", "delete", "logs", "a")).Out.ShouldBe("OK\n");
-        asked.Where(request => !request.StartsWith("GROUPS", StringComparison.Ordinal)).ShouldBe(["SEEK logs a start", "SEEK logs a 17 2", "FORGET logs a"]);
+        asked.Where(request => !request.StartsWith("GROUPS", StringComparison.Ordinal))
+            .ShouldBe(["SEEK logs a start", "SEEK logs a 17 2", "FORGET logs a"]);
     }
 
     [Theory]
@@ -119,7 +127,8 @@ public sealed class GroupCommandTests
         };
         using var harness = new CliHarness
         {
-            Text = "take logs g\nRECEIVE logs g 2\nACK logs g 0.5.1.9 0.6.1.9\nRELEASE logs g 0.5.1.9\nEXTEND logs g 1m 0.5.1.9\nSEEK logs g end 1\nGROUP logs g\nGROUPS logs\nFORGET logs g\n",
+            Text = "take logs g\nRECEIVE logs g 2\nACK logs g 0.5.1.9 0.6.1.9\nRELEASE logs g 0.5.1.9\nEXTEND logs g 1m 0.5.1.9\n"
+                + "SEEK logs g end 1\nGROUP logs g\nGROUPS logs\nFORGET logs g\n",
         };
 
         var result = await harness.RunAsync("--addr", broker.Address);
@@ -130,7 +139,8 @@ public sealed class GroupCommandTests
         result.Error.ShouldContain("late: 0.6.1.9");
         asked.ShouldBe(
         [
-            "TAKE logs g 1 0", "RECEIVE logs g 30000 2 0", "ACK logs g 0.5.1.9 0.6.1.9", "RELEASE logs g 0.5.1.9", "EXTEND logs g 60000 0.5.1.9", "SEEK logs g end 1", "GROUP logs g",
+            "TAKE logs g 1 0", "RECEIVE logs g 30000 2 0", "ACK logs g 0.5.1.9 0.6.1.9", "RELEASE logs g 0.5.1.9",
+            "EXTEND logs g 60000 0.5.1.9", "SEEK logs g end 1", "GROUP logs g",
             "GROUPS logs", "FORGET logs g",
         ]);
     }
@@ -140,7 +150,8 @@ public sealed class GroupCommandTests
     [InlineData("TAKE logs g 0", "TAKE does not take that: TAKE <topic> <group> [count]")]
     [InlineData("ACK logs g", "ACK does not take that: ACK <topic> <group> <receipt>...")]
     [InlineData("SEEK logs g middle", "SEEK does not take that: SEEK <topic> <group> start|end|<offset> [partition]")]
-    public void ShellLine_ThatMakesNoSense_SaysWhatItTakes(string line, string error) => Walrus.Cli.Shell.ShellLineParser.Parse(line).Error.ShouldBe(error);
+    public void ShellLine_ThatMakesNoSense_SaysWhatItTakes(string line, string error) =>
+        Walrus.Cli.Shell.ShellLineParser.Parse(line).Error.ShouldBe(error);
 
     private static int Remember(List<string> asked, string request)
     {

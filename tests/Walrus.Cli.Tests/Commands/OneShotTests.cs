@@ -67,13 +67,15 @@ public sealed class OneShotTests
 
         var result = await Run(broker, "put", "nope", "x");
 
-        result.ShouldBe((1, string.Empty, "walrus-cli: ERR unknown topic nope: create it with `register nope`, or list the topics with `topics`\n"));
+        result.ShouldBe(
+            (1, string.Empty, "walrus-cli: ERR unknown topic nope: create it with `register nope`, or list the topics with `topics`\n"));
     }
 
     [Fact]
     public async Task Put_ConnectionDropsBeforeTheAnswer_ExitsWith3AndSaysThatItIsUnknown()
     {
-        await using var broker = new FakeBroker { Script = (text, _) => text.StartsWith("PUT", StringComparison.Ordinal) ? Fate.DropAfter : Fate.Answer };
+        await using var broker =
+            new FakeBroker { Script = (text, _) => text.StartsWith("PUT", StringComparison.Ordinal) ? Fate.DropAfter : Fate.Answer };
         broker.Register("logs");
 
         var result = await Run(broker, "put", "logs", "x");
@@ -221,8 +223,10 @@ public sealed class OneShotTests
         (await Run(broker, "put", "logs", "a\"b", "--output", "json")).Out.ShouldBe("{\"ok\":true,\"topic\":\"logs\"}\n");
         (await Run(broker, "get", "logs", "--output", "json")).ShouldBe((0, "{\"topic\":\"logs\",\"value\":\"a\\\"b\"}\n", string.Empty));
         (await Run(broker, "get", "logs", "--output", "json")).ShouldBe((0, "{\"topic\":\"logs\",\"value\":null}\n", string.Empty));
-        (await Run(broker, "fetch", "logs", "1", "0", "--output", "json")).Out.ShouldBe("{\"partition\":0,\"segment\":1,\"index\":0,\"value\":\"a\\\"b\"}\n");
-        (await Run(broker, "fetch", "logs", "1", "7", "--output", "json")).Out.ShouldBe("{\"partition\":0,\"segment\":1,\"index\":7,\"value\":null}\n");
+        (await Run(broker, "fetch", "logs", "1", "0", "--output", "json")).Out
+            .ShouldBe("{\"partition\":0,\"segment\":1,\"index\":0,\"value\":\"a\\\"b\"}\n");
+        (await Run(broker, "fetch", "logs", "1", "7", "--output", "json")).Out
+            .ShouldBe("{\"partition\":0,\"segment\":1,\"index\":7,\"value\":null}\n");
         (await Run(broker, "topics", "--output", "json")).Out.ShouldBe("{\"topic\":\"logs\",\"partitions\":1}\n");
         (await Run(broker, "state", "logs", "--output", "json")).Out.ShouldStartWith("{\"current_segment\":1,");
         (await Run(broker, "metrics", "--output", "json")).Out.ShouldStartWith("{\"id\":1,");
@@ -284,7 +288,9 @@ public sealed class OneShotTests
     {
         await using var broker = new FakeBroker();
         broker.Put("logs", "a", "b");
-        broker.Answers = request => request == "STATE logs" ? broker.Topics["logs"].State(withPartitions: true).Replace(",\"end_offset\":2", string.Empty, StringComparison.Ordinal) : null;
+        broker.Answers = request => request == "STATE logs"
+            ? broker.Topics["logs"].State(withPartitions: true).Replace(",\"end_offset\":2", string.Empty, StringComparison.Ordinal)
+            : null;
         using var directory = new TempDirectory();
         var copy = directory.File("copy.txt");
         await File.WriteAllTextAsync(copy, "old");

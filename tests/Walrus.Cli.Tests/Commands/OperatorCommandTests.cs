@@ -36,7 +36,8 @@ public sealed class OperatorCommandTests
         await using var broker = new FakeBroker { Answers = request => request == "CLUSTER" ? Cluster : null };
 
         const string Faults = "node 3 (node-3) has no vote yet: let it catch up before you stop another node, or run `node remove 3`\n"
-            + "node 1 (node-1) has 1 corrupt replicas, which are replaced if an intact replica exists\n2 of 1060 segments are under-replicated\n";
+            + "node 1 (node-1) has 1 corrupt replicas, which are replaced if an intact replica exists\n"
+            + "2 of 1060 segments are under-replicated\n";
         (await Run(broker, "cluster", "status")).ShouldBe((4, """
             cluster 0f3a6f0e-1111-2222-3333-444455556666, as node 2 knows it
             raft: leader 1, term 4, voters 1, 2, learners 3
@@ -78,7 +79,8 @@ public sealed class OperatorCommandTests
     [InlineData(2, "alive", "learner", 4)]
     [InlineData(2, "alive", "voter", 0)]
     [InlineData(Limits.ClusterVotersMax, "alive", "learner", 0)]
-    public async Task ClusterStatus_WhileAWipedNodeHasNoVote_ExitsWithFour_ButNotForAWarning(int voters, string status, string role, int code)
+    public async Task ClusterStatus_WhileAWipedNodeHasNoVote_ExitsWithFour_ButNotForAWarning(
+        int voters, string status, string role, int code)
     {
         static string Node(int id, string status, string role) => $$"""
             {"id":{{id}},"name":"a","status":"{{status}}","incarnation":3,"client_address":"a:1","peer_address":"a:2","is_live":true,
@@ -108,8 +110,12 @@ public sealed class OperatorCommandTests
             {"id":2,"name":"b","status":"removed","incarnation":3,"client_address":"b:1","peer_address":"b:2","is_live":false,"segments_led":0,"replicas":0,"raft_role":"none"}],
             "topics":5,"segments":60,"under_replicated_segments":0,"repair":null}
             """;
-        const string Reminder = "level 0, and every node knows 1: `walrus-cli cluster level 1` enables the new formats; until then you can downgrade";
-        await using var broker = new FakeBroker { Answers = request => request == "CLUSTER" ? Upgraded : request == "LEVEL 1" ? "OK" : "ERR node 2 does not answer" };
+        const string Reminder =
+            "level 0, and every node knows 1: `walrus-cli cluster level 1` enables the new formats; until then you can downgrade";
+        await using var broker = new FakeBroker
+        {
+            Answers = request => request == "CLUSTER" ? Upgraded : request == "LEVEL 1" ? "OK" : "ERR node 2 does not answer",
+        };
 
         (await Run(broker, "cluster", "level")).Out.ShouldBe(Reminder + "\n");
         (await Run(broker, "cluster", "level", "--output", "json")).Out.ShouldBe("{\"level\":0,\"possible\":1}\n");
@@ -178,7 +184,12 @@ public sealed class OperatorCommandTests
         (await Run(broker, "cluster", "defaults", "--output", "json")).Out.ShouldBe(Defaults + "\n");
         (await Run(broker, "cluster", "defaults", "acks=leader", "retention-age=36h")).ShouldBe((0, "OK\n", string.Empty));
         (await Run(broker, "cluster", "defaults", "acks=default", "--output", "json")).Out.ShouldBe("{\"ok\":true}\n");
-        requests.Skip(2).ShouldBe(["""DEFAULTS {"acks":"leader","retention_age":129600000,"dry_run":true}""", """DEFAULTS {"acks":"leader","retention_age":129600000}""", """DEFAULTS {"acks":null}"""]);
+        requests.Skip(2).ShouldBe(
+        [
+            """DEFAULTS {"acks":"leader","retention_age":129600000,"dry_run":true}""",
+            """DEFAULTS {"acks":"leader","retention_age":129600000}""",
+            """DEFAULTS {"acks":null}""",
+        ]);
     }
 
     [Fact]
@@ -190,17 +201,26 @@ public sealed class OperatorCommandTests
             Answers = request =>
             {
                 requests.Add(request);
-                return request.StartsWith("TOPICS", StringComparison.Ordinal) || request.StartsWith("STATE", StringComparison.Ordinal) ? null : "OK";
+                return request.StartsWith("TOPICS", StringComparison.Ordinal) || request.StartsWith("STATE", StringComparison.Ordinal)
+                    ? null
+                    : "OK";
             },
         };
         broker.Register("logs");
 
         (await Run(broker, "topics", "list")).Out.ShouldBe("TOPIC  PARTITIONS\nlogs   1\n");
-        (await Run(broker, "topics", "configure", "logs", "replication_factor=2", "segment_bytes=512MiB", "retention_bytes=none")).ShouldBe((0, "OK\n", string.Empty));
+        (await Run(broker, "topics", "configure", "logs", "replication_factor=2", "segment_bytes=512MiB", "retention_bytes=none"))
+            .ShouldBe((0, "OK\n", string.Empty));
         (await Run(broker, "topics", "trim", "logs", "7", "--partition", "2")).ShouldBe((0, "OK\n", string.Empty));
         (await Run(broker, "topics", "trim", "logs", "1")).Error.ShouldContain("nothing was freed");
         (await Run(broker, "topics", "delete", "logs", "--output", "json")).Out.ShouldBe("{\"ok\":true,\"topic\":\"logs\"}\n");
-        requests[1..].Where(request => request != "STATE logs").ShouldBe(["""CONFIGURE logs {"replication_factor":2,"segment_bytes":536870912,"retention_bytes":0}""", "TRIM logs 7 2", "TRIM logs 1", "DELETE logs"]);
+        requests[1..].Where(request => request != "STATE logs").ShouldBe(
+        [
+            """CONFIGURE logs {"replication_factor":2,"segment_bytes":536870912,"retention_bytes":0}""",
+            "TRIM logs 7 2",
+            "TRIM logs 1",
+            "DELETE logs",
+        ]);
     }
 
     [Fact]
@@ -218,7 +238,8 @@ public sealed class OperatorCommandTests
 
         (await Run(broker, "node", "drain", "3")).ShouldBe((0, "OK\n", string.Empty));
         (await Run(broker, "node", "undrain", "3", "--output", "json")).Out.ShouldBe("{\"ok\":true,\"node\":3}\n");
-        (await Run(broker, "node", "drain", "9")).ShouldBe((1, string.Empty, "walrus-cli: ERR unknown node 9: list the nodes with `cluster status`\n"));
+        (await Run(broker, "node", "drain", "9"))
+            .ShouldBe((1, string.Empty, "walrus-cli: ERR unknown node 9: list the nodes with `cluster status`\n"));
         requests.ShouldBe(["DRAIN 3", "UNDRAIN 3", "DRAIN 9"]);
     }
 

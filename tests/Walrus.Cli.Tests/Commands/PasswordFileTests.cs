@@ -16,7 +16,8 @@ public sealed class PasswordFileTests
     [Theory]
     [InlineData("latin1")]
     [InlineData("utf-16")]
-    public void Read_InAnEncodingThatCannotBeTold_IsRefused(string encoding) => Should.Throw<CliException>(() => Read(encoding, "größe")).Message.ShouldContain("is not UTF-8");
+    public void Read_InAnEncodingThatCannotBeTold_IsRefused(string encoding) =>
+        Should.Throw<CliException>(() => Read(encoding, "größe")).Message.ShouldContain("is not UTF-8");
 
     private static string Read(string encoding, string text)
     {

@@ -21,7 +21,10 @@ public sealed class PutRetryTests
 
     [Theory]
     [InlineData("ERR the disk is full", 3, "ERR the disk is full, and retries failed; it may still take effect")]
-    [InlineData("ERR outcome unknown: too few replicas answered", 3, "ERR outcome unknown: too few replicas answered; it may or may not have taken effect")]
+    [InlineData(
+        "ERR outcome unknown: too few replicas answered",
+        3,
+        "ERR outcome unknown: too few replicas answered; it may or may not have taken effect")]
     [InlineData("ERR unavailable: nobody leads", 1, "ERR unavailable: nobody leads, and retries failed\n")]
     public async Task Put_InVain_SaysWhatTheBrokerSaidAndWhetherItMayBeDone(string answer, int exitCode, string expected)
     {
@@ -56,7 +59,12 @@ public sealed class PutRetryTests
     {
         RecordingClock clock = new() { StandsStill = true };
         var attempts = 0;
-        await using var broker = new FakeBroker { Answers = request => request == "PRODUCER" ? "OK 7 0" : request.StartsWith("PRODUCE ", StringComparison.Ordinal) ? "OK 0" : null };
+        await using var broker = new FakeBroker
+        {
+            Answers = request => request == "PRODUCER" ? "OK 7 0"
+                : request.StartsWith("PRODUCE ", StringComparison.Ordinal) ? "OK 0"
+                : null,
+        };
         broker.Register("logs");
         broker.Script = (request, _) =>
         {
@@ -65,7 +73,8 @@ public sealed class PutRetryTests
                 return Fate.Answer;
             }
 
-            clock.MoveOn(++attempts > 1 ? TimeSpan.Zero : command.Contains("--timeout") ? TimeSpan.FromSeconds(3) : TimeSpan.FromSeconds(1));
+            clock.MoveOn(
+                ++attempts > 1 ? TimeSpan.Zero : command.Contains("--timeout") ? TimeSpan.FromSeconds(3) : TimeSpan.FromSeconds(1));
             return attempts switch
             {
                 1 => Fate.Ignore,

@@ -108,7 +108,10 @@ public sealed class ImportFailureTests
         broker.Entries("logs").ShouldBe(["a", "b"]);
     }
 
-    /// <summary>What a leader has in its log and no quorum takes is not to be seen in the topic, and is committed once the followers have room again.</summary>
+    /// <summary>
+    /// What a leader has in its log and no quorum takes is not to be seen in the topic, and is committed once the followers have room
+    /// again.
+    /// </summary>
     [Theory]
     [InlineData(0)]
     [InlineData(1)]
@@ -133,7 +136,9 @@ public sealed class ImportFailureTests
                     }
 
                     clock.MoveOn(TimeSpan.FromSeconds(8));
-                    var answer = isInTheLog ? "ERR unavailable: too few followers have room" : "ERR outcome unknown: too few replicas answered";
+                    var answer = isInTheLog
+                        ? "ERR unavailable: too few followers have room"
+                        : "ERR outcome unknown: too few replicas answered";
                     isInTheLog = true;
                     return answer;
                 case ["PRODUCE", _, _, _, _, _, _, var line]:
@@ -150,7 +155,8 @@ public sealed class ImportFailureTests
         var result = await harness.RunAsync("import", directory.File("lines"), "--topic", "logs", "--addr", broker.Address);
 
         result.Code.ShouldBe((int)ExitCode.NoConnection, result.Error);
-        result.Error.ShouldNotContain("continue with --resume", Case.Sensitive, "it would find nothing to compare, and send them as another producer");
+        result.Error.ShouldNotContain(
+            "continue with --resume", Case.Sensitive, "it would find nothing to compare, and send them as another producer");
         result.Error.ShouldNotContain("`tail`", Case.Sensitive, "it does not show them");
         result.Error.ShouldContain("--resume is safe only once the replicas can store again");
         broker.Entries("logs").ShouldBe(lines.Take(taken));

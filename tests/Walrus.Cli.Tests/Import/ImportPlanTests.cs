@@ -6,9 +6,11 @@ namespace Walrus.Cli.Tests.Import;
 
 public sealed class ImportPlanTests
 {
-    private static readonly SourceContent Source = new(1_000, DateTimeOffset.UnixEpoch, Enumerable.Range(0, 1_000).Select(number => (byte)number).ToArray());
+    private static readonly SourceContent Source =
+        new(1_000, DateTimeOffset.UnixEpoch, Enumerable.Range(0, 1_000).Select(number => (byte)number).ToArray());
 
-    private static readonly ImportState State = new(ImportState.CurrentVersion, Source.UpTo(100), "h:1", "logs", 40, Lines: 10, LastLineStart: 90, Bytes: 100, Complete: false);
+    private static readonly ImportState State =
+        new(ImportState.CurrentVersion, Source.UpTo(100), "h:1", "logs", 40, Lines: 10, LastLineStart: 90, Bytes: 100, Complete: false);
 
     [Fact]
     public void Decide_NoStateOrNoResume_StartsFresh()
@@ -36,12 +38,18 @@ public sealed class ImportPlanTests
 
     [Fact]
     public void Decide_Complete_HasNothingToDo() =>
-        ImportPlan.Decide(resume: true, State with { Bytes = 1_000, Complete = true }, Source, "h:1", "logs").Start.ShouldBe(ImportStart.AlreadyComplete);
+        ImportPlan.Decide(resume: true, State with { Bytes = 1_000, Complete = true }, Source, "h:1", "logs").Start
+            .ShouldBe(ImportStart.AlreadyComplete);
 
     [Fact]
     public void Decide_SourceThatWasMendedOrHasGrownBehindWhatWasImported_Continues()
     {
-        var mended = Source with { Modified = DateTimeOffset.MaxValue, Size = 900, Head = Source.Head[..100].ToArray().Concat(new byte[800]).ToArray() };
+        var mended = Source with
+        {
+            Modified = DateTimeOffset.MaxValue,
+            Size = 900,
+            Head = Source.Head[..100].ToArray().Concat(new byte[800]).ToArray(),
+        };
 
         ImportPlan.Decide(resume: true, State, mended, "h:1", "logs").Start.ShouldBe(ImportStart.Continue);
         ImportPlan.Decide(resume: true, State with { Complete = true }, Source, "h:1", "logs").Start.ShouldBe(ImportStart.Continue);
@@ -53,7 +61,8 @@ public sealed class ImportPlanTests
 
     [Fact]
     public void Decide_StateOfAnOlderBuild_WhichCoversMoreThanWasImported_Continues() =>
-        ImportPlan.Decide(resume: true, State with { Source = new SourceIdentity(1_000, default, 1_000, "ab") }, Source, "h:1", "logs").Start.ShouldBe(ImportStart.Continue);
+        ImportPlan.Decide(resume: true, State with { Source = new SourceIdentity(1_000, default, 1_000, "ab") }, Source, "h:1", "logs")
+            .Start.ShouldBe(ImportStart.Continue);
 
     [Fact]
     public void Decide_AnythingElseAsked_Refuses()
@@ -113,6 +122,7 @@ public sealed class ImportPlanTests
         var text = Encoding.UTF8.GetString(ImportStateFormat.Write(State));
         text.ShouldContain(was);
 
-        ImportStateFormat.TryRead(Encoding.UTF8.GetBytes(text.Replace(was, becomes, StringComparison.Ordinal)), out _, out _).ShouldBeFalse();
+        ImportStateFormat.TryRead(Encoding.UTF8.GetBytes(text.Replace(was, becomes, StringComparison.Ordinal)), out _, out _)
+            .ShouldBeFalse();
     }
 }

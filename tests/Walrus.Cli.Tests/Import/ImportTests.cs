@@ -54,7 +54,8 @@ public sealed class ImportTests
         using var directory = new TempDirectory();
         await using var broker = new FakeBroker();
 
-        var (code, _, error) = await OneShotTests.Run(broker, "import", Write(directory, "in", Encoding.UTF8.GetBytes(text)), "--topic", "logs");
+        var (code, _, error) =
+            await OneShotTests.Run(broker, "import", Write(directory, "in", Encoding.UTF8.GetBytes(text)), "--topic", "logs");
 
         code.ShouldBe(0, error);
         error.ShouldContain(note);
@@ -67,7 +68,8 @@ public sealed class ImportTests
         using var directory = new TempDirectory();
         await using var broker = new FakeBroker();
 
-        var (code, _, error) = await OneShotTests.Run(broker, "import", Write(directory, "in", Encoding.Unicode.GetBytes("\uFEFFa\r\n")), "--topic", "logs");
+        var (code, _, error) =
+            await OneShotTests.Run(broker, "import", Write(directory, "in", Encoding.Unicode.GetBytes("\uFEFFa\r\n")), "--topic", "logs");
 
         code.ShouldBe(1);
         error.ShouldContain("iconv -f utf-16 -t utf-8");
@@ -112,7 +114,9 @@ public sealed class ImportTests
         }
     }
 
-    /// <summary>Every point at which a run can end, against every point to which its state file can have come: never a gap, never a copy.</summary>
+    /// <summary>
+    /// Every point at which a run can end, against every point to which its state file can have come: never a gap, never a copy.
+    /// </summary>
     [Fact]
     public async Task Resume_AfterACrashAtAnyPoint_EachLineOnceAndInOrder()
     {
@@ -163,7 +167,8 @@ public sealed class ImportTests
     public async Task Resume_AfterTheLineThatIsNotUtf8WasMended_HasEachLineOnce()
     {
         using var directory = new TempDirectory();
-        var file = Write(directory, "in", "a\nb\n"u8.ToArray().Concat(new byte[] { (byte)'M', 0xFC, (byte)'\n', (byte)'d', (byte)'\n' }).ToArray());
+        var file = Write(
+            directory, "in", "a\nb\n"u8.ToArray().Concat(new byte[] { (byte)'M', 0xFC, (byte)'\n', (byte)'d', (byte)'\n' }).ToArray());
         await using var broker = new FakeBroker();
 
         var stopped = await OneShotTests.Run(broker, "import", file, "--topic", "logs");
@@ -425,7 +430,15 @@ public sealed class ImportTests
             content.Length,
             Convert.ToHexStringLower(System.Security.Cryptography.SHA256.HashData(content)));
         var state = new ImportState(
-            ImportState.CurrentVersion, source, broker.Address, "logs", baseOffset, acknowledged, acknowledged == 0 ? 0 : BytesOf(acknowledged - 1), BytesOf(acknowledged), Complete: false);
+            ImportState.CurrentVersion,
+            source,
+            broker.Address,
+            "logs",
+            baseOffset,
+            acknowledged,
+            acknowledged == 0 ? 0 : BytesOf(acknowledged - 1),
+            BytesOf(acknowledged),
+            Complete: false);
         new ImportStateFile(ImportStateFile.PathBeside(file)).Save(state);
     }
 }

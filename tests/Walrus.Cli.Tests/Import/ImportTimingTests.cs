@@ -26,7 +26,9 @@ public sealed class ImportTimingTests
         pauses.Next(TimeSpan.FromSeconds(9)).ShouldBe(Limits.ImportRetryPauseMin);
     }
 
-    /// <summary>The bug this prevents: lines that were still on their way inside the broker when the topic was looked at, sent twice.</summary>
+    /// <summary>
+    /// The bug this prevents: lines that were still on their way inside the broker when the topic was looked at, sent twice.
+    /// </summary>
     [Fact]
     public async Task Import_LinesLandAfterTheFirstLook_AreNotSentAgain()
     {

@@ -39,7 +39,10 @@ public sealed class OfflineCommandTests : IDisposable
         using var found = JsonDocument.Parse(lines[0]);
         var root = found.RootElement;
         root.EnumerateObject().Select(field => field.Name).ShouldBe(
-            ["directory", "store_id", "is_in_use", "holder_process_id", "is_verified", "opening", "journal", "packs", "topics", "values", "damages", "foreign_files", "is_intact"]);
+            [
+                "directory", "store_id", "is_in_use", "holder_process_id", "is_verified", "opening", "journal", "packs", "topics",
+                "values", "damages", "foreign_files", "is_intact",
+            ]);
         root.GetProperty("opening").GetProperty("report").GetProperty("bytes_cut").GetInt64().ShouldBe(0);
         root.GetProperty("journal")[0].GetProperty("state").GetString().ShouldBe("in_use");
         root.GetProperty("journal")[0].GetProperty("records").GetProperty("checkpoint_part").GetInt64().ShouldBePositive();
@@ -121,7 +124,8 @@ public sealed class OfflineCommandTests : IDisposable
         result.Code.ShouldBe(0, result.Error);
         using var report = JsonDocument.Parse(result.Out);
         var root = report.RootElement;
-        root.EnumerateObject().Select(field => field.Name).ShouldBe(["directory", "to", "keep", "topics", "damages", "entries", "bytes", "entries_lost"]);
+        root.EnumerateObject().Select(field => field.Name)
+            .ShouldBe(["directory", "to", "keep", "topics", "damages", "entries", "bytes", "entries_lost"]);
         root.GetProperty("keep").GetString().ShouldBe("newest");
         var partition = root.GetProperty("topics")[0].GetProperty("partitions")[0];
         partition.GetProperty("kept").GetProperty("from").GetInt64().ShouldBe(8);
@@ -135,7 +139,8 @@ public sealed class OfflineCommandTests : IDisposable
         await MakeAsync();
         var whole = await CliHarness.RunOnceAsync("export", "logs", "--data-dir", Root, "--output", "json");
         whole.Code.ShouldBe(0, whole.Error);
-        whole.Out.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => JsonDocument.Parse(line).RootElement.GetProperty("offset").GetInt64())
+        whole.Out.Split('\n', StringSplitOptions.RemoveEmptyEntries)
+            .Select(line => JsonDocument.Parse(line).RootElement.GetProperty("offset").GetInt64())
             .ShouldBe(Enumerable.Range(0, 20).Select(at => (long)at));
 
         Harm();
@@ -143,21 +148,34 @@ public sealed class OfflineCommandTests : IDisposable
         var result = await CliHarness.RunOnceAsync("export", "logs", copy, "--data-dir", Root);
         result.Code.ShouldBe(1);
         result.Error.ShouldBe($"missing: 7 to 8 (exclusive) of partition 0\nexported 19 entries of 'logs' to {copy}\n");
-        File.ReadAllBytes(copy).ShouldBe(Enumerable.Range(0, 20).Where(at => at != 7).SelectMany(at => (byte[])[.. Value(at), (byte)'\n']).ToArray());
+        File.ReadAllBytes(copy)
+            .ShouldBe(Enumerable.Range(0, 20).Where(at => at != 7).SelectMany(at => (byte[])[.. Value(at), (byte)'\n']).ToArray());
     }
 
-    /// <summary>The second segment begins before the end of the first one's copy, which was away when it was sealed; which is there twice; of the eleventh, a repair has put a part aside.</summary>
+    /// <summary>
+    /// The second segment begins before the end of the first one's copy, which was away when it was sealed; which is there twice; of the
+    /// eleventh, a repair has put a part aside.
+    /// </summary>
     [Theory]
-    [InlineData("__seg.1", 1, "a0 a1 b2 b3 k5 k7 other", "missing: 4 to 5 (exclusive) of partition 0\nmissing: 6 to 7 (exclusive) of partition 0\n")]
+    [InlineData(
+        "__seg.1",
+        1,
+        "a0 a1 b2 b3 k5 k7 other",
+        "missing: 4 to 5 (exclusive) of partition 0\nmissing: 6 to 7 (exclusive) of partition 0\n")]
     [InlineData("__seg.1.1", 0, "other", "")]
     [InlineData("__seg.1.0.2", 0, "b2 b3", "")]
     public async Task Export_OfABrokersTopic_WritesItsSegmentsInOrder(string name, int code, string entries, string error)
     {
-        await using (var engine = await LogEngine.OpenAsync(new LogOptions { Directory = Root, JournalFileBytes = Limits.JournalFileBytesMin }))
+        await using (var engine =
+            await LogEngine.OpenAsync(new LogOptions { Directory = Root, JournalFileBytes = Limits.JournalFileBytesMin }))
         {
             (string Name, int Start, string[] Values)[] segments =
             [
-                ("__seg.1.0.11", 5, ["k5"]), ("__seg.1.0.11.salvaged-7", 7, ["k7"]), ("__seg.1.0.2", 2, ["b2", "b3"]), ("__seg.1.0.2.1", 2, ["b2", "b3"]), ("__seg.1.0.1", 0, ["a0", "a1", "never-committed"]),
+                ("__seg.1.0.11", 5, ["k5"]),
+                ("__seg.1.0.11.salvaged-7", 7, ["k7"]),
+                ("__seg.1.0.2", 2, ["b2", "b3"]),
+                ("__seg.1.0.2.1", 2, ["b2", "b3"]),
+                ("__seg.1.0.1", 0, ["a0", "a1", "never-committed"]),
                 ("__seg.1.1.1", 0, ["other"]), ("__seg.11.0.1", 0, ["of another topic"]), ("__seg.promises", 0, ["none"]),
             ];
             foreach (var segment in segments)
@@ -180,10 +198,12 @@ public sealed class OfflineCommandTests : IDisposable
     [Fact]
     public async Task Export_OfABrokersTopicWhoseFirstSegmentIsLost_SaysSo()
     {
-        await using (var engine = await LogEngine.OpenAsync(new LogOptions { Directory = Root, JournalFileBytes = Limits.JournalFileBytesMin }))
+        await using (var engine =
+            await LogEngine.OpenAsync(new LogOptions { Directory = Root, JournalFileBytes = Limits.JournalFileBytesMin }))
         {
             _ = await (await engine.CreateTopicAsync(new TopicName("__seg.1.0.1"))).Partitions[0].AppendAsync(Value(7));
-            _ = await (await engine.CreateTopicAsync(new TopicName("__seg.1.0.2"), new Offset(1))).Partitions[0].AppendAsync("left"u8.ToArray());
+            _ = await (await engine.CreateTopicAsync(
+                new TopicName("__seg.1.0.2"), new Offset(1))).Partitions[0].AppendAsync("left"u8.ToArray());
         }
 
         Harm();
@@ -197,7 +217,8 @@ public sealed class OfflineCommandTests : IDisposable
     public async Task Export_OfWhatLiesBehindATornEnd_WritesItAndSaysWhatIsMissing()
     {
         const int Length = 2 * Limits.JournalStagedRecordBytesMax; // Not in the stage, which would have what the file lacks.
-        await using (var engine = await LogEngine.OpenAsync(new LogOptions { Directory = Root, Fsync = FsyncSchedule.NoFsync, JournalFileBytes = 1024 * 1024 }))
+        await using (var engine =
+            await LogEngine.OpenAsync(new LogOptions { Directory = Root, Fsync = FsyncSchedule.NoFsync, JournalFileBytes = 1024 * 1024 }))
         {
             var log = (await engine.CreateTopicAsync(new TopicName("logs"))).Partitions[0];
             for (var i = 5; i < 10; i++)
@@ -206,7 +227,8 @@ public sealed class OfflineCommandTests : IDisposable
             }
 
             // Without a journal file that is being made for later, and gets its name meanwhile.
-            foreach (var path in Directory.GetFiles(Root, "*", SearchOption.AllDirectories).Where(path => Path.GetFileName(path) != "lock" && !path.EndsWith(".new", StringComparison.Ordinal)))
+            foreach (var path in Directory.GetFiles(Root, "*", SearchOption.AllDirectories)
+                .Where(path => Path.GetFileName(path) != "lock" && !path.EndsWith(".new", StringComparison.Ordinal)))
             {
                 var copy = Path.Combine(To, Path.GetRelativePath(Root, path));
                 Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
@@ -217,7 +239,8 @@ public sealed class OfflineCommandTests : IDisposable
         Harm(To);
         var result = await CliHarness.RunOnceAsync("export", "logs", "--data-dir", To, "--output", "json");
 
-        result.Out.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => JsonDocument.Parse(line).RootElement.GetProperty("offset").GetInt64()).ShouldBe([0, 1, 3, 4]);
+        result.Out.Split('\n', StringSplitOptions.RemoveEmptyEntries)
+            .Select(line => JsonDocument.Parse(line).RootElement.GetProperty("offset").GetInt64()).ShouldBe([0, 1, 3, 4]);
         (result.Code, result.Error).ShouldBe((1, "missing: 2 to 3 (exclusive) of partition 0\n"));
     }
 
@@ -227,9 +250,11 @@ public sealed class OfflineCommandTests : IDisposable
         await MakeAsync();
         var unknown = await CliHarness.RunOnceAsync("export", "others", "--data-dir", Root);
         (unknown.Code, unknown.Out).ShouldBe((1, ""));
-        unknown.Error.ShouldBe($"walrus-cli: the store in {Root} has no topic 'others': `walrus-cli inspect {Root}` lists those that it has\n");
+        unknown.Error.ShouldBe(
+            $"walrus-cli: the store in {Root} has no topic 'others': `walrus-cli inspect {Root}` lists those that it has\n");
 
-        await using var engine = await LogEngine.OpenAsync(new LogOptions { Directory = Root, JournalFileBytes = Limits.JournalFileBytesMin });
+        await using var engine =
+            await LogEngine.OpenAsync(new LogOptions { Directory = Root, JournalFileBytes = Limits.JournalFileBytesMin });
         var inUse = await CliHarness.RunOnceAsync("export", "logs", "--data-dir", Root);
         (inUse.Code, inUse.Out).ShouldBe((1, ""));
         inUse.Error.ShouldContain("is in use by process");
@@ -238,7 +263,8 @@ public sealed class OfflineCommandTests : IDisposable
     [Fact]
     public async Task Inspect_RunningEngine_SaysSoAndRepairRefuses()
     {
-        await using var engine = await LogEngine.OpenAsync(new LogOptions { Directory = Root, JournalFileBytes = Limits.JournalFileBytesMin });
+        await using var engine =
+            await LogEngine.OpenAsync(new LogOptions { Directory = Root, JournalFileBytes = Limits.JournalFileBytesMin });
         var result = await CliHarness.RunOnceAsync("inspect", Root);
         result.Code.ShouldBe(0, result.Out);
         result.Out.ShouldContain($"in use by process {Environment.ProcessId}");
@@ -251,7 +277,8 @@ public sealed class OfflineCommandTests : IDisposable
 
     private async Task MakeAsync()
     {
-        await using var engine = await LogEngine.OpenAsync(new LogOptions { Directory = Root, JournalFileBytes = Limits.JournalFileBytesMin });
+        await using var engine =
+            await LogEngine.OpenAsync(new LogOptions { Directory = Root, JournalFileBytes = Limits.JournalFileBytesMin });
         var log = (await engine.CreateTopicAsync(new TopicName("logs"))).Partitions[0];
         for (var i = 0; i < 20; i++)
         {

@@ -16,7 +16,8 @@ public sealed class SingleNodeCheckTests
     [InlineData("[]", false)]
     [InlineData("{", false)]
     public void Owns_ByWhatTheBrokerRemembers(string record, bool isAlone) =>
-        SingleNodeCheck.Owns(new Dictionary<ValueName, ReadOnlyMemory<byte>> { [new ValueName("__node")] = Encoding.UTF8.GetBytes(record) }).ShouldBe(isAlone);
+        SingleNodeCheck.Owns(new Dictionary<ValueName, ReadOnlyMemory<byte>> { [new ValueName("__node")] = Encoding.UTF8.GetBytes(record) })
+            .ShouldBe(isAlone);
 
     [Fact]
     public void Owns_StoreOfAnotherProgram_IsNone() =>

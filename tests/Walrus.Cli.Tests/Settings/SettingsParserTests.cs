@@ -10,7 +10,8 @@ public sealed class SettingsParserTests
     [Fact]
     public void Parse_EverySetting_IsUnderstood()
     {
-        Parse("replication_factor=3", "acks=quorum", "segment-entries=10", "segment_bytes=1gib", "retention_age=90m", "retention_bytes=4096")
+        Parse(
+            "replication_factor=3", "acks=quorum", "segment-entries=10", "segment_bytes=1gib", "retention_age=90m", "retention_bytes=4096")
             .ShouldBe(new SettingsPatch
             {
                 ReplicationFactor = new(3),
@@ -20,7 +21,8 @@ public sealed class SettingsParserTests
                 RetentionAge = new(TimeSpan.FromMinutes(90)),
                 RetentionBytes = new(4096),
             });
-        Parse("retention_age=none", "retention_bytes=none").ShouldBe(new SettingsPatch { RetentionAge = new(TimeSpan.Zero), RetentionBytes = new(0) });
+        Parse("retention_age=none", "retention_bytes=none")
+            .ShouldBe(new SettingsPatch { RetentionAge = new(TimeSpan.Zero), RetentionBytes = new(0) });
         foreach (var name in SettingNames.All)
         {
             Parse(name + "=default").IsEmpty.ShouldBeFalse();
@@ -68,14 +70,15 @@ public sealed class SettingsParserTests
     public void Time_IsShownInTheLargestUnitThatFits(long milliseconds, string text) => UnitText.Time(milliseconds).ShouldBe(text);
 
     [Fact]
-    public void WhatIsShown_CanBeTypedAgain() => Prop.ForAll(Gen.Choose(0, int.MaxValue).ToArbitrary(), Gen.Choose(0, 30).ToArbitrary(), (number, shift) =>
-    {
-        var value = (long)number << shift;
-        UnitText.TrySize(UnitText.Size(value), out var bytes).ShouldBeTrue();
-        bytes.ShouldBe(value);
-        UnitText.TryTime(UnitText.Time(value), out var milliseconds).ShouldBeTrue();
-        milliseconds.ShouldBe(value);
-    }).ShouldHold();
+    public void WhatIsShown_CanBeTypedAgain() =>
+        Prop.ForAll(Gen.Choose(0, int.MaxValue).ToArbitrary(), Gen.Choose(0, 30).ToArbitrary(), (number, shift) =>
+        {
+            var value = (long)number << shift;
+            UnitText.TrySize(UnitText.Size(value), out var bytes).ShouldBeTrue();
+            bytes.ShouldBe(value);
+            UnitText.TryTime(UnitText.Time(value), out var milliseconds).ShouldBeTrue();
+            milliseconds.ShouldBe(value);
+        }).ShouldHold();
 
     private static SettingsPatch Parse(params string[] words)
     {

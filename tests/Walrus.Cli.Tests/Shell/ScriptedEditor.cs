@@ -2,7 +2,9 @@ using Walrus.Cli.Terminal;
 
 namespace Walrus.Cli.Tests.Shell;
 
-/// <summary>A person at a terminal who types given lines; an action runs where a line would be typed, and null presses Ctrl-C there.</summary>
+/// <summary>
+/// A person at a terminal who types given lines; an action runs where a line would be typed, and null presses Ctrl-C there.
+/// </summary>
 internal sealed class ScriptedEditor(params object?[] script) : ILineSource
 {
     private int _next;

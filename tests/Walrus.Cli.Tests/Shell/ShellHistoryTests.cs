@@ -12,7 +12,15 @@ public sealed class ShellHistoryTests
         var path = directory.File("deep/er/history");
         var history = ShellHistory.Load(path);
 
-        foreach (var line in new[] { "PUT logs a", "PUT logs a", "  secret", "", "GET größe", new string('x', Limits.ShellHistoryLineCharsMax + 1) })
+        foreach (var line in new[]
+        {
+            "PUT logs a",
+            "PUT logs a",
+            "  secret",
+            "",
+            "GET größe",
+            new string('x', Limits.ShellHistoryLineCharsMax + 1),
+        })
         {
             history.Add(line);
         }

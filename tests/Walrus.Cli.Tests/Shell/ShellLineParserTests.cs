@@ -59,7 +59,8 @@ public sealed class ShellLineParserTests
         ShellLineParser.Parse("REGISTER logs 8 ").Command.ShouldBe(new ShellCommand(ShellVerb.Register, "logs", Partitions: 8));
         ShellLineParser.Parse("GET logs ").Command.ShouldBe(new ShellCommand(ShellVerb.Get, "logs"));
         ShellLineParser.Parse("FETCH logs 2 7").Command.ShouldBe(new ShellCommand(ShellVerb.Fetch, "logs", Segment: 2, Index: 7));
-        ShellLineParser.Parse("FETCH logs 2  7 3").Command.ShouldBe(new ShellCommand(ShellVerb.Fetch, "logs", Segment: 2, Index: 7, Partition: 3));
+        ShellLineParser.Parse("FETCH logs 2  7 3").Command
+            .ShouldBe(new ShellCommand(ShellVerb.Fetch, "logs", Segment: 2, Index: 7, Partition: 3));
         ShellLineParser.Parse("STATE logs").Command.ShouldBe(new ShellCommand(ShellVerb.State, "logs"));
         ShellLineParser.Parse("metrics").Command.ShouldBe(new ShellCommand(ShellVerb.Metrics));
         ShellLineParser.Parse("Topics").Command.ShouldBe(new ShellCommand(ShellVerb.Topics));
@@ -67,7 +68,8 @@ public sealed class ShellLineParserTests
         ShellLineParser.Parse("describe logs").Command.ShouldBe(new ShellCommand(ShellVerb.Describe, "logs"));
         ShellLineParser.Parse("trim logs  7 2 ").Command.ShouldBe(new ShellCommand(ShellVerb.Trim, "logs", Segment: 7, Partition: 2));
         ShellLineParser.Parse("DELETE logs ").Command.ShouldBe(new ShellCommand(ShellVerb.Delete, "logs"));
-        ShellLineParser.Parse("CONFIGURE logs  acks=none ").Command.ShouldBe(new ShellCommand(ShellVerb.Configure, "logs", Settings: NoAcks));
+        ShellLineParser.Parse("CONFIGURE logs  acks=none ").Command
+            .ShouldBe(new ShellCommand(ShellVerb.Configure, "logs", Settings: NoAcks));
         ShellLineParser.Parse("defaults").Command.ShouldBe(new ShellCommand(ShellVerb.Defaults));
         ShellLineParser.Parse("defaults acks=none").Command.ShouldBe(new ShellCommand(ShellVerb.Defaults, Settings: NoAcks));
         ShellLineParser.Parse("drain 3").Command.ShouldBe(new ShellCommand(ShellVerb.Drain, Node: 3));
@@ -133,7 +135,10 @@ public sealed class ShellLineParserTests
     }
 
     [Theory]
-    [InlineData("", "", "REGISTER,PUT,GET,FETCH,STATE,METRICS,TOPICS,DESCRIBE,CONFIGURE,DELETE,TRIM,CLUSTER,DEFAULTS,DRAIN,UNDRAIN,REMOVE,TAKE,RECEIVE,ACK,RELEASE,EXTEND,SEEK,GROUP,GROUPS,FORGET,HELP,EXIT,QUIT")]
+    [InlineData(
+        "",
+        "",
+        "REGISTER,PUT,GET,FETCH,STATE,METRICS,TOPICS,DESCRIBE,CONFIGURE,DELETE,TRIM,CLUSTER,DEFAULTS,DRAIN,UNDRAIN,REMOVE,TAKE,RECEIVE,ACK,RELEASE,EXTEND,SEEK,GROUP,GROUPS,FORGET,HELP,EXIT,QUIT")]
     [InlineData("", "DE", "DESCRIBE,DELETE,DEFAULTS")]
     [InlineData("delete ", "lo", "logs,logs2")]
     [InlineData("CONFIGURE ", "lo", "logs,logs2")]

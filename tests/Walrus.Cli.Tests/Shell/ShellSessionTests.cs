@@ -7,13 +7,17 @@ namespace Walrus.Cli.Tests.Shell;
 
 public sealed class ShellSessionTests
 {
-    private static readonly TerminalCapabilities Typing = new(InputIsTerminal: true, OutputIsTerminal: false, ErrorIsTerminal: false, ColoursAllowed: false, Width: 80);
+    private static readonly TerminalCapabilities Typing =
+        new(InputIsTerminal: true, OutputIsTerminal: false, ErrorIsTerminal: false, ColoursAllowed: false, Width: 80);
 
     [Fact]
     public async Task Pipe_SeedsExample_Works()
     {
         await using var broker = new FakeBroker();
-        using var harness = new CliHarness { Text = "# the tour\nREGISTER logs\n\nPUT logs \"hello world\"\r\nget logs\nGET logs\nEXIT\nPUT logs not reached" };
+        using var harness = new CliHarness
+        {
+            Text = "# the tour\nREGISTER logs\n\nPUT logs \"hello world\"\r\nget logs\nGET logs\nEXIT\nPUT logs not reached",
+        };
 
         var result = await harness.RunAsync("--addr", broker.Address);
 
@@ -35,7 +39,10 @@ public sealed class ShellSessionTests
                 return request.StartsWith("REMOVE", StringComparison.Ordinal) ? "OK removed" : "OK";
             },
         };
-        using var harness = new CliHarness { Text = "configure logs acks=none\ndefaults acks=leader\ndelete logs\ndrain 3\nundrain 3\nremove 3\nREMOVE 3 force\ncluster\n" };
+        using var harness = new CliHarness
+        {
+            Text = "configure logs acks=none\ndefaults acks=leader\ndelete logs\ndrain 3\nundrain 3\nremove 3\nREMOVE 3 force\ncluster\n",
+        };
 
         var result = await harness.RunAsync("--addr", broker.Address);
 
@@ -43,7 +50,8 @@ public sealed class ShellSessionTests
         result.Out.ShouldBe(string.Concat(Enumerable.Repeat("OK\n", 7)));
         requests.ShouldBe(
         [
-            """CONFIGURE logs {"acks":"none"}""", """DEFAULTS {"acks":"leader"}""", "DELETE logs", "DRAIN 3", "UNDRAIN 3", "REMOVE 3", "REMOVE 3 force", "CLUSTER",
+            """CONFIGURE logs {"acks":"none"}""", """DEFAULTS {"acks":"leader"}""", "DELETE logs", "DRAIN 3", "UNDRAIN 3", "REMOVE 3",
+            "REMOVE 3 force", "CLUSTER",
         ]);
     }
 
@@ -51,11 +59,13 @@ public sealed class ShellSessionTests
     public async Task Pipe_CommandsOfTheProgram_WorkAsTheyDoThere()
     {
         await using var broker = new FakeBroker();
-        using var harness = new CliHarness { Text = "register logs\nput logs 'hello world' --retry-for x\nexport logs\ntopics list\ntriim logs 1\n" };
+        using var harness =
+            new CliHarness { Text = "register logs\nput logs 'hello world' --retry-for x\nexport logs\ntopics list\ntriim logs 1\n" };
 
         var result = await harness.RunAsync("--addr", broker.Address);
 
-        result.Out.ShouldBe("OK\nOK\n'hello world' --retry-for x\nTOPIC  PARTITIONS\nlogs   1\n", "PUT of the shell takes the rest of its line");
+        result.Out.ShouldBe(
+            "OK\nOK\n'hello world' --retry-for x\nTOPIC  PARTITIONS\nlogs   1\n", "PUT of the shell takes the rest of its line");
         result.Error.ShouldBe("walrus-cli: unknown command 'triim': HELP lists the commands\n", "what deletes is never proposed");
     }
 
@@ -213,7 +223,8 @@ public sealed class ShellSessionTests
     {
         await using var broker = new FakeBroker();
         broker.Register("logs");
-        var terminal = new TerminalCapabilities(InputIsTerminal: false, OutputIsTerminal: true, ErrorIsTerminal: true, ColoursAllowed: true, Width: 80);
+        var terminal = new TerminalCapabilities(
+            InputIsTerminal: false, OutputIsTerminal: true, ErrorIsTerminal: true, ColoursAllowed: true, Width: 80);
 
         (await RunOn(terminal)).ShouldContain("\u001b[");
         (await RunOn(terminal, "--no-color")).ShouldNotContain("\u001b[");

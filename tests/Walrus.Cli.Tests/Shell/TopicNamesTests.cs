@@ -11,7 +11,8 @@ public sealed class TopicNamesTests
     {
         var time = new ManualTime();
         var asked = 0;
-        await using var names = new TopicNames(_ => Task.FromResult<IReadOnlyList<TopicSummary>>([new TopicSummary($"topic{++asked}", 1)]), time);
+        await using var names =
+            new TopicNames(_ => Task.FromResult<IReadOnlyList<TopicSummary>>([new TopicSummary($"topic{++asked}", 1)]), time);
 
         names.Refresh();
         time.Advance(Limits.ShellTopicsAgeMax - TimeSpan.FromTicks(1));
@@ -31,7 +32,9 @@ public sealed class TopicNamesTests
         var time = new ManualTime();
         var isAway = false;
         await using var names = new TopicNames(
-            _ => isAway ? throw new ServerErrorException("away") : Task.FromResult<IReadOnlyList<TopicSummary>>([new TopicSummary("logs", 1)]),
+            _ => isAway
+                ? throw new ServerErrorException("away")
+                : Task.FromResult<IReadOnlyList<TopicSummary>>([new TopicSummary("logs", 1)]),
             time);
         names.Refresh();
         isAway = true;

@@ -45,12 +45,14 @@ public sealed class MetadataBoundTests
         state = MetadataRules.Apply(state, Create("a", On(1), On(1)), Small).State;
         state = MetadataRules.Apply(state, Complete(Partition(1), 1, 1, Life(1), 1, On(1)), Small).State;
         state.SegmentCount.ShouldBe(3);
-        MetadataRules.Apply(state, Complete(Partition(1), 2, 2, Life(1), 2, On(1)), Small).Result.Refusal.ShouldBe(MetadataError.TooManySegments);
+        MetadataRules.Apply(state, Complete(Partition(1), 2, 2, Life(1), 2, On(1)), Small).Result.Refusal
+            .ShouldBe(MetadataError.TooManySegments);
         state = MetadataRules.Apply(state, new BeginSeal(Partition(1), Segment(2), Epoch(2), Life(2)), Small).State;
         state = MetadataRules.Apply(state, Complete(Partition(1), 2, 3, Life(2), 2, On(1)), Small).State;
         state.SegmentCount.ShouldBe(4);
         state = MetadataRules.Apply(state, new BeginSeal(Partition(1), Segment(3), Epoch(4), Life(2)), Small).State;
-        MetadataRules.Apply(state, Complete(Partition(1), 3, 5, Life(2), 2, On(1)), Small).Result.Refusal.ShouldBe(MetadataError.TooManySegments);
+        MetadataRules.Apply(state, Complete(Partition(1), 3, 5, Life(2), 2, On(1)), Small).Result.Refusal
+            .ShouldBe(MetadataError.TooManySegments);
     }
 
     [Fact]
@@ -58,10 +60,15 @@ public sealed class MetadataBoundTests
     {
         ClusterMetadata state = Scene.Of(1).State;
         state = MetadataRules.Apply(state, Create("a", On(1))).State;
-        SegmentMetadata last = state.FindPartition(Partition(1))!.Last with { Number = new SegmentNumber(Limits.SegmentNumberMax), LeaderEpoch = new LeaderEpoch(Limits.SegmentNumberMax) };
+        SegmentMetadata last = state.FindPartition(Partition(1))!.Last with
+        {
+            Number = new SegmentNumber(Limits.SegmentNumberMax),
+            LeaderEpoch = new LeaderEpoch(Limits.SegmentNumberMax),
+        };
         state = state.With(Partition(1), new PartitionMetadata([last]));
         MetadataInvariants.Check(state).ShouldBeEmpty();
-        MetadataRules.Apply(state, Complete(Partition(1), Limits.SegmentNumberMax, 1, Life(1), 1, On(1))).Result.Refusal.ShouldBe(MetadataError.TooManySegments);
+        MetadataRules.Apply(state, Complete(Partition(1), Limits.SegmentNumberMax, 1, Life(1), 1, On(1))).Result.Refusal
+            .ShouldBe(MetadataError.TooManySegments);
         RoundTrip(state).ShouldNotBeNull();
     }
 
@@ -125,9 +132,17 @@ public sealed class MetadataBoundTests
             SealedLength = number == segments ? 0 : 1_000_000,
             Facts = number == segments || scene.State.Level == FormatLevel.First
                 ? SealedSegmentStats.Unknown
-                : new SealedSegmentStats(900_000_000 + number, new SegmentTimes(new EntryTimestamp(1_800_000_000_000 + (number * 60_000L)), new EntryTimestamp(1_800_000_059_000 + (number * 60_000L)))),
+                : new SealedSegmentStats(
+                    900_000_000 + number,
+                    new SegmentTimes(
+                        new EntryTimestamp(1_800_000_000_000 + (number * 60_000L)),
+                        new EntryTimestamp(1_800_000_059_000 + (number * 60_000L)))),
         });
-        return scene.State.With(Partition(1), new PartitionMetadata(chain.ToImmutableList())) with { SegmentCount = segments, NextSerial = scene.State.NextSerial.After(segments * 10) };
+        return scene.State.With(Partition(1), new PartitionMetadata(chain.ToImmutableList())) with
+        {
+            SegmentCount = segments,
+            NextSerial = scene.State.NextSerial.After(segments * 10),
+        };
     }
 
     private static byte[] Snapshot(ClusterMetadata state)

@@ -16,9 +16,19 @@ public sealed class CursorBoundTests
         CursorTopic.Configuration.IsValid.ShouldBeTrue();
         CursorTopic.Name.IsInternal.ShouldBeTrue();
         TopicSettings settings = CursorTopic.Configuration.OverDefaults(
-            TopicSettings.Default with { Acks = AckPolicy.None, SegmentEntriesMax = 1, SegmentBytesMax = 1, Retention = new RetentionBounds(TimeSpan.FromSeconds(1), 1) });
+            TopicSettings.Default with
+            {
+                Acks = AckPolicy.None,
+                SegmentEntriesMax = 1,
+                SegmentBytesMax = 1,
+                Retention = new RetentionBounds(TimeSpan.FromSeconds(1), 1),
+            });
         settings.ShouldBe(new TopicSettings(
-            Limits.ReplicationFactorDefault, AckPolicy.Quorum, Limits.CursorSegmentEntriesMax, Limits.CursorSegmentBytesMax, RetentionBounds.Keep));
+            Limits.ReplicationFactorDefault,
+            AckPolicy.Quorum,
+            Limits.CursorSegmentEntriesMax,
+            Limits.CursorSegmentBytesMax,
+            RetentionBounds.Keep));
     }
 
     [Fact]
@@ -39,25 +49,34 @@ public sealed class CursorBoundTests
         CursorTable table = new(isWhole: true);
         for (int i = 0; i < Limits.CursorsPerOwnerMax; i++)
         {
-            table.Apply(SegmentNumber.First, new CursorMoved(SegmentNumber.First, new CursorPosition(new CursorKey(Logs, new CursorName($"cursor-{i}")), Offset.Zero)));
+            table.Apply(
+                SegmentNumber.First,
+                new CursorMoved(SegmentNumber.First, new CursorPosition(new CursorKey(Logs, new CursorName($"cursor-{i}")), Offset.Zero)));
         }
 
         FakeNode node = cluster[1];
-        CoordinatorContext parts = new(node.View, node.Reader, new ReadAheadBudget(), cluster.Time, new CursorLog(NullLogger.Instance, new NodeId(1)));
-        using CursorCoordinator ownership = new(new OwnedSegment(Moves, cluster.Scene.Chain(2).Last, node.View, node.Appender), table, parts);
+        CoordinatorContext parts =
+            new(node.View, node.Reader, new ReadAheadBudget(), cluster.Time, new CursorLog(NullLogger.Instance, new NodeId(1)));
+        using CursorCoordinator ownership =
+            new(new OwnedSegment(Moves, cluster.Scene.Chain(2).Last, node.View, node.Appender), table, parts);
         (await Ask(ownership, "one-too-many")).Fate.ShouldBe(CursorStatus.Refused);
         (await Ask(ownership, "cursor-0")).Fate.ShouldBe(CursorStatus.Done);
         parts.Budget.Bytes.ShouldBeGreaterThan(0, "what the refused cursor had read is still there");
     });
 
-    /// <summary>Cursors that lie idle with what they have read are never come back to. Segments of moves are short: what one owner did not give back, all that follow would be without.</summary>
+    /// <summary>
+    /// Cursors that lie idle with what they have read are never come back to. Segments of moves are short: what one owner did not give
+    /// back, all that follow would be without.
+    /// </summary>
     [Fact]
     public void ReadAhead_WhenTheOwnerChanges_IsGivenBackWhetherACursorIsInUseOrNot() => Run(async cluster =>
     {
         cluster.Put(Logs, 1, 2, 3);
         FakeNode node = cluster[1];
-        CoordinatorContext parts = new(node.View, node.Reader, new ReadAheadBudget(), cluster.Time, new CursorLog(NullLogger.Instance, new NodeId(1)));
-        CursorCoordinator ownership = new(new OwnedSegment(Moves, cluster.Scene.Chain(2).Last, node.View, node.Appender), new CursorTable(isWhole: true), parts);
+        CoordinatorContext parts =
+            new(node.View, node.Reader, new ReadAheadBudget(), cluster.Time, new CursorLog(NullLogger.Instance, new NodeId(1)));
+        CursorCoordinator ownership =
+            new(new OwnedSegment(Moves, cluster.Scene.Chain(2).Last, node.View, node.Appender), new CursorTable(isWhole: true), parts);
         (await Ask(ownership, "idle")).Fate.ShouldBe(CursorStatus.Done);
         parts.Budget.Bytes.ShouldBeGreaterThan(0, "two entries are left");
         TaskCompletionSource reading = new();
@@ -77,7 +96,11 @@ public sealed class CursorBoundTests
     {
         TaskCompletionSource reading = new();
         cluster[1].Reader.Before = () => reading.Task;
-        QueuedCursorRequest[] turns = [.. Enumerable.Range(0, Limits.CursorTurnsMax + 1).Select(_ => new QueuedCursorRequest(new CursorRpcRequest(CursorVerb.Next, new CursorKey(Logs, CursorName.Shared)), default))];
+        QueuedCursorRequest[] turns =
+        [
+            .. Enumerable.Range(0, Limits.CursorTurnsMax + 1)
+            .Select(_ => new QueuedCursorRequest(new CursorRpcRequest(CursorVerb.Next, new CursorKey(Logs, CursorName.Shared)), default)),
+        ];
         turns.ToList().ForEach(turn => cluster[1].Host.Take(turn));
         (await turns[^1].End).Fate.ShouldBe(CursorStatus.Unavailable);
         reading.SetResult();
@@ -90,7 +113,8 @@ public sealed class CursorBoundTests
         SegmentId segment = new(Moves, Segment(1));
         for (int i = 0; i < 10_000; i++)
         {
-            CursorMoved moved = new(Segment(1), new CursorPosition(new CursorKey(Logs, new CursorName(new string('n', 100) + i)), new Offset(i)));
+            CursorMoved moved =
+                new(Segment(1), new CursorPosition(new CursorKey(Logs, new CursorName(new string('n', 100) + i)), new Offset(i)));
             cluster.TryCommit(segment, cluster.Append(segment, CursorRecordCodec.Encode(moved))).ShouldBeTrue();
         }
 
@@ -103,7 +127,8 @@ public sealed class CursorBoundTests
         cluster[2].Reader.BytesMax.ShouldBe(Limits.CursorLoadReadBytes);
         cluster.Entries(new SegmentId(Moves, Segment(2))).Count.ShouldBe(Limits.CursorSnapshotPiecesInFlight);
         acknowledged.SetResult();
-        CursorRpcResponse place = await cluster[1].Cursors.PositionAsync(Logs, new CursorName(new string('n', 100) + 77), CancellationToken.None);
+        CursorRpcResponse place =
+            await cluster[1].Cursors.PositionAsync(Logs, new CursorName(new string('n', 100) + 77), CancellationToken.None);
         place.Position.ShouldBe(new Offset(77));
     });
 

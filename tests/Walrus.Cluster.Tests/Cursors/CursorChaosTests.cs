@@ -5,8 +5,8 @@ using static Walrus.Cluster.Tests.Scene;
 namespace Walrus.Cluster.Tests.Cursors;
 
 /// <summary>
-/// Owners take over from each other, by rollover, failover and restart, while answers, acknowledgements and proposals are lost, moves are refused or late, entries cannot be
-/// read, and nodes know less than is so. Then all is well again.
+/// Owners take over from each other, by rollover, failover and restart, while answers, acknowledgements and proposals are lost, moves are
+/// refused or late, entries cannot be read, and nodes know less than is so. Then all is well again.
 /// </summary>
 public sealed class CursorChaosTests
 {
@@ -17,49 +17,51 @@ public sealed class CursorChaosTests
     private static readonly PartitionId Moves = Partition(2);
 
     [Fact]
-    public void NextAsync_WhileOwnersChangeUnderFaults_HandsOutNoEntryTwiceAndLosesOnlyWhatIsUnknown() => Seeds.RunSideBySide(Seeds.Count(20, all: 60), seed => FakeCluster.Run(
-        () => FakeCluster.WithCursors(Nodes),
-        async cluster =>
-        {
-            System.Random chance = new(seed);
-            List<Task<List<CursorRpcResponse>>> consumers = [];
-            Trouble trouble = new(cluster, chance);
-            for (int consumer = 0; consumer < 4; consumer++)
+    public void NextAsync_WhileOwnersChangeUnderFaults_HandsOutNoEntryTwiceAndLosesOnlyWhatIsUnknown() =>
+        Seeds.RunSideBySide(Seeds.Count(20, all: 60), seed => FakeCluster.Run(
+            () => FakeCluster.WithCursors(Nodes),
+            async cluster =>
             {
-                consumers.Add(ConsumeAsync(cluster, trouble, (consumer % Nodes) + 1));
-            }
-
-            int written = 0;
-            for (int round = 0; round < Rounds; round++)
-            {
-                for (int i = chance.Next(8); i > 0; i--)
+                System.Random chance = new(seed);
+                List<Task<List<CursorRpcResponse>>> consumers = [];
+                Trouble trouble = new(cluster, chance);
+                for (int consumer = 0; consumer < 4; consumer++)
                 {
-                    cluster.Put(Logs, (byte)written++);
+                    consumers.Add(ConsumeAsync(cluster, trouble, (consumer % Nodes) + 1));
                 }
 
-                await trouble.StepAsync();
-                await Task.Delay(TimeSpan.FromMilliseconds(chance.Next(60)), cluster.Time);
-            }
+                int written = 0;
+                for (int round = 0; round < Rounds; round++)
+                {
+                    for (int i = chance.Next(8); i > 0; i--)
+                    {
+                        cluster.Put(Logs, (byte)written++);
+                    }
 
-            trouble.End();
-            List<CursorRpcResponse> reads = [.. (await Task.WhenAll(consumers)).SelectMany(list => list)];
-            CursorRpcResponse last;
-            do
-            {
-                trouble.TellAll();
-                last = await cluster[1].Cursors.NextAsync(Logs, CursorName.Shared, CancellationToken.None);
-                reads.Add(last);
-                last.Fate.ShouldBeOneOf(CursorStatus.Done, CursorStatus.Empty);
-            }
-            while (last.Fate == CursorStatus.Done);
+                    await trouble.StepAsync();
+                    await Task.Delay(TimeSpan.FromMilliseconds(chance.Next(60)), cluster.Time);
+                }
 
-            long[] handedOut = [.. reads.Where(read => read.Fate == CursorStatus.Done).Select(read => read.Entry!.Offset.Value)];
-            handedOut.ShouldNotBeEmpty();
-            handedOut.ShouldBeUnique();
-            int unknown = reads.Count(read => read.Fate == CursorStatus.Unknown);
-            (written - handedOut.Length).ShouldBeInRange(0, unknown, "an entry is missing only where a call ended unknown");
-            (await cluster[2].Cursors.PositionAsync(Logs, CursorName.Shared, CancellationToken.None)).Position.ShouldBe(new Offset(written));
-        }));
+                trouble.End();
+                List<CursorRpcResponse> reads = [.. (await Task.WhenAll(consumers)).SelectMany(list => list)];
+                CursorRpcResponse last;
+                do
+                {
+                    trouble.TellAll();
+                    last = await cluster[1].Cursors.NextAsync(Logs, CursorName.Shared, CancellationToken.None);
+                    reads.Add(last);
+                    last.Fate.ShouldBeOneOf(CursorStatus.Done, CursorStatus.Empty);
+                }
+                while (last.Fate == CursorStatus.Done);
+
+                long[] handedOut = [.. reads.Where(read => read.Fate == CursorStatus.Done).Select(read => read.Entry!.Offset.Value)];
+                handedOut.ShouldNotBeEmpty();
+                handedOut.ShouldBeUnique();
+                int unknown = reads.Count(read => read.Fate == CursorStatus.Unknown);
+                (written - handedOut.Length).ShouldBeInRange(0, unknown, "an entry is missing only where a call ended unknown");
+                (await cluster[2].Cursors.PositionAsync(Logs, CursorName.Shared, CancellationToken.None)).Position
+                    .ShouldBe(new Offset(written));
+            }));
 
     /// <summary>One call after another, or four at once; what one consumer gets only goes forwards.</summary>
     private static async Task<List<CursorRpcResponse>> ConsumeAsync(FakeCluster cluster, Trouble trouble, int node)
@@ -68,7 +70,11 @@ public sealed class CursorChaosTests
         long last = -1;
         while (!trouble.IsOver)
         {
-            Task<CursorRpcResponse>[] calls = [.. Enumerable.Range(0, 1 + trouble.Next(4)).Select(_ => cluster[node].Cursors.NextAsync(Logs, CursorName.Shared, CancellationToken.None).AsTask())];
+            Task<CursorRpcResponse>[] calls =
+            [
+                .. Enumerable.Range(0, 1 + trouble.Next(4))
+                .Select(_ => cluster[node].Cursors.NextAsync(Logs, CursorName.Shared, CancellationToken.None).AsTask()),
+            ];
             CursorRpcResponse[] some = await Task.WhenAll(calls);
             reads.AddRange(some);
             long[] offsets = [.. some.Where(read => read.Fate == CursorStatus.Done).Select(read => read.Entry!.Offset.Value)];
@@ -140,10 +146,23 @@ public sealed class CursorChaosTests
 
         private void Upset(FakeNode node)
         {
-            node.Calls.Fault = _ => chance.Next(40) switch { 0 => LinkFault.Down, 1 => LinkFault.Busy, 2 => LinkFault.LostAfter, 3 => LinkFault.LostBefore, _ => LinkFault.None };
-            node.Appender.Refuse = _ => chance.Next(30) switch { 0 => new AppendOutcome(AppendStatus.Busy), 1 => new AppendOutcome(AppendStatus.RollingOver), _ => null };
+            node.Calls.Fault = _ => chance.Next(40) switch
+            {
+                0 => LinkFault.Down,
+                1 => LinkFault.Busy,
+                2 => LinkFault.LostAfter,
+                3 => LinkFault.LostBefore,
+                _ => LinkFault.None,
+            };
+            node.Appender.Refuse = _ => chance.Next(30) switch
+            {
+                0 => new AppendOutcome(AppendStatus.Busy),
+                1 => new AppendOutcome(AppendStatus.RollingOver),
+                _ => null,
+            };
             node.Appender.LosesAnswer = _ => chance.Next(60) == 0;
-            node.Appender.Delay = _ => chance.Next(3) == 0 ? Task.Delay(TimeSpan.FromMilliseconds(chance.Next(80)), cluster.Time) : Task.CompletedTask;
+            node.Appender.Delay =
+                _ => chance.Next(3) == 0 ? Task.Delay(TimeSpan.FromMilliseconds(chance.Next(80)), cluster.Time) : Task.CompletedTask;
             node.Reader.Fails = _ => chance.Next(30) == 0;
             node.Proposer.Fails = chance.Next(3) == 0;
         }

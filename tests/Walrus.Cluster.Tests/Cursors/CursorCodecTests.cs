@@ -43,8 +43,13 @@ public sealed class CursorCodecTests
         byte[] value = new byte[random.Next(20)];
         random.NextBytes(value);
         Entry? entry = random.Next(2) == 0 ? new Entry(At(random), new EntryTimestamp(random.NextInt64()), value) : null;
-        CursorRpcResponse answer = new((CursorStatus)random.Next(6), random.Next(2) == 0 ? At(random) : null, entry, entry is null && random.Next(2) == 0 ? "grün" : null);
-        CursorResponseCodec.TryDecode([.. CursorResponseCodec.EncodeHead(answer), .. entry is null ? [] : value], out CursorRpcResponse read).ShouldBeTrue();
+        CursorRpcResponse answer = new(
+            (CursorStatus)random.Next(6),
+            random.Next(2) == 0 ? At(random) : null,
+            entry,
+            entry is null && random.Next(2) == 0 ? "grün" : null);
+        CursorResponseCodec.TryDecode(
+            [.. CursorResponseCodec.EncodeHead(answer), .. entry is null ? [] : value], out CursorRpcResponse read).ShouldBeTrue();
         (read with { Entry = null }).ShouldBe(answer with { Entry = null });
         read.Entry?.Offset.ShouldBe(entry!.Offset);
         read.Entry?.Timestamp.ShouldBe(entry!.Timestamp);
@@ -80,7 +85,8 @@ public sealed class CursorCodecTests
             new CursorPlaced(Segment(3), new CursorPosition(shared, Offset.Zero, Segment(4))),
             new CursorDropped(Segment(3), shared),
             new CursorsBegin(Segment(3), 1, 2),
-            new CursorsPiece(Segment(3), 1, [new CursorPosition(shared, new Offset(128), Segment(4)), new CursorPosition(Key(1, "b"), new Offset(5))]),
+            new CursorsPiece(
+                Segment(3), 1, [new CursorPosition(shared, new Offset(128), Segment(4)), new CursorPosition(Key(1, "b"), new Offset(5))]),
             new CursorsEnd(Segment(3), 1, 2),
         ];
         Compare("cursor-records.hex", records.Select(CursorRecordCodec.Encode));
@@ -89,7 +95,8 @@ public sealed class CursorCodecTests
 
     [Fact]
     public void Record_OfVersion1_IsOneWithoutTheNewestSegment() =>
-        CursorRecordCodec.Decode([1, 1, 3, 1, 0, 1, (byte)'b', 5]).ShouldBe(new CursorMoved(Segment(3), new CursorPosition(Key(1, "b"), new Offset(5))));
+        CursorRecordCodec.Decode([1, 1, 3, 1, 0, 1, (byte)'b', 5])
+            .ShouldBe(new CursorMoved(Segment(3), new CursorPosition(Key(1, "b"), new Offset(5))));
 
     [Fact]
     public void Messages_OfEveryKind_AreTheDocumentedBytes()
@@ -104,7 +111,11 @@ public sealed class CursorCodecTests
             AppendResponseCodec.Encode(new ForwardedAppendResponse(AppendStatus.Failed, default, Segment(3), Epoch(4), "full")),
             CursorRequestCodec.Encode(new CursorRpcRequest(CursorVerb.Next, shared)),
             CursorRequestCodec.Encode(new CursorRpcRequest(CursorVerb.Place, shared, new Offset(128))),
-            [.. CursorResponseCodec.EncodeHead(new CursorRpcResponse(CursorStatus.Done, null, new Entry(new Offset(258), new EntryTimestamp(1_700_000_000_000), default))), .. "hi"u8],
+            [
+                .. CursorResponseCodec.EncodeHead(new CursorRpcResponse(
+                    CursorStatus.Done, null, new Entry(new Offset(258), new EntryTimestamp(1_700_000_000_000), default))),
+                .. "hi"u8,
+            ],
             CursorResponseCodec.EncodeHead(new CursorRpcResponse(CursorStatus.Done, new Offset(128))),
             CursorResponseCodec.EncodeHead(CursorRpcResponse.Unmoved("busy")),
         ]);
@@ -130,7 +141,8 @@ public sealed class CursorCodecTests
             }
         }
 
-        CursorTopic.PartitionOf(Partition(topic, partition), new CursorName(name), partitions).Value.ShouldBe((int)(~crc % (uint)partitions));
+        CursorTopic.PartitionOf(Partition(topic, partition), new CursorName(name), partitions).Value
+            .ShouldBe((int)(~crc % (uint)partitions));
     }
 
     [Fact]
@@ -138,5 +150,6 @@ public sealed class CursorCodecTests
         .GroupBy(topic => CursorTopic.PartitionOf(Partition(topic), CursorName.Shared, Limits.CursorTopicPartitions))
         .ShouldAllBe(partition => partition.Count() > 700 && partition.Count() < 1300);
 
-    private static void Compare(string file, IEnumerable<byte[]> actual) => actual.Select(Convert.ToHexString).ShouldBe(GoldenFile.Load(file).Select(Convert.ToHexString));
+    private static void Compare(string file, IEnumerable<byte[]> actual) =>
+        actual.Select(Convert.ToHexString).ShouldBe(GoldenFile.Load(file).Select(Convert.ToHexString));
 }

@@ -74,7 +74,8 @@ public sealed class CursorTableTests
     public void Apply_OfASecondSnapshotAfterHalfAFirst_TakesTheSecond()
     {
         CursorTable table = new(isWhole: false);
-        CursorRecord[] records = [new CursorsBegin(One, 1, 2), Piece(1, A, 5), new CursorsBegin(One, 2, 1), Piece(2, B, 7), new CursorsEnd(One, 2, 1)];
+        CursorRecord[] records =
+            [new CursorsBegin(One, 1, 2), Piece(1, A, 5), new CursorsBegin(One, 2, 1), Piece(2, B, 7), new CursorsEnd(One, 2, 1)];
         records.ToList().ForEach(record => table.Apply(One, record));
         table.Cursors.ShouldBe([new CursorPosition(B, new Offset(7))]);
     }
@@ -99,12 +100,17 @@ public sealed class CursorTableTests
     [Fact]
     public void Records_OfManyCursors_StayWithinABoundedPiece()
     {
-        CursorPosition[] cursors = [.. Enumerable.Range(0, 20_000).Select(i => new CursorPosition(Key(i + 1, new string('n', Limits.NameCharsMax)), new Offset(Limits.MetadataNumberMax)))];
+        CursorPosition[] cursors =
+        [
+            .. Enumerable.Range(0, 20_000)
+            .Select(i => new CursorPosition(Key(i + 1, new string('n', Limits.NameCharsMax)), new Offset(Limits.MetadataNumberMax))),
+        ];
         foreach (CursorRecord record in CursorSnapshot.Records(One, 1, cursors, [], Limits.CursorSnapshotPieceBytes))
         {
             CursorRecordCodec.Encode(record).Length.ShouldBeLessThan(Limits.CursorSnapshotPieceBytes + 512);
         }
     }
 
-    private static CursorsPiece Piece(long snapshot, CursorKey key, long position) => new(One, snapshot, ImmutableArray.Create(new CursorPosition(key, new Offset(position))));
+    private static CursorsPiece Piece(long snapshot, CursorKey key, long position) =>
+        new(One, snapshot, ImmutableArray.Create(new CursorPosition(key, new Offset(position))));
 }

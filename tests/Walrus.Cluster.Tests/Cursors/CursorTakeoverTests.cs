@@ -28,7 +28,8 @@ public sealed class CursorTakeoverTests
     public void HandOn_EndsTheOwnerAtOnce_AndTellsNobodyBeforeItIsDisposed() => Run(cluster =>
     {
         FakeNode node = cluster[1];
-        CoordinatorContext parts = new(node.View, node.Reader, new ReadAheadBudget(), cluster.Time, new CursorLog(NullLogger.Instance, new NodeId(1)));
+        CoordinatorContext parts =
+            new(node.View, node.Reader, new ReadAheadBudget(), cluster.Time, new CursorLog(NullLogger.Instance, new NodeId(1)));
         SegmentMetadata segment = cluster.Scene.Chain(2).Last;
         CursorTable table = new(isWhole: true);
         CursorCoordinator owner = new(new OwnedSegment(Moves, segment, node.View, node.Appender), table, parts);
@@ -149,7 +150,8 @@ public sealed class CursorTakeoverTests
         await Pause(cluster, Limits.CursorLoadPause);
         cluster[2].Learn(cluster.Scene.State);
         await Expect(cluster, 2, 3);
-        FirstRecords(cluster, 2).Take(6).ShouldBe(["CursorsBegin", "CursorsPiece", "CursorsEnd", "CursorsBegin", "CursorsPiece", "CursorsEnd"]);
+        FirstRecords(cluster, 2).Take(6)
+            .ShouldBe(["CursorsBegin", "CursorsPiece", "CursorsEnd", "CursorsBegin", "CursorsPiece", "CursorsEnd"]);
     });
 
     /// <summary>Nobody got the second entry; whether its move holds, the log says.</summary>
@@ -189,7 +191,10 @@ public sealed class CursorTakeoverTests
         (await Next(cluster[3])).Entry!.Value.ToArray().ShouldBe([3]);
     });
 
-    /// <summary>The appender may be told of a new lease before the host of cursors is: its next move then lies in a segment that the owner did not mean.</summary>
+    /// <summary>
+    /// The appender may be told of a new lease before the host of cursors is: its next move then lies in a segment that the owner did not
+    /// mean.
+    /// </summary>
     [Fact]
     public void Owner_WhoseMoveWentToAnotherSegment_AnswersNothingAndReadsAgain() => Run(async cluster =>
     {
@@ -205,7 +210,8 @@ public sealed class CursorTakeoverTests
         cluster.TellAll();
         await Pause(cluster, Limits.CursorLoadPause);
         cluster.TellAll();
-        (await cluster[3].Cursors.PositionAsync(Logs, CursorName.Shared, CancellationToken.None)).Position.ShouldBe(new Offset(2), "the stray move says nothing");
+        (await cluster[3].Cursors.PositionAsync(Logs, CursorName.Shared, CancellationToken.None)).Position
+            .ShouldBe(new Offset(2), "the stray move says nothing");
         await Expect(cluster, 3);
     });
 
@@ -232,7 +238,8 @@ public sealed class CursorTakeoverTests
         cluster.Put(Logs, 1);
         for (int i = 0; i < Count; i++)
         {
-            (await cluster[1].Cursors.NextAsync(Logs, new CursorName($"cursor-{i}"), CancellationToken.None)).Fate.ShouldBe(CursorStatus.Done);
+            (await cluster[1].Cursors.NextAsync(Logs, new CursorName($"cursor-{i}"), CancellationToken.None)).Fate
+                .ShouldBe(CursorStatus.Done);
         }
 
         cluster.Roll(Moves, 2);
@@ -240,7 +247,8 @@ public sealed class CursorTakeoverTests
         Records(cluster, 2).OfType<CursorsPiece>().Count().ShouldBeGreaterThan(1);
         for (int i = 0; i < Count; i += 100)
         {
-            (await cluster[3].Cursors.NextAsync(Logs, new CursorName($"cursor-{i}"), CancellationToken.None)).Fate.ShouldBe(CursorStatus.Empty);
+            (await cluster[3].Cursors.NextAsync(Logs, new CursorName($"cursor-{i}"), CancellationToken.None)).Fate
+                .ShouldBe(CursorStatus.Empty);
         }
     });
 
@@ -257,7 +265,8 @@ public sealed class CursorTakeoverTests
 
     private static void Run(Func<FakeCluster, Task> test) => FakeCluster.Run(() => FakeCluster.WithCursors(3), test);
 
-    private static Task<CursorRpcResponse> Next(FakeNode node) => node.Cursors.NextAsync(Logs, CursorName.Shared, CancellationToken.None).AsTask();
+    private static Task<CursorRpcResponse> Next(FakeNode node) =>
+        node.Cursors.NextAsync(Logs, CursorName.Shared, CancellationToken.None).AsTask();
 
     private static async Task Expect(FakeCluster cluster, params byte[] values)
     {
@@ -274,5 +283,6 @@ public sealed class CursorTakeoverTests
     private static CursorRecord[] Records(FakeCluster cluster, int segment) =>
         [.. cluster.Entries(new SegmentId(Moves, Segment(segment))).Select(bytes => CursorRecordCodec.Decode(bytes)!)];
 
-    private static string[] FirstRecords(FakeCluster cluster, int segment) => [.. Records(cluster, segment).Select(record => record.GetType().Name)];
+    private static string[] FirstRecords(FakeCluster cluster, int segment) =>
+        [.. Records(cluster, segment).Select(record => record.GetType().Name)];
 }

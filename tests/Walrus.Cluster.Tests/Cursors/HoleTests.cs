@@ -60,9 +60,11 @@ public sealed class HoleTests
     private static Task<GroupRpcResponse> Receive(FakeNode node, int max) =>
         node.Groups.ReceiveAsync(Topic, Billing, max, TimeSpan.FromSeconds(12), TimeSpan.Zero, CancellationToken.None).AsTask();
 
-    private static async Task<GroupPartitionProgress> Place(FakeNode node) => (await node.Groups.DescribeAsync(Topic, Billing, CancellationToken.None)).Places.ShouldHaveSingleItem();
+    private static async Task<GroupPartitionProgress> Place(FakeNode node) =>
+        (await node.Groups.DescribeAsync(Topic, Billing, CancellationToken.None)).Places.ShouldHaveSingleItem();
 
     private static int[] Values(GroupRpcResponse read) => [.. read.Deliveries.Select(delivery => (int)delivery.Entry.Value.Span[0])];
 
-    private static ImmutableArray<DeliveryReceipt> Receipts(GroupRpcResponse read) => [.. read.Deliveries.Select(delivery => delivery.Receipt)];
+    private static ImmutableArray<DeliveryReceipt> Receipts(GroupRpcResponse read) =>
+        [.. read.Deliveries.Select(delivery => delivery.Receipt)];
 }

@@ -20,7 +20,8 @@ public sealed class OwnershipRulesTests
     [InlineData(3, (int)OwnershipState.Serving, 2, false, (int)OwnershipStep.Load)]
     [InlineData(3, (int)OwnershipState.Broken, 2, false, (int)OwnershipStep.Load)]
     public void Decide_ByWhatIsHeldAndWhatIsDone_IsThis(int? held, int state, int segment, bool mayLoad, int step) =>
-        OwnershipRules.Decide(held is { } number ? Segment(number) : null, (OwnershipState)state, Segment(segment), mayLoad).ShouldBe((OwnershipStep)step);
+        OwnershipRules.Decide(held is { } number ? Segment(number) : null, (OwnershipState)state, Segment(segment), mayLoad)
+            .ShouldBe((OwnershipStep)step);
 
     [Fact]
     public void Held_ByTheLifeThatLeadsAnOpenSegment_AndByNobodyElse()

@@ -69,27 +69,31 @@ public sealed class SharedCursorTests
 
     /// <summary>The segment is noted before the trim moves the cursor, so neither its owners nor a backup find it behind a cut.</summary>
     [Fact]
-    public void NextAsync_AfterATrimMovedTheCursorIntoANewerSegment_NeverGoesBack() => FakeCluster.Run(() => FakeCluster.WithCursors(3, level: 1), async cluster =>
-    {
-        cluster.Put(Logs, 1, 2);
-        (await Next(cluster[2])).Entry.ShouldNotBeNull().Value.ToArray().ShouldBe([1]);
-        cluster.Roll(Logs, 1);
-        cluster.Put(Logs, 3, 4, 5);
-        cluster.Scene.Does(new AdvanceStarts([new PartitionStart(Logs, new Offset(3))]));
-        cluster.Roll(Moves, 2);
-        cluster.TellAll();
+    public void NextAsync_AfterATrimMovedTheCursorIntoANewerSegment_NeverGoesBack() =>
+        FakeCluster.Run(() => FakeCluster.WithCursors(3, level: 1), async cluster =>
+        {
+            cluster.Put(Logs, 1, 2);
+            (await Next(cluster[2])).Entry.ShouldNotBeNull().Value.ToArray().ShouldBe([1]);
+            cluster.Roll(Logs, 1);
+            cluster.Put(Logs, 3, 4, 5);
+            cluster.Scene.Does(new AdvanceStarts([new PartitionStart(Logs, new Offset(3))]));
+            cluster.Roll(Moves, 2);
+            cluster.TellAll();
 
-        (await Next(cluster[2])).Entry.ShouldNotBeNull().Value.ToArray().ShouldBe([4]);
+            (await Next(cluster[2])).Entry.ShouldNotBeNull().Value.ToArray().ShouldBe([4]);
 
-        cluster.All(Moves).Select(bytes => CursorRecordCodec.Decode(bytes)).OfType<CursorPlaced>().ShouldBeEmpty();
-        OffsetSnapshotReader survey = new(new CoordinatorStateReader(cluster[3].Reader, cluster[3].View), cluster[3].View);
-        (await survey.ReadAsync(0, CancellationToken.None)).Cursors.ShouldHaveSingleItem().Position.ShouldBe(new Offset(4));
-        cluster.Roll(Moves, 3);
-        cluster.TellAll();
-        (await Next(cluster[2])).Entry.ShouldNotBeNull().Value.ToArray().ShouldBe([5]);
-    });
+            cluster.All(Moves).Select(bytes => CursorRecordCodec.Decode(bytes)).OfType<CursorPlaced>().ShouldBeEmpty();
+            OffsetSnapshotReader survey = new(new CoordinatorStateReader(cluster[3].Reader, cluster[3].View), cluster[3].View);
+            (await survey.ReadAsync(0, CancellationToken.None)).Cursors.ShouldHaveSingleItem().Position.ShouldBe(new Offset(4));
+            cluster.Roll(Moves, 3);
+            cluster.TellAll();
+            (await Next(cluster[2])).Entry.ShouldNotBeNull().Value.ToArray().ShouldBe([5]);
+        });
 
-    /// <summary>A topic with one replica goes on where its lost disk left it. What came then was handed out to nobody until there was as much of it as had been lost: up to a segment.</summary>
+    /// <summary>
+    /// A topic with one replica goes on where its lost disk left it. What came then was handed out to nobody until there was as much of it
+    /// as had been lost: up to a segment.
+    /// </summary>
     [Fact]
     public void NextAsync_AfterEntriesWereLostThatHadBeenHandedOut_HandsOutThoseThatTakeTheirPlace() => Run(async cluster =>
     {
@@ -110,7 +114,9 @@ public sealed class SharedCursorTests
         (await Next(cluster[3])).Entry!.Value.ToArray().ShouldBe([6]);
     });
 
-    /// <summary>Nobody asked before there was more again than had been lost: those that took the place of lost ones were handed out to nobody, ever.</summary>
+    /// <summary>
+    /// Nobody asked before there was more again than had been lost: those that took the place of lost ones were handed out to nobody, ever.
+    /// </summary>
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -272,12 +278,14 @@ public sealed class SharedCursorTests
         cluster.Put(Logs, 1, 2, 3, 4);
         CursorName group = new("group");
         (await cluster[2].Cursors.PositionAsync(Logs, group, CancellationToken.None)).ShouldBe(new CursorRpcResponse(CursorStatus.Done));
-        (await cluster[2].Cursors.CommitAsync(Logs, group, new Offset(3), CancellationToken.None)).ShouldBe(new CursorRpcResponse(CursorStatus.Done, new Offset(3)));
+        (await cluster[2].Cursors.CommitAsync(Logs, group, new Offset(3), CancellationToken.None))
+            .ShouldBe(new CursorRpcResponse(CursorStatus.Done, new Offset(3)));
         (await cluster[3].Cursors.NextAsync(Logs, group, CancellationToken.None)).Entry!.Value.ToArray().ShouldBe([4]);
         (await cluster[1].Cursors.CommitAsync(Logs, group, new Offset(1), CancellationToken.None)).Fate.ShouldBe(CursorStatus.Done);
         (await cluster[3].Cursors.NextAsync(Logs, group, CancellationToken.None)).Entry!.Value.ToArray().ShouldBe([2]);
         (await cluster[3].Cursors.PositionAsync(Logs, group, CancellationToken.None)).Position.ShouldBe(new Offset(2));
-        (await cluster[1].Cursors.CommitAsync(Logs, group, new Offset(4), CancellationToken.None)).Fate.ShouldBe(CursorStatus.Done, "the end itself");
+        (await cluster[1].Cursors.CommitAsync(Logs, group, new Offset(4), CancellationToken.None)).Fate
+            .ShouldBe(CursorStatus.Done, "the end itself");
     });
 
     [Theory]
@@ -286,7 +294,8 @@ public sealed class SharedCursorTests
     public void CommitAsync_BeyondTheEnd_IsRefusedAndMovesNothing(long position) => Run(async cluster =>
     {
         cluster.Put(Logs, 1, 2, 3, 4);
-        CursorRpcResponse place = await cluster[2].Cursors.CommitAsync(Logs, CursorName.Shared, new Offset(position), CancellationToken.None);
+        CursorRpcResponse place =
+            await cluster[2].Cursors.CommitAsync(Logs, CursorName.Shared, new Offset(position), CancellationToken.None);
         place.Fate.ShouldBe(CursorStatus.Refused);
         place.Reason.ShouldNotBeNull().ShouldContain("beyond the committed end");
         (await Next(cluster[1])).Entry!.Value.ToArray().ShouldBe([1]);
@@ -297,7 +306,8 @@ public sealed class SharedCursorTests
     {
         cluster.Put(Logs, 1, 2, 3);
         cluster.GiveUpFirst(Logs, 4);
-        (await cluster[2].Cursors.CommitAsync(Logs, CursorName.Shared, new Offset(1), CancellationToken.None)).Position.ShouldBe(new Offset(3));
+        (await cluster[2].Cursors.CommitAsync(Logs, CursorName.Shared, new Offset(1), CancellationToken.None))
+            .Position.ShouldBe(new Offset(3));
     });
 
     [Fact]
@@ -316,7 +326,10 @@ public sealed class SharedCursorTests
         cluster[1].Reader.Reads.ShouldBe(reads + 1);
     });
 
-    /// <summary>Reads wait for seconds until somebody can say what a partition holds, and calls for its cursor for seconds after that: GET ended as unavailable while other partitions had entries.</summary>
+    /// <summary>
+    /// Reads wait for seconds until somebody can say what a partition holds, and calls for its cursor for seconds after that: GET ended as
+    /// unavailable while other partitions had entries.
+    /// </summary>
     [Fact]
     public void NextOfAnyAsync_WhileAPartitionCannotBeRead_HandsOutWhatOthersHave() => Run(async cluster =>
     {
@@ -347,7 +360,10 @@ public sealed class SharedCursorTests
         Task<CursorRpcResponse> Any() => cluster[2].Cursors.NextOfAnyAsync(wide, 0, CursorName.Shared).AsTask();
     });
 
-    /// <summary>What each has is known only after the time for which one of several is waited for. The first call leaves a read of the second partition behind, so that they are never late together.</summary>
+    /// <summary>
+    /// What each has is known only after the time for which one of several is waited for. The first call leaves a read of the second
+    /// partition behind, so that they are never late together.
+    /// </summary>
     [Fact]
     public void NextOfAnyAsync_WhilePartitionsAnswerSlowly_HandsOutWhatTheyHaveAndThenIsEmpty() => Run(async cluster =>
     {
@@ -367,7 +383,9 @@ public sealed class SharedCursorTests
         cluster.Create("wide", 1, 1);
         TopicMetadata wide = cluster.Scene.State.FindTopic(new TopicId(3))!;
         FakeReader reader = cluster[1].Reader;
-        reader.BeforeOf = partition => partition == wide.PartitionId(0) ? Task.Delay(Limits.PartitionReadPatience + TimeSpan.FromMilliseconds(50), cluster.Time) : Task.CompletedTask;
+        reader.BeforeOf = partition => partition == wide.PartitionId(0)
+            ? Task.Delay(Limits.PartitionReadPatience + TimeSpan.FromMilliseconds(50), cluster.Time)
+            : Task.CompletedTask;
         (await Any()).Fate.ShouldBe(CursorStatus.Empty);
         reader.BeforeOf = partition => partition == wide.PartitionId(0) ? Task.Delay(Limits.ReadWaitMax, cluster.Time) : Task.CompletedTask;
         cluster.Put(wide.PartitionId(1), 1);
@@ -375,16 +393,19 @@ public sealed class SharedCursorTests
 
         (await Any()).Entry.ShouldNotBeNull().Value.ToArray().ShouldBe([1]);
 
-        cluster.Time.GetElapsedTime(began).ShouldBeInRange(Limits.PartitionReadPatience, Limits.SlowPartitionReadPatience + Limits.PartitionReadPatience);
+        cluster.Time.GetElapsedTime(began)
+            .ShouldBeInRange(Limits.PartitionReadPatience, Limits.SlowPartitionReadPatience + Limits.PartitionReadPatience);
 
         Task<CursorRpcResponse> Any() => cluster[2].Cursors.NextOfAnyAsync(wide, 0, CursorName.Shared).AsTask();
     });
 
     private static void Run(Func<FakeCluster, Task> test) => FakeCluster.Run(() => FakeCluster.WithCursors(3), test);
 
-    private static Task<CursorRpcResponse> Next(FakeNode node) => node.Cursors.NextAsync(Logs, CursorName.Shared, CancellationToken.None).AsTask();
+    private static Task<CursorRpcResponse> Next(FakeNode node) =>
+        node.Cursors.NextAsync(Logs, CursorName.Shared, CancellationToken.None).AsTask();
 
     private static Task Pause(FakeCluster cluster, TimeSpan time) => Task.Delay(time, cluster.Time);
 
-    private static IEnumerable<CursorMoved> MovesIn(FakeCluster cluster) => cluster.All(Moves).Select(bytes => CursorRecordCodec.Decode(bytes)).OfType<CursorMoved>();
+    private static IEnumerable<CursorMoved> MovesIn(FakeCluster cluster) =>
+        cluster.All(Moves).Select(bytes => CursorRecordCodec.Decode(bytes)).OfType<CursorMoved>();
 }

@@ -2,7 +2,10 @@ using System.Globalization;
 
 namespace Walrus.Cluster.Tests.Encoding;
 
-/// <summary>Reads the annotated dumps of docs/internals/formats/golden: hexadecimal bytes, <c>#</c> begins a comment, <c>--</c> alone on a line ends a part.</summary>
+/// <summary>
+/// Reads the annotated dumps of docs/internals/formats/golden: hexadecimal bytes, <c>#</c> begins a comment, <c>--</c> alone on a line ends
+/// a part.
+/// </summary>
 internal static class GoldenFile
 {
     public static byte[][] Load(string name)

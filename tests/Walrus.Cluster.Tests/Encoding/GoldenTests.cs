@@ -44,10 +44,15 @@ public sealed class GoldenTests
         Complete(Partition(7, 1), 3, 5, Life(2, 300), 128, On(1, 2)) with { Holes = 3, Facts = Facts(300, 1_000, 1_005) },
         new AdvanceStarts([new PartitionStart(Partition(7), new Offset(300)), new PartitionStart(Partition(7, 1), new Offset(5))]),
         new AddPartitions(new TopicId(7), 2, [On(1, 2)]),
-        new ConfigureTopic(new TopicId(7), new ConfigurationVersion(3), TopicConfiguration.Default with { Kept = ExtraTopicSettings.TryParse("a.b=c\n")! }),
+        new ConfigureTopic(
+            new TopicId(7),
+            new ConfigurationVersion(3),
+            TopicConfiguration.Default with { Kept = ExtraTopicSettings.TryParse("a.b=c\n")! }),
         new ChangeAccess(2,
         [
-            new SetUser(new User("shop") { SentBytesMax = 1_000_000 }.With(ScramCredential.OfStretched(ScramMechanism.Sha256, "stretched"u8, "salt"u8, 8192))),
+            new SetUser(
+                new User("shop") { SentBytesMax = 1_000_000 }
+                    .With(ScramCredential.OfStretched(ScramMechanism.Sha256, "stretched"u8, "salt"u8, 8192))),
             new DropUser("old"),
             new AddGrant(Write),
             new DropGrant(Write with { IsDenied = true }),
@@ -65,9 +70,11 @@ public sealed class GoldenTests
         new SetListeners(Life(2), new AdvertisedListeners([new AdvertisedListener("host", new NodeAddress("a", 9091))])),
     ];
 
-    private static Grant Write => new("shop", Grant.Any, ResourceKind.Topic, "orders", NamePattern.Prefix, Operation.Write, IsDenied: false);
+    private static Grant Write =>
+        new("shop", Grant.Any, ResourceKind.Topic, "orders", NamePattern.Prefix, Operation.Write, IsDenied: false);
 
-    private static SealedSegmentStats Facts(long bytes, long first, long last) => new(bytes, new SegmentTimes(new EntryTimestamp(first), new EntryTimestamp(last)));
+    private static SealedSegmentStats Facts(long bytes, long first, long last) =>
+        new(bytes, new SegmentTimes(new EntryTimestamp(first), new EntryTimestamp(last)));
 
     [Fact]
     public void Commands_OfEveryKind_AreTheDocumentedBytes()
@@ -108,7 +115,8 @@ public sealed class GoldenTests
     public void Snapshot_WithUsersAndGrants_IsReadAsItWas()
     {
         Scene scene = Scene.Of(1, level: 1);
-        scene.Does(new ChangeAccess(0, [new SetUser(new User("boss") { IsAdministrator = true }), new AddGrant(Write), new SetMode(AccessMode.Required)]));
+        scene.Does(new ChangeAccess(
+            0, [new SetUser(new User("boss") { IsAdministrator = true }), new AddGrant(Write), new SetMode(AccessMode.Required)]));
         SnapshotCodec.Read(scene.Snapshot())!.Access.ShouldBe(scene.State.Access);
     }
 

@@ -56,9 +56,11 @@ public sealed class FailoverControllerTests
         FakeCluster cluster = new(scene);
         cluster.Do(Register(1, incarnation: 2));
         cluster.Do(new ActivateNode(Life(1, 2)));
-        FailoverController controller = new(cluster.ViewOf(1, 2), cluster, new InstantPeers(), () => true, TimeProvider.System, NullLoggerFactory.Instance);
+        FailoverController controller =
+            new(cluster.ViewOf(1, 2), cluster, new InstantPeers(), () => true, TimeProvider.System, NullLoggerFactory.Instance);
         await RunUntilAsync(controller, () => cluster.State.Partitions().All(item => item.Partition.Last.Leader == Life(1, 2)));
-        cluster.State.Partitions().ShouldAllBe(item => item.Partition.Segments.Count == 2 && item.Partition.First.SealedEnd == new Offset(5));
+        cluster.State.Partitions()
+            .ShouldAllBe(item => item.Partition.Segments.Count == 2 && item.Partition.First.SealedEnd == new Offset(5));
         cluster.Proposed.Count.ShouldBe(1_400, "each is begun and completed once");
     }
 
@@ -70,7 +72,8 @@ public sealed class FailoverControllerTests
         FakeCluster cluster = new(scene);
         cluster.Do(Register(1, incarnation: 2));
         // Its clock stands still: all begins at the first look, and is placed from one count of the nodes' load.
-        FailoverController controller = new(cluster.ViewOf(2), cluster, new InstantPeers(), () => true, new ManualTime(), NullLoggerFactory.Instance);
+        FailoverController controller =
+            new(cluster.ViewOf(2), cluster, new InstantPeers(), () => true, new ManualTime(), NullLoggerFactory.Instance);
         controller.Trigger();
         await RunUntilAsync(controller, () => cluster.State.Partitions().All(item => item.Partition.Last.Number == Segment(2)));
         int[] led = [.. cluster.State.Partitions().CountBy(item => item.Partition.Last.Leader.Node).Select(item => item.Value)];
@@ -102,7 +105,12 @@ public sealed class FailoverControllerTests
         cluster.Do(Register(1, incarnation: 2));
         int asked = 0;
         FailoverController controller = new(
-            cluster.ViewOf(2), cluster, new InstantPeers(), () => Interlocked.Increment(ref asked) > 1_000_000, TimeProvider.System, NullLoggerFactory.Instance);
+            cluster.ViewOf(2),
+            cluster,
+            new InstantPeers(),
+            () => Interlocked.Increment(ref asked) > 1_000_000,
+            TimeProvider.System,
+            NullLoggerFactory.Instance);
         await RunUntilAsync(controller, () => Volatile.Read(ref asked) > 3);
         cluster.Proposed.ShouldBeEmpty();
     }
@@ -117,13 +125,15 @@ public sealed class FailoverControllerTests
         bool leads = true;
         InstantPeers silent = new() { Promise = static (_, _) => null };
         using CancellationTokenSource stop = new();
-        FailoverController first = new(cluster.ViewOf(2), cluster, silent, () => Volatile.Read(ref leads), TimeProvider.System, NullLoggerFactory.Instance);
+        FailoverController first =
+            new(cluster.ViewOf(2), cluster, silent, () => Volatile.Read(ref leads), TimeProvider.System, NullLoggerFactory.Instance);
         Task running = first.RunAsync(stop.Token);
         await Wait.UntilAsync(() => Chain(cluster).First.Status == SegmentStatus.Sealing);
         Volatile.Write(ref leads, false);
         first.Trigger();
 
-        FailoverController second = new(cluster.ViewOf(3), cluster, new InstantPeers(), () => true, TimeProvider.System, NullLoggerFactory.Instance);
+        FailoverController second =
+            new(cluster.ViewOf(3), cluster, new InstantPeers(), () => true, TimeProvider.System, NullLoggerFactory.Instance);
         await RunUntilAsync(second, () => Chain(cluster).First.IsSealed);
         Chain(cluster).First.Epoch.ShouldBe(Epoch(3));
         await stop.CancelAsync();
@@ -140,7 +150,8 @@ public sealed class FailoverControllerTests
         cluster.Do(Register(1, incarnation: 2));
         int refused = 0;
         cluster.Intercept = command => command is CompleteSeal && Interlocked.Increment(ref refused) == 1
-            ? new ProposalOutcome(ProposalStatus.Applied, new MetadataResult(MetadataOutcome.Refused) { Refusal = MetadataError.StaleIncarnation })
+            ? new ProposalOutcome(
+                ProposalStatus.Applied, new MetadataResult(MetadataOutcome.Refused) { Refusal = MetadataError.StaleIncarnation })
             : null;
         await RunUntilAsync(Instant(cluster), () => Chain(cluster).First.IsSealed);
         cluster.Proposed.Count(command => command is CompleteSeal).ShouldBe(2);
@@ -183,7 +194,8 @@ public sealed class FailoverControllerTests
         silence.Refused(other, Walrus.Peers.PeerLane.Urgent, Walrus.Peers.HandshakeError.Unreachable, isOurs: false, "");
         silence.Of(other).ShouldBe(TimeSpan.MaxValue);
         silence.Connected(
-            new Walrus.Peers.PeerIdentity(Home, other, new Incarnation(1), new Walrus.Peers.PeerAddress("127.0.0.1", 1)), Walrus.Peers.PeerLane.Urgent);
+            new Walrus.Peers.PeerIdentity(Home, other, new Incarnation(1), new Walrus.Peers.PeerAddress("127.0.0.1", 1)),
+            Walrus.Peers.PeerLane.Urgent);
         silence.Of(other).ShouldBe(TimeSpan.Zero);
         told.ShouldBe(2);
     }
@@ -218,7 +230,9 @@ public sealed class FailoverControllerTests
         using FailoverController running = controller;
         using CancellationTokenSource stop = new();
         Task run = running.RunAsync(stop.Token);
-        await (time is null ? Wait.UntilAsync(() => isSo() || run.IsCompleted) : Wait.UntilAsync(() => isSo() || run.IsCompleted, time, TimeSpan.FromMilliseconds(5)));
+        await (time is null
+            ? Wait.UntilAsync(() => isSo() || run.IsCompleted)
+            : Wait.UntilAsync(() => isSo() || run.IsCompleted, time, TimeSpan.FromMilliseconds(5)));
         isSo().ShouldBeTrue(run.Exception?.ToString());
         await stop.CancelAsync();
         await Should.ThrowAsync<OperationCanceledException>(() => run.Soon());

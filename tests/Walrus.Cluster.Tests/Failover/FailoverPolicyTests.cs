@@ -99,6 +99,7 @@ public sealed class FailoverPolicyTests
 
     private static SealReason[] Decide(Scene scene, params (int Node, TimeSpan Silence)[] silent) =>
     [
-        .. FailoverPolicy.Decide(scene.State, node => silent.FirstOrDefault(item => item.Node == node.Value).Silence).Select(wanted => wanted.Reason),
+        .. FailoverPolicy.Decide(scene.State, node => silent.FirstOrDefault(item => item.Node == node.Value).Silence)
+        .Select(wanted => wanted.Reason),
     ];
 }

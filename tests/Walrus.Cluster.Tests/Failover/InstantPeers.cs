@@ -4,7 +4,8 @@ namespace Walrus.Cluster.Tests.Failover;
 internal sealed class InstantPeers : ISegmentPeers
 {
     /// <summary>What a replica answers to a request for its promise; null for no answer.</summary>
-    public Func<NodeId, SealRequest, SealResponse?> Promise { get; set; } = static (_, request) => new SealResponse(SealStatus.Sealed, new Offset(5), request.Epoch);
+    public Func<NodeId, SealRequest, SealResponse?> Promise { get; set; } =
+        static (_, request) => new SealResponse(SealStatus.Sealed, new Offset(5), request.Epoch);
 
     /// <summary>Whether a replica stands by the leader; null for no answer.</summary>
     public Func<NodeId, Task<bool?>> Stand { get; set; } = static _ => Task.FromResult<bool?>(true);
@@ -18,23 +19,31 @@ internal sealed class InstantPeers : ISegmentPeers
     /// <summary>A replica's response to a search by time; null for none.</summary>
     public Func<NodeId, TimeResponse?> FindTime { get; set; } = static _ => null;
 
-    public ValueTask<SealResponse?> SealAsync(NodeId node, SealRequest request, CancellationToken cancellationToken) => new(Promise(node, request));
+    public ValueTask<SealResponse?> SealAsync(NodeId node, SealRequest request, CancellationToken cancellationToken) =>
+        new(Promise(node, request));
 
-    public ValueTask<ReplicaStats?> DescribeAsync(NodeId node, ContentRequest request, CancellationToken cancellationToken) => new((ReplicaStats?)null);
+    public ValueTask<ReplicaStats?> DescribeAsync(NodeId node, ContentRequest request, CancellationToken cancellationToken) =>
+        new((ReplicaStats?)null);
 
-    public ValueTask<bool?> ConfirmLeaderAsync(NodeId node, ConfirmLeaderRequest request, CancellationToken cancellationToken) => new(Stand(node));
+    public ValueTask<bool?> ConfirmLeaderAsync(NodeId node, ConfirmLeaderRequest request, CancellationToken cancellationToken) =>
+        new(Stand(node));
 
-    public ValueTask<SegmentChunk?> ReadAsync(NodeId node, ReadRequest request, CancellationToken cancellationToken) => new(Read(node, request));
+    public ValueTask<SegmentChunk?> ReadAsync(NodeId node, ReadRequest request, CancellationToken cancellationToken) =>
+        new(Read(node, request));
 
-    public ValueTask<ReplicaReadHeader?> WaitAsync(NodeId node, WaitRequest request, CancellationToken cancellationToken) => new((ReplicaReadHeader?)null);
+    public ValueTask<ReplicaReadHeader?> WaitAsync(NodeId node, WaitRequest request, CancellationToken cancellationToken) =>
+        new((ReplicaReadHeader?)null);
 
-    public ValueTask<ReplicaAges?> AgesAsync(NodeId node, AgesRequest request, CancellationToken cancellationToken) => new((ReplicaAges?)null);
+    public ValueTask<ReplicaAges?> AgesAsync(NodeId node, AgesRequest request, CancellationToken cancellationToken) =>
+        new((ReplicaAges?)null);
 
     public ValueTask<TimeResponse?> FindTimeAsync(NodeId node, TimeRequest request, CancellationToken cancellationToken) =>
         new(FindTime(node));
 
-    public ValueTask<SealResponse?> CompleteAsync(NodeId node, CompleteHeader header, ReadOnlyMemory<byte> batches, CancellationToken cancellationToken) =>
+    public ValueTask<SealResponse?> CompleteAsync(
+        NodeId node, CompleteHeader header, ReadOnlyMemory<byte> batches, CancellationToken cancellationToken) =>
         new(Complete(node, header));
 
-    public ValueTask<CopyResponse?> CopyAsync(NodeId node, CopyRequest request, CancellationToken cancellationToken) => new((CopyResponse?)null);
+    public ValueTask<CopyResponse?> CopyAsync(NodeId node, CopyRequest request, CancellationToken cancellationToken) =>
+        new((CopyResponse?)null);
 }

@@ -61,10 +61,13 @@ public sealed class SealOperationTests
         (await AttemptAsync().Soon()).ShouldBeTrue();
         cluster.State.FindPartition(id.Partition)!.First.SealedEnd.ShouldBe(new Offset(10));
 
-        Task<bool> AttemptAsync() => run.RunAsync(FailoverPolicy.Decide(cluster.State, static _ => TimeSpan.Zero).ShouldHaveSingleItem(), CancellationToken.None);
+        Task<bool> AttemptAsync() =>
+            run.RunAsync(FailoverPolicy.Decide(cluster.State, static _ => TimeSpan.Zero).ShouldHaveSingleItem(), CancellationToken.None);
     }
 
-    /// <summary>The only copy says whether it may have held more: then others must learn that the place of what is lost is given again.</summary>
+    /// <summary>
+    /// The only copy says whether it may have held more: then others must learn that the place of what is lost is given again.
+    /// </summary>
     [Theory]
     [InlineData(SealStatus.Sealed, 0, 1)]
     [InlineData(SealStatus.SealedAsLeft, 0, 2)]
@@ -81,7 +84,9 @@ public sealed class SealOperationTests
         FakeView view = cluster.ViewOf(1, 2);
         SealOperation run = new(view, cluster, peers, new SealPlacement(view, time), new FailoverLog(new Lines(), meter), time);
 
-        (await run.RunAsync(FailoverPolicy.Decide(cluster.State, static _ => TimeSpan.Zero).ShouldHaveSingleItem(), CancellationToken.None).Soon()).ShouldBeTrue();
+        (await run.RunAsync(
+            FailoverPolicy.Decide(cluster.State, static _ => TimeSpan.Zero).ShouldHaveSingleItem(),
+            CancellationToken.None).Soon()).ShouldBeTrue();
 
         PartitionMetadata chain = cluster.State.FindPartition(Partition(1))!;
         (chain.Segments.Count, chain.Last.Status, chain.Last.Leader).ShouldBe((segments, SegmentStatus.Open, Life(1, 2)));
@@ -94,10 +99,15 @@ public sealed class SealOperationTests
     [InlineData(2, 3, 2, 1, false)] // There is no node for more.
     [InlineData(5, 5, 3, 1, false)] // Its seal quorum is an ack quorum.
     [InlineData(3, 3, 2, 0, false)] // Some nodes may not know spares.
-    public void NeedsAckQuorum_OfAnEvenSet_WhereTheTopicWantsMoreCopiesAndCanHaveThem(int nodes, int factor, int replicas, int level, bool needs)
+    public void NeedsAckQuorum_OfAnEvenSet_WhereTheTopicWantsMoreCopiesAndCanHaveThem(
+        int nodes, int factor, int replicas, int level, bool needs)
     {
         Scene scene = Of(nodes, level);
-        scene.Does(Create("logs", On([.. Enumerable.Range(1, replicas)])) with { Configuration = new TopicConfiguration { ReplicationFactor = factor } });
+        scene.Does(
+            Create("logs", On([.. Enumerable.Range(1, replicas)])) with
+            {
+                Configuration = new TopicConfiguration { ReplicationFactor = factor },
+            });
         SealPlacement placement = new(new FakeCluster(scene).ViewOf(1), new ManualTime());
         placement.NeedsAckQuorum(Partition(1), scene.Chain(1).Last.Replicas).ShouldBe(needs);
     }
@@ -122,7 +132,12 @@ public sealed class SealOperationTests
         foreach ((int partition, int heir) in ((int, int)[])[(0, 1), (1, 3)])
         {
             SegmentMetadata segment = scene.Chain(1, partition).Last;
-            log.Completed(new SegmentToSeal(Partition(1, partition), segment, SealReason.LeaderSilent), segment, Offset.Zero, segment with { Leader = Life(heir) }, TimeSpan.Zero);
+            log.Completed(
+                new SegmentToSeal(Partition(1, partition), segment, SealReason.LeaderSilent),
+                segment,
+                Offset.Zero,
+                segment with { Leader = Life(heir) },
+                TimeSpan.Zero);
         }
 
         log.Rest([new NodeId(2)]);
@@ -146,7 +161,8 @@ public sealed class SealOperationTests
 
         public bool IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Information;
 
-        public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
+        public void Log<TState>(
+            LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
         {
             lock (_gate)
             {

@@ -21,7 +21,9 @@ public sealed class ClusterCommandTests
     {
         Scene scene = new();
         scene.Refuses(new BootstrapCluster(ClusterId.None, Other), MetadataError.InvalidValue);
-        scene.Refuses(new BootstrapCluster(Home, new ClusterConfiguration(TopicSettings.Default with { ReplicationFactor = 0 })), MetadataError.InvalidConfiguration);
+        scene.Refuses(
+            new BootstrapCluster(Home, new ClusterConfiguration(TopicSettings.Default with { ReplicationFactor = 0 })),
+            MetadataError.InvalidConfiguration);
     }
 
     [Fact]
@@ -37,12 +39,16 @@ public sealed class ClusterCommandTests
     public void SetClusterConfiguration_OfAnOldVersion_IsRefusedWithThePresentOne()
     {
         Scene scene = Scene.Of(1);
-        scene.Does(new SetClusterConfiguration(ConfigurationVersion.First, Other)).ShouldHaveSingleItem().ShouldBeOfType<ClusterConfigured>();
-        scene.IsAlreadyApplied(new SetClusterConfiguration(ConfigurationVersion.First, Other)).Version.ShouldBe(new ConfigurationVersion(2));
-        scene.Refuses(new SetClusterConfiguration(ConfigurationVersion.First, ClusterConfiguration.Default), MetadataError.ConfigurationChanged)
+        scene.Does(new SetClusterConfiguration(ConfigurationVersion.First, Other)).ShouldHaveSingleItem()
+            .ShouldBeOfType<ClusterConfigured>();
+        scene.IsAlreadyApplied(new SetClusterConfiguration(ConfigurationVersion.First, Other)).Version
+            .ShouldBe(new ConfigurationVersion(2));
+        scene.Refuses(
+            new SetClusterConfiguration(ConfigurationVersion.First, ClusterConfiguration.Default), MetadataError.ConfigurationChanged)
             .Version.ShouldBe(new ConfigurationVersion(2));
         scene.Refuses(
-            new SetClusterConfiguration(new ConfigurationVersion(2), new ClusterConfiguration(TopicSettings.Default with { SegmentBytesMax = 0 })),
+            new SetClusterConfiguration(
+                new ConfigurationVersion(2), new ClusterConfiguration(TopicSettings.Default with { SegmentBytesMax = 0 })),
             MetadataError.InvalidConfiguration);
     }
 
@@ -56,7 +62,10 @@ public sealed class ClusterCommandTests
         scene.State.SettingsOf(topic).ShouldBe(Other.TopicDefaults with { Acks = AckPolicy.Leader });
     }
 
-    /// <summary>The positions of all consumers lie in one. In a cluster whose topics have one copy unless told otherwise, a lost disk took a part of them along, and no cursor of that part moved again.</summary>
+    /// <summary>
+    /// The positions of all consumers lie in one. In a cluster whose topics have one copy unless told otherwise, a lost disk took a part of
+    /// them along, and no cursor of that part moved again.
+    /// </summary>
     [Theory]
     [InlineData(1, Limits.ReplicationFactorDefault)]
     [InlineData(Limits.ReplicationFactorMax, Limits.ReplicationFactorMax)]
@@ -64,7 +73,8 @@ public sealed class ClusterCommandTests
     {
         Scene scene = Scene.Of(1);
         scene.Does(Create(CursorTopic.Name.Value, On(1)) with { Configuration = CursorTopic.Configuration });
-        scene.Does(new SetClusterConfiguration(ConfigurationVersion.First, new ClusterConfiguration(TopicSettings.Default with { ReplicationFactor = byDefault })));
+        scene.Does(new SetClusterConfiguration(
+            ConfigurationVersion.First, new ClusterConfiguration(TopicSettings.Default with { ReplicationFactor = byDefault })));
         scene.State.SettingsOf(scene.State.FindTopic(CursorTopic.Name)!).ReplicationFactor.ShouldBe(copies);
     }
 
@@ -85,7 +95,8 @@ public sealed class ClusterCommandTests
         new TopicConfiguration { Acks = (AckPolicy)3 }.IsValid.ShouldBeFalse();
         new TopicConfiguration { Retention = new RetentionBounds(TimeSpan.Zero, null) }.IsValid.ShouldBeFalse();
         new TopicConfiguration { Retention = new RetentionBounds(Limits.RetentionAgeMax, 1) }.IsValid.ShouldBeTrue();
-        new TopicConfiguration { Retention = new RetentionBounds(Limits.RetentionAgeMax + TimeSpan.FromDays(1), 1) }.IsValid.ShouldBeFalse();
+        new TopicConfiguration { Retention = new RetentionBounds(Limits.RetentionAgeMax + TimeSpan.FromDays(1), 1) }
+            .IsValid.ShouldBeFalse();
         new TopicConfiguration { Retention = new RetentionBounds(null, 0) }.IsValid.ShouldBeFalse();
         TopicSettings.Default.ReplicationFactor.ShouldBe(Limits.ReplicationFactorDefault);
         TopicSettings.Default.SegmentBytesMax.ShouldBe(Limits.SegmentBytesDefault);

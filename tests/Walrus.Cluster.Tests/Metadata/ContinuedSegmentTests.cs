@@ -15,7 +15,8 @@ public sealed class ContinuedSegmentTests
         Begin(On(1));
         IReadOnlyList<MetadataEvent> events = _scene.Does(Proposal);
         SegmentMetadata open = _scene.Chain(1).Segments.ShouldHaveSingleItem();
-        (open.Number, open.Status, open.Epoch, open.Leader, open.LeaderEpoch).ShouldBe((Segment(1), SegmentStatus.Open, Epoch(3), Life(1, 2), new LeaderEpoch(2)));
+        (open.Number, open.Status, open.Epoch, open.Leader, open.LeaderEpoch)
+            .ShouldBe((Segment(1), SegmentStatus.Open, Epoch(3), Life(1, 2), new LeaderEpoch(2)));
         events.ShouldBe([new SegmentOpened(Partition(1), open)]);
         _scene.IsAlreadyApplied(Proposal);
         _scene.Refuses(Complete(Partition(1), 1, 2, Life(2), 0, On(2)), MetadataError.WrongEpoch);
@@ -34,7 +35,9 @@ public sealed class ContinuedSegmentTests
         _scene.Refuses(Proposal with { Leader = Life(1, 3) }, MetadataError.StaleIncarnation);
     }
 
-    /// <summary>Another replica may hold what was acknowledged, and producers may have been promised that it is known what they wrote.</summary>
+    /// <summary>
+    /// Another replica may hold what was acknowledged, and producers may have been promised that it is known what they wrote.
+    /// </summary>
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

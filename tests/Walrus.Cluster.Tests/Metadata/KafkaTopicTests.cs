@@ -33,7 +33,11 @@ public sealed class KafkaTopicTests
     public void Retention_OfACompactedTopic_AppliesOnlyWithDelete(string policy, bool keepsAll)
     {
         ExtraTopicSettings compact = ExtraTopicSettings.TryCreate([KeyValuePair.Create(ExtraTopicSettings.CleanupPolicy, policy)])!;
-        _scene.Does(Create("logs", On(1)) with { Configuration = new TopicConfiguration { Retention = new RetentionBounds(TimeSpan.FromHours(1), null), Kept = compact } });
+        _scene.Does(
+            Create("logs", On(1)) with
+            {
+                Configuration = new TopicConfiguration { Retention = new RetentionBounds(TimeSpan.FromHours(1), null), Kept = compact },
+            });
         _scene.State.SettingsOf(_scene.State.FindTopic(new TopicId(1))!).Retention
             .ShouldBe(keepsAll ? RetentionBounds.Keep : new RetentionBounds(TimeSpan.FromHours(1), null));
     }

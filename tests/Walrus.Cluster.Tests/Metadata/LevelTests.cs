@@ -73,7 +73,8 @@ public sealed class LevelTests
     [Fact]
     public void CreateTopic_WithOneRetentionLimit_StoresWhichOneFromLevelTwo_AndBothBefore()
     {
-        TopicConfiguration forever = TopicConfiguration.Default.WithRetention(RetentionLimits.Age, RetentionBounds.Keep, RetentionBounds.Keep);
+        TopicConfiguration forever =
+            TopicConfiguration.Default.WithRetention(RetentionLimits.Age, RetentionBounds.Keep, RetentionBounds.Keep);
         RetentionBounds later = new(TimeSpan.FromHours(1), 5);
         foreach ((int level, long? bytes) in new (int, long?)[] { (0, null), (1, null), (2, 5) })
         {
@@ -94,7 +95,8 @@ public sealed class LevelTests
         scene.Does(new DeleteTopic(young.Id));
 
         FirstEpochs epochs = Enumerable.Range(0, FirstEpochs.NamesMax).Aggregate(
-            SnapshotCodec.Read(scene.Snapshot())!.FirstEpochs, (before, index) => before.AfterDeleting(young with { Name = new($"t{index}") }));
+            SnapshotCodec.Read(scene.Snapshot())!.FirstEpochs,
+            (before, index) => before.AfterDeleting(young with { Name = new($"t{index}") }));
 
         (epochs.Deleted.Count, epochs.Of(young.Name).Value).ShouldBe((0, 3));
     }
@@ -119,7 +121,8 @@ public sealed class LevelTests
         TopicUuid id = TopicUuid.Of(new Guid(random));
         id.Value.ShouldNotBe(new Guid("00000000-0000-0000-0000-000000000000"));
         id.Value.ShouldNotBe(new Guid("00000000-0000-0000-0000-000000000001"));
-        (id.ToString().Length, id.ToString()[0]).ShouldSatisfyAllConditions(text => text.Item1.ShouldBe(22), text => text.Item2.ShouldNotBe('-'));
+        (id.ToString().Length, id.ToString()[0]).ShouldSatisfyAllConditions(
+            text => text.Item1.ShouldBe(22), text => text.Item2.ShouldNotBe('-'));
     }
 
     /// <summary>Builds of the first level do not read such names, or take them for their own.</summary>
@@ -146,8 +149,10 @@ public sealed class LevelTests
     {
         Scene scene = Scene.Of(1);
         ClusterMetadata before = scene.State;
-        Should.Throw<MetadataLevelException>(() => scene.Do(new RaiseLevel(Unknown, Seed))).Message.ShouldContain($"format level {Unknown}");
-        Should.Throw<MetadataLevelException>(() => new Scene().Do(new BootstrapCluster(Home, ClusterConfiguration.Default) { Level = Unknown }));
+        Should.Throw<MetadataLevelException>(() => scene.Do(new RaiseLevel(Unknown, Seed))).Message
+            .ShouldContain($"format level {Unknown}");
+        Should.Throw<MetadataLevelException>(() =>
+            new Scene().Do(new BootstrapCluster(Home, ClusterConfiguration.Default) { Level = Unknown }));
         scene.State.ShouldBeSameAs(before);
     }
 

@@ -34,7 +34,8 @@ public sealed class NodeCommandTests
         scene.Does(new DrainNode(new NodeId(2), true));
         RegisterNode moved = Register(2, incarnation: 5) with { ClientAddress = new NodeAddress("other", 1) };
         NodeRegistered registered = scene.Does(moved).ShouldHaveSingleItem().ShouldBeOfType<NodeRegistered>();
-        (registered.IsNew, registered.Node.Status, registered.Node.ClientAddress.ToString()).ShouldBe((false, NodeStatus.Draining, "other:1"));
+        (registered.IsNew, registered.Node.Status, registered.Node.ClientAddress.ToString())
+            .ShouldBe((false, NodeStatus.Draining, "other:1"));
         scene.Refuses(Register(2, incarnation: 4), MetadataError.StaleIncarnation).Node.ShouldBe(Life(2, 5));
         scene.Refuses(moved with { Name = "another" }, MetadataError.StaleIncarnation);
         scene.Refuses(new ActivateNode(Life(2)), MetadataError.StaleIncarnation);
@@ -45,7 +46,8 @@ public sealed class NodeCommandTests
     {
         Scene scene = Scene.Of(2);
         scene.Refuses(Register(2, incarnation: 9, store: 50), MetadataError.NodeIdTaken);
-        scene.Refuses(Register(2, incarnation: 1, store: 50) with { ReplacesStore = true }, MetadataError.StaleIncarnation).Node.ShouldBe(Life(2));
+        scene.Refuses(Register(2, incarnation: 1, store: 50) with { ReplacesStore = true }, MetadataError.StaleIncarnation)
+            .Node.ShouldBe(Life(2));
         scene.Does(Register(2, incarnation: 2, store: 50) with { ReplacesStore = true }).ShouldHaveSingleItem()
             .ShouldBeOfType<NodeRegistered>().HasNewStore.ShouldBeTrue();
     }
@@ -90,7 +92,8 @@ public sealed class NodeCommandTests
         MetadataTransition last = MetadataRules.Apply(scene.State.With(node), replaced);
         last.State.FindNode(highest.Node)!.StoreNumber.ShouldBe(Limits.NodeStoresMax);
         Reread(last.State).FindNode(highest.Node)!.StoreNumber.ShouldBe(Limits.NodeStoresMax);
-        MetadataRules.Apply(last.State, replaced with { Incarnation = new Incarnation(3), Store = Store(61) }).Result.Refusal.ShouldBe(MetadataError.InvalidValue);
+        MetadataRules.Apply(last.State, replaced with { Incarnation = new Incarnation(3), Store = Store(61) }).Result.Refusal
+            .ShouldBe(MetadataError.InvalidValue);
     }
 
     private static ClusterMetadata Reread(ClusterMetadata state)

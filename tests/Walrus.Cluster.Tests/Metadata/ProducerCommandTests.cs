@@ -9,7 +9,8 @@ public sealed class ProducerCommandTests
     [Fact]
     public void ReserveProducers_Repeated_NeverGivesAnIdTwice()
     {
-        _scene.Does(new ReserveProducers(Limits.ProducerIdBlock)).ShouldBe([new ProducersReserved(new ProducerId(1), Limits.ProducerIdBlock)]);
+        _scene.Does(new ReserveProducers(Limits.ProducerIdBlock))
+            .ShouldBe([new ProducersReserved(new ProducerId(1), Limits.ProducerIdBlock)]);
         _scene.Do(new ReserveProducers(5)).Count.ShouldBe(1 + Limits.ProducerIdBlock);
         _scene.Do(new ReserveProducers(1)).Count.ShouldBe(6 + Limits.ProducerIdBlock);
         ClusterMetadata restored = SnapshotCodec.Read(_scene.Snapshot()).ShouldNotBeNull();
@@ -24,7 +25,8 @@ public sealed class ProducerCommandTests
 
     [Fact]
     public void ReserveProducers_AtTheEndOfAllNumbers_IsRefused() => MetadataRules
-        .Apply(_scene.State with { NextProducer = new ProducerId(Limits.MetadataNumberMax) }, new ReserveProducers(1)).Result.Refusal.ShouldBe(MetadataError.InvalidValue);
+        .Apply(_scene.State with { NextProducer = new ProducerId(Limits.MetadataNumberMax) }, new ReserveProducers(1)).Result.Refusal
+        .ShouldBe(MetadataError.InvalidValue);
 
     [Fact]
     public void MarkSequenced_ByTheLeader_StaysWithTheSegment()
@@ -35,7 +37,8 @@ public sealed class ProducerCommandTests
         _scene.IsAlreadyApplied(mark);
         _scene.Does(Complete(Partition(1), 1, 1, Life(1), 10, On(2, 3)));
         _scene.Does(new SetReplicas(Partition(1), Segment(1), Nodes(1, 2), Nodes(1, 3)));
-        SnapshotCodec.Read(_scene.Snapshot())!.FindPartition(Partition(1))!.Segments.Select(segment => segment.IsSequenced).ShouldBe([true, false]);
+        SnapshotCodec.Read(_scene.Snapshot())!.FindPartition(Partition(1))!.Segments.Select(segment => segment.IsSequenced)
+            .ShouldBe([true, false]);
     }
 
     [Fact]

@@ -71,7 +71,8 @@ public sealed class SealTests
     {
         _scene.Does(Complete(Partition(1), 1, 1, Life(1), 10, On(1, 2)));
         _scene.Refuses(Complete(Partition(1), 2, 2, Life(1), 9, On(2)), MetadataError.EndBeforeBase);
-        MetadataRules.Apply(_scene.State, Complete(Partition(1), 2, 2, Life(1), long.MaxValue, On(2))).Result.Refusal.ShouldBe(MetadataError.InvalidValue);
+        MetadataRules.Apply(_scene.State, Complete(Partition(1), 2, 2, Life(1), long.MaxValue, On(2))).Result.Refusal
+            .ShouldBe(MetadataError.InvalidValue);
         _scene.Does(Complete(Partition(1), 2, 2, Life(1), 10, On(2)));
         _scene.Chain(1).Find(Segment(2))!.SealedLength.ShouldBe(0);
     }
@@ -88,12 +89,14 @@ public sealed class SealTests
     [Fact]
     public void BeginSeal_OfAnOpenSegment_TakesItFromItsLeader()
     {
-        _scene.Does(new BeginSeal(Partition(1), Segment(1), Epoch(1), Life(2))).ShouldBe([new SealBegan(Partition(1), Segment(1), Epoch(2), Life(2))]);
+        _scene.Does(new BeginSeal(Partition(1), Segment(1), Epoch(1), Life(2)))
+            .ShouldBe([new SealBegan(Partition(1), Segment(1), Epoch(2), Life(2))]);
         _scene.Refuses(Complete(Partition(1), 1, 1, Life(1), 10, On(2)), MetadataError.WrongEpoch);
         _scene.Refuses(Complete(Partition(1), 1, 2, Life(1), 10, On(2)), MetadataError.NotTheCoordinator);
         IReadOnlyList<MetadataEvent> events = _scene.Does(Complete(Partition(1), 1, 2, Life(2), 10, On(2, 3)));
         events[0].ShouldBeOfType<SegmentSealed>().IsClean.ShouldBeFalse();
-        (_scene.Chain(1).First.Epoch, _scene.Chain(1).Last.Epoch, _scene.Chain(1).First.Coordinator).ShouldBe((Epoch(2), Epoch(3), NodeIncarnation.None));
+        (_scene.Chain(1).First.Epoch, _scene.Chain(1).Last.Epoch, _scene.Chain(1).First.Coordinator)
+            .ShouldBe((Epoch(2), Epoch(3), NodeIncarnation.None));
     }
 
     /// <summary>Scenario 13: a second coordinator takes over; the first can no longer complete.</summary>
@@ -108,7 +111,8 @@ public sealed class SealTests
         _scene.Refuses(Complete(Partition(1), 1, 2, Life(2), 8, On(2)), MetadataError.WrongEpoch);
         _scene.Refuses(first, MetadataError.WrongEpoch);
         _scene.Does(Complete(Partition(1), 1, 3, Life(3), 9, On(2)));
-        _scene.Refuses(Complete(Partition(1), 1, 2, Life(2), 8, On(2)), MetadataError.SegmentSealed).Segment!.SealedEnd.ShouldBe(new Offset(9));
+        _scene.Refuses(Complete(Partition(1), 1, 2, Life(2), 8, On(2)), MetadataError.SegmentSealed).Segment!.SealedEnd
+            .ShouldBe(new Offset(9));
         _scene.Refuses(first, MetadataError.SegmentSealed);
     }
 
@@ -116,7 +120,8 @@ public sealed class SealTests
     public void BeginSeal_ByANodeThatIsNotOfNow_IsRefused()
     {
         _scene.Does(Register(2, incarnation: 2));
-        _scene.Refuses(new BeginSeal(Partition(1), Segment(1), Epoch(1), Life(2)), MetadataError.StaleIncarnation).Node.ShouldBe(Life(2, 2));
+        _scene.Refuses(new BeginSeal(Partition(1), Segment(1), Epoch(1), Life(2)), MetadataError.StaleIncarnation)
+            .Node.ShouldBe(Life(2, 2));
         _scene.Refuses(new BeginSeal(Partition(1), Segment(1), Epoch(1), Life(9)), MetadataError.UnknownNode);
         _scene.Does(new RemoveNode(new NodeId(3), true));
         _scene.Refuses(new BeginSeal(Partition(1), Segment(1), Epoch(1), Life(3)), MetadataError.NodeRemoved);

@@ -37,7 +37,8 @@ public sealed class SealedSegmentTests
     [Fact]
     public void TrimSegments_OfSealedOnes_TakesThemFromTheFront()
     {
-        _scene.Does(new TrimSegments(Partition(1), Segment(2))).ShouldBe([new SegmentsTrimmed(Partition(1), Segment(1), Segment(2), new Offset(10))]);
+        _scene.Does(new TrimSegments(Partition(1), Segment(2)))
+            .ShouldBe([new SegmentsTrimmed(Partition(1), Segment(1), Segment(2), new Offset(10))]);
         _scene.IsAlreadyApplied(new TrimSegments(Partition(1), Segment(1)));
         _scene.State.SegmentCount.ShouldBe(2);
         _scene.Refuses(new TrimSegments(Partition(1), Segment(4)), MetadataError.SegmentNotSealed);

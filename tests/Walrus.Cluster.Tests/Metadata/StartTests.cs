@@ -17,7 +17,8 @@ public sealed class StartTests
     [Fact]
     public void AdvanceStarts_InsideASegment_DropsThoseBelowAndKeepsTheRest()
     {
-        _scene.Does(To(12)).ShouldBe([new SegmentsTrimmed(Partition(1), Segment(1), Segment(1), new Offset(12)), new StartAdvanced(Partition(1), new Offset(12))]);
+        _scene.Does(To(12)).ShouldBe(
+            [new SegmentsTrimmed(Partition(1), Segment(1), Segment(1), new Offset(12)), new StartAdvanced(Partition(1), new Offset(12))]);
         PartitionMetadata chain = _scene.Chain(1);
         (chain.Start, chain.First.Number, _scene.State.SegmentCount).ShouldBe((new Offset(12), Segment(2), 3));
         chain.At(new Offset(11)).ShouldBeNull();
@@ -33,7 +34,10 @@ public sealed class StartTests
     {
         AdvanceStarts many = new(
         [
-            new PartitionStart(Partition(1), new Offset(25)), new PartitionStart(Partition(1, 1), new Offset(7)), new PartitionStart(Partition(1, 2), new Offset(7)), new PartitionStart(Partition(9), new Offset(7)),
+            new PartitionStart(Partition(1), new Offset(25)),
+            new PartitionStart(Partition(1, 1), new Offset(7)),
+            new PartitionStart(Partition(1, 2), new Offset(7)),
+            new PartitionStart(Partition(9), new Offset(7)),
         ]);
         _scene.Do(many).Count.ShouldBe(2);
         _scene.Chain(1).Segments.Count.ShouldBe(1);
@@ -46,11 +50,14 @@ public sealed class StartTests
     [InlineData(Limits.StartsAtOnceMax + 1, MetadataError.Malformed)]
     [InlineData(0, MetadataError.InvalidValue)]
     public void AdvanceStarts_ByHowMany_AreTakenUpToTheBound(int count, MetadataError refusal) =>
-        _scene.Do(new AdvanceStarts([.. Enumerable.Range(0, count).Select(number => new PartitionStart(Partition(1, number), new Offset(1)))])).Refusal.ShouldBe(refusal);
+        _scene.Do(
+            new AdvanceStarts([.. Enumerable.Range(0, count).Select(number => new PartitionStart(Partition(1, number), new Offset(1)))]))
+                .Refusal.ShouldBe(refusal);
 
     [Fact]
     public void AdvanceStarts_ThatAreNotInOrder_AreNoCommand() => _scene.Do(new AdvanceStarts(
-        [new PartitionStart(Partition(1, 1), new Offset(7)), new PartitionStart(Partition(1), new Offset(7))])).Refusal.ShouldBe(MetadataError.Malformed);
+        [new PartitionStart(Partition(1, 1), new Offset(7)), new PartitionStart(Partition(1), new Offset(7))])).Refusal
+            .ShouldBe(MetadataError.Malformed);
 
     /// <summary>With one acknowledgement, say, the only copy of the end may be lost after it was given up.</summary>
     [Fact]
@@ -78,7 +85,8 @@ public sealed class StartTests
         chain.Segments.Select(segment => (segment.Number.Value, segment.Base.Value)).ShouldBe([(3, 25), (4, 40)]);
         chain.Start.ShouldBe(new Offset(41));
 
-        _scene.Does(new MarkSequenced(Partition(1), Segment(4), Epoch(5), Life(1))).ShouldContain(new SegmentsTrimmed(Partition(1), Segment(3), Segment(3), new Offset(41)));
+        _scene.Does(new MarkSequenced(Partition(1), Segment(4), Epoch(5), Life(1)))
+            .ShouldContain(new SegmentsTrimmed(Partition(1), Segment(3), Segment(3), new Offset(41)));
         (_scene.Chain(1).First.Number, _scene.Chain(1).Start, _scene.State.SegmentCount).ShouldBe((Segment(4), new Offset(41), 2));
     }
 
@@ -86,7 +94,8 @@ public sealed class StartTests
     public void TrimSegments_AfterAnExactStart_NeverGoesBack()
     {
         _scene.Does(To(12));
-        _scene.Does(new TrimSegments(Partition(1), Segment(2))).ShouldBe([new SegmentsTrimmed(Partition(1), Segment(2), Segment(2), new Offset(25))]);
+        _scene.Does(new TrimSegments(Partition(1), Segment(2)))
+            .ShouldBe([new SegmentsTrimmed(Partition(1), Segment(2), Segment(2), new Offset(25))]);
         _scene.Chain(1).Start.ShouldBe(new Offset(25));
     }
 

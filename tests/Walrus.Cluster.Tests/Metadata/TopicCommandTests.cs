@@ -14,20 +14,26 @@ public sealed class TopicCommandTests
         events[2].ShouldBe(new SegmentOpened(Partition(1, 1), scene.Chain(1, 1).Last));
         scene.State.SegmentCount.ShouldBe(2);
         SegmentMetadata first = scene.Chain(1).Last;
-        (first.Number, first.Epoch, first.Leader, first.Base, first.Status).ShouldBe((Segment(1), Epoch(1), Life(1), Offset.Zero, SegmentStatus.Open));
+        (first.Number, first.Epoch, first.Leader, first.Base, first.Status)
+            .ShouldBe((Segment(1), Epoch(1), Life(1), Offset.Zero, SegmentStatus.Open));
     }
 
     [Fact]
     public void CreateTopic_ThatGoesOnFromAnotherOne_BeginsWhereItIsTold()
     {
         Scene scene = Scene.Of(2, level: 1);
-        CreateTopic restored = Create("logs", On(1, 2), On(2)) with { Uuid = TopicUuid.Of(new Guid("11111111-2222-3333-4444-555555000100")), Starts = [new Offset(300), Offset.Zero] };
+        CreateTopic restored = Create("logs", On(1, 2), On(2)) with
+        {
+            Uuid = TopicUuid.Of(new Guid("11111111-2222-3333-4444-555555000100")),
+            Starts = [new Offset(300), Offset.Zero],
+        };
         CommandLevels.LevelOf(restored).ShouldBe(new FormatLevel(1));
         CommandLevels.Fit(restored, FormatLevel.First).ShouldBeNull();
         scene.Refuses(restored with { Starts = [new Offset(300)] }, MetadataError.Malformed);
         scene.Does(restored);
         const int id = 1 + 0x100;
-        (scene.Chain(id).Start, scene.Chain(id).Last.Base, scene.Chain(id, 1).Start).ShouldBe((new Offset(300), new Offset(300), Offset.Zero));
+        (scene.Chain(id).Start, scene.Chain(id).Last.Base, scene.Chain(id, 1).Start)
+            .ShouldBe((new Offset(300), new Offset(300), Offset.Zero));
         SnapshotCodec.Read(scene.Snapshot())!.FindPartition(Partition(id))!.Start.ShouldBe(new Offset(300));
     }
 
@@ -71,7 +77,8 @@ public sealed class TopicCommandTests
         scene.Refuses(Create("a", On(4)), MetadataError.UnknownNode).Node.Node.ShouldBe(new NodeId(4));
         scene.Refuses(Create("a", On(1, 3)), MetadataError.NodeNotActive).Node.Node.ShouldBe(new NodeId(3));
         scene.Refuses(Create("a", new SegmentAssignment(Life(1), Nodes(2))), MetadataError.LeaderNotReplica);
-        scene.Refuses(Create("a", On(1), new SegmentAssignment(Life(2, 7), Nodes(2))), MetadataError.StaleIncarnation).Node.ShouldBe(Life(2));
+        scene.Refuses(Create("a", On(1), new SegmentAssignment(Life(2, 7), Nodes(2))), MetadataError.StaleIncarnation)
+            .Node.ShouldBe(Life(2));
         scene.State.Topics.ShouldBeEmpty();
     }
 
@@ -87,7 +94,9 @@ public sealed class TopicCommandTests
 
     [Fact]
     public void CreateTopic_WithABadConfiguration_IsRefused() =>
-        Scene.Of(1).Refuses(Create("a", On(1)) with { Configuration = new TopicConfiguration { ReplicationFactor = 99 } }, MetadataError.InvalidConfiguration);
+        Scene.Of(1).Refuses(
+            Create("a", On(1)) with { Configuration = new TopicConfiguration { ReplicationFactor = 99 } },
+            MetadataError.InvalidConfiguration);
 
     [Fact]
     public void ConfigureTopic_OfAnOldVersion_IsRefusedWithThePresentOne()
@@ -95,11 +104,15 @@ public sealed class TopicCommandTests
         Scene scene = Scene.Of(1);
         scene.Does(Create("logs", On(1)));
         TopicConfiguration wanted = new() { SegmentEntriesMax = 10 };
-        scene.Does(new ConfigureTopic(new TopicId(1), ConfigurationVersion.First, wanted)).ShouldBe([new TopicConfigured(new TopicId(1), new ConfigurationVersion(2), wanted)]);
+        scene.Does(new ConfigureTopic(new TopicId(1), ConfigurationVersion.First, wanted))
+            .ShouldBe([new TopicConfigured(new TopicId(1), new ConfigurationVersion(2), wanted)]);
         scene.IsAlreadyApplied(new ConfigureTopic(new TopicId(1), ConfigurationVersion.First, wanted));
-        scene.Refuses(new ConfigureTopic(new TopicId(1), ConfigurationVersion.First, new TopicConfiguration()), MetadataError.ConfigurationChanged)
+        scene.Refuses(
+            new ConfigureTopic(new TopicId(1), ConfigurationVersion.First, new TopicConfiguration()), MetadataError.ConfigurationChanged)
             .Version.ShouldBe(new ConfigurationVersion(2));
         scene.Refuses(new ConfigureTopic(new TopicId(2), ConfigurationVersion.First, wanted), MetadataError.UnknownTopic);
-        scene.Refuses(new ConfigureTopic(new TopicId(1), new ConfigurationVersion(2), new TopicConfiguration { SegmentBytesMax = 0 }), MetadataError.InvalidConfiguration);
+        scene.Refuses(
+            new ConfigureTopic(new TopicId(1), new ConfigurationVersion(2), new TopicConfiguration { SegmentBytesMax = 0 }),
+            MetadataError.InvalidConfiguration);
     }
 }

@@ -38,7 +38,10 @@ public sealed class SegmentPlacementTests
         SegmentPlacement.ForTopic(PlacementFacts.From(scene.State, _ => false), 1, 3).ShouldBeNull();
     }
 
-    /// <summary>What one disk alone has is lost with it, though it was acknowledged: a simulated cluster (seed 16,090) rolled over in the moment in which a leader saw no other node.</summary>
+    /// <summary>
+    /// What one disk alone has is lost with it, though it was acknowledged: a simulated cluster (seed 16,090) rolled over in the moment in
+    /// which a leader saw no other node.
+    /// </summary>
     [Theory]
     [InlineData(3, 3, 2, true)]
     [InlineData(3, 3, 1, false)]
@@ -91,7 +94,9 @@ public sealed class SegmentPlacementTests
         Roll(scene, 1, 6).ShouldBe([2, 3, 1, 2, 3, 1]);
     }
 
-    /// <summary>With as many topics as nodes, each node leads one; going strictly by load, a segment would always come back to where it was.</summary>
+    /// <summary>
+    /// With as many topics as nodes, each node leads one; going strictly by load, a segment would always come back to where it was.
+    /// </summary>
     [Fact]
     public void AfterRollover_OfOneTopicAmongIdleOnes_StillGoesRound()
     {
@@ -102,7 +107,10 @@ public sealed class SegmentPlacementTests
         Roll(scene, 1, 6).Distinct().Count().ShouldBe(3);
     }
 
-    /// <summary>The others lead four each and this node two, which the policy leaves as it is. Found on a busy machine: the topic stayed where it was for sixty segments.</summary>
+    /// <summary>
+    /// The others lead four each and this node two, which the policy leaves as it is. Found on a busy machine: the topic stayed where it
+    /// was for sixty segments.
+    /// </summary>
     [Fact]
     public void AfterRollover_OfATopicOfTheNodeThatLeadsLeast_GoesOnAllTheSame()
     {
@@ -123,7 +131,8 @@ public sealed class SegmentPlacementTests
         scene.Does(Create("lost", On(1, 2, 3)));
         scene.Does(Create("a", On(2, 3, 4)));
         scene.Does(Create("b", On(4, 2, 3)));
-        SegmentPlacement.AfterFailover(PlacementFacts.From(scene.State, All), scene.Chain(1).Last, 3)!.Leader.Node.ShouldBe(new NodeId(3), "1 and 3 lead nothing else, and 3 comes after 1");
+        SegmentPlacement.AfterFailover(PlacementFacts.From(scene.State, All), scene.Chain(1).Last, 3)!.Leader.Node
+            .ShouldBe(new NodeId(3), "1 and 3 lead nothing else, and 3 comes after 1");
     }
 
     [Fact]
@@ -143,7 +152,8 @@ public sealed class SegmentPlacementTests
         }
 
         ImmutableArray<PlacementCandidate> loads = PlacementFacts.From(scene.State, All).Candidates;
-        (loads.Max(load => load.Leaderships) - loads.Min(load => load.Leaderships)).ShouldBeLessThanOrEqualTo(1 + Limits.LeadershipSlackSegments);
+        (loads.Max(load => load.Leaderships) - loads.Min(load => load.Leaderships))
+            .ShouldBeLessThanOrEqualTo(1 + Limits.LeadershipSlackSegments);
         (loads.Max(load => load.Replicas) - loads.Min(load => load.Replicas)).ShouldBeLessThanOrEqualTo(2);
     }
 
@@ -154,7 +164,8 @@ public sealed class SegmentPlacementTests
         scene.Does(Create("logs", On(2, 3, 1)));
         SegmentMetadata last = scene.Chain(1).Last;
         SegmentPlacement.AfterRollover(PlacementFacts.From(scene.State, node => node.Value != 3), last, 3)!.ShouldBe(On(1, 2));
-        SegmentPlacement.AfterRollover(PlacementFacts.From(scene.State, node => node.Value == 2), last, 3).ShouldBeNull("one copy would not be enough");
+        SegmentPlacement.AfterRollover(PlacementFacts.From(scene.State, node => node.Value == 2), last, 3)
+            .ShouldBeNull("one copy would not be enough");
         SegmentPlacement.AfterRollover(PlacementFacts.From(scene.State, _ => false), last, 3).ShouldBeNull();
     }
 
@@ -179,7 +190,8 @@ public sealed class SegmentPlacementTests
     public void AfterRollover_MoreCopiesThanTheLimit_StaysWithinIt()
     {
         Scene scene = Scene.Of(Limits.ReplicationFactorMax + 2);
-        SegmentPlacement.ForTopic(PlacementFacts.From(scene.State, All), 1, int.MaxValue)!.Value[0].Replicas.Count.ShouldBe(Limits.ReplicationFactorMax);
+        SegmentPlacement.ForTopic(PlacementFacts.From(scene.State, All), 1, int.MaxValue)!.Value[0].Replicas.Count
+            .ShouldBe(Limits.ReplicationFactorMax);
     }
 
     [Theory]

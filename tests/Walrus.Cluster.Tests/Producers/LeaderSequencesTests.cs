@@ -19,7 +19,9 @@ public sealed class LeaderSequencesTests : IDisposable
 
     public void Dispose() => _meter.Dispose();
 
-    /// <summary>The wall clock says that the first have been silent for long, and others need places: a retry is known all the same.</summary>
+    /// <summary>
+    /// The wall clock says that the first have been silent for long, and others need places: a retry is known all the same.
+    /// </summary>
     [Theory]
     [InlineData(1)]
     [InlineData(-1)]
@@ -43,7 +45,10 @@ public sealed class LeaderSequencesTests : IDisposable
         }
     }
 
-    /// <summary>The disk was full for the first one only (docs/internals/decisions/0010). The client sends both again, perhaps before the second is in the log: the first must not be stored behind it.</summary>
+    /// <summary>
+    /// The disk was full for the first one only (docs/internals/decisions/0010). The client sends both again, perhaps before the second is
+    /// in the log: the first must not be stored behind it.
+    /// </summary>
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -91,7 +96,14 @@ public sealed class LeaderSequencesTests : IDisposable
 
     private (SequenceVerdict Verdict, TaskCompletionSource<AppendOutcome>? Own, Task<AppendOutcome>? End) Decide(ProducerStamp stamp)
     {
-        SequenceVerdict verdict = _sequences.Decide(stamp, 3, takesUnknown: false, stamp, _appended.Add, out TaskCompletionSource<AppendOutcome>? own, out Task<AppendOutcome>? end).Verdict;
+        SequenceVerdict verdict = _sequences.Decide(
+            stamp,
+            3,
+            takesUnknown: false,
+            stamp,
+            _appended.Add,
+            out TaskCompletionSource<AppendOutcome>? own,
+            out Task<AppendOutcome>? end).Verdict;
         return (verdict, own, end);
     }
 }

@@ -45,7 +45,11 @@ public sealed class ProducerCodecTests
         {
             for (int run = 0; run < Limits.ProducerRunsKept; run++)
             {
-                table.Stored(Stamp(producer, 1_000_000 + (1_000 * run)), 1_000, new Offset((1L << 40) + (run * 1_000_000_000L) + (producer * 2_000L)), TimeSpan.FromSeconds(run));
+                table.Stored(
+                    Stamp(producer, 1_000_000 + (1_000 * run)),
+                    1_000,
+                    new Offset((1L << 40) + (run * 1_000_000_000L) + (producer * 2_000L)),
+                    TimeSpan.FromSeconds(run));
             }
         }
 
@@ -63,7 +67,8 @@ public sealed class ProducerCodecTests
             table.Stored(Stamp(producer, 0), 1, new Offset(producer), TimeSpan.FromSeconds(producer));
         }
 
-        ProducerTable read = ProducerTableCodec.Decode(ProducerTableCodec.Encode(table, FormatLevel.First, Now), Now.Elapsed).ShouldNotBeNull();
+        ProducerTable read =
+            ProducerTableCodec.Decode(ProducerTableCodec.Encode(table, FormatLevel.First, Now), Now.Elapsed).ShouldNotBeNull();
         read.Count.ShouldBe(Limits.ProducersKeptSilentMax);
         read.All.Min(pair => pair.Key.Value).ShouldBe(11);
     }
@@ -93,7 +98,11 @@ public sealed class ProducerCodecTests
     public void Decode_OfAnyBytes_GivesATableOrNone()
     {
         byte[] first = ProducerTableCodec.Encode(TwoProducers(), FormatLevel.First, Now);
-        Gen<byte[]> damaged = from sound in Gen.Elements(SoundTable(), first) from at in Gen.Choose(0, sound.Length - 1) from value in Gen.Choose(0, 255) from cut in Gen.Choose(0, sound.Length) select Damage(sound, at, (byte)value, cut);
+        Gen<byte[]> damaged = from sound in Gen.Elements(SoundTable(), first)
+            from at in Gen.Choose(0, sound.Length - 1)
+            from value in Gen.Choose(0, 255)
+            from cut in Gen.Choose(0, sound.Length)
+            select Damage(sound, at, (byte)value, cut);
         Prop.ForAll(damaged.ToArbitrary(), bytes =>
         {
             if (ProducerTableCodec.Decode(bytes, Now.Elapsed) is { } table)
@@ -122,8 +131,11 @@ public sealed class ProducerCodecTests
     [InlineData("01" + "00000000" + "00")]
     [InlineData("01" + "01000000" + "0000000000000000" + "0000" + "0600000000000000" + "06000000" + "00")]
     [InlineData("01" + "01000000" + "0100000000000000" + "0000" + "0600000000000000" + "06000000" + "0B")]
-    [InlineData("01" + "01000000" + "0100000000000000" + "0000" + "0600000000000000" + "06000000" + "01" + "04000000" + "00000000" + "1400000000000000")]
-    public void Decode_OfWhatIsNoTable_GivesNone(string hex) => ProducerTableCodec.Decode(Convert.FromHexString(hex), Now.Elapsed).ShouldBeNull();
+    [InlineData(
+        "01" + "01000000" + "0100000000000000" + "0000" + "0600000000000000" + "06000000" + "01" + "04000000" + "00000000"
+            + "1400000000000000")]
+    public void Decode_OfWhatIsNoTable_GivesNone(string hex) =>
+        ProducerTableCodec.Decode(Convert.FromHexString(hex), Now.Elapsed).ShouldBeNull();
 
     [Fact]
     public void Messages_WrittenAndRead_AreTheSame()
@@ -135,11 +147,13 @@ public sealed class ProducerCodecTests
             asked.ShouldBe(ask);
         }
 
-        StoreProducerStateRequest.TryDecode([.. new StoreProducerStateRequest(Segment).Encode(), .. SoundTable()], out StoreProducerStateRequest keep).ShouldBeTrue();
+        StoreProducerStateRequest.TryDecode(
+            [.. new StoreProducerStateRequest(Segment).Encode(), .. SoundTable()], out StoreProducerStateRequest keep).ShouldBeTrue();
         keep.Segment.ShouldBe(Segment);
         StoreProducerStateRequest.TryDecode(new StoreProducerStateRequest(Segment).Encode(), out _).ShouldBeFalse("there is no table");
         ProducerStateResponse answer = new(ProducerStateCoverage.Base, ProducerTableCodec.Decode(SoundTable(), Now.Elapsed)!);
-        ProducerStateResponse.TryDecode(answer.Encode(FormatLevel.Newest, Now), Now.Elapsed, out ProducerStateResponse answered).ShouldBeTrue();
+        ProducerStateResponse.TryDecode(answer.Encode(FormatLevel.Newest, Now), Now.Elapsed, out ProducerStateResponse answered)
+            .ShouldBeTrue();
         answered.Knowledge.ShouldBe(ProducerStateCoverage.Base);
         ProducerTableCodec.Encode(answered.Table, FormatLevel.Newest, Now).ShouldBe(SoundTable());
     }

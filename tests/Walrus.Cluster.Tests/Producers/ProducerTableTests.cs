@@ -78,7 +78,8 @@ public sealed class ProducerTableTests
     [Fact]
     public void Decide_OverTheLargestNumber_GoesOnWithZero()
     {
-        ProducerTable table = new([new(new ProducerId(1), new ProducerRecord(new ProducerEpoch(0), Now) { Next = new SequenceNumber(int.MaxValue - 1) })]);
+        ProducerTable table =
+            new([new(new ProducerId(1), new ProducerRecord(new ProducerEpoch(0), Now) { Next = new SequenceNumber(int.MaxValue - 1) })]);
         Store(table, Stamp(1, int.MaxValue - 1), 4, 100);
         table.Decide(Stamp(1, int.MaxValue - 1), 4, Now).Verdict.ShouldBe(SequenceVerdict.Duplicate);
         table.Decide(Stamp(1, 0), 2, Now).ShouldBe(new SequenceDecision(SequenceVerdict.Duplicate) { Offset = new Offset(102) });
@@ -98,7 +99,8 @@ public sealed class ProducerTableTests
         table.Cut(new Offset((40 - Limits.ProducerBatchesInFlightMax) * 2));
         for (int batch = 40 - (2 * Limits.ProducerBatchesInFlightMax); batch < 40 - Limits.ProducerBatchesInFlightMax; batch++)
         {
-            table.Decide(Stamp(1, batch), 1, Now).ShouldBe(new SequenceDecision(SequenceVerdict.Duplicate) { Offset = new Offset(batch * 2) });
+            table.Decide(Stamp(1, batch), 1, Now)
+                .ShouldBe(new SequenceDecision(SequenceVerdict.Duplicate) { Offset = new Offset(batch * 2) });
         }
 
         table.Decide(Stamp(1, 40 - Limits.ProducerBatchesInFlightMax), 1, Now).Verdict.ShouldBe(SequenceVerdict.Append);
@@ -206,7 +208,8 @@ public sealed class ProducerTableTests
     public void Tables_OfPartsOfALog_ComeToThatOfTheWholeInAnyOrder()
     {
         Gen<(int Producer, int Count)> batch = from producer in Gen.Choose(1, 3) from count in Gen.Choose(1, 4) select (producer, count);
-        Gen<((int Producer, int Count)[] Batches, int Cut)> history = from batches in batch.ArrayOf() from cut in Gen.Choose(0, 20) select (batches, cut);
+        Gen<((int Producer, int Count)[] Batches, int Cut)> history =
+            from batches in batch.ArrayOf() from cut in Gen.Choose(0, 20) select (batches, cut);
         Prop.ForAll(history.ToArbitrary(), given =>
         {
             ProducerTable whole = new();
@@ -251,7 +254,8 @@ public sealed class ProducerTableTests
         return table;
     }
 
-    private static byte[] Bytes(ProducerTable table) => ProducerTableCodec.Encode(table, FormatLevel.Newest, new ProducerClock(Now, default));
+    private static byte[] Bytes(ProducerTable table) =>
+        ProducerTableCodec.Encode(table, FormatLevel.Newest, new ProducerClock(Now, default));
 
     private static void Store(ProducerTable table, ProducerStamp stamp, int count, long offset)
     {
@@ -259,7 +263,9 @@ public sealed class ProducerTableTests
         table.Stored(stamp, count, new Offset(offset), Now);
     }
 
-    /// <summary>Kinds 0 to 7 send what comes next or one of the last three; 8 sends something else; 9 writes the table down and reads it.</summary>
+    /// <summary>
+    /// Kinds 0 to 7 send what comes next or one of the last three; 8 sends something else; 9 writes the table down and reads it.
+    /// </summary>
     private static bool Holds(Step[] steps)
     {
         ProducerTable table = new();
@@ -272,7 +278,8 @@ public sealed class ProducerTableTests
                 continue;
             }
 
-            (ProducerStamp Stamp, int Count, long Offset)[] own = [.. naive.Log.Where(batch => batch.Stamp.Id.Value == step.Producer && batch.Stamp.Epoch.Value == step.Epoch)];
+            (ProducerStamp Stamp, int Count, long Offset)[] own =
+                [.. naive.Log.Where(batch => batch.Stamp.Id.Value == step.Producer && batch.Stamp.Epoch.Value == step.Epoch)];
             int next = own.Length == 0 ? 0 : (own[^1].Stamp.First + own[^1].Count).Value;
             (ProducerStamp stamp, int count) = step.Kind == 8 ? (Stamp(step.Producer, next + 1 + step.Back, step.Epoch), step.Count)
                 : step.Back > 0 && own.Length >= step.Back ? (own[^step.Back].Stamp, own[^step.Back].Count)

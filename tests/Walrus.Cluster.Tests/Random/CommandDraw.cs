@@ -34,7 +34,8 @@ internal sealed class CommandDraw(System.Random random)
         {
             0 => new CreateSecret(ClusterSecret.From(random.GetItems<byte>([0, 7, 255], ClusterSecret.Length))!),
             1 => new ConfirmSecret(AnyNode()),
-            _ => new SetListeners(AnyLife(state), new([.. Names.Take(random.Next(3)).Select(name => new AdvertisedListener(name, new(name, 1)))])),
+            _ => new SetListeners(
+                AnyLife(state), new([.. Names.Take(random.Next(3)).Select(name => new AdvertisedListener(name, new(name, 1)))])),
         },
         21 => new RaiseLevel(new FormatLevel(random.Next(1, FormatLevel.Newest.Value + 1)), new Guid(random.Next(), 0, 0, new byte[8])),
         _ => new TrimSegments(AnyPartition(state), AnySegment(state, AnyPartition(state))),
@@ -44,7 +45,11 @@ internal sealed class CommandDraw(System.Random random)
     public MetadataCommand Wild() => Next(ClusterMetadata.Empty) switch
     {
         DeleteTopic => new DeleteTopic(new TopicId(OddNumber())),
-        BeginSeal begin => begin with { Expected = new SegmentEpoch(OddNumber()), Coordinator = new NodeIncarnation(new NodeId(OddNumber()), new Incarnation(OddNumber())) },
+        BeginSeal begin => begin with
+        {
+            Expected = new SegmentEpoch(OddNumber()),
+            Coordinator = new NodeIncarnation(new NodeId(OddNumber()), new Incarnation(OddNumber())),
+        },
         CompleteSeal complete => complete with { End = new Offset(OddNumber()), Epoch = new SegmentEpoch(OddNumber()) },
         RegisterNode register => register with { Incarnation = new Incarnation(OddNumber()), ReplacesStore = Chance(50) },
         MetadataCommand other => other,
@@ -53,9 +58,18 @@ internal sealed class CommandDraw(System.Random random)
     private ChangeAccess ChangeAccess(ClusterMetadata state)
     {
         User user = new(Names[random.Next(3)]) { IsAdministrator = Chance(40), SentBytesMax = Chance(20) ? random.Next(1, 1000) : null };
-        user = Chance(30) ? user.With(ScramCredential.OfStretched((ScramMechanism)random.Next(1, 3), [(byte)random.Next(256)], "salt"u8, random.Next(4000, 5000))) : user;
+        user = Chance(30)
+            ? user.With(
+                ScramCredential.OfStretched((ScramMechanism)random.Next(1, 3), [(byte)random.Next(256)], "salt"u8, random.Next(4000, 5000)))
+            : user;
         Grant grant = new(
-            user.Name, Chance(80) ? Grant.Any : "10.0.0.1", (ResourceKind)random.Next(2, 6), Names[random.Next(Names.Length)], (NamePattern)random.Next(3, 5), (Operation)random.Next(1, 13), Chance(10));
+            user.Name,
+            Chance(80) ? Grant.Any : "10.0.0.1",
+            (ResourceKind)random.Next(2, 6),
+            Names[random.Next(Names.Length)],
+            (NamePattern)random.Next(3, 5),
+            (Operation)random.Next(1, 13),
+            Chance(10));
         AccessChange change = random.Next(6) switch
         {
             0 => state.Level >= FormatLevel.Two ? new RevokeUser(user.Name) : new DropUser(user.Name),
@@ -76,7 +90,9 @@ internal sealed class CommandDraw(System.Random random)
     private SealedSegmentStats Facts()
     {
         long first = random.Next(1_000_000);
-        return new SealedSegmentStats(Chance(70) ? random.Next(100_000) : null, Chance(70) ? new SegmentTimes(new EntryTimestamp(first), new EntryTimestamp(first + random.Next(5_000))) : null);
+        return new SealedSegmentStats(
+            Chance(70) ? random.Next(100_000) : null,
+            Chance(70) ? new SegmentTimes(new EntryTimestamp(first), new EntryTimestamp(first + random.Next(5_000))) : null);
     }
 
     private MarkSequenced Mark(ClusterMetadata state)
@@ -108,18 +124,25 @@ internal sealed class CommandDraw(System.Random random)
         int node = random.Next(Chance(90) ? 1 : 0, 7);
         long known = state.FindNode(new NodeId(node))?.Incarnation.Value ?? 0;
         RegisterNode register = Scene.Register(node, store: Chance(90) ? node : random.Next(1, 9));
-        return register with { Incarnation = new Incarnation(Math.Clamp(known + random.Next(-1, 2), 1, Limits.MetadataNumberMax)), ReplacesStore = Chance(10) };
+        return register with
+        {
+            Incarnation = new Incarnation(Math.Clamp(known + random.Next(-1, 2), 1, Limits.MetadataNumberMax)),
+            ReplacesStore = Chance(10),
+        };
     }
 
     private CreateTopic CreateTopic(ClusterMetadata state)
     {
-        CreateTopic create = Create(Names[random.Next(Names.Length)], [.. Enumerable.Range(0, random.Next(1, 4)).Select(_ => Assignment(state))]) with
+        CreateTopic create = Create(
+            Names[random.Next(Names.Length)], [.. Enumerable.Range(0, random.Next(1, 4)).Select(_ => Assignment(state))]) with
         {
             Uuid = Chance(50) ? TopicUuid.Of(new Guid(random.Next(), 1, 2, new byte[8])) : TopicUuid.None,
             AcceptsAnyCount = Chance(30),
             Configuration = TopicConfiguration(),
         };
-        return create.Uuid != TopicUuid.None && Chance(30) ? create with { Starts = [.. create.Partitions.Select(_ => new Offset(random.Next(1_000)))] } : create;
+        return create.Uuid != TopicUuid.None && Chance(30)
+            ? create with { Starts = [.. create.Partitions.Select(_ => new Offset(random.Next(1_000)))] }
+            : create;
     }
 
     private BeginSeal Begin(ClusterMetadata state)
@@ -134,7 +157,9 @@ internal sealed class CommandDraw(System.Random random)
         PartitionId partition = AnyPartition(state);
         SegmentNumber number = AnySegment(state, partition);
         SegmentMetadata? segment = state.FindPartition(partition)?.Find(number);
-        NodeIncarnation proposer = segment is null || Chance(10) ? AnyLife(state) : segment.Coordinator.IsNone ? segment.Leader : segment.Coordinator;
+        NodeIncarnation proposer = segment is null || Chance(10) ? AnyLife(state)
+            : segment.Coordinator.IsNone ? segment.Leader
+            : segment.Coordinator;
         long end = Math.Clamp((segment?.Base.Value ?? 0) + random.Next(Chance(10) ? -5 : 0, 10), 0, Limits.MetadataNumberMax);
         return Scene.Complete(partition, number.Value, (int)AnyEpoch(state, partition, number).Value, proposer, end, Assignment(state)) with
         {
@@ -153,7 +178,8 @@ internal sealed class CommandDraw(System.Random random)
         return new SetReplicas(partition, number, Chance(80) ? present : Replicas(), Replicas());
     }
 
-    private TopicId AnyTopic(ClusterMetadata state) => new(random.Next(Chance(5) ? 0 : 1, Math.Max(2, (int)Math.Min(state.NextTopic.Value + 1, 50))));
+    private TopicId AnyTopic(ClusterMetadata state) =>
+        new(random.Next(Chance(5) ? 0 : 1, Math.Max(2, (int)Math.Min(state.NextTopic.Value + 1, 50))));
 
     private TopicMetadata? AnyTopicMetadata(ClusterMetadata state) => state.FindTopic(AnyTopic(state));
 
@@ -189,7 +215,8 @@ internal sealed class CommandDraw(System.Random random)
 
     private ReplicaSet Replicas() => ReplicaSet.TryCreate(Enumerable.Range(0, random.Next(1, 4)).Select(_ => AnyNode()).Distinct())!;
 
-    private ClusterConfiguration Configuration() => new(new TopicConfiguration { ReplicationFactor = random.Next(Chance(95) ? 1 : 0, 4) }.OverDefaults(TopicSettings.Default));
+    private ClusterConfiguration Configuration() =>
+        new(new TopicConfiguration { ReplicationFactor = random.Next(Chance(95) ? 1 : 0, 4) }.OverDefaults(TopicSettings.Default));
 
     private TopicConfiguration TopicConfiguration() => new()
     {
@@ -198,14 +225,20 @@ internal sealed class CommandDraw(System.Random random)
         SegmentEntriesMax = Chance(50) ? random.Next(Chance(95) ? 1 : 0, 1000) : null,
         SegmentBytesMax = Chance(50) ? random.Next(1, 1000) : null,
         Retention = Chance(50)
-            ? new RetentionBounds(Chance(50) ? TimeSpan.FromMilliseconds(random.Next(1, 100_000)) : null, Chance(50) ? random.Next(1, 100) : null)
+            ? new RetentionBounds(
+                Chance(50) ? TimeSpan.FromMilliseconds(random.Next(1, 100_000)) : null, Chance(50) ? random.Next(1, 100) : null)
             : null,
-        Kept = Chance(20) ? ExtraTopicSettings.TryCreate([KeyValuePair.Create(ExtraTopicSettings.CleanupPolicy, "compact")])! : ExtraTopicSettings.None,
+        Kept = Chance(20)
+            ? ExtraTopicSettings.TryCreate([KeyValuePair.Create(ExtraTopicSettings.CleanupPolicy, "compact")])!
+            : ExtraTopicSettings.None,
     };
 
     private AddPartitions AddPartitions(ClusterMetadata state)
     {
         TopicMetadata? topic = AnyTopicMetadata(state);
-        return new AddPartitions(topic?.Id ?? AnyTopic(state), (topic?.Partitions.Length ?? 1) + (Chance(10) ? 1 : 0), [.. Enumerable.Range(0, random.Next(0, 3)).Select(_ => Assignment(state))]);
+        return new AddPartitions(
+            topic?.Id ?? AnyTopic(state),
+            (topic?.Partitions.Length ?? 1) + (Chance(10) ? 1 : 0),
+            [.. Enumerable.Range(0, random.Next(0, 3)).Select(_ => Assignment(state))]);
     }
 }

@@ -2,7 +2,9 @@ using Walrus.Testing;
 
 namespace Walrus.Cluster.Tests.Random;
 
-/// <summary>Thousands of command sequences: fitting, stale, duplicated, rival and senseless. <see cref="Scene"/> checks every state.</summary>
+/// <summary>
+/// Thousands of command sequences: fitting, stale, duplicated, rival and senseless. <see cref="Scene"/> checks every state.
+/// </summary>
 public sealed class CommandSequenceTests
 {
     private const int Sequences = 2_000;
@@ -21,7 +23,8 @@ public sealed class CommandSequenceTests
         });
 
         // A generator that no longer reaches something would make the test worthless without failing it.
-        Type[] missing = [.. typeof(MetadataEvent).Assembly.GetTypes().Where(type => type.IsSubclassOf(typeof(MetadataEvent))).Except(events)];
+        Type[] missing =
+            [.. typeof(MetadataEvent).Assembly.GetTypes().Where(type => type.IsSubclassOf(typeof(MetadataEvent))).Except(events)];
         if (Environment.GetEnvironmentVariable(Seeds.Variable) is null)
         {
             missing.ShouldBeEmpty();
@@ -36,7 +39,8 @@ public sealed class CommandSequenceTests
     [
         // Malformed bytes and the bounds of everything together have tests of their own.
         MetadataError.Malformed, MetadataError.UnknownCommand, MetadataError.UnknownCommandVersion,
-        MetadataError.TooManyNodes, MetadataError.TooManyTopics, MetadataError.TooManySegments, MetadataError.TooManyGrants, MetadataError.InvalidPartitionCount,
+        MetadataError.TooManyNodes, MetadataError.TooManyTopics, MetadataError.TooManySegments, MetadataError.TooManyGrants,
+        MetadataError.InvalidPartitionCount,
         MetadataError.InvalidValue,
         MetadataError.LevelTooLow, // Said by proposers.
     ]);

@@ -31,7 +31,8 @@ public sealed class EntryLookupTests
         EntryLookup lookup = new(reader);
         Task<EntryRead>[] asked = [.. Enumerable.Range(0, Limits.ClientReadAheadEntriesMax).Select(at => FindAsync(lookup, at).AsTask())];
         arrival.SetResult();
-        (await Task.WhenAll(asked)).Select(read => read.Entry!.Offset.Value).ShouldBe(Enumerable.Range(0, asked.Length).Select(at => (long)at));
+        (await Task.WhenAll(asked)).Select(read => read.Entry!.Offset.Value)
+            .ShouldBe(Enumerable.Range(0, asked.Length).Select(at => (long)at));
         reader.Reads.ShouldBe(1);
     }
 
@@ -128,7 +129,8 @@ public sealed class EntryLookupTests
     private static SegmentMetadata Open => new() { LeaderEpoch = LeaderEpoch.First,
         Number = Segment(1), Epoch = Epoch(1), Leader = Life(1), Replicas = On(1).Replicas, Base = Offset.Zero };
 
-    private static ValueTask<EntryRead> FindAsync(EntryLookup lookup, long at) => lookup.FindAsync(Logs, Open, new Offset(at), CancellationToken.None);
+    private static ValueTask<EntryRead> FindAsync(EntryLookup lookup, long at) =>
+        lookup.FindAsync(Logs, Open, new Offset(at), CancellationToken.None);
 
     private static Entry[] Entries(long from, int count, int valueBytes)
     {
@@ -153,7 +155,8 @@ public sealed class EntryLookupTests
 
         public int BytesMax { get; private set; }
 
-        public async ValueTask<PartitionRead> ReadSegmentAsync(SegmentId segment, Offset from, int bytesMax, CancellationToken cancellationToken)
+        public async ValueTask<PartitionRead> ReadSegmentAsync(
+            SegmentId segment, Offset from, int bytesMax, CancellationToken cancellationToken)
         {
             Interlocked.Increment(ref _reads);
             BytesMax = bytesMax;
@@ -173,10 +176,13 @@ public sealed class EntryLookupTests
             return new PartitionRead(PartitionReadStatus.Entries, Entries(from.Value, count, 10), default);
         }
 
-        public ValueTask<PartitionRead> ReadAsync(PartitionId partition, Offset from, int bytesMax, CancellationToken cancellationToken) => throw new NotSupportedException();
+        public ValueTask<PartitionRead> ReadAsync(PartitionId partition, Offset from, int bytesMax, CancellationToken cancellationToken) =>
+            throw new NotSupportedException();
 
-        public ValueTask<PartitionRead> LendAsync(PartitionId partition, Offset from, int bytesMax, CancellationToken cancellationToken) => throw new NotSupportedException();
+        public ValueTask<PartitionRead> LendAsync(PartitionId partition, Offset from, int bytesMax, CancellationToken cancellationToken) =>
+            throw new NotSupportedException();
 
-        public ValueTask WaitAsync(PartitionId partition, Offset from, CancellationToken cancellationToken) => throw new NotSupportedException();
+        public ValueTask WaitAsync(PartitionId partition, Offset from, CancellationToken cancellationToken) =>
+            throw new NotSupportedException();
     }
 }

@@ -7,7 +7,10 @@ namespace Walrus.Cluster.Tests.Reading;
 /// <summary>Questions that stay open until a leader has more.</summary>
 public sealed class LongQuestionTests
 {
-    /// <summary>The clock stands still, so only giving it up can end it. A node whose consumers waited took up to five seconds longer to stop, and refused everybody meanwhile.</summary>
+    /// <summary>
+    /// The clock stands still, so only giving it up can end it. A node whose consumers waited took up to five seconds longer to stop, and
+    /// refused everybody meanwhile.
+    /// </summary>
     [Fact]
     public async Task LongQuestion_OfANodeThatStops_DoesNotHoldItsLinksUp()
     {
@@ -17,7 +20,8 @@ public sealed class LongQuestionTests
         SegmentId logs = new(Partition(1), Segment(1));
         nodes[1].Replicas.Make(logs, Offset.Zero, new Offset(5));
         ISegmentPeers peers = nodes[2].Peers;
-        Task<ReplicaReadHeader?> question = peers.WaitAsync(new NodeId(1), new WaitRequest(logs, new Offset(5), Limits.SegmentWaitMax), CancellationToken.None).AsTask();
+        Task<ReplicaReadHeader?> question =
+            peers.WaitAsync(new NodeId(1), new WaitRequest(logs, new Offset(5), Limits.SegmentWaitMax), CancellationToken.None).AsTask();
 
         nodes[2].Peers.StopWaiting();
 

@@ -5,7 +5,9 @@ using static Walrus.Cluster.Tests.Scene;
 
 namespace Walrus.Cluster.Tests.Reading;
 
-/// <summary>Reading from any node, over real links in memory. Partition 1/0 has segments 1 (0 to 10), 2 (empty) and 3 (10 to 14), and 4 is open.</summary>
+/// <summary>
+/// Reading from any node, over real links in memory. Partition 1/0 has segments 1 (0 to 10), 2 (empty) and 3 (10 to 14), and 4 is open.
+/// </summary>
 public sealed class PartitionReaderTests
 {
     private static readonly PartitionId Logs = Partition(1);
@@ -41,7 +43,8 @@ public sealed class PartitionReaderTests
         {
             PartitionRead read = await nodes[node].Reader.ReadAsync(Logs, new Offset(14), 1 << 20, CancellationToken.None);
             read.Entries.Select(entry => entry.Offset.Value).ShouldBe([14, 15]);
-            (await nodes[node].Reader.ReadAsync(Logs, new Offset(16), 1 << 20, CancellationToken.None)).Fate.ShouldBe(PartitionReadStatus.AtEnd);
+            (await nodes[node].Reader.ReadAsync(Logs, new Offset(16), 1 << 20, CancellationToken.None)).Fate
+                .ShouldBe(PartitionReadStatus.AtEnd);
         }
     }
 
@@ -79,7 +82,10 @@ public sealed class PartitionReaderTests
         (await read.Soon()).Fate.ShouldBe(PartitionReadStatus.AtEnd);
     }
 
-    /// <summary>Found on real processes: a leader that had been cut off and replaced, and did not know it yet, told readers that there was nothing, while others read what its successor had acknowledged.</summary>
+    /// <summary>
+    /// Found on real processes: a leader that had been cut off and replaced, and did not know it yet, told readers that there was nothing,
+    /// while others read what its successor had acknowledged.
+    /// </summary>
     [Theory]
     [InlineData(1)]
     [InlineData(3)]
@@ -122,7 +128,8 @@ public sealed class PartitionReaderTests
         nodes[1].Replicas[Id(1)].Committed = new Offset(15);
         PartitionRead read = await nodes[1].Reader.ReadSegmentAsync(Id(1), new Offset(7), 1 << 20, CancellationToken.None);
         read.Entries.Select(entry => entry.Offset.Value).ShouldBe([7, 8, 9]);
-        (await nodes[1].Reader.ReadSegmentAsync(Id(1), new Offset(10), 1 << 20, CancellationToken.None)).Fate.ShouldBe(PartitionReadStatus.AtEnd);
+        (await nodes[1].Reader.ReadSegmentAsync(Id(1), new Offset(10), 1 << 20, CancellationToken.None)).Fate
+            .ShouldBe(PartitionReadStatus.AtEnd);
     }
 
     [Fact]
@@ -156,7 +163,8 @@ public sealed class PartitionReaderTests
         await using TestNodes nodes = await ThreeAsync();
         PartitionReader reader = nodes[1].Reader;
         (await reader.ReadAsync(Partition(9), Offset.Zero, 1, CancellationToken.None)).Fate.ShouldBe(PartitionReadStatus.Gone);
-        (await reader.ReadSegmentAsync(new SegmentId(Logs, Segment(9)), new Offset(20), 1, CancellationToken.None)).Fate.ShouldBe(PartitionReadStatus.Gone);
+        (await reader.ReadSegmentAsync(new SegmentId(Logs, Segment(9)), new Offset(20), 1, CancellationToken.None)).Fate
+            .ShouldBe(PartitionReadStatus.Gone);
         nodes.Cluster.Do(new TrimSegments(Logs, Segment(1)));
         PartitionRead read = await reader.ReadAsync(Logs, new Offset(9), 1, CancellationToken.None);
         (read.Fate, read.Start).ShouldBe((PartitionReadStatus.OutOfRange, new Offset(10)));
@@ -213,7 +221,8 @@ public sealed class PartitionReaderTests
     private static async Task<List<long>> ReadAllAsync(PartitionReader reader)
     {
         List<long> offsets = [];
-        while (await reader.ReadAsync(Logs, new Offset(offsets.Count), 200, CancellationToken.None) is { Fate: PartitionReadStatus.Entries } read)
+        while (await reader.ReadAsync(Logs, new Offset(offsets.Count), 200, CancellationToken.None)
+            is { Fate: PartitionReadStatus.Entries } read)
         {
             foreach (Entry entry in read.Entries)
             {
@@ -225,7 +234,10 @@ public sealed class PartitionReaderTests
         return offsets;
     }
 
-    /// <summary>Four nodes: segment 1 is on 1 and 2, segment 3 on 2 and 3, the open one on 1 and 2 with 16 of 20 entries committed. Node 4 has nothing.</summary>
+    /// <summary>
+    /// Four nodes: segment 1 is on 1 and 2, segment 3 on 2 and 3, the open one on 1 and 2 with 16 of 20 entries committed. Node 4 has
+    /// nothing.
+    /// </summary>
     private static async Task<TestNodes> ThreeAsync(TimeProvider? time = null)
     {
         Scene scene = Of(4);

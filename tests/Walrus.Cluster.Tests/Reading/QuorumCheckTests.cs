@@ -52,7 +52,8 @@ public sealed class QuorumCheckTests
     [Fact]
     public async Task Proof_AskedWhileARoundIsUnderWay_IsOfTheNextRound_WhichAllShare()
     {
-        TaskCompletionSource<bool?>[] answers = [new(TaskCreationOptions.RunContinuationsAsynchronously), new(TaskCreationOptions.RunContinuationsAsynchronously)];
+        TaskCompletionSource<bool?>[] answers =
+            [new(TaskCreationOptions.RunContinuationsAsynchronously), new(TaskCreationOptions.RunContinuationsAsynchronously)];
         int asked = 0;
         _peers.Stand = node => node.Value != 1 ? Task.FromResult<bool?>(true) : answers[Interlocked.Increment(ref asked) - 1].Task;
         QuorumCheck proof = Proof();

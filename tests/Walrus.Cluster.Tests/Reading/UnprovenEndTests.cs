@@ -6,7 +6,10 @@ using static Walrus.Cluster.Tests.Scene;
 
 namespace Walrus.Cluster.Tests.Reading;
 
-/// <summary>Leaders that do not know whether there is more: readers go to the others, and hear of no end. Node 1 leads the only segment, 2 and 3 follow.</summary>
+/// <summary>
+/// Leaders that do not know whether there is more: readers go to the others, and hear of no end. Node 1 leads the only segment, 2 and 3
+/// follow.
+/// </summary>
 public sealed class UnprovenEndTests : IAsyncLifetime
 {
     private static readonly PartitionId Logs = Partition(1);
@@ -32,7 +35,8 @@ public sealed class UnprovenEndTests : IAsyncLifetime
         {
             asked.Add(node);
             return node.Value != 1 ? SegmentChunk.Without(ReplicaReadStatus.AtEnd)
-                : fate == ReplicaReadStatus.Batches ? new SegmentChunk(new ReplicaReadHeader(fate, new Offset(5), new Offset(5)), new byte[100], null)
+                : fate == ReplicaReadStatus.Batches
+                    ? new SegmentChunk(new ReplicaReadHeader(fate, new Offset(5), new Offset(5)), new byte[100], null)
                 : SegmentChunk.Without(fate, problem: "the disk does not give it");
         };
 
@@ -53,7 +57,8 @@ public sealed class UnprovenEndTests : IAsyncLifetime
         (await ReadAsync(reader, AckPolicy.Leader)).Fate.ShouldBe(PartitionReadStatus.AtEnd);
 
         _peers.Stand = node => Task.FromResult<bool?>(node.Value != 1);
-        (await ReadAsync(reader, AckPolicy.Leader)).Fate.ShouldBe(PartitionReadStatus.Unavailable, "it started again, and does not know what readers have seen");
+        (await ReadAsync(reader, AckPolicy.Leader)).Fate
+            .ShouldBe(PartitionReadStatus.Unavailable, "it started again, and does not know what readers have seen");
     }
 
     [Theory]
@@ -63,7 +68,8 @@ public sealed class UnprovenEndTests : IAsyncLifetime
     public async Task CommittedEnd_WhenTheLeaderCannotShowThatItLeads_IsUnknownUntilItCan(int asking)
     {
         bool leads = true;
-        _peers.Read = (node, _) => SegmentChunk.Without(ReplicaReadStatus.AtEnd, new ReplicaExtent(Offset.Zero, new Offset(9), new Offset(node.Value == 1 ? 7 : 3)));
+        _peers.Read = (node, _) => SegmentChunk.Without(
+            ReplicaReadStatus.AtEnd, new ReplicaExtent(Offset.Zero, new Offset(9), new Offset(node.Value == 1 ? 7 : 3)));
         _peers.Stand = _ => Task.FromResult<bool?>(Volatile.Read(ref leads));
         CommittedEnds ends = new(ClusterOf(AckPolicy.Quorum).ViewOf(asking), _peers, _time);
         (await FindAsync(ends)).ShouldBe(new Offset(7));
@@ -79,7 +85,9 @@ public sealed class UnprovenEndTests : IAsyncLifetime
         (await FindAsync(ends)).ShouldBeNull("followers may know less than was acknowledged");
     }
 
-    /// <summary>A reader that waits for entries asks again and again, and what else its connection carries stood behind each answer.</summary>
+    /// <summary>
+    /// A reader that waits for entries asks again and again, and what else its connection carries stood behind each answer.
+    /// </summary>
     [Fact]
     public async Task CommittedEnd_AfterAWaitInVain_IsNotWaitedForUntilTheLeaderCanTellAgain()
     {
@@ -101,7 +109,9 @@ public sealed class UnprovenEndTests : IAsyncLifetime
         (await later.Soon()).ShouldBe(new Offset(7), "the next failover is waited for");
     }
 
-    /// <summary>A node that has started again has its former life's copy, of which it does not know any more how much was committed.</summary>
+    /// <summary>
+    /// A node that has started again has its former life's copy, of which it does not know any more how much was committed.
+    /// </summary>
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
@@ -118,7 +128,8 @@ public sealed class UnprovenEndTests : IAsyncLifetime
     [InlineData(true, true, PartitionReadStatus.Entries)]
     [InlineData(false, true, PartitionReadStatus.AtEnd)]
     [InlineData(false, false, PartitionReadStatus.Unavailable)]
-    public async Task FindTime_OnAFollowerWithoutAMatch_DependsOnTheConfirmedLeader(bool leaderHasMatch, bool isConfirmed, PartitionReadStatus fate)
+    public async Task FindTime_OnAFollowerWithoutAMatch_DependsOnTheConfirmedLeader(
+        bool leaderHasMatch, bool isConfirmed, PartitionReadStatus fate)
     {
         EntryTimestamp timestamp = new(1_000);
         _peers.FindTime = node => new TimeResponse(node.Value == 1 && leaderHasMatch ? (new Offset(7), timestamp) : null);

@@ -8,7 +8,10 @@ public sealed class OriginalAgesTests
 {
     private static readonly SegmentId First = new(Partition(1), Segment(1));
 
-    /// <summary>Node 1 makes a copy from node 2. The minutes are the ages at nodes 2 and 3; -1 stands for a node that is away, and for a copy whose entries are new.</summary>
+    /// <summary>
+    /// Node 1 makes a copy from node 2. The minutes are the ages at nodes 2 and 3; -1 stands for a node that is away, and for a copy whose
+    /// entries are new.
+    /// </summary>
     [Theory]
     [InlineData("the source's clock has jumped", new[] { 1, 2, 3 }, 65, 5, 5)]
     [InlineData("the other one's clock has jumped", new[] { 1, 2, 3 }, 5, 65, 5)]

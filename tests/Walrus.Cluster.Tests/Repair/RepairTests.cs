@@ -23,13 +23,17 @@ public sealed class RepairTests
         nodes[2].Replicas.Make(Id, Offset.Zero).Append(new Offset(60), bytes: 50_000);
         nodes[2].Replicas[Id].IsDamaged = true;
         nodes[3].Replicas.GapList.Add(new ReplicaGap(Id, Offset.Zero, new Offset(60)));
-        using GapFiller filler = new(nodes[3].View, nodes[3].Replicas, nodes[3].Replicas, nodes[3].Peers.Fill, TimeProvider.System, NullLoggerFactory.Instance);
+        using GapFiller filler =
+            new(nodes[3].View, nodes[3].Replicas, nodes[3].Replicas, nodes[3].Peers.Fill, TimeProvider.System, NullLoggerFactory.Instance);
         await RunUntilAsync(filler.RunAsync, () => nodes[3].Replicas.Gaps.Count == 0);
         nodes[3].Replicas.Find(Id)!.Value.End.ShouldBe(new Offset(60));
         nodes[3].Replicas.FillBytesMax.ShouldBeInRange(50_000, Limits.SegmentPieceBytesMax + 60_000);
     }
 
-    /// <summary>What was fetched could not be stored: the node fetched and dropped the same entries of every such segment every few seconds, and logged each time.</summary>
+    /// <summary>
+    /// What was fetched could not be stored: the node fetched and dropped the same entries of every such segment every few seconds, and
+    /// logged each time.
+    /// </summary>
     [Fact]
     public async Task Fill_WithAFullDisk_FetchesNothingUntilThereIsRoom()
     {
@@ -41,7 +45,8 @@ public sealed class RepairTests
         nodes[1].Replicas.Make(Id, Offset.Zero, new Offset(60));
         nodes[3].Replicas.GapList.Add(new ReplicaGap(Id, Offset.Zero, new Offset(60)));
         await Wait.UntilAsync(() => nodes[3].Network.Find(new NodeId(1))?.IsConnected(ClusterChannels.Reading.Lane) == true);
-        using GapFiller filler = new(nodes[3].View, nodes[3].Replicas, nodes[3].Replicas, nodes[3].Peers.Fill, TimeProvider.System, NullLoggerFactory.Instance);
+        using GapFiller filler =
+            new(nodes[3].View, nodes[3].Replicas, nodes[3].Replicas, nodes[3].Peers.Fill, TimeProvider.System, NullLoggerFactory.Instance);
         int reads = 0;
         await RunUntilAsync(filler.RunAsync, () =>
         {
@@ -69,13 +74,15 @@ public sealed class RepairTests
         nodes[2].Replicas.Make(Id, Offset.Zero, new Offset(60)).IsDamaged = true;
         nodes[3].Replicas.Make(Id, Offset.Zero, new Offset(60)).IsDamaged = true;
         nodes[3].Replicas.MarkDamaged(Id, new StoreCorruptException("packs/1", 0, "a test damaged it"));
-        using GapFiller filler = new(nodes[3].View, nodes[3].Replicas, nodes[3].Replicas, nodes[3].Peers.Fill, TimeProvider.System, NullLoggerFactory.Instance);
+        using GapFiller filler =
+            new(nodes[3].View, nodes[3].Replicas, nodes[3].Replicas, nodes[3].Peers.Fill, TimeProvider.System, NullLoggerFactory.Instance);
 
         await RunUntilAsync(filler.RunAsync, () => nodes[3].Replicas.Damaged.Count == 0);
 
         nodes[3].Replicas[Id].IsDamaged.ShouldBeFalse();
         nodes[3].Replicas[Id].Log.End.ShouldBe(new Offset(60));
-        nodes[2].Replicas.Condemned.ContainsKey(Id).ShouldBe(nodes[2].Replicas.Reads > 0, "a read that meets damage condemns the copy that it read");
+        nodes[2].Replicas.Condemned.ContainsKey(Id)
+            .ShouldBe(nodes[2].Replicas.Reads > 0, "a read that meets damage condemns the copy that it read");
     }
 
     [Fact]
@@ -88,7 +95,8 @@ public sealed class RepairTests
         nodes[1].Replicas.Make(Id, Offset.Zero, new Offset(60)).IsDamaged = true;
         nodes[3].Replicas.Make(Id, Offset.Zero, new Offset(60)).IsDamaged = true;
         nodes[3].Replicas.MarkDamaged(Id, new StoreCorruptException("packs/1", 0, "a test damaged it"));
-        using GapFiller filler = new(nodes[3].View, nodes[3].Replicas, nodes[3].Replicas, nodes[3].Peers.Fill, TimeProvider.System, NullLoggerFactory.Instance);
+        using GapFiller filler =
+            new(nodes[3].View, nodes[3].Replicas, nodes[3].Replicas, nodes[3].Peers.Fill, TimeProvider.System, NullLoggerFactory.Instance);
 
         await RunUntilAsync(filler.RunAsync, () => nodes[3].Replicas.LastResorts.ContainsKey(Id));
 
@@ -140,13 +148,17 @@ public sealed class RepairTests
             return null;
         };
         cluster.Do(new DrainNode(new NodeId(2), true));
-        using ReplicaRepair repair = new(nodes[1].View, cluster, nodes[1].Peers, () => true, TimeProvider.System, NullLoggerFactory.Instance);
+        using ReplicaRepair repair =
+            new(nodes[1].View, cluster, nodes[1].Peers, () => true, TimeProvider.System, NullLoggerFactory.Instance);
         await RunUntilAsync(repair.RunAsync, () => NodeUse.Count(cluster.State, new NodeId(2)) == 0);
         wasWhole.ShouldBeTrue("it is named only once it has everything, and is kept until then");
         cluster.State.FindPartition(Logs)!.First.Replicas.ShouldBe(Nodes(1, 3));
     }
 
-    /// <summary>The node that has least is often the one with the full disk, because nothing new is given to it: a node that drains was never rid of what it held.</summary>
+    /// <summary>
+    /// The node that has least is often the one with the full disk, because nothing new is given to it: a node that drains was never rid of
+    /// what it held.
+    /// </summary>
     [Fact]
     public async Task Repair_WithAFullDisk_CopiesToANodeThatHasRoom()
     {
@@ -158,7 +170,8 @@ public sealed class RepairTests
         nodes[1].Replicas.Make(Id, Offset.Zero, new Offset(60));
         nodes[2].Replicas.Make(Id, Offset.Zero, new Offset(60));
         cluster.Do(new DrainNode(new NodeId(2), true));
-        using ReplicaRepair repair = new(nodes[1].View, cluster, nodes[1].Peers, () => true, TimeProvider.System, NullLoggerFactory.Instance);
+        using ReplicaRepair repair =
+            new(nodes[1].View, cluster, nodes[1].Peers, () => true, TimeProvider.System, NullLoggerFactory.Instance);
         await RunUntilAsync(repair.RunAsync, () => NodeUse.Count(cluster.State, new NodeId(2)) == 0);
         cluster.State.FindPartition(Logs)!.First.Replicas.ShouldBe(Nodes(1, 4));
     }
@@ -172,7 +185,8 @@ public sealed class RepairTests
         FakeCluster cluster = new(scene);
         await using TestNodes nodes = await TestNodes.StartAsync(cluster, 3);
         cluster.Do(new DrainNode(new NodeId(2), true));
-        using ReplicaRepair repair = new(nodes[1].View, cluster, nodes[1].Peers, () => true, TimeProvider.System, NullLoggerFactory.Instance);
+        using ReplicaRepair repair =
+            new(nodes[1].View, cluster, nodes[1].Peers, () => true, TimeProvider.System, NullLoggerFactory.Instance);
         await RunUntilAsync(repair.RunAsync, () => NodeUse.Count(cluster.State, new NodeId(2)) == 0);
         nodes[3].Replicas.Find(Id).ShouldBeNull();
     }
@@ -187,7 +201,8 @@ public sealed class RepairTests
         await using TestNodes nodes = await TestNodes.StartAsync(cluster, 3);
         nodes[1].Replicas.Make(Id, Offset.Zero, new Offset(60)).IsDamaged = true;
         nodes[2].Replicas.Make(Id, Offset.Zero, new Offset(60));
-        using ReplicaRepair repair = new(nodes[1].View, cluster, nodes[1].Peers, () => true, TimeProvider.System, NullLoggerFactory.Instance);
+        using ReplicaRepair repair =
+            new(nodes[1].View, cluster, nodes[1].Peers, () => true, TimeProvider.System, NullLoggerFactory.Instance);
         await RunUntilAsync(repair.RunAsync, () => cluster.State.FindPartition(Logs)!.First.Replicas.Equals(Nodes(1, 2, 3)));
         nodes[3].Replicas.Find(Id)!.Value.End.ShouldBe(new Offset(60));
     }
@@ -204,7 +219,8 @@ public sealed class RepairTests
         nodes[2].Replicas.Make(Id, Offset.Zero, new Offset(40));
         nodes[3].Replicas.Make(Id, Offset.Zero, new Offset(60));
         cluster.Do(new DrainNode(new NodeId(3), true));
-        using ReplicaRepair repair = new(nodes[1].View, cluster, nodes[1].Peers, () => true, TimeProvider.System, NullLoggerFactory.Instance);
+        using ReplicaRepair repair =
+            new(nodes[1].View, cluster, nodes[1].Peers, () => true, TimeProvider.System, NullLoggerFactory.Instance);
         await RunUntilAsync(repair.RunAsync, () => NodeUse.Count(cluster.State, new NodeId(3)) == 0);
         cluster.State.FindPartition(Logs)!.First.Replicas.ShouldBe(Nodes(1, 2));
         nodes[1].Replicas.Find(Id)!.Value.End.ShouldBe(new Offset(60));
@@ -246,9 +262,11 @@ public sealed class RepairTests
         await using TestNodes nodes = await TestNodes.StartAsync(new FakeCluster(scene), 2);
         nodes[1].Replicas.Make(Id, Offset.Zero, new Offset(60));
         ManualTime time = new();
-        SegmentFill fill = new(nodes[2].View, nodes[2].Replicas, nodes[2].Peers, new RepairThrottle(long.MaxValue, time), nodes[2].Peers.Log, time);
+        SegmentFill fill =
+            new(nodes[2].View, nodes[2].Replicas, nodes[2].Peers, new RepairThrottle(long.MaxValue, time), nodes[2].Peers.Log, time);
         using CopyWork work = new(nodes[2].Replicas, fill, time);
-        CopyResponse answer = await work.RunTurnAsync(new CopyRequest(Id, new NodeId(1), new Offset(60)), Offset.Zero, CancellationToken.None).Soon();
+        CopyResponse answer =
+            await work.RunTurnAsync(new CopyRequest(Id, new NodeId(1), new Offset(60)), Offset.Zero, CancellationToken.None).Soon();
         answer.ShouldBe(new CopyResponse(CopyProgress.Whole, new Offset(60)));
         nodes[2].Replicas.Kept[Id].ShouldBe(2);
         await work.RunTurnAsync(new CopyRequest(Id, new NodeId(1), new Offset(60)), Offset.Zero, CancellationToken.None).Soon();
@@ -262,7 +280,8 @@ public sealed class RepairTests
         scene.Does(Create("logs", On(1)));
         await using TestNodes nodes = await TestNodes.StartAsync(new FakeCluster(scene), 2);
         ISegmentPeers peers = nodes[1].Peers;
-        CopyResponse? answer = await peers.CopyAsync(new NodeId(2), new CopyRequest(Id, new NodeId(1), new Offset(60)), CancellationToken.None).Soon();
+        CopyResponse? answer =
+            await peers.CopyAsync(new NodeId(2), new CopyRequest(Id, new NodeId(1), new Offset(60)), CancellationToken.None).Soon();
         answer!.Value.Progress.ShouldBe(CopyProgress.NotNow);
         nodes[2].Replicas.Kept.ShouldBeEmpty();
     }

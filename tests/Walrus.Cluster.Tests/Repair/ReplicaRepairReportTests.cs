@@ -26,7 +26,8 @@ public sealed class ReplicaRepairReportTests
     public void Report_WithAsManySegmentsAsItNames_FitsIntoAFrame()
     {
         SegmentId[] many = [.. Enumerable.Repeat(new SegmentId(Partition(1), Segment(1)), Limits.RepairReportSegmentsMax)];
-        ReplicaRepairReport report = new(IsSettled: true, Lacking: many.Length, Waiting: 0, UnderWay: 0, Done: 0, Bytes: 0, Damaged: 0, Segments: [.. many]);
+        ReplicaRepairReport report =
+            new(IsSettled: true, Lacking: many.Length, Waiting: 0, UnderWay: 0, Done: 0, Bytes: 0, Damaged: 0, Segments: [.. many]);
         byte[] bytes = report.Encode();
         bytes.Length.ShouldBeLessThan(Limits.PeerFrameBytesMax);
         ReplicaRepairReport.TryDecode(bytes)!.Segments.Length.ShouldBe(Limits.RepairReportSegmentsMax);

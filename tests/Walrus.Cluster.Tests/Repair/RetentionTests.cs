@@ -39,7 +39,8 @@ public sealed class RetentionTests
             copy.Committed = copy.Log.End;
         }
 
-        using ClusterRetention retention = new(nodes[1].View, cluster, nodes[1].Peers, () => true, TimeProvider.System, NullLoggerFactory.Instance);
+        using ClusterRetention retention =
+            new(nodes[1].View, cluster, nodes[1].Peers, () => true, TimeProvider.System, NullLoggerFactory.Instance);
         await RepairTests.RunUntilAsync(retention.RunAsync, () => !cluster.Proposed.IsEmpty);
         PartitionStart start = cluster.Proposed.First().ShouldBeOfType<AdvanceStarts>().Starts.ShouldHaveSingleItem();
         start.Partition.ShouldBe(Logs);

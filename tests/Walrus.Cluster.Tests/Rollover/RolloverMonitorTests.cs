@@ -6,7 +6,10 @@ using Pump = Walrus.Cluster.Tests.Routing.Fakes.Pump;
 
 namespace Walrus.Cluster.Tests.Rollover;
 
-/// <summary>What becomes of a segment whose rollover does not come to its end: it opens again only when no proposal of its end can be applied any more.</summary>
+/// <summary>
+/// What becomes of a segment whose rollover does not come to its end: it opens again only when no proposal of its end can be applied any
+/// more.
+/// </summary>
 public sealed class RolloverMonitorTests
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
@@ -40,7 +43,10 @@ public sealed class RolloverMonitorTests
         setting.Partition.Last.Number.Value.ShouldBe(1);
     }
 
-    /// <summary>The look gives up and lets writers in again. What they append must not lie beyond the end at which the stopping node hands the segment over.</summary>
+    /// <summary>
+    /// The look gives up and lets writers in again. What they append must not lie beyond the end at which the stopping node hands the
+    /// segment over.
+    /// </summary>
     [Fact]
     public void HandOver_OfASegmentThatALookCannotDrain_CutsNothingThatIsAppendedWhenItOpensAgain()
     {
@@ -99,7 +105,10 @@ public sealed class RolloverMonitorTests
         setting.Led.Reopened.ShouldBe(0);
     }
 
-    /// <summary>A look waits for all rollovers: one without an end kept a node from rolling anything over, and from being removed (seed 33,735 of the simulated cluster).</summary>
+    /// <summary>
+    /// A look waits for all rollovers: one without an end kept a node from rolling anything over, and from being removed (seed 33,735 of
+    /// the simulated cluster).
+    /// </summary>
     [Theory]
     [InlineData(MetadataError.SegmentTrimmed)]
     [InlineData(MetadataError.UnknownTopic)]
@@ -134,7 +143,8 @@ public sealed class RolloverMonitorTests
     }
 
     [Fact]
-    public void Limits_OfRollovers_FitIntoWhatTheMetadataTakes() => Limits.RolloversAtOnceMax.ShouldBeLessThan(Limits.ProposalsPendingMax / 10);
+    public void Limits_OfRollovers_FitIntoWhatTheMetadataTakes() =>
+        Limits.RolloversAtOnceMax.ShouldBeLessThan(Limits.ProposalsPendingMax / 10);
 
     private sealed class Setting
     {
@@ -143,9 +153,11 @@ public sealed class RolloverMonitorTests
         public Setting(int nodes = 2, TimeSpan? interval = null)
         {
             _cluster = new FakeCluster(Scene.Of(nodes));
-            _cluster.Do(Create("logs", On(1, 2)) with { Configuration = new TopicConfiguration { SegmentEntriesMax = 10 } }).IsSuccess.ShouldBeTrue();
+            _cluster.Do(Create("logs", On(1, 2)) with { Configuration = new TopicConfiguration { SegmentEntriesMax = 10 } })
+                .IsSuccess.ShouldBeTrue();
             Proposer = new StubProposer(_cluster);
-            Monitor = new RolloverMonitor(_cluster.ViewOf(1), Proposer, Led, interval ?? TimeSpan.FromSeconds(1), Time, NullLogger<RolloverMonitor>.Instance);
+            Monitor = new RolloverMonitor(
+                _cluster.ViewOf(1), Proposer, Led, interval ?? TimeSpan.FromSeconds(1), Time, NullLogger<RolloverMonitor>.Instance);
         }
 
         public ManualTime Time { get; } = new();
@@ -178,7 +190,8 @@ public sealed class RolloverMonitorTests
         /// <summary>Set once somebody waits for what is in the segment.</summary>
         public TaskCompletionSource Draining { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-        public IReadOnlyCollection<OpenSegmentFacts> Open => HasSegment ? [new OpenSegmentFacts(Partition(1), Segment(1), Epoch(1), 10, 100)] : [];
+        public IReadOnlyCollection<OpenSegmentFacts> Open =>
+            HasSegment ? [new OpenSegmentFacts(Partition(1), Segment(1), Epoch(1), 10, 100)] : [];
 
         public async ValueTask<Offset?> DrainAsync(SegmentId segment, SegmentEpoch epoch, CancellationToken cancellationToken)
         {

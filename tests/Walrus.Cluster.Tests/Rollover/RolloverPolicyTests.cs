@@ -15,7 +15,8 @@ public sealed class RolloverPolicyTests
     public void Decide_ByLength_RollsAtTheThresholdAndNeverAnEmptySegment(long entries, long bytes, RolloverReason? reason)
     {
         Scene scene = Scene.Of(3);
-        scene.Does(Create("logs", On(1, 2, 3)) with { Configuration = new TopicConfiguration { SegmentEntriesMax = 10, SegmentBytesMax = 100 } });
+        scene.Does(
+            Create("logs", On(1, 2, 3)) with { Configuration = new TopicConfiguration { SegmentEntriesMax = 10, SegmentBytesMax = 100 } });
         ImmutableArray<RolloverDecision> decisions = RolloverPolicy.Decide(scene.State, Life(1), [Facts(1, entries, bytes)], All);
         decisions.Select(decision => (RolloverReason?)decision.Reason).ShouldBe(reason is null ? [] : [reason]);
         if (reason is not null)
@@ -31,7 +32,11 @@ public sealed class RolloverPolicyTests
         scene.Does(Create("logs", On(1, 2, 3)) with { Configuration = new TopicConfiguration { SegmentEntriesMax = 1 } });
         RolloverPolicy.Decide(scene.State, Life(2), [Facts(1, 5)], All).ShouldBeEmpty();
         RolloverPolicy.Decide(scene.State, Life(1, 2), [Facts(1, 5)], All).ShouldBeEmpty();
-        RolloverPolicy.Decide(scene.State, Life(1), [Facts(1, 5) with { Epoch = Epoch(2) }, Facts(1, 5) with { Segment = Segment(2) }, Facts(2, 5)], All).ShouldBeEmpty();
+        RolloverPolicy.Decide(
+            scene.State,
+            Life(1),
+            [Facts(1, 5) with { Epoch = Epoch(2) }, Facts(1, 5) with { Segment = Segment(2) }, Facts(2, 5)],
+            All).ShouldBeEmpty();
         scene.Does(new BeginSeal(Partition(1), Segment(1), Epoch(1), Life(2)));
         RolloverPolicy.Decide(scene.State, Life(1), [Facts(1, 5) with { Epoch = Epoch(2) }], All).ShouldBeEmpty();
     }
@@ -85,7 +90,8 @@ public sealed class RolloverPolicyTests
         }
 
         ImmutableArray<PlacementCandidate> loads = PlacementFacts.From(scene.State, All).Candidates;
-        (loads.Max(load => load.Leaderships) - loads.Min(load => load.Leaderships)).ShouldBeLessThanOrEqualTo(1 + Limits.LeadershipSlackSegments);
+        (loads.Max(load => load.Leaderships) - loads.Min(load => load.Leaderships))
+            .ShouldBeLessThanOrEqualTo(1 + Limits.LeadershipSlackSegments);
     }
 
     [Fact]
@@ -126,11 +132,13 @@ public sealed class RolloverPolicyTests
         }
 
         OpenSegmentFacts[] open = [.. Enumerable.Range(1, many).Select(topic => Facts(topic, 0))];
-        ImmutableArray<RolloverDecision> decisions = RolloverPolicy.Decide(scene.State, Life(1), open, All, isFull: node => node.Value == 1);
+        ImmutableArray<RolloverDecision> decisions =
+            RolloverPolicy.Decide(scene.State, Life(1), open, All, isFull: node => node.Value == 1);
         decisions.Length.ShouldBe(many);
         decisions.ShouldAllBe(decision => decision.Reason == RolloverReason.LeaderFull && decision.Next.Leader != Life(1));
         RolloverPolicy.Decide(scene.State, Life(1), open, All, isFull: All).ShouldBeEmpty("nobody has room");
-        RolloverPolicy.Decide(scene.State, Life(1), open, node => node.Value == 1, isFull: node => node.Value == 1).ShouldBeEmpty("nobody else answers");
+        RolloverPolicy.Decide(scene.State, Life(1), open, node => node.Value == 1, isFull: node => node.Value == 1)
+            .ShouldBeEmpty("nobody else answers");
     }
 
     /// <summary>The next disk may be full before another look, and then none of them could be rolled over any more.</summary>
@@ -147,10 +155,13 @@ public sealed class RolloverPolicyTests
         ImmutableArray<RolloverDecision> decisions = RolloverPolicy.Decide(
             scene.State, Life(1), [.. Enumerable.Range(1, many).Select(topic => Facts(topic, 0))], All, isFull: node => node.Value == 2);
         decisions.Length.ShouldBe(many);
-        decisions.ShouldAllBe(decision => decision.Reason == RolloverReason.FollowerFull && !decision.Next.Replicas.Contains(new NodeId(2)));
+        decisions.ShouldAllBe(decision =>
+            decision.Reason == RolloverReason.FollowerFull && !decision.Next.Replicas.Contains(new NodeId(2)));
     }
 
-    /// <summary>A second one would stop the segment: what was written could not be acknowledged any more, nor could it be rolled over.</summary>
+    /// <summary>
+    /// A second one would stop the segment: what was written could not be acknowledged any more, nor could it be rolled over.
+    /// </summary>
     [Theory]
     [InlineData(3, false)]
     [InlineData(4, true)]
@@ -159,7 +170,8 @@ public sealed class RolloverPolicyTests
     {
         Scene scene = Scene.Of(nodes);
         scene.Does(Create("orders", On(1, 2, 3)));
-        ImmutableArray<RolloverDecision> decisions = RolloverPolicy.Decide(scene.State, Life(1), [Facts(1, 5)], All, isFull: node => node.Value == 2);
+        ImmutableArray<RolloverDecision> decisions =
+            RolloverPolicy.Decide(scene.State, Life(1), [Facts(1, 5)], All, isFull: node => node.Value == 2);
         decisions.Select(decision => decision.Reason).ShouldBe(isReplaced ? [RolloverReason.FollowerFull] : []);
         if (!isReplaced)
         {
@@ -169,11 +181,15 @@ public sealed class RolloverPolicyTests
         SegmentAssignment next = decisions[0].Next;
         next.Replicas.Contains(new NodeId(2)).ShouldBeFalse();
         scene.Does(Complete(Partition(1), 1, 1, Life(1), 5, next));
-        RolloverPolicy.Decide(scene.State, next.Leader, [Facts(1, 0) with { Segment = Segment(2), Epoch = Epoch(2) }], All, isFull: node => node.Value == 2)
+        RolloverPolicy.Decide(
+            scene.State, next.Leader, [Facts(1, 0) with { Segment = Segment(2), Epoch = Epoch(2) }], All, isFull: node => node.Value == 2)
             .ShouldBeEmpty("once is enough");
     }
 
-    /// <summary>What the leader alone has would have to be on one of them first: writers that do not wait for followers would be held up at each look, for nothing.</summary>
+    /// <summary>
+    /// What the leader alone has would have to be on one of them first: writers that do not wait for followers would be held up at each
+    /// look, for nothing.
+    /// </summary>
     [Theory]
     [InlineData(5, RolloverReason.FollowerFull)]
     [InlineData(Limits.SegmentEntriesDefault, RolloverReason.Entries)]
@@ -185,10 +201,14 @@ public sealed class RolloverPolicyTests
         Decide(isStuck: true).ShouldBeEmpty();
 
         ImmutableArray<RolloverDecision> Decide(bool isStuck) =>
-            RolloverPolicy.Decide(scene.State, Life(1), [Facts(1, entries) with { IsStuck = isStuck }], All, isFull: node => node.Value is 2 or 3);
+            RolloverPolicy.Decide(
+                scene.State, Life(1), [Facts(1, entries) with { IsStuck = isStuck }], All, isFull: node => node.Value is 2 or 3);
     }
 
-    /// <summary>Disks of one size fill up one soon after another. Whoever led on the last one with room would wait for the copies on the others: writers had no answer in place of an error.</summary>
+    /// <summary>
+    /// Disks of one size fill up one soon after another. Whoever led on the last one with room would wait for the copies on the others:
+    /// writers had no answer in place of an error.
+    /// </summary>
     [Theory]
     [InlineData(2, AckPolicy.Quorum, 1, false)]
     [InlineData(3, AckPolicy.Quorum, 1, true)]
@@ -237,7 +257,14 @@ public sealed class RolloverPolicyTests
             {
                 SegmentMetadata segment = scene.State.FindPartition(decision.Partition)!.Last;
                 decision.Reason.ShouldBe(RolloverReason.Balance);
-                scene.Does(Complete(decision.Partition, segment.Number.Value, (int)segment.Epoch.Value, segment.Leader, segment.Base.Value, decision.Next));
+                scene.Does(
+                    Complete(
+                        decision.Partition,
+                        segment.Number.Value,
+                        (int)segment.Epoch.Value,
+                        segment.Leader,
+                        segment.Base.Value,
+                        decision.Next));
                 rolled++;
             }
         }
@@ -245,7 +272,8 @@ public sealed class RolloverPolicyTests
         return rolled;
     }
 
-    private static OpenSegmentFacts Facts(int topic, long entries, long bytes = 0) => new(Partition(topic), Segment(1), Epoch(1), entries, bytes);
+    private static OpenSegmentFacts Facts(int topic, long entries, long bytes = 0) =>
+        new(Partition(topic), Segment(1), Epoch(1), entries, bytes);
 
     /// <summary>What node 1 knows when all answer, and the first so many have full disks.</summary>
     private sealed class FullView(ClusterMetadata state, int full) : IClusterView

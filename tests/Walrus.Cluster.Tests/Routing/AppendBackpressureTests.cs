@@ -50,13 +50,16 @@ public sealed class AppendBackpressureTests
         ends.Count(end => end.Fate == RoutingOutcome.Acknowledged).ShouldBe(cluster.All(Logs).Length);
     });
 
-    /// <summary>Appends wait for a rollover, which ends; returns when their release has begun to wait for <paramref name="room"/>.</summary>
+    /// <summary>
+    /// Appends wait for a rollover, which ends; returns when their release has begun to wait for <paramref name="room"/>.
+    /// </summary>
     private static async Task<Task<RoutedAppend>[]> RollOverAsync(FakeCluster cluster, Task room)
     {
         FakeNode node = cluster[1];
         TaskCompletionSource asked = new(TaskCreationOptions.RunContinuationsAsynchronously);
         node.Appender.Refuse = _ => new AppendOutcome(AppendStatus.RollingOver);
-        Task<RoutedAppend>[] waiting = [.. Enumerable.Range(0, Waiting).Select(i => node.Router.AppendAsync(Logs, new ReadOnlySequence<byte>([(byte)i])).AsTask())];
+        Task<RoutedAppend>[] waiting =
+            [.. Enumerable.Range(0, Waiting).Select(i => node.Router.AppendAsync(Logs, new ReadOnlySequence<byte>([(byte)i])).AsTask())];
         node.EngineRoom = () =>
         {
             asked.TrySetResult();

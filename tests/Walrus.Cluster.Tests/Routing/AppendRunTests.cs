@@ -54,7 +54,10 @@ public sealed class AppendRunTests
         Values(cluster).ShouldBe([0, 1]);
     });
 
-    /// <summary>A leader that only this node can reach holds up nobody for long; and what it refuses in the end is not sent to the next one, behind later entries.</summary>
+    /// <summary>
+    /// A leader that only this node can reach holds up nobody for long; and what it refuses in the end is not sent to the next one, behind
+    /// later entries.
+    /// </summary>
     [Theory]
     [InlineData(2)]
     [InlineData(3)]
@@ -77,7 +80,9 @@ public sealed class AppendRunTests
         Values(cluster).ShouldBe([1]);
     });
 
-    /// <summary>One that is refused says nothing about the others: they stay unanswered, and hold up nobody for long all the same.</summary>
+    /// <summary>
+    /// One that is refused says nothing about the others: they stay unanswered, and hold up nobody for long all the same.
+    /// </summary>
     [Theory]
     [InlineData(2)]
     [InlineData(3)]
@@ -104,7 +109,9 @@ public sealed class AppendRunTests
         Values(cluster).ShouldBe([1, 2]);
     });
 
-    /// <summary>Nothing waits when the second entry is handed in; the refusal of the first one comes back before it has chosen its way.</summary>
+    /// <summary>
+    /// Nothing waits when the second entry is handed in; the refusal of the first one comes back before it has chosen its way.
+    /// </summary>
     [Fact]
     public async Task Entry_ThatIsHandedInWhileAnEarlierOneComesBack_StaysBehindIt()
     {
@@ -125,14 +132,17 @@ public sealed class AppendRunTests
         Task<RoutedAppend> second = Put(cluster[2], 1);
         while (!first.IsCompleted || !second.IsCompleted)
         {
-            _ = cluster.Time.TryAdvanceToNext(); // While nobody waits for it, time stands still: else it might be over before those who are at work get on.
+            // While nobody waits for it, time stands still: else it might be over before those who are at work get on.
+            _ = cluster.Time.TryAdvanceToNext();
             await Task.Yield();
         }
 
         Values(cluster).ShouldBe([0, 1]);
     }
 
-    /// <summary>Both were refused, and the later one's refusal was the first to come back; the other comes while that one is on its way again.</summary>
+    /// <summary>
+    /// Both were refused, and the later one's refusal was the first to come back; the other comes while that one is on its way again.
+    /// </summary>
     [Theory]
     [InlineData(2)]
     [InlineData(3)]
@@ -199,7 +209,10 @@ public sealed class AppendRunTests
         },
         test);
 
-    /// <summary>What goes on because of <paramref name="step"/> has gone on when this returns; so does what is begun here and completed there. Otherwise it would take its turn behind the caller.</summary>
+    /// <summary>
+    /// What goes on because of <paramref name="step"/> has gone on when this returns; so does what is begun here and completed there.
+    /// Otherwise it would take its turn behind the caller.
+    /// </summary>
     private static T AtOnce<T>(Func<T> step)
     {
         SynchronizationContext? outer = SynchronizationContext.Current;
@@ -214,7 +227,8 @@ public sealed class AppendRunTests
         }
     }
 
-    private static Task<RoutedAppend> Put(FakeNode node, int value) => node.Router.AppendAsync(Logs, new ReadOnlySequence<byte>([(byte)value])).AsTask();
+    private static Task<RoutedAppend> Put(FakeNode node, int value) =>
+        node.Router.AppendAsync(Logs, new ReadOnlySequence<byte>([(byte)value])).AsTask();
 
     private static byte[] Values(FakeCluster cluster) => [.. cluster.All(Logs).Select(value => value.ShouldHaveSingleItem())];
 }

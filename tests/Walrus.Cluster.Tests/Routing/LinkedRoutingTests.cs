@@ -24,12 +24,17 @@ public sealed class LinkedRoutingTests : IAsyncLifetime
         {
             FakeNode node = _cluster[id];
             PeerRpcClient calls = new();
-            PartitionRouter router = new(node.View, node.Appender, node.WaitForRoomAsync, calls, TimeProvider.System, NullLoggerFactory.Instance);
+            PartitionRouter router =
+                new(node.View, node.Appender, node.WaitForRoomAsync, calls, TimeProvider.System, NullLoggerFactory.Instance);
             SharedCursors cursors = new(node.View, node.Host, calls, TimeProvider.System, NullLoggerFactory.Instance);
             PeerServices services = new();
             router.RegisterWith(services);
             cursors.RegisterWith(services);
-            PeerOptions options = new() { Identity = new PeerIdentity(Home, new NodeId(id), new Incarnation(1), new PeerAddress($"10.0.0.{id}", 7000)), IdleTimeout = Limits.PeerWaitMax };
+            PeerOptions options = new()
+            {
+                Identity = new PeerIdentity(Home, new NodeId(id), new Incarnation(1), new PeerAddress($"10.0.0.{id}", 7000)),
+                IdleTimeout = Limits.PeerWaitMax,
+            };
             PeerNetwork network = new(options, services, _memory, new System.Random(id), TimeProvider.System, NullLoggerFactory.Instance);
             calls.Join(network);
             _routers.Add(router);
@@ -55,12 +60,15 @@ public sealed class LinkedRoutingTests : IAsyncLifetime
     [Fact]
     public async Task Calls_MadeBeforeThereIsALink_GoByItOnceItIsThere()
     {
-        Task<RoutedAppend>[] appends = [.. Enumerable.Range(0, 20).Select(i => _routers[1].AppendAsync(Logs, new ReadOnlySequence<byte>([(byte)i])).AsTask())];
+        Task<RoutedAppend>[] appends =
+            [.. Enumerable.Range(0, 20).Select(i => _routers[1].AppendAsync(Logs, new ReadOnlySequence<byte>([(byte)i])).AsTask())];
         Connect();
-        (await Task.WhenAll(appends)).Select(end => (end.Fate, end.Offset.Value)).ShouldBe(Enumerable.Range(0, 20).Select(i => (RoutingOutcome.Acknowledged, (long)i)));
+        (await Task.WhenAll(appends)).Select(end => (end.Fate, end.Offset.Value))
+            .ShouldBe(Enumerable.Range(0, 20).Select(i => (RoutingOutcome.Acknowledged, (long)i)));
         _cluster.All(Logs).Select(value => (int)value[0]).ShouldBe(Enumerable.Range(0, 20));
 
-        Task<CursorRpcResponse>[] reads = [.. Enumerable.Range(0, 20).Select(_ => _cursors[1].NextAsync(Logs, CursorName.Shared, CancellationToken.None).AsTask())];
+        Task<CursorRpcResponse>[] reads =
+            [.. Enumerable.Range(0, 20).Select(_ => _cursors[1].NextAsync(Logs, CursorName.Shared, CancellationToken.None).AsTask())];
         (await Task.WhenAll(reads)).Select(read => (int)read.Entry!.Value.Span[0]).ShouldBe(Enumerable.Range(0, 20));
         (await _cursors[1].NextAsync(Logs, CursorName.Shared, CancellationToken.None)).Fate.ShouldBe(CursorStatus.Empty);
     }
@@ -75,7 +83,8 @@ public sealed class LinkedRoutingTests : IAsyncLifetime
             asked.TrySetResult();
             return room.Task;
         };
-        Task<RoutedAppend>[] appends = [.. Enumerable.Range(0, 20).Select(i => _routers[1].AppendAsync(Logs, new ReadOnlySequence<byte>([(byte)i])).AsTask())];
+        Task<RoutedAppend>[] appends =
+            [.. Enumerable.Range(0, 20).Select(i => _routers[1].AppendAsync(Logs, new ReadOnlySequence<byte>([(byte)i])).AsTask())];
         Connect();
 
         await asked.Task.WaitAsync(TimeSpan.FromMinutes(1));
@@ -114,7 +123,8 @@ public sealed class LinkedRoutingTests : IAsyncLifetime
         await link.WaitConnectedAsync(PeerLane.Normal, CancellationToken.None);
         foreach (PeerChannel channel in (PeerChannel[])[ClusterChannels.Appends, ClusterChannels.Cursors])
         {
-            using PeerResponse answer = await link.RequestAsync(channel, new MessageKind(1), new byte[] { 9, 9 }, TimeSpan.FromSeconds(30), CancellationToken.None);
+            using PeerResponse answer =
+                await link.RequestAsync(channel, new MessageKind(1), new byte[] { 9, 9 }, TimeSpan.FromSeconds(30), CancellationToken.None);
             answer.Outcome.ShouldBe(PeerOutcome.Refused);
             answer.Code.ShouldBe(AppendService.Malformed);
         }

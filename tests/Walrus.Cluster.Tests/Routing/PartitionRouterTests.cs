@@ -73,7 +73,8 @@ public sealed class PartitionRouterTests
     [Fact]
     public void AppendAsync_MeantForAnotherSegmentThanTheOpenOne_IsNotTakenByTheLeader() => Run(async cluster =>
     {
-        // Node 2 does not know yet that segment 2 is open, whose leader is the same node: a later entry must not get in before one that was refused.
+        // Node 2 does not know yet that segment 2 is open, whose leader is the same node: a later entry must not get in before one that was
+        // refused.
         cluster.Roll(Logs, leader: 1);
         cluster[1].Learn(cluster.Scene.State);
         Task<RoutedAppend> waiting = Put(cluster[2], 1);
@@ -164,7 +165,11 @@ public sealed class PartitionRouterTests
         cluster[2].Calls.Fault = _ => LinkFault.Down;
         byte[] large = new byte[Limits.FrameBytesMax];
         int fitting = (int)(Limits.RouteWaitingBytesMax / (large.Length + AppendRequestCodec.HeaderBytes));
-        Task<RoutedAppend>[] waiting = [.. Enumerable.Range(0, fitting + 1).Select(_ => cluster[2].Router.AppendAsync(Logs, new ReadOnlySequence<byte>(large)).AsTask())];
+        Task<RoutedAppend>[] waiting =
+        [
+            .. Enumerable.Range(0, fitting + 1)
+            .Select(_ => cluster[2].Router.AppendAsync(Logs, new ReadOnlySequence<byte>(large)).AsTask()),
+        ];
         await Pause(cluster, TimeSpan.FromSeconds(1));
         RoutedAppend refused = await waiting.Single(append => append.IsCompleted);
         refused.Fate.ShouldBe(RoutingOutcome.Unavailable);
@@ -185,62 +190,80 @@ public sealed class PartitionRouterTests
         (await Put(cluster[2], 1)).Fate.ShouldBe(RoutingOutcome.Unavailable);
     });
 
-    /// <summary>Rollovers, refusals, links that go and come back, lost answers: what each client got in is in its order, and once.</summary>
+    /// <summary>
+    /// Rollovers, refusals, links that go and come back, lost answers: what each client got in is in its order, and once.
+    /// </summary>
     [Fact]
-    public void AppendAsync_UnderFaults_KeepsEachClientsOrderAndStoresNothingTwice() => Seeds.RunSideBySide(Seeds.Count(12, all: 30), seed => Run(async cluster =>
-    {
-        System.Random chance = new(seed);
-        foreach (FakeNode node in cluster.Nodes)
+    public void AppendAsync_UnderFaults_KeepsEachClientsOrderAndStoresNothingTwice() =>
+        Seeds.RunSideBySide(Seeds.Count(12, all: 30), seed => Run(async cluster =>
         {
-            node.Calls.Fault = _ => chance.Next(40) switch { 0 => LinkFault.Down, 1 => LinkFault.Busy, 2 => LinkFault.LostAfter, 3 => LinkFault.LostBefore, _ => LinkFault.None };
-            node.Calls.AnswerTakes = () => TimeSpan.FromMilliseconds(chance.Next(30));
-            node.Appender.Refuse = _ => chance.Next(30) switch { 0 => new AppendOutcome(AppendStatus.Busy), 1 => new AppendOutcome(AppendStatus.RollingOver), _ => null };
-        }
+            System.Random chance = new(seed);
+            foreach (FakeNode node in cluster.Nodes)
+            {
+                node.Calls.Fault = _ => chance.Next(40) switch
+                {
+                    0 => LinkFault.Down,
+                    1 => LinkFault.Busy,
+                    2 => LinkFault.LostAfter,
+                    3 => LinkFault.LostBefore,
+                    _ => LinkFault.None,
+                };
+                node.Calls.AnswerTakes = () => TimeSpan.FromMilliseconds(chance.Next(30));
+                node.Appender.Refuse = _ => chance.Next(30) switch
+                {
+                    0 => new AppendOutcome(AppendStatus.Busy),
+                    1 => new AppendOutcome(AppendStatus.RollingOver),
+                    _ => null,
+                };
+            }
 
-        List<(byte Value, Task<RoutedAppend> End)>[] clients = [[], [], []];
-        for (byte round = 0; round < 60; round++)
-        {
+            List<(byte Value, Task<RoutedAppend> End)>[] clients = [[], [], []];
+            for (byte round = 0; round < 60; round++)
+            {
+                for (int client = 0; client < clients.Length; client++)
+                {
+                    byte value = (byte)((client * 64) + round);
+                    clients[client].Add((value, Put(cluster[client + 1], value)));
+                }
+
+                if (chance.Next(6) == 0)
+                {
+                    cluster.Roll(Logs, chance.Next(3) + 1);
+                }
+
+                foreach (FakeNode node in cluster.Nodes.Where(_ => chance.Next(3) == 0))
+                {
+                    node.Learn(cluster.Scene.State);
+                }
+
+                await Pause(cluster, TimeSpan.FromMilliseconds(chance.Next(3) * 10));
+            }
+
+            cluster.TellAll();
+            byte[] stored = Values(cluster);
             for (int client = 0; client < clients.Length; client++)
             {
-                byte value = (byte)((client * 64) + round);
-                clients[client].Add((value, Put(cluster[client + 1], value)));
-            }
-
-            if (chance.Next(6) == 0)
-            {
-                cluster.Roll(Logs, chance.Next(3) + 1);
-            }
-
-            foreach (FakeNode node in cluster.Nodes.Where(_ => chance.Next(3) == 0))
-            {
-                node.Learn(cluster.Scene.State);
-            }
-
-            await Pause(cluster, TimeSpan.FromMilliseconds(chance.Next(3) * 10));
-        }
-
-        cluster.TellAll();
-        byte[] stored = Values(cluster);
-        for (int client = 0; client < clients.Length; client++)
-        {
-            RoutedAppend[] ends = await Task.WhenAll(clients[client].Select(append => append.End));
-            stored = Values(cluster);
-            stored.Where(value => value / 64 == client).ShouldBeInOrder();
-            for (int i = 0; i < ends.Length; i++)
-            {
-                int times = stored.Count(value => value == clients[client][i].Value);
-                times.ShouldBeLessThanOrEqualTo(1);
-                ends[i].Fate.ShouldBeOneOf(RoutingOutcome.Acknowledged, RoutingOutcome.Unknown);
-                times.ShouldBeGreaterThanOrEqualTo(ends[i].Fate == RoutingOutcome.Acknowledged ? 1 : 0);
-                if (ends[i].Fate == RoutingOutcome.Acknowledged)
+                RoutedAppend[] ends = await Task.WhenAll(clients[client].Select(append => append.End));
+                stored = Values(cluster);
+                stored.Where(value => value / 64 == client).ShouldBeInOrder();
+                for (int i = 0; i < ends.Length; i++)
                 {
-                    stored[ends[i].Offset.Value].ShouldBe(clients[client][i].Value);
+                    int times = stored.Count(value => value == clients[client][i].Value);
+                    times.ShouldBeLessThanOrEqualTo(1);
+                    ends[i].Fate.ShouldBeOneOf(RoutingOutcome.Acknowledged, RoutingOutcome.Unknown);
+                    times.ShouldBeGreaterThanOrEqualTo(ends[i].Fate == RoutingOutcome.Acknowledged ? 1 : 0);
+                    if (ends[i].Fate == RoutingOutcome.Acknowledged)
+                    {
+                        stored[ends[i].Offset.Value].ShouldBe(clients[client][i].Value);
+                    }
                 }
             }
-        }
-    }));
+        }));
 
-    /// <summary>A new leader turns the first away, because it does not know the producers yet, and then it does: those behind the first were sent before that was heard.</summary>
+    /// <summary>
+    /// A new leader turns the first away, because it does not know the producers yet, and then it does: those behind the first were sent
+    /// before that was heard.
+    /// </summary>
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -282,7 +305,9 @@ public sealed class PartitionRouterTests
 
             if (stamp.First.Value != next && !(next == 0 && takesUnknown))
             {
-                return next == 0 ? new AppendOutcome(AppendStatus.UnknownProducer) : new AppendOutcome(AppendStatus.OutOfOrder) { Number = next };
+                return next == 0
+                    ? new AppendOutcome(AppendStatus.UnknownProducer)
+                    : new AppendOutcome(AppendStatus.OutOfOrder) { Number = next };
             }
 
             next = stamp.First.Value + 1;
@@ -322,7 +347,8 @@ public sealed class PartitionRouterTests
         },
         test);
 
-    private static Task<RoutedAppend> Put(FakeNode node, byte value) => node.Router.AppendAsync(Logs, new ReadOnlySequence<byte>(new[] { value })).AsTask();
+    private static Task<RoutedAppend> Put(FakeNode node, byte value) =>
+        node.Router.AppendAsync(Logs, new ReadOnlySequence<byte>(new[] { value })).AsTask();
 
     private static Task Pause(FakeCluster cluster, TimeSpan time) => Task.Delay(time, cluster.Time);
 

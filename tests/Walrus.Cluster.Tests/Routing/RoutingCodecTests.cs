@@ -9,7 +9,8 @@ public sealed class RoutingCodecTests
     public void Request_OfAnyHeader_ComesBack() => Prop.ForAll<long, int, int>((topic, partition, segment) =>
     {
         AppendRequestHeader header = new(
-            new PartitionId(new TopicId(1 + (Math.Abs(topic % 1000))), new PartitionNumber(Math.Abs(partition % Limits.TopicPartitionsMax))),
+            new PartitionId(
+                new TopicId(1 + (Math.Abs(topic % 1000))), new PartitionNumber(Math.Abs(partition % Limits.TopicPartitionsMax))),
             new SegmentNumber(1 + Math.Abs(segment % 1000)),
             topic & long.MaxValue);
         byte[] bytes = new byte[AppendRequestCodec.HeaderBytes + 3];
@@ -23,7 +24,11 @@ public sealed class RoutingCodecTests
     {
         string text = new([.. (reason ?? "").Where(letter => !char.IsSurrogate(letter)).Take(100)]);
         ForwardedAppendResponse answer = new(
-            (AppendStatus)Math.Abs(fate % 6), new Offset(Math.Abs(offset % 1_000_000)), new SegmentNumber(Math.Abs(fate % 1000)), new SegmentEpoch(Math.Abs(offset % 77)), text);
+            (AppendStatus)Math.Abs(fate % 6),
+            new Offset(Math.Abs(offset % 1_000_000)),
+            new SegmentNumber(Math.Abs(fate % 1000)),
+            new SegmentEpoch(Math.Abs(offset % 77)),
+            text);
         AppendResponseCodec.TryDecode(AppendResponseCodec.Encode(answer), out ForwardedAppendResponse read).ShouldBeTrue();
         read.ShouldBe(answer);
     }).ShouldHold();
@@ -31,7 +36,8 @@ public sealed class RoutingCodecTests
     [Fact]
     public void Answer_WithALongReason_IsCutBetweenCharacters()
     {
-        ForwardedAppendResponse answer = new(AppendStatus.Failed, default, default, default, new string('ü', Limits.PeerRefusalTextBytesMax));
+        ForwardedAppendResponse answer =
+            new(AppendStatus.Failed, default, default, default, new string('ü', Limits.PeerRefusalTextBytesMax));
         AppendResponseCodec.TryDecode(AppendResponseCodec.Encode(answer), out ForwardedAppendResponse read).ShouldBeTrue();
         read.Reason.ShouldBe(new string('ü', Limits.PeerRefusalTextBytesMax / 2));
     }

@@ -22,7 +22,8 @@ public sealed class ScrubPlanTests
 
             taken.Order(Comparer<SegmentId>.Create(Compare)).ShouldBe([Id(1, 1), Id(1, 2), Id(2, 1), Id(3, 1)]);
             int first = taken.IndexOf(Id(1, 1));
-            taken.Skip(first).Concat(taken.Take(first)).ShouldBe([Id(1, 1), Id(1, 2), Id(2, 1), Id(3, 1)], "a round goes on at the beginning");
+            taken.Skip(first).Concat(taken.Take(first))
+                .ShouldBe([Id(1, 1), Id(1, 2), Id(2, 1), Id(3, 1)], "a round goes on at the beginning");
             plan.IsRoundOver.ShouldBeTrue();
         }
     }

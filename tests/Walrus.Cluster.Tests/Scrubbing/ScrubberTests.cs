@@ -74,9 +74,11 @@ public sealed class ScrubberTests
 
         public void MarkDamaged(SegmentId segment, StorageException damage) => Condemned.TrySetResult(segment);
 
-        public ValueTask<SealedReplacement?> BeginReplacementAsync(SegmentId segment, CancellationToken cancellationToken) => throw new NotSupportedException();
+        public ValueTask<SealedReplacement?> BeginReplacementAsync(SegmentId segment, CancellationToken cancellationToken) =>
+            throw new NotSupportedException();
 
-        public ValueTask<Offset> FillReplacementAsync(SegmentId segment, Offset expected, CopiedBatches batches, CancellationToken cancellationToken) =>
+        public ValueTask<Offset> FillReplacementAsync(
+            SegmentId segment, Offset expected, CopiedBatches batches, CancellationToken cancellationToken) =>
             throw new NotSupportedException();
 
         public ValueTask<bool> ReplaceAsync(SegmentId segment, CancellationToken cancellationToken) => throw new NotSupportedException();

@@ -4,7 +4,9 @@ using Walrus.Testing;
 
 namespace Walrus.Cluster.Tests.Sealing;
 
-/// <summary>A node's copies of segments over a real store, with the rules of <see cref="ISegmentReplicas"/> and faults that a test wants.</summary>
+/// <summary>
+/// A node's copies of segments over a real store, with the rules of <see cref="ISegmentReplicas"/> and faults that a test wants.
+/// </summary>
 internal sealed class FakeReplicas : ISegmentReplicas, ISealedReplicas, IAsyncDisposable
 {
     private readonly TempDirectory _directory = new();
@@ -39,7 +41,10 @@ internal sealed class FakeReplicas : ISegmentReplicas, ISealedReplicas, IAsyncDi
             lock (_gate)
             {
                 Looks++;
-                return [.. GapList.Select(gap => gap with { From = Find(gap.Segment)?.End ?? gap.From }).Where(gap => gap.From < gap.SealedEnd)];
+                return
+                [
+                    .. GapList.Select(gap => gap with { From = Find(gap.Segment)?.End ?? gap.From }).Where(gap => gap.From < gap.SealedEnd),
+                ];
             }
         }
     }
@@ -65,11 +70,14 @@ internal sealed class FakeReplicas : ISegmentReplicas, ISealedReplicas, IAsyncDi
 
     public ValueTask<SealedReplacement?> BeginReplacementAsync(SegmentId segment, CancellationToken cancellationToken)
     {
-        Copy copy = Replacements.GetOrAdd(segment, id => new Copy(_copies[id].Base, _engine.CreateTopic(new TopicName($"r-{id.Number}"), _copies[id].Base).Partitions[0]));
+        Copy copy = Replacements.GetOrAdd(
+            segment,
+            id => new Copy(_copies[id].Base, _engine.CreateTopic(new TopicName($"r-{id.Number}"), _copies[id].Base).Partitions[0]));
         return new(new SealedReplacement(copy.Log.End, _copies[segment].Log.End));
     }
 
-    public ValueTask<Offset> FillReplacementAsync(SegmentId segment, Offset expected, CopiedBatches batches, CancellationToken cancellationToken)
+    public ValueTask<Offset> FillReplacementAsync(
+        SegmentId segment, Offset expected, CopiedBatches batches, CancellationToken cancellationToken)
     {
         Copy copy = Replacements[segment];
         copy.Log.AppendReplica(expected, batches.Bytes.Span);
@@ -233,14 +241,23 @@ internal sealed class FakeReplicas : ISegmentReplicas, ISealedReplicas, IAsyncDi
 
     public void KeepDuringCopy(SegmentId segment) => Kept.AddOrUpdate(segment, 1, static (_, count) => count + 1);
 
-    public ReplicaStats? Describe(SegmentId segment) => _copies.TryGetValue(segment, out Copy? copy) ? new ReplicaStats(copy.Log.End, copy.Log.Statistics.Entries, copy.Log.Statistics.Bytes, null) : null;
+    public ReplicaStats? Describe(SegmentId segment) => _copies.TryGetValue(segment, out Copy? copy)
+        ? new ReplicaStats(copy.Log.End, copy.Log.Statistics.Entries, copy.Log.Statistics.Bytes, null)
+        : null;
 
     public ReplicaAges? AgesOf(SegmentId segment, long bytesKept) => _copies.TryGetValue(segment, out Copy? copy)
-        ? new ReplicaAges(copy.Committed, copy.Log.Statistics.Bytes, Offset.Min(copy.Log.FindWithin(bytesKept), copy.Committed), [.. copy.Ages ?? copy.Log.AgesOf(copy.Log.Start, copy.Committed)])
+        ? new ReplicaAges(
+            copy.Committed,
+            copy.Log.Statistics.Bytes,
+            Offset.Min(copy.Log.FindWithin(bytesKept), copy.Committed),
+            [.. copy.Ages ?? copy.Log.AgesOf(copy.Log.Start, copy.Committed)])
         : null;
 
     public (Offset Offset, EntryTimestamp Time)? FindTime(SegmentId segment, EntryTimestamp time, Offset end) =>
-        _copies.TryGetValue(segment, out Copy? copy) && copy.Log.FindTime(time) is var at && at < end && copy.Log.ReadEntry(at, Visibility.Written) is { } entry ? (entry.Offset, entry.Timestamp) : null;
+        _copies.TryGetValue(segment, out Copy? copy)
+            && copy.Log.FindTime(time) is var at
+            && at < end
+            && copy.Log.ReadEntry(at, Visibility.Written) is { } entry ? (entry.Offset, entry.Timestamp) : null;
 
     public long BytesOf(SegmentId segment) => _copies.TryGetValue(segment, out Copy? copy) ? copy.Log.Statistics.Bytes : 0;
 
@@ -275,7 +292,8 @@ internal sealed class FakeReplicas : ISegmentReplicas, ISealedReplicas, IAsyncDi
         {
             for (long offset = Log.End.Value; offset < end.Value; offset++)
             {
-                Log.Append([new NewEntry(System.Text.Encoding.ASCII.GetBytes($"{offset}".PadRight(bytes)))]); // A batch each, as from a leader.
+                // A batch each, as from a leader.
+                Log.Append([new NewEntry(System.Text.Encoding.ASCII.GetBytes($"{offset}".PadRight(bytes)))]);
             }
         }
     }

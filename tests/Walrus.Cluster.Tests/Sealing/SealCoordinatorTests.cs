@@ -2,7 +2,9 @@ using Walrus.Testing;
 
 namespace Walrus.Cluster.Tests.Sealing;
 
-/// <summary>Scenarios 2, 11, 13, 19 and 20 of the coordinator: the end is never short, whoever is away and whatever happens to messages.</summary>
+/// <summary>
+/// Scenarios 2, 11, 13, 19 and 20 of the coordinator: the end is never short, whoever is away and whatever happens to messages.
+/// </summary>
 public sealed class SealCoordinatorTests
 {
     private const int StepsMax = 20_000;
@@ -175,7 +177,8 @@ public sealed class SealCoordinatorTests
     {
         SealCoordinator coordinator = new(Scene.Nodes(1, 2, 3), Scene.Epoch(2), TimeSpan.Zero);
         coordinator.Tick(TimeSpan.Zero);
-        coordinator.TakeEffects().ShouldBe([new FenceReplica(new NodeId(1)), new FenceReplica(new NodeId(2)), new FenceReplica(new NodeId(3))]);
+        coordinator.TakeEffects()
+            .ShouldBe([new FenceReplica(new NodeId(1)), new FenceReplica(new NodeId(2)), new FenceReplica(new NodeId(3))]);
         coordinator.Sealed(new NodeId(2), new SealResponse(SealStatus.Fenced, Offset.Zero, Scene.Epoch(3)), TimeSpan.Zero);
         coordinator.TakeEffects().ShouldHaveSingleItem().ShouldBeOfType<GiveUp>();
         coordinator.IsDone.ShouldBeTrue();

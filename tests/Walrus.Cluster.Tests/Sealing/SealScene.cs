@@ -1,8 +1,8 @@
 namespace Walrus.Cluster.Tests.Sealing;
 
 /// <summary>
-/// Replicas of one segment as far as sealing sees them, a leader that goes on appending until nobody takes anything, and coordinators whose questions are lost, late, doubled and out of
-/// order. Checks on the way that nothing acknowledged lies beyond an end.
+/// Replicas of one segment as far as sealing sees them, a leader that goes on appending until nobody takes anything, and coordinators whose
+/// questions are lost, late, doubled and out of order. Checks on the way that nothing acknowledged lies beyond an end.
 /// </summary>
 internal sealed class SealScene
 {
@@ -72,7 +72,8 @@ internal sealed class SealScene
     public Coordinator Begin(int epoch, bool isWatched = true)
     {
         _isWatched = isWatched;
-        Coordinator coordinator = new(new SealCoordinator(_set, new SegmentEpoch(epoch), _now) { NeedsAckQuorum = NeedsAckQuorum }, new SegmentEpoch(epoch));
+        Coordinator coordinator =
+            new(new SealCoordinator(_set, new SegmentEpoch(epoch), _now) { NeedsAckQuorum = NeedsAckQuorum }, new SegmentEpoch(epoch));
         _coordinators.Add(coordinator);
         coordinator.Machine.Tick(_now);
         return coordinator;
@@ -112,12 +113,18 @@ internal sealed class SealScene
 
             if (_committed is { } end && _isWatched)
             {
-                end.Value.ShouldBeGreaterThanOrEqualTo(Acknowledged, $"an acknowledged entry lies beyond the sealed end; replicas {string.Join(", ", _replicas.Values.Select(replica => $"{replica.End}{(replica.IsLost ? " lost" : "")}, promised {replica.Promised}"))}");
+                end.Value.ShouldBeGreaterThanOrEqualTo(
+                    Acknowledged,
+                    $"an acknowledged entry lies beyond the sealed end; replicas "
+                        + $"{string.Join(", ", _replicas.Values.Select(replica => $"{replica.End}{(replica.IsLost ? " lost" : "")}, promised {replica.Promised}"))}");
             }
         }
     }
 
-    /// <summary>The leader, of whom nobody has told that it is over: one more entry, or one that is on its way arrives at a follower that has not promised.</summary>
+    /// <summary>
+    /// The leader, of whom nobody has told that it is over: one more entry, or one that is on its way arrives at a follower that has not
+    /// promised.
+    /// </summary>
     private void Append()
     {
         Replica leader = _replicas[_set.Nodes[0]];
@@ -203,7 +210,8 @@ internal sealed class SealScene
                     return (to, now) => to.SourceFailed(part, isLost: false, now);
                 }
 
-                long next = Math.Min(Math.Min(part.Until.Value, Math.Min(source.End, source.ReadableEnd)), part.From.Value + _random.Next(1, 6));
+                long next =
+                    Math.Min(Math.Min(part.Until.Value, Math.Min(source.End, source.ReadableEnd)), part.From.Value + _random.Next(1, 6));
                 if (next <= part.From.Value)
                 {
                     return (to, now) => to.SourceFailed(part, isLost: true, now);

@@ -48,7 +48,8 @@ public sealed class SegmentBoundTests
         Walrus.Testing.ManualTime time = new();
         List<Exception> failed = [];
         TaskCompletionSource ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        using SegmentJobs runs = new(2, Limits.RepairRest, time) { Failed = (_, defect) => failed.Add(defect), Ended = () => ended.TrySetResult() };
+        using SegmentJobs runs =
+            new(2, Limits.RepairRest, time) { Failed = (_, defect) => failed.Add(defect), Ended = () => ended.TrySetResult() };
         runs.TryBegin(Id, _ => throw new InvalidOperationException("a test's")).ShouldBeTrue();
         await ended.Task.Soon();
         (await runs.SweepAsync()).ShouldBeTrue();
@@ -76,7 +77,8 @@ public sealed class SegmentBoundTests
         questions.AskAsync(new NodeId(1), request).ShouldBeSameAs(first);
         Task<bool>[] open = AskAll();
 
-        (await new ValueTask<bool>(questions.AskAsync(new NodeId(1), request with { Seen = Offset.Zero })).Soon()).ShouldBeFalse("too many are open");
+        (await new ValueTask<bool>(questions.AskAsync(new NodeId(1), request with { Seen = Offset.Zero })).Soon())
+            .ShouldBeFalse("too many are open");
         answer.SetResult(new ReplicaReadHeader(ReplicaReadStatus.AtEnd, new Offset(6), new Offset(6)));
         (await new ValueTask<bool>(first).Soon()).ShouldBeTrue();
         await new ValueTask<bool[]>(Task.WhenAll(open)).Soon();
@@ -84,30 +86,43 @@ public sealed class SegmentBoundTests
         await new ValueTask<bool[]>(Task.WhenAll(AskAll())).Soon();
         asked.ShouldBe(2 * Limits.SegmentWaitsMax, "none of them is open any more");
 
-        Task<bool>[] AskAll() => [.. Enumerable.Range(5, Limits.SegmentWaitsMax).Select(seen => questions.AskAsync(new NodeId(1), request with { Seen = new Offset(seen) }))];
+        Task<bool>[] AskAll() =>
+        [
+            .. Enumerable.Range(5, Limits.SegmentWaitsMax)
+            .Select(seen => questions.AskAsync(new NodeId(1), request with { Seen = new Offset(seen) })),
+        ];
     }
 
     private sealed class WaitingPeers(Func<Task<ReplicaReadHeader?>> answer) : ISegmentPeers
     {
         private readonly InstantPeers _others = new();
 
-        public ValueTask<ReplicaReadHeader?> WaitAsync(NodeId node, WaitRequest request, CancellationToken cancellationToken) => new(answer());
+        public ValueTask<ReplicaReadHeader?> WaitAsync(NodeId node, WaitRequest request, CancellationToken cancellationToken) =>
+            new(answer());
 
-        public ValueTask<ReplicaStats?> DescribeAsync(NodeId node, ContentRequest request, CancellationToken cancellationToken) => _others.DescribeAsync(node, request, cancellationToken);
+        public ValueTask<ReplicaStats?> DescribeAsync(NodeId node, ContentRequest request, CancellationToken cancellationToken) =>
+            _others.DescribeAsync(node, request, cancellationToken);
 
-        public ValueTask<bool?> ConfirmLeaderAsync(NodeId node, ConfirmLeaderRequest request, CancellationToken cancellationToken) => _others.ConfirmLeaderAsync(node, request, cancellationToken);
+        public ValueTask<bool?> ConfirmLeaderAsync(NodeId node, ConfirmLeaderRequest request, CancellationToken cancellationToken) =>
+            _others.ConfirmLeaderAsync(node, request, cancellationToken);
 
-        public ValueTask<SegmentChunk?> ReadAsync(NodeId node, ReadRequest request, CancellationToken cancellationToken) => _others.ReadAsync(node, request, cancellationToken);
+        public ValueTask<SegmentChunk?> ReadAsync(NodeId node, ReadRequest request, CancellationToken cancellationToken) =>
+            _others.ReadAsync(node, request, cancellationToken);
 
-        public ValueTask<ReplicaAges?> AgesAsync(NodeId node, AgesRequest request, CancellationToken cancellationToken) => _others.AgesAsync(node, request, cancellationToken);
+        public ValueTask<ReplicaAges?> AgesAsync(NodeId node, AgesRequest request, CancellationToken cancellationToken) =>
+            _others.AgesAsync(node, request, cancellationToken);
 
-        public ValueTask<TimeResponse?> FindTimeAsync(NodeId node, TimeRequest request, CancellationToken cancellationToken) => _others.FindTimeAsync(node, request, cancellationToken);
+        public ValueTask<TimeResponse?> FindTimeAsync(NodeId node, TimeRequest request, CancellationToken cancellationToken) =>
+            _others.FindTimeAsync(node, request, cancellationToken);
 
-        public ValueTask<SealResponse?> SealAsync(NodeId node, SealRequest request, CancellationToken cancellationToken) => _others.SealAsync(node, request, cancellationToken);
+        public ValueTask<SealResponse?> SealAsync(NodeId node, SealRequest request, CancellationToken cancellationToken) =>
+            _others.SealAsync(node, request, cancellationToken);
 
-        public ValueTask<SealResponse?> CompleteAsync(NodeId node, CompleteHeader header, ReadOnlyMemory<byte> batches, CancellationToken cancellationToken) =>
+        public ValueTask<SealResponse?> CompleteAsync(
+            NodeId node, CompleteHeader header, ReadOnlyMemory<byte> batches, CancellationToken cancellationToken) =>
             _others.CompleteAsync(node, header, batches, cancellationToken);
 
-        public ValueTask<CopyResponse?> CopyAsync(NodeId node, CopyRequest request, CancellationToken cancellationToken) => _others.CopyAsync(node, request, cancellationToken);
+        public ValueTask<CopyResponse?> CopyAsync(NodeId node, CopyRequest request, CancellationToken cancellationToken) =>
+            _others.CopyAsync(node, request, cancellationToken);
     }
 }

@@ -17,7 +17,8 @@ public sealed class SegmentContentsTests
 
     [Fact]
     public void Describe_OfTwoClocks_GoesByTheLater() =>
-        Describe(Copy(110, 1_000, 2_000), Copy(110, 900, 1_900)).Facts.Times.ShouldBe(new SegmentTimes(new EntryTimestamp(1_000), new EntryTimestamp(2_000)));
+        Describe(Copy(110, 1_000, 2_000), Copy(110, 900, 1_900)).Facts.Times
+            .ShouldBe(new SegmentTimes(new EntryTimestamp(1_000), new EntryTimestamp(2_000)));
 
     /// <summary>A copy that is shorter, or a node that was away, does not know.</summary>
     [Fact]
@@ -28,9 +29,11 @@ public sealed class SegmentContentsTests
     }
 
     [Fact]
-    public void Describe_ACopyWithFewerEntriesThanOffsets_CountsTheHoles() => Describe(Copy(110, 1, 2) with { Entries = 97 }).Holes.ShouldBe(3);
+    public void Describe_ACopyWithFewerEntriesThanOffsets_CountsTheHoles() =>
+        Describe(Copy(110, 1, 2) with { Entries = 97 }).Holes.ShouldBe(3);
 
     private static CompleteSeal Describe(params ReplicaStats[] copies) => SegmentContents.Describe(Seal, new Offset(10), copies);
 
-    private static ReplicaStats Copy(long end, long first, long last) => new(new Offset(end), end - 10, 500, new SegmentTimes(new EntryTimestamp(first), new EntryTimestamp(last)));
+    private static ReplicaStats Copy(long end, long first, long last) =>
+        new(new Offset(end), end - 10, 500, new SegmentTimes(new EntryTimestamp(first), new EntryTimestamp(last)));
 }

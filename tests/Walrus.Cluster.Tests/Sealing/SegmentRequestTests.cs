@@ -12,28 +12,38 @@ public sealed class SegmentRequestTests
 
     private static readonly SegmentId Id = new(Partition(7, 1), Segment(3));
 
-    private static readonly ReplicaStats Content = new(new Offset(300), 297, 4_096, new SegmentTimes(new EntryTimestamp(1_000), new EntryTimestamp(1_005)));
+    private static readonly ReplicaStats Content =
+        new(new Offset(300), 297, 4_096, new SegmentTimes(new EntryTimestamp(1_000), new EntryTimestamp(1_005)));
 
     /// <summary>An example of each, and what decoding and encoding makes of bytes of its kind: null when they are refused.</summary>
     private static readonly (byte[] Bytes, Func<byte[], byte[]?> Again)[] Kinds =
     [
         (new ReadRequest(Id, new Offset(100), new Offset(300), 1 << 20).Encode(), static bytes => ReadRequest.TryDecode(bytes)?.Encode()),
         (new ReadRequest(Id, new Offset(100), null, 4096).Encode(), static bytes => ReadRequest.TryDecode(bytes)?.Encode()),
-        (new ReplicaReadHeader(ReplicaReadStatus.AtEnd, new Offset(200), new Offset(300)).Encode(), static bytes => ReplicaReadHeader.TryDecode(bytes)?.Encode()),
+        (new ReplicaReadHeader(ReplicaReadStatus.AtEnd, new Offset(200), new Offset(300)).Encode(),
+            static bytes => ReplicaReadHeader.TryDecode(bytes)?.Encode()),
         (new WaitRequest(Id, new Offset(200), TimeSpan.FromSeconds(5)).Encode(), static bytes => WaitRequest.TryDecode(bytes)?.Encode()),
         (new SizeRequest(Id, new Offset(300)).Encode(), static bytes => SizeRequest.TryDecode(bytes)?.Encode()),
-        (SegmentSize.Encode(new SegmentSize(1 << 30, new EntryTimestamp(1_735_344_000_000))), static bytes => ReadSize(bytes) is { } it ? SegmentSize.Encode(it) : null),
+        (SegmentSize.Encode(new SegmentSize(1 << 30, new EntryTimestamp(1_735_344_000_000))),
+            static bytes => ReadSize(bytes) is { } it ? SegmentSize.Encode(it) : null),
         (new SealRequest(Id, Epoch(4)).Encode(), static bytes => SealRequest.TryDecode(bytes)?.Encode()),
         (new CompleteHeader(Id, Epoch(4), new Offset(100)).Encode(), static bytes => CompleteHeader.TryDecode([.. bytes, 1])?.Encode()),
-        (SealResponseCodec.Encode(new SealResponse(SealStatus.Fenced, Offset.Zero, Epoch(5))), static bytes => SealResponseCodec.TryDecode(bytes) is { } it ? SealResponseCodec.Encode(it) : null),
+        (SealResponseCodec.Encode(new SealResponse(SealStatus.Fenced, Offset.Zero, Epoch(5))),
+            static bytes => SealResponseCodec.TryDecode(bytes) is { } it ? SealResponseCodec.Encode(it) : null),
         (new CopyRequest(Id, new NodeId(2), new Offset(300)).Encode(), static bytes => CopyRequest.TryDecode(bytes)?.Encode()),
         (new CopyResponse(CopyProgress.UnderWay, new Offset(200)).Encode(), static bytes => CopyResponse.TryDecode(bytes)?.Encode()),
         (new ConfirmLeaderRequest(Id, Epoch(4)).Encode(), static bytes => ConfirmLeaderRequest.TryDecode(bytes)?.Encode()),
         (new ContentRequest(Id).Encode(), static bytes => ContentRequest.TryDecode(bytes)?.Encode()),
-        (ContentRequest.EncodeAnswer(Content), static bytes => ContentRequest.TryDecodeAnswer(bytes) is { } it ? ContentRequest.EncodeAnswer(it) : null),
-        (ConfirmLeaderRequest.EncodeAnswer(true), static bytes => ConfirmLeaderRequest.TryDecodeAnswer(bytes) is { } it ? ConfirmLeaderRequest.EncodeAnswer(it) : null),
+        (ContentRequest.EncodeAnswer(Content),
+            static bytes => ContentRequest.TryDecodeAnswer(bytes) is { } it ? ContentRequest.EncodeAnswer(it) : null),
+        (ConfirmLeaderRequest.EncodeAnswer(true),
+            static bytes => ConfirmLeaderRequest.TryDecodeAnswer(bytes) is { } it ? ConfirmLeaderRequest.EncodeAnswer(it) : null),
         (new AgesRequest(Id, 1 << 20).Encode(), static bytes => AgesRequest.TryDecode(bytes)?.Encode()),
-        (ReplicaAges.Encode(new ReplicaAges(new Offset(300), 1 << 30, new Offset(200), [new StoredAge(new Offset(100), TimeSpan.FromHours(2)), new StoredAge(new Offset(250), TimeSpan.FromSeconds(5))])),
+        (ReplicaAges.Encode(new ReplicaAges(
+            new Offset(300),
+            1 << 30,
+            new Offset(200),
+            [new StoredAge(new Offset(100), TimeSpan.FromHours(2)), new StoredAge(new Offset(250), TimeSpan.FromSeconds(5))])),
             static bytes => ReplicaAges.TryDecode(bytes) is { } it ? ReplicaAges.Encode(it) : null),
     ];
 

@@ -6,7 +6,10 @@ namespace Walrus.Cluster.Tests.View;
 /// <summary>Who answers, and who of them may be given something.</summary>
 public sealed class ClusterViewTests
 {
-    /// <summary>Each node that came back was given segments to lead at once, in its former life: they stood still until they had been taken away from it again.</summary>
+    /// <summary>
+    /// Each node that came back was given segments to lead at once, in its former life: they stood still until they had been taken away
+    /// from it again.
+    /// </summary>
     [Fact]
     public void Placement_ANodeThatStartedAgain_GetsNothingBeforeTheMetadataKnowsThatLife()
     {
@@ -31,7 +34,9 @@ public sealed class ClusterViewTests
         Eligible(view).ShouldBe([Life(1), Life(2, incarnation: 2), Life(3)]);
     }
 
-    private static IEnumerable<NodeIncarnation> Eligible(ClusterView view) => PlacementFacts.From(view.State, view.CanLead).Candidates.Select(candidate => candidate.Life);
+    private static IEnumerable<NodeIncarnation> Eligible(ClusterView view) =>
+        PlacementFacts.From(view.State, view.CanLead).Candidates.Select(candidate => candidate.Life);
 
-    private static PeerIdentity Identity(NodeIncarnation life) => new(Home, life.Node, life.Incarnation, new PeerAddress("127.0.0.1", 6000));
+    private static PeerIdentity Identity(NodeIncarnation life) =>
+        new(Home, life.Node, life.Incarnation, new PeerAddress("127.0.0.1", 6000));
 }

@@ -96,7 +96,11 @@ public sealed class FullDisksTests
     }
 
     private static PeerMessage Notice(int incarnation, params byte[] payload) =>
-        new(new PeerIdentity(Home, new NodeId(1), new Incarnation(incarnation), Address(1)), ClusterChannels.Notices.Number, FullDisks.Kind, payload);
+        new(
+            new PeerIdentity(Home, new NodeId(1), new Incarnation(incarnation), Address(1)),
+            ClusterChannels.Notices.Number,
+            FullDisks.Kind,
+            payload);
 
     private static PeerAddress Address(int node) => new("10.0.0." + node, 7000);
 
@@ -145,7 +149,11 @@ public sealed class FullDisksTests
         FullDisks disks = new(engine, new NodeId(number), _time);
         PeerServices services = new();
         disks.RegisterWith(services);
-        PeerOptions links = new() { Identity = new PeerIdentity(Home, new NodeId(number), new Incarnation(1), Address(number)), IdleTimeout = Limits.PeerWaitMax };
+        PeerOptions links = new()
+        {
+            Identity = new PeerIdentity(Home, new NodeId(number), new Incarnation(1), Address(number)),
+            IdleTimeout = Limits.PeerWaitMax,
+        };
         PeerNetwork network = new(links, services, _memory, new System.Random(number), _time, NullLoggerFactory.Instance);
         _memory.Listen(Address(number).ToEndPoint(), network.AcceptAsync);
         disks.Join(network);
@@ -177,7 +185,8 @@ public sealed class FullDisksTests
             await Should.ThrowAsync<OperationCanceledException>(_telling);
             _stop.Dispose();
             Task disposing = Network.DisposeAsync().AsTask();
-            await Wait.UntilAsync(() => disposing.IsCompleted, _time, Limits.PeerDrainMax / 10); // What a failed test leaves in flight ends when time passes.
+            // What a failed test leaves in flight ends when time passes.
+            await Wait.UntilAsync(() => disposing.IsCompleted, _time, Limits.PeerDrainMax / 10);
             await disposing;
             await Engine.DisposeAsync();
         }

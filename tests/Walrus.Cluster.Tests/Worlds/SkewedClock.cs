@@ -1,6 +1,8 @@
 namespace Walrus.Cluster.Tests.Worlds;
 
-/// <summary>A node's clock on the wall, which somebody sets. How much time passes is another clock's, as on a real machine: nobody can set that.</summary>
+/// <summary>
+/// A node's clock on the wall, which somebody sets. How much time passes is another clock's, as on a real machine: nobody can set that.
+/// </summary>
 internal sealed class SkewedClock(TimeProvider passing) : TimeProvider
 {
     private readonly Lock _gate = new();
@@ -38,5 +40,6 @@ internal sealed class SkewedClock(TimeProvider passing) : TimeProvider
 
     public override long GetTimestamp() => passing.GetTimestamp();
 
-    public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) => passing.CreateTimer(callback, state, dueTime, period);
+    public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+        passing.CreateTimer(callback, state, dueTime, period);
 }

@@ -5,8 +5,8 @@ using Walrus.Testing.Disks;
 namespace Walrus.Cluster.Tests.Worlds;
 
 /// <summary>
-/// A cluster of nodes with everything but Raft and sockets, in one process, under writers, readers and whatever a test does to it. Faults come by seed; threads run as they like, so a seed makes a
-/// failure likely again, not certain.
+/// A cluster of nodes with everything but Raft and sockets, in one process, under writers, readers and whatever a test does to it. Faults
+/// come by seed; threads run as they like, so a seed makes a failure likely again, not certain.
 /// </summary>
 internal sealed class World : IAsyncDisposable
 {
@@ -47,8 +47,11 @@ internal sealed class World : IAsyncDisposable
         }
     }
 
-    /// <summary>Starts nodes 1 to <paramref name="nodes"/> and topics of one partition, each on <paramref name="copies"/> of them.</summary>
-    public static async Task<World> StartAsync(int seed, int nodes = 3, int topics = 2, AckPolicy acks = AckPolicy.Quorum, int copies = 3, int level = 0)
+    /// <summary>
+    /// Starts nodes 1 to <paramref name="nodes"/> and topics of one partition, each on <paramref name="copies"/> of them.
+    /// </summary>
+    public static async Task<World> StartAsync(
+        int seed, int nodes = 3, int topics = 2, AckPolicy acks = AckPolicy.Quorum, int copies = 3, int level = 0)
     {
         Scene scene = Scene.Of(nodes, level);
         List<PartitionId> partitions = [];
@@ -157,13 +160,15 @@ internal sealed class World : IAsyncDisposable
 
     /// <summary>Waits until the others have taken a partition from a node.</summary>
     public Task TakenFromAsync(int node, PartitionId partition) => UntilAsync(
-        () => Metadata.State.FindPartition(partition)!.Last is { Status: SegmentStatus.Open } last && last.Leader.Node.Value != node, $"another leader than {node}");
+        () => Metadata.State.FindPartition(partition)!.Last is { Status: SegmentStatus.Open } last && last.Leader.Node.Value != node,
+        $"another leader than {node}");
 
     /// <summary>One append through a node; into the ledger when it is acknowledged.</summary>
     public async Task<RoutedAppend> AppendAsync(int node, PartitionId partition, string value)
     {
         Ledger.Sending(value);
-        RoutedAppend end = await this[node].Router.AppendAsync(partition, new ReadOnlySequence<byte>(System.Text.Encoding.UTF8.GetBytes(value)));
+        RoutedAppend end =
+            await this[node].Router.AppendAsync(partition, new ReadOnlySequence<byte>(System.Text.Encoding.UTF8.GetBytes(value)));
         if (end.Fate == RoutingOutcome.Acknowledged)
         {
             Ledger.Acknowledge(partition, end.Offset, value);
@@ -178,7 +183,9 @@ internal sealed class World : IAsyncDisposable
     /// <summary>A client that reads anywhere in a partition, through any node.</summary>
     public void StartReader(int reader, PartitionId partition) => _clients.Add(Task.Run(() => ReadAsync(reader, partition)));
 
-    /// <summary>Waits until clients had <paramref name="more"/> entries acknowledged, or for a virtual second: they may not be able to.</summary>
+    /// <summary>
+    /// Waits until clients had <paramref name="more"/> entries acknowledged, or for a virtual second: they may not be able to.
+    /// </summary>
     public async Task SomeMoreAsync(int more)
     {
         int wanted = Ledger.Acknowledged + more;
@@ -186,7 +193,10 @@ internal sealed class World : IAsyncDisposable
         await UntilAsync(() => Ledger.Acknowledged >= wanted || _plan.Time.GetElapsedTime(began) > TimeSpan.FromSeconds(1), "time to pass");
     }
 
-    /// <summary>Ends the clients, heals everything, demands that every partition takes entries through every node and has all its copies, and judges.</summary>
+    /// <summary>
+    /// Ends the clients, heals everything, demands that every partition takes entries through every node and has all its copies, and
+    /// judges.
+    /// </summary>
     public async Task EndAsync()
     {
         await HealAsync();
@@ -222,7 +232,8 @@ internal sealed class World : IAsyncDisposable
             await this[node].DisposeAsync();
         }
 
-        await Task.WhenAll(_clients).ContinueWith(static _ => { }, CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
+        await Task.WhenAll(_clients)
+            .ContinueWith(static _ => { }, CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
         _isOver = true;
         await _clock;
         _stop.Dispose();
@@ -277,7 +288,8 @@ internal sealed class World : IAsyncDisposable
 
             string value = $"{writer}:{number}";
             Ledger.Sending(value);
-            RoutedAppend end = await node.Router.AppendAsync(partition, new ReadOnlySequence<byte>(System.Text.Encoding.UTF8.GetBytes(value)));
+            RoutedAppend end =
+                await node.Router.AppendAsync(partition, new ReadOnlySequence<byte>(System.Text.Encoding.UTF8.GetBytes(value)));
             bool isHeard = !node.IsDead;
             if (isHeard && end.Fate == RoutingOutcome.Acknowledged)
             {
@@ -303,7 +315,8 @@ internal sealed class World : IAsyncDisposable
         System.Random random = new(_plan.Draw() + reader);
         while (!_stop.IsCancellationRequested)
         {
-            // What a timer has woken goes on upon the clock's thread, and would stop the clock for as long as every read finds its entries at once.
+            // What a timer has woken goes on upon the clock's thread, and would stop the clock for as long as every read finds its entries
+            // at once.
             await Task.Yield();
             if (Any(random) is not { } node)
             {
@@ -336,7 +349,8 @@ internal sealed class World : IAsyncDisposable
         RoutedAppend end;
         while ((end = await AppendAsync(node, partition, $"{1_000 + node}:{_tries++}")).Fate != RoutingOutcome.Acknowledged)
         {
-            (TimeProvider.System.GetElapsedTime(began) < Patience).ShouldBeTrue($"{partition} takes nothing through node {node}: {end}. {Describe(partition)}");
+            (TimeProvider.System.GetElapsedTime(began) < Patience)
+                .ShouldBeTrue($"{partition} takes nothing through node {node}: {end}. {Describe(partition)}");
         }
     }
 
@@ -358,14 +372,17 @@ internal sealed class World : IAsyncDisposable
                 return log;
             }
 
-            (TimeProvider.System.GetElapsedTime(began) < Patience).ShouldBeTrue($"{partition} cannot be read through node {node} at {log.Count}: {read.Fate}, {read.Reason}. {Describe(partition)}");
+            (TimeProvider.System.GetElapsedTime(began) < Patience).ShouldBeTrue(
+                $"{partition} cannot be read through node {node} at {log.Count}: {read.Fate}, {read.Reason}. {Describe(partition)}");
         }
     }
 
     /// <summary>Each copy of a sealed segment holds the very entries that it should, and nothing that can be read beyond.</summary>
     private bool AreCopiesWhole(PartitionId partition) => Metadata.State.FindPartition(partition)!.Segments
         .Where(segment => segment.SealedEnd > segment.Base)
-        .All(segment => segment.Replicas.Nodes.All(node => this[(int)node.Value].Segments.Find(new SegmentId(partition, segment.Number))?.End == segment.SealedEnd));
+        .All(segment =>
+            segment.Replicas.Nodes.All(node =>
+                this[(int)node.Value].Segments.Find(new SegmentId(partition, segment.Number))?.End == segment.SealedEnd));
 
     private async Task UntilAsync(Func<bool> condition, string what)
     {
@@ -373,12 +390,14 @@ internal sealed class World : IAsyncDisposable
         using PeriodicTimer poll = new(TimeSpan.FromMilliseconds(1));
         while (!condition())
         {
-            (TimeProvider.System.GetElapsedTime(began) < Patience).ShouldBeTrue($"waited in vain for {what}. {string.Join(' ', Partitions.Select(Describe))}");
+            (TimeProvider.System.GetElapsedTime(began) < Patience)
+                .ShouldBeTrue($"waited in vain for {what}. {string.Join(' ', Partitions.Select(Describe))}");
             _ = await poll.WaitForNextTickAsync();
         }
     }
 
     private string Describe(PartitionId partition) =>
         string.Join("; ", Metadata.State.FindPartition(partition)!.Segments.TakeLast(3).Select(segment =>
-            $"{segment.Number} {segment.Status} epoch {segment.Epoch} leader {segment.Leader} base {segment.Base} end {segment.SealedEnd} at {string.Join(',', segment.Replicas.Nodes.Select(node => $"{node}:{(Up.Contains((int)node.Value) ? this[(int)node.Value].Segments.Find(new SegmentId(partition, segment.Number))?.ToString() : "down")}"))}"));
+            $"{segment.Number} {segment.Status} epoch {segment.Epoch} leader {segment.Leader} base {segment.Base} end {segment.SealedEnd} "
+                + $"at {string.Join(',', segment.Replicas.Nodes.Select(node => $"{node}:{(Up.Contains((int)node.Value) ? this[(int)node.Value].Segments.Find(new SegmentId(partition, segment.Number))?.ToString() : "down")}"))}"));
 }

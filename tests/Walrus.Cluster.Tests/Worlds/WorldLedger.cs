@@ -21,7 +21,8 @@ internal sealed class WorldLedger
 
     public void Acknowledge(PartitionId partition, Offset offset, string value)
     {
-        _acknowledged.TryAdd((partition, offset), value).ShouldBeTrue($"{partition} offset {offset} was acknowledged for {value} and for {_acknowledged.GetValueOrDefault((partition, offset))}");
+        _acknowledged.TryAdd((partition, offset), value).ShouldBeTrue(
+            $"{partition} offset {offset} was acknowledged for {value} and for {_acknowledged.GetValueOrDefault((partition, offset))}");
         Interlocked.Increment(ref _count);
     }
 
@@ -36,7 +37,8 @@ internal sealed class WorldLedger
         {
             if (of == partition)
             {
-                (offset.Value < log.Count).ShouldBeTrue($"{partition} ends at {log.Count} at {reader}: {value}, acknowledged at {offset}, is lost");
+                (offset.Value < log.Count)
+                    .ShouldBeTrue($"{partition} ends at {log.Count} at {reader}: {value}, acknowledged at {offset}, is lost");
                 log[(int)offset.Value].ShouldBe(value, $"{partition} offset {offset} at {reader} is not what was acknowledged");
             }
         }
@@ -50,7 +52,8 @@ internal sealed class WorldLedger
             }
         }
 
-        log.GroupBy(value => value).Where(same => same.Count() > 1).Select(same => same.Key).ShouldBeEmpty($"{partition} at {reader} has entries twice");
+        log.GroupBy(value => value).Where(same => same.Count() > 1).Select(same => same.Key)
+            .ShouldBeEmpty($"{partition} at {reader} has entries twice");
         Dictionary<string, long> last = [];
         foreach (string value in log)
         {

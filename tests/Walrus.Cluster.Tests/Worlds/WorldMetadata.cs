@@ -3,8 +3,8 @@ using System.Collections.Concurrent;
 namespace Walrus.Cluster.Tests.Worlds;
 
 /// <summary>
-/// The metadata as one ideal machine that never fails, in the place of Raft, which has simulations of its own. Nodes learn of changes late, or not while they are cut off; what they propose may
-/// be applied without their hearing of it.
+/// The metadata as one ideal machine that never fails, in the place of Raft, which has simulations of its own. Nodes learn of changes late,
+/// or not while they are cut off; what they propose may be applied without their hearing of it.
 /// </summary>
 internal sealed class WorldMetadata(Scene scene)
 {

@@ -29,16 +29,25 @@ internal sealed class WorldNode : IAsyncDisposable
         PeerLiveness liveness = new();
         Clock = new SkewedClock(plan.Time);
         View = new WorldView(own, plan.Metadata, liveness, Clock, plan.Draw());
-        LogOptions options = new() { Directory = "/data", Fsync = FsyncSchedule.SyncEach, JournalFileBytes = 1024 * 1024, JournalFilesMax = 4, Time = Clock };
+        LogOptions options = new()
+        {
+            Directory = "/data",
+            Fsync = FsyncSchedule.SyncEach,
+            JournalFileBytes = 1024 * 1024,
+            JournalFilesMax = 4,
+            Time = Clock,
+        };
         _engine = new EngineOpener(options, disk, EngineOpener.CreateStoreIdentity).Open();
         NullLoggerFactory logs = NullLoggerFactory.Instance;
-        Segments = new SegmentHost(_engine, own, new SegmentHostOptions { Fsync = FsyncSchedule.SyncEach, BootId = $"boot-{own}", Time = Clock });
+        Segments = new SegmentHost(
+            _engine, own, new SegmentHostOptions { Fsync = FsyncSchedule.SyncEach, BootId = $"boot-{own}", Time = Clock });
         Router = new PartitionRouter(View, Segments, _engine.WaitForRoomAsync, _calls, Clock, logs);
         _peers = new SegmentPeers(View, Segments, Clock, logs);
         Reader = new PartitionReader(View, _peers, Segments, _peers.Log, Clock);
         _failover = new FailoverController(View, View, _peers, () => leads(own), Clock, logs);
         _gaps = new GapFiller(View, Segments, Segments, _peers.Fill, Clock, logs);
-        _rollover = new RolloverMonitor(View, View, Segments, Look, Clock, NullLogger<RolloverMonitor>.Instance) { EntriesMaxHere = plan.SegmentEntries };
+        _rollover = new RolloverMonitor(
+            View, View, Segments, Look, Clock, NullLogger<RolloverMonitor>.Instance) { EntriesMaxHere = plan.SegmentEntries };
         PeerServices services = new();
         services.Observe(liveness);
         Segments.RegisterWith(services);
@@ -47,7 +56,8 @@ internal sealed class WorldNode : IAsyncDisposable
         _failover.RegisterWith(services);
         liveness.Changed += (_, _) => _failover.Trigger();
         PeerIdentity identity = new(Scene.Home, own.Node, own.Incarnation, WorldNetwork.Address(node));
-        _network = new PeerNetwork(new PeerOptions { Identity = identity }, services, _wires.Of(node), new System.Random(plan.Draw()), Clock, logs);
+        _network = new PeerNetwork(
+            new PeerOptions { Identity = identity }, services, _wires.Of(node), new System.Random(plan.Draw()), Clock, logs);
     }
 
     public SimFileSystem Disk { get; }
@@ -65,7 +75,8 @@ internal sealed class WorldNode : IAsyncDisposable
     /// <summary>Set before the power goes: what the node says from here on nobody hears.</summary>
     public bool IsDead { get; private set; }
 
-    public static async Task<WorldNode> StartAsync(WorldPlan plan, NodeIncarnation own, SimFileSystem disk, Func<NodeIncarnation, bool> leads)
+    public static async Task<WorldNode> StartAsync(
+        WorldPlan plan, NodeIncarnation own, SimFileSystem disk, Func<NodeIncarnation, bool> leads)
     {
         WorldNode node = new(plan, own, disk, leads);
         await node.Segments.StartAsync(node._network, CancellationToken.None);
@@ -79,7 +90,11 @@ internal sealed class WorldNode : IAsyncDisposable
 
         node._network.Start();
         plan.Metadata.Add(node.View);
-        Reconciler reconciler = new(node.View, [node.Segments.Reconcile, node._rollover.Reconcile, _ => node._failover.Trigger()], node.Clock, NullLogger<Reconciler>.Instance);
+        Reconciler reconciler = new(
+            node.View,
+            [node.Segments.Reconcile, node._rollover.Reconcile, _ => node._failover.Trigger()],
+            node.Clock,
+            NullLogger<Reconciler>.Instance);
         CancellationToken stop = node._stop.Token;
         node._running = Task.WhenAll(
             Task.Run(() => reconciler.RunAsync(stop), CancellationToken.None),
@@ -102,7 +117,8 @@ internal sealed class WorldNode : IAsyncDisposable
     {
         await _wires.TakeDownAsync((int)View.Own.Node.Value);
         await _stop.CancelAsync();
-        await _running.ContinueWith(static _ => { }, CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
+        await _running.ContinueWith(
+            static _ => { }, CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
         _failover.Dispose();
         _gaps.Dispose();
         _peers.Dispose();

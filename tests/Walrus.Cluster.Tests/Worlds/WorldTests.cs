@@ -2,7 +2,10 @@ using Walrus.Testing;
 
 namespace Walrus.Cluster.Tests.Worlds;
 
-/// <summary>The data plane as a whole under power cuts, killed processes, cuts in the network, clocks that jump, and lost answers (scenarios 1, 2, 7 to 11, 16, 18 to 21, 24).</summary>
+/// <summary>
+/// The data plane as a whole under power cuts, killed processes, cuts in the network, clocks that jump, and lost answers (scenarios 1, 2, 7
+/// to 11, 16, 18 to 21, 24).
+/// </summary>
 public sealed class WorldTests
 {
     private const int SeedCount = 8;
@@ -51,7 +54,9 @@ public sealed class WorldTests
         await world.EndAsync();
     }
 
-    /// <summary>Scenario 29: the seal makes the last entry readable, and a retry of it acknowledged, so two disks must have it by then.</summary>
+    /// <summary>
+    /// Scenario 29: the seal makes the last entry readable, and a retry of it acknowledged, so two disks must have it by then.
+    /// </summary>
     [Fact]
     public async Task Segment_OpenedOnTwoOfThreeNodesOfWhichOneIsLeft_IsOnTwoDisksWhenItIsSealed()
     {
@@ -69,7 +74,8 @@ public sealed class WorldTests
         {
             if (command is CompleteSeal seal && seal.Segment == id.Number)
             {
-                atSeal = (seal.End, world.Metadata.State.FindPartition(partition)!.Find(id.Number)!.Replicas, world[1].Segments.Find(id)?.End);
+                atSeal = (seal.End, world.Metadata.State.FindPartition(partition)!.Find(id.Number)!.Replicas,
+                    world[1].Segments.Find(id)?.End);
             }
         };
 
@@ -97,7 +103,10 @@ public sealed class WorldTests
         found.ShouldBeOfType<ShouldAssertException>().Message.ShouldContain("0:0");
     }
 
-    /// <summary>More copies are gone for good than a partition can spare, and the operator has said so: it goes on with what is left, here the leader's copy or none.</summary>
+    /// <summary>
+    /// More copies are gone for good than a partition can spare, and the operator has said so: it goes on with what is left, here the
+    /// leader's copy or none.
+    /// </summary>
     [Theory]
     [InlineData(1, new[] { 1 })]
     [InlineData(3, new[] { 2, 3 })]

@@ -1,7 +1,8 @@
 namespace Walrus.Cluster.Tests.Worlds;
 
 /// <summary>What a node knows, and its way to propose: neither while it is cut off.</summary>
-internal sealed class WorldView(NodeIncarnation own, WorldMetadata metadata, PeerLiveness liveness, TimeProvider time, int seed) : IClusterView, IMetadataProposer
+internal sealed class WorldView(NodeIncarnation own, WorldMetadata metadata, PeerLiveness liveness, TimeProvider time, int seed)
+    : IClusterView, IMetadataProposer
 {
     private readonly Lock _gate = new();
     private readonly System.Random _random = new(seed);

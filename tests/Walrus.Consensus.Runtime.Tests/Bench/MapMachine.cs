@@ -5,8 +5,8 @@ using System.Text;
 namespace Walrus.Consensus.Runtime.Tests.Bench;
 
 /// <summary>
-/// The replicated machine of these tests: numbers by name, with put and compare-and-set, and every command that was applied in order, so that two nodes
-/// are equal only when they applied the same.
+/// The replicated machine of these tests: numbers by name, with put and compare-and-set, and every command that was applied in order, so
+/// that two nodes are equal only when they applied the same.
 /// </summary>
 internal sealed class MapMachine : IStateMachine
 {

@@ -11,7 +11,10 @@ internal static class RaftTicks
     /// <summary>Completes when the host has looked at everything that it was given before. A host that has stopped has.</summary>
     public static Task<RaftResult> SettleAsync(this RaftHost host) => host.TransferLeadershipAsync(NodeId.None).Soon();
 
-    /// <summary>Lets ticks pass until <paramref name="condition"/> holds. Their number says nothing: it may hang on a thread that hosts do not wait for, and thousands pass in a second.</summary>
+    /// <summary>
+    /// Lets ticks pass until <paramref name="condition"/> holds. Their number says nothing: it may hang on a thread that hosts do not wait
+    /// for, and thousands pass in a second.
+    /// </summary>
     public static async Task UntilAsync(ManualTime time, Func<IEnumerable<RaftHost>> hosts, Func<bool> condition, string what)
     {
         long began = TimeProvider.System.GetTimestamp();

@@ -23,7 +23,8 @@ internal sealed class SoloHost : IAsyncDisposable
     public static NodeId Node(int id) => new(id);
 
     /// <summary>A host of so many founders, itself being node 1.</summary>
-    public static async Task<SoloHost> StartAsync(int founders, Func<MemoryStore, RaftHostOptions, RaftHostOptions>? change = null, int entryBytesMax = Limits.ProposalBytesMax)
+    public static async Task<SoloHost> StartAsync(
+        int founders, Func<MemoryStore, RaftHostOptions, RaftHostOptions>? change = null, int entryBytesMax = Limits.ProposalBytesMax)
     {
         ManualTime time = new();
         MemberSet members = MemberSet.OfVoters([.. Enumerable.Range(1, founders).Select(Node)]);

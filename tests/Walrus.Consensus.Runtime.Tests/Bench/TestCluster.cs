@@ -69,7 +69,8 @@ internal sealed class TestCluster : IAsyncDisposable
         return Leader!;
     }
 
-    public Task UntilAsync(Func<bool> condition, string what) => RaftTicks.UntilAsync(Time, () => [.. Up.Select(node => node.Host!)], condition, what);
+    public Task UntilAsync(Func<bool> condition, string what) =>
+        RaftTicks.UntilAsync(Time, () => [.. Up.Select(node => node.Host!)], condition, what);
 
     /// <summary>Lets time pass until <paramref name="task"/> ends.</summary>
     public async Task<T> UntilAsync<T>(Task<T> task, string what)
@@ -78,13 +79,16 @@ internal sealed class TestCluster : IAsyncDisposable
         return await task;
     }
 
-    /// <summary>Proposes a value of its own until it is acknowledged, at whoever leads. A value whose outcome is unknown is not proposed again.</summary>
+    /// <summary>
+    /// Proposes a value of its own until it is acknowledged, at whoever leads. A value whose outcome is unknown is not proposed again.
+    /// </summary>
     public async Task PutAsync(string name, long value)
     {
         for (int tries = 0; tries < 50; tries++)
         {
             ClusterNode leader = await LeaderAsync();
-            RaftResult answer = await UntilAsync(leader.Host!.ProposeAsync(MapMachine.Put(name, value)).AsTask(), $"the end of put {name} {value}");
+            RaftResult answer =
+                await UntilAsync(leader.Host!.ProposeAsync(MapMachine.Put(name, value)).AsTask(), $"the end of put {name} {value}");
             if (answer.End == RaftOutcome.Done)
             {
                 Acknowledged.Add($"put {name} {value}");
@@ -105,7 +109,8 @@ internal sealed class TestCluster : IAsyncDisposable
         for (int tries = 0; tries < 200; tries++)
         {
             ClusterNode leader = await LeaderAsync();
-            RaftResult answer = await UntilAsync(leader.Host!.ChangeMembershipAsync(new MembershipChange(kind, new NodeId(node))).AsTask(), $"{kind} {node}");
+            RaftResult answer = await UntilAsync(
+                leader.Host!.ChangeMembershipAsync(new MembershipChange(kind, new NodeId(node))).AsTask(), $"{kind} {node}");
             if (answer.End is not (RaftOutcome.ChangePending or RaftOutcome.NotCaughtUp or RaftOutcome.NotLeader or RaftOutcome.Busy))
             {
                 return answer;
@@ -118,12 +123,16 @@ internal sealed class TestCluster : IAsyncDisposable
         throw new InvalidOperationException($"{kind} {node} was refused too often");
     }
 
-    /// <summary>All nodes that are up have applied the same, everything that was acknowledged is among it in its order, and no vote was given twice.</summary>
+    /// <summary>
+    /// All nodes that are up have applied the same, everything that was acknowledged is among it in its order, and no vote was given twice.
+    /// </summary>
     public async Task ConvergeAsync()
     {
         await LeaderAsync();
         await UntilAsync(
-            () => Up.Select(node => node.Host!.Status.Applied).Distinct().Count() == 1 && Leader is { } leader && leader.Host!.Status.Last.Index == leader.Host.Status.Applied,
+            () => Up.Select(node => node.Host!.Status.Applied).Distinct().Count() == 1
+                && Leader is { } leader
+                && leader.Host!.Status.Last.Index == leader.Host.Status.Applied,
             "all nodes at one place");
         IReadOnlyList<string> history = Leader!.Machine.History;
         foreach (ClusterNode node in Up)

@@ -4,8 +4,8 @@ using System.Collections.Concurrent;
 namespace Walrus.Consensus.Runtime.Tests.Bench;
 
 /// <summary>
-/// Joins hosts in one process: each message is written to bytes and read back, as a link would. Links can be cut. Notes every vote that leaves a node,
-/// over all its lives, so that a vote given twice is found.
+/// Joins hosts in one process: each message is written to bytes and read back, as a link would. Links can be cut. Notes every vote that
+/// leaves a node, over all its lives, so that a vote given twice is found.
 /// </summary>
 internal sealed class TestNetwork
 {

@@ -110,7 +110,8 @@ public sealed class ClusterTests
         await using TestCluster cluster = await TestCluster.StartAsync(3);
         ClusterNode old = await cluster.LeaderAsync();
         ClusterNode next = cluster.Nodes.First(node => node != old);
-        await cluster.UntilAsync(() => old.Host!.Status.Followers.All(follower => follower.Matched == old.Host.Status.Last.Index), "all caught up");
+        await cluster.UntilAsync(
+            () => old.Host!.Status.Followers.All(follower => follower.Matched == old.Host.Status.Last.Index), "all caught up");
         (await old.Host!.TransferLeadershipAsync(next.Id).Soon()).End.ShouldBe(RaftOutcome.Done);
         await cluster.UntilAsync(() => cluster.Leader == next, "the other to lead");
         await cluster.PutAsync("x", 1);

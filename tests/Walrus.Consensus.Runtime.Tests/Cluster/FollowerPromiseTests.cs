@@ -9,8 +9,9 @@ using Walrus.Testing.Faults;
 namespace Walrus.Consensus.Runtime.Tests.Cluster;
 
 /// <summary>
-/// One follower and a script of messages that makes it do everything that a follower does: take entries, replace some, vote, receive and install a
-/// snapshot, go on behind it. Its disk fails at each call in turn, then the power goes; what it promised before must be there afterwards.
+/// One follower and a script of messages that makes it do everything that a follower does: take entries, replace some, vote, receive and
+/// install a snapshot, go on behind it. Its disk fails at each call in turn, then the power goes; what it promised before must be there
+/// afterwards.
 /// </summary>
 public sealed class FollowerPromiseTests
 {
@@ -61,7 +62,8 @@ public sealed class FollowerPromiseTests
         return isOver;
     }
 
-    private static async Task<bool> PlayAsync(FaultFileSystem files, ManualTime time, FsyncSchedule fsync, ConcurrentQueue<Message> promises, List<Message> given)
+    private static async Task<bool> PlayAsync(
+        FaultFileSystem files, ManualTime time, FsyncSchedule fsync, ConcurrentQueue<Message> promises, List<Message> given)
     {
         LogEngine? engine = null;
         RaftHost? host = null;
@@ -100,17 +102,20 @@ public sealed class FollowerPromiseTests
     private static IEnumerable<Message> Script()
     {
         yield return Append(Two, 1, 0, 0, [.. Entries(1, 6, 1)], 3);
-        yield return new VoteRequest(Three, Me, new Term(2), new LogPosition(new LogIndex(6), new Term(1)), IsPreVote: false, IsTransfer: true);
+        yield return new VoteRequest(
+            Three, Me, new Term(2), new LogPosition(new LogIndex(6), new Term(1)), IsPreVote: false, IsTransfer: true);
         yield return Append(Three, 2, 4, 1, [.. Entries(5, 9, 2)], 4);
         yield return Append(Three, 2, 9, 2, [.. Entries(10, 40, 2)], 20);
         yield return Append(Two, 4, 20, 2, [.. Entries(21, 30, 4)], 25);
         for (int at = 0; at < SnapshotBytes.Length; at += 1_000)
         {
-            yield return new SnapshotChunk(Two, Me, new Term(4), Snapshot, at, SnapshotBytes.AsMemory(at, Math.Min(1_000, SnapshotBytes.Length - at)));
+            yield return new SnapshotChunk(
+                Two, Me, new Term(4), Snapshot, at, SnapshotBytes.AsMemory(at, Math.Min(1_000, SnapshotBytes.Length - at)));
         }
 
         yield return Append(Two, 4, 50, 4, [.. Entries(51, 60, 4)], 55);
-        yield return new VoteRequest(Three, Me, new Term(9), new LogPosition(new LogIndex(70), new Term(4)), IsPreVote: false, IsTransfer: true);
+        yield return new VoteRequest(
+            Three, Me, new Term(9), new LogPosition(new LogIndex(70), new Term(4)), IsPreVote: false, IsTransfer: true);
     }
 
     private static void Check(RaftStatus status, IEnumerable<Message> promises, List<Message> given, int failAt)
@@ -121,8 +126,10 @@ public sealed class FollowerPromiseTests
             promise.Term.ShouldBeLessThanOrEqualTo(status.Term, $"at call {failAt}");
             if (promise is AppendReply { IsRejected: false } reply)
             {
-                // Void from the moment at which a later leader asks to replace it, whether the replacement is there yet or not (paper, section 5.3).
-                LogIndex kept = given.OfType<AppendRequest>().Where(append => append.Term > reply.Term).Select(append => append.Previous.Index)
+                // Void from the moment at which a later leader asks to replace it, whether the replacement is there yet or not (paper,
+                // section 5.3).
+                LogIndex kept = given.OfType<AppendRequest>().Where(append => append.Term > reply.Term)
+                    .Select(append => append.Previous.Index)
                     .Append(reply.Index).Aggregate(LogIndex.Min);
                 status.Last.Index.ShouldBeGreaterThanOrEqualTo(kept, $"at call {failAt}");
             }
@@ -138,7 +145,8 @@ public sealed class FollowerPromiseTests
         }
 
         NodeId rival = vote.To == Two ? Three : Two;
-        host.Receive(new VoteRequest(rival, Me, vote.Term, new LogPosition(new LogIndex(1_000), vote.Term), IsPreVote: false, IsTransfer: true));
+        host.Receive(
+            new VoteRequest(rival, Me, vote.Term, new LogPosition(new LogIndex(1_000), vote.Term), IsPreVote: false, IsTransfer: true));
         await RaftTicks.UntilAsync(time, () => [host], () => sent.OfType<VoteReply>().Any(), "the answer");
         sent.OfType<VoteReply>().ShouldAllBe(reply => !reply.IsGranted);
     }
@@ -165,7 +173,8 @@ public sealed class FollowerPromiseTests
         }
     }
 
-    private static IEnumerable<byte> Framed(string command) => [.. BitConverter.GetBytes(command.Length), .. Encoding.ASCII.GetBytes(command)];
+    private static IEnumerable<byte> Framed(string command) =>
+        [.. BitConverter.GetBytes(command.Length), .. Encoding.ASCII.GetBytes(command)];
 
     private sealed class Wire(ConcurrentQueue<Message> sent) : IRaftTransport
     {

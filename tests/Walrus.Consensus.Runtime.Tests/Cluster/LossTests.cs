@@ -69,7 +69,8 @@ public sealed class LossTests
     [Fact]
     public async Task Node_WhoseSnapshotIsDamaged_SaysSo()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync(3, options => options with { Snapshots = new SnapshotPolicy { Entries = 5, EntriesKept = 0 } });
+        await using TestCluster cluster =
+            await TestCluster.StartAsync(3, options => options with { Snapshots = new SnapshotPolicy { Entries = 5, EntriesKept = 0 } });
         await PutAsync(cluster, 20);
         await cluster.UntilAsync(() => cluster.Nodes.TrueForAll(node => LogOf(node.Engine).Partitions[0].Start.Value > 1), "snapshots");
         ClusterNode lost = await StopAFollowerAsync(cluster);
@@ -103,7 +104,8 @@ public sealed class LossTests
         ClusterNode lost = await StopAFollowerAsync(cluster);
         ClusterNode other = cluster.Add(9);
         other.Disk = lost.Disk;
-        RaftIdentityException refused = await Should.ThrowAsync<RaftIdentityException>(() => other.StartAsync(RaftStart.Resume, MemberSet.Empty));
+        RaftIdentityException refused =
+            await Should.ThrowAsync<RaftIdentityException>(() => other.StartAsync(RaftStart.Resume, MemberSet.Empty));
         (refused.Found, refused.Wanted).ShouldBe((lost.Id, other.Id));
         await other.StopAsync();
         await lost.StartAsync(RaftStart.Resume, MemberSet.Empty);
@@ -141,9 +143,13 @@ public sealed class LossTests
         await engine.DisposeAsync();
     }
 
-    private static Topic LogOf(LogEngine engine) => engine.Topics.Single(topic => topic.Name.Value.Contains("raft.log", StringComparison.Ordinal));
+    private static Topic LogOf(LogEngine engine) =>
+        engine.Topics.Single(topic => topic.Name.Value.Contains("raft.log", StringComparison.Ordinal));
 
-    /// <summary>With one of the other two gone, a majority would need its vote. The leader that comes back asks it from the beginning, and it follows.</summary>
+    /// <summary>
+    /// With one of the other two gone, a majority would need its vote. The leader that comes back asks it from the beginning, and it
+    /// follows.
+    /// </summary>
     private static async Task CheckItDoesNotVoteAsync(TestCluster cluster, ClusterNode lost)
     {
         ClusterNode leader = await cluster.LeaderAsync();
@@ -175,6 +181,7 @@ public sealed class LossTests
         (await cluster.ChangeAsync(MembershipChangeKind.Promote, 7)).End.ShouldBe(RaftOutcome.Done);
         await cluster.ConvergeAsync();
         back.Host!.Status.Members.IsVoter(back.Id).ShouldBeTrue();
-        back.Engine.Topics.Count(topic => StoreNames.TryParse(topic.Name, out StoreTopicKind kind, out _) && kind == StoreTopicKind.Log).ShouldBe(1, "what was lost is gone");
+        back.Engine.Topics.Count(topic => StoreNames.TryParse(topic.Name, out StoreTopicKind kind, out _) && kind == StoreTopicKind.Log)
+            .ShouldBe(1, "what was lost is gone");
     }
 }

@@ -75,7 +75,11 @@ public sealed class SnapshotTests
 
         // The next leader has the entries themselves.
         (leader, term) = (new NodeId(3), new Term(2));
-        LogEntry[] entries = [.. Enumerable.Range(1, 30).Select(index => new LogEntry(new LogIndex(index), term, EntryKind.Command, MapMachine.Put("x", index)))];
+        LogEntry[] entries =
+        [
+            .. Enumerable.Range(1, 30)
+            .Select(index => new LogEntry(new LogIndex(index), term, EntryKind.Command, MapMachine.Put("x", index))),
+        ];
         node.Host.Receive(new AppendRequest(leader, node.Id, term, LogPosition.Zero, entries, new LogIndex(30))).ShouldBeTrue();
         await cluster.UntilAsync(() => Base(node) > 0, "a compacted log");
         await cluster.UntilAsync(() => RaftTopics(node).Count() == 2, "the log and the node's own snapshot alone");
@@ -97,7 +101,9 @@ public sealed class SnapshotTests
         await cluster.ConvergeAsync();
     }
 
-    /// <summary>With the first number there is no room for the snapshot's topic, with the second for that, but not for its name in the node's state.</summary>
+    /// <summary>
+    /// With the first number there is no room for the snapshot's topic, with the second for that, but not for its name in the node's state.
+    /// </summary>
     [Theory]
     [InlineData(0)]
     [InlineData(20)]
@@ -180,8 +186,10 @@ public sealed class SnapshotTests
         }
     }
 
-    private static IEnumerable<Topic> RaftTopics(ClusterNode node) => node.Engine.Topics.Where(topic => StoreNames.TryParse(topic.Name, out _, out _));
+    private static IEnumerable<Topic> RaftTopics(ClusterNode node) =>
+        node.Engine.Topics.Where(topic => StoreNames.TryParse(topic.Name, out _, out _));
 
     private static long Base(ClusterNode node) =>
-        RaftTopics(node).Where(topic => topic.Name.Value.Contains("log", StringComparison.Ordinal)).Max(topic => topic.Partitions[0].Start.Value) - 1;
+        RaftTopics(node).Where(topic => topic.Name.Value.Contains("log", StringComparison.Ordinal))
+            .Max(topic => topic.Partitions[0].Start.Value) - 1;
 }

@@ -81,5 +81,8 @@ public sealed class PendingProposalsTests
     private static LogPosition At(long index, long term) => new(new LogIndex(index), new Term(term));
 
     private List<string> Ends(LogPosition committed) =>
-        [.. _pending.TakeThrough(committed.Index).Select(ended => $"{ended.Proposal} {(ended.Position == committed ? "committed" : "lost")}")];
+        [
+            .. _pending.TakeThrough(committed.Index)
+            .Select(ended => $"{ended.Proposal} {(ended.Position == committed ? "committed" : "lost")}"),
+        ];
 }

@@ -18,7 +18,8 @@ public sealed class PendingReadsTests
     public void Read_Refused_EndsAtOnce() => _reads.Concluded(new ReadResult(Ask("a"), IsConfirmed: false, default)).ShouldBe("a");
 
     [Fact]
-    public void Read_NotKnown_SaysNothing() => _reads.Concluded(new ReadResult(new ReadRequest(99), IsConfirmed: true, default)).ShouldBeNull();
+    public void Read_NotKnown_SaysNothing() =>
+        _reads.Concluded(new ReadResult(new ReadRequest(99), IsConfirmed: true, default)).ShouldBeNull();
 
     [Fact]
     public void TakeThrough_SeveralIndexes_EndsThoseThatAreReached()

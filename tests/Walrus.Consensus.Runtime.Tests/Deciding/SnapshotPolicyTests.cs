@@ -24,6 +24,7 @@ public sealed class SnapshotPolicyTests
     public void Defaults_AreTheLimits()
     {
         SnapshotPolicy policy = new();
-        (policy.Entries, policy.Bytes, policy.EntriesKept).ShouldBe((Limits.SnapshotEntriesDefault, Limits.SnapshotAfterBytesDefault, Limits.EntriesKeptDefault));
+        (policy.Entries, policy.Bytes, policy.EntriesKept)
+            .ShouldBe((Limits.SnapshotEntriesDefault, Limits.SnapshotAfterBytesDefault, Limits.EntriesKeptDefault));
     }
 }

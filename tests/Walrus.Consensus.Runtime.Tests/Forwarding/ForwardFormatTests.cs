@@ -28,7 +28,8 @@ public sealed class ForwardFormatTests
     {
         RaftOutcome drawn = (RaftOutcome)Math.Abs(end % 7);
         byte[] machine = drawn == RaftOutcome.Done ? bytes : [];
-        RaftResult answer = new(drawn, new LogPosition(new LogIndex(1 + Math.Abs((long)index)), new Term(3)), new NodeId(Math.Abs((long)index) % 5));
+        RaftResult answer =
+            new(drawn, new LogPosition(new LogIndex(1 + Math.Abs((long)index)), new Term(3)), new NodeId(Math.Abs((long)index) % 5));
         byte[] written = [.. ForwardFormat.WriteResponseHeader(answer), .. machine];
         ForwardFormat.TryReadAnswer(written, out RaftResult read, out ReadOnlySpan<byte> rest).ShouldBeTrue();
         read.ShouldBe(answer);
@@ -59,7 +60,8 @@ public sealed class ForwardFormatTests
         Refuses(good, at: 19, value: 0xff, "a negative term");
         Refuses(good, at: 27, value: 0xff, "a negative node");
         Refuses(ForwardFormat.WriteResponseHeader(Done with { Position = LogPosition.Zero }), at: 0, value: 1, "done at no place");
-        ForwardFormat.TryReadAnswer([.. ForwardFormat.WriteResponseHeader(Done with { End = RaftOutcome.Busy }), 1], out _, out _).ShouldBeFalse("busy, with a machine's answer");
+        ForwardFormat.TryReadAnswer([.. ForwardFormat.WriteResponseHeader(Done with { End = RaftOutcome.Busy }), 1], out _, out _)
+            .ShouldBeFalse("busy, with a machine's answer");
         ForwardFormat.TryReadAnswer([.. good, .. new byte[Limits.ForwardAnswerBytesMax]], out _, out _).ShouldBeTrue();
         ForwardFormat.TryReadAnswer([.. good, .. new byte[Limits.ForwardAnswerBytesMax + 1]], out _, out _).ShouldBeFalse();
     }

@@ -96,5 +96,7 @@ public sealed class ForwardServiceTests
     }
 
     private Task<PeerReply> AskAsync(int kind, byte[] bytes, CancellationToken cancellationToken = default) =>
-        _service.HandleAsync(new PeerMessage(ForwardingCluster.OptionsOf(Node(2)).Identity, 3, new Peers.MessageKind((ushort)kind), bytes), cancellationToken).AsTask();
+        _service.HandleAsync(
+            new PeerMessage(ForwardingCluster.OptionsOf(Node(2)).Identity, 3, new Peers.MessageKind((ushort)kind), bytes),
+            cancellationToken).AsTask();
 }

@@ -5,7 +5,10 @@ using Walrus.Testing;
 
 namespace Walrus.Consensus.Runtime.Tests.Forwarding;
 
-/// <summary>A <see cref="TestCluster"/> whose nodes also propose through one another. Raft's messages go their own way, so that only requests are lost when links are.</summary>
+/// <summary>
+/// A <see cref="TestCluster"/> whose nodes also propose through one another. Raft's messages go their own way, so that only requests are
+/// lost when links are.
+/// </summary>
 internal sealed class ForwardingCluster : IAsyncDisposable
 {
     public static readonly PeerChannel Channel = new(3, PeerLane.Urgent);

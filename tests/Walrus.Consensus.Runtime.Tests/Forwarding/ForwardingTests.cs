@@ -21,7 +21,8 @@ public sealed class ForwardingTests
             follower.Host!.Status.Applied.ShouldBeGreaterThanOrEqualTo(answer.Position.Index);
         }
 
-        (await cluster.UntilAsync(cluster[follower].ProposeAsync(MapMachine.CompareAndSet("x", 5, 6), Never).AsTask())).Answer.ShouldBe(true);
+        (await cluster.UntilAsync(cluster[follower].ProposeAsync(MapMachine.CompareAndSet("x", 5, 6), Never).AsTask()))
+            .Answer.ShouldBe(true);
     }
 
     [Fact]
@@ -64,7 +65,9 @@ public sealed class ForwardingTests
             ClusterNode next = cluster.Cluster.Nodes.First(node => node != old && node != learner);
             foreach (ClusterNode node in cluster.Cluster.Nodes)
             {
-                proposals.AddRange(Enumerable.Range(0, 5).Select(value => cluster[node].ProposeAsync(MapMachine.Put($"n{node.Id}r{round}", value), Never).AsTask()));
+                proposals.AddRange(
+                    Enumerable.Range(0, 5)
+                        .Select(value => cluster[node].ProposeAsync(MapMachine.Put($"n{node.Id}r{round}", value), Never).AsTask()));
             }
 
             await old.Host!.TransferLeadershipAsync(next.Id);
@@ -141,7 +144,8 @@ public sealed class ForwardingTests
         for (int value = 0; value < broken.Length; value++)
         {
             cluster.Codec.OnEncode = broken[value];
-            (await cluster.UntilAsync(cluster[follower].ProposeAsync(MapMachine.Put("x", value), Never).AsTask())).End.ShouldBe(RaftOutcome.Unknown);
+            (await cluster.UntilAsync(cluster[follower].ProposeAsync(MapMachine.Put("x", value), Never).AsTask())).End
+                .ShouldBe(RaftOutcome.Unknown);
         }
 
         cluster.Codec.OnEncode = () => new byte[sizeof(long)];

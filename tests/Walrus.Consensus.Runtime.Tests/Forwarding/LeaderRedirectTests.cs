@@ -56,7 +56,8 @@ public sealed class LeaderRedirectTests
 
     [Fact]
     public void After_ANodeThatNamesItself_Pauses() =>
-        new LeaderRedirect(Node(1), isRepeatable: false).After(Node(2), new RaftResult(RaftOutcome.NotLeader, Leader: Node(2))).ShouldBe(RedirectStep.Pause);
+        new LeaderRedirect(Node(1), isRepeatable: false).After(Node(2), new RaftResult(RaftOutcome.NotLeader, Leader: Node(2)))
+            .ShouldBe(RedirectStep.Pause);
 
     private static RaftStatus Status(Role role, int leader) =>
         new(Node(1), role, Node(leader), new Term(1), LogPosition.Zero, LogIndex.Zero, LogIndex.Zero, MemberSet.Empty, [], null);

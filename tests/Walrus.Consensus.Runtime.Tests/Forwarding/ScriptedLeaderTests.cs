@@ -51,7 +51,8 @@ public sealed class ScriptedLeaderTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task Leader_ThatIsDoneWhileThisNodeStops_LeavesTheProposalUnknown()
     {
-        RaftClient client = await StartAsync((_, _) => Reply(new RaftResult(RaftOutcome.Done, new LogPosition(new LogIndex(9), new Term(1)), Node(2)), [1]));
+        RaftClient client = await StartAsync((_, _) =>
+            Reply(new RaftResult(RaftOutcome.Done, new LogPosition(new LogIndex(9), new Term(1)), Node(2)), [1]));
         Task<RaftResult> proposal = client.ProposeAsync(MapMachine.Put("x", 1), CancellationToken.None).AsTask();
         await UntilAsync(() => _asked.Count == 1);
         await _solo!.DisposeAsync();
@@ -117,7 +118,8 @@ public sealed class ScriptedLeaderTests : IAsyncLifetime, IDisposable
         await using SoloHost solo = await SoloHost.StartAsync(1);
         RaftClient client = new(ForwardingCluster.Channel, new MapAnswerCodec(), TimeProvider.System);
         PeerOptions options = ForwardingCluster.OptionsOf(Node(1)) with { FrameBytesMax = Limits.ForwardAnswerBytesMax };
-        await using PeerNetwork network = new(options, new PeerServices(), _memory, new Random(1), TimeProvider.System, NullLoggerFactory.Instance);
+        await using PeerNetwork network =
+            new(options, new PeerServices(), _memory, new Random(1), TimeProvider.System, NullLoggerFactory.Instance);
         Should.Throw<ArgumentException>(() => client.Join(network, solo.Host));
         await Should.ThrowAsync<InvalidOperationException>(client.ProposeAsync(new byte[1], CancellationToken.None).AsTask());
     }
@@ -145,8 +147,10 @@ public sealed class ScriptedLeaderTests : IAsyncLifetime, IDisposable
     private static PeerReply? Reply(RaftResult answer, byte[]? machine = null) =>
         PeerReply.Answer(new PeerPayload(ForwardFormat.WriteResponseHeader(answer), machine));
 
-    /// <summary>Node 1 follows node 2; nodes 2 and 3 answer as <paramref name="script"/> says, which gets who is asked and the how many-th question that is; null is no answer.
-    /// Requests of node 1 time out by the clock <paramref name="wire"/>.</summary>
+    /// <summary>
+    /// Node 1 follows node 2; nodes 2 and 3 answer as <paramref name="script"/> says, which gets who is asked and the how many-th question
+    /// that is; null is no answer. Requests of node 1 time out by the clock <paramref name="wire"/>.
+    /// </summary>
     private async Task<RaftClient> StartAsync(Func<NodeId, int, PeerReply?> script, TimeSpan? timeout = null, TimeProvider? wire = null)
     {
         _solo = await SoloHost.StartAsync(3);
@@ -159,7 +163,10 @@ public sealed class ScriptedLeaderTests : IAsyncLifetime, IDisposable
         foreach (NodeId id in new[] { Node(2), Node(3) })
         {
             Scripted scripted = new(this, id, script);
-            NewNetwork(id, new PeerServices().OnRequest(ForwardingCluster.Channel, RaftClient.ProposalKind, scripted).OnRequest(ForwardingCluster.Channel, RaftClient.ReadKind, scripted)).Start();
+            NewNetwork(
+                id,
+                new PeerServices().OnRequest(ForwardingCluster.Channel, RaftClient.ProposalKind, scripted)
+                    .OnRequest(ForwardingCluster.Channel, RaftClient.ReadKind, scripted)).Start();
             await own.SetPeer(id, ForwardingCluster.AddressOf(id)).WaitConnectedAsync(PeerLane.Urgent, CancellationToken.None).Soon();
         }
 
@@ -171,7 +178,8 @@ public sealed class ScriptedLeaderTests : IAsyncLifetime, IDisposable
 
     private PeerNetwork NewNetwork(NodeId id, PeerServices services, TimeProvider? time = null)
     {
-        PeerNetwork network = new(ForwardingCluster.OptionsOf(id), services, _memory, new Random(1), time ?? TimeProvider.System, NullLoggerFactory.Instance);
+        PeerNetwork network =
+            new(ForwardingCluster.OptionsOf(id), services, _memory, new Random(1), time ?? TimeProvider.System, NullLoggerFactory.Instance);
         _memory.Listen(ForwardingCluster.AddressOf(id).ToEndPoint(), network.AcceptAsync);
         _networks.Add(network);
         return network;

@@ -21,7 +21,14 @@ public sealed class PeerTransportTests
         MemberSet founders = MemberSet.OfVoters(Node(1), Node(2), Node(3));
         for (int id = 1; id <= 3; id++)
         {
-            await StartAsync(id, options => options with { Start = RaftStart.Found, InitialMembers = founders, Snapshots = new SnapshotPolicy { Entries = 20, EntriesKept = 2 } });
+            await StartAsync(
+                id,
+                options => options with
+                {
+                    Start = RaftStart.Found,
+                    InitialMembers = founders,
+                    Snapshots = new SnapshotPolicy { Entries = 20, EntriesKept = 2 },
+                });
         }
 
         await UntilAsync(() => Leader is { Host.Status.Applied.Value: > 0 }, "a leader");
@@ -34,7 +41,8 @@ public sealed class PeerTransportTests
 
         await UntilAsync(() => _nodes.TrueForAll(node => node.IsCompacted), "compacted logs");
         LinkedNode four = await StartAsync(4, options => options with { Start = RaftStart.Join });
-        Task<RaftResult> added = Leader!.Host.ChangeMembershipAsync(new MembershipChange(MembershipChangeKind.AddLearner, four.Id)).AsTask();
+        Task<RaftResult> added =
+            Leader!.Host.ChangeMembershipAsync(new MembershipChange(MembershipChangeKind.AddLearner, four.Id)).AsTask();
         await UntilAsync(() => added.IsCompleted, "the learner to be added");
         (await added).End.ShouldBe(RaftOutcome.Done);
         await UntilAsync(() => _nodes.All(node => node.Machine.History.Count == 60), "all to have all");
@@ -54,18 +62,25 @@ public sealed class PeerTransportTests
         {
             await StartAsync(
                 (int)RaftMember.NodeOf(member).Value,
-                options => options with { Raft = options.Raft with { Id = member }, Start = RaftStart.Found, InitialMembers = MemberSet.OfVoters(members) });
+                options => options with
+                {
+                    Raft = options.Raft with { Id = member },
+                    Start = RaftStart.Found,
+                    InitialMembers = MemberSet.OfVoters(members),
+                });
         }
 
         await UntilAsync(() => Leader is { Host.Status.Applied.Value: > 0 }, "a leader");
         foreach (NodeId next in members.Append(members[0]))
         {
-            await UntilAsync(() => Leader is { } leads && _nodes.TrueForAll(node => node.Host.Status.Leader == leads.Host.Status.Id), "all to follow");
+            await UntilAsync(
+                () => Leader is { } leads && _nodes.TrueForAll(node => node.Host.Status.Leader == leads.Host.Status.Id), "all to follow");
             LinkedNode heir = _nodes.Single(node => node.Id == RaftMember.NodeOf(next));
             if (!heir.Host.Status.IsLeader)
             {
                 _ = Leader!.Host.TransferLeadershipAsync(next).AsTask();
-                await UntilAsync(() => heir.Host.Status is { IsLeader: true } status && status.Applied == status.Last.Index, $"member {next} to lead");
+                await UntilAsync(
+                    () => heir.Host.Status is { IsLeader: true } status && status.Applied == status.Last.Index, $"member {next} to lead");
             }
 
             Task<RaftResult> proposal = heir.Host.ProposeAsync(MapMachine.Put("x", next.Value)).AsTask();
@@ -91,14 +106,23 @@ public sealed class PeerTransportTests
         });
         PeerTransport transport = new();
         await using PeerNetwork network = new(
-            new PeerOptions { Identity = Identity(1) }, new PeerServices(), _memory, new Random(1), TimeProvider.System, NullLoggerFactory.Instance);
+            new PeerOptions { Identity = Identity(1) },
+            new PeerServices(),
+            _memory,
+            new Random(1),
+            TimeProvider.System,
+            NullLoggerFactory.Instance);
         transport.Join(network, solo.Host);
-        await transport.HandleAsync(From(2, Encode(new VoteRequest(Node(2), Node(1), new Term(5), LogPosition.Zero, IsPreVote: false, IsTransfer: false))), CancellationToken.None);
+        await transport.HandleAsync(
+            From(2, Encode(new VoteRequest(Node(2), Node(1), new Term(5), LogPosition.Zero, IsPreVote: false, IsTransfer: false))),
+            CancellationToken.None);
         await solo.Host.SettleAsync();
         solo.Sent.ShouldBeEmpty("that vote was the lost store's to give, and is in nobody's hands now");
         solo.Host.Status.Term.ShouldBe(Term.Zero);
 
-        await transport.HandleAsync(From(2, Encode(new VoteRequest(Node(2), present, new Term(5), LogPosition.Zero, IsPreVote: false, IsTransfer: false))), CancellationToken.None);
+        await transport.HandleAsync(
+            From(2, Encode(new VoteRequest(Node(2), present, new Term(5), LogPosition.Zero, IsPreVote: false, IsTransfer: false))),
+            CancellationToken.None);
         await solo.UntilAsync(() => !solo.Sent.IsEmpty, "the vote");
         solo.Sent.Single().ShouldBeOfType<VoteReply>().From.ShouldBe(present);
     }
@@ -122,12 +146,19 @@ public sealed class PeerTransportTests
         PeerTransport transport = new();
         await transport.HandleAsync(From(2, []), CancellationToken.None);
         await using PeerNetwork network = new(
-            new PeerOptions { Identity = Identity(1) }, new PeerServices(), _memory, new Random(1), TimeProvider.System, NullLoggerFactory.Instance);
+            new PeerOptions { Identity = Identity(1) },
+            new PeerServices(),
+            _memory,
+            new Random(1),
+            TimeProvider.System,
+            NullLoggerFactory.Instance);
         transport.Join(network, solo.Host);
         await transport.HandleAsync(From(2, [1, 2, 3]), CancellationToken.None);
-        await transport.HandleAsync(From(2, Encode(new Heartbeat(Node(3), Node(1), new Term(5), LogIndex.Zero, 0))), CancellationToken.None);
+        await transport.HandleAsync(
+            From(2, Encode(new Heartbeat(Node(3), Node(1), new Term(5), LogIndex.Zero, 0))), CancellationToken.None);
         Interlocked.Read(ref unreadable).ShouldBe(2);
-        await transport.HandleAsync(From(2, Encode(new Heartbeat(Node(2), Node(1), new Term(1), LogIndex.Zero, 0))), CancellationToken.None);
+        await transport.HandleAsync(
+            From(2, Encode(new Heartbeat(Node(2), Node(1), new Term(1), LogIndex.Zero, 0))), CancellationToken.None);
         await solo.UntilAsync(() => solo.Host.Status.Leader == Node(2), "following");
         solo.Host.Status.Term.ShouldBe(new Term(1));
     }
@@ -142,7 +173,12 @@ public sealed class PeerTransportTests
         PeerTransport transport = new();
         transport.Send(new TimeoutNow(Node(1), Node(2), new Term(1)));
         await using PeerNetwork network = new(
-            new PeerOptions { Identity = Identity(1) }, new PeerServices(), _memory, new Random(1), TimeProvider.System, NullLoggerFactory.Instance);
+            new PeerOptions { Identity = Identity(1) },
+            new PeerServices(),
+            _memory,
+            new Random(1),
+            TimeProvider.System,
+            NullLoggerFactory.Instance);
         transport.Join(network, solo.Host);
         transport.Send(new TimeoutNow(Node(1), Node(2), new Term(1)));
         await solo.Host.SettleAsync();
@@ -156,16 +192,26 @@ public sealed class PeerTransportTests
     {
         await using SoloHost solo = await SoloHost.StartAsync(1);
         await using PeerNetwork network = new(
-            new PeerOptions { Identity = Identity(1), FrameBytesMax = Limits.MessageBytesMax - 1 }, new PeerServices(), _memory, new Random(1), TimeProvider.System, NullLoggerFactory.Instance);
+            new PeerOptions { Identity = Identity(1), FrameBytesMax = Limits.MessageBytesMax - 1 },
+            new PeerServices(),
+            _memory,
+            new Random(1),
+            TimeProvider.System,
+            NullLoggerFactory.Instance);
         Should.Throw<ArgumentException>(() => new PeerTransport().Join(network, solo.Host));
     }
 
     private LinkedNode? Leader => _nodes.Where(node => node.Host.Status.IsLeader).MaxBy(node => node.Host.Status.Term);
 
-    private static ProgressState StateOfTwo(SoloHost solo) => solo.Host.Status.Followers.FirstOrDefault(follower => follower.Id == Node(2)).State;
+    private static ProgressState StateOfTwo(SoloHost solo) =>
+        solo.Host.Status.Followers.FirstOrDefault(follower => follower.Id == Node(2)).State;
 
     private static PeerIdentity Identity(int id) =>
-        new(new ClusterId(new Guid("0f3a6f0e-1111-2222-3333-444455556666")), Node(id), new Incarnation(1), new PeerAddress("10.0.0." + id, 7000));
+        new(
+            new ClusterId(new Guid("0f3a6f0e-1111-2222-3333-444455556666")),
+            Node(id),
+            new Incarnation(1),
+            new PeerAddress("10.0.0." + id, 7000));
 
     private static PeerMessage From(int id, byte[] payload) => new(Identity(id), PeerTransport.Channel.Number, PeerTransport.Kind, payload);
 

@@ -72,5 +72,6 @@ public sealed class InboxTests
 
     private static Message Small => new TimeoutNow(new NodeId(2), new NodeId(1), new Term(1));
 
-    private static Snapshot Some => new(new LogPosition(new LogIndex(1), new Term(1)), MemberSet.OfVoters(new NodeId(1)), Limits.SnapshotBytesMax, 0);
+    private static Snapshot Some =>
+        new(new LogPosition(new LogIndex(1), new Term(1)), MemberSet.OfVoters(new NodeId(1)), Limits.SnapshotBytesMax, 0);
 }

@@ -25,11 +25,13 @@ public sealed class OptionsTests
 
     [Fact]
     public void Check_FounderWhoIsNotAmongTheFounders_IsRefused() =>
-        Refused(Options() with { Start = RaftStart.Found, InitialMembers = MemberSet.OfVoters(new NodeId(2)) }).ShouldContain("node 1", Case.Insensitive);
+        Refused(Options() with { Start = RaftStart.Found, InitialMembers = MemberSet.OfVoters(new NodeId(2)) })
+            .ShouldContain("node 1", Case.Insensitive);
 
     [Fact]
     public async Task Start_WithAnOptionOfTheCoreOutOfRange_IsRefused() =>
-        await Should.ThrowAsync<ArgumentException>(() => SoloHost.StartAsync(1, (_, options) => options with { Raft = options.Raft with { ElectionTicks = 1 } }));
+        await Should.ThrowAsync<ArgumentException>(() =>
+            SoloHost.StartAsync(1, (_, options) => options with { Raft = options.Raft with { ElectionTicks = 1 } }));
 
     [Fact]
     public void Outcome_OfADeposedLeadersProposal_IsWaitedForLongerThanAnElectionTakes() =>
@@ -40,10 +42,12 @@ public sealed class OptionsTests
     {
         ((long)Limits.RaftBatchBytesMax).ShouldBeLessThan(Limits.JournalFileBytesDefault / 2);
         LogTopic.EntryBytesMax((int)(Limits.JournalFileBytesDefault / 2)).ShouldBeGreaterThan(Limits.ProposalBytesMax);
-        Limits.RaftInputsAtOnceMax.ShouldBeGreaterThanOrEqualTo(Limits.RaftInboxMessagesMax + Limits.RaftRequestsMax, "a burst is taken whole");
+        Limits.RaftInputsAtOnceMax.ShouldBeGreaterThanOrEqualTo(
+            Limits.RaftInboxMessagesMax + Limits.RaftRequestsMax, "a burst is taken whole");
     }
 
-    private static RaftHostOptions Options() => new() { Raft = new RaftOptions { Id = new NodeId(1) }, Jitter = _ => 0, Time = new ManualTime() };
+    private static RaftHostOptions Options() =>
+        new() { Raft = new RaftOptions { Id = new NodeId(1) }, Jitter = _ => 0, Time = new ManualTime() };
 
     private static string Refused(RaftHostOptions options) => Should.Throw<ArgumentException>(options.Check).Message;
 }

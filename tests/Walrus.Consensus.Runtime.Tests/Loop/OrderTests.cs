@@ -12,7 +12,8 @@ public sealed class OrderTests
         await using SoloHost solo = await StartAsync(3);
         TaskCompletionSource hold = new();
         solo.Store.Hold = hold;
-        solo.Host.Receive(new VoteRequest(Node(2), Node(1), new Term(3), LogPosition.Zero, IsPreVote: false, IsTransfer: false)).ShouldBeTrue();
+        solo.Host.Receive(new VoteRequest(Node(2), Node(1), new Term(3), LogPosition.Zero, IsPreVote: false, IsTransfer: false))
+            .ShouldBeTrue();
         await solo.Store.Held.Task.Soon();
         solo.Sent.ShouldBeEmpty();
         solo.Store.Hold = null;
@@ -27,17 +28,20 @@ public sealed class OrderTests
     {
         await using SoloHost solo = await StartAsync(3);
         await ProposalTests.ElectAsync(solo);
-        solo.Host.Receive(new AppendReply(Node(2), Node(1), solo.Host.Status.Term, new LogIndex(1), IsRejected: false, LogPosition.Zero)).ShouldBeTrue();
+        solo.Host.Receive(new AppendReply(Node(2), Node(1), solo.Host.Status.Term, new LogIndex(1), IsRejected: false, LogPosition.Zero))
+            .ShouldBeTrue();
         await solo.UntilAsync(() => solo.Host.Status.Applied.Value == 1, "the first commit");
         TaskCompletionSource hold = new();
         solo.Store.Hold = hold;
         Task<RaftResult> proposal = solo.Host.ProposeAsync(MapMachine.Put("x", 1)).AsTask();
         await solo.Store.Held.Task.Soon();
-        solo.Sent.OfType<AppendRequest>().ShouldContain(append => append.To == Node(2) && append.Entries.Any(entry => entry.Kind == EntryKind.Command));
+        solo.Sent.OfType<AppendRequest>()
+            .ShouldContain(append => append.To == Node(2) && append.Entries.Any(entry => entry.Kind == EntryKind.Command));
         proposal.IsCompleted.ShouldBeFalse();
         solo.Store.Hold = null;
         hold.SetResult();
-        solo.Host.Receive(new AppendReply(Node(2), Node(1), solo.Host.Status.Term, new LogIndex(2), IsRejected: false, LogPosition.Zero)).ShouldBeTrue();
+        solo.Host.Receive(new AppendReply(Node(2), Node(1), solo.Host.Status.Term, new LogIndex(2), IsRejected: false, LogPosition.Zero))
+            .ShouldBeTrue();
         (await proposal.Soon()).End.ShouldBe(RaftOutcome.Done);
     }
 

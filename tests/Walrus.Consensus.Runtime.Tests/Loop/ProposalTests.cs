@@ -26,7 +26,8 @@ public sealed class ProposalTests
         Task<RaftResult> first = solo.Host.ProposeAsync(MapMachine.Put("x", 0)).AsTask();
         await solo.Store.Held.Task.Soon();
         int before = solo.Store.Persisted.Count;
-        Task<RaftResult>[] rest = [.. Enumerable.Range(1, 100).Select(value => solo.Host.ProposeAsync(MapMachine.Put("x", value)).AsTask())];
+        Task<RaftResult>[] rest =
+            [.. Enumerable.Range(1, 100).Select(value => solo.Host.ProposeAsync(MapMachine.Put("x", value)).AsTask())];
         solo.Store.Hold = null;
         hold.SetResult();
         await first.Soon();
@@ -59,7 +60,8 @@ public sealed class ProposalTests
     [Fact]
     public async Task Propose_WithoutAMajority_IsBusyBeyondTheBoundAndUnknownAfterTheLeaderSteppedDown()
     {
-        await using SoloHost solo = await StartAsync(3, (_, options) => options with { Raft = options.Raft with { UncommittedBytes = 100 } });
+        await using SoloHost solo =
+            await StartAsync(3, (_, options) => options with { Raft = options.Raft with { UncommittedBytes = 100 } });
         await ElectAsync(solo);
         Task<RaftResult> waiting = solo.Host.ProposeAsync(MapMachine.Put("x", 1)).AsTask();
         (await solo.Host.ProposeAsync(new byte[200]).Soon()).End.ShouldBe(RaftOutcome.Busy);
@@ -93,7 +95,8 @@ public sealed class ProposalTests
         Term term = new(solo.Host.Status.Term.Value + 1);
         LogEntry[] others =
         [
-            new LogEntry(new LogIndex(1), term, EntryKind.Membership, MembershipCodec.Encode(MemberSet.OfVoters(Node(1), Node(2), Node(3)))),
+            new LogEntry(
+                new LogIndex(1), term, EntryKind.Membership, MembershipCodec.Encode(MemberSet.OfVoters(Node(1), Node(2), Node(3)))),
             new LogEntry(new LogIndex(2), term, EntryKind.NoOp, default),
         ];
         solo.Host.Receive(new AppendRequest(Node(2), Node(1), term, LogPosition.Zero, others, new LogIndex(2))).ShouldBeTrue();
@@ -110,7 +113,8 @@ public sealed class ProposalTests
         Task<RaftResult> waiting = solo.Host.ProposeAsync(MapMachine.Put("x", 1)).AsTask();
         await solo.Host.SettleAsync();
         Term term = new(solo.Host.Status.Term.Value + 1);
-        Snapshot snapshot = new(new LogPosition(new LogIndex(50), term), MemberSet.OfVoters(Node(1), Node(2), Node(3)), 0, Crc32C.Compute([]));
+        Snapshot snapshot =
+            new(new LogPosition(new LogIndex(50), term), MemberSet.OfVoters(Node(1), Node(2), Node(3)), 0, Crc32C.Compute([]));
         solo.Host.Receive(new SnapshotChunk(Node(2), Node(1), term, snapshot, 0, default)).ShouldBeTrue();
         (await waiting.Soon()).End.ShouldBe(RaftOutcome.Unknown);
         solo.Machine.Restores.ShouldBe(1);
@@ -136,12 +140,15 @@ public sealed class ProposalTests
     public async Task ChangeMembership_SenselessOrTooEarly_SaysSo()
     {
         await using SoloHost solo = await StartLeaderAsync();
-        (await solo.Host.ChangeMembershipAsync(new MembershipChange(MembershipChangeKind.Promote, Node(7))).Soon()).End.ShouldBe(RaftOutcome.Invalid);
-        (await solo.Host.ChangeMembershipAsync(new MembershipChange(MembershipChangeKind.AddLearner, Node(2))).Soon()).End.ShouldBe(RaftOutcome.Done);
+        (await solo.Host.ChangeMembershipAsync(new MembershipChange(MembershipChangeKind.Promote, Node(7))).Soon()).End
+            .ShouldBe(RaftOutcome.Invalid);
+        (await solo.Host.ChangeMembershipAsync(new MembershipChange(MembershipChangeKind.AddLearner, Node(2))).Soon()).End
+            .ShouldBe(RaftOutcome.Done);
         solo.Host.Status.Members.IsLearner(Node(2)).ShouldBeTrue();
         await using SoloHost three = await StartAsync(3);
         await ElectAsync(three);
-        (await three.Host.ChangeMembershipAsync(new MembershipChange(MembershipChangeKind.AddLearner, Node(4))).Soon()).End.ShouldBe(RaftOutcome.ChangePending);
+        (await three.Host.ChangeMembershipAsync(new MembershipChange(MembershipChangeKind.AddLearner, Node(4))).Soon()).End
+            .ShouldBe(RaftOutcome.ChangePending);
         (await three.Host.TransferLeadershipAsync(Node(9)).Soon()).End.ShouldBe(RaftOutcome.Invalid);
         (await three.Host.TransferLeadershipAsync(Node(2)).Soon()).End.ShouldBe(RaftOutcome.Done);
     }

@@ -9,7 +9,8 @@ public sealed class SnapshotTests
     [Fact]
     public async Task Snapshot_WhenDue_IsTakenAndTheLogCompacted()
     {
-        await using SoloHost solo = await StartLeaderAsync((_, options) => options with { Snapshots = new SnapshotPolicy { Entries = 10, EntriesKept = 3 } });
+        await using SoloHost solo =
+            await StartLeaderAsync((_, options) => options with { Snapshots = new SnapshotPolicy { Entries = 10, EntriesKept = 3 } });
         for (int value = 1; value <= 25; value++)
         {
             await solo.Host.ProposeAsync(MapMachine.Put("x", value)).Soon();
@@ -22,7 +23,8 @@ public sealed class SnapshotTests
     [Fact]
     public async Task Snapshot_ThatADiskHasNoRoomFor_IsTakenLaterAndTheHostGoesOn()
     {
-        await using SoloHost solo = await StartLeaderAsync((_, options) => options with { Snapshots = new SnapshotPolicy { Entries = 10, EntriesKept = 3 } });
+        await using SoloHost solo =
+            await StartLeaderAsync((_, options) => options with { Snapshots = new SnapshotPolicy { Entries = 10, EntriesKept = 3 } });
         solo.Store.SnapshotFailure = new DiskFullException("/store");
         await PutAsync(solo, 25);
         solo.Store.Snapshot.ShouldBeNull();
@@ -35,7 +37,8 @@ public sealed class SnapshotTests
     [Fact]
     public async Task Snapshot_ThatCannotBeWrittenForGood_StopsTheHost()
     {
-        await using SoloHost solo = await StartLeaderAsync((_, options) => options with { Snapshots = new SnapshotPolicy { Entries = 2, EntriesKept = 0 } });
+        await using SoloHost solo =
+            await StartLeaderAsync((_, options) => options with { Snapshots = new SnapshotPolicy { Entries = 2, EntriesKept = 0 } });
         solo.Store.SnapshotFailure = new EngineFailedException(new DiskFullException("/store"));
         _ = solo.Host.ProposeAsync(MapMachine.Put("x", 1)).AsTask();
         _ = solo.Host.ProposeAsync(MapMachine.Put("x", 2)).AsTask();

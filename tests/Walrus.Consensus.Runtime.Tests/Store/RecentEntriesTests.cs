@@ -15,7 +15,11 @@ public sealed class RecentEntriesTests
             int kept = Math.Max(0, whole.Count - (back % 4));
             whole.RemoveRange(kept, whole.Count - kept);
             term++;
-            LogEntry[] written = [.. Enumerable.Range(whole.Count + 1, count % 7).Select(index => new LogEntry(new LogIndex(index), new Term(term), EntryKind.NoOp, default))];
+            LogEntry[] written =
+            [
+                .. Enumerable.Range(whole.Count + 1, count % 7)
+                .Select(index => new LogEntry(new LogIndex(index), new Term(term), EntryKind.NoOp, default)),
+            ];
             whole.AddRange(written);
             recent.Add(written);
         }
@@ -41,7 +45,11 @@ public sealed class RecentEntriesTests
     public void Entries_BeyondTheBytes_AreForgottenButForTheNewest()
     {
         RecentEntries recent = new(1);
-        recent.Add([new LogEntry(new LogIndex(1), new Term(1), EntryKind.NoOp, default), new LogEntry(new LogIndex(2), new Term(1), EntryKind.NoOp, default)]);
+        recent.Add(
+        [
+            new LogEntry(new LogIndex(1), new Term(1), EntryKind.NoOp, default),
+            new LogEntry(new LogIndex(2), new Term(1), EntryKind.NoOp, default),
+        ]);
         recent.TryRead(new LogIndex(1), new LogIndex(1), 1, []).ShouldBeFalse();
         recent.TryRead(new LogIndex(2), new LogIndex(2), 1, []).ShouldBeTrue();
         Limits.RecentEntriesBytesMax.ShouldBeGreaterThan(Limits.ApplyBytesDefault, "what was just committed is served from memory");

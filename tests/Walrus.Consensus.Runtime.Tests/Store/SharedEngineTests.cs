@@ -17,7 +17,8 @@ public sealed class SharedEngineTests
         await using LogEngine engine = RaftDisk.Open(new SimFileSystem(), time);
         await using RaftHost first = await StartAsync(engine, time, RaftStart.Found);
         await UntilLeaderAsync(first, time);
-        AlreadyClaimedException refusal = await Should.ThrowAsync<AlreadyClaimedException>(() => StartAsync(engine, time, RaftStart.Resume));
+        AlreadyClaimedException refusal =
+            await Should.ThrowAsync<AlreadyClaimedException>(() => StartAsync(engine, time, RaftStart.Resume));
         refusal.Message.ShouldContain("in use by another owner in this process");
         (await first.ProposeAsync(MapMachine.Put("x", 1)).Soon()).End.ShouldBe(RaftOutcome.Done);
         await first.DisposeAsync();
@@ -65,18 +66,19 @@ public sealed class SharedEngineTests
         cause.ShouldBeOfType<BrokenInvariantException>().Message.ShouldContain("an engine can have only one Raft host");
     }
 
-    private static Task<RaftHost> StartAsync(LogEngine engine, ManualTime time, RaftStart start, NodeId? node = null) => RaftHost.StartAsync(
-        new RaftHostOptions
-        {
-            Raft = new RaftOptions { Id = node ?? Me },
-            Start = start,
-            InitialMembers = MemberSet.OfVoters(node ?? Me),
-            Jitter = _ => 0,
-            Time = time,
-        },
-        engine,
-        new MapMachine(),
-        new Nowhere());
+    private static Task<RaftHost> StartAsync(LogEngine engine, ManualTime time, RaftStart start, NodeId? node = null) =>
+        RaftHost.StartAsync(
+            new RaftHostOptions
+            {
+                Raft = new RaftOptions { Id = node ?? Me },
+                Start = start,
+                InitialMembers = MemberSet.OfVoters(node ?? Me),
+                Jitter = _ => 0,
+                Time = time,
+            },
+            engine,
+            new MapMachine(),
+            new Nowhere());
 
     private static Task UntilLeaderAsync(RaftHost host, ManualTime time) =>
         RaftTicks.UntilAsync(time, () => [host], () => host.Status is { IsLeader: true, Applied.Value: > 0 }, "leading");

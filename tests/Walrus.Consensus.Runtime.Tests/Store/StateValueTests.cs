@@ -15,7 +15,8 @@ public sealed class StateValueTests
         Log = 4,
         Base = new LogPosition(new LogIndex(1000), new Term(6)),
         Founders = MemberSet.OfVoters(new NodeId(1), new NodeId(2), new NodeId(3)),
-        Snapshot = (5, new Snapshot(new LogPosition(new LogIndex(1100), new Term(6)), MemberSet.OfVoters(new NodeId(1)), 70_000, 0xC0FFEE42)),
+        Snapshot = (5,
+            new Snapshot(new LogPosition(new LogIndex(1100), new Term(6)), MemberSet.OfVoters(new NodeId(1)), 70_000, 0xC0FFEE42)),
         Loss = "Lost.",
     };
 
@@ -62,8 +63,14 @@ public sealed class StateValueTests
     public void Encode_LargestState_FitsAValue()
     {
         MemberSet voters = MemberSet.OfVoters([.. Enumerable.Range(1, Limits.VotersMax).Select(id => new NodeId(id))]);
-        MemberSet all = MemberSet.TryCreate(voters.Voters, Enumerable.Range(100, Limits.MembersMax - Limits.VotersMax).Select(id => new NodeId(id)))!;
-        StateValue largest = Golden with { Founders = voters, Snapshot = (5, Golden.Snapshot!.Value.Snapshot with { Members = all }), Loss = new string('\u20ac', 10_000) };
+        MemberSet all =
+            MemberSet.TryCreate(voters.Voters, Enumerable.Range(100, Limits.MembersMax - Limits.VotersMax).Select(id => new NodeId(id)))!;
+        StateValue largest = Golden with
+        {
+            Founders = voters,
+            Snapshot = (5, Golden.Snapshot!.Value.Snapshot with { Members = all }),
+            Loss = new string('\u20ac', 10_000),
+        };
         byte[] bytes = StateValueCodec.Encode(largest);
         bytes.Length.ShouldBeLessThanOrEqualTo(Limits.ValueBytesMax);
         StateValueCodec.TryDecode(bytes, out StateValue? read).ShouldBeTrue();
@@ -105,11 +112,19 @@ public sealed class StateValueTests
     {
         Store = StoreId,
         Node = new NodeId(random.NextInt64(1, 1_000)),
-        HardState = new HardState(new Term(random.NextInt64(0, 1_000)), new NodeId(random.Next(5)), new LogIndex(random.NextInt64(0, 1_000_000))),
+        HardState =
+            new HardState(new Term(random.NextInt64(0, 1_000)), new NodeId(random.Next(5)), new LogIndex(random.NextInt64(0, 1_000_000))),
         Log = random.NextInt64(1, 100),
         Base = new LogPosition(new LogIndex(random.Next(1_000)), new Term(random.Next(10))),
         Founders = random.Next(2) == 0 ? MemberSet.Empty : MemberSet.OfVoters(new NodeId(1), new NodeId(2)),
-        Snapshot = random.Next(2) == 0 ? null : (random.NextInt64(1, 9), new Snapshot(new LogPosition(new LogIndex(random.Next(1_000)), new Term(random.Next(10))), MemberSet.OfVoters(new NodeId(1)), random.Next(1 << 30), (uint)random.Next())),
+        Snapshot = random.Next(2) == 0
+            ? null
+            : (random.NextInt64(1, 9),
+                new Snapshot(
+                    new LogPosition(new LogIndex(random.Next(1_000)), new Term(random.Next(10))),
+                    MemberSet.OfVoters(new NodeId(1)),
+                    random.Next(1 << 30),
+                    (uint)random.Next())),
         Loss = random.Next(2) == 0 ? null : "It is gone.",
     };
 }

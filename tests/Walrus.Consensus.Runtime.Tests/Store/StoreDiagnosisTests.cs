@@ -12,7 +12,8 @@ public sealed class StoreDiagnosisTests
     [InlineData(RaftStart.Found, StoreVerdict.Begin)]
     [InlineData(RaftStart.Join, StoreVerdict.Begin)]
     [InlineData(RaftStart.Resume, StoreVerdict.Lost)]
-    internal void Empty_DependsOnWhatItMayBe(RaftStart start, StoreVerdict expected) => Of(new StoreFacts { Store = StoreId }, start).Verdict.ShouldBe(expected);
+    internal void Empty_DependsOnWhatItMayBe(RaftStart start, StoreVerdict expected) =>
+        Of(new StoreFacts { Store = StoreId }, start).Verdict.ShouldBe(expected);
 
     [Theory]
     [InlineData(RaftStart.Found, StoreVerdict.Lost)]
@@ -55,7 +56,8 @@ public sealed class StoreDiagnosisTests
 
     [Fact]
     public void LogThatEndsBeforeWhatWasCommitted_IsALoss() =>
-        Loss(Facts(State() with { HardState = new HardState(new Term(2), NodeId.None, new LogIndex(5)) }, Log(1, 1, 5))).ShouldContain("committed");
+        Loss(Facts(State() with { HardState = new HardState(new Term(2), NodeId.None, new LogIndex(5)) }, Log(1, 1, 5)))
+            .ShouldContain("committed");
 
     [Fact]
     public void LogBehindItsBase_IsALoss()
@@ -73,7 +75,8 @@ public sealed class StoreDiagnosisTests
     }
 
     [Fact]
-    public void CompactedLogWhoseTrimWasInterrupted_IsResumed() => Of(Facts(Compacted(), Log(1, 1, 20), Snap(2)), RaftStart.Resume).Verdict.ShouldBe(StoreVerdict.Resume);
+    public void CompactedLogWhoseTrimWasInterrupted_IsResumed() =>
+        Of(Facts(Compacted(), Log(1, 1, 20), Snap(2)), RaftStart.Resume).Verdict.ShouldBe(StoreVerdict.Resume);
 
     private static StoreDiagnosis Of(StoreFacts facts, RaftStart start) => StoreDiagnosis.Of(facts, Me, start);
 

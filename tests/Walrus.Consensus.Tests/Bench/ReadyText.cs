@@ -62,7 +62,9 @@ internal static class ReadyText
     private static string Text(LogEntry entry) => entry.Kind switch
     {
         EntryKind.Command => $"{entry.Position} {KvCommand.Decode(entry.Data.Span)}",
-        EntryKind.Membership => MembershipCodec.TryDecode(entry.Data.Span, out MemberSet? members) ? $"{entry.Position} members {members}" : $"{entry.Position} unreadable",
+        EntryKind.Membership => MembershipCodec.TryDecode(entry.Data.Span, out MemberSet? members)
+            ? $"{entry.Position} members {members}"
+            : $"{entry.Position} unreadable",
         _ => $"{entry.Position} no-op",
     };
 }

@@ -5,8 +5,8 @@ using Walrus.Simulation.Raft;
 namespace Walrus.Consensus.Tests;
 
 /// <summary>
-/// A few nodes on simulated disks, without time and chance: a test says who ticks, what is delivered and what is lost. The simulator's oracle watches
-/// every step.
+/// A few nodes on simulated disks, without time and chance: a test says who ticks, what is delivered and what is lost. The simulator's
+/// oracle watches every step.
 /// </summary>
 internal sealed class TestCluster
 {

@@ -23,13 +23,20 @@ internal static class MessageSamples
             [
                 new LogEntry(new LogIndex(1001), new Term(4), EntryKind.Command, "hello"u8.ToArray()),
                 new LogEntry(new LogIndex(1002), Five, EntryKind.NoOp, default),
-                new LogEntry(new LogIndex(1003), Five, EntryKind.Membership, MembershipCodec.Encode(MemberSet.TryCreate([One], [new NodeId(300)])!)),
+                new LogEntry(
+                    new LogIndex(1003), Five, EntryKind.Membership, MembershipCodec.Encode(MemberSet.TryCreate([One], [new NodeId(300)])!)),
             ],
             new LogIndex(999)),
         new AppendReply(Three, One, Five, new LogIndex(1000), IsRejected: true, At(900, 3)),
         new Heartbeat(One, Three, Five, new LogIndex(999), 17),
         new HeartbeatReply(Three, One, Five, 17),
-        new SnapshotChunk(One, Three, Five, new Snapshot(At(800, 3), MemberSet.OfVoters(One, Two), 70_000, 0xC0FFEE42), 65_536, new byte[] { 0xDE, 0xAD, 0xBE, 0xEF }),
+        new SnapshotChunk(
+            One,
+            Three,
+            Five,
+            new Snapshot(At(800, 3), MemberSet.OfVoters(One, Two), 70_000, 0xC0FFEE42),
+            65_536,
+            new byte[] { 0xDE, 0xAD, 0xBE, 0xEF }),
         new SnapshotReply(Three, One, Five, At(800, 3), 65_540),
         new TimeoutNow(One, Two, Five),
     ];
@@ -49,7 +56,13 @@ internal static class MessageSamples
             3 => new AppendReply(from, to, term, new LogIndex(Number(random)), random.Chance(500), Position(random)),
             4 => new Heartbeat(from, to, term, new LogIndex(Number(random)), Number(random)),
             5 => new HeartbeatReply(from, to, term, Number(random)),
-            6 => new SnapshotChunk(from, to, term, new Snapshot(Position(random), Members(random), Number(random), (uint)Number(random)), Number(random), Data(random)),
+            6 => new SnapshotChunk(
+                from,
+                to,
+                term,
+                new Snapshot(Position(random), Members(random), Number(random), (uint)Number(random)),
+                Number(random),
+                Data(random)),
             7 => new SnapshotReply(from, to, term, Position(random), Number(random)),
             _ => new TimeoutNow(from, to, term),
         };
@@ -58,7 +71,8 @@ internal static class MessageSamples
     /// <summary>Everything that two messages say, so that equal texts mean equal messages.</summary>
     public static string Text(Message message) => message switch
     {
-        AppendRequest append => $"{append with { Entries = [] }} {string.Join(' ', append.Entries.Select(entry => $"{entry} {Convert.ToHexString(entry.Data.Span)}"))}",
+        AppendRequest append => $"{append with { Entries = [] }} "
+            + $"{string.Join(' ', append.Entries.Select(entry => $"{entry} {Convert.ToHexString(entry.Data.Span)}"))}",
         SnapshotChunk chunk => $"{chunk with { Data = default }} {chunk.Snapshot.Checksum} {Convert.ToHexString(chunk.Data.Span)}",
         _ => message.ToString(),
     };
@@ -68,7 +82,11 @@ internal static class MessageSamples
     private static AppendRequest Append(SimRandom random, NodeId from, NodeId to, Term term)
     {
         LogPosition previous = Position(random);
-        LogEntry[] entries = [.. Enumerable.Range(1, random.Below(6)).Select(next => new LogEntry(previous.Index + next, new Term(Number(random)), (EntryKind)random.Below(4), Data(random)))];
+        LogEntry[] entries =
+        [
+            .. Enumerable.Range(1, random.Below(6))
+            .Select(next => new LogEntry(previous.Index + next, new Term(Number(random)), (EntryKind)random.Below(4), Data(random))),
+        ];
         return new AppendRequest(from, to, term, previous, entries, new LogIndex(Number(random)));
     }
 
@@ -76,7 +94,8 @@ internal static class MessageSamples
     {
         int voters = 1 + random.Below(Limits.VotersMax);
         int learners = random.Below(5);
-        return MemberSet.TryCreate(Enumerable.Range(1, voters).Select(id => new NodeId(id)), Enumerable.Range(voters + 1, learners).Select(id => new NodeId(id)))!;
+        return MemberSet.TryCreate(
+            Enumerable.Range(1, voters).Select(id => new NodeId(id)), Enumerable.Range(voters + 1, learners).Select(id => new NodeId(id)))!;
     }
 
     private static byte[] Data(SimRandom random)

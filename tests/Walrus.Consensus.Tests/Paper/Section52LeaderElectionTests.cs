@@ -49,7 +49,8 @@ public sealed class Section52LeaderElectionTests
         cluster.Step(new VoteRequest(Node(2), Node(3), new Term(1), LogPosition.Zero, IsPreVote: false, IsTransfer: false));
         cluster.Step(new VoteRequest(Node(1), Node(3), new Term(1), LogPosition.Zero, IsPreVote: false, IsTransfer: false));
 
-        cluster.Wire.Cast<VoteReply>().Select(reply => (reply.To, reply.IsGranted)).ShouldBe([(Node(1), true), (Node(2), false), (Node(1), true)]);
+        cluster.Wire.Cast<VoteReply>().Select(reply => (reply.To, reply.IsGranted))
+            .ShouldBe([(Node(1), true), (Node(2), false), (Node(1), true)]);
     }
 
     [Fact]
@@ -123,7 +124,8 @@ public sealed class Section52LeaderElectionTests
     public void Vote_WhileTheLeaderIsAlive_IsNotConsidered()
     {
         TestCluster cluster = new TestCluster(3).WithLeader(1);
-        StepOutcome outcome = cluster.Step(new VoteRequest(Node(3), Node(2), new Term(9), new LogPosition(new LogIndex(9), new Term(8)), IsPreVote: false, IsTransfer: false));
+        StepOutcome outcome = cluster.Step(new VoteRequest(
+            Node(3), Node(2), new Term(9), new LogPosition(new LogIndex(9), new Term(8)), IsPreVote: false, IsTransfer: false));
 
         outcome.ShouldBe(StepOutcome.VoteNotConsidered);
         cluster.Core(2).Term.ShouldBe(new Term(1));
@@ -195,7 +197,8 @@ public sealed class Section52LeaderElectionTests
         TestCluster cluster = new(3, configure: options => options with { MayVote = options.Id != Node(3) });
         cluster.Tick(3, 3 * Limits.ElectionTicksDefault);
         cluster.Core(3).Role.ShouldBe(Role.Follower);
-        cluster.Step(new VoteRequest(Node(1), Node(3), new Term(1), LogPosition.Zero, IsPreVote: false, IsTransfer: false)).ShouldBe(StepOutcome.VoteNotConsidered);
+        cluster.Step(new VoteRequest(Node(1), Node(3), new Term(1), LogPosition.Zero, IsPreVote: false, IsTransfer: false))
+            .ShouldBe(StepOutcome.VoteNotConsidered);
         cluster.Wire.ShouldBeEmpty();
 
         cluster.WithLeader(1);

@@ -122,7 +122,8 @@ public sealed class Section53LogReplicationTests
             cluster.PutMany(1, 1);
         }
 
-        cluster.Wire.OfType<AppendRequest>().Sum(append => append.Entries.Sum(entry => entry.Bytes)).ShouldBeInRange(100, 100 + Limits.LogEntryOverheadBytes + 13);
+        cluster.Wire.OfType<AppendRequest>().Sum(append => append.Entries.Sum(entry => entry.Bytes))
+            .ShouldBeInRange(100, 100 + Limits.LogEntryOverheadBytes + 13);
         cluster.Settle();
         cluster.Core(2).Committed.ShouldBe(new LogIndex(11));
     }

@@ -29,7 +29,9 @@ public sealed class Section54SafetyTests
     public void Section541_UpToDate_ComparesTermsThenLengths(long term, long index, long ownTerm, long ownIndex, bool expected) =>
         SafetyRules.Standard.IsUpToDate(At(index, term), At(ownIndex, ownTerm)).ShouldBe(expected);
 
-    /// <summary>Figure 8: an entry of term 2 is on a majority, but only an entry of the leader's own term may be committed by counting.</summary>
+    /// <summary>
+    /// Figure 8: an entry of term 2 is on a majority, but only an entry of the leader's own term may be committed by counting.
+    /// </summary>
     [Fact]
     public void Section542_EntryOfAnEarlierTerm_IsCommittedOnlyWithOneOfTheLeadersOwn()
     {
@@ -42,7 +44,8 @@ public sealed class Section54SafetyTests
         cluster.Forget(3);
         cluster.Core(1).Campaign();
         cluster.Perform(1);
-        while (cluster.Core(1).ProgressOf(Node(2))?.Matched != new LogIndex(2) || cluster.Core(1).ProgressOf(Node(3))?.Matched != new LogIndex(2))
+        while (cluster.Core(1).ProgressOf(Node(2))?.Matched != new LogIndex(2)
+            || cluster.Core(1).ProgressOf(Node(3))?.Matched != new LogIndex(2))
         {
             cluster.Deliver();
         }

@@ -5,8 +5,8 @@ using static Walrus.Consensus.Tests.TestCluster;
 namespace Walrus.Consensus.Tests.Paper;
 
 /// <summary>
-/// Paper, figure 2: term and vote are on stable storage before anybody hears of them. A node that lost them may not vote, and nothing else that it says
-/// may count either: it may have voted for the next leader and not know it.
+/// Paper, figure 2: term and vote are on stable storage before anybody hears of them. A node that lost them may not vote, and nothing else
+/// that it says may count either: it may have voted for the next leader and not know it.
 /// </summary>
 public sealed class Section5ForgottenPromiseTests
 {
@@ -38,7 +38,8 @@ public sealed class Section5ForgottenPromiseTests
     [Fact]
     public void NodeThatMayNotVote_ReceivesEntriesAndSnapshotsWithoutPromisingThem()
     {
-        TestCluster cluster = new TestCluster(3, snapshotEvery: 5, configure: options => options with { MayVote = options.Id != Node(3) }).WithLeader(1);
+        TestCluster cluster =
+            new TestCluster(3, snapshotEvery: 5, configure: options => options with { MayVote = options.Id != Node(3) }).WithLeader(1);
         cluster.Core(3).Committed.ShouldBe(cluster.Core(1).Committed);
         for (int round = 0; round < 4; round++)
         {

@@ -57,7 +57,8 @@ public sealed class Section6MembershipTests
     [Fact]
     public void Learner_ThatMayNotVote_IsNotPromotedAlsoWhileTheLogIsShort()
     {
-        TestCluster cluster = new TestCluster(1, joiners: 1, configure: options => options with { MayVote = options.Id != Node(2) }).WithLeader(1);
+        TestCluster cluster =
+            new TestCluster(1, joiners: 1, configure: options => options with { MayVote = options.Id != Node(2) }).WithLeader(1);
         cluster.Change(1, MembershipChangeKind.AddLearner, 2);
         cluster.Tick(1);
         cluster.Settle();
@@ -137,7 +138,10 @@ public sealed class Section6MembershipTests
         cluster.Core(1).Committed.ShouldBe(new LogIndex(1), "of nodes 2 and 3 only one holds it");
     }
 
-    /// <summary>Found by the simulator (seed 1270): node 2's vote is needed by nobody, node 1's log is the longest, and without this nobody could lead again.</summary>
+    /// <summary>
+    /// Found by the simulator (seed 1270): node 2's vote is needed by nobody, node 1's log is the longest, and without this nobody could
+    /// lead again.
+    /// </summary>
     [Fact]
     public void Voter_WhoseRemovalIsUncommitted_StillStands()
     {

@@ -8,7 +8,8 @@ public sealed class Section7SnapshotTests
 {
     private static TestCluster WithFollowerBehind(int chunk = 10)
     {
-        TestCluster cluster = new TestCluster(3, snapshotEvery: 5, configure: options => options with { SnapshotChunkBytes = chunk }).WithLeader(1);
+        TestCluster cluster =
+            new TestCluster(3, snapshotEvery: 5, configure: options => options with { SnapshotChunkBytes = chunk }).WithLeader(1);
         for (int i = 0; i < 20; i++)
         {
             cluster.PutMany(1, 1);
@@ -146,7 +147,8 @@ public sealed class Section7SnapshotTests
     {
         RaftNode node = NodeThatInstalls(out Snapshot snapshot);
         LogEntry entry = new(new LogIndex(1), new Term(5), EntryKind.NoOp, default);
-        node.Step(new AppendRequest(Node(1), Node(2), new Term(5), LogPosition.Zero, [entry], LogIndex.Zero)).ShouldBe(StepOutcome.Installing);
+        node.Step(new AppendRequest(Node(1), Node(2), new Term(5), LogPosition.Zero, [entry], LogIndex.Zero))
+            .ShouldBe(StepOutcome.Installing);
         for (int i = 0; i < 100; i++)
         {
             node.Tick();

@@ -13,7 +13,13 @@ public sealed class StartingTests
     {
         Start(Defaults() with { ElectionTicks = Limits.ElectionTicksMin, HeartbeatTicks = Limits.ElectionTicksMin - 1 });
         Start(Defaults() with { ElectionTicks = Limits.ElectionTicksMax });
-        Start(Defaults() with { AppendBytes = Limits.AppendBytesMax, AppendsInFlight = Limits.AppendsInFlightMax, SnapshotChunkBytes = Limits.SnapshotChunkBytesMax });
+        Start(
+            Defaults() with
+            {
+                AppendBytes = Limits.AppendBytesMax,
+                AppendsInFlight = Limits.AppendsInFlightMax,
+                SnapshotChunkBytes = Limits.SnapshotChunkBytesMax,
+            });
     }
 
     [Fact]
@@ -58,19 +64,25 @@ public sealed class StartingTests
 
     [Fact]
     public void Start_WithAnUnreadableMembership_IsRefused() =>
-        Should.Throw<RestoredStateException>(() => Start(Defaults(), Disk(new LogEntry(new LogIndex(1), new Term(1), EntryKind.Membership, new byte[3])), default));
+        Should.Throw<RestoredStateException>(() =>
+            Start(Defaults(), Disk(new LogEntry(new LogIndex(1), new Term(1), EntryKind.Membership, new byte[3])), default));
 
     [Fact]
     public void Start_WithTermsThatGoBack_IsRefused() =>
         Should.Throw<RestoredStateException>(() => Start(
             Defaults(),
-            Disk(new LogEntry(new LogIndex(1), new Term(2), EntryKind.NoOp, default), new LogEntry(new LogIndex(2), new Term(1), EntryKind.NoOp, default)),
+            Disk(
+                new LogEntry(new LogIndex(1), new Term(2), EntryKind.NoOp, default),
+                new LogEntry(new LogIndex(2), new Term(1), EntryKind.NoOp, default)),
             default));
 
     [Fact]
     public void Start_WithALogNewerThanTheHardState_IsInTheLogsTermWithoutAVote()
     {
-        RaftNode node = Start(Defaults(), Disk(new LogEntry(new LogIndex(1), new Term(5), EntryKind.NoOp, default)), new HardState(new Term(3), One, LogIndex.Zero));
+        RaftNode node = Start(
+            Defaults(),
+            Disk(new LogEntry(new LogIndex(1), new Term(5), EntryKind.NoOp, default)),
+            new HardState(new Term(3), One, LogIndex.Zero));
         node.Term.ShouldBe(new Term(5));
         node.Vote.ShouldBe(NodeId.None);
     }
@@ -110,7 +122,8 @@ public sealed class StartingTests
 
     private static RaftNode Start(RaftOptions options) => Start(options, new SimDisk(), default);
 
-    private static RaftNode Start(RaftOptions options, SimDisk disk, HardState hard) => new(options, new RestoredState(hard, Founders), disk, _ => 0);
+    private static RaftNode Start(RaftOptions options, SimDisk disk, HardState hard) =>
+        new(options, new RestoredState(hard, Founders), disk, _ => 0);
 
     private static SimDisk Disk(params LogEntry[] entries)
     {

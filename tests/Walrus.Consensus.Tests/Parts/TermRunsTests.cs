@@ -61,7 +61,9 @@ public sealed class TermRunsTests
                     expected--;
                 }
 
-                LogPosition position = expected < first ? LogPosition.Zero : new LogPosition(new LogIndex(expected), new Term(model[expected]));
+                LogPosition position = expected < first
+                    ? LogPosition.Zero
+                    : new LogPosition(new LogIndex(expected), new Term(model[expected]));
                 runs.LastAtMost(new LogIndex(index), new Term(most)).ShouldBe(position);
             }
         }

@@ -5,10 +5,13 @@ using static Walrus.Consensus.Tests.TestCluster;
 
 namespace Walrus.Consensus.Tests.Totality;
 
-/// <summary>Messages that no correct node would send: they are dropped or answered, never thrown about, and the node stays usable.</summary>
+/// <summary>
+/// Messages that no correct node would send: they are dropped or answered, never thrown about, and the node stays usable.
+/// </summary>
 public sealed class AnyMessageTests
 {
-    private static readonly long[] Numbers = [long.MinValue, -1, 0, 1, 2, 3, 5, 8, 100, Limits.LogPositionMax, Limits.LogPositionMax + 1, long.MaxValue];
+    private static readonly long[] Numbers =
+        [long.MinValue, -1, 0, 1, 2, 3, 5, 8, 100, Limits.LogPositionMax, Limits.LogPositionMax + 1, long.MaxValue];
 
     public static TheoryData<Message> Malformed => new()
     {
@@ -129,22 +132,41 @@ public sealed class AnyMessageTests
             4 => new AppendReply(from, Node(1), term, Index(random), random.Chance(500), Position(random)),
             5 => new Heartbeat(from, Node(1), term, Index(random), random.Pick(Numbers)),
             6 => new HeartbeatReply(from, Node(1), term, random.Pick(Numbers)),
-            7 => new SnapshotChunk(from, Node(1), term, new Snapshot(Position(random), MemberSet.OfVoters(Node(1), Node(2)), random.Below(8), 1), random.Below(8), new byte[random.Below(5)]),
-            _ => random.Chance(500) ? new TimeoutNow(from, Node(1), term) : new SnapshotReply(from, Node(1), term, Position(random), random.Pick(Numbers)),
+            7 => new SnapshotChunk(
+                from,
+                Node(1),
+                term,
+                new Snapshot(Position(random), MemberSet.OfVoters(Node(1), Node(2)), random.Below(8), 1),
+                random.Below(8),
+                new byte[random.Below(5)]),
+            _ => random.Chance(500)
+                ? new TimeoutNow(from, Node(1), term)
+                : new SnapshotReply(from, Node(1), term, Position(random), random.Pick(Numbers)),
         };
     }
 
     private static LogEntry[] Entries(SimRandom random, Term term) =>
-        [.. Enumerable.Range(random.Below(5), random.Below(4)).Select(index => Entry(index + 1, random.Chance(800) ? Math.Min(3, term.Value) : random.Below(5)))];
+        [
+            .. Enumerable.Range(random.Below(5), random.Below(4))
+            .Select(index => Entry(index + 1, random.Chance(800) ? Math.Min(3, term.Value) : random.Below(5))),
+        ];
 
     private static LogIndex Index(SimRandom random) => new(random.Chance(800) ? random.Below(8) : random.Pick(Numbers));
 
-    private static LogPosition Position(SimRandom random) => random.Chance(200) ? LogPosition.Zero : new LogPosition(Index(random), new Term(random.Below(5)));
+    private static LogPosition Position(SimRandom random) =>
+        random.Chance(200) ? LogPosition.Zero : new LogPosition(Index(random), new Term(random.Below(5)));
 
     private static LogEntry Entry(long index, long term) => new(new LogIndex(index), new Term(term), EntryKind.Command, default);
 
-    private static AppendRequest Append(params LogEntry[] entries) => new(Node(2), Node(1), new Term(1), LogPosition.Zero, entries, LogIndex.Zero);
+    private static AppendRequest Append(params LogEntry[] entries) =>
+        new(Node(2), Node(1), new Term(1), LogPosition.Zero, entries, LogIndex.Zero);
 
     private static SnapshotChunk Chunk(long bytes, long position, int length) =>
-        new(Node(2), Node(1), new Term(1), new Snapshot(new LogPosition(new LogIndex(3), new Term(1)), MemberSet.OfVoters(Node(1)), bytes, 0), position, new byte[length]);
+        new(
+            Node(2),
+            Node(1),
+            new Term(1),
+            new Snapshot(new LogPosition(new LogIndex(3), new Term(1)), MemberSet.OfVoters(Node(1)), bytes, 0),
+            position,
+            new byte[length]);
 }

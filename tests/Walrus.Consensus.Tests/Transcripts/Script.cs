@@ -4,9 +4,10 @@ using System.Text;
 namespace Walrus.Consensus.Tests.Transcripts;
 
 /// <summary>
-/// Runs a transcript. Lines that begin with # are comments, lines that begin with > are commands; everything else is what the commands before it led to
-/// and is written anew. Commands: cluster VOTERS [JOINERS] [snapshot N]; tick NODE [TIMES]; campaign NODE; put NODE KEY VALUE; read NODE NUMBER;
-/// add, promote, demote, remove NODE OTHER; transfer NODE TO; deliver [FROM TO]; drop [FROM TO]; settle; hold NODE; flush NODE; crash NODE; start NODE; show.
+/// Runs a transcript. Lines that begin with # are comments, lines that begin with > are commands; everything else is what the commands
+/// before it led to and is written anew. Commands: cluster VOTERS [JOINERS] [snapshot N]; tick NODE [TIMES]; campaign NODE; put NODE KEY
+/// VALUE; read NODE NUMBER; add, promote, demote, remove NODE OTHER; transfer NODE TO; deliver [FROM TO]; drop [FROM TO]; settle; hold
+/// NODE; flush NODE; crash NODE; start NODE; show.
 /// </summary>
 internal sealed class Script
 {
@@ -33,7 +34,8 @@ internal sealed class Script
 
     private void Command(string[] words)
     {
-        int[] numbers = [.. words.Skip(1).Where(word => char.IsAsciiDigit(word[0])).Select(word => int.Parse(word, CultureInfo.InvariantCulture))];
+        int[] numbers =
+            [.. words.Skip(1).Where(word => char.IsAsciiDigit(word[0])).Select(word => int.Parse(word, CultureInfo.InvariantCulture))];
         int node = numbers.Length > 0 ? numbers[0] : 0;
         switch (words[0])
         {
@@ -113,7 +115,8 @@ internal sealed class Script
         foreach (Walrus.Simulation.Raft.NodeHost host in _cluster.Hosts)
         {
             Say(host.IsUp
-                ? $"{host.Id} {host.Core.Role} of term {host.Core.Term}, log to {host.Core.Last}, {host.Core.Committed} committed, {host.Core.Applied} applied, members {host.Core.Members}"
+                ? $"{host.Id} {host.Core.Role} of term {host.Core.Term}, log to {host.Core.Last}, {host.Core.Committed} committed, "
+                    + $"{host.Core.Applied} applied, members {host.Core.Members}"
                 : $"{host.Id} down");
         }
     }

@@ -1,13 +1,19 @@
 namespace Walrus.Consensus.Tests.Transcripts;
 
 /// <summary>
-/// Scripts with what the cores decided, as text to be reviewed. <c>WALRUS_ACCEPT=1</c> writes the files anew; the difference shows what changed.
+/// Scripts with what the cores decided, as text to be reviewed. <c>WALRUS_ACCEPT=1</c> writes the files anew; the difference shows what
+/// changed.
 /// </summary>
 public sealed class TranscriptTests
 {
     private static readonly bool IsAccepting = Environment.GetEnvironmentVariable("WALRUS_ACCEPT") == "1";
 
-    public static TheoryData<string> Names => [.. Directory.EnumerateFiles(Folder(AppContext.BaseDirectory), "*.txt").Select(path => Path.GetFileName(path)).Order(StringComparer.Ordinal)];
+    public static TheoryData<string> Names =>
+    [
+        .. Directory.EnumerateFiles(Folder(AppContext.BaseDirectory), "*.txt")
+        .Select(path => Path.GetFileName(path))
+        .Order(StringComparer.Ordinal),
+    ];
 
     [Theory]
     [MemberData(nameof(Names))]

@@ -95,7 +95,8 @@ public sealed class BadClientTests(ITestOutputHelper output)
             }
 
             TopicState state = await client.StateAsync("logs");
-            (await client.FetchAsync("logs", state.CurrentSegment, 500 - state.LastSealedEntryOffset))!.Value.Payload.ToArray().ShouldBe("entry 499"u8.ToArray());
+            (await client.FetchAsync("logs", state.CurrentSegment, 500 - state.LastSealedEntryOffset))!.Value.Payload.ToArray()
+                .ShouldBe("entry 499"u8.ToArray());
 
             // Half frames are closed and leave nothing; those who never read are left to themselves.
             await Task.WhenAll(halves.Select(half => half.WaitForCloseAsync())).WaitAsync(Wait.Timeout);

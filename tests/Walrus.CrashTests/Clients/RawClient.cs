@@ -44,7 +44,9 @@ internal sealed class RawClient : IDisposable
         }
     }
 
-    /// <summary>Sends the same bytes up to <paramref name="times"/> times, until the socket takes no more: nobody reads at the other end.</summary>
+    /// <summary>
+    /// Sends the same bytes up to <paramref name="times"/> times, until the socket takes no more: nobody reads at the other end.
+    /// </summary>
     /// <returns>Bytes that it took.</returns>
     public long SendWhileTaken(ReadOnlySpan<byte> bytes, int times)
     {

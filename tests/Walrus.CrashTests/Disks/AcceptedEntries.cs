@@ -22,7 +22,9 @@ internal sealed class AcceptedEntries
     /// <summary>How many they are.</summary>
     public int Count => _accepted.Count;
 
-    /// <summary>Sends, some ahead of their answers, until one is refused; gives the refusal. Others on their way may be accepted behind it.</summary>
+    /// <summary>
+    /// Sends, some ahead of their answers, until one is refused; gives the refusal. Others on their way may be accepted behind it.
+    /// </summary>
     public async Task<ServerErrorException> PutUntilRefusedAsync(WalrusClient client)
     {
         Queue<(long Number, Task Put)> inFlight = new();
@@ -70,7 +72,10 @@ internal sealed class AcceptedEntries
         }
     }
 
-    /// <summary>Sends one entry after another, whether they are accepted or refused for want of room, until one is accepted after <paramref name="stop"/>.</summary>
+    /// <summary>
+    /// Sends one entry after another, whether they are accepted or refused for want of room, until one is accepted after
+    /// <paramref name="stop"/>.
+    /// </summary>
     public async Task PutUntilAsync(WalrusClient client, CancellationToken stop)
     {
         while (!stop.IsCancellationRequested)
@@ -79,7 +84,9 @@ internal sealed class AcceptedEntries
         }
     }
 
-    /// <summary>Completes when <see cref="PutUntilAsync"/> has had no entry accepted between two looks: the node refuses, or waits for room.</summary>
+    /// <summary>
+    /// Completes when <see cref="PutUntilAsync"/> has had no entry accepted between two looks: the node refuses, or waits for room.
+    /// </summary>
     public async Task UntilNoneIsAcceptedAsync()
     {
         using CancellationTokenSource hang = new(Wait.Timeout);
@@ -121,8 +128,8 @@ internal sealed class AcceptedEntries
     }
 
     /// <summary>
-    /// Takes the next entry of the shared cursor once there is room again: an entry may have found some in the file that was being written before the engine looked for more, for which it tries again by
-    /// the second. Gives up when that takes long enough to call it a hang.
+    /// Takes the next entry of the shared cursor once there is room again: an entry may have found some in the file that was being written
+    /// before the engine looked for more, for which it tries again by the second. Gives up when that takes long enough to call it a hang.
     /// </summary>
     public async Task GetUntilGivenAsync(WalrusClient client)
     {

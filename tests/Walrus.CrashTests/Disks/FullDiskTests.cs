@@ -83,7 +83,10 @@ public sealed class FullDiskTests
         await entries.PutUntilAcceptedAsync(after);
     }
 
-    /// <summary>Another program has taken the last byte since the node was killed: it starts all the same, so that somebody can make room through it.</summary>
+    /// <summary>
+    /// Another program has taken the last byte since the node was killed: it starts all the same, so that somebody can make room through
+    /// it.
+    /// </summary>
     [SkippableTheory]
     [InlineData("tmpfs")]
     [InlineData("ext4")]
@@ -91,7 +94,9 @@ public sealed class FullDiskTests
     [InlineData("xfs")]
     public async Task Start_OnAVolumeThatAnotherProgramHasFilled_ServesWhatIsThereAndTakesMoreWhenThereIsRoom(string type)
     {
-        using TempMount? mount = type == "tmpfs" ? TempMount.TryCreate(type, "size=32m", out string reason) : TempMount.TryCreateOnImage(type, 320 * 1024 * 1024, out reason);
+        using TempMount? mount = type == "tmpfs"
+            ? TempMount.TryCreate(type, "size=32m", out string reason)
+            : TempMount.TryCreateOnImage(type, 320 * 1024 * 1024, out reason);
         Skip.If(mount is null, reason);
         NodeSettings settings = NodeSettings.SmallJournal(Path.Combine(mount.Path, "data"));
         AcceptedEntries entries = new();
@@ -117,7 +122,10 @@ public sealed class FullDiskTests
         await entries.VerifyAsync(after);
     }
 
-    /// <summary>The journal's files share their blocks with a copy, where the file system can do that, so that overwriting them needs room. A container's own files lie on an overlay, which does not tell what is below it.</summary>
+    /// <summary>
+    /// The journal's files share their blocks with a copy, where the file system can do that, so that overwriting them needs room. A
+    /// container's own files lie on an overlay, which does not tell what is below it.
+    /// </summary>
     [SkippableTheory]
     [Trait("Run", "long")]
     [InlineData("btrfs", false, "each")]
@@ -127,12 +135,15 @@ public sealed class FullDiskTests
     [InlineData("btrfs", true, "none")]
     [InlineData("xfs", true, "none")]
     [InlineData("ext4", true, "none")]
-    public async Task Put_WhileAnotherProgramFillsTheVolume_GoesOnWhenThereIsRoom_AndNothingAcceptedIsLost(string type, bool isOverlaid, string fsync)
+    public async Task Put_WhileAnotherProgramFillsTheVolume_GoesOnWhenThereIsRoom_AndNothingAcceptedIsLost(
+        string type, bool isOverlaid, string fsync)
     {
         using TempMount? volume = TempMount.TryCreateOnImage(type, 320 * 1024 * 1024, out string reason);
         Skip.If(volume is null, reason);
         string Below(string name) => Directory.CreateDirectory(Path.Combine(volume.Path, name)).FullName;
-        using TempMount? overlay = isOverlaid ? TempMount.TryCreate("overlay", $"lowerdir={Below("lower")},upperdir={Below("upper")},workdir={Below("work")}", out reason) : null;
+        using TempMount? overlay = isOverlaid
+            ? TempMount.TryCreate("overlay", $"lowerdir={Below("lower")},upperdir={Below("upper")},workdir={Below("work")}", out reason)
+            : null;
         Skip.If(isOverlaid && overlay is null, reason);
         string top = (overlay ?? volume).Path;
         NodeSettings settings = NodeSettings.SmallJournal(Path.Combine(top, "data")) with { Fsync = fsync };
@@ -149,7 +160,8 @@ public sealed class FullDiskTests
             using CancellationTokenSource hasRoom = new();
             Task load = Task.Run(() => entries.PutUntilAsync(client, hasRoom.Token));
             await RunAsync("dd", "if=/dev/zero", $"of={Path.Combine(top, "ballast")}", "bs=64k", "conv=fsync");
-            await RunAsync("dd", "if=/dev/zero", $"of={Path.Combine(top, "ballast")}", "bs=4k", "oflag=append,dsync", "conv=notrunc"); // The last blocks.
+            // The last blocks.
+            await RunAsync("dd", "if=/dev/zero", $"of={Path.Combine(top, "ballast")}", "bs=4k", "oflag=append,dsync", "conv=notrunc");
             await entries.UntilNoneIsAcceptedAsync();
 
             File.Delete(Path.Combine(top, "ballast"));
@@ -192,7 +204,10 @@ public sealed class FullDiskTests
         await entries.VerifyAsync(after);
     }
 
-    /// <summary>Whether there is room for what a start writes depends on where in its files the store was: without it the start is refused; with it nothing is accepted but for want of room.</summary>
+    /// <summary>
+    /// Whether there is room for what a start writes depends on where in its files the store was: without it the start is refused; with it
+    /// nothing is accepted but for want of room.
+    /// </summary>
     private static async Task StartInVainAsync(NodeSettings settings)
     {
         await using ChildProcess process = NodeProcess.Launch(settings);

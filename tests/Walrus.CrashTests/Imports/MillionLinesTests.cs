@@ -32,7 +32,8 @@ public sealed class MillionLinesTests(ITestOutputHelper output)
         SameFiles.Check(source, exported);
         (await TopicFollower.CountAsync(node, "text")).ShouldBe(CrashSizes.Lines);
         output.WriteLine(
-            $"{CrashSizes.Lines} lines, {new FileInfo(source).Length} bytes, import {imported}, export {done - imported}; RssAnon {importPeak >> 20} MiB, then {memory.PeakBytes >> 20} MiB");
+            $"{CrashSizes.Lines} lines, {new FileInfo(source).Length} bytes, import {imported}, export {done - imported}; "
+                + $"RssAnon {importPeak >> 20} MiB, then {memory.PeakBytes >> 20} MiB");
         memory.PeakBytes.ShouldBeLessThan(RssAnonBytesMax);
     }
 }

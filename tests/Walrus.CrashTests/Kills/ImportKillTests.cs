@@ -30,10 +30,12 @@ public sealed class ImportKillTests : IDisposable
     {
         await using NodeProcess node = await NodeProcess.StartAsync(Settings());
         await RegisterAsync(node);
-        await using FaultyProxy road = new(node.Client); // Through this process: when it has no turn to kill the importer, that does not get to its end either.
+        // Through this process: when it has no turn to kill the importer, that does not get to its end either.
+        await using FaultyProxy road = new(node.Client);
         for (int kill = 1; kill <= CrashSizes.ImportKills; kill++)
         {
-            await using ChildProcess importer = CliProcess.Start(road.EndPoint, _directory.Path, "import", Source, "--topic", Topic, "--resume");
+            await using ChildProcess importer =
+                CliProcess.Start(road.EndPoint, _directory.Path, "import", Source, "--topic", Topic, "--resume");
             await TopicFollower.WaitForAsync(node, Topic, PlaceOf(kill));
             importer.Kill();
             (await importer.WaitForExitAsync()).ShouldNotBe(0, "it was to be killed before its end");
@@ -55,7 +57,8 @@ public sealed class ImportKillTests : IDisposable
         try
         {
             await RegisterAsync(node);
-            await using ChildProcess importer = CliProcess.Start(node, _directory.Path, "import", Source, "--topic", Topic, "--retry-for", "2m");
+            await using ChildProcess importer =
+                CliProcess.Start(node, _directory.Path, "import", Source, "--topic", Topic, "--retry-for", "2m");
             for (int kill = 1; kill <= CrashSizes.ImportKills; kill++)
             {
                 await TopicFollower.WaitForAsync(node, Topic, PlaceOf(kill));

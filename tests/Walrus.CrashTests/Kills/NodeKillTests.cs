@@ -8,8 +8,12 @@ namespace Walrus.CrashTests.Kills;
 /// <summary>kill -9 of the node under load, again and again, on the same directory.</summary>
 public sealed class NodeKillTests
 {
-    /// <summary>Answers in a round before the kill: at once, in the first group commit, in the first file, after files have changed and packs were written.</summary>
-    private static readonly int[] Places = [1, 2, 900, 17, 3_000, 150, 1, 1_800, 60, 5_000, 400, 9, 2_400, 700, 33, 4_000, 250, 5, 1_200, 90];
+    /// <summary>
+    /// Answers in a round before the kill: at once, in the first group commit, in the first file, after files have changed and packs were
+    /// written.
+    /// </summary>
+    private static readonly int[] Places =
+        [1, 2, 900, 17, 3_000, 150, 1, 1_800, 60, 5_000, 400, 9, 2_400, 700, 33, 4_000, 250, 5, 1_200, 90];
 
     [Theory]
     [InlineData("each")]

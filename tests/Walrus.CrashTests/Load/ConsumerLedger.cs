@@ -67,7 +67,8 @@ internal sealed class ConsumerLedger(string topic, int inFlightMax)
         }
     }
 
-    private static bool IsEndOfConnection(Exception exception) => exception is OutcomeUnknownException or ConnectionFailedException or ObjectDisposedException;
+    private static bool IsEndOfConnection(Exception exception) =>
+        exception is OutcomeUnknownException or ConnectionFailedException or ObjectDisposedException;
 
     /// <summary>The oldest may have been answered before a later one was refused; behind the first that failed none may be.</summary>
     private async Task DrainAsync(Queue<Task<ReadOnlyMemory<byte>?>> inFlight, Action answered)

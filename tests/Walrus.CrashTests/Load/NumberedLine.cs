@@ -44,7 +44,8 @@ internal static class NumberedLine
             || !long.TryParse(entry[(slash + 1)..blank], CultureInfo.InvariantCulture, out long number)
             || !entry.SequenceEqual(Of(writer, number).Span))
         {
-            throw new InvalidDataException($"An entry of {entry.Length} bytes was never sent: {Encoding.UTF8.GetString(entry[..Math.Min(60, entry.Length)])}");
+            throw new InvalidDataException(
+                $"An entry of {entry.Length} bytes was never sent: {Encoding.UTF8.GetString(entry[..Math.Min(60, entry.Length)])}");
         }
 
         return (writer, number);

@@ -5,7 +5,10 @@ namespace Walrus.CrashTests.Load;
 /// <summary>Sends a writer's lines, many ahead of their answers, until the connection breaks or it is told to stop.</summary>
 internal sealed class Producer(WriterLedger ledger, int inFlightMax)
 {
-    /// <summary>Runs until <paramref name="stop"/> (then all answers are awaited) or the first failure; <paramref name="acknowledged"/> is called for each answer.</summary>
+    /// <summary>
+    /// Runs until <paramref name="stop"/> (then all answers are awaited) or the first failure; <paramref name="acknowledged"/> is called
+    /// for each answer.
+    /// </summary>
     /// <returns>Why it ended; null when it was stopped.</returns>
     public async Task<Exception?> RunAsync(WalrusClient client, Action acknowledged, CancellationToken stop = default)
     {
@@ -66,5 +69,6 @@ internal sealed class Producer(WriterLedger ledger, int inFlightMax)
         }
     }
 
-    private static bool IsEndOfConnection(Exception exception) => exception is OutcomeUnknownException or ConnectionFailedException or ObjectDisposedException;
+    private static bool IsEndOfConnection(Exception exception) =>
+        exception is OutcomeUnknownException or ConnectionFailedException or ObjectDisposedException;
 }

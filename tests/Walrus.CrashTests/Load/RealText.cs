@@ -19,7 +19,10 @@ internal static class RealText
     private const int LongLines = 24;
 
     private static string[] Roots { get; } =
-        ["/usr/share/common-licenses", "/var/lib/dpkg/status", "/usr/share/perl", "/usr/share/doc", "/usr/share/dotnet", RepositoryFile.PathOf("src"), RepositoryFile.PathOf("docs")];
+        [
+            "/usr/share/common-licenses", "/var/lib/dpkg/status", "/usr/share/perl", "/usr/share/doc", "/usr/share/dotnet",
+            RepositoryFile.PathOf("src"), RepositoryFile.PathOf("docs"),
+        ];
 
     /// <summary>Writes <paramref name="lines"/> lines, each with its newline, to <paramref name="path"/>.</summary>
     public static void Write(string path, int lines)
@@ -38,8 +41,11 @@ internal static class RealText
         int longEvery = Math.Max(2, lines / LongLines);
         return number % longEvery == longEvery / 2 ? Long(number, number / longEvery)
             : number % 997 is 0 or 1 ? []
-            : number % 1009 == 5 ? Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"Zeile {number}: Größe, naïve, Ελληνικά, 日本語, עברית, 🦭🏽, e\u0301"))
-            : number % 5003 == 7 ? Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{number} \t\v\f\0\u001b[31m \u2028 \ufeff \r"))
+            : number % 1009 == 5
+                ? Encoding.UTF8.GetBytes(
+                    string.Create(CultureInfo.InvariantCulture, $"Zeile {number}: Größe, naïve, Ελληνικά, 日本語, עברית, 🦭🏽, e\u0301"))
+            : number % 5003 == 7
+                ? Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{number} \t\v\f\0\u001b[31m \u2028 \ufeff \r"))
             : null;
     }
 
@@ -86,7 +92,8 @@ internal static class RealText
 
     private static IEnumerable<string> Files(string root)
     {
-        EnumerationOptions everything = new() { RecurseSubdirectories = true, IgnoreInaccessible = true, AttributesToSkip = FileAttributes.ReparsePoint };
+        EnumerationOptions everything =
+            new() { RecurseSubdirectories = true, IgnoreInaccessible = true, AttributesToSkip = FileAttributes.ReparsePoint };
         string[] found = File.Exists(root) ? [root]
             : Directory.Exists(root) ? [.. Directory.EnumerateFiles(root, "*", everything).Order(StringComparer.Ordinal)]
             : [];

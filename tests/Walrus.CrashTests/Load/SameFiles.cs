@@ -20,7 +20,8 @@ internal static class SameFiles
             int same = leftChunk.AsSpan(0, leftBytes).CommonPrefixLength(rightChunk.AsSpan(0, rightBytes));
             if (same < leftBytes || same < rightBytes)
             {
-                throw new InvalidDataException($"{actual} ({right.Length} bytes) differs from {expected} ({left.Length} bytes) at byte {at + same}.");
+                throw new InvalidDataException(
+                    $"{actual} ({right.Length} bytes) differs from {expected} ({left.Length} bytes) at byte {at + same}.");
             }
 
             if (same == 0)

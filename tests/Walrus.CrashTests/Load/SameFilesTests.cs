@@ -19,7 +19,8 @@ public sealed class SameFilesTests : IDisposable
     [InlineData(Bytes + 1, null, "at byte 3000000")]
     [InlineData(0, null, "at byte 0")]
     public void Check_AnotherByteOrLength_SaysWhere(int bytes, int? changed, string where) =>
-        Should.Throw<InvalidDataException>(() => SameFiles.Check(Write("a", Bytes, changed: null), Write("b", bytes, changed))).Message.ShouldContain(where);
+        Should.Throw<InvalidDataException>(() => SameFiles.Check(Write("a", Bytes, changed: null), Write("b", bytes, changed)))
+            .Message.ShouldContain(where);
 
     private string Write(string name, int bytes, int? changed)
     {

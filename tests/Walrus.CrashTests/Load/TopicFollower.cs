@@ -7,7 +7,9 @@ namespace Walrus.CrashTests.Load;
 /// <summary>Tells when a topic has come to a number of entries, whoever writes them.</summary>
 internal static class TopicFollower
 {
-    /// <summary>Completes when the topic holds <paramref name="entries"/> entries. Asks again and again: one question is always on its way.</summary>
+    /// <summary>
+    /// Completes when the topic holds <paramref name="entries"/> entries. Asks again and again: one question is always on its way.
+    /// </summary>
     public static async Task WaitForAsync(NodeProcess node, string topic, long entries)
     {
         using CancellationTokenSource hang = new(Wait.Timeout);
@@ -21,6 +23,7 @@ internal static class TopicFollower
     public static async Task<long> CountAsync(NodeProcess node, string topic)
     {
         await using WalrusClient client = node.Connect();
-        return (await client.StateAsync(topic)).Partitions[0].EndOffset ?? throw new InvalidOperationException($"nobody can tell how many entries {topic} holds");
+        return (await client.StateAsync(topic)).Partitions[0].EndOffset
+            ?? throw new InvalidOperationException($"nobody can tell how many entries {topic} holds");
     }
 }

@@ -1,6 +1,8 @@
 namespace Walrus.CrashTests.Load;
 
-/// <summary>What one writer sent to one topic, in numbers from 0 without a gap. Kept outside of the node: it is what the node is judged by.</summary>
+/// <summary>
+/// What one writer sent to one topic, in numbers from 0 without a gap. Kept outside of the node: it is what the node is judged by.
+/// </summary>
 internal sealed class WriterLedger(string topic, int writer)
 {
     private long _sent;
@@ -24,7 +26,10 @@ internal sealed class WriterLedger(string topic, int writer)
     /// <summary>The oldest line in flight is acknowledged.</summary>
     public void Acknowledge() => Interlocked.Increment(ref _acknowledged);
 
-    /// <summary>After a restart: the first <paramref name="found"/> lines are in the topic, and from now on they must stay; the others are sent anew.</summary>
+    /// <summary>
+    /// After a restart: the first <paramref name="found"/> lines are in the topic, and from now on they must stay; the others are sent
+    /// anew.
+    /// </summary>
     public void Settle(long found)
     {
         found.ShouldBeGreaterThanOrEqualTo(Acknowledged, $"{topic}: acknowledged entries of writer {writer} are missing");

@@ -8,7 +8,8 @@ namespace Walrus.CrashTests.Processes;
 internal static class CliProcess
 {
     /// <summary>Starts it; the caller disposes it.</summary>
-    public static ChildProcess Start(NodeProcess node, string home, params IEnumerable<string> arguments) => Start(node.Client, home, arguments);
+    public static ChildProcess Start(NodeProcess node, string home, params IEnumerable<string> arguments) =>
+        Start(node.Client, home, arguments);
 
     /// <summary>Starts it for a node that is reached at <paramref name="address"/>.</summary>
     public static ChildProcess Start(IPEndPoint address, string home, params IEnumerable<string> arguments) =>

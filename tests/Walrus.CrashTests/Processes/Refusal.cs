@@ -8,7 +8,9 @@ internal static class Refusal
 {
     private const string Mark = "walrus: ";
 
-    /// <summary>The line, without the program's name. Checks that it is one, the last on stderr, and that neither stdout nor a stack says more.</summary>
+    /// <summary>
+    /// The line, without the program's name. Checks that it is one, the last on stderr, and that neither stdout nor a stack says more.
+    /// </summary>
     public static string LineOf(Finished finished, int exitCode)
     {
         finished.ExitCode.ShouldBe(exitCode, finished.Errors);

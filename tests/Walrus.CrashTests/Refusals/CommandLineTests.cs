@@ -44,7 +44,8 @@ public sealed class CommandLineTests
         string port = ((IPEndPoint)taken.LocalEndpoint).Port.ToString();
         string other = flag == "--client-port" ? "--http-port" : "--client-port";
 
-        Finished finished = await NodeProcess.RunToEndAsync("--data-dir", directory.File("data"), flag, port, other, "0", "--raft-port", "0");
+        Finished finished =
+            await NodeProcess.RunToEndAsync("--data-dir", directory.File("data"), flag, port, other, "0", "--raft-port", "0");
 
         Refusal.LineOf(finished, exitCode: 1).ShouldContain(port);
         Directory.Exists(directory.File("data")).ShouldBeFalse();

@@ -60,9 +60,11 @@ public sealed class DamageTests
         await using NodeProcess node = await NodeProcess.StartAsync(store.Settings);
         await using WalrusClient client = node.Connect();
 
-        ServerErrorException refused = await Should.ThrowAsync<ServerErrorException>(async () => await client.FetchAsync(DamagedStore.Topic, 1, Damaged));
+        ServerErrorException refused =
+            await Should.ThrowAsync<ServerErrorException>(async () => await client.FetchAsync(DamagedStore.Topic, 1, Damaged));
 
-        // Packing joins small entries into one batch, which is whole or refused: what it costs is bounded by Limits.PackJoinedPlainBytesMax.
+        // Packing joins small entries into one batch, which is whole or refused: what it costs is bounded by
+        // Limits.PackJoinedPlainBytesMax.
         CheckDamage(refused.Message, path, position);
         for (int number = 0; number < DamagedStore.Entries; number++)
         {
@@ -70,7 +72,8 @@ public sealed class DamageTests
         }
 
         await client.PutAsync(DamagedStore.Topic, "goes on");
-        (await client.FetchAsync(DamagedStore.Topic, 2, 0))!.Value.Payload.ToArray().ShouldBe("goes on"u8.ToArray(), "the restarted node writes a segment of its own");
+        (await client.FetchAsync(DamagedStore.Topic, 2, 0))!.Value.Payload.ToArray()
+            .ShouldBe("goes on"u8.ToArray(), "the restarted node writes a segment of its own");
     }
 
     [Theory]
@@ -122,7 +125,8 @@ public sealed class DamageTests
     {
         for (int number = 0; number < count; number++)
         {
-            (await client.FetchAsync(DamagedStore.Topic, 1, number))!.Value.Payload.ToArray().ShouldBe(Encoding.UTF8.GetBytes(DamagedStore.Payload(number)));
+            (await client.FetchAsync(DamagedStore.Topic, 1, number))!.Value.Payload.ToArray()
+                .ShouldBe(Encoding.UTF8.GetBytes(DamagedStore.Payload(number)));
         }
     }
 
@@ -140,7 +144,9 @@ public sealed class DamageTests
         }
     }
 
-    /// <summary>The position is where the damaged batch begins, and the offset is its first: not after the bit, and not far before it.</summary>
+    /// <summary>
+    /// The position is where the damaged batch begins, and the offset is its first: not after the bit, and not far before it.
+    /// </summary>
     private static void CheckDamage(string message, string path, long position)
     {
         message.ShouldContain($"'{path}' is corrupt at byte ");

@@ -90,7 +90,12 @@ public sealed class DataDirectoryTests
     {
         using TempDirectory directory = new();
         NodeSettings settings = NodeSettings.SmallJournal(directory.File("data"));
-        string[] foreign = [directory.File("data/notes.txt"), directory.File("data/journal/journal-0001.wal.bak"), directory.File("data/packs/pack-1.pack")];
+        string[] foreign =
+        [
+            directory.File("data/notes.txt"),
+            directory.File("data/journal/journal-0001.wal.bak"),
+            directory.File("data/packs/pack-1.pack"),
+        ];
         foreach (string path in foreign)
         {
             Directory.CreateDirectory(Path.GetDirectoryName(path)!);

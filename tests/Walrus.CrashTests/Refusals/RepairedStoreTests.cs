@@ -6,7 +6,9 @@ using Walrus.Testing.Programs;
 
 namespace Walrus.CrashTests.Refusals;
 
-/// <summary>A lone node whose store was damaged goes on from the one that <c>walrus-cli repair</c> makes, as docs/operations.md says.</summary>
+/// <summary>
+/// A lone node whose store was damaged goes on from the one that <c>walrus-cli repair</c> makes, as docs/operations.md says.
+/// </summary>
 public sealed class RepairedStoreTests
 {
     private const int Damaged = 17;
@@ -26,7 +28,8 @@ public sealed class RepairedStoreTests
             await using WalrusClient client = node.Connect();
             for (int number = 0; number < Damaged; number++)
             {
-                (await client.FetchAsync(DamagedStore.Topic, 1, number))!.Value.Payload.ToArray().ShouldBe(Encoding.UTF8.GetBytes(DamagedStore.Payload(number)));
+                (await client.FetchAsync(DamagedStore.Topic, 1, number))!.Value.Payload.ToArray()
+                    .ShouldBe(Encoding.UTF8.GetBytes(DamagedStore.Payload(number)));
             }
 
             // The consumer stood behind what was kept, and asks only when there is more again than it has had.
@@ -63,7 +66,8 @@ public sealed class RepairedStoreTests
 
     private static async Task<NodeSettings> RepairAsync(DamagedStore store)
     {
-        NodeSettings repaired = store.Settings with { DataDirectory = Path.Combine(Path.GetDirectoryName(store.Settings.DataDirectory)!, "repaired") };
+        NodeSettings repaired =
+            store.Settings with { DataDirectory = Path.Combine(Path.GetDirectoryName(store.Settings.DataDirectory)!, "repaired") };
         await using ChildProcess repair = Cli(store, "repair", store.Settings.DataDirectory, "--to", repaired.DataDirectory);
         Finished finished = await repair.FinishAsync();
         finished.ExitCode.ShouldBe(0, finished.Errors);
@@ -71,5 +75,6 @@ public sealed class RepairedStoreTests
     }
 
     private static ChildProcess Cli(DamagedStore store, params string[] arguments) =>
-        ChildProcess.Start(BuiltProgram.PathOf("src/Walrus.Cli", "walrus-cli"), arguments, Path.GetDirectoryName(store.Settings.DataDirectory)!);
+        ChildProcess.Start(
+            BuiltProgram.PathOf("src/Walrus.Cli", "walrus-cli"), arguments, Path.GetDirectoryName(store.Settings.DataDirectory)!);
 }

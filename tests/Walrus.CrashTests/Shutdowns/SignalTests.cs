@@ -32,7 +32,8 @@ public sealed class SignalTests
             await MixedLoad.RegisterAsync(node);
             await load.VerifyAsync(node);
             int left = 800;
-            Task killed = node.FindLogAsync(line => line.Contains("Stopping", StringComparison.Ordinal)).ContinueWith(_ => node.Kill(), TaskScheduler.Default);
+            Task killed = node.FindLogAsync(line => line.Contains("Stopping", StringComparison.Ordinal))
+                .ContinueWith(_ => node.Kill(), TaskScheduler.Default);
             await load.RunUntilGoneAsync(node, () =>
             {
                 if (Interlocked.Decrement(ref left) == 0)
@@ -86,5 +87,6 @@ public sealed class SignalTests
     }
 
     private static async Task CheckCleanStartAsync(NodeProcess node) =>
-        (await node.FindLogAsync(line => line.Contains(" Opened ", StringComparison.Ordinal))).ShouldContain("(closed cleanly before: True)");
+        (await node.FindLogAsync(line => line.Contains(" Opened ", StringComparison.Ordinal)))
+            .ShouldContain("(closed cleanly before: True)");
 }

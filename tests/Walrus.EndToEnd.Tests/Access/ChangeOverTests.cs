@@ -30,13 +30,25 @@ public sealed class ChangeOverTests
             await cluster.RegisterAsync(client, Topic);
         }
 
-        string[] login = ["--user", "admin", "--password-file", files.File("password"), "--ca", authority, "--addr", cluster.ClientAddress(1)];
+        string[] login =
+            ["--user", "admin", "--password-file", files.File("password"), "--ca", authority, "--addr", cluster.ClientAddress(1)];
         ClientSecurity named = new ClientSecurity { User = "shop", Password = Password }.WithFiles(authority);
         List<string> written = [];
         await using (Load before = new(cluster, ClientSecurity.None, "before"))
         {
             await RestartAsync(cluster, certificates, "--client-tls", "accept", "--peer-tls", "accept");
-            await RunAsync("users", "create", "admin", "--role", "admin", "--new-password-file", files.File("password"), "--addr", cluster.ClientAddress(1), "--ca", authority);
+            await RunAsync(
+                "users",
+                "create",
+                "admin",
+                "--role",
+                "admin",
+                "--new-password-file",
+                files.File("password"),
+                "--addr",
+                cluster.ClientAddress(1),
+                "--ca",
+                authority);
             await RunAsync(["users", "create", "shop", "--new-password-file", files.File("password"), .. login]);
             await RunAsync(["grants", "add", "shop", "produce", Topic, .. login]);
             written.AddRange(await before.EndAsync());
@@ -49,7 +61,8 @@ public sealed class ChangeOverTests
             written.AddRange(await after.EndAsync());
         }
 
-        await using WalrusClient reader = new(new WalrusClientOptions { Address = cluster.ClientAddress(2), Security = named with { User = "admin" } });
+        await using WalrusClient reader =
+            new(new WalrusClientOptions { Address = cluster.ClientAddress(2), Security = named with { User = "admin" } });
         List<string> read = [];
         await foreach (LogEntry entry in reader.ReadAsync(Topic, ReadFrom.Start))
         {
@@ -67,14 +80,25 @@ public sealed class ChangeOverTests
         foreach (int node in new[] { 1, 2, 3 })
         {
             (await cluster.StopAsync(node)).ShouldBe(0);
-            cluster.Configure(node, settings => settings with { Flags = ["--certs-dir", Path.Combine(certificates, string.Create(CultureInfo.InvariantCulture, $"node-{node}")), .. flags] });
+            cluster.Configure(
+                node,
+                settings => settings with
+                {
+                    Flags =
+                    [
+                        "--certs-dir",
+                        Path.Combine(certificates, string.Create(CultureInfo.InvariantCulture, $"node-{node}")),
+                        .. flags,
+                    ],
+                });
             await cluster.RestartAsync(node);
         }
     }
 
     private static async Task RunAsync(params string[] arguments)
     {
-        await using ChildProcess program = ChildProcess.Start(BuiltProgram.PathOf("src/Walrus.Cli", "walrus-cli"), arguments, Path.GetTempPath());
+        await using ChildProcess program =
+            ChildProcess.Start(BuiltProgram.PathOf("src/Walrus.Cli", "walrus-cli"), arguments, Path.GetTempPath());
         Finished end = await program.FinishAsync();
         end.ExitCode.ShouldBe(0, end.Errors);
     }
@@ -88,7 +112,11 @@ public sealed class ChangeOverTests
 
         public Load(TestCluster cluster, ClientSecurity security, string name)
         {
-            _producer = new WalrusProducer(new WalrusProducerOptions { Servers = [.. cluster.Running.Select(node => ServerAddress.Parse(cluster.ClientAddress(node)))], Security = security });
+            _producer = new WalrusProducer(new WalrusProducerOptions
+            {
+                Servers = [.. cluster.Running.Select(node => ServerAddress.Parse(cluster.ClientAddress(node)))],
+                Security = security,
+            });
             _writing = Task.Run(() => WriteAsync(name));
         }
 

@@ -18,7 +18,8 @@ public sealed class ProtectedClusterTests
     {
         using NodeNetwork? network = NodeNetwork.TryCreate(3, out string reason);
         Skip.If(network is null, reason);
-        await using TestCluster cluster = await TestCluster.StartAsync(3, settings => network.Place(settings) with { AdminPassword = Password });
+        await using TestCluster cluster =
+            await TestCluster.StartAsync(3, settings => network.Place(settings) with { AdminPassword = Password });
         await using WalrusClient admin = cluster[1].Connect();
         await cluster.RegisterAsync(admin, Topic, KafkaTraffic.Partitions);
         await using ConfluentTraffic traffic = new(string.Join(',', cluster.Running.Select(cluster.ClientAddress)), Topic, Password);
@@ -51,7 +52,10 @@ public sealed class ProtectedClusterTests
         await using WalrusClient admin = cluster[3].Connect();
         await using ChildProcess create = ChildProcess.Start(
             BuiltProgram.PathOf("src/Walrus.Cli", "walrus-cli"),
-            ["users", "create", "shop", "--new-password-file", file, "--user", "admin", "--password-file", file, "--addr", cluster.ClientAddress(3)],
+            [
+                "users", "create", "shop", "--new-password-file", file, "--user", "admin", "--password-file", file, "--addr",
+                cluster.ClientAddress(3),
+            ],
             cluster.Folder);
         (await create.FinishAsync()).ExitCode.ShouldBe(0);
         NodeSettings user = cluster.StrangerOf(member: 1, node: 4) with { Flags = ["--admin-user", "shop", "--recover-access"] };

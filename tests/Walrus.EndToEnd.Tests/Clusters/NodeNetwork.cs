@@ -5,7 +5,8 @@ using Walrus.Testing.Processes;
 namespace Walrus.EndToEnd.Tests.Clusters;
 
 /// <summary>
-/// A network namespace for each node, with two links: one to a switch that joins the nodes, and one to the tests. A node that is taken off the switch loses its packets silently, while its clients still reach it. Linux, as root.
+/// A network namespace for each node, with two links: one to a switch that joins the nodes, and one to the tests. A node that is taken off
+/// the switch loses its packets silently, while its clients still reach it. Linux, as root.
 /// </summary>
 internal sealed class NodeNetwork : IDisposable
 {
@@ -61,7 +62,8 @@ internal sealed class NodeNetwork : IDisposable
 
     private static void Ip(string arguments)
     {
-        using Process process = Process.Start(new ProcessStartInfo("ip", arguments.Split(' ')) { UseShellExecute = false, RedirectStandardError = true })!;
+        using Process process =
+            Process.Start(new ProcessStartInfo("ip", arguments.Split(' ')) { UseShellExecute = false, RedirectStandardError = true })!;
         string error = process.StandardError.ReadToEnd();
         process.WaitForExit();
         if (process.ExitCode != 0)

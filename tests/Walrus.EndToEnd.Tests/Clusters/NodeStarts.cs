@@ -13,11 +13,15 @@ internal static class NodeStarts
         return await process.FinishAsync();
     }
 
-    /// <summary>Starts a node that goes on asking, waits until its log says what <paramref name="words"/> say, all in one line, and asks it to end; it must, though it is not ready.</summary>
+    /// <summary>
+    /// Starts a node that goes on asking, waits until its log says what <paramref name="words"/> say, all in one line, and asks it to end;
+    /// it must, though it is not ready.
+    /// </summary>
     public static async Task<string> ComplainsAsync(NodeSettings settings, params string[] words)
     {
         await using ChildProcess process = NodeProcess.Launch(settings);
-        string line = await process.Errors.FindAsync(line => Array.TrueForAll(words, word => line.Contains(word, StringComparison.Ordinal)));
+        string line =
+            await process.Errors.FindAsync(line => Array.TrueForAll(words, word => line.Contains(word, StringComparison.Ordinal)));
         process.Send(Signal.Terminate);
         (await process.WaitForExitAsync()).ShouldBe(0, process.Errors.Text);
         return line;

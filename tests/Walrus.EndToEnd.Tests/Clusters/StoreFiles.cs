@@ -14,7 +14,8 @@ internal sealed class StoreFiles
     /// <summary>Reads every batch.</summary>
     public static async Task<StoreFiles> InspectAsync(string directory)
     {
-        await using ChildProcess process = ChildProcess.Start(BuiltProgram.PathOf("src/Walrus.Cli", "walrus-cli"), ["inspect", directory, "--verify", "--json"], Path.GetTempPath());
+        await using ChildProcess process = ChildProcess.Start(
+            BuiltProgram.PathOf("src/Walrus.Cli", "walrus-cli"), ["inspect", directory, "--verify", "--json"], Path.GetTempPath());
         Finished finished = await process.FinishAsync();
         return new StoreFiles(JsonDocument.Parse(finished.Output).RootElement);
     }
@@ -35,7 +36,8 @@ internal sealed class StoreFiles
 
     /// <summary>Damage that touches the topic.</summary>
     public int DamagesOf(string topic) => _inspection.GetProperty("damages").EnumerateArray()
-        .Count(damage => damage.TryGetProperty("topic", out JsonElement of) && of.ValueKind == JsonValueKind.String && of.GetString() == topic);
+        .Count(damage =>
+            damage.TryGetProperty("topic", out JsonElement of) && of.ValueKind == JsonValueKind.String && of.GetString() == topic);
 
     /// <summary>Turns one bit of the topic's entries in a pack, in the middle of them. False when none of them is in a pack.</summary>
     public bool TryFlipBit(string topic)

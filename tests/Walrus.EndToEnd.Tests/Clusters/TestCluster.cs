@@ -7,7 +7,10 @@ using Walrus.Testing.Processes;
 
 namespace Walrus.EndToEnd.Tests.Clusters;
 
-/// <summary>Nodes of one cluster, each a process with a directory and ports of its own that it keeps over its lives. Disposing kills them and removes everything.</summary>
+/// <summary>
+/// Nodes of one cluster, each a process with a directory and ports of its own that it keeps over its lives. Disposing kills them and
+/// removes everything.
+/// </summary>
 internal sealed class TestCluster : IAsyncDisposable
 {
     private readonly TempDirectory _directory = new();
@@ -25,7 +28,9 @@ internal sealed class TestCluster : IAsyncDisposable
     /// <summary>How often nodes went or came back: connections may have broken between two looks that differ.</summary>
     public int Changes => Volatile.Read(ref _changes);
 
-    /// <summary>Counts a cut or a healing of links that the test has made itself: a node repeats a question whose answer a cut has lost.</summary>
+    /// <summary>
+    /// Counts a cut or a healing of links that the test has made itself: a node repeats a question whose answer a cut has lost.
+    /// </summary>
     public void LinksChange() => Interlocked.Increment(ref _changes);
 
     /// <summary>The numbers of the nodes that run.</summary>
@@ -34,7 +39,10 @@ internal sealed class TestCluster : IAsyncDisposable
     /// <summary>A running node.</summary>
     public NodeProcess this[int node] => _nodes[node] ?? throw new InvalidOperationException($"Node {node} does not run.");
 
-    /// <summary>Starts nodes 1 to <paramref name="count"/>: the first founds, the others join it, one after the other. All have a vote when this returns.</summary>
+    /// <summary>
+    /// Starts nodes 1 to <paramref name="count"/>: the first founds, the others join it, one after the other. All have a vote when this
+    /// returns.
+    /// </summary>
     public static async Task<TestCluster> StartAsync(int count, Func<NodeSettings, NodeSettings>? configure = null)
     {
         TestCluster cluster = new(configure ?? (settings => settings));
@@ -83,8 +91,8 @@ internal sealed class TestCluster : IAsyncDisposable
     }
 
     /// <summary>
-    /// Starts nodes 1 to <paramref name="count"/> over the directories <c>node-1</c>, <c>node-2</c> ... of another cluster, which <paramref name="bring"/> puts into the given folder. All have other addresses than
-    /// before, and find each other by node 1.
+    /// Starts nodes 1 to <paramref name="count"/> over the directories <c>node-1</c>, <c>node-2</c> ... of another cluster, which
+    /// <paramref name="bring"/> puts into the given folder. All have other addresses than before, and find each other by node 1.
     /// </summary>
     public static async Task<TestCluster> OpenAsync(int count, Action<string> bring, Func<NodeSettings, NodeSettings>? configure = null)
     {
@@ -95,7 +103,8 @@ internal sealed class TestCluster : IAsyncDisposable
             cluster._settings[1] = cluster.NewSettings(1, null);
             for (int node = 2; node <= count; node++)
             {
-                cluster._settings[node] = cluster.NewSettings(node, string.Create(CultureInfo.InvariantCulture, $"127.0.0.1:{cluster._settings[1].RaftPort}"));
+                cluster._settings[node] =
+                    cluster.NewSettings(node, string.Create(CultureInfo.InvariantCulture, $"127.0.0.1:{cluster._settings[1].RaftPort}"));
             }
 
             await cluster.RestartAsync([.. Enumerable.Range(1, count)]);
@@ -126,7 +135,9 @@ internal sealed class TestCluster : IAsyncDisposable
     /// <summary>How a node that does not run will be started from now on.</summary>
     public void Configure(int node, Func<NodeSettings, NodeSettings> change) => _settings[node] = change(_settings[node]);
 
-    /// <summary>How a node would be started that is not part of this: with a directory and ports of its own; it joins <paramref name="member"/>.</summary>
+    /// <summary>
+    /// How a node would be started that is not part of this: with a directory and ports of its own; it joins <paramref name="member"/>.
+    /// </summary>
     public NodeSettings StrangerOf(int member, int node) => NewSettings(node, this[member].Raft.ToString(), $"stranger-{Guid.NewGuid():N}");
 
     /// <summary>Deletes what a node that does not run has on its disk.</summary>
@@ -173,7 +184,8 @@ internal sealed class TestCluster : IAsyncDisposable
     }
 
     /// <summary>Where clients reach a node, running or not.</summary>
-    public string ClientAddress(int node) => string.Create(CultureInfo.InvariantCulture, $"{_settings[node].ClientHost}:{_settings[node].ClientPort}");
+    public string ClientAddress(int node) =>
+        string.Create(CultureInfo.InvariantCulture, $"{_settings[node].ClientHost}:{_settings[node].ClientPort}");
 
     /// <summary>How a node is started.</summary>
     public NodeSettings SettingsOf(int node) => _settings[node];
@@ -204,25 +216,34 @@ internal sealed class TestCluster : IAsyncDisposable
             async () =>
             {
                 ClusterDocument status = await client.ClusterAsync();
-                last = string.Create(CultureInfo.InvariantCulture, $"{status.UnderReplicatedSegments} of {status.Segments} segments lack copies, {status.Nodes.Count(node => node.IsLive)} nodes answer");
-                return status.UnderReplicatedSegments == 0 && status.Nodes.Count(node => node.IsLive && node.Status == "alive") >= Running.Count;
+                last = string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"{status.UnderReplicatedSegments} of {status.Segments} segments lack copies, "
+                        + $"{status.Nodes.Count(node => node.IsLive)} nodes answer");
+                return status.UnderReplicatedSegments == 0
+                    && status.Nodes.Count(node => node.IsLive && node.Status == "alive") >= Running.Count;
             },
             "every segment has all its copies",
             () => last + "\n" + Logs);
     }
 
     /// <summary>The log lines of all nodes that run.</summary>
-    public string Logs => string.Join('\n', _nodes.Where(node => node.Value is not null).OrderBy(node => node.Key).Select(node => $"--- node {node.Key}\n{node.Value!.Log}"));
+    public string Logs =>
+        string.Join(
+            '\n',
+            _nodes.Where(node => node.Value is not null).OrderBy(node => node.Key)
+                .Select(node => $"--- node {node.Key}\n{node.Value!.Log}"));
 
-    private NodeSettings NewSettings(int node, string? member, string? directory = null) => _configure(new NodeSettings(_directory.File(directory ?? $"node-{node}"))
-    {
-        NodeId = node,
-        ClientPort = FreePorts.Next(),
-        RaftPort = FreePorts.Next(),
-        Join = member,
-        JournalFileBytes = 4 * 1024 * 1024,
-        JournalFiles = 3,
-    });
+    private NodeSettings NewSettings(int node, string? member, string? directory = null) =>
+        _configure(new NodeSettings(_directory.File(directory ?? $"node-{node}"))
+        {
+            NodeId = node,
+            ClientPort = FreePorts.Next(),
+            RaftPort = FreePorts.Next(),
+            Join = member,
+            JournalFileBytes = 4 * 1024 * 1024,
+            JournalFiles = 3,
+        });
 
     public async ValueTask DisposeAsync()
     {

@@ -46,7 +46,10 @@ public sealed class ClockTests : IDisposable
         await writing.VerifyAsync();
     }
 
-    /// <summary>Each node in turn loses its packets to and from the others while its clock is wrong. Writers, a producer, workers of a group and a consumer of the shared cursor reach it all the time.</summary>
+    /// <summary>
+    /// Each node in turn loses its packets to and from the others while its clock is wrong. Writers, a producer, workers of a group and a
+    /// consumer of the shared cursor reach it all the time.
+    /// </summary>
     [SkippableFact]
     [Trait("Run", "long")]
     public async Task Nodes_CutOffInTheirNamespacesWhileTheirClocksStep_LeaveOneHistory()
@@ -57,17 +60,21 @@ public sealed class ClockTests : IDisposable
         await using TestCluster cluster = await StartAsync(network.Place);
         await using WalrusClient client = cluster[1].Connect();
         await cluster.RegisterAsync(client, "payments", 2);
-        await using WalrusProducer producer = new(new WalrusProducerOptions { Servers = [.. cluster.Running.Select(node => ServerAddress.Parse(cluster.ClientAddress(node)))] });
+        await using WalrusProducer producer = new(
+            new WalrusProducerOptions { Servers = [.. cluster.Running.Select(node => ServerAddress.Parse(cluster.ClientAddress(node)))] });
         await using Writing writing = Writing.Start(cluster, Topic, [[1], [2], [3]], partitions: 2);
         OnceLedger once = new("payments", 2);
         DeliveryLedger ledger = new();
         SequenceSet taken = new(writing.Ledgers);
         using CancellationTokenSource stop = new();
-        SharedConsumer[] consumers = [.. Enumerable.Range(0, 3).Select(first => new SharedConsumer(cluster, writing.History, Topic, first, taken))];
+        SharedConsumer[] consumers =
+            [.. Enumerable.Range(0, 3).Select(first => new SharedConsumer(cluster, writing.History, Topic, first, taken))];
         Task working = Task.WhenAll(
         [
             once.RunAsync(producer, 8, stop.Token),
-            .. cluster.Running.Select(node => Task.Run(() => new GroupWorker(cluster, writing.History, (Topic, "billing"), node, ledger) { Node = node }.RunAsync(stop.Token))),
+            .. cluster.Running.Select(node =>
+                Task.Run(() =>
+                    new GroupWorker(cluster, writing.History, (Topic, "billing"), node, ledger) { Node = node }.RunAsync(stop.Token))),
             .. consumers.Select(consumer => Task.Run(() => consumer.RunAsync(() => false, stop.Token))),
         ]);
         foreach (int node in cluster.Running)
@@ -77,7 +84,8 @@ public sealed class ClockTests : IDisposable
             network.Cut(node);
             _clocks[node - 1].Ahead = Errors[node - 1];
             int produced = once.Acknowledged;
-            await MovesOnAsync(cluster, writing, ledger, taken, [.. cluster.Running.Where(other => other != node).Select(static other => other - 1)]);
+            await MovesOnAsync(
+                cluster, writing, ledger, taken, [.. cluster.Running.Where(other => other != node).Select(static other => other - 1)]);
             await Wait.UntilAsync(() => Task.FromResult(once.Acknowledged >= produced + 50), "the producer goes on", () => cluster.Logs);
             cluster.LinksChange();
             network.Heal(node);
@@ -95,7 +103,10 @@ public sealed class ClockTests : IDisposable
         await once.VerifyAsync(cluster, 2);
     }
 
-    /// <summary>Which node decides what is too old is not known here, so each clock is wrong once. Entries of another topic, which keeps them for two seconds, go meanwhile.</summary>
+    /// <summary>
+    /// Which node decides what is too old is not known here, so each clock is wrong once. Entries of another topic, which keeps them for
+    /// two seconds, go meanwhile.
+    /// </summary>
     [SkippableTheory]
     [Trait("Run", "long")]
     [InlineData(8)]
@@ -120,7 +131,10 @@ public sealed class ClockTests : IDisposable
             put += 2;
 
             // That they are gone also shows that retention has looked at the other topic while the clock was wrong.
-            await Wait.UntilAsync(async () => (await client.StateAsync("brief")).Partitions[0].StartOffset == put, "what is too old is given up", () => cluster.Logs);
+            await Wait.UntilAsync(
+                async () => (await client.StateAsync("brief")).Partitions[0].StartOffset == put,
+                "what is too old is given up",
+                () => cluster.Logs);
             clock.Ahead = TimeSpan.Zero;
         }
 
@@ -157,7 +171,8 @@ public sealed class ClockTests : IDisposable
 
     private async Task<TestCluster> StartAsync(Func<NodeSettings, NodeSettings> place, int nodes = 3)
     {
-        TestCluster cluster = await TestCluster.StartAsync(nodes, settings => place(settings) with { Variables = _clocks[settings.NodeId - 1].Variables });
+        TestCluster cluster =
+            await TestCluster.StartAsync(nodes, settings => place(settings) with { Variables = _clocks[settings.NodeId - 1].Variables });
         await using WalrusClient client = cluster[1].Connect();
         await cluster.RegisterAsync(client, Topic, 2);
         if (nodes > 1)
@@ -169,10 +184,14 @@ public sealed class ClockTests : IDisposable
     }
 
     /// <summary>Entries are written, acknowledged by a group, and taken.</summary>
-    private static async Task MovesOnAsync(TestCluster cluster, Writing writing, DeliveryLedger ledger, SequenceSet taken, params int[] writers)
+    private static async Task MovesOnAsync(
+        TestCluster cluster, Writing writing, DeliveryLedger ledger, SequenceSet taken, params int[] writers)
     {
         (int acknowledged, int given) = (ledger.Count, taken.Count);
         await writing.MoreAsync(50, writers);
-        await Wait.UntilAsync(() => Task.FromResult(ledger.Count >= acknowledged + 50 && taken.Count >= given + 50), "entries are acknowledged and taken", () => cluster.Logs);
+        await Wait.UntilAsync(
+            () => Task.FromResult(ledger.Count >= acknowledged + 50 && taken.Count >= given + 50),
+            "entries are acknowledged and taken",
+            () => cluster.Logs);
     }
 }

@@ -27,7 +27,8 @@ public sealed class ConsumerTests
         SequenceSet taken = new(writing.Ledgers);
         bool isWritten = false;
         using CancellationTokenSource stop = new();
-        SharedConsumer[] consumers = [.. Enumerable.Range(0, 3).Select(first => new SharedConsumer(cluster, writing.History, Topic, first, taken))];
+        SharedConsumer[] consumers =
+            [.. Enumerable.Range(0, 3).Select(first => new SharedConsumer(cluster, writing.History, Topic, first, taken))];
         // The last line may be taken by a GET that is answered as unknown, so enough is what the acknowledged and unknown ones come to.
         bool IsAll() => Volatile.Read(ref isWritten) && taken.Missing().Count <= consumers.Sum(consumer => consumer.Unknown);
         Task consuming = Task.WhenAll(consumers.Select(consumer => Task.Run(() => consumer.RunAsync(IsAll, stop.Token))));
@@ -58,7 +59,8 @@ public sealed class ConsumerTests
     {
         int before = taken.Count;
         await writing.MoreAsync(10);
-        await Wait.UntilAsync(() => Task.FromResult(taken.Count >= before + 10), $"more than {before} entries are taken", () => cluster.Logs);
+        await Wait.UntilAsync(
+            () => Task.FromResult(taken.Count >= before + 10), $"more than {before} entries are taken", () => cluster.Logs);
     }
 
     private static async Task EndsAsync(TestCluster cluster, Task consuming, SequenceSet taken, CancellationTokenSource stop)
@@ -66,7 +68,9 @@ public sealed class ConsumerTests
         try
         {
             await Wait.UntilAsync(
-                () => Task.FromResult(consuming.IsCompleted), "the consumers have all", () => $"{cluster.Logs}\nmissing: {string.Join(' ', taken.Missing().Take(20))}");
+                () => Task.FromResult(consuming.IsCompleted),
+                "the consumers have all",
+                () => $"{cluster.Logs}\nmissing: {string.Join(' ', taken.Missing().Take(20))}");
         }
         finally
         {

@@ -14,7 +14,8 @@ public sealed class DamagedCopyTests
     [Fact]
     public async Task Bit_FlippedInASealedCopy_IsNeverServed_AndHealedByTheScrubber_AndTheMetricsSaySo()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync(3, settings => settings with { SegmentEntries = 50, Flags = ["--scrub-every", "100ms"] });
+        await using TestCluster cluster =
+            await TestCluster.StartAsync(3, settings => settings with { SegmentEntries = 50, Flags = ["--scrub-every", "100ms"] });
         SequenceLedger ledger = new(0);
         await using (WalrusClient client = cluster[1].Connect())
         {
@@ -67,7 +68,8 @@ public sealed class DamagedCopyTests
         }
 
         (await cluster.StopAsync(node)).ShouldBe(0, "a clean stop packs the journal");
-        int segment = description.Partitions[0].Segments.First(found => found.Status == "sealed" && found.Count > 0 && found.Replicas.Contains(node)).Segment;
+        int segment = description.Partitions[0].Segments.First(
+            found => found.Status == "sealed" && found.Count > 0 && found.Replicas.Contains(node)).Segment;
         string name = string.Create(CultureInfo.InvariantCulture, $"__seg.{description.Id}.0.{segment}");
         StoreFiles files = await StoreFiles.InspectAsync(cluster.SettingsOf(node).DataDirectory);
         files.TryFlipBit(name).ShouldBeTrue();
@@ -77,7 +79,8 @@ public sealed class DamagedCopyTests
 
     private static double ValueOf(string metrics, string name)
     {
-        string? line = metrics.Split('\n').FirstOrDefault(line => line.StartsWith(name + " ", StringComparison.Ordinal) || line.StartsWith(name + "{", StringComparison.Ordinal));
+        string? line = metrics.Split('\n').FirstOrDefault(line =>
+            line.StartsWith(name + " ", StringComparison.Ordinal) || line.StartsWith(name + "{", StringComparison.Ordinal));
         return line is null ? -1 : double.Parse(line[(line.LastIndexOf(' ') + 1)..], CultureInfo.InvariantCulture);
     }
 }

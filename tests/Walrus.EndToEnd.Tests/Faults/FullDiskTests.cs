@@ -77,5 +77,6 @@ public sealed class FullDiskTests
 
     /// <summary>Text that hardly gets smaller when it is compressed, and begins with its number.</summary>
     private static string Value(int number) =>
-        string.Create(CultureInfo.InvariantCulture, $"{number}:{new string(new System.Random(number).GetItems<char>(Letters, EntryBytes))}");
+        string.Create(
+            CultureInfo.InvariantCulture, $"{number}:{new string(new System.Random(number).GetItems<char>(Letters, EntryBytes))}");
 }

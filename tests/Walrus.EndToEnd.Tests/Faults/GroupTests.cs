@@ -7,7 +7,9 @@ using Walrus.Testing.Histories;
 
 namespace Walrus.EndToEnd.Tests.Faults;
 
-/// <summary>Workers of one group at all nodes, while one vanishes with entries and every node, the group's owner with them, is killed once.</summary>
+/// <summary>
+/// Workers of one group at all nodes, while one vanishes with entries and every node, the group's owner with them, is killed once.
+/// </summary>
 public sealed class GroupTests
 {
     private const string Topic = "orders";
@@ -27,12 +29,15 @@ public sealed class GroupTests
         await writing.MoreAsync(10);
 
         // It has a batch and is never heard of again.
-        await using WalrusClient vanished = new(new WalrusClientOptions { Address = cluster.ClientAddress(1), RequestTimeout = ClusterSizes.RequestTimeout });
+        await using WalrusClient vanished =
+            new(new WalrusClientOptions { Address = cluster.ClientAddress(1), RequestTimeout = ClusterSizes.RequestTimeout });
         (await GroupWorker.ReceiveAsync(cluster, vanished, writing.History, (Topic, Group), "vanished", TimeSpan.Zero)).ShouldNotBeEmpty();
 
         DeliveryLedger ledger = new();
         using CancellationTokenSource stop = new();
-        Task working = Task.WhenAll(Enumerable.Range(0, 3).Select(first => Task.Run(() => new GroupWorker(cluster, writing.History, (Topic, Group), first, ledger).RunAsync(stop.Token))));
+        Task working = Task.WhenAll(
+            Enumerable.Range(0, 3).Select(first =>
+                Task.Run(() => new GroupWorker(cluster, writing.History, (Topic, Group), first, ledger).RunAsync(stop.Token))));
         for (int victim = 1; victim <= 3; victim++)
         {
             await MovesOnAsync(cluster, writing, ledger);
@@ -57,7 +62,10 @@ public sealed class GroupTests
         group.Partitions.Sum(partition => partition.End).ShouldBeGreaterThanOrEqualTo(writing.Ledgers.Sum(written => written.Acknowledged));
     }
 
-    /// <summary>One consumer reaches only a node that the others do not: a group's owner that was replaced and does not know it must not give what others have acknowledged at its successor.</summary>
+    /// <summary>
+    /// One consumer reaches only a node that the others do not: a group's owner that was replaced and does not know it must not give what
+    /// others have acknowledged at its successor.
+    /// </summary>
     [Fact]
     [Trait("Run", "long")]
     public async Task Consumer_OfANodeThatIsCutOffFromTheOthers_GetsNothingThatIsAcknowledged()
@@ -80,7 +88,8 @@ public sealed class GroupTests
         {
             await writing.MoreAsync(100);
             await using WalrusClient hoarder = cluster[victim].Connect();
-            (await GroupWorker.ReceiveAsync(cluster, hoarder, writing.History, (Topic, Group), "hoarder", TimeSpan.FromSeconds(1))).ShouldNotBeEmpty();
+            (await GroupWorker.ReceiveAsync(cluster, hoarder, writing.History, (Topic, Group), "hoarder", TimeSpan.FromSeconds(1)))
+                .ShouldNotBeEmpty();
             int[] others = [.. cluster.Running.Where(node => node != victim)];
             int[] served = [.. others.Select(static node => node - 1)]; // The victim's writer is refused until the cut heals.
             foreach (int other in others)
@@ -90,7 +99,10 @@ public sealed class GroupTests
             }
 
             using CancellationTokenSource stop = new();
-            Task working = Task.WhenAll(others.Select(node => Task.Run(() => new GroupWorker(cluster, writing.History, (Topic, Group), node, ledger) { Node = node }.RunAsync(stop.Token))));
+            Task working = Task.WhenAll(
+                others.Select(node =>
+                    Task.Run(() =>
+                        new GroupWorker(cluster, writing.History, (Topic, Group), node, ledger) { Node = node }.RunAsync(stop.Token))));
             await MovesOnAsync(cluster, writing, ledger, served);
             Task hoarding = Task.Run(() => HoardAsync(cluster, hoarder, writing.History, stop.Token));
             await MovesOnAsync(cluster, writing, ledger, served);
@@ -127,7 +139,8 @@ public sealed class GroupTests
     {
         int before = ledger.Count;
         await writing.MoreAsync(10, writers);
-        await Wait.UntilAsync(() => Task.FromResult(ledger.Count >= before + 10), $"more than {before} entries are acknowledged", () => cluster.Logs);
+        await Wait.UntilAsync(
+            () => Task.FromResult(ledger.Count >= before + 10), $"more than {before} entries are acknowledged", () => cluster.Logs);
     }
 
     /// <summary>Waits until the group has done with everything, that of the vanished worker too.</summary>

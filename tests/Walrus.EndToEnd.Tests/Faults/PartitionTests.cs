@@ -58,7 +58,8 @@ public sealed class PartitionTests
         await using (WalrusClient client = cluster[others[0]].Connect())
         {
             await Wait.UntilAsync(
-                async () => (await client.ClusterAsync()).Nodes.Any(node => node.Id == leader && !node.IsLive) && (await client.StateAsync(Topic)).LeaderNode != leader,
+                async () => (await client.ClusterAsync()).Nodes.Any(node => node.Id == leader && !node.IsLive)
+                    && (await client.StateAsync(Topic)).LeaderNode != leader,
                 "the others do without the leader",
                 () => cluster.Logs);
         }
@@ -115,7 +116,9 @@ public sealed class PartitionTests
             await using (WalrusClient client = cluster[others[0]].Connect())
             {
                 await Wait.UntilAsync(
-                    async () => await client.ClusterAsync() is { Raft.Leader: { } raft } status && raft != node && (await client.StateAsync(Topic)).LeaderNode != node
+                    async () => await client.ClusterAsync() is { Raft.Leader: { } raft } status
+                        && raft != node
+                        && (await client.StateAsync(Topic)).LeaderNode != node
                         && status.Nodes.Count(member => member.IsLive) == 2,
                     $"the others go on without node {node}",
                     () => cluster.Logs);
@@ -130,7 +133,9 @@ public sealed class PartitionTests
         await writing.VerifyAsync();
     }
 
-    /// <summary>What the leader sends arrives in bursts, each later than a busy follower would answer, and before anybody takes it for dead.</summary>
+    /// <summary>
+    /// What the leader sends arrives in bursts, each later than a busy follower would answer, and before anybody takes it for dead.
+    /// </summary>
     [Fact]
     [Trait("Run", "long")]
     public async Task Link_ThatIsSlow_DelaysAndLosesNothing()

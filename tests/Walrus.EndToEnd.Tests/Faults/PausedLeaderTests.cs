@@ -24,7 +24,8 @@ public sealed class PausedLeaderTests
         cluster[leader].Send(Signal.Stop);
         await using (WalrusClient other = cluster[others[0]].Connect())
         {
-            await Wait.UntilAsync(async () => (await other.StateAsync(Topic)).LeaderNode != leader, "another node leads", () => cluster.Logs);
+            await Wait.UntilAsync(
+                async () => (await other.StateAsync(Topic)).LeaderNode != leader, "another node leads", () => cluster.Logs);
         }
 
         do

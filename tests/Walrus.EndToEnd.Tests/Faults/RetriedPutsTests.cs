@@ -69,7 +69,8 @@ public sealed class RetriedPutsTests
         List<Task<ProducedEntry>> puts = [];
         for (int number = 0; number < 3_000; number++)
         {
-            puts.Add(producer.PutAsync(Topic, Encoding.ASCII.GetBytes(number.ToString(CultureInfo.InvariantCulture)), PutTarget.Partition(0)));
+            puts.Add(
+                producer.PutAsync(Topic, Encoding.ASCII.GetBytes(number.ToString(CultureInfo.InvariantCulture)), PutTarget.Partition(0)));
             if (number == 1_500)
             {
                 await puts[500];

@@ -32,7 +32,9 @@ public sealed class RubbishTests
         await writing.StopAsync();
         foreach (int node in cluster.Running)
         {
-            await cluster[node].FindLogAsync(line => line.Contains("Rejected a peer connection from", StringComparison.Ordinal) && line.Contains("does not speak the peer protocol", StringComparison.Ordinal));
+            await cluster[node].FindLogAsync(line =>
+                line.Contains("Rejected a peer connection from", StringComparison.Ordinal)
+                    && line.Contains("does not speak the peer protocol", StringComparison.Ordinal));
             await TopicReading.VerifyAsync(cluster, node, Topic, writing.Ledgers);
         }
     }

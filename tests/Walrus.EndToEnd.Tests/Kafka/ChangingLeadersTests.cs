@@ -6,8 +6,9 @@ using Xunit.Abstractions;
 namespace Walrus.EndToEnd.Tests.Kafka;
 
 /// <summary>
-/// An idempotent producer and a group, while segments roll over and nodes go and come: no entry is lost or stored twice, no consumer is set back, and the group loses no member. How long clients wait
-/// is measured by the benchmarks kafka-rollovers, kafka-kills and kafka-restarts.
+/// An idempotent producer and a group, while segments roll over and nodes go and come: no entry is lost or stored twice, no consumer is set
+/// back, and the group loses no member. How long clients wait is measured by the benchmarks kafka-rollovers, kafka-kills and
+/// kafka-restarts.
 /// </summary>
 [Trait("Run", "long")]
 public sealed class ChangingLeadersTests(ITestOutputHelper output)

@@ -50,7 +50,10 @@ public sealed class ConfluentTests
         await Wait.UntilAsync(() => Task.FromResult(!read.IsEmpty), "the group reads", () => cluster.Logs);
         await dead.CancelAsync(); // It says nothing any more, and has not said that it leaves.
         await ProduceAsync(cluster, "jobs", Entries, CompressionType.None, first: Entries);
-        await Wait.UntilAsync(() => Task.FromResult(read.Count == 2 * Entries), "the others read what it would have read", () => $"{read.Count} were read\n{cluster.Logs}");
+        await Wait.UntilAsync(
+            () => Task.FromResult(read.Count == 2 * Entries),
+            "the others read what it would have read",
+            () => $"{read.Count} were read\n{cluster.Logs}");
         await done.CancelAsync();
         await Task.WhenAll(members);
     }
@@ -64,7 +67,8 @@ public sealed class ConfluentTests
         await client.PutAsync("shared", "from text");
         using (IProducer<string?, string?> producer = new ProducerBuilder<string?, string?>(Settings(cluster)).Build())
         {
-            await producer.ProduceAsync("shared", new Message<string?, string?> { Key = "key", Value = "from kafka", Headers = [new Header("trace", [1, 2])] });
+            await producer.ProduceAsync(
+                "shared", new Message<string?, string?> { Key = "key", Value = "from kafka", Headers = [new Header("trace", [1, 2])] });
             await producer.ProduceAsync("shared", new Message<string?, string?> { Key = "key", Value = null });
         }
 
@@ -78,7 +82,8 @@ public sealed class ConfluentTests
         using IConsumer<string, string> consumer = Consumer(cluster, "both");
         consumer.Subscribe("shared");
         List<ConsumeResult<string, string>> read = Read(consumer, 3);
-        read.Select(entry => (entry.Message.Key, entry.Message.Value)).ShouldBe([(null!, "from text"), ("key", "from kafka"), ("key", null!)]);
+        read.Select(entry => (entry.Message.Key, entry.Message.Value))
+            .ShouldBe([(null!, "from text"), ("key", "from kafka"), ("key", null!)]);
         read[1].Message.Headers.Single().GetValueBytes().ShouldBe([1, 2]);
         consumer.Close();
     }
@@ -93,11 +98,19 @@ public sealed class ConfluentTests
         await admin.CreateTopicsAsync([new TopicSpecification { Name = "large", NumPartitions = 2 }]);
         using (IProducer<Null, byte[]> producer = new ProducerBuilder<Null, byte[]>(Settings(cluster)).Build())
         {
-            await Task.WhenAll(Enumerable.Range(0, 2 * Each).Select(number => producer.ProduceAsync(new TopicPartition("large", number % 2), new Message<Null, byte[]> { Value = new byte[Bytes] })));
+            await Task.WhenAll(
+                Enumerable.Range(0, 2 * Each).Select(number =>
+                    producer.ProduceAsync(new TopicPartition("large", number % 2), new Message<Null, byte[]> { Value = new byte[Bytes] })));
         }
 
         using IConsumer<string, string> consumer = new ConsumerBuilder<string, string>(
-            new ConsumerConfig(Settings(cluster)) { GroupId = "little", AutoOffsetReset = AutoOffsetReset.Earliest, FetchMaxBytes = 1_000_000, ReceiveMessageMaxBytes = 1_000_512 }).Build();
+            new ConsumerConfig(Settings(cluster))
+            {
+                GroupId = "little",
+                AutoOffsetReset = AutoOffsetReset.Earliest,
+                FetchMaxBytes = 1_000_000,
+                ReceiveMessageMaxBytes = 1_000_512,
+            }).Build();
         consumer.Subscribe("large");
         Read(consumer, 2 * Each).ShouldAllBe(entry => entry.Message.Value.Length == Bytes);
         consumer.Close();
@@ -112,13 +125,15 @@ public sealed class ConfluentTests
         {
             for (int minute = 0; minute < 5; minute++)
             {
-                await producer.ProduceAsync("times", new Message<Null, string> { Value = $"{minute}", Timestamp = new Timestamp(first.AddMinutes(minute)) });
+                await producer.ProduceAsync(
+                    "times", new Message<Null, string> { Value = $"{minute}", Timestamp = new Timestamp(first.AddMinutes(minute)) });
             }
         }
 
         using IConsumer<string, string> consumer = Consumer(cluster, "times");
         TopicPartition partition = new("times", 0);
-        consumer.OffsetsForTimes([new TopicPartitionTimestamp(partition, new Timestamp(first.AddMinutes(2.5)))], Wait.Timeout).Single().Offset.Value.ShouldBe(3);
+        consumer.OffsetsForTimes([new TopicPartitionTimestamp(partition, new Timestamp(first.AddMinutes(2.5)))], Wait.Timeout).Single()
+            .Offset.Value.ShouldBe(3);
         consumer.QueryWatermarkOffsets(partition, Wait.Timeout).High.Value.ShouldBe(5);
         consumer.Close();
     }
@@ -128,7 +143,15 @@ public sealed class ConfluentTests
     {
         await using TestCluster cluster = await TestCluster.StartAsync(1);
         using IAdminClient admin = Admin(cluster);
-        await admin.CreateTopicsAsync([new TopicSpecification { Name = "set", NumPartitions = 2, Configs = new Dictionary<string, string> { ["cleanup.policy"] = "compact" } }]);
+        await admin.CreateTopicsAsync(
+        [
+            new TopicSpecification
+            {
+                Name = "set",
+                NumPartitions = 2,
+                Configs = new Dictionary<string, string> { ["cleanup.policy"] = "compact" },
+            },
+        ]);
         ConfigResource topic = new() { Type = ResourceType.Topic, Name = "set" };
         await admin.IncrementalAlterConfigsAsync(new Dictionary<ConfigResource, List<ConfigEntry>>
         {
@@ -152,12 +175,14 @@ public sealed class ConfluentTests
         admin.GetMetadata(Wait.Timeout).Topics.Select(found => found.Topic).ShouldNotContain("set");
     }
 
-    private static ClientConfig Settings(TestCluster cluster) => new() { BootstrapServers = string.Join(',', cluster.Running.Select(cluster.ClientAddress)) };
+    private static ClientConfig Settings(TestCluster cluster) =>
+        new() { BootstrapServers = string.Join(',', cluster.Running.Select(cluster.ClientAddress)) };
 
     private static IAdminClient Admin(TestCluster cluster) => new AdminClientBuilder(Settings(cluster)).Build();
 
     private static IConsumer<string, string> Consumer(TestCluster cluster, string group) => new ConsumerBuilder<string, string>(
-        new ConsumerConfig(Settings(cluster)) { GroupId = group, AutoOffsetReset = AutoOffsetReset.Earliest, SessionTimeoutMs = 6_000 }).Build();
+        new ConsumerConfig(Settings(cluster)) { GroupId = group, AutoOffsetReset = AutoOffsetReset.Earliest, SessionTimeoutMs = 6_000 })
+            .Build();
 
     private static async Task ProduceAsync(TestCluster cluster, string topic, int count, CompressionType codec, int first = 0)
     {

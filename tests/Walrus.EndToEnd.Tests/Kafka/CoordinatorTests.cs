@@ -25,8 +25,10 @@ public sealed class CoordinatorTests
         }
 
         coordinators.Count.ShouldBeGreaterThan(1);
-        JsonArray positions = await AskAsync(line, "OffsetFetch", 9, [.. groups.Select(group => new JsonObject { ["group"] = group, ["topics"] = null })], "groups");
-        positions.Select(group => group!["topics"]![0]!["partitions"]![0]!.Number("offset")).ShouldBe(groups.Select((_, offset) => (long)offset));
+        JsonArray positions = await AskAsync(
+            line, "OffsetFetch", 9, [.. groups.Select(group => new JsonObject { ["group"] = group, ["topics"] = null })], "groups");
+        positions.Select(group => group!["topics"]![0]!["partitions"]![0]!.Number("offset"))
+            .ShouldBe(groups.Select((_, offset) => (long)offset));
         JsonArray described = await AskAsync(line, "DescribeGroups", 5, [.. groups.Select(group => JsonValue.Create(group))], "groups");
         described.Select(group => $"{group!["group"]} {group["state"]}").ShouldBe(groups.Select(group => $"{group} Empty"));
         JsonArray deleted = await AskAsync(line, "DeleteGroups", 1, [.. groups.Select(group => JsonValue.Create(group))], "results");
@@ -46,7 +48,10 @@ public sealed class CoordinatorTests
         (await HeartbeatAsync(member)).ShouldBe(ErrorCode.UnknownMemberId);
 
         Task<int> stop = cluster.StopAsync(coordinator);
-        await Wait.UntilAsync(async () => await HeartbeatAsync(member) == ErrorCode.NotCoordinatorForGroup, "the member is sent elsewhere", () => cluster.Logs);
+        await Wait.UntilAsync(
+            async () => await HeartbeatAsync(member) == ErrorCode.NotCoordinatorForGroup,
+            "the member is sent elsewhere",
+            () => cluster.Logs);
 
         (await stop).ShouldBe(0);
     }
@@ -72,8 +77,10 @@ public sealed class CoordinatorTests
             {
                 await line.SendAsync("FindCoordinator", 1, new JsonObject { ["key"] = group, ["kind"] = 0 });
                 node = (await line.ReceiveAsync()).Number("node");
-                JsonObject topic = new() { ["name"] = "orders", ["partitions"] = new JsonArray(new JsonObject { ["index"] = 0, ["offset"] = offset }) };
-                await line.SendAsync("OffsetCommit", 7, new JsonObject { ["group"] = group, ["generation"] = -1, ["topics"] = new JsonArray(topic) });
+                JsonObject topic =
+                    new() { ["name"] = "orders", ["partitions"] = new JsonArray(new JsonObject { ["index"] = 0, ["offset"] = offset }) };
+                await line.SendAsync(
+                    "OffsetCommit", 7, new JsonObject { ["group"] = group, ["generation"] = -1, ["topics"] = new JsonArray(topic) });
                 return (await line.ReceivePartitionsAsync())[0].Number("error") == 0 && node > 0;
             },
             $"{group} has a position",

@@ -18,13 +18,22 @@ public sealed class DepartureTests
         await using TestCluster cluster = await TestCluster.StartAsync(3);
         using KafkaLine first = await KafkaLine.ConnectAsync(cluster[1].Client);
         JsonObject found = [];
-        await Wait.UntilAsync(async () => (found = await AskAsync(first, "FindCoordinator", 1, new JsonObject { ["key"] = Group, ["kind"] = 0 })).Number("error") == 0, "the group has a coordinator", () => cluster.Logs);
+        await Wait.UntilAsync(
+            async () => (found = await AskAsync(first, "FindCoordinator", 1, new JsonObject { ["key"] = Group, ["kind"] = 0 }))
+                .Number("error") == 0,
+            "the group has a coordinator",
+            () => cluster.Logs);
         int node = cluster.Running.First(other => cluster[other].Client.Port != found.Number("port"));
         using KafkaLine member = await KafkaLine.ConnectAsync(cluster[node].Client);
         using KafkaLine joining = await KafkaLine.ConnectAsync(cluster[node].Client);
 
         // The node waits for a connection by which a member was heard.
-        await AnswersAsync(member, "SyncGroup", 2, new JsonObject { ["group"] = Group, ["generation"] = 1, ["member"] = "unknown" }, ErrorCode.UnknownMemberId);
+        await AnswersAsync(
+            member,
+            "SyncGroup",
+            2,
+            new JsonObject { ["group"] = Group, ["generation"] = 1, ["member"] = "unknown" },
+            ErrorCode.UnknownMemberId);
         await AnswersAsync(joining, "JoinGroup", 9, Join(), ErrorCode.UnknownMemberId);
         Task<int> stopping = cluster.StopAsync(node);
 
@@ -33,7 +42,10 @@ public sealed class DepartureTests
         (await stopping).ShouldBe(0);
 
         Task AnswersAsync(KafkaLine line, string request, int version, JsonObject fields, ErrorCode wanted) =>
-            Wait.UntilAsync(async () => (await AskAsync(line, request, version, fields)).Number("error") == (long)wanted, $"{request} says {wanted}", () => cluster.Logs);
+            Wait.UntilAsync(
+                async () => (await AskAsync(line, request, version, fields)).Number("error") == (long)wanted,
+                $"{request} says {wanted}",
+                () => cluster.Logs);
     }
 
     private static JsonObject Join() => new()

@@ -7,7 +7,10 @@ using Walrus.Protocol;
 
 namespace Walrus.EndToEnd.Tests.Kafka;
 
-/// <summary>While leaders are gone, a Fetch says nothing that makes a consumer give up its position. Each test waits for a read to give up, which takes seconds.</summary>
+/// <summary>
+/// While leaders are gone, a Fetch says nothing that makes a consumer give up its position. Each test waits for a read to give up, which
+/// takes seconds.
+/// </summary>
 [Trait("Run", "long")]
 public sealed class FetchTests
 {
@@ -31,7 +34,9 @@ public sealed class FetchTests
         partitions.ShouldAllBe(partition => partition.Number("error") == (long)ErrorCode.NotLeaderForPartition);
     }
 
-    /// <summary>With the epoch of the segment before, a consumer would be told later that this epoch ended before its position, and would go back.</summary>
+    /// <summary>
+    /// With the epoch of the segment before, a consumer would be told later that this epoch ended before its position, and would go back.
+    /// </summary>
     [Fact]
     public async Task Fetch_ThatWaitedOverARollover_GivesEntriesWithTheEpochOfTheirSegment()
     {
@@ -54,7 +59,9 @@ public sealed class FetchTests
             },
             "segments are short",
             () => cluster.Logs);
-        await Task.WhenAny(cluster.Running.Select(node => cluster[node].FindLogAsync(line => line.Contains("rolled over at 1 ", StringComparison.Ordinal))));
+        await Task.WhenAny(
+            cluster.Running.Select(node =>
+                cluster[node].FindLogAsync(line => line.Contains("rolled over at 1 ", StringComparison.Ordinal))));
         await producer.ProduceAsync(Topic, other);
         JsonArray batches = (await consumer.ReceivePartitionsAsync())[1]["records"]!.AsArray();
 

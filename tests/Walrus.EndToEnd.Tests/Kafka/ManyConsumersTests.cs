@@ -19,7 +19,8 @@ public sealed class ManyConsumersTests(ITestOutputHelper output)
     public async Task Node_TenThousandConnectionsThatWaitInAFetch_AnswersAllAndStaysSmall()
     {
         Skip.If(OpenFilesMax() < Consumers + OtherFiles, $"the limit of open files is {OpenFilesMax()}; raise it (ulimit -n)");
-        await using TestCluster cluster = await TestCluster.StartAsync(1, settings => settings with { Flags = ["--max-connections", $"{Consumers + 2}"] });
+        await using TestCluster cluster =
+            await TestCluster.StartAsync(1, settings => settings with { Flags = ["--max-connections", $"{Consumers + 2}"] });
         await using WalrusClient client = cluster[1].Connect();
         await client.RegisterAsync("news");
         List<KafkaLine> consumers = [];
@@ -48,7 +49,9 @@ public sealed class ManyConsumersTests(ITestOutputHelper output)
         }
     }
 
-    /// <summary>The first batch. As clients do, it fetches again when the node was too busy to find out the partition's end in time.</summary>
+    /// <summary>
+    /// The first batch. As clients do, it fetches again when the node was too busy to find out the partition's end in time.
+    /// </summary>
     private static async Task<JsonNode> ReadAsync(KafkaLine consumer)
     {
         JsonNode answer = (await consumer.ReceivePartitionsAsync())[0];
@@ -63,7 +66,8 @@ public sealed class ManyConsumersTests(ITestOutputHelper output)
 
     private static long OpenFilesMax()
     {
-        string hard = File.ReadLines("/proc/self/limits").First(line => line.StartsWith("Max open files", StringComparison.Ordinal)).Split(' ', StringSplitOptions.RemoveEmptyEntries)[4];
+        string hard = File.ReadLines("/proc/self/limits").First(line => line.StartsWith("Max open files", StringComparison.Ordinal))
+            .Split(' ', StringSplitOptions.RemoveEmptyEntries)[4];
         return long.TryParse(hard, CultureInfo.InvariantCulture, out long files) ? files : long.MaxValue;
     }
 }

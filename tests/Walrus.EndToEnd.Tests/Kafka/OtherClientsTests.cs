@@ -6,7 +6,10 @@ using Xunit.Abstractions;
 
 namespace Walrus.EndToEnd.Tests.Kafka;
 
-/// <summary>Kafka's clients of other languages, and old ones, against three nodes. Each runs a small program of the folder Programs, which checks what it reads and names its version.</summary>
+/// <summary>
+/// Kafka's clients of other languages, and old ones, against three nodes. Each runs a small program of the folder Programs, which checks
+/// what it reads and names its version.
+/// </summary>
 [Trait("Run", "long")]
 public sealed class OtherClientsTests(ITestOutputHelper output)
 {

@@ -5,7 +5,10 @@ using Walrus.EndToEnd.Tests.Kafka.Recorded;
 
 namespace Walrus.EndToEnd.Tests.Kafka;
 
-/// <summary>A batch that fails while its leader is gone costs an idempotent producer neither its epoch nor its order. Waits for a Produce to give up, which takes seconds.</summary>
+/// <summary>
+/// A batch that fails while its leader is gone costs an idempotent producer neither its epoch nor its order. Waits for a Produce to give
+/// up, which takes seconds.
+/// </summary>
 [Trait("Run", "long")]
 public sealed class ProduceTests
 {

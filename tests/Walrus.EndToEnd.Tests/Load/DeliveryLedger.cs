@@ -2,7 +2,10 @@ using Walrus.Client;
 
 namespace Walrus.EndToEnd.Tests.Load;
 
-/// <summary>How far the workers of a group are: what they have acknowledged, by offsets. Whether they were given the right entries is for the history to say. Thread-safe.</summary>
+/// <summary>
+/// How far the workers of a group are: what they have acknowledged, by offsets. Whether they were given the right entries is for the
+/// history to say. Thread-safe.
+/// </summary>
 internal sealed class DeliveryLedger
 {
     private readonly Lock _gate = new();
@@ -44,7 +47,10 @@ internal sealed class DeliveryLedger
     {
         lock (_gate)
         {
-            return [.. Enumerable.Range(0, (int)end).Select(offset => (long)offset).Where(offset => !_settling.Contains((partition, offset)))];
+            return
+            [
+                .. Enumerable.Range(0, (int)end).Select(offset => (long)offset).Where(offset => !_settling.Contains((partition, offset))),
+            ];
         }
     }
 }

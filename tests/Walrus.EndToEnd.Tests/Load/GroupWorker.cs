@@ -5,8 +5,12 @@ using Walrus.Testing.Histories;
 
 namespace Walrus.EndToEnd.Tests.Load;
 
-/// <summary>Receives entries for a group and acknowledges each, through one node after another when a connection fails. All that it is told goes into the history.</summary>
-internal sealed class GroupWorker(TestCluster cluster, HistoryRecorder history, (string Topic, string Group) source, int first, DeliveryLedger ledger)
+/// <summary>
+/// Receives entries for a group and acknowledges each, through one node after another when a connection fails. All that it is told goes
+/// into the history.
+/// </summary>
+internal sealed class GroupWorker(
+    TestCluster cluster, HistoryRecorder history, (string Topic, string Group) source, int first, DeliveryLedger ledger)
 {
     /// <summary>How long an entry is a worker's: what a test waits for those of one that has vanished.</summary>
     public static TimeSpan Visibility { get; } = TimeSpan.FromSeconds(5);
@@ -25,7 +29,11 @@ internal sealed class GroupWorker(TestCluster cluster, HistoryRecorder history, 
     {
         for (int turn = first; !stop.IsCancellationRequested; turn++)
         {
-            await using WalrusClient client = new(new WalrusClientOptions { Address = cluster.ClientAddress(Node ?? (turn % 3) + 1), RequestTimeout = ClusterSizes.RequestTimeout });
+            await using WalrusClient client = new(new WalrusClientOptions
+            {
+                Address = cluster.ClientAddress(Node ?? (turn % 3) + 1),
+                RequestTimeout = ClusterSizes.RequestTimeout,
+            });
             try
             {
                 while (!stop.IsCancellationRequested)
@@ -58,8 +66,11 @@ internal sealed class GroupWorker(TestCluster cluster, HistoryRecorder history, 
         }
     }
 
-    /// <summary>Asks once for the group's next entries, and writes down what is answered. A question without an answer may have taken some.</summary>
-    public static async Task<IReadOnlyList<Delivery>> ReceiveAsync(TestCluster cluster, WalrusClient client, HistoryRecorder history, (string Topic, string Group) source, string name, TimeSpan wait)
+    /// <summary>
+    /// Asks once for the group's next entries, and writes down what is answered. A question without an answer may have taken some.
+    /// </summary>
+    public static async Task<IReadOnlyList<Delivery>> ReceiveAsync(
+        TestCluster cluster, WalrusClient client, HistoryRecorder history, (string Topic, string Group) source, string name, TimeSpan wait)
     {
         int changes = cluster.Changes;
         Invocation asked = history.Receive(name, source.Group, BatchEntries, Visibility);

@@ -10,13 +10,17 @@ internal sealed class HistoryReader(TestCluster cluster, HistoryRecorder history
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>Follows a partition from its start, whatever happens to the node, until it is stopped: each look is a reading of its own, which the node closes with "no more".</summary>
+    /// <summary>
+    /// Follows a partition from its start, whatever happens to the node, until it is stopped: each look is a reading of its own, which the
+    /// node closes with "no more".
+    /// </summary>
     public async Task FollowAsync(int partition, CancellationToken stop)
     {
         long next = 0;
         while (!stop.IsCancellationRequested)
         {
-            await using WalrusClient client = new(new WalrusClientOptions { Address = cluster.ClientAddress(node), RequestTimeout = ClusterSizes.RequestTimeout });
+            await using WalrusClient client =
+                new(new WalrusClientOptions { Address = cluster.ClientAddress(node), RequestTimeout = ClusterSizes.RequestTimeout });
             try
             {
                 while (!stop.IsCancellationRequested)
@@ -58,7 +62,8 @@ internal sealed class HistoryReader(TestCluster cluster, HistoryRecorder history
         Invocation asked = history.Read($"node-{node}", partition, from);
         try
         {
-            await foreach (LogEntry entry in client.ReadAsync(topic, ReadFrom.Offset(from), new ReadOptions { Partition = partition }, stop))
+            await foreach (LogEntry entry in client.ReadAsync(
+                topic, ReadFrom.Offset(from), new ReadOptions { Partition = partition }, stop))
             {
                 values.Add(SequenceLedger.Short(Encoding.UTF8.GetString(entry.Payload.Span)));
             }

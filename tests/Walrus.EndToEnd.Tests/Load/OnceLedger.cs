@@ -7,7 +7,9 @@ using Walrus.Testing.Histories;
 
 namespace Walrus.EndToEnd.Tests.Load;
 
-/// <summary>What one <see cref="WalrusProducer"/> put into the partitions of a topic and where the cluster said it is, kept outside of the cluster.</summary>
+/// <summary>
+/// What one <see cref="WalrusProducer"/> put into the partitions of a topic and where the cluster said it is, kept outside of the cluster.
+/// </summary>
 internal sealed class OnceLedger(string topic, int partitions)
 {
     private readonly HistoryRecorder _history = new(topic, partitions, TimeProvider.System);
@@ -28,7 +30,10 @@ internal sealed class OnceLedger(string topic, int partitions)
         await Task.WhenAll(lanes);
     }
 
-    /// <summary>Reads the topic through a node, and holds it against everything that was told so far: every acknowledged entry stands once, where the cluster said, in the order of real time.</summary>
+    /// <summary>
+    /// Reads the topic through a node, and holds it against everything that was told so far: every acknowledged entry stands once, where
+    /// the cluster said, in the order of real time.
+    /// </summary>
     public async Task VerifyAsync(TestCluster cluster, int node)
     {
         HistoryReader reader = new(cluster, _history, topic, node);
@@ -49,7 +54,8 @@ internal sealed class OnceLedger(string topic, int partitions)
             Invocation asked = _history.Append("producer", value);
             try
             {
-                ProducedEntry place = await producer.PutAsync(topic, Encoding.ASCII.GetBytes(value), cancellationToken: CancellationToken.None);
+                ProducedEntry place =
+                    await producer.PutAsync(topic, Encoding.ASCII.GetBytes(value), cancellationToken: CancellationToken.None);
                 asked.Appended((place.Partition, place.Offset));
                 Interlocked.Increment(ref _acknowledged);
             }

@@ -6,5 +6,6 @@ namespace Walrus.EndToEnd.Tests.Load;
 internal static class Outcomes
 {
     /// <summary>True when it may have been done, or may be yet; false when it certainly was not.</summary>
-    public static bool IsUnknown(WalrusException failure) => failure is OutcomeUnknownException or RequestTimeoutException { IsOutcomeUnknown: true };
+    public static bool IsUnknown(WalrusException failure) =>
+        failure is OutcomeUnknownException or RequestTimeoutException { IsOutcomeUnknown: true };
 }

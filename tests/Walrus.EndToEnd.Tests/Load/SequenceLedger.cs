@@ -4,7 +4,10 @@ using System.Text;
 
 namespace Walrus.EndToEnd.Tests.Load;
 
-/// <summary>What one writer sent to one topic: numbers from 0, one after the other, each until it was acknowledged. Kept outside of the cluster: it is what that is judged by.</summary>
+/// <summary>
+/// What one writer sent to one topic: numbers from 0, one after the other, each until it was acknowledged. Kept outside of the cluster: it
+/// is what that is judged by.
+/// </summary>
 internal sealed class SequenceLedger(int writer, int bytes = 0)
 {
     private readonly ConcurrentDictionary<long, int> _doubtful = new();

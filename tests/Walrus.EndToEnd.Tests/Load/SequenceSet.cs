@@ -1,7 +1,8 @@
 namespace Walrus.EndToEnd.Tests.Load;
 
 /// <summary>
-/// Which entries have been seen how often, in any order: for topics whose entries spread over partitions, and for consumers that share them. Thread-safe.
+/// Which entries have been seen how often, in any order: for topics whose entries spread over partitions, and for consumers that share
+/// them. Thread-safe.
 /// </summary>
 internal sealed class SequenceSet(IReadOnlyList<SequenceLedger> writers)
 {
@@ -46,7 +47,8 @@ internal sealed class SequenceSet(IReadOnlyList<SequenceLedger> writers)
         {
             return
             [
-                .. writers.SelectMany(ledger => Enumerable.Range(0, (int)ledger.Acknowledged).Select(number => (ledger.Writer, Number: (long)number)))
+                .. writers.SelectMany(ledger =>
+                    Enumerable.Range(0, (int)ledger.Acknowledged).Select(number => (ledger.Writer, Number: (long)number)))
                     .Where(key => !_seen.ContainsKey(key))
                     .Select(key => $"{key.Writer}:{key.Number}"),
             ];

@@ -6,10 +6,11 @@ using Walrus.Testing.Histories;
 namespace Walrus.EndToEnd.Tests.Load;
 
 /// <summary>
-/// A client as people write them: sends a line, and on an error tries the same line again, at another node when the connection failed, for up to <see cref="RetryMax"/>. Longer than that is a failed
-/// PUT that its user would see.
+/// A client as people write them: sends a line, and on an error tries the same line again, at another node when the connection failed, for
+/// up to <see cref="RetryMax"/>. Longer than that is a failed PUT that its user would see.
 /// </summary>
-internal sealed class SequenceWriter(TestCluster cluster, string topic, SequenceLedger ledger, IReadOnlyList<int> nodes, HistoryRecorder? history = null) : IAsyncDisposable
+internal sealed class SequenceWriter(
+    TestCluster cluster, string topic, SequenceLedger ledger, IReadOnlyList<int> nodes, HistoryRecorder? history = null) : IAsyncDisposable
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
     private WalrusClient? _client;
@@ -18,7 +19,10 @@ internal sealed class SequenceWriter(TestCluster cluster, string topic, Sequence
     /// <summary>What a user waits.</summary>
     public static TimeSpan RetryMax { get; } = ClusterSizes.RetryMax;
 
-    /// <summary>How long it waits after each line that was taken. Writers that go on in the background while nodes start and fail leave them the processor.</summary>
+    /// <summary>
+    /// How long it waits after each line that was taken. Writers that go on in the background while nodes start and fail leave them the
+    /// processor.
+    /// </summary>
     public TimeSpan Rest { get; init; }
 
     /// <summary>The longest time that one line took, retries included.</summary>

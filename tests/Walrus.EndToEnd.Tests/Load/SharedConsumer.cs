@@ -6,7 +6,8 @@ using Walrus.Testing.Histories;
 namespace Walrus.EndToEnd.Tests.Load;
 
 /// <summary>Takes entries with GET, one after another, from one node after another when a connection fails.</summary>
-internal sealed class SharedConsumer(TestCluster cluster, HistoryRecorder history, string topic, int first, SequenceSet taken) : IAsyncDisposable
+internal sealed class SharedConsumer(TestCluster cluster, HistoryRecorder history, string topic, int first, SequenceSet taken)
+    : IAsyncDisposable
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(10);
     private WalrusClient? _client;

@@ -6,7 +6,9 @@ namespace Walrus.EndToEnd.Tests.Load;
 /// <summary>Reads a topic back from its first entry through one node, for <see cref="SequenceJudge"/>.</summary>
 internal static class TopicReading
 {
-    /// <summary>Judges every partition's entries together; returns how many there are. A read that fails because a node is away is begun again.</summary>
+    /// <summary>
+    /// Judges every partition's entries together; returns how many there are. A read that fails because a node is away is begun again.
+    /// </summary>
     public static async Task<long> VerifyAsync(TestCluster cluster, int node, string topic, params IReadOnlyList<SequenceLedger> writers)
     {
         long entries = 0;

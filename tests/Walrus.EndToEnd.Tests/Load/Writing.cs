@@ -4,7 +4,8 @@ using Walrus.Testing.Histories;
 namespace Walrus.EndToEnd.Tests.Load;
 
 /// <summary>
-/// Writers of one topic in the background, each with a ledger, until they are stopped, and a reader through each of the nodes that they write through: all that they are told is one history.
+/// Writers of one topic in the background, each with a ledger, until they are stopped, and a reader through each of the nodes that they
+/// write through: all that they are told is one history.
 /// </summary>
 internal sealed class Writing : IAsyncDisposable
 {
@@ -25,8 +26,11 @@ internal sealed class Writing : IAsyncDisposable
         History = new HistoryRecorder(topic, partitions, TimeProvider.System);
         Ledgers = [.. nodes.Select((_, writer) => new SequenceLedger(writer, bytes))];
         _done = Task.WhenAll(Ledgers.Select(ledger => Task.Run(() => WriteAsync(topic, ledger, nodes[ledger.Writer]))));
-        HistoryReader[] readers = [.. nodes.SelectMany(list => list).Distinct().Select(node => new HistoryReader(cluster, History, topic, node))];
-        _following = Task.WhenAll(readers.SelectMany(reader => Enumerable.Range(0, partitions).Select(partition => Task.Run(() => reader.FollowAsync(partition, _stop.Token)))));
+        HistoryReader[] readers =
+            [.. nodes.SelectMany(list => list).Distinct().Select(node => new HistoryReader(cluster, History, topic, node))];
+        _following = Task.WhenAll(
+            readers.SelectMany(reader =>
+                Enumerable.Range(0, partitions).Select(partition => Task.Run(() => reader.FollowAsync(partition, _stop.Token)))));
     }
 
     /// <summary>What writers and readers asked and were told.</summary>
@@ -36,9 +40,13 @@ internal sealed class Writing : IAsyncDisposable
     public IReadOnlyList<SequenceLedger> Ledgers { get; }
 
     /// <summary>Starts a writer for each list of nodes, which it turns to in this order.</summary>
-    public static Writing Start(TestCluster cluster, string topic, IReadOnlyList<IReadOnlyList<int>> nodes, int bytes = 0, int partitions = 1) => new(cluster, topic, partitions, nodes, bytes);
+    public static Writing Start(
+        TestCluster cluster, string topic, IReadOnlyList<IReadOnlyList<int>> nodes, int bytes = 0, int partitions = 1) =>
+        new(cluster, topic, partitions, nodes, bytes);
 
-    /// <summary>Waits until each of <paramref name="writers"/> (all if none is named) has had <paramref name="more"/> more entries acknowledged.</summary>
+    /// <summary>
+    /// Waits until each of <paramref name="writers"/> (all if none is named) has had <paramref name="more"/> more entries acknowledged.
+    /// </summary>
     public async Task MoreAsync(int more, params int[] writers)
     {
         SequenceLedger[] asked = [.. Ledgers.Where(ledger => writers.Length == 0 || writers.Contains(ledger.Writer))];
@@ -65,7 +73,10 @@ internal sealed class Writing : IAsyncDisposable
         await _following;
     }
 
-    /// <summary>Reads everything through every node that runs, and holds all that anybody was told against each other: one log, in which what was acknowledged stands once, in the order of real time.</summary>
+    /// <summary>
+    /// Reads everything through every node that runs, and holds all that anybody was told against each other: one log, in which what was
+    /// acknowledged stands once, in the order of real time.
+    /// </summary>
     public async Task VerifyAsync()
     {
         foreach (int node in _cluster.Running)
@@ -83,7 +94,8 @@ internal sealed class Writing : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();
-        await Task.WhenAll(_done, _following).ContinueWith(static _ => { }, CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
+        await Task.WhenAll(_done, _following)
+            .ContinueWith(static _ => { }, CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
         _stop.Dispose();
     }
 

@@ -11,7 +11,8 @@ public sealed class HandOverLogTests
     [Trait("Run", "long")]
     public async Task Stop_OfANodeThatLeadsManySegments_SaysWhereTheyGoInOneLineWithNames()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync(3, settings => settings with { Flags = ["--node-name", $"orders-{(char)('a' + settings.NodeId - 1)}"] });
+        await using TestCluster cluster = await TestCluster.StartAsync(
+            3, settings => settings with { Flags = ["--node-name", $"orders-{(char)('a' + settings.NodeId - 1)}"] });
         await using WalrusClient client = cluster[1].Connect();
         await cluster.RegisterAsync(client, "orders", partitions: 30);
         await cluster.StrongAsync();
@@ -25,6 +26,7 @@ public sealed class HandOverLogTests
         (await cluster.StopAsync(2)).ShouldBe(0);
 
         node.Log.Split('\n').Where(static line => line.Contains("LeaderDrains", StringComparison.Ordinal)).ShouldHaveSingleItem()
-            .ShouldMatch(@"Node 2 \(orders-b\) is transferring its leaderships; \d+ segments continue on nodes 1 \(orders-a\) and 3 \(orders-c\)");
+            .ShouldMatch(
+                @"Node 2 \(orders-b\) is transferring its leaderships; \d+ segments continue on nodes 1 \(orders-a\) and 3 \(orders-c\)");
     }
 }

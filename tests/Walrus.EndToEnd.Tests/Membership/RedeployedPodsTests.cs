@@ -5,7 +5,10 @@ using Walrus.Testing.Processes;
 
 namespace Walrus.EndToEnd.Tests.Membership;
 
-/// <summary>A rolling redeploy as docs/containers/kubernetes.yaml makes it, while clients write: each pod comes back at another address with its data, and one whose volume was lost comes back empty, under its name.</summary>
+/// <summary>
+/// A rolling redeploy as docs/containers/kubernetes.yaml makes it, while clients write: each pod comes back at another address with its
+/// data, and one whose volume was lost comes back empty, under its name.
+/// </summary>
 public sealed class RedeployedPodsTests
 {
     [Fact]
@@ -40,7 +43,8 @@ public sealed class RedeployedPodsTests
         cluster.DeleteDirectory(2);
 
         // Names lead to where pods are now; here the list of first members has to say it.
-        string[] peers = [.. new[] { 1, 2, 3 }.SelectMany(node => new[] { "--initial-peer", $"127.0.0.1:{cluster.SettingsOf(node).RaftPort}" })];
+        string[] peers =
+            [.. new[] { 1, 2, 3 }.SelectMany(node => new[] { "--initial-peer", $"127.0.0.1:{cluster.SettingsOf(node).RaftPort}" })];
         cluster.Configure(2, settings => settings with { Flags = peers });
         await cluster.RestartAsync(2);
         await cluster.StrongAsync();

@@ -58,7 +58,9 @@ public sealed class RefusedNodesTests
 
         refused.ExitCode.ShouldBe(1);
         refused.Errors.ShouldContain("node id 2 belongs to another data directory");
-        await cluster[1].FindLogAsync(line => line.Contains("Rejected the join request", StringComparison.Ordinal) && line.Contains("node id 2 belongs to another data directory", StringComparison.Ordinal));
+        await cluster[1].FindLogAsync(line =>
+            line.Contains("Rejected the join request", StringComparison.Ordinal)
+                && line.Contains("node id 2 belongs to another data directory", StringComparison.Ordinal));
         await GoesOnAsync(cluster);
     }
 
@@ -112,7 +114,9 @@ public sealed class RefusedNodesTests
         refused.ExitCode.ShouldBe(1);
         refused.Errors.ShouldContain("no-such-host.invalid");
         refused.Errors.ShouldContain("set --raft-advertise-host");
-        await cluster[1].FindLogAsync(line => line.Contains("Rejected the join request", StringComparison.Ordinal) && line.Contains("no-such-host.invalid", StringComparison.Ordinal));
+        await cluster[1].FindLogAsync(line =>
+            line.Contains("Rejected the join request", StringComparison.Ordinal)
+                && line.Contains("no-such-host.invalid", StringComparison.Ordinal));
         await GoesOnAsync(cluster);
     }
 
@@ -122,7 +126,10 @@ public sealed class RefusedNodesTests
     {
         await using TestCluster cluster = await StartAsync(1);
 
-        await NodeStarts.ComplainsAsync(cluster.StrangerOf(member: 1, node: 2) with { Join = "no-such-host.invalid:6000" }, "no-such-host.invalid", "join or discovery request");
+        await NodeStarts.ComplainsAsync(
+            cluster.StrangerOf(member: 1, node: 2) with { Join = "no-such-host.invalid:6000" },
+            "no-such-host.invalid",
+            "join or discovery request");
     }
 
     [Fact]
@@ -159,7 +166,8 @@ public sealed class RefusedNodesTests
 
     /// <summary>The copy of node 3 ends at the first refusal, whoever it comes from.</summary>
     private static async Task OneOfTheOthersSaysAsync(TestCluster cluster, string word) =>
-        await await Task.WhenAny(new[] { 1, 2 }.Select(node => cluster[node].FindLogAsync(line => line.Contains(word, StringComparison.Ordinal))));
+        await await Task.WhenAny(
+            new[] { 1, 2 }.Select(node => cluster[node].FindLogAsync(line => line.Contains(word, StringComparison.Ordinal))));
 
     /// <summary>Everything is there and more can be written, through every node.</summary>
     private async Task GoesOnAsync(TestCluster cluster)

@@ -8,7 +8,9 @@ using Walrus.Testing.Programs;
 
 namespace Walrus.EndToEnd.Tests.Membership;
 
-/// <summary>Scenario 26: a node comes back with an empty disk and its old id. It is let in again and gets back what it held, and nobody has to help.</summary>
+/// <summary>
+/// Scenario 26: a node comes back with an empty disk and its old id. It is let in again and gets back what it held, and nobody has to help.
+/// </summary>
 public sealed class RejoiningTests
 {
     private const string Topic = "events";
@@ -27,7 +29,8 @@ public sealed class RejoiningTests
         cluster.DeleteDirectory(2);
         await cluster.RestartAsync(2);
 
-        await cluster.WaitAsync(2, metrics => metrics.VoterConfigs[0].Order().SequenceEqual([1, 2, 3]), "the node votes again, under its id");
+        await cluster.WaitAsync(
+            2, metrics => metrics.VoterConfigs[0].Order().SequenceEqual([1, 2, 3]), "the node votes again, under its id");
         await stop.CancelAsync();
         await load;
         await cluster.StrongAsync();
@@ -149,7 +152,11 @@ public sealed class RejoiningTests
 
         await cluster.KillAsync(1, 2, 3);
         StoreFiles files = await StoreFiles.InspectAsync(cluster.SettingsOf(node).DataDirectory);
-        DescribedSegmentDocument[] @sealed = [.. description.Partitions[0].Segments.Where(segment => segment.Status == "sealed" && segment.Count > 0 && segment.Replicas.Contains(node))];
+        DescribedSegmentDocument[] @sealed =
+        [
+            .. description.Partitions[0].Segments.Where(segment =>
+                segment.Status == "sealed" && segment.Count > 0 && segment.Replicas.Contains(node)),
+        ];
         @sealed.Length.ShouldBeGreaterThan(1);
         foreach (DescribedSegmentDocument segment in @sealed)
         {

@@ -5,7 +5,10 @@ using Walrus.Protocol;
 
 namespace Walrus.EndToEnd.Tests.Membership;
 
-/// <summary>A node has lost its disk, and another one takes its place under a new id; the old one is removed. That it may as well come back under its own: <see cref="RejoiningTests"/>.</summary>
+/// <summary>
+/// A node has lost its disk, and another one takes its place under a new id; the old one is removed. That it may as well come back under
+/// its own: <see cref="RejoiningTests"/>.
+/// </summary>
 public sealed class ReplacedNodeTests
 {
     private const string Topic = "events";
@@ -27,12 +30,14 @@ public sealed class ReplacedNodeTests
 
         await cluster.AddAsync(4, member: 1);
         await using WalrusClient operators = cluster[1].Connect();
-        await Wait.UntilAsync(async () => (await operators.RemoveNodeAsync(3, force: true)).IsRemoved, "the old node is removed", () => cluster.Logs);
+        await Wait.UntilAsync(
+            async () => (await operators.RemoveNodeAsync(3, force: true)).IsRemoved, "the old node is removed", () => cluster.Logs);
         await cluster.StrongAsync();
 
         ClusterDocument status = await operators.ClusterAsync();
         status.Nodes.Where(node => node.Status == "alive").Select(node => node.Id).Order().ShouldBe([1, 2, 4]);
-        await cluster.WaitAsync(4, metrics => metrics.VoterConfigs[0].Order().SequenceEqual([1, 2, 4]), "the new one has the old one's vote");
+        await cluster.WaitAsync(
+            4, metrics => metrics.VoterConfigs[0].Order().SequenceEqual([1, 2, 4]), "the new one has the old one's vote");
         // The new one holds everything: without it only one copy of the old entries is left, and this is the other.
         await cluster.KillAsync(2);
         await WriteAsync(cluster, ledger, [1, 4]);

@@ -6,7 +6,9 @@ using Walrus.Testing.Programs;
 
 namespace Walrus.EndToEnd.Tests.Releases;
 
-/// <summary>Nodes of a release and of this build in one cluster, under load: an upgrade node by node, the way back, and the level that ends it.</summary>
+/// <summary>
+/// Nodes of a release and of this build in one cluster, under load: an upgrade node by node, the way back, and the level that ends it.
+/// </summary>
 public abstract class MixedBuildsTests(OlderBuild older)
 {
     protected const string Topic = "events";
@@ -20,7 +22,8 @@ public abstract class MixedBuildsTests(OlderBuild older)
     [Fact]
     public async Task Nodes_OfTwoBuilds_WorkTogetherInEachMixture_UntilTheLevelRises()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync(3, settings => settings with { Program = older.Program, SegmentEntries = 100 });
+        await using TestCluster cluster =
+            await TestCluster.StartAsync(3, settings => settings with { Program = older.Program, SegmentEntries = 100 });
         await using (WalrusClient client = cluster[1].Connect())
         {
             await cluster.RegisterAsync(client, Topic, 3);
@@ -30,7 +33,9 @@ public abstract class MixedBuildsTests(OlderBuild older)
         await using Writing writing = Writing.Start(cluster, Topic, [[1, 2, 3], [2, 3, 1], [3, 1, 2]], partitions: 3);
         DeliveryLedger ledger = new();
         using CancellationTokenSource stop = new();
-        Task working = Task.WhenAll(Enumerable.Range(0, 3).Select(first => Task.Run(() => new GroupWorker(cluster, writing.History, (Topic, Group), first, ledger).RunAsync(stop.Token))));
+        Task working = Task.WhenAll(
+            Enumerable.Range(0, 3).Select(first =>
+                Task.Run(() => new GroupWorker(cluster, writing.History, (Topic, Group), first, ledger).RunAsync(stop.Token))));
 
         await MovesOnAsync(cluster, writing, ledger, "all are old");
         foreach (int node in Changes)
@@ -39,7 +44,11 @@ public abstract class MixedBuildsTests(OlderBuild older)
             cluster.Configure(node, settings => settings with { Program = settings.Program is null ? older.Program : null });
             await cluster.RestartAsync(node);
             await cluster.StrongAsync();
-            await MovesOnAsync(cluster, writing, ledger, string.Join(' ', cluster.Running.Select(each => cluster.SettingsOf(each).Program is null ? "new" : "old")));
+            await MovesOnAsync(
+                cluster,
+                writing,
+                ledger,
+                string.Join(' ', cluster.Running.Select(each => cluster.SettingsOf(each).Program is null ? "new" : "old")));
         }
 
         using (StoreTalk talk = await StoreTalk.ConnectAsync(cluster))
@@ -49,7 +58,10 @@ public abstract class MixedBuildsTests(OlderBuild older)
 
         await MovesOnAsync(cluster, writing, ledger, "the level has risen");
         await RefusesAsync(cluster, 3);
-        await NodeStarts.ComplainsAsync(cluster.StrangerOf(member: 1, node: 4) with { Program = older.Program }, $"the cluster is at level {FormatLevel.Newest.Value}", "install a newer release there");
+        await NodeStarts.ComplainsAsync(
+            cluster.StrangerOf(member: 1, node: 4) with { Program = older.Program },
+            $"the cluster is at level {FormatLevel.Newest.Value}",
+            "install a newer release there");
         await MovesOnAsync(cluster, writing, ledger, "old nodes were refused");
         await writing.StopAsync();
         await stop.CancelAsync();
@@ -63,7 +75,8 @@ public abstract class MixedBuildsTests(OlderBuild older)
     [InlineData(3)]
     public async Task Cluster_ThatGoesBackToTheBuildBefore_HasEverything_UntilTheLevelRises(int nodes)
     {
-        await using TestCluster cluster = await TestCluster.StartAsync(nodes, settings => settings with { Program = older.Program, SegmentEntries = 20 });
+        await using TestCluster cluster =
+            await TestCluster.StartAsync(nodes, settings => settings with { Program = older.Program, SegmentEntries = 20 });
         using (StoreTalk talk = await StoreTalk.ConnectAsync(cluster))
         {
             await talk.DoAsync($"REGISTER {Topic}");
@@ -77,7 +90,8 @@ public abstract class MixedBuildsTests(OlderBuild older)
                 (await cluster.StopAsync(node)).ShouldBe(0);
                 cluster.Configure(node, settings => settings with { Program = program });
                 await cluster.RestartAsync(node);
-                await (nodes > 1 ? cluster.StrongAsync() : Task.CompletedTask); // The build before says of a lone broker that copies are lacking.
+                // The build before says of a lone broker that copies are lacking.
+                await (nodes > 1 ? cluster.StrongAsync() : Task.CompletedTask);
             }
 
             written = await GoesOnAsync(cluster, written);
@@ -116,7 +130,8 @@ public abstract class MixedBuildsTests(OlderBuild older)
         await using (ChildProcess old = NodeProcess.Launch(present with { Program = older.Program }))
         {
             Finished refused = await old.FinishAsync();
-            (refused.ExitCode, refused.Errors.Contains("has a format version that this program does not know", StringComparison.Ordinal)).ShouldBe((1, true), refused.Errors);
+            (refused.ExitCode, refused.Errors.Contains("has a format version that this program does not know", StringComparison.Ordinal))
+                .ShouldBe((1, true), refused.Errors);
         }
 
         await cluster.RestartAsync(node);
@@ -128,6 +143,9 @@ public abstract class MixedBuildsTests(OlderBuild older)
     {
         int before = ledger.Count;
         await writing.MoreAsync(60);
-        await Wait.UntilAsync(() => Task.FromResult(ledger.Count >= before + 60), $"more than {before} entries are acknowledged when {when}", () => cluster.Logs);
+        await Wait.UntilAsync(
+            () => Task.FromResult(ledger.Count >= before + 60),
+            $"more than {before} entries are acknowledged when {when}",
+            () => cluster.Logs);
     }
 }

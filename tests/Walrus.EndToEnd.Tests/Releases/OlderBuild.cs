@@ -28,7 +28,19 @@ public abstract class OlderBuild(string commit) : IAsyncLifetime, IDisposable
         string tree = _directory.File("tree");
         string output = _directory.File("out");
         await RunAsync("git", "-C", RepositoryFile.PathOf("."), "worktree", "add", "--detach", tree, commit);
-        await RunAsync("dotnet", "publish", Path.Combine(tree, "src", "Walrus.Node"), "-c", "Release", "-o", output, "--nologo", "-v", "quiet", "-p:RunAnalyzers=false", "--disable-build-servers");
+        await RunAsync(
+            "dotnet",
+            "publish",
+            Path.Combine(tree, "src", "Walrus.Node"),
+            "-c",
+            "Release",
+            "-o",
+            output,
+            "--nologo",
+            "-v",
+            "quiet",
+            "-p:RunAnalyzers=false",
+            "--disable-build-servers");
         Program = Path.Combine(output, "walrus");
     }
 
@@ -48,13 +60,19 @@ public abstract class OlderBuild(string commit) : IAsyncLifetime, IDisposable
 
     private static async Task RunAsync(string program, params IReadOnlyList<string> arguments)
     {
-        using Process process = Process.Start(new ProcessStartInfo(program, arguments) { UseShellExecute = false, RedirectStandardOutput = true, RedirectStandardError = true })!;
+        using Process process = Process.Start(new ProcessStartInfo(program, arguments)
+        {
+            UseShellExecute = false,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        })!;
         Task<string> output = process.StandardOutput.ReadToEndAsync();
         Task<string> errors = process.StandardError.ReadToEndAsync();
         await process.WaitForExitAsync().WaitAsync(BuildMax);
         if (process.ExitCode != 0)
         {
-            throw new InvalidOperationException($"{program} {string.Join(' ', arguments)} ended with {process.ExitCode}.\n{await output}{await errors}");
+            throw new InvalidOperationException(
+                $"{program} {string.Join(' ', arguments)} ended with {process.ExitCode}.\n{await output}{await errors}");
         }
     }
 }

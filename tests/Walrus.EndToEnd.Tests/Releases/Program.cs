@@ -13,7 +13,8 @@ foreach ((string name, int nodes) in ReleasedStoreTests.Clusters)
 {
     string archive = Path.Combine(folder, $"{name}.tar.gz");
     string questions;
-    await using (TestCluster cluster = await TestCluster.StartAsync(nodes, settings => StoreWriter.Settings(settings) with { Program = program }))
+    await using (TestCluster cluster =
+        await TestCluster.StartAsync(nodes, settings => StoreWriter.Settings(settings) with { Program = program }))
     {
         questions = await StoreWriter.WriteAsync(cluster);
         await StoreArchive.PackAsync(cluster.Folder, archive);

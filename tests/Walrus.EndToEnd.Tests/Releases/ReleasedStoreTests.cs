@@ -3,11 +3,15 @@ using Walrus.Testing.Transcripts;
 
 namespace Walrus.EndToEnd.Tests.Releases;
 
-/// <summary>What a released build has stored opens with this one, and everything is there: entries, positions, groups, producers. <c>eng/release-stores</c> adds the stores of a release.</summary>
+/// <summary>
+/// What a released build has stored opens with this one, and everything is there: entries, positions, groups, producers.
+/// <c>eng/release-stores</c> adds the stores of a release.
+/// </summary>
 public sealed class ReleasedStoreTests
 {
     /// <summary>The clusters that each release leaves, and how many nodes each has.</summary>
-    public static IReadOnlyDictionary<string, int> Clusters { get; } = new Dictionary<string, int>(StringComparer.Ordinal) { ["one"] = 1, ["three"] = 3 };
+    public static IReadOnlyDictionary<string, int> Clusters { get; } =
+        new Dictionary<string, int>(StringComparer.Ordinal) { ["one"] = 1, ["three"] = 3 };
 
     public static TheoryData<string, string> Stores
     {
@@ -49,7 +53,9 @@ public sealed class ReleasedStoreTests
 
     /// <summary>Opens a copy of a store with the <c>walrus</c> at a path, or with that of this build.</summary>
     internal static Task<TestCluster> OpenAsync(string archive, int nodes, string? program) =>
-        TestCluster.OpenAsync(nodes, folder => StoreArchive.Unpack(archive, folder), settings => StoreWriter.Settings(settings) with { Program = program });
+        TestCluster.OpenAsync(
+            nodes, folder => StoreArchive.Unpack(archive, folder), settings => StoreWriter.Settings(settings) with { Program = program });
 
-    internal static Task<string> PlayAsync(StoreTalk talk, string text) => new Transcript(talk.AskAsync, isOfOlderBuild: true).PlayAsync(text);
+    internal static Task<string> PlayAsync(StoreTalk talk, string text) =>
+        new Transcript(talk.AskAsync, isOfOlderBuild: true).PlayAsync(text);
 }

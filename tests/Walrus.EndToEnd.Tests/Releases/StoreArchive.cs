@@ -10,7 +10,8 @@ internal static class StoreArchive
     public static string Folder => RepositoryFile.PathOf("tests/Walrus.EndToEnd.Tests/Releases/Stores");
 
     /// <summary>Builds with stores, by the names of their folders.</summary>
-    public static IEnumerable<string> Builds => Directory.EnumerateDirectories(Folder).Select(path => Path.GetFileName(path)).Order(StringComparer.Ordinal);
+    public static IEnumerable<string> Builds =>
+        Directory.EnumerateDirectories(Folder).Select(path => Path.GetFileName(path)).Order(StringComparer.Ordinal);
 
     public static async Task PackAsync(string folder, string archive)
     {

@@ -8,8 +8,9 @@ using Walrus.Testing.Network;
 namespace Walrus.EndToEnd.Tests.Releases;
 
 /// <summary>
-/// Speaks the client protocol with the nodes of a cluster in turn, so that all of them have to know everything. Two requests are longer than the protocol's: <c>FETCH* topic partition</c> gives every entry that
-/// is there, and <c>GET* topic</c> what the shared cursor has left, in alphabetical order, because partitions take turns. A character that is repeated more than 50 times is written as <c>x*50</c>.
+/// Speaks the client protocol with the nodes of a cluster in turn, so that all of them have to know everything. Two requests are longer
+/// than the protocol's: <c>FETCH* topic partition</c> gives every entry that is there, and <c>GET* topic</c> what the shared cursor has
+/// left, in alphabetical order, because partitions take turns. A character that is repeated more than 50 times is written as <c>x*50</c>.
 /// </summary>
 internal sealed partial class StoreTalk : IDisposable
 {
@@ -38,22 +39,32 @@ internal sealed partial class StoreTalk : IDisposable
         _ => await SendAsync(request),
     });
 
-    /// <summary>Asks for something that must succeed. What certainly was not done, because a leader has just gone, is asked again.</summary>
+    /// <summary>
+    /// Asks for something that must succeed. What certainly was not done, because a leader has just gone, is asked again.
+    /// </summary>
     public async Task<string> DoAsync(string request)
     {
         string answer = "";
-        await Wait.UntilAsync(async () => !(answer = await SendAsync(request)).StartsWith("ERR unavailable", StringComparison.Ordinal), $"'{Short(request)}' is done", () => answer);
-        return answer.StartsWith("ERR", StringComparison.Ordinal) ? throw new InvalidOperationException($"{Short(request)}: {answer}") : answer;
+        await Wait.UntilAsync(
+            async () => !(answer = await SendAsync(request)).StartsWith("ERR unavailable", StringComparison.Ordinal),
+            $"'{Short(request)}' is done",
+            () => answer);
+        return answer.StartsWith("ERR", StringComparison.Ordinal)
+            ? throw new InvalidOperationException($"{Short(request)}: {answer}")
+            : answer;
     }
 
     public void Dispose() => _nodes.ForEach(node => node.Dispose());
 
-    /// <summary>An answer that nobody can give yet, because a leader is being replaced, is asked for again: that is what the protocol says to do.</summary>
+    /// <summary>
+    /// An answer that nobody can give yet, because a leader is being replaced, is asked for again: that is what the protocol says to do.
+    /// </summary>
     private async Task<string> SendAsync(string request)
     {
         string answer = "";
         await Wait.UntilAsync(
-            async () => !(answer = await _nodes[_next++ % _nodes.Count].AskAsync(request) ?? "the connection was closed").StartsWith("ERR unavailable", StringComparison.Ordinal),
+            async () => !(answer = await _nodes[_next++ % _nodes.Count].AskAsync(request) ?? "the connection was closed")
+                .StartsWith("ERR unavailable", StringComparison.Ordinal),
             $"'{Short(request)}' is answered",
             () => answer);
         return answer;
@@ -65,11 +76,14 @@ internal sealed partial class StoreTalk : IDisposable
         JsonElement chain = state.RootElement.GetProperty("partitions")[partition];
         long offset = chain.GetProperty("start_offset").GetInt64();
         int last = chain.GetProperty("current_segment").GetInt32();
-        int first = chain.GetProperty("sealed_segments").EnumerateObject().Select(segment => int.Parse(segment.Name, CultureInfo.InvariantCulture)).DefaultIfEmpty(last).Min();
+        int first = chain.GetProperty("sealed_segments").EnumerateObject()
+            .Select(segment => int.Parse(segment.Name, CultureInfo.InvariantCulture)).DefaultIfEmpty(last).Min();
         StringBuilder entries = new();
         for (int segment = first; segment <= last; segment++)
         {
-            for (long index = 0; await SendAsync($"FETCH {topic} {segment} {index} {partition}") is var answer && answer != "EMPTY"; offset++)
+            for (long index = 0;
+                await SendAsync($"FETCH {topic} {segment} {index} {partition}") is var answer && answer != "EMPTY";
+                offset++)
             {
                 string[] words = answer.Split(' ', 3);
                 entries.Append(entries.Length == 0 ? "" : "\n").Append(CultureInfo.InvariantCulture, $"{offset}: {words[2]}");
@@ -91,7 +105,8 @@ internal sealed partial class StoreTalk : IDisposable
         return string.Join('\n', entries.Order(StringComparer.Ordinal));
     }
 
-    private static string Short(string text) => Run().Replace(text, run => string.Create(CultureInfo.InvariantCulture, $"{run.Value[0]}*{run.Length}"));
+    private static string Short(string text) =>
+        Run().Replace(text, run => string.Create(CultureInfo.InvariantCulture, $"{run.Value[0]}*{run.Length}"));
 
     [GeneratedRegex(@"(?<one>[^\s])\k<one>{50,}", RegexOptions.ExplicitCapture, 1000)]
     private static partial Regex Run();

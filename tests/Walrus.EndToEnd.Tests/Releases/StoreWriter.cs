@@ -6,15 +6,17 @@ using Walrus.Testing.Processes;
 namespace Walrus.EndToEnd.Tests.Releases;
 
 /// <summary>
-/// Has a build of <c>walrus</c> write a store with something of everything that a store may hold: sealed segments, packs, moved cursors, groups with gaps, producers, a deleted topic, a kill in the middle of writes,
-/// and, of three nodes, one that was not there in the end. It speaks the client protocol only, so any build can do it.
+/// Has a build of <c>walrus</c> write a store with something of everything that a store may hold: sealed segments, packs, moved cursors,
+/// groups with gaps, producers, a deleted topic, a kill in the middle of writes, and, of three nodes, one that was not there in the end. It
+/// speaks the client protocol only, so any build can do it.
 /// </summary>
 internal static class StoreWriter
 {
     /// <summary>Every seventh entry of <c>events</c> is large: files of the journal fill up, and are packed.</summary>
     private const int LargeBytes = 40_000;
 
-    public static NodeSettings Settings(NodeSettings settings) => settings with { JournalFileBytes = 1024 * 1024, JournalFiles = 2, SegmentEntries = 60 };
+    public static NodeSettings Settings(NodeSettings settings) =>
+        settings with { JournalFileBytes = 1024 * 1024, JournalFiles = 2, SegmentEntries = 60 };
 
     /// <summary>Writes, kills all nodes, and gives what is to be asked of every later build.</summary>
     /// <param name="cluster">Freshly started.</param>
@@ -24,7 +26,11 @@ internal static class StoreWriter
         string receipt;
         using (StoreTalk talk = await StoreTalk.ConnectAsync(cluster))
         {
-            foreach (string request in (string[])["REGISTER events", "REGISTER wide 3", "REGISTER orders", "REGISTER storm", "REGISTER trimmed", "REGISTER gone", "PUT gone 1"])
+            foreach (string request in (string[])
+            [
+                "REGISTER events", "REGISTER wide 3", "REGISTER orders", "REGISTER storm", "REGISTER trimmed", "REGISTER gone",
+                "PUT gone 1",
+            ])
             {
                 await talk.DoAsync(request);
             }
@@ -41,7 +47,8 @@ internal static class StoreWriter
             // Acknowledged above the position: 0, 2 and 3 are still out.
             string[] received = (await talk.DoAsync("RECEIVE orders billing 43200000 9")).Split('\n');
             receipt = Receipt(received, 2);
-            await talk.DoAsync($"ACK orders billing {string.Join(' ', new[] { 1, 4, 5, 6, 7, 8 }.Select(offset => Receipt(received, offset)))}");
+            await talk.DoAsync(
+                $"ACK orders billing {string.Join(' ', new[] { 1, 4, 5, 6, 7, 8 }.Select(offset => Receipt(received, offset)))}");
             await talk.DoAsync("TAKE orders audit 13");
             await talk.DoAsync("SEEK wide everywhere 7 1");
             await talk.DoAsync("TAKE events first 5");
@@ -117,13 +124,15 @@ internal static class StoreWriter
         > DESCRIBE orders
         < @@"settings":null@@
 
-        """.Replace("@@\"settings\":null@@", "{\"settings\":null}", StringComparison.Ordinal).Replace("@", "{fresh}", StringComparison.Ordinal);
+        """.Replace("@@\"settings\":null@@", "{\"settings\":null}", StringComparison.Ordinal)
+            .Replace("@", "{fresh}", StringComparison.Ordinal);
 
     private static async Task EventsAsync(StoreTalk talk, int from, int to)
     {
         for (int i = from; i < to; i++)
         {
-            await talk.DoAsync(string.Create(CultureInfo.InvariantCulture, $"PUT events {i}{(i % 7 == 0 ? " " + new string('x', LargeBytes) : "")}"));
+            await talk.DoAsync(
+                string.Create(CultureInfo.InvariantCulture, $"PUT events {i}{(i % 7 == 0 ? " " + new string('x', LargeBytes) : "")}"));
         }
     }
 

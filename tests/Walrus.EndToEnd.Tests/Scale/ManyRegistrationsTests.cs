@@ -29,7 +29,9 @@ public sealed class ManyRegistrationsTests(ITestOutputHelper output)
         foreach (WalrusClient client in clients)
         {
             await Wait.UntilAsync(
-                async () => topics.Except((await client.TopicsAsync()).Select(topic => topic.Name)).ToArray() is [], "every node knows every topic", () => cluster.Logs);
+                async () => topics.Except((await client.TopicsAsync()).Select(topic => topic.Name)).ToArray() is [],
+                "every node knows every topic",
+                () => cluster.Logs);
         }
 
         Dictionary<long, int> led = [];

@@ -73,7 +73,9 @@ public sealed class LogsTests
                     metrics.Add(await client.MetricsAsync());
                 }
 
-                return metrics.Count(seen => seen.State == "Leader") == 1 && metrics.TrueForAll(seen => seen.CurrentLeader is { } leader && leader == metrics[0].CurrentLeader && seen.VoterConfigs[0].Count == 3);
+                return metrics.Count(seen => seen.State == "Leader") == 1
+                    && metrics.TrueForAll(seen =>
+                        seen.CurrentLeader is { } leader && leader == metrics[0].CurrentLeader && seen.VoterConfigs[0].Count == 3);
             },
             "all nodes know the one leader and the voters",
             () => cluster.Logs);

@@ -61,7 +61,8 @@ public sealed class RecoveryTests
     }
 
     /// <summary>Takes entries until it is enough, which is asked with the number of GETs of unknown outcome; returns that.</summary>
-    private static async Task<int> TakeAsync(TestCluster cluster, HistoryRecorder history, SequenceSet taken, int first, Func<int, bool> isEnough)
+    private static async Task<int> TakeAsync(
+        TestCluster cluster, HistoryRecorder history, SequenceSet taken, int first, Func<int, bool> isEnough)
     {
         await using SharedConsumer consumer = new(cluster, history, Topic, first, taken);
         await Wait.UntilAsync(

@@ -21,9 +21,12 @@ public sealed class RolloverTests
         SequenceLedger ledger = new(0);
         await using SequenceWriter writer = new(cluster, Topic, ledger, [1]);
         TopicState state = await NotFullAsync(cluster, client, ledger);
-        while (ledger.Acknowledged < Entries || state.SealedSegments.Count < Entries / PerSegment || state.SegmentLeaders.Values.Distinct().Count() < 3)
+        while (ledger.Acknowledged < Entries
+            || state.SealedSegments.Count < Entries / PerSegment
+            || state.SegmentLeaders.Values.Distinct().Count() < 3)
         {
-            // On a machine so busy that nodes lose sight of each other, segments end early, and leadership passes over those that seem to be gone: then it takes some segments more.
+            // On a machine so busy that nodes lose sight of each other, segments end early, and leadership passes over those that seem to
+            // be gone: then it takes some segments more.
             long next = ledger.Acknowledged + 1;
             next.ShouldBeLessThan(EntriesMax, $"leadership did not go round\n{cluster.Logs}");
             await writer.RunAsync(() => ledger.Acknowledged >= next);
@@ -48,7 +51,8 @@ public sealed class RolloverTests
             async () =>
             {
                 state = await client.StateAsync(Topic);
-                return state.Partitions[0].EndOffset is { } end && Math.Max(end, ledger.Acknowledged) - state.LastSealedEntryOffset < PerSegment;
+                return state.Partitions[0].EndOffset is { } end
+                    && Math.Max(end, ledger.Acknowledged) - state.LastSealedEntryOffset < PerSegment;
             },
             $"{ledger.Acknowledged} entries are sealed, up to less than {PerSegment}",
             () => cluster.Logs);

@@ -44,7 +44,8 @@ public sealed class StressTests
 
         foreach (SequenceLedger ledger in ledgers)
         {
-            (await TopicReading.VerifyAsync(cluster, (ledger.Writer % 3) + 1, $"topic-{ledger.Writer}", ledger)).ShouldBeGreaterThanOrEqualTo(ledger.Acknowledged);
+            (await TopicReading.VerifyAsync(cluster, (ledger.Writer % 3) + 1, $"topic-{ledger.Writer}", ledger))
+                .ShouldBeGreaterThanOrEqualTo(ledger.Acknowledged);
         }
     }
 

@@ -5,9 +5,10 @@ using Walrus.Explorer.Tests.Search;
 namespace Walrus.Explorer.Tests.Cluster;
 
 /// <summary>
-/// The data plane of a small cluster with one partition. Deciding is the product's: <see cref="MetadataRules"/>, LeaseSet, WriteFence, LeaderReplica, FollowerReplica, FailoverPolicy and
-/// SealCoordinator. What performs it there (SegmentHost, LocalReplica, SegmentLeader, SealOperation, RolloverMonitor, over an engine and links) is done here step by step, so that anything can come between:
-/// each of these methods names what it stands for.
+/// The data plane of a small cluster with one partition. Deciding is the product's: <see cref="MetadataRules"/>, LeaseSet, WriteFence,
+/// LeaderReplica, FollowerReplica, FailoverPolicy and SealCoordinator. What performs it there (SegmentHost, LocalReplica, SegmentLeader,
+/// SealOperation, RolloverMonitor, over an engine and links) is done here step by step, so that anything can come between: each of these
+/// methods names what it stands for.
 /// </summary>
 internal sealed partial class ClusterModel : IModel<ClusterState>
 {
@@ -114,11 +115,19 @@ internal sealed partial class ClusterModel : IModel<ClusterState>
             Do(new ActivateNode(new NodeIncarnation(new NodeId(node), new Incarnation(1))));
         }
 
-        Do(new CreateTopic { Name = new TopicName("t"), Partitions = [new SegmentAssignment(new NodeIncarnation(new NodeId(1), new Incarnation(1)), Everybody())] });
+        Do(new CreateTopic
+        {
+            Name = new TopicName("t"),
+            Partitions = [new SegmentAssignment(new NodeIncarnation(new NodeId(1), new Incarnation(1)), Everybody())],
+        });
         ClusterState begin = new()
         {
             History = [_metadata.NumberOf(state with { Version = new MetadataVersion(1) })],
-            Nodes = [.. Enumerable.Range(1, _setting.Nodes).Select(id => new NodeState { Id = id, Applied = -1, Copies = [.. new CopyState?[Places]] })],
+            Nodes =
+            [
+                .. Enumerable.Range(1, _setting.Nodes)
+                .Select(id => new NodeState { Id = id, Applied = -1, Copies = [.. new CopyState?[Places]] }),
+            ],
             Mail = [],
             Links = [.. Enumerable.Range(0, _setting.Nodes * _setting.Nodes).Select(_ => ImmutableArray<int>.Empty)],
             Ghost = new Ghost

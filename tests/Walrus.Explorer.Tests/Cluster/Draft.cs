@@ -34,7 +34,8 @@ internal sealed class Draft(ClusterState before, MessageBook messages, MetadataB
 
     public CopyState? Copy(int node, int segment) => this[node].Copies[segment - 1];
 
-    public void Set(int node, CopyState copy) => this[node] = this[node] with { Copies = this[node].Copies.SetItem(copy.Segment - 1, copy) };
+    public void Set(int node, CopyState copy) =>
+        this[node] = this[node] with { Copies = this[node].Copies.SetItem(copy.Segment - 1, copy) };
 
     public void Send(Message message)
     {
@@ -87,5 +88,6 @@ internal sealed class Draft(ClusterState before, MessageBook messages, MetadataB
 
     private int LinkOf(NodeIncarnation from, int to) => ((((int)from.Node.Value) - 1) * _nodes.Length) + to - 1;
 
-    public ClusterState Finish() => new() { History = History, Nodes = [.. _nodes], Mail = [.. _mail], Links = [.. _links], Ghost = Ghost, Budget = Budget };
+    public ClusterState Finish() =>
+        new() { History = History, Nodes = [.. _nodes], Mail = [.. _mail], Links = [.. _links], Ghost = Ghost, Budget = Budget };
 }

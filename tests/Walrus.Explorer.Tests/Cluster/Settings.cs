@@ -6,16 +6,23 @@ namespace Walrus.Explorer.Tests.Cluster;
 /// <summary>The configurations that are explored.</summary>
 internal static partial class Settings
 {
-    /// <summary>A configuration from its short form, such as "nodes 3 segments 2 entries 1 seals 1 crashes 1": what is not named is as in <see cref="Setting"/>, a budget 0.</summary>
+    /// <summary>
+    /// A configuration from its short form, such as "nodes 3 segments 2 entries 1 seals 1 crashes 1": what is not named is as in
+    /// <see cref="Setting"/>, a budget 0.
+    /// </summary>
     public static Setting Parse(string text)
     {
-        Dictionary<string, string> words = Pair().Matches(text).ToDictionary(match => match.Groups["name"].Value, match => match.Groups["value"].Value, StringComparer.Ordinal);
+        Dictionary<string, string> words = Pair().Matches(text)
+            .ToDictionary(match => match.Groups["name"].Value, match => match.Groups["value"].Value, StringComparer.Ordinal);
         Setting setting = new()
         {
             Name = text,
             Budget = new Budget
             {
-                Entries = Number("entries", 1), Crashes = Number("crashes", 0), Losses = Number("losses", 0), Disorders = Number("disorders", 0),
+                Entries = Number("entries", 1),
+                Crashes = Number("crashes", 0),
+                Losses = Number("losses", 0),
+                Disorders = Number("disorders", 0),
                 Timeouts = Number("timeouts", 0), Seals = Number("seals", 0), Rollovers = Number("rollovers", 0),
             },
         };
@@ -30,7 +37,8 @@ internal static partial class Settings
         };
         return setting;
 
-        int Number(string name, int otherwise) => words.TryGetValue(name, out string? value) ? int.Parse(value, CultureInfo.InvariantCulture) : otherwise;
+        int Number(string name, int otherwise) =>
+            words.TryGetValue(name, out string? value) ? int.Parse(value, CultureInfo.InvariantCulture) : otherwise;
 
         System.Collections.Immutable.ImmutableArray<int> Nodes(string name, System.Collections.Immutable.ImmutableArray<int> otherwise) =>
             words.TryGetValue(name, out string? value) ? [.. value.Select(digit => digit - '0')] : otherwise;

@@ -8,7 +8,8 @@ internal sealed partial class CursorModel
 {
     private void AddMoves(CursorState state, CursorNode node, List<Step<CursorState>> into)
     {
-        bool isThere = node.Next < state.Committed || (mistake == CursorMistake.CursorBeyondCommitted && node.Next < state.HandedOut.Length);
+        bool isThere =
+            node.Next < state.Committed || (mistake == CursorMistake.CursorBeyondCommitted && node.Next < state.HandedOut.Length);
         if (node.State == OwnershipState.Serving && state.CallsLeft > 0 && isThere)
         {
             into.Add(new Step<CursorState>(new Happening(CursorActions.HandOut, node.Id, node.Next), HandOut(state, node)));
@@ -36,8 +37,11 @@ internal sealed partial class CursorModel
     private CursorState HandOut(CursorState state, CursorNode node)
     {
         int entry = node.Next;
-        (CursorState appended, int segment, int index) = Append(state, new CursorMoved(new SegmentNumber(node.Segment), new CursorPosition(Key, new Offset(entry + 1))));
-        appended = With(appended with { CallsLeft = appended.CallsLeft - 1 }, node with { Next = entry + 1, Moves = node.Moves.Add(new CursorMove(node.Segment, segment, index, entry)) });
+        (CursorState appended, int segment, int index) =
+            Append(state, new CursorMoved(new SegmentNumber(node.Segment), new CursorPosition(Key, new Offset(entry + 1))));
+        appended = With(
+            appended with { CallsLeft = appended.CallsLeft - 1 },
+            node with { Next = entry + 1, Moves = node.Moves.Add(new CursorMove(node.Segment, segment, index, entry)) });
         return mistake == CursorMistake.AnsweredBeforeAcknowledged ? Told(appended, entry) : appended;
     }
 
@@ -60,7 +64,9 @@ internal sealed partial class CursorModel
                 table.Apply(SegmentNumber.First, new CursorPlaced(SegmentNumber.First, new CursorPosition(Key, new Offset(node.Position))));
             }
 
-            table.Apply(new SegmentNumber(node.Segment), new CursorMoved(new SegmentNumber(node.Segment), new CursorPosition(Key, new Offset(move.Entry + 1))));
+            table.Apply(
+                new SegmentNumber(node.Segment),
+                new CursorMoved(new SegmentNumber(node.Segment), new CursorPosition(Key, new Offset(move.Entry + 1))));
             node = node with { Position = (int)table.Find(Key)!.Value.Position.Value };
         }
 
@@ -80,7 +86,8 @@ internal sealed partial class CursorModel
         });
     }
 
-    private static CursorState Told(CursorState state, int entry) => state with { HandedOut = state.HandedOut.SetItem(entry, state.HandedOut[entry] + 1) };
+    private static CursorState Told(CursorState state, int entry) =>
+        state with { HandedOut = state.HandedOut.SetItem(entry, state.HandedOut[entry] + 1) };
 
     /// <summary>With faults over: nodes learn, records are acknowledged, moves end, and there is always one more caller.</summary>
     public CursorState? Recover(CursorState state)
@@ -93,8 +100,13 @@ internal sealed partial class CursorModel
             return useful[0].After with { ChangesLeft = 0, FailuresLeft = 0, EntriesLeft = 0, CallsLeft = 0 };
         }
 
-        CursorNode? owner = state.Nodes.FirstOrDefault(node => node.State == OwnershipState.Serving && node.Segment == state.Segments.Length);
-        bool isReached = owner is not null && owner.Next == state.Committed && Enumerable.Range(0, state.Committed).All(offset => state.HandedOut[offset] > 0 || state.Unknown[offset]);
-        return isReached ? null : state with { Broken = "ReadProgress: nothing is left to happen, and not every committed entry was handed out" };
+        CursorNode? owner =
+            state.Nodes.FirstOrDefault(node => node.State == OwnershipState.Serving && node.Segment == state.Segments.Length);
+        bool isReached = owner is not null
+            && owner.Next == state.Committed
+            && Enumerable.Range(0, state.Committed).All(offset => state.HandedOut[offset] > 0 || state.Unknown[offset]);
+        return isReached
+            ? null
+            : state with { Broken = "ReadProgress: nothing is left to happen, and not every committed entry was handed out" };
     }
 }

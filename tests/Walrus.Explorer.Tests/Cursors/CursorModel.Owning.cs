@@ -9,17 +9,20 @@ internal sealed partial class CursorModel
     {
         for (int known = node.Known + 1; known <= state.Segments.Length; known++)
         {
-            into.Add(new Step<CursorState>(new Happening(CursorActions.Reconcile, node.Id, known), With(state, node with { Known = known })));
+            into.Add(
+                new Step<CursorState>(new Happening(CursorActions.Reconcile, node.Id, known), With(state, node with { Known = known })));
         }
 
         bool holds = state.Segments[node.Known - 1].Leader == node.Id;
 
         // One that loads again and again in a segment that is over, until it learns so, does no more than the first time.
         bool mayLoad = node.Known == state.Segments.Length;
-        OwnershipStep step = OwnershipRules.Decide(holds ? new SegmentNumber(node.Known) : null, node.State, new SegmentNumber(node.Segment), mayLoad);
+        OwnershipStep step =
+            OwnershipRules.Decide(holds ? new SegmentNumber(node.Known) : null, node.State, new SegmentNumber(node.Segment), mayLoad);
         if (step == OwnershipStep.Release)
         {
-            into.Add(new Step<CursorState>(new Happening(CursorActions.Broken, node.Id), With(state, node with { State = OwnershipState.None })));
+            into.Add(new Step<CursorState>(
+                new Happening(CursorActions.Broken, node.Id), With(state, node with { State = OwnershipState.None })));
         }
         else if (step == OwnershipStep.Load)
         {
@@ -32,7 +35,10 @@ internal sealed partial class CursorModel
         }
     }
 
-    /// <summary>StateLoader.ReadAsync: the newest whole snapshot before the segment, what came after it, and what this node itself wrote in this one.</summary>
+    /// <summary>
+    /// StateLoader.ReadAsync: the newest whole snapshot before the segment, what came after it, and what this node itself wrote in this
+    /// one.
+    /// </summary>
     private CursorState Load(CursorState state, CursorNode node)
     {
         int own = node.Known;
@@ -81,11 +87,14 @@ internal sealed partial class CursorModel
     private static void AddSnapshot(CursorState state, CursorNode node, List<Step<CursorState>> into)
     {
         CursorPosition[] cursors = node.Loaded < 0 ? [] : [new CursorPosition(Key, new Offset(node.Loaded))];
-        CursorRecord[] records = [.. CursorSnapshot.Records(new SegmentNumber(node.Segment), node.Loads, cursors, [], Limits.CursorSnapshotPieceBytes)];
+        CursorRecord[] records =
+            [.. CursorSnapshot.Records(new SegmentNumber(node.Segment), node.Loads, cursors, [], Limits.CursorSnapshotPieceBytes)];
         if (node.Written < records.Length)
         {
             (CursorState appended, int segment, _) = Append(state, records[node.Written]);
-            CursorNode after = segment == node.Segment ? node with { Written = node.Written + 1 } : node with { State = OwnershipState.Broken };
+            CursorNode after = segment == node.Segment
+                ? node with { Written = node.Written + 1 }
+                : node with { State = OwnershipState.Broken };
             into.Add(new Step<CursorState>(new Happening(CursorActions.WriteSnapshot, node.Id, node.Written), With(appended, after)));
             return;
         }
@@ -94,11 +103,13 @@ internal sealed partial class CursorModel
         int last = own.Records.IndexOf(records[^1]);
         if (last < 0)
         {
-            into.Add(new Step<CursorState>(new Happening(CursorActions.Broken, node.Id), With(state, node with { State = OwnershipState.Broken })));
+            into.Add(new Step<CursorState>(
+                new Happening(CursorActions.Broken, node.Id), With(state, node with { State = OwnershipState.Broken })));
         }
         else if (last < own.Acknowledged)
         {
-            into.Add(new Step<CursorState>(new Happening(CursorActions.Serve, node.Id, node.Segment), With(state, node with { State = OwnershipState.Serving })));
+            into.Add(new Step<CursorState>(
+                new Happening(CursorActions.Serve, node.Id, node.Segment), With(state, node with { State = OwnershipState.Serving })));
         }
     }
 }

@@ -4,11 +4,14 @@ using Walrus.Explorer.Tests.Search;
 namespace Walrus.Explorer.Tests.Cursors;
 
 /// <summary>
-/// One shared cursor, moved through the cursor topic by whoever leads its open segment (docs/cluster.md). The product's: <see cref="OwnershipRules"/>, <see cref="CursorTable"/>, <see cref="CursorSnapshot"/>
-/// and the records. The log is what replication makes of it, which the other model explores: appended records become acknowledged in order, and a seal keeps all that are, and any number of those behind them.
+/// One shared cursor, moved through the cursor topic by whoever leads its open segment (docs/cluster.md). The product's:
+/// <see cref="OwnershipRules"/>, <see cref="CursorTable"/>, <see cref="CursorSnapshot"/> and the records. The log is what replication makes
+/// of it, which the other model explores: appended records become acknowledged in order, and a seal keeps all that are, and any number of
+/// those behind them.
 /// </summary>
 /// <remarks>Performed here step by step: CursorHost, StateLoader, ActiveCursor, CursorCoordinator.Finish and CursorSegment.</remarks>
-internal sealed partial class CursorModel(int entries, int changes, int calls, int failures, CursorMistake mistake = CursorMistake.None) : IModel<CursorState>
+internal sealed partial class CursorModel(int entries, int changes, int calls, int failures, CursorMistake mistake = CursorMistake.None)
+    : IModel<CursorState>
 {
     private const int NodeCount = 2;
 
@@ -43,7 +46,9 @@ internal sealed partial class CursorModel(int entries, int changes, int calls, i
     {
         if (state.EntriesLeft > 0)
         {
-            into.Add(new Step<CursorState>(new Happening(CursorActions.Committed, 0, state.Committed), state with { Committed = state.Committed + 1, EntriesLeft = state.EntriesLeft - 1 }));
+            into.Add(new Step<CursorState>(
+                new Happening(CursorActions.Committed, 0, state.Committed),
+                state with { Committed = state.Committed + 1, EntriesLeft = state.EntriesLeft - 1 }));
         }
 
         for (int segment = 0; segment < state.Segments.Length; segment++)
@@ -79,17 +84,27 @@ internal sealed partial class CursorModel(int entries, int changes, int calls, i
                 CursorLog log = last with { Records = last.Records[..end], Acknowledged = end, IsSealed = true };
                 into.Add(new Step<CursorState>(
                     new Happening(CursorActions.SegmentSealed, next.Id, end),
-                    state with { Segments = state.Segments.SetItem(state.Segments.Length - 1, log).Add(new CursorLog(next.Id, [], 0, IsSealed: false)), ChangesLeft = state.ChangesLeft - 1 }));
+                    state with
+                    {
+                        Segments = state.Segments.SetItem(state.Segments.Length - 1, log)
+                            .Add(new CursorLog(next.Id, [], 0, IsSealed: false)),
+                        ChangesLeft = state.ChangesLeft - 1,
+                    }));
             }
         }
     }
 
     private static CursorState With(CursorState state, CursorNode node) => state with { Nodes = state.Nodes.SetItem(node.Id - 1, node) };
 
-    /// <summary>Appends where the partition is open by now, whoever leads it: CursorSegment.AppendAsync. Null when nobody takes it.</summary>
+    /// <summary>
+    /// Appends where the partition is open by now, whoever leads it: CursorSegment.AppendAsync. Null when nobody takes it.
+    /// </summary>
     private static (CursorState State, int Segment, int Index) Append(CursorState state, CursorRecord record)
     {
         CursorLog last = state.Segments[^1];
-        return (state with { Segments = state.Segments.SetItem(state.Segments.Length - 1, last with { Records = last.Records.Add(record) }) }, state.Segments.Length, last.Records.Length);
+        return (state with
+        {
+            Segments = state.Segments.SetItem(state.Segments.Length - 1, last with { Records = last.Records.Add(record) }),
+        }, state.Segments.Length, last.Records.Length);
     }
 }

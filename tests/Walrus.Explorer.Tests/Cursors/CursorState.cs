@@ -6,7 +6,9 @@ namespace Walrus.Explorer.Tests.Cursors;
 /// <summary>A shared cursor, the segments of its topic, and the nodes that may own it.</summary>
 internal sealed record CursorState
 {
-    /// <summary>The segments of the cursor topic, oldest first. What lies in them was appended by whoever leads them; the last is open.</summary>
+    /// <summary>
+    /// The segments of the cursor topic, oldest first. What lies in them was appended by whoever leads them; the last is open.
+    /// </summary>
     public required ImmutableArray<CursorLog> Segments { get; init; }
 
     public required ImmutableArray<CursorNode> Nodes { get; init; }

@@ -3,7 +3,8 @@ using Walrus.Explorer.Tests.Cluster;
 namespace Walrus.Explorer.Tests.Invariants;
 
 /// <summary>
-/// What a client was told is stored is on the disks of an ack quorum, whatever the state of their nodes: durable there, or, where acknowledged means written, less what power cuts may have taken.
+/// What a client was told is stored is on the disks of an ack quorum, whatever the state of their nodes: durable there, or, where
+/// acknowledged means written, less what power cuts may have taken.
 /// </summary>
 internal static class AcknowledgedEntriesSurvive
 {
@@ -20,7 +21,9 @@ internal static class AcknowledgedEntriesSurvive
             int holders = 0;
             foreach (NodeState node in state.Nodes)
             {
-                holders += node.Copies[entry.Segment - 1] is { } copy && entry.Offset < (setting.IsEach ? copy.Flushed : copy.Log.End) && copy.Log[entry.Offset] == value ? 1 : 0;
+                holders += node.Copies[entry.Segment - 1] is { } copy
+                    && entry.Offset < (setting.IsEach ? copy.Flushed : copy.Log.End)
+                    && copy.Log[entry.Offset] == value ? 1 : 0;
             }
 
             if (holders < Math.Max(1, (setting.Nodes / 2) + 1 - state.Ghost.LossyCuts))

@@ -2,7 +2,10 @@ using Walrus.Explorer.Tests.Cluster;
 
 namespace Walrus.Explorer.Tests.Invariants;
 
-/// <summary>All that must hold in every state, each by its name. CommittedNeverGoesBack, SingleWriterPerSegment and OneEntryPerOffset look at steps, too: what an onlooker has seen is in the state.</summary>
+/// <summary>
+/// All that must hold in every state, each by its name. CommittedNeverGoesBack, SingleWriterPerSegment and OneEntryPerOffset look at steps,
+/// too: what an onlooker has seen is in the state.
+/// </summary>
 internal static class ClusterInvariants
 {
     private static readonly Func<ClusterState, ClusterMetadata, Setting, string?>[] All =
@@ -33,7 +36,8 @@ internal static class ClusterInvariants
     }
 
     /// <summary>The segments of the one partition.</summary>
-    internal static PartitionMetadata Chain(ClusterMetadata agreed) => agreed.FindPartition(new PartitionId(TopicId.First, new PartitionNumber(0)))!;
+    internal static PartitionMetadata Chain(ClusterMetadata agreed) =>
+        agreed.FindPartition(new PartitionId(TopicId.First, new PartitionNumber(0)))!;
 
     /// <summary>All copies, also of nodes that are down.</summary>
     internal static IEnumerable<(NodeState Node, CopyState Copy)> Copies(ClusterState state)

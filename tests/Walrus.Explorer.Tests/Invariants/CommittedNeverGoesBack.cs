@@ -2,7 +2,10 @@ using Walrus.Explorer.Tests.Cluster;
 
 namespace Walrus.Explorer.Tests.Invariants;
 
-/// <summary>What readers may have seen of a segment is before its sealed end. (That no node shows less than before in one life is seen step by step.)</summary>
+/// <summary>
+/// What readers may have seen of a segment is before its sealed end. (That no node shows less than before in one life is seen step by
+/// step.)
+/// </summary>
 internal static class CommittedNeverGoesBack
 {
     public static string? Check(ClusterState state, ClusterMetadata agreed, Setting setting)

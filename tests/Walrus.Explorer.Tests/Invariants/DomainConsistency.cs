@@ -11,7 +11,10 @@ internal static class DomainConsistency
         PartitionMetadata chain = ClusterInvariants.Chain(agreed);
         foreach ((NodeState node, CopyState copy) in ClusterInvariants.Copies(state))
         {
-            if (chain.Find(new SegmentNumber(copy.Segment)) is not { } segment || segment.Base.Value != copy.Log.Base || copy.Flushed > copy.Log.End || copy.Flushed < copy.Log.Base)
+            if (chain.Find(new SegmentNumber(copy.Segment)) is not { } segment
+                || segment.Base.Value != copy.Log.Base
+                || copy.Flushed > copy.Log.End
+                || copy.Flushed < copy.Log.Base)
             {
                 return $"DomainConsistency: node {node.Id} has {copy.Log} of segment {copy.Segment}, flushed up to {copy.Flushed}";
             }

@@ -17,7 +17,8 @@ internal static class NoWritesPastOpenSegment
 
             if (chain.Find(new SegmentNumber(copy.Segment))!.SealedEnd is { } end && node.IsUp && copy.Committed > end.Value)
             {
-                return $"NoWritesPastOpenSegment: node {node.Id} shows segment {copy.Segment} up to {copy.Committed}, which is sealed at {end}";
+                return $"NoWritesPastOpenSegment: node {node.Id} shows segment {copy.Segment} up to {copy.Committed}, "
+                    + $"which is sealed at {end}";
             }
         }
 

@@ -2,7 +2,10 @@ using Walrus.Explorer.Tests.Cluster;
 
 namespace Walrus.Explorer.Tests.Invariants;
 
-/// <summary>With faults over, everything that was acknowledged can be read, from every node that follows the open segment and from somebody for the sealed ones.</summary>
+/// <summary>
+/// With faults over, everything that was acknowledged can be read, from every node that follows the open segment and from somebody for the
+/// sealed ones.
+/// </summary>
 internal static class ReadProgress
 {
     public static bool IsReached(ClusterState state, ClusterMetadata agreed)
@@ -13,5 +16,6 @@ internal static class ReadProgress
             : state.Nodes.Any(node => Shows(node, entry))));
     }
 
-    private static bool Shows(NodeState node, Ghost.Written entry) => node.Copies[entry.Segment - 1] is { } copy && copy.Committed > entry.Offset;
+    private static bool Shows(NodeState node, Ghost.Written entry) =>
+        node.Copies[entry.Segment - 1] is { } copy && copy.Committed > entry.Offset;
 }

@@ -2,7 +2,9 @@ using Walrus.Explorer.Tests.Cluster;
 
 namespace Walrus.Explorer.Tests.Invariants;
 
-/// <summary>With faults over, the last segment is open again, its leader leads it, and an entry that is written into it is acknowledged.</summary>
+/// <summary>
+/// With faults over, the last segment is open again, its leader leads it, and an entry that is written into it is acknowledged.
+/// </summary>
 internal static class RolloverProgress
 {
     public static bool IsReached(ClusterState state, ClusterMetadata agreed)

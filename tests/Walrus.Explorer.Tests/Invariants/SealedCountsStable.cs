@@ -2,7 +2,10 @@ using Walrus.Explorer.Tests.Cluster;
 
 namespace Walrus.Explorer.Tests.Invariants;
 
-/// <summary>A sealed segment has as many entries as the metadata says: an ack quorum of disks, less what power cuts may have taken, holds all of them.</summary>
+/// <summary>
+/// A sealed segment has as many entries as the metadata says: an ack quorum of disks, less what power cuts may have taken, holds all of
+/// them.
+/// </summary>
 internal static class SealedCountsStable
 {
     public static string? Check(ClusterState state, ClusterMetadata agreed, Setting setting)
@@ -14,7 +17,8 @@ internal static class SealedCountsStable
                 continue;
             }
 
-            int whole = ClusterInvariants.Copies(state).Count(item => item.Copy.Segment == segment.Number.Value && item.Copy.Log.End >= end.Value)
+            int whole = ClusterInvariants.Copies(state)
+                .Count(item => item.Copy.Segment == segment.Number.Value && item.Copy.Log.End >= end.Value)
                 + (segment.SealedLength == 0 ? state.Nodes.Count(node => node.Copies[segment.Number.Value - 1] is null) : 0);
             int wanted = Math.Max(1, Math.Min(segment.Replicas.AckQuorum, segment.Replicas.SealQuorum) - state.Ghost.LossyCuts);
             if (whole < wanted)

@@ -12,7 +12,8 @@ internal static class SealedLengthCoversEveryAcknowledged
         {
             if (entry.IsAcknowledged && chain.Find(new SegmentNumber(entry.Segment))?.SealedEnd is { } end && entry.Offset >= end.Value)
             {
-                return $"SealedLengthCoversEveryAcknowledged: offset {entry.Offset} was acknowledged, and segment {entry.Segment} is sealed at {end}";
+                return $"SealedLengthCoversEveryAcknowledged: offset {entry.Offset} was acknowledged, "
+                    + $"and segment {entry.Segment} is sealed at {end}";
             }
         }
 

@@ -1,6 +1,9 @@
 namespace Walrus.Explorer.Tests.Machines;
 
-/// <summary>A step machine of the product as part of a state: never changed, but copied and then changed; with an encoding of everything that is in it.</summary>
+/// <summary>
+/// A step machine of the product as part of a state: never changed, but copied and then changed; with an encoding of everything that is in
+/// it.
+/// </summary>
 internal sealed class Machine<T>(T value)
     where T : class
 {

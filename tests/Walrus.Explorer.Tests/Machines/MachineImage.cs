@@ -5,8 +5,8 @@ using System.Reflection;
 namespace Walrus.Explorer.Tests.Machines;
 
 /// <summary>
-/// Copies and encodes the product's step machines by all their fields, whatever those are: a field that is added later is part of the state by itself, and a type of field that this does not know is an
-/// error, not left out.
+/// Copies and encodes the product's step machines by all their fields, whatever those are: a field that is added later is part of the state
+/// by itself, and a type of field that this does not know is an error, not left out.
 /// </summary>
 internal static class MachineImage
 {

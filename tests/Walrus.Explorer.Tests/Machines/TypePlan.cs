@@ -13,7 +13,14 @@ internal sealed class TypePlan
 
     public TypePlan(Type type)
     {
-        References = [.. MachineImage.FieldsOf(type).Where(field => !field.FieldType.IsValueType && field.FieldType != typeof(string) && field.FieldType != typeof(ReplicaSet) && !typeof(Delegate).IsAssignableFrom(field.FieldType))];
+        References =
+        [
+            .. MachineImage.FieldsOf(type).Where(field =>
+                !field.FieldType.IsValueType
+                    && field.FieldType != typeof(string)
+                    && field.FieldType != typeof(ReplicaSet)
+                    && !typeof(Delegate).IsAssignableFrom(field.FieldType)),
+        ];
         _write = MachineImage.IsItems(type) || type.IsArray ? WriteItems : Compile(type);
     }
 
@@ -64,7 +71,9 @@ internal sealed class TypePlan
         ParameterExpression code = Expression.Parameter(typeof(List<long>));
         List<Expression> body = [];
         AddFields(Expression.Convert(source, type), type, code, body);
-        return body.Count == 0 ? static (_, _) => { } : Expression.Lambda<Action<object, List<long>>>(Expression.Block(body), source, code).Compile();
+        return body.Count == 0
+            ? static (_, _) => { }
+            : Expression.Lambda<Action<object, List<long>>>(Expression.Block(body), source, code).Compile();
     }
 
     private static void AddFields(Expression owner, Type type, Expression code, List<Expression> body)
@@ -91,7 +100,9 @@ internal sealed class TypePlan
             List<Expression> some = [Expression.Call(code, Number, Expression.Constant(1L))];
             Add(Expression.Property(value, nameof(Nullable<>.Value)), code, some);
             body.Add(Expression.IfThenElse(
-                Expression.Property(value, nameof(Nullable<>.HasValue)), Expression.Block(some), Expression.Call(code, Number, Expression.Constant(0L))));
+                Expression.Property(value, nameof(Nullable<>.HasValue)),
+                Expression.Block(some),
+                Expression.Call(code, Number, Expression.Constant(0L))));
         }
         else if (type.IsValueType)
         {

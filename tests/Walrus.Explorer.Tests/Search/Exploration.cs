@@ -7,8 +7,10 @@ namespace Walrus.Explorer.Tests.Search;
 /// <param name="Actions">What has happened at all.</param>
 /// <param name="Violation">What is broken, the name of the invariant first; null when nothing is.</param>
 /// <param name="Path">A shortest way to it.</param>
-internal sealed record Exploration(int States, long Transitions, int Depth, IReadOnlySet<string> Actions, string? Violation, IReadOnlyList<string> Path)
+internal sealed record Exploration(
+    int States, long Transitions, int Depth, IReadOnlySet<string> Actions, string? Violation, IReadOnlyList<string> Path)
 {
     public override string ToString() =>
-        $"{States:N0} states, {Transitions:N0} transitions, depth {Depth}{(Violation is null ? string.Empty : $"\n{Violation}\n  {string.Join("\n  ", Path)}")}";
+        $"{States:N0} states, {Transitions:N0} transitions, depth "
+            + $"{Depth}{(Violation is null ? string.Empty : $"\n{Violation}\n  {string.Join("\n  ", Path)}")}";
 }

@@ -1,7 +1,8 @@
 namespace Walrus.Explorer.Tests.Search;
 
 /// <summary>
-/// A hash of 128 bits of a sequence of numbers: two states with one fingerprint are taken for one. With a million states the chance that any two differ is below 10⁻²⁶.
+/// A hash of 128 bits of a sequence of numbers: two states with one fingerprint are taken for one. With a million states the chance that
+/// any two differ is below 10⁻²⁶.
 /// </summary>
 internal struct Fingerprint
 {

@@ -28,5 +28,6 @@ internal readonly record struct Step<TState>(Happening What, TState After);
 /// <summary>The name of an action, as in spec/, and its particulars.</summary>
 internal readonly record struct Happening(string Action, int Who, int What = -1, object? Detail = null)
 {
-    public override string ToString() => $"{Action}(node {Who}{(What < 0 ? string.Empty : $", {What}")}){(Detail is null ? string.Empty : $" {Detail}")}";
+    public override string ToString() =>
+        $"{Action}(node {Who}{(What < 0 ? string.Empty : $", {What}")}){(Detail is null ? string.Empty : $" {Detail}")}";
 }

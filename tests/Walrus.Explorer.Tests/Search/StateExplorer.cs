@@ -3,8 +3,8 @@ using System.Runtime.InteropServices;
 namespace Walrus.Explorer.Tests.Search;
 
 /// <summary>
-/// Goes through every state that a model can reach, breadth first, so that the first violation has a shortest path. Keeps a fingerprint and the way of each state, and whole states only of the newest
-/// layers.
+/// Goes through every state that a model can reach, breadth first, so that the first violation has a shortest path. Keeps a fingerprint and
+/// the way of each state, and whole states only of the newest layers.
 /// </summary>
 internal sealed class StateExplorer<TState>(IModel<TState> model, int statesMax)
     where TState : class

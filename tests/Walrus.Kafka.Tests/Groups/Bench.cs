@@ -39,7 +39,13 @@ internal sealed class Bench(TimeSpan firstDelay = default)
     }
 
     public Dictionary<string, IKafkaResponse> Join(
-        string asker, string member = "", string? instance = null, short version = 3, string protocols = "range", string data = "", double rebalanceSeconds = 60) =>
+        string asker,
+        string member = "",
+        string? instance = null,
+        short version = 3,
+        string protocols = "range",
+        string data = "",
+        double rebalanceSeconds = 60) =>
         Do((table, effects) => table.Join(
             new JoinGroupRequest(
                 "billing",
@@ -55,12 +61,18 @@ internal sealed class Bench(TimeSpan firstDelay = default)
             Now,
             effects));
 
-    public Dictionary<string, IKafkaResponse> Sync(string asker, string member, int generation, params string[] assigned) => Do((table, effects) => table.Sync(
-        new SyncGroupRequest(
-            "billing", new MemberReference(member, null, generation), null, null, ChecksProtocol: false, [.. assigned.Select(to => new MemberAssignment(to, System.Text.Encoding.ASCII.GetBytes("for " + to)))]),
-        asker,
-        Now,
-        effects));
+    public Dictionary<string, IKafkaResponse> Sync(string asker, string member, int generation, params string[] assigned) =>
+        Do((table, effects) => table.Sync(
+            new SyncGroupRequest(
+                "billing",
+                new MemberReference(member, null, generation),
+                null,
+                null,
+                ChecksProtocol: false,
+                [.. assigned.Select(to => new MemberAssignment(to, System.Text.Encoding.ASCII.GetBytes("for " + to)))]),
+            asker,
+            Now,
+            effects));
 
     public KafkaError Heartbeat(string member, int generation, string? instance = null) =>
         Table.Heartbeat(new HeartbeatRequest("billing", new MemberReference(member, instance, generation)), Now);

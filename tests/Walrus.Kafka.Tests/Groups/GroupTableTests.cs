@@ -40,10 +40,16 @@ public sealed class GroupTableTests
     public void Advance_OfAGroupThatGivesItsMembersNoTimeToJoin_ComesToAnEnd()
     {
         string away = ((JoinGroupResponse)_bench.Join("a", instance: "a", rebalanceSeconds: 0)["a"]).MemberId;
-        _bench.Do((table, effects) => table.Sync(new SyncGroupRequest("billing", new MemberReference(away, "a", 1), null, null, ChecksProtocol: false, []), "a", _bench.Now, effects));
+        _bench.Do((table, effects) =>
+            table.Sync(
+                new SyncGroupRequest("billing", new MemberReference(away, "a", 1), null, null, ChecksProtocol: false, []),
+                "a",
+                _bench.Now,
+                effects));
         _bench.Join("b", rebalanceSeconds: 0).ShouldBeEmpty();
         string leaving = _bench.Table.Describe("billing", 0).Members.Single(member => member.InstanceId is null).MemberId;
-        _bench.Do((table, effects) => table.Leave(new LeaveGroupRequest("billing", [new LeavingMember(leaving, null)]), _bench.Now, effects));
+        _bench.Do((table, effects) =>
+            table.Leave(new LeaveGroupRequest("billing", [new LeavingMember(leaving, null)]), _bench.Now, effects));
 
         _bench.Pass(0).ShouldBeEmpty();
 
@@ -110,7 +116,13 @@ public sealed class GroupTableTests
     {
         string before = ((JoinGroupResponse)_bench.Join("a", instance: "one")["a"]).MemberId;
         _bench.Do((table, effects) => table.Sync(
-            new SyncGroupRequest("billing", new MemberReference(before, "one", 1), null, null, ChecksProtocol: false, [new MemberAssignment(before, new byte[] { 5 })]), "a", _bench.Now, effects));
+            new SyncGroupRequest(
+                "billing",
+                new MemberReference(before, "one", 1),
+                null,
+                null,
+                ChecksProtocol: false,
+                [new MemberAssignment(before, new byte[] { 5 })]), "a", _bench.Now, effects));
         _bench.Join("b", instance: "one", data: "other topics")["b"].ShouldNotBeNull();
         _bench.Heartbeat(before, 1, "one").ShouldBe(KafkaError.FencedInstanceId);
         string now = _bench.Table.Describe("billing", 0).Members.Single().MemberId;
@@ -123,7 +135,11 @@ public sealed class GroupTableTests
     {
         (string leader, string follower) = _bench.Settle();
         _bench.Do((table, effects) => table.Commit(
-            "billing", new MemberReference(leader, null, 2), [KeyValuePair.Create(new PositionKey(new TopicId(7), 1), new GroupPosition(5, 3, "note"))], _bench.Now, effects));
+            "billing",
+            new MemberReference(leader, null, 2),
+            [KeyValuePair.Create(new PositionKey(new TopicId(7), 1), new GroupPosition(5, 3, "note"))],
+            _bench.Now,
+            effects));
 
         _bench.TakeOver();
 
@@ -138,7 +154,8 @@ public sealed class GroupTableTests
     [Fact]
     public void Commit_FromOutside_IsForGroupsWithoutMembersOnly()
     {
-        KeyValuePair<PositionKey, GroupPosition>[] positions = [KeyValuePair.Create(new PositionKey(new TopicId(7), 0), new GroupPosition(5, -1, ""))];
+        KeyValuePair<PositionKey, GroupPosition>[] positions =
+            [KeyValuePair.Create(new PositionKey(new TopicId(7), 0), new GroupPosition(5, -1, ""))];
         MemberReference outside = new("", null, -1);
         KafkaError error = default;
         _bench.Do((table, effects) => error = table.Commit("billing", outside, positions, _bench.Now, effects));
@@ -165,7 +182,14 @@ public sealed class GroupTableTests
     {
         _bench.Settle();
         _bench.Do((table, effects) => table.Commit(
-            "other", new MemberReference("", null, -1), [.. Enumerable.Range(0, 2_500).Select(i => KeyValuePair.Create(new PositionKey(new TopicId(7), i), new GroupPosition(i, i, "n")))], _bench.Now, effects));
+            "other",
+            new MemberReference("", null, -1),
+            [
+                .. Enumerable.Range(0, 2_500)
+                .Select(i => KeyValuePair.Create(new PositionKey(new TopicId(7), i), new GroupPosition(i, i, "n"))),
+            ],
+            _bench.Now,
+            effects));
         string[] before = [.. _bench.Table.Snapshot().Select(record => Convert.ToHexString(GroupRecordCodec.Encode(record)))];
         before.Length.ShouldBe(5);
         GroupTable copy = new(TimeSpan.Zero, Guid.NewGuid);

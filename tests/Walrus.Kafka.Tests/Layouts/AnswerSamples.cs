@@ -5,32 +5,80 @@ internal static class AnswerSamples
 {
     private static readonly KafkaBroker Node = new(1, "a.example", 9092);
     private static readonly TopicReference Topic = new(new Guid("00112233-4455-6677-8899-aabbccddeeff"), "orders");
-    private static readonly TopicItems<PartitionError>[] Errors = [new("orders", [new PartitionError(0, KafkaError.None), new PartitionError(1, KafkaError.CorruptMessage)])];
+    private static readonly TopicItems<PartitionError>[] Errors =
+        [new("orders", [new PartitionError(0, KafkaError.None), new PartitionError(1, KafkaError.CorruptMessage)])];
     private static readonly byte[] Bytes = [1, 2, 3];
 
     public static IKafkaResponse Of(ApiKey key) => key switch
     {
-        ApiKey.Produce => new ProduceResponse([new("orders", [new ProducedPartition(0, KafkaError.InvalidRecord) { Refused = [new RefusedRecord(3, "no key")], Reason = "no" }])]),
-        ApiKey.Fetch => new FetchResponse(KafkaError.None, [new FetchedTopic(Topic, [new FetchedPartition(0, KafkaError.None) { Records = Bytes, Diverging = (4, 5) }, new FetchedPartition(1, KafkaError.None)])], IsReadCommitted: true),
+        ApiKey.Produce => new ProduceResponse(
+        [
+            new(
+                "orders",
+                [new ProducedPartition(0, KafkaError.InvalidRecord) { Refused = [new RefusedRecord(3, "no key")], Reason = "no" }]),
+        ]),
+        ApiKey.Fetch => new FetchResponse(
+            KafkaError.None,
+            [
+                new FetchedTopic(
+                    Topic,
+                    [
+                        new FetchedPartition(0, KafkaError.None) { Records = Bytes, Diverging = (4, 5) },
+                        new FetchedPartition(1, KafkaError.None),
+                    ]),
+            ],
+            IsReadCommitted: true),
         ApiKey.ListOffsets => new ListOffsetsResponse([new("orders", [new FoundOffset(0, KafkaError.None, 1, 2, 3)])]),
-        ApiKey.Metadata => new MetadataResponse([Node], "cluster", 1, [new MetadataTopic(KafkaError.None, "orders", Topic.Id, IsInternal: false, [new MetadataPartition(KafkaError.None, 0, 1, 2, [1, 2], [1], [2])], 7)], 8),
+        ApiKey.Metadata => new MetadataResponse(
+            [Node],
+            "cluster",
+            1,
+            [
+                new MetadataTopic(
+                    KafkaError.None,
+                    "orders",
+                    Topic.Id,
+                    IsInternal: false,
+                    [new MetadataPartition(KafkaError.None, 0, 1, 2, [1, 2], [1], [2])],
+                    7),
+            ],
+            8),
         ApiKey.OffsetCommit => new OffsetCommitResponse(Errors),
-        ApiKey.OffsetFetch => new OffsetFetchResponse([new GroupPositions("billing", KafkaError.None, [new("orders", [new CommittedPosition(0, 5, 6, "note")])])]),
+        ApiKey.OffsetFetch => new OffsetFetchResponse(
+            [new GroupPositions("billing", KafkaError.None, [new("orders", [new CommittedPosition(0, 5, 6, "note")])])]),
         ApiKey.FindCoordinator => new FindCoordinatorResponse([new FoundCoordinator("billing", KafkaError.None, Node, "none")]),
-        ApiKey.JoinGroup => new JoinGroupResponse(KafkaError.None) { Protocol = "range", ProtocolType = "consumer", Members = [new JoinedMember("a", "one", Bytes)] },
+        ApiKey.JoinGroup => new JoinGroupResponse(KafkaError.None)
+        {
+            Protocol = "range",
+            ProtocolType = "consumer",
+            Members = [new JoinedMember("a", "one", Bytes)],
+        },
         ApiKey.Heartbeat => new HeartbeatResponse(KafkaError.None),
         ApiKey.LeaveGroup => new LeaveGroupResponse(KafkaError.None, [new LeftMember(new LeavingMember("a", "one"), KafkaError.None)]),
         ApiKey.SyncGroup => new SyncGroupResponse(KafkaError.None, "consumer", "range", Bytes),
-        ApiKey.DescribeGroups => new DescribeGroupsResponse([new DescribedGroup(KafkaError.None, "billing", "Stable", "consumer", "range", [new DescribedMember("a", "one", "client", "/127.0.0.1", Bytes, Bytes)], 1)]),
+        ApiKey.DescribeGroups => new DescribeGroupsResponse(
+        [
+            new DescribedGroup(
+                KafkaError.None,
+                "billing",
+                "Stable",
+                "consumer",
+                "range",
+                [new DescribedMember("a", "one", "client", "/127.0.0.1", Bytes, Bytes)],
+                1),
+        ]),
         ApiKey.ListGroups => new ListGroupsResponse(KafkaError.None, [new ListedGroup("billing", "consumer", "Stable")]),
         ApiKey.ApiVersions => new ApiVersionsResponse(KafkaError.None, ApiVersionTable.All),
-        ApiKey.CreateTopics => new CreateTopicsResponse([new CreatedTopic("orders", KafkaError.None) { Configs = [Config], Reason = "none" }]),
+        ApiKey.CreateTopics =>
+            new CreateTopicsResponse([new CreatedTopic("orders", KafkaError.None) { Configs = [Config], Reason = "none" }]),
         ApiKey.DeleteTopics => new DeleteTopicsResponse([new DeletedTopic(Topic, KafkaError.None, "none")]),
         ApiKey.DeleteRecords => new DeleteRecordsResponse([new("orders", [new NewStart(0, 5, KafkaError.None)])]),
         ApiKey.InitProducerId => new InitProducerIdResponse(KafkaError.None, 7, 0),
         ApiKey.OffsetForLeaderEpoch => new OffsetForLeaderEpochResponse([new("orders", [new EpochEnd(0, KafkaError.None, 1, 2)])]),
-        ApiKey.DescribeConfigs => new DescribeConfigsResponse([new DescribedResource(KafkaError.None, ConfigResource.Topic, "orders", [Config])], HasSynonyms: true),
-        ApiKey.AlterConfigs or ApiKey.IncrementalAlterConfigs => new AlterConfigsResponse([new AlteredResource(ConfigResource.Topic, "orders", KafkaError.None, "none")]),
+        ApiKey.DescribeConfigs => new DescribeConfigsResponse(
+            [new DescribedResource(KafkaError.None, ConfigResource.Topic, "orders", [Config])], HasSynonyms: true),
+        ApiKey.AlterConfigs or ApiKey.IncrementalAlterConfigs =>
+            new AlterConfigsResponse([new AlteredResource(ConfigResource.Topic, "orders", KafkaError.None, "none")]),
         ApiKey.DescribeLogDirs => new DescribeLogDirsResponse(KafkaError.None, "/data", [new("orders", [new PartitionSize(0, 5)])], 10, 5),
         ApiKey.CreatePartitions => new CreatePartitionsResponse([new TopicOutcome("orders", KafkaError.None, "none")]),
         ApiKey.DeleteGroups => new DeleteGroupsResponse([new DeletedGroup("billing", KafkaError.None)]),
@@ -41,7 +89,8 @@ internal static class AnswerSamples
         ApiKey.DescribeAcls => new DescribeAclsResponse(KafkaError.None, [Rule]),
         ApiKey.CreateAcls => new CreateAclsResponse([(KafkaError.None, "none")]),
         ApiKey.DeleteAcls => new DeleteAclsResponse([(KafkaError.None, [Rule])]),
-        ApiKey.DescribeUserScramCredentials => new DescribeScramUsersResponse(KafkaError.None, [new ScramUser("shop", KafkaError.None, [(1, 4096)])]),
+        ApiKey.DescribeUserScramCredentials =>
+            new DescribeScramUsersResponse(KafkaError.None, [new ScramUser("shop", KafkaError.None, [(1, 4096)])]),
         ApiKey.AlterUserScramCredentials => new AlterScramUsersResponse([("shop", KafkaError.None, "none")]),
         _ => throw new ArgumentOutOfRangeException(nameof(key), key, "There is no sample of this answer."),
     };

@@ -36,7 +36,8 @@ internal sealed class LayoutBytes(int version, bool isFlexible)
 
         (int Tag, byte[] Bytes)[] tagged =
         [
-            .. fields.Where(field => field.Tag is not null && field.IsIn(version) && random.Next(2) == 0).Select(field => (field.Tag!.Value, Tagged(field, random))),
+            .. fields.Where(field => field.Tag is not null && field.IsIn(version) && random.Next(2) == 0)
+            .Select(field => (field.Tag!.Value, Tagged(field, random))),
             .. random.Next(4) == 0 ? [(90, new byte[random.Next(9)])] : Array.Empty<(int, byte[])>(),
         ];
         Varint(tagged.Length, into);

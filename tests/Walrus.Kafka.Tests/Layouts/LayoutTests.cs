@@ -2,7 +2,10 @@ using System.Buffers;
 
 namespace Walrus.Kafka.Tests.Layouts;
 
-/// <summary>The hand-written messages against docs/internals/formats/kafka-messages.txt, in every version that is offered: a wrong version bound cannot hide.</summary>
+/// <summary>
+/// The hand-written messages against docs/internals/formats/kafka-messages.txt, in every version that is offered: a wrong version bound
+/// cannot hide.
+/// </summary>
 public sealed class LayoutTests
 {
     private const int MessagesEach = 60;
@@ -54,7 +57,8 @@ public sealed class LayoutTests
         {
             ArrayBufferWriter<byte> bytes = new();
             AnswerSamples.Of(key).Write(new KafkaWriter(bytes, version, range.IsFlexible(version)));
-            new LayoutBytes(version, range.IsFlexible(version)).Skip(layout.Answer, bytes.WrittenSpan).ShouldBe(0, $"{layout.Name} {version}");
+            new LayoutBytes(version, range.IsFlexible(version)).Skip(layout.Answer, bytes.WrittenSpan)
+                .ShouldBe(0, $"{layout.Name} {version}");
         }
     }
 

@@ -31,7 +31,8 @@ public sealed class AccessTests : IAsyncLifetime
     public async Task Client_WithoutALogin_IsToldWhatToDo_AndNothingElse()
     {
         using RawConnection client = await _node.ConnectAsync();
-        (await client.AskAllAsync("PUT logs a", "TOPICS", "CLUSTER", "GET nothing")).ShouldAllBe(answer => answer!.StartsWith("ERR not authenticated", StringComparison.Ordinal));
+        (await client.AskAllAsync("PUT logs a", "TOPICS", "CLUSTER", "GET nothing"))
+            .ShouldAllBe(answer => answer!.StartsWith("ERR not authenticated", StringComparison.Ordinal));
         (await client.AskAsync("AUTH OTHER")).ShouldBe("ERR unknown mechanism; there are SCRAM-SHA-512, SCRAM-SHA-256, PLAIN");
         (await client.AskAsync($"AUTH PLAIN {Base64($"\0admin\0{Password}")}")).ShouldBe("OK");
         (await client.AskAsync("PUT logs a")).ShouldBe("OK");
@@ -52,8 +53,11 @@ public sealed class AccessTests : IAsyncLifetime
         await MakeAsync("shop");
         await using WalrusClient shop = Connect("shop", "shop");
         (await shop.TopicsAsync()).ShouldBeEmpty();
-        (await Should.ThrowAsync<ServerErrorException>(shop.PutAsync("logs", "a").AsTask())).Message.ShouldBe("shop may not write to topic logs");
-        (await Should.ThrowAsync<ServerErrorException>(shop.PutAsync("none", "a").AsTask())).Message.ShouldBe("shop may not write to topic none"); // The same for a topic that is not there.
+        (await Should.ThrowAsync<ServerErrorException>(shop.PutAsync("logs", "a").AsTask())).Message
+            .ShouldBe("shop may not write to topic logs");
+        // The same for a topic that is not there.
+        (await Should.ThrowAsync<ServerErrorException>(shop.PutAsync("none", "a").AsTask())).Message
+            .ShouldBe("shop may not write to topic none");
         await _admin.ChangeAccessAsync(new AccessPatch { Grants = [new GrantDocument("shop", "write", "topic", "logs")] });
         await shop.PutAsync("logs", "a");
         (await shop.TopicsAsync()).ShouldHaveSingleItem().Name.ShouldBe("logs");
@@ -74,7 +78,8 @@ public sealed class AccessTests : IAsyncLifetime
     [Fact]
     public async Task LastAdministrator_CannotBeDeleted()
     {
-        (await Should.ThrowAsync<ServerErrorException>(_admin.ChangeAccessAsync(new AccessPatch { DropUsers = ["admin"] }))).Message.ShouldContain("no administrator would be left");
+        (await Should.ThrowAsync<ServerErrorException>(_admin.ChangeAccessAsync(new AccessPatch { DropUsers = ["admin"] }))).Message
+            .ShouldContain("no administrator would be left");
         (await _admin.AccessAsync()).Users.ShouldHaveSingleItem().Name.ShouldBe("admin");
     }
 
@@ -113,7 +118,8 @@ public sealed class AccessTests : IAsyncLifetime
     private Task MakeAsync(string user)
     {
         Walrus.Security.ScramCredential stored = Walrus.Security.ScramCredential.Of(Walrus.Security.ScramMechanism.Sha256, user, "salt"u8);
-        CredentialDocument credential = new("SCRAM-SHA-256", stored.Iterations, [.. stored.Salt], [.. stored.StoredKey], [.. stored.ServerKey]);
+        CredentialDocument credential =
+            new("SCRAM-SHA-256", stored.Iterations, [.. stored.Salt], [.. stored.StoredKey], [.. stored.ServerKey]);
         return _admin.ChangeAccessAsync(new AccessPatch { Users = [new UserPatch(user) { IsNew = true, Credentials = [credential] }] });
     }
 

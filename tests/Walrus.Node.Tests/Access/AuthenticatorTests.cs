@@ -27,7 +27,8 @@ public sealed class AuthenticatorTests
     [Fact]
     public async Task WrongPasswords_AThousand_WaitForTheirAnswer_AndNobodyWaitsForThem()
     {
-        Task<LoginState>[] guesses = [.. Enumerable.Range(0, Guesses).Select(guess => LogInAsync(guess % 2 == 0 ? Name : "nobody", "wrong"))];
+        Task<LoginState>[] guesses =
+            [.. Enumerable.Range(0, Guesses).Select(guess => LogInAsync(guess % 2 == 0 ? Name : "nobody", "wrong"))];
         (await LogInAsync(Name, Password)).ShouldBe(LoginState.Done);
         guesses.ShouldAllBe(guess => !guess.IsCompleted);
         _time.Advance(Limits.LoginPause);

@@ -56,7 +56,8 @@ public sealed class CertificateTests : IDisposable
     public async Task Nodes_WithChains_TrustEachOtherByTheRoot()
     {
         await using NodeFixture first = await NodeFixture.StartAsync(new NodeOptions { PeerTls = await ChainAsync(1) });
-        await using NodeFixture second = await NodeFixture.StartAsync(new NodeOptions { NodeId = new NodeId(2), Join = new PeerAddress(Here, first.Host.Raft.Port), PeerTls = await ChainAsync(2) });
+        await using NodeFixture second = await NodeFixture.StartAsync(
+            new NodeOptions { NodeId = new NodeId(2), Join = new PeerAddress(Here, first.Host.Raft.Port), PeerTls = await ChainAsync(2) });
         using RawConnection client = await second.ConnectAsync();
         (await client.AskAsync("PUT logs x")).ShouldBe("OK");
 
@@ -97,7 +98,8 @@ public sealed class CertificateTests : IDisposable
         (await client.TopicsAsync()).ShouldHaveSingleItem().Name.ShouldBe("logs");
     }
 
-    private Task<NodeFixture> StartAsync(TestCertificate own) => NodeFixture.StartAsync(new NodeOptions { ClientTls = new PeerTlsFiles(own.Certificate, own.Key, _root.File) });
+    private Task<NodeFixture> StartAsync(TestCertificate own) =>
+        NodeFixture.StartAsync(new NodeOptions { ClientTls = new PeerTlsFiles(own.Certificate, own.Key, _root.File) });
 
     private WalrusClient Connect(NodeFixture node, TestAuthority? trusted = null) => new(new WalrusClientOptions
     {

@@ -16,7 +16,8 @@ public sealed class QuotaTrackerTests
     {
         AccessTable table = AccessTable.Empty with
         {
-            Users = AccessTable.Empty.Users.Add("busy", new User("busy") { SentBytesMax = BytesMax, ReceivedBytesMax = BytesMax }).Add("other", new User("other")),
+            Users = AccessTable.Empty.Users.Add("busy", new User("busy") { SentBytesMax = BytesMax, ReceivedBytesMax = BytesMax })
+                .Add("other", new User("other")),
         };
         _rates = new QuotaTracker(() => table, _time);
     }
@@ -52,7 +53,10 @@ public sealed class QuotaTrackerTests
     [Fact]
     public void Decision_MadeBefore_AllocatesNothing()
     {
-        AccessTable table = AccessTable.Empty with { Grants = [new Grant("busy", Grant.Any, ResourceKind.Topic, "orders", NamePattern.Literal, Operation.Write, IsDenied: false)] };
+        AccessTable table = AccessTable.Empty with
+        {
+            Grants = [new Grant("busy", Grant.Any, ResourceKind.Topic, "orders", NamePattern.Literal, Operation.Write, IsDenied: false)],
+        };
         ClientSession session = Of("busy");
         session.May(table, Operation.Write, ResourceKind.Topic, "orders").ShouldBeTrue();
         session.May(table, Operation.Read, ResourceKind.Topic, "orders").ShouldBeFalse();
@@ -66,7 +70,8 @@ public sealed class QuotaTrackerTests
             long before = GC.GetAllocatedBytesForCurrentThread();
             for (int i = 0; i < Times; i++)
             {
-                _ = session.May(table, Operation.Write, ResourceKind.Topic, "orders") ^ session.May(table, Operation.Read, ResourceKind.Topic, "orders");
+                _ = session.May(table, Operation.Write, ResourceKind.Topic, "orders")
+                    ^ session.May(table, Operation.Read, ResourceKind.Topic, "orders");
             }
 
             return (GC.GetAllocatedBytesForCurrentThread() - before) / (double)Times;

@@ -8,7 +8,10 @@ using Walrus.Security;
 
 namespace Walrus.Node.Tests.Access;
 
-/// <summary>A row for each request of each protocol: allowed with its grants, refused without, refused with a deny. A new request without a row fails.</summary>
+/// <summary>
+/// A row for each request of each protocol: allowed with its grants, refused without, refused with a deny. A new request without a row
+/// fails.
+/// </summary>
 public sealed class RightTests
 {
     private const string Topic = "orders";
@@ -26,35 +29,53 @@ public sealed class RightTests
         [ApiKey.SaslAuthenticate] = (null, []),
         [ApiKey.ListGroups] = (new ListGroupsRequest([], []), []), // The answer holds what may be described.
         [ApiKey.DescribeCluster] = (new DescribeClusterRequest(false, 1), []),
-        [ApiKey.Produce] = (new ProduceRequest(null, 1, default, [new TopicItems<ProducePartition>(Topic, [new ProducePartition(0, null)])]), [(Operation.Write, ResourceKind.Topic)]),
-        [ApiKey.Fetch] = (new FetchRequest(-1, default, 0, 0, false, 0, 0, [new FetchTopic(Named, [])]), [(Operation.Read, ResourceKind.Topic)]),
-        [ApiKey.ListOffsets] = (new ListOffsetsRequest([new TopicItems<OffsetQuery>(Topic, [])]), [(Operation.Describe, ResourceKind.Topic)]),
+        [ApiKey.Produce] = (new ProduceRequest(
+            null,
+            1,
+            default,
+            [new TopicItems<ProducePartition>(Topic, [new ProducePartition(0, null)])]), [(Operation.Write, ResourceKind.Topic)]),
+        [ApiKey.Fetch] =
+            (new FetchRequest(-1, default, 0, 0, false, 0, 0, [new FetchTopic(Named, [])]), [(Operation.Read, ResourceKind.Topic)]),
+        [ApiKey.ListOffsets] =
+            (new ListOffsetsRequest([new TopicItems<OffsetQuery>(Topic, [])]), [(Operation.Describe, ResourceKind.Topic)]),
         [ApiKey.Metadata] = (new MetadataRequest([Named], false, false, false), [(Operation.Describe, ResourceKind.Topic)]),
-        [ApiKey.OffsetCommit] = (new OffsetCommitRequest(Group, Member, [new TopicItems<CommittedPosition>(Topic, [])]), [(Operation.Read, ResourceKind.Group), (Operation.Read, ResourceKind.Topic)]),
+        [ApiKey.OffsetCommit] = (new OffsetCommitRequest(Group, Member, [new TopicItems<CommittedPosition>(Topic, [])]),
+            [(Operation.Read, ResourceKind.Group), (Operation.Read, ResourceKind.Topic)]),
         [ApiKey.OffsetFetch] = (new OffsetFetchRequest([new GroupPositionsQuery(Group, null)]), [(Operation.Describe, ResourceKind.Group)]),
-        [ApiKey.FindCoordinator] = (new FindCoordinatorRequest(FindCoordinatorRequest.Group, [Group]), [(Operation.Describe, ResourceKind.Group)]),
-        [ApiKey.JoinGroup] = (new JoinGroupRequest(Group, default, default, "", null, "consumer", []), [(Operation.Read, ResourceKind.Group)]),
+        [ApiKey.FindCoordinator] =
+            (new FindCoordinatorRequest(FindCoordinatorRequest.Group, [Group]), [(Operation.Describe, ResourceKind.Group)]),
+        [ApiKey.JoinGroup] =
+            (new JoinGroupRequest(Group, default, default, "", null, "consumer", []), [(Operation.Read, ResourceKind.Group)]),
         [ApiKey.SyncGroup] = (new SyncGroupRequest(Group, Member, null, null, false, []), [(Operation.Read, ResourceKind.Group)]),
         [ApiKey.Heartbeat] = (new HeartbeatRequest(Group, Member), [(Operation.Read, ResourceKind.Group)]),
         [ApiKey.LeaveGroup] = (new LeaveGroupRequest(Group, []), [(Operation.Read, ResourceKind.Group)]),
         [ApiKey.DescribeGroups] = (new DescribeGroupsRequest([Group], false), [(Operation.Describe, ResourceKind.Group)]),
         [ApiKey.DeleteGroups] = (new DeleteGroupsRequest([Group]), [(Operation.Delete, ResourceKind.Group)]),
-        [ApiKey.OffsetDelete] = (new OffsetDeleteRequest(Group, [new TopicItems<int>(Topic, [0])]), [(Operation.Delete, ResourceKind.Group), (Operation.Read, ResourceKind.Topic)]),
-        [ApiKey.CreateTopics] = (new CreateTopicsRequest([new NewTopic(Topic, 1, 1, [], [])], default, false), [(Operation.Create, ResourceKind.Topic)]),
+        [ApiKey.OffsetDelete] = (new OffsetDeleteRequest(Group, [new TopicItems<int>(Topic, [0])]),
+            [(Operation.Delete, ResourceKind.Group), (Operation.Read, ResourceKind.Topic)]),
+        [ApiKey.CreateTopics] =
+            (new CreateTopicsRequest([new NewTopic(Topic, 1, 1, [], [])], default, false), [(Operation.Create, ResourceKind.Topic)]),
         [ApiKey.DeleteTopics] = (new DeleteTopicsRequest([Named], default), [(Operation.Delete, ResourceKind.Topic)]),
-        [ApiKey.DeleteRecords] = (new DeleteRecordsRequest([new TopicItems<RecordsBefore>(Topic, [])]), [(Operation.Delete, ResourceKind.Topic)]),
-        [ApiKey.CreatePartitions] = (new CreatePartitionsRequest([new GrowingTopic(Topic, 2, null)], default, false), [(Operation.Alter, ResourceKind.Topic)]),
+        [ApiKey.DeleteRecords] =
+            (new DeleteRecordsRequest([new TopicItems<RecordsBefore>(Topic, [])]), [(Operation.Delete, ResourceKind.Topic)]),
+        [ApiKey.CreatePartitions] =
+            (new CreatePartitionsRequest([new GrowingTopic(Topic, 2, null)], default, false), [(Operation.Alter, ResourceKind.Topic)]),
         [ApiKey.InitProducerId] = (new InitProducerIdRequest(null), [(Operation.Write, ResourceKind.Topic)]),
-        [ApiKey.OffsetForLeaderEpoch] = (new OffsetForLeaderEpochRequest([new TopicItems<EpochQuery>(Topic, [])]), [(Operation.Describe, ResourceKind.Topic)]),
-        [ApiKey.DescribeConfigs] = (new DescribeConfigsRequest([new ConfigQuery(ConfigResource.Topic, Topic, null)], false), [(Operation.DescribeConfigs, ResourceKind.Topic)]),
-        [ApiKey.AlterConfigs] = (new AlterConfigsRequest([new ConfigChanges(ConfigResource.Topic, Topic, [])], false, true), [(Operation.AlterConfigs, ResourceKind.Topic)]),
-        [ApiKey.IncrementalAlterConfigs] = (new AlterConfigsRequest([new ConfigChanges(ConfigResource.Broker, "1", [])], false, false), [(Operation.AlterConfigs, ResourceKind.Cluster)]),
+        [ApiKey.OffsetForLeaderEpoch] =
+            (new OffsetForLeaderEpochRequest([new TopicItems<EpochQuery>(Topic, [])]), [(Operation.Describe, ResourceKind.Topic)]),
+        [ApiKey.DescribeConfigs] = (new DescribeConfigsRequest([new ConfigQuery(ConfigResource.Topic, Topic, null)], false),
+            [(Operation.DescribeConfigs, ResourceKind.Topic)]),
+        [ApiKey.AlterConfigs] = (new AlterConfigsRequest([new ConfigChanges(ConfigResource.Topic, Topic, [])], false, true),
+            [(Operation.AlterConfigs, ResourceKind.Topic)]),
+        [ApiKey.IncrementalAlterConfigs] = (new AlterConfigsRequest([new ConfigChanges(ConfigResource.Broker, "1", [])], false, false),
+            [(Operation.AlterConfigs, ResourceKind.Cluster)]),
         [ApiKey.DescribeLogDirs] = (new DescribeLogDirsRequest(null), [(Operation.Describe, ResourceKind.Cluster)]),
         [ApiKey.DescribeAcls] = (new DescribeAclsRequest(default), [(Operation.Describe, ResourceKind.Cluster)]),
         [ApiKey.CreateAcls] = (new CreateAclsRequest([default]), [(Operation.Alter, ResourceKind.Cluster)]),
         [ApiKey.DeleteAcls] = (new DeleteAclsRequest([default]), [(Operation.Alter, ResourceKind.Cluster)]),
         [ApiKey.DescribeUserScramCredentials] = (new DescribeScramUsersRequest(null), [(Operation.Describe, ResourceKind.Cluster)]),
-        [ApiKey.AlterUserScramCredentials] = (new AlterScramUsersRequest([new ScramDeletion("x", 1)], []), [(Operation.Alter, ResourceKind.Cluster)]),
+        [ApiKey.AlterUserScramCredentials] =
+            (new AlterScramUsersRequest([new ScramDeletion("x", 1)], []), [(Operation.Alter, ResourceKind.Cluster)]),
     };
 
     public static TheoryData<RequestKind> TextKinds => [.. Enum.GetValues<RequestKind>()];
@@ -67,10 +88,14 @@ public sealed class RightTests
     {
         RequestRight right = RequestRight.All[kind];
         Request request = new() { Kind = kind, Topic = new TopicName(Topic), Group = new GroupRequest { Group = new CursorName(Group) } };
-        bool IsAllowed(AccessTable table) => new Authorizer(() => table, recovers: false, new AuditLog(NullLoggerFactory.Instance)).Authorize(Client(), request.Kind, request.Topic, request.Group?.Group) is null;
+        bool IsAllowed(AccessTable table) =>
+            new Authorizer(() => table, recovers: false, new AuditLog(NullLoggerFactory.Instance))
+                .Authorize(Client(), request.Kind, request.Topic, request.Group?.Group) is null;
         Grant[] needed =
         [
-            .. right.Operation == Operation.None ? [] : new[] { To(right.Operation, right.Resource == ResourceKind.None ? ResourceKind.Topic : right.Resource) },
+            .. right.Operation == Operation.None
+                ? []
+                : new[] { To(right.Operation, right.Resource == ResourceKind.None ? ResourceKind.Topic : right.Resource) },
             .. right.GroupOperation == Operation.None ? [] : new[] { To(right.GroupOperation, ResourceKind.Group) },
         ];
         CheckAll(needed, IsAllowed);
@@ -115,7 +140,8 @@ public sealed class RightTests
     public void KafkaRequest_WithAnUnresolvedTopicId_DoesNotReachTheHandler()
     {
         DeleteTopicsRequest request = new([new TopicReference(Guid.AllBitsSet, null)], default);
-        FilteredRequest filtered = KafkaRequestFilter.Split(request, new(Client(), Table([])), new TopicIds(null, KafkaError.UnknownTopicId));
+        FilteredRequest filtered =
+            KafkaRequestFilter.Split(request, new(Client(), Table([])), new TopicIds(null, KafkaError.UnknownTopicId));
         ItemsOf(filtered.Request).ShouldBeEmpty();
         ((DeleteTopicsResponse)filtered.Add!(new DeleteTopicsResponse([]))).Topics.Single().Error.ShouldBe(KafkaError.UnknownTopicId);
     }
@@ -164,11 +190,22 @@ public sealed class RightTests
     }
 
     private static Grant To(Operation operation, ResourceKind resource) => new(
-        "shop", Grant.Any, resource, resource switch { ResourceKind.Topic => Topic, ResourceKind.Group => Group, _ => Grant.ClusterName }, NamePattern.Literal, operation, IsDenied: false);
+        "shop",
+        Grant.Any,
+        resource,
+        resource switch { ResourceKind.Topic => Topic, ResourceKind.Group => Group, _ => Grant.ClusterName },
+        NamePattern.Literal,
+        operation,
+        IsDenied: false);
 
     private static AccessTable Table(IReadOnlyList<Grant> grants)
     {
-        ImmutableArray<AccessChange> changes = [new SetUser(new User("boss") { IsAdministrator = true }), new SetMode(AccessMode.Required), .. grants.Select(grant => new AddGrant(grant))];
+        ImmutableArray<AccessChange> changes =
+        [
+            new SetUser(new User("boss") { IsAdministrator = true }),
+            new SetMode(AccessMode.Required),
+            .. grants.Select(grant => new AddGrant(grant)),
+        ];
         return AccessChanges.Apply(AccessTable.Empty, 0, changes).Table;
     }
 }

@@ -20,7 +20,9 @@ internal sealed class TestIssuer : IAsyncDisposable
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore().UseUrls("http://127.0.0.1:0");
         _service = builder.Build();
-        _service.Run(context => context.Response.WriteAsync(context.Request.Path == "/keys" ? Keys : $$"""{"issuer":"{{Address}}","jwks_uri":"{{Address}}/keys"}"""));
+        _service.Run(context =>
+            context.Response.WriteAsync(
+                context.Request.Path == "/keys" ? Keys : $$"""{"issuer":"{{Address}}","jwks_uri":"{{Address}}/keys"}"""));
     }
 
     /// <summary>What a node is told.</summary>
@@ -31,7 +33,8 @@ internal sealed class TestIssuer : IAsyncDisposable
     {
         get
         {
-            JsonWebKey key = JsonWebKeyConverter.ConvertFromRSASecurityKey(new RsaSecurityKey(_key.ExportParameters(includePrivateParameters: false)));
+            JsonWebKey key =
+                JsonWebKeyConverter.ConvertFromRSASecurityKey(new RsaSecurityKey(_key.ExportParameters(includePrivateParameters: false)));
             return $$"""{"keys":[{"kty":"RSA","use":"sig","kid":"{{_keyId}}","n":"{{key.N}}","e":"{{key.E}}"}]}""";
         }
     }
@@ -46,7 +49,8 @@ internal sealed class TestIssuer : IAsyncDisposable
     }
 
     /// <summary>A token for the user that is good until <paramref name="ends"/>, by default for an hour.</summary>
-    public string Make(string user, string audience = "walrus", string claim = "sub", string? issuer = null, DateTime? ends = null, RSA? key = null)
+    public string Make(
+        string user, string audience = "walrus", string claim = "sub", string? issuer = null, DateTime? ends = null, RSA? key = null)
     {
         return new JsonWebTokenHandler().CreateToken(new SecurityTokenDescriptor
         {

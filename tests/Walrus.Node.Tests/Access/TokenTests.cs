@@ -22,8 +22,19 @@ public sealed class TokenTests : IAsyncLifetime
     {
         _issuer = await TestIssuer.StartAsync();
         _node = await NodeFixture.StartAsync(new NodeOptions { AdminPassword = "admin", Tokens = _issuer.Options }, _time);
-        await using WalrusClient admin = new(new WalrusClientOptions { Address = _node.Host.Client.ToString(), Security = new ClientSecurity { User = "admin", Password = "admin" } });
-        await admin.ChangeAccessAsync(new AccessPatch { Grants = [new GrantDocument("shop", "write", "topic", "logs"), new GrantDocument("shop", "describe", "cluster", "kafka-cluster")] });
+        await using WalrusClient admin = new(new WalrusClientOptions
+        {
+            Address = _node.Host.Client.ToString(),
+            Security = new ClientSecurity { User = "admin", Password = "admin" },
+        });
+        await admin.ChangeAccessAsync(new AccessPatch
+        {
+            Grants =
+            [
+                new GrantDocument("shop", "write", "topic", "logs"),
+                new GrantDocument("shop", "describe", "cluster", "kafka-cluster"),
+            ],
+        });
     }
 
     public async Task DisposeAsync()
@@ -66,11 +77,18 @@ public sealed class TokenTests : IAsyncLifetime
     [Fact]
     public async Task KafkaClient_WithAToken_DoesWhatItsUserIsGranted()
     {
-        using IProducer<Null, string> shop = new ProducerBuilder<Null, string>(new ProducerConfig { BootstrapServers = _node.Host.Client.ToString(), SecurityProtocol = SecurityProtocol.SaslPlaintext, SaslMechanism = SaslMechanism.OAuthBearer })
-            .SetOAuthBearerTokenRefreshHandler((client, _) => client.OAuthBearerSetToken(_issuer.Make("shop"), DateTimeOffset.UtcNow.AddHours(1).ToUnixTimeMilliseconds(), "shop"))
+        using IProducer<Null, string> shop = new ProducerBuilder<Null, string>(new ProducerConfig
+        {
+            BootstrapServers = _node.Host.Client.ToString(),
+            SecurityProtocol = SecurityProtocol.SaslPlaintext,
+            SaslMechanism = SaslMechanism.OAuthBearer,
+        })
+            .SetOAuthBearerTokenRefreshHandler((client, _) =>
+                client.OAuthBearerSetToken(_issuer.Make("shop"), DateTimeOffset.UtcNow.AddHours(1).ToUnixTimeMilliseconds(), "shop"))
             .Build();
         (await shop.ProduceAsync("logs", new Message<Null, string> { Value = "a" })).Offset.Value.ShouldBe(0);
-        (await Should.ThrowAsync<ProduceException<Null, string>>(shop.ProduceAsync("salaries", new Message<Null, string> { Value = "1" }))).Error.Code.ShouldBe(ErrorCode.TopicAuthorizationFailed);
+        (await Should.ThrowAsync<ProduceException<Null, string>>(shop.ProduceAsync("salaries", new Message<Null, string> { Value = "1" })))
+            .Error.Code.ShouldBe(ErrorCode.TopicAuthorizationFailed);
     }
 
     [Fact]

@@ -13,10 +13,12 @@ public sealed class ClusterBoundTests
     {
         Limits.RouteWaitMax.ShouldBeLessThan(ClientPatience);
         Limits.ReadWaitMax.ShouldBeLessThan(Limits.RouteWaitMax, "or nobody would hear why");
-        Limits.RolloverDrainMax.ShouldBeLessThan(Limits.RouteWaitMax, "a rollover that is called off must leave time for the appends that waited for it");
+        Limits.RolloverDrainMax.ShouldBeLessThan(
+            Limits.RouteWaitMax, "a rollover that is called off must leave time for the appends that waited for it");
         Limits.TopicLookupMax.ShouldBeLessThan(Limits.RouteWaitMax);
         Limits.ReadPause.ShouldBeLessThan(Limits.ReadWaitMax / 10);
-        (Limits.EndWaitMax + TimeSpan.FromSeconds(1)).ShouldBeLessThanOrEqualTo(new WalrusProducerOptions().RequestTimeout, "a producer asks which partitions there are, and needs no end");
+        (Limits.EndWaitMax + TimeSpan.FromSeconds(1)).ShouldBeLessThanOrEqualTo(
+            new WalrusProducerOptions().RequestTimeout, "a producer asks which partitions there are, and needs no end");
         Limits.RolloverRetryPause.ShouldBeLessThan(Limits.RolloverDrainMax / 10);
         Limits.LeaseInterval.ShouldBe(TimeSpan.FromMilliseconds(100), "the seeds' interval");
     }

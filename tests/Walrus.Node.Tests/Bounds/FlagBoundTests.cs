@@ -4,7 +4,9 @@ using Walrus.Node.Options;
 
 namespace Walrus.Node.Tests.Bounds;
 
-/// <summary>Every flag and variable with a range: the bound itself is taken, one beyond is refused, and nothing given means the default.</summary>
+/// <summary>
+/// Every flag and variable with a range: the bound itself is taken, one beyond is refused, and nothing given means the default.
+/// </summary>
 public sealed class FlagBoundTests
 {
     public static TheoryData<string, long> NumbersAtTheBound => new()
@@ -66,7 +68,8 @@ public sealed class FlagBoundTests
     [MemberData(nameof(OneBeyond))]
     public void Flag_OneBeyondTheBound_IsAUsageErrorOfOneLineThatNamesTheFlag(string flag, string value)
     {
-        string line = CommandLine.Parse([flag, value], new Dictionary<string, string>(), "0").ShouldBeOfType<OptionsOutcome.UsageError>().Line;
+        string line =
+            CommandLine.Parse([flag, value], new Dictionary<string, string>(), "0").ShouldBeOfType<OptionsOutcome.UsageError>().Line;
 
         line.ShouldStartWith(flag);
         line.ShouldContain($"'{value}'");
@@ -91,7 +94,8 @@ public sealed class FlagBoundTests
     [Fact]
     public void UsageError_OfATime_StatesTheRangeOfTheLimits()
     {
-        string text = CommandLine.Parse(["--idle-frame-timeout", "x"], new Dictionary<string, string>(), "0").ShouldBeOfType<OptionsOutcome.UsageError>().Line;
+        string text = CommandLine.Parse(["--idle-frame-timeout", "x"], new Dictionary<string, string>(), "0")
+            .ShouldBeOfType<OptionsOutcome.UsageError>().Line;
 
         text.ShouldContain($"from {Limits.FrameIdleMin.TotalMilliseconds}ms to {Limits.FrameIdleMax.TotalMinutes}m");
     }
@@ -126,7 +130,11 @@ public sealed class FlagBoundTests
     public void MonitorInterval_OneBeyondTheBound_IsRaisedOrFallsBackWithAWarning()
     {
         TimeSpan one = TimeSpan.FromMilliseconds(1);
-        foreach ((TimeSpan asked, TimeSpan taken) in new[] { (Limits.MonitorIntervalMin - one, Limits.MonitorIntervalMin), (Limits.MonitorIntervalMax + one, Limits.MonitorIntervalDefault) })
+        foreach ((TimeSpan asked, TimeSpan taken) in new[]
+        {
+            (Limits.MonitorIntervalMin - one, Limits.MonitorIntervalMin),
+            (Limits.MonitorIntervalMax + one, Limits.MonitorIntervalDefault),
+        })
         {
             NodeOptions options = Run([], Milliseconds(asked));
 

@@ -58,7 +58,9 @@ public sealed class WindowBoundTests
         TryAdmit(RequestKind.Get, 1).ShouldBeTrue();
     }
 
-    /// <summary>Also those that move no cursor: who sends thousands and reads no answer must not fill the node's memory with entries.</summary>
+    /// <summary>
+    /// Also those that move no cursor: who sends thousands and reads no answer must not fill the node's memory with entries.
+    /// </summary>
     [Theory]
     [InlineData(RequestKind.Get)]
     [InlineData(RequestKind.Fetch)]

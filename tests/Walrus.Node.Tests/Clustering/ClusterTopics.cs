@@ -31,12 +31,16 @@ internal static class ClusterTopics
         return state.RootElement.GetProperty("partitions")[0].GetProperty("end_offset").GetInt64();
     }
 
-    /// <summary>All three vote and hold everything: from here on the metadata group writes nothing that nobody asked for, so that its leader would not notice the disk.</summary>
+    /// <summary>
+    /// All three vote and hold everything: from here on the metadata group writes nothing that nobody asked for, so that its leader would
+    /// not notice the disk.
+    /// </summary>
     private static async Task SettleAsync(ClusterNode node)
     {
         using CancellationTokenSource bound = new(Patience);
         using PeriodicTimer poll = new(TimeSpan.FromMilliseconds(20));
-        while (node.Group.Status.Members.Voters.Length < 3 || node.View.State.Partitions().Any(item => item.Partition.Segments.Any(segment => segment.Replicas.Count < 3)))
+        while (node.Group.Status.Members.Voters.Length < 3
+            || node.View.State.Partitions().Any(item => item.Partition.Segments.Any(segment => segment.Replicas.Count < 3)))
         {
             _ = await poll.WaitForNextTickAsync(bound.Token);
         }

@@ -9,7 +9,9 @@ namespace Walrus.Node.Tests.Clustering;
 /// <summary>When a node takes a refusal for the end of its own part.</summary>
 public sealed class EvictionMonitorTests
 {
-    /// <summary>An old data directory of node 3, started at node 3's address, was refused by the others, who then stopped as if they were old.</summary>
+    /// <summary>
+    /// An old data directory of node 3, started at node 3's address, was refused by the others, who then stopped as if they were old.
+    /// </summary>
     [Theory]
     [InlineData(HandshakeError.StaleIncarnation)]
     [InlineData(HandshakeError.NodeTwice)]
@@ -42,5 +44,14 @@ public sealed class EvictionMonitorTests
     }
 
     private static RaftStatus Standing(MemberSet members, long committed) => new(
-        new NodeId(1), Role.Follower, new NodeId(2), new Term(1), new LogPosition(new LogIndex(8), new Term(1)), new LogIndex(committed), new LogIndex(committed), members, [], null);
+        new NodeId(1),
+        Role.Follower,
+        new NodeId(2),
+        new Term(1),
+        new LogPosition(new LogIndex(8), new Term(1)),
+        new LogIndex(committed),
+        new LogIndex(committed),
+        members,
+        [],
+        null);
 }

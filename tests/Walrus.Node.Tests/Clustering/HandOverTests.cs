@@ -6,7 +6,10 @@ public sealed class HandOverTests
     /// <summary>Only a detector of hangs.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
-    /// <summary>It waited for the consumer's whole time, while nobody could connect to it. What it handed over before the consumer had its answer was given back to it, and stood still when it was gone.</summary>
+    /// <summary>
+    /// It waited for the consumer's whole time, while nobody could connect to it. What it handed over before the consumer had its answer
+    /// was given back to it, and stood still when it was gone.
+    /// </summary>
     [Fact]
     public async Task Stop_WhileAConsumerWaits_TellsTheConsumerWhatThereIs_AndHandsOver()
     {
@@ -23,7 +26,8 @@ public sealed class HandOverTests
 
         (await consumer.ReceiveAsync().WaitAsync(Patience)).ShouldBe("EMPTY");
         (await stopping.WaitAsync(Patience)).ShouldBeTrue();
-        _ = await client.AskAsync("STATE unknown"); // Looked for in the whole cluster, so that the second node has heard of what was handed over.
+        // Looked for in the whole cluster, so that the second node has heard of what was handed over.
+        _ = await client.AskAsync("STATE unknown");
         (await ClusterTopics.LeaderAsync(client, topic)).ShouldNotBe(1);
         (await client.AskAsync($"PUT {topic} entry")).ShouldBe("OK");
         (await client.AskAsync($"TAKE {topic} group"))!.ShouldContain("entry");

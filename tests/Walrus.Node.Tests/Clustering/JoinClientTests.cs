@@ -37,12 +37,17 @@ public sealed class JoinClientTests : IAsyncLifetime
     {
         JoinClient client = Client(Node(2, new ClusterId(Guid.NewGuid()), new WaitingService(founds: true)));
 
-        (await Should.ThrowAsync<NodeStartException>(() => client.IsThereAClusterAsync(CancellationToken.None).WaitAsync(Patience))).Message.ShouldContain("same order");
+        (await Should.ThrowAsync<NodeStartException>(() => client.IsThereAClusterAsync(CancellationToken.None).WaitAsync(Patience))).Message
+            .ShouldContain("same order");
     }
 
     [Fact]
     public async Task IsThereACluster_WhenAllOthersWaitToJoin_IsNot() =>
-        (await Client(Node(2, new ClusterId(Guid.NewGuid()), new WaitingService(founds: false))).IsThereAClusterAsync(CancellationToken.None).WaitAsync(Patience)).ShouldBeFalse();
+        (await Client(
+            Node(
+                2,
+                new ClusterId(Guid.NewGuid()),
+                new WaitingService(founds: false))).IsThereAClusterAsync(CancellationToken.None).WaitAsync(Patience)).ShouldBeFalse();
 
     /// <summary>The port for clients answers, so that nothing is gained by waiting.</summary>
     [Fact]
@@ -57,7 +62,8 @@ public sealed class JoinClientTests : IAsyncLifetime
             Join = new PeerAddress("127.0.0.1", node.Host.Client.Port),
         };
 
-        NodeStartException refused = await Should.ThrowAsync<NodeStartException>(() => NodeHost.StartAsync(options, TimeProvider.System, CancellationToken.None).WaitAsync(Patience));
+        NodeStartException refused = await Should.ThrowAsync<NodeStartException>(() =>
+            NodeHost.StartAsync(options, TimeProvider.System, CancellationToken.None).WaitAsync(Patience));
 
         refused.Message.ShouldContain($"127.0.0.1:{node.Host.Client.Port} is not a peer address");
         refused.Message.ShouldContain("--raft-port");
@@ -77,7 +83,8 @@ public sealed class JoinClientTests : IAsyncLifetime
             }
 
             await allAsked.Task;
-            return PeerReply.Answer(JsonSerializer.SerializeToUtf8Bytes(new JoinResponse { Cluster = Cluster.Value }, JoinJson.Default.JoinResponse));
+            return PeerReply.Answer(
+                JsonSerializer.SerializeToUtf8Bytes(new JoinResponse { Cluster = Cluster.Value }, JoinJson.Default.JoinResponse));
         });
         JoinClient client = Client(Node(2, Cluster, handler), Node(3, Cluster, handler));
 
@@ -86,11 +93,18 @@ public sealed class JoinClientTests : IAsyncLifetime
         found.Asked.Select(member => member.Node.Value).ShouldBe([2, 3]);
     }
 
-    /// <summary>It was waiting for a cluster, and was taken in before it could answer; until then it called itself a member of one that does not exist.</summary>
+    /// <summary>
+    /// It was waiting for a cluster, and was taken in before it could answer; until then it called itself a member of one that does not
+    /// exist.
+    /// </summary>
     [Fact]
     public async Task Find_ANodeThatDoesNotAnswer_IsNotTakenForAMemberOfAnotherCluster()
     {
-        JoinClient client = Client(Node(2, new ClusterId(Guid.NewGuid()), new Handler(() => Task.FromResult(PeerReply.Refuse(new PeerErrorCode(PeerErrorCode.ServicesFrom), "gone")))));
+        JoinClient client = Client(
+            Node(
+                2,
+                new ClusterId(Guid.NewGuid()),
+                new Handler(() => Task.FromResult(PeerReply.Refuse(new PeerErrorCode(PeerErrorCode.ServicesFrom), "gone")))));
 
         (await client.FindAsync(Cluster, "/data", CancellationToken.None).WaitAsync(Patience)).Asked.ShouldBeEmpty();
     }
@@ -104,7 +118,8 @@ public sealed class JoinClientTests : IAsyncLifetime
     private PeerAddress Node(int node, ClusterId cluster, IPeerRequestHandler service)
     {
         PeerAddress address = new($"10.0.0.{node}", 6000);
-        PeerOptions options = new() { Identity = new PeerIdentity(cluster, new NodeId(node), new Incarnation(1), address), TakesGuests = true };
+        PeerOptions options =
+            new() { Identity = new PeerIdentity(cluster, new NodeId(node), new Incarnation(1), address), TakesGuests = true };
         PeerServices services = new PeerServices().OnGuestRequest(ClusterChannels.Joining, JoinClient.Kind, service);
         PeerNetwork network = new(options, services, _memory, new Random(1), _time, NullLoggerFactory.Instance);
         _networks.Add(network);

@@ -26,12 +26,14 @@ public sealed class JoinServiceTests
     [InlineData("not json")]
     [InlineData("""{"register":{"node":"x"}}""")]
     [InlineData("null")]
-    public async Task Question_ThatCannotBeRead_IsRefused(string question) => (await AskAsync(Encoding.UTF8.GetBytes(question))).Refusal.ShouldNotBeNull();
+    public async Task Question_ThatCannotBeRead_IsRefused(string question) =>
+        (await AskAsync(Encoding.UTF8.GetBytes(question))).Refusal.ShouldNotBeNull();
 
     [Fact]
     public async Task Registration_AtANodeThatHasNoClusterYet_IsToldToComeBack()
     {
-        JoinRequest question = new() { Register = new JoinRegistration(2, Guid.NewGuid(), 1, "node-2", "127.0.0.1", 9092, "127.0.0.1", 6002) };
+        JoinRequest question =
+            new() { Register = new JoinRegistration(2, Guid.NewGuid(), 1, "node-2", "127.0.0.1", 9092, "127.0.0.1", 6002) };
 
         PeerReply reply = await AskAsync(JsonSerializer.SerializeToUtf8Bytes(question, JoinJson.Default.JoinRequest));
 
@@ -99,7 +101,8 @@ public sealed class JoinServiceTests
             TimeProvider.System,
             NullLoggerFactory.Instance);
 
-        JoinResponse answer = await SendAsync(service, new() { Register = new(2, Guid.NewGuid(), 1, "b", "127.0.0.1", 9092, "127.0.0.1", 6002) });
+        JoinResponse answer =
+            await SendAsync(service, new() { Register = new(2, Guid.NewGuid(), 1, "b", "127.0.0.1", 9092, "127.0.0.1", 6002) });
 
         (answer.NeedsLogin, answer.Secret, answer.Members.Length).ShouldBe((true, null, 0));
         (await SendAsync(service, new() { MemberToken = view.State.Secret!.Sign(JoinRequest.MemberLabel) })).Members.Length.ShouldBe(1);
@@ -116,14 +119,23 @@ public sealed class JoinServiceTests
         PeerLiveness liveness = new();
         if (isLive)
         {
-            liveness.Connected(new PeerIdentity(machine.Cluster, new NodeId(2), new Incarnation(7), new PeerAddress("127.0.0.1", 6002)), PeerLane.Urgent);
+            liveness.Connected(
+                new PeerIdentity(machine.Cluster, new NodeId(2), new Incarnation(7), new PeerAddress("127.0.0.1", 6002)), PeerLane.Urgent);
         }
 
         ClusterView view = new(new NodeIncarnation(new NodeId(1), new Incarnation(1)), feed, liveness);
         JoinService service = new(view, machine, () => [], static _ => new(true), TimeProvider.System, NullLoggerFactory.Instance);
         JoinRequest question = new()
         {
-            Register = new JoinRegistration(2, Guid.NewGuid(), replaces ? 8 : 1, "node-2", "127.0.0.1", 9092, "127.0.0.1", 6002) { Replaces = replaces, Cluster = cluster },
+            Register = new JoinRegistration(
+                2,
+                Guid.NewGuid(),
+                replaces ? 8 : 1,
+                "node-2",
+                "127.0.0.1",
+                9092,
+                "127.0.0.1",
+                6002) { Replaces = replaces, Cluster = cluster },
         };
         return await SendAsync(service, question);
     }

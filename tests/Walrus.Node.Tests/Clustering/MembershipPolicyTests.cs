@@ -35,7 +35,8 @@ public sealed class MembershipPolicyTests
         MemberSet members = MemberSet.TryCreate([new NodeId(1)], [new NodeId(2)])!;
 
         MembershipPolicy.Next(nodes, members, node => node.Value == 1).ShouldBeNull();
-        MembershipPolicy.Next(nodes.SetItem(new NodeId(2), nodes[new NodeId(2)] with { Status = NodeStatus.Joining }), members, _ => true).ShouldBeNull();
+        MembershipPolicy.Next(nodes.SetItem(new NodeId(2), nodes[new NodeId(2)] with { Status = NodeStatus.Joining }), members, _ => true)
+            .ShouldBeNull();
     }
 
     [Fact]
@@ -43,7 +44,8 @@ public sealed class MembershipPolicyTests
     {
         MemberSet members = MemberSet.TryCreate([new NodeId(1), new NodeId(2), new NodeId(3)], [new NodeId(4), new NodeId(5)])!;
 
-        MembershipPolicy.Next(Nodes(5), members, _ => true, learner => learner.Value == 5).ShouldBe(new MembershipChange(MembershipChangeKind.Promote, new NodeId(5)));
+        MembershipPolicy.Next(Nodes(5), members, _ => true, learner => learner.Value == 5)
+            .ShouldBe(new MembershipChange(MembershipChangeKind.Promote, new NodeId(5)));
     }
 
     [Fact]
@@ -56,7 +58,8 @@ public sealed class MembershipPolicyTests
     {
         ImmutableSortedDictionary<NodeId, NodeMetadata> nodes = Without(2, Nodes(3));
 
-        MembershipPolicy.Next(nodes, MemberSet.OfVoters(new NodeId(1), new NodeId(2)), _ => true).ShouldBe(new MembershipChange(MembershipChangeKind.Demote, new NodeId(2)));
+        MembershipPolicy.Next(nodes, MemberSet.OfVoters(new NodeId(1), new NodeId(2)), _ => true)
+            .ShouldBe(new MembershipChange(MembershipChangeKind.Demote, new NodeId(2)));
         MembershipPolicy.Next(nodes, MemberSet.TryCreate([new NodeId(1), new NodeId(3)], [new NodeId(2)])!, _ => true).ShouldBeNull();
     }
 
@@ -70,10 +73,13 @@ public sealed class MembershipPolicyTests
 
         MembershipPolicy.Next(nodes, three, node => node.Value != 3).ShouldBeNull();
         MembershipPolicy.Next(nodes, three, _ => true).ShouldBe(new MembershipChange(MembershipChangeKind.Demote, new NodeId(1)));
-        MembershipPolicy.Next(nodes, one, _ => true).ShouldBe(new MembershipChange(MembershipChangeKind.Promote, new NodeId(2)), "nobody else has a vote yet");
+        MembershipPolicy.Next(nodes, one, _ => true)
+            .ShouldBe(new MembershipChange(MembershipChangeKind.Promote, new NodeId(2)), "nobody else has a vote yet");
     }
 
-    /// <summary>Its link may have dropped for a moment: without it the two that are left could decide nothing until the other one is back.</summary>
+    /// <summary>
+    /// Its link may have dropped for a moment: without it the two that are left could decide nothing until the other one is back.
+    /// </summary>
     [Fact]
     public void Next_ARemovedNodeThatDoesNotAnswer_LeavesOnlyWhenTheOthersAreAMajorityWithoutIt()
     {
@@ -81,7 +87,8 @@ public sealed class MembershipPolicyTests
         MemberSet three = MemberSet.OfVoters(new NodeId(1), new NodeId(2), new NodeId(3));
 
         MembershipPolicy.Next(nodes, three, node => node.Value == 1).ShouldBeNull();
-        MembershipPolicy.Next(nodes, three, node => node.Value != 3).ShouldBe(new MembershipChange(MembershipChangeKind.Remove, new NodeId(3)));
+        MembershipPolicy.Next(nodes, three, node => node.Value != 3)
+            .ShouldBe(new MembershipChange(MembershipChangeKind.Remove, new NodeId(3)));
     }
 
     [Fact]
@@ -122,7 +129,8 @@ public sealed class MembershipPolicyTests
         ImmutableSortedDictionary<NodeId, NodeMetadata> nodes = Without(1, Without(2, Nodes(5)));
 
         MembershipReconciler.Next(LeaderOf(5), nodes, node => node.Value <= 3).ShouldBe((new NodeId(3), null));
-        MembershipReconciler.Next(LeaderOf(5), nodes, node => node.Value <= 2).ShouldBe((NodeId.None, null), "both votes are needed, and nobody else can lead");
+        MembershipReconciler.Next(LeaderOf(5), nodes, node => node.Value <= 2)
+            .ShouldBe((NodeId.None, null), "both votes are needed, and nobody else can lead");
     }
 
     /// <summary>It cannot take its own vote, and without that nobody ever took the place of the removed ones.</summary>
@@ -132,7 +140,8 @@ public sealed class MembershipPolicyTests
         ImmutableSortedDictionary<NodeId, NodeMetadata> nodes = Without(1, Without(2, Without(3, Nodes(3))));
 
         MembershipReconciler.Next(LeaderOf(3), nodes, _ => true).ShouldBe((new NodeId(2), null));
-        MembershipReconciler.Next(LeaderOf(3, leader: 2), nodes, _ => true).ShouldBe((NodeId.None, new MembershipChange(MembershipChangeKind.Demote, new NodeId(1))));
+        MembershipReconciler.Next(LeaderOf(3, leader: 2), nodes, _ => true)
+            .ShouldBe((NodeId.None, new MembershipChange(MembershipChangeKind.Demote, new NodeId(1))));
     }
 
     /// <summary>Of as many voters, which all have the whole log.</summary>
@@ -145,19 +154,21 @@ public sealed class MembershipPolicyTests
             [.. all.Where(id => id.Value != leader).Select(id => new FollowerStatus(id, ProgressState.Replicate, last.Index))], Loss: null);
     }
 
-    private static ImmutableSortedDictionary<NodeId, NodeMetadata> Without(int removed, ImmutableSortedDictionary<NodeId, NodeMetadata> nodes) =>
+    private static ImmutableSortedDictionary<NodeId, NodeMetadata> Without(
+        int removed, ImmutableSortedDictionary<NodeId, NodeMetadata> nodes) =>
         nodes.SetItem(new NodeId(removed), nodes[new NodeId(removed)] with { Status = NodeStatus.Removed });
 
-    private static ImmutableSortedDictionary<NodeId, NodeMetadata> Nodes(int count) => Enumerable.Range(1, count).ToImmutableSortedDictionary(
-        id => new NodeId(id),
-        id => new NodeMetadata
-        {
-            Id = new NodeId(id),
-            Store = new StoreId(new Guid(id, 0, 0, new byte[8])),
-            Incarnation = new Incarnation(1),
-            Status = NodeStatus.Alive,
-            Name = $"node-{id}",
-            ClientAddress = new NodeAddress("127.0.0.1", 9_000 + id),
-            PeerAddress = new NodeAddress("127.0.0.1", 6_000 + id),
-        });
+    private static ImmutableSortedDictionary<NodeId, NodeMetadata> Nodes(int count) =>
+        Enumerable.Range(1, count).ToImmutableSortedDictionary(
+            id => new NodeId(id),
+            id => new NodeMetadata
+            {
+                Id = new NodeId(id),
+                Store = new StoreId(new Guid(id, 0, 0, new byte[8])),
+                Incarnation = new Incarnation(1),
+                Status = NodeStatus.Alive,
+                Name = $"node-{id}",
+                ClientAddress = new NodeAddress("127.0.0.1", 9_000 + id),
+                PeerAddress = new NodeAddress("127.0.0.1", 6_000 + id),
+            });
 }

@@ -4,10 +4,15 @@ using Walrus.Peers;
 
 namespace Walrus.Node.Tests.Clustering;
 
-/// <summary>A broker moves to another machine: a second node joins the first, which leads everything, and then the first is removed.</summary>
+/// <summary>
+/// A broker moves to another machine: a second node joins the first, which leads everything, and then the first is removed.
+/// </summary>
 public sealed class RemovedLeaderTests
 {
-    /// <summary>It cut the first one's links and needed its vote, so that it never had a leader again; a consumer that waited on the first got an error.</summary>
+    /// <summary>
+    /// It cut the first one's links and needed its vote, so that it never had a leader again; a consumer that waited on the first got an
+    /// error.
+    /// </summary>
     [Fact]
     public async Task Removal_OfTheLeaderOfTwo_LeavesAClusterOfOne_AndWhoWaitsOnTheRemovedOneIsServed()
     {

@@ -5,7 +5,9 @@ namespace Walrus.Node.Tests.Clustering;
 /// <summary>A removed node that the others are no majority without.</summary>
 public sealed class RemovedVoterTests
 {
-    /// <summary>The cluster refused it, so that it ended at every start, and the others had no leader until the missing one came back.</summary>
+    /// <summary>
+    /// The cluster refused it, so that it ended at every start, and the others had no leader until the missing one came back.
+    /// </summary>
     [Fact]
     public async Task Restart_OfARemovedNodeWhoseVoteIsNeeded_VotesUntilItIsNotAndThenEnds()
     {
@@ -15,7 +17,8 @@ public sealed class RemovedVoterTests
         await Wait.UntilAsync(() => first.Part.Group.Status.Members.Voters.Length == 3);
         using RawConnection client = await first.ConnectAsync();
         await second.Host.DisposeAsync();
-        await Wait.UntilAsync(() => !first.Part.View.IsLive(new NodeId(2)) && !third.Part.View.IsLive(new NodeId(2))); // One of them decides who keeps a vote.
+        // One of them decides who keeps a vote.
+        await Wait.UntilAsync(() => !first.Part.View.IsLive(new NodeId(2)) && !third.Part.View.IsLive(new NodeId(2)));
         (await client.AskAsync("REMOVE 3 force")).ShouldBe("OK draining 0");
 
         Task restarting = third.RestartAsync();
@@ -26,7 +29,10 @@ public sealed class RemovedVoterTests
         end.Message.ShouldNotContain("The cluster rejected node", Case.Sensitive, "it was not told to go, but turned away at the door");
     }
 
-    /// <summary>It went on leading, and a removed node that starts again at another address cannot be found by those that are to follow it: its registration is refused.</summary>
+    /// <summary>
+    /// It went on leading, and a removed node that starts again at another address cannot be found by those that are to follow it: its
+    /// registration is refused.
+    /// </summary>
     [Fact]
     public async Task Removal_OfTheLeaderWhoseVoteIsNeeded_LetsAnotherNodeLead()
     {
@@ -36,14 +42,18 @@ public sealed class RemovedVoterTests
         await Wait.UntilAsync(() => first.Part.Group.Status.Members.Voters.Length == 3);
         using RawConnection client = await third.ConnectAsync();
         await second.Host.DisposeAsync();
-        await Wait.UntilAsync(async () => await LeadsAsync(first, third) && !first.Part.View.IsLive(new NodeId(2)) && !third.Part.View.IsLive(new NodeId(2))); // Or the third could do without the first at once.
+        // Or the third could do without the first at once.
+        await Wait.UntilAsync(async () =>
+            await LeadsAsync(first, third) && !first.Part.View.IsLive(new NodeId(2)) && !third.Part.View.IsLive(new NodeId(2)));
 
         (await client.AskAsync("REMOVE 1 force")).ShouldBe("OK draining 0");
 
         await Wait.UntilAsync(() => third.Part.Group.Status.IsLeader);
     }
 
-    /// <summary>Whether <paramref name="node"/> leads the metadata group. When <paramref name="other"/> does, it hands over first.</summary>
+    /// <summary>
+    /// Whether <paramref name="node"/> leads the metadata group. When <paramref name="other"/> does, it hands over first.
+    /// </summary>
     private static async Task<bool> LeadsAsync(NodeFixture node, NodeFixture other)
     {
         if (other.Part.Group.Status.IsLeader)

@@ -34,18 +34,25 @@ public sealed class RepeatedJoinTests
         await using NodeHost again = await NodeHost.StartAsync(options, TimeProvider.System, CancellationToken.None, OpenAsync);
     }
 
-    /// <summary>A node that takes part soon has a vote. One that then wanted to be taken in again needed a leader, and the other of two needed its vote to be one.</summary>
+    /// <summary>
+    /// A node that takes part soon has a vote. One that then wanted to be taken in again needed a leader, and the other of two needed its
+    /// vote to be one.
+    /// </summary>
     [Fact]
     public async Task Join_BeforeTheClusterCountsOnTheNode_IsRememberedAsDone()
     {
         await using NodeFixture member = await NodeFixture.StartAsync();
         using TempDirectory directory = new();
         TaskCompletionSource<LogEngine> opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        Task<NodeHost> joining = NodeHost.StartAsync(Joining(member, directory), TimeProvider.System, CancellationToken.None, async (log, cancellationToken) =>
-        {
-            opened.SetResult(await LogEngine.OpenAsync(log, cancellationToken));
-            return await opened.Task;
-        });
+        Task<NodeHost> joining = NodeHost.StartAsync(
+            Joining(member, directory),
+            TimeProvider.System,
+            CancellationToken.None,
+            async (log, cancellationToken) =>
+            {
+                opened.SetResult(await LogEngine.OpenAsync(log, cancellationToken));
+                return await opened.Task;
+            });
 
         ClusterView view = member.Part.View;
         while (view.State is var state && state.FindNode(new NodeId(2)) is not { Status: NodeStatus.Alive })

@@ -27,7 +27,9 @@ public sealed class ReplicationHealthTests
     [Fact]
     public void Repair_IsWhatAllHaveToDo_AndNothingWhenNobodyHas()
     {
-        ReplicationHealth strength = Strength(Reports(Report(First) with { Waiting = 2, Done = 3, Bytes = 10 }, Report() with { UnderWay = 1, Done = 4, Bytes = 5 }, Report()));
+        ReplicationHealth strength = Strength(
+            Reports(
+                Report(First) with { Waiting = 2, Done = 3, Bytes = 10 }, Report() with { UnderWay = 1, Done = 4, Bytes = 5 }, Report()));
         strength.Repair.ShouldBe(new ClusterRepairDocument(2, 1, 7, 15));
         Strength(Reports(Report() with { Done = 9 }, Report(), Report())).Repair.ShouldBeNull();
     }
@@ -45,13 +47,17 @@ public sealed class ReplicationHealthTests
     {
         ClusterMetadata state = ClusterMetadata.Empty with
         {
-            Nodes = ClusterMetadata.Empty.Nodes.AddRange(Enumerable.Range(1, 3).Select(id => KeyValuePair.Create(new NodeId(id), SomeNode.Of(id, id == 2 ? ofTwo : NodeStatus.Alive)))),
+            Nodes = ClusterMetadata.Empty.Nodes.AddRange(
+                Enumerable.Range(1, 3)
+                    .Select(id => KeyValuePair.Create(new NodeId(id), SomeNode.Of(id, id == 2 ? ofTwo : NodeStatus.Alive)))),
         };
         return new ReplicationHealth(state, _ => true, reports);
     }
 
     private static Dictionary<NodeId, ReplicaRepairReport> Reports(params ReplicaRepairReport?[] reports) =>
-        reports.Select((report, index) => (report, Node: new NodeId(index + 1))).Where(item => item.report is not null).ToDictionary(item => item.Node, item => item.report!);
+        reports.Select((report, index) => (report, Node: new NodeId(index + 1)))
+            .Where(item => item.report is not null)
+            .ToDictionary(item => item.Node, item => item.report!);
 
     private static ReplicaRepairReport Report(params SegmentId[] lacks) =>
         new(IsSettled: true, Lacking: lacks.Length, Waiting: 0, UnderWay: 0, Done: 0, Bytes: 0, Damaged: 0, Segments: [.. lacks]);

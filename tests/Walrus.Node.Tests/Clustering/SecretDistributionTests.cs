@@ -13,7 +13,8 @@ public sealed class SecretDistributionTests
         Cluster = new ClusterId(Guid.AllBitsSet),
         Level = FormatLevel.Two,
         Access = AccessTable.Empty with { Mode = AccessMode.Required },
-        Nodes = ClusterMetadata.Empty.Nodes.AddRange(Enumerable.Range(1, 3).Select(id => KeyValuePair.Create(new NodeId(id), SomeNode.Of(id)))),
+        Nodes = ClusterMetadata.Empty.Nodes.AddRange(
+            Enumerable.Range(1, 3).Select(id => KeyValuePair.Create(new NodeId(id), SomeNode.Of(id)))),
     };
 
     /// <summary>Each node decides on any earlier state of the log, as it does while it lags or replays after a restart.</summary>
@@ -38,7 +39,9 @@ public sealed class SecretDistributionTests
                 }
                 else if (next != SecretStep.Wait)
                 {
-                    MetadataCommand command = next == SecretStep.Create ? new CreateSecret(ClusterSecret.Generate()) : new ConfirmSecret(node);
+                    MetadataCommand command = next == SecretStep.Create
+                        ? new CreateSecret(ClusterSecret.Generate())
+                        : new ConfirmSecret(node);
                     log.Add(MetadataRules.Apply(log[^1], command).State);
                 }
 
@@ -56,7 +59,8 @@ public sealed class SecretDistributionTests
         ClusterMetadata state = commands.Aggregate(Upgraded, static (before, command) => MetadataRules.Apply(before, command).State);
 
         PeerPortWarning.Describe(state, requiresTls: false).ShouldNotBeNull().ShouldContain(": 3.");
-        PeerPortWarning.Describe(MetadataRules.Apply(state, new RemoveNode(new(3), IsForced: true)).State, requiresTls: false).ShouldBeNull();
+        PeerPortWarning.Describe(MetadataRules.Apply(state, new RemoveNode(new(3), IsForced: true)).State, requiresTls: false)
+            .ShouldBeNull();
     }
 
     [Fact]

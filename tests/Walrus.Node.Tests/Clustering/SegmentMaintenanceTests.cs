@@ -17,9 +17,16 @@ public sealed class SegmentMaintenanceTests
         await using NodeFixture node = await NodeFixture.StartAsync();
         ClusterNode part = node.Part;
         NodeDependencies parts = new(
-            node.Host.Services.GetRequiredService<NodeStore>().Engine!, "", null!, null!, node.Options, TimeProvider.System, NullLoggerFactory.Instance);
+            node.Host.Services.GetRequiredService<NodeStore>().Engine!,
+            "",
+            null!,
+            null!,
+            node.Options,
+            TimeProvider.System,
+            NullLoggerFactory.Instance);
         using SegmentPeers others = new(part.View, part.Data.Segments, parts.Time, parts.Logging);
-        using SegmentMaintenance care = new(parts, part.View, part.Proposer, (part.Data.Segments, others), () => throw new InvalidOperationException("a defect"));
+        using SegmentMaintenance care =
+            new(parts, part.View, part.Proposer, (part.Data.Segments, others), () => throw new InvalidOperationException("a defect"));
         await using TaskSupervisor loops = new(NullLogger<TaskSupervisor>.Instance);
 
         care.RunIn(loops);

@@ -38,7 +38,8 @@ public sealed class StartPlanTests
     {
         Decide(null, new NodeOptions { InitialPeers = [Own, Other] }).Record.Phase.ShouldBe(NodePhase.Founding);
 
-        Decide(null, new NodeOptions { InitialPeers = [Own, Other] }).MayBeKnown.ShouldBeTrue("the others have to say that there is no cluster yet");
+        Decide(null, new NodeOptions { InitialPeers = [Own, Other] }).MayBeKnown
+            .ShouldBeTrue("the others have to say that there is no cluster yet");
         Decide(null, new NodeOptions { InitialPeers = [Own] }).MayBeKnown.ShouldBeFalse("there is nobody to ask");
         StartPlan joins = Decide(null, new NodeOptions { InitialPeers = [Own, Other] }).Joins();
         (joins.Record.Phase, joins.Record.Cluster, joins.MayBeKnown).ShouldBe((NodePhase.Joining, Guid.Empty, false));
@@ -71,5 +72,6 @@ public sealed class StartPlanTests
         message.ShouldContain("node 3");
     }
 
-    private static StartPlan Decide(NodeRecord? found, NodeOptions options) => StartPlan.Decide(found, options, Own, () => NewCluster, "/data");
+    private static StartPlan Decide(NodeRecord? found, NodeOptions options) =>
+        StartPlan.Decide(found, options, Own, () => NewCluster, "/data");
 }

@@ -18,7 +18,9 @@ public sealed class FetchBoundTests
     {
         await using NodeFixture node = await NodeFixture.StartAsync();
         ClusterNode part = node.Part;
-        FetchCommands handler = new(new FetchService(part.View, new TopicLookup(part.View, part.CatchUpAsync, TimeProvider.System), reader: null!, part.Data.Ends)); // Nobody is there to be asked.
+        // Nobody is there to be asked.
+        FetchCommands handler = new(
+            new FetchService(part.View, new TopicLookup(part.View, part.CatchUpAsync, TimeProvider.System), reader: null!, part.Data.Ends));
 
         Reply reply = await handler.RunAsync($"FETCH logs 1 {index}");
 

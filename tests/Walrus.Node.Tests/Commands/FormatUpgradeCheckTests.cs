@@ -10,13 +10,16 @@ public sealed class FormatUpgradeCheckTests
     [Fact]
     public void FindObstacle_NodesThatAreOldOrSilent_AreNamed()
     {
-        ClusterMetadata state = Of(FormatLevel.First, (1, NodeStatus.Alive), (2, NodeStatus.Draining), (3, NodeStatus.Alive), (4, NodeStatus.Removed));
+        ClusterMetadata state =
+            Of(FormatLevel.First, (1, NodeStatus.Alive), (2, NodeStatus.Draining), (3, NodeStatus.Alive), (4, NodeStatus.Removed));
         FormatUpgradeCheck.FindObstacle(state, One, node => node.Value switch
         {
             1 => One,
             2 => FormatLevel.First,
             _ => null,
-        }).ShouldBe("node 2 (n2) runs a build that knows level 0: install a newer release there; node 3 (n3) is unreachable, so its supported level is unknown: start it, or remove it");
+        }).ShouldBe(
+            "node 2 (n2) runs a build that knows level 0: install a newer release there; node 3 (n3) is unreachable, "
+                + "so its supported level is unknown: start it, or remove it");
         FormatUpgradeCheck.FindObstacle(state, One, static _ => One).ShouldBeNull();
     }
 
@@ -25,7 +28,8 @@ public sealed class FormatUpgradeCheckTests
     {
         ClusterMetadata state = Of(One, (1, NodeStatus.Alive));
         FormatUpgradeCheck.FindObstacle(state, One, static _ => null).ShouldBeNull();
-        FormatUpgradeCheck.FindObstacle(state, FormatLevel.First, static _ => One).ShouldBe("the cluster is at level 1, and a level is never lowered");
+        FormatUpgradeCheck.FindObstacle(state, FormatLevel.First, static _ => One)
+            .ShouldBe("the cluster is at level 1, and a level is never lowered");
     }
 
     private static ClusterMetadata Of(FormatLevel level, params (long Id, NodeStatus Status)[] nodes) => ClusterMetadata.Empty with

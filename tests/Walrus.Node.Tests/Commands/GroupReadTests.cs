@@ -77,7 +77,10 @@ public sealed class GroupReadTests
         return handler.RunAsync(request, left);
     }
 
-    /// <summary>The machine's clock, but for timers that are set after they were made: those end the waits of clients that have left, and go by <paramref name="leavers"/>.</summary>
+    /// <summary>
+    /// The machine's clock, but for timers that are set after they were made: those end the waits of clients that have left, and go by
+    /// <paramref name="leavers"/>.
+    /// </summary>
     private sealed class LeaversClock(TimeProvider leavers) : TimeProvider
     {
         public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>

@@ -51,5 +51,6 @@ public sealed class InFlightBatchesTests
         _open.Add(new PartitionId(Partition.Topic, new PartitionNumber(partition)), Stamp(first, producer, epoch), 1).ShouldBeFalse();
     }
 
-    private static ProducerStamp Stamp(int first, long producer = 7, short epoch = 0) => new(new ProducerId(producer), new ProducerEpoch(epoch), new SequenceNumber(first));
+    private static ProducerStamp Stamp(int first, long producer = 7, short epoch = 0) =>
+        new(new ProducerId(producer), new ProducerEpoch(epoch), new SequenceNumber(first));
 }

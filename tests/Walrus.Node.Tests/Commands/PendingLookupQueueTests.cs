@@ -43,9 +43,10 @@ public sealed class PendingLookupQueueTests
         _queue.IsLooking(Topic).ShouldBeFalse();
     }
 
-    private Task<Reply> PutAsync(int number, Func<Task<TopicSearch>> look) => _queue.RunAsync(Topic, () => new ValueTask<TopicSearch>(look()), _ =>
-    {
-        _begun.Add(number);
-        return new ValueTask<Reply>(Reply.Ok);
-    }).AsTask();
+    private Task<Reply> PutAsync(int number, Func<Task<TopicSearch>> look) =>
+        _queue.RunAsync(Topic, () => new ValueTask<TopicSearch>(look()), _ =>
+        {
+            _begun.Add(number);
+            return new ValueTask<Reply>(Reply.Ok);
+        }).AsTask();
 }

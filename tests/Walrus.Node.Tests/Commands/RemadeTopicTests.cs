@@ -11,7 +11,10 @@ using Walrus.Protocol;
 
 namespace Walrus.Node.Tests.Commands;
 
-/// <summary>A topic is deleted, and perhaps made anew, through another node, of which this one has not heard yet when a request comes; or it goes on in another segment meanwhile.</summary>
+/// <summary>
+/// A topic is deleted, and perhaps made anew, through another node, of which this one has not heard yet when a request comes; or it goes on
+/// in another segment meanwhile.
+/// </summary>
 public sealed class RemadeTopicTests
 {
     private static readonly TopicName Topic = new("t");
@@ -40,7 +43,10 @@ public sealed class RemadeTopicTests
         answer.ShouldStartWith("ERR unavailable: topic t has just been deleted");
     }
 
-    /// <summary>A reader of the topic of before is told that it is gone, however many entries the new one has; when nobody can be asked, this node may only be behind.</summary>
+    /// <summary>
+    /// A reader of the topic of before is told that it is gone, however many entries the new one has; when nobody can be asked, this node
+    /// may only be behind.
+    /// </summary>
     [Theory]
     [InlineData(true, "ERR unknown topic t")]
     [InlineData(false, "ERR unavailable: ")]
@@ -52,7 +58,8 @@ public sealed class RemadeTopicTests
         (await client.AskAsync("REGISTER t")).ShouldBe("OK");
         long before = await IdAsync(client);
         (await client.AskAllAsync("DELETE t", "REGISTER t", "PUT t new")).ShouldAllBe(answer => answer == "OK");
-        FetchCommands handler = new(TestCommands.Services(part, new TopicLookup(part.View, _ => new ValueTask<bool>(hasLeader), TimeProvider.System)).Fetch);
+        FetchCommands handler =
+            new(TestCommands.Services(part, new TopicLookup(part.View, _ => new ValueTask<bool>(hasLeader), TimeProvider.System)).Fetch);
 
         (await AnswerAsync($"FETCH t 1 0 0 {before}", handler)).ShouldStartWith(expected);
         (await AnswerAsync($"FETCH t 1 0 0 {await IdAsync(client)}", handler)).ShouldBe("OK 1 new");
@@ -66,7 +73,8 @@ public sealed class RemadeTopicTests
         TopicLookup topics = await RemakeAsync(node, part, isMadeAnew: true);
         using RawConnection client = await node.ConnectAsync();
 
-        (await AnswerAsync($"FETCH t 1 0 0 {await IdAsync(client)}", new FetchCommands(TestCommands.Services(part, topics).Fetch))).ShouldBe("EMPTY");
+        (await AnswerAsync($"FETCH t 1 0 0 {await IdAsync(client)}", new FetchCommands(TestCommands.Services(part, topics).Fetch)))
+            .ShouldBe("EMPTY");
     }
 
     [Fact]
@@ -82,9 +90,12 @@ public sealed class RemadeTopicTests
         part.View.State.FindTopic(Topic).ShouldNotBeNull();
     }
 
-    /// <summary>How far it goes is found out after it was looked up: what is in the next segment was said to be in the one before.</summary>
+    /// <summary>
+    /// How far it goes is found out after it was looked up: what is in the next segment was said to be in the one before.
+    /// </summary>
     [Theory]
-    [InlineData("DESCRIBE t", """{"segment":1,"status":"sealed","base":0,"count":2,""", """{"segment":2,"status":"open","base":2,"count":1,""")]
+    [InlineData(
+        "DESCRIBE t", """{"segment":1,"status":"sealed","base":0,"count":2,""", """{"segment":2,"status":"open","base":2,"count":1,""")]
     [InlineData("STATE t", """{"partition":0,"current_segment":2,"leader_node":1,"last_sealed_entry_offset":2,""", "\"end_offset\":3,")]
     public async Task Segments_OfATopicThatRollsOverBeforeItsEndIsFound_FitToTheEnd(string request, params string[] expected)
     {
@@ -113,13 +124,15 @@ public sealed class RemadeTopicTests
         (await client.AskAsync("REGISTER t")).ShouldBe("OK");
         await RollOverAsync(client, part.View);
 
-        string answer = await AnswerAsync("STATE t", TestCommands.Topics(part, new TopicLookup(part.View, part.CatchUpAsync, TimeProvider.System), ends));
+        string answer = await AnswerAsync(
+            "STATE t", TestCommands.Topics(part, new TopicLookup(part.View, part.CatchUpAsync, TimeProvider.System), ends));
 
         answer.ShouldContain("\"last_sealed_entry_offset\":2,\"start_offset\":0,\"end_offset\":2,");
     }
 
     private static Task<NodeFixture> StartWithSmallSegmentsAsync() =>
-        NodeFixture.StartAsync(new NodeOptions { SegmentEntriesMax = 2, IsSegmentEntriesSet = true, MonitorInterval = Limits.MonitorIntervalMin });
+        NodeFixture.StartAsync(
+            new NodeOptions { SegmentEntriesMax = 2, IsSegmentEntriesSet = true, MonitorInterval = Limits.MonitorIntervalMin });
 
     /// <summary>Fills the first segment, and waits for the second.</summary>
     private static async Task RollOverAsync(RawConnection client, ClusterView view)

@@ -27,7 +27,9 @@ public sealed class SeekTests
         ClusterNode part = node.Part;
         HalfLedView view = new(part.View, new TopicName("wide"));
         using SegmentPeers peers = new(view, part.Data.Segments, _time, NullLoggerFactory.Instance);
-        GroupCommands handler = new(new GroupAdminService(new TopicLookup(view, part.CatchUpAsync, _time), part.Data.Groups, new CommittedEnds(view, peers, _time)), TestCommands.Authorizer);
+        GroupCommands handler = new(
+            new GroupAdminService(new TopicLookup(view, part.CatchUpAsync, _time), part.Data.Groups, new CommittedEnds(view, peers, _time)),
+            TestCommands.Authorizer);
 
         Task<Reply> seek = handler.RunAsync("SEEK wide g end").AsTask();
         await _time.WaitForArmedAsync(2); // The patience with the second partition, and the pause before its leader is looked for again.
@@ -46,13 +48,17 @@ public sealed class SeekTests
 
         public bool IsLive(NodeId node) => all.IsLive(node);
 
-        public Task ChangedAsync(ClusterMetadata seen, CancellationToken cancellationToken) => Task.Delay(Timeout.Infinite, cancellationToken);
+        public Task ChangedAsync(ClusterMetadata seen, CancellationToken cancellationToken) =>
+            Task.Delay(Timeout.Infinite, cancellationToken);
 
         private static ClusterMetadata Seal(ClusterMetadata state, TopicName name)
         {
             TopicMetadata topic = state.FindTopic(name)!;
             PartitionMetadata partition = new([topic.Partitions[1].Last with { Status = SegmentStatus.Sealing }]);
-            return state with { Topics = state.Topics.SetItem(topic.Id, topic with { Partitions = topic.Partitions.SetItem(1, partition) }) };
+            return state with
+            {
+                Topics = state.Topics.SetItem(topic.Id, topic with { Partitions = topic.Partitions.SetItem(1, partition) }),
+            };
         }
     }
 }

@@ -12,15 +12,19 @@ namespace Walrus.Node.Tests.Commands;
 /// <summary>Builds native command handlers on a real node, with a topic lookup that the test controls.</summary>
 internal static class TestCommands
 {
-    public static Authorizer Authorizer { get; } = new(() => ClusterMetadata.Empty.Access, recovers: false, new AuditLog(NullLoggerFactory.Instance));
+    public static Authorizer Authorizer { get; } =
+        new(() => ClusterMetadata.Empty.Access, recovers: false, new AuditLog(NullLoggerFactory.Instance));
 
-    public static LogServices Services(ClusterNode node, TopicLookup topics) => new(node.View, topics, node.Proposer, node.Data, TimeProvider.System);
+    public static LogServices Services(ClusterNode node, TopicLookup topics) =>
+        new(node.View, topics, node.Proposer, node.Data, TimeProvider.System);
 
     public static DeliveryCommands Deliveries(ClusterNode node, TopicLookup topics, TimeProvider time) =>
         new(new DeliveryService(topics, topics, node.Data.Cursors, node.Data.Groups, time));
 
     public static TopicCommands Topics(ClusterNode node, TopicLookup topics, CommittedEnds? ends = null) => new(
-        new TopicService(node.View, topics, Services(node, topics).Metadata, ends ?? node.Data.Ends, TimeProvider.System), node.View, Authorizer);
+        new TopicService(node.View, topics, Services(node, topics).Metadata, ends ?? node.Data.Ends, TimeProvider.System),
+        node.View,
+        Authorizer);
 
     public static ValueTask<Reply> RunAsync(this ICommandHandler handler, string command, CancellationToken left = default) =>
         handler.HandleAsync(new ClientSession("test", isSecure: false), RequestParser.Parse(Encoding.UTF8.GetBytes(command)), left);

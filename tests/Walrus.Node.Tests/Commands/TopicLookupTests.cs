@@ -52,6 +52,7 @@ public sealed class TopicLookupTests
 
         public bool IsLive(NodeId node) => false;
 
-        public Task ChangedAsync(ClusterMetadata seen, CancellationToken cancellationToken) => Task.Delay(Timeout.Infinite, cancellationToken);
+        public Task ChangedAsync(ClusterMetadata seen, CancellationToken cancellationToken) =>
+            Task.Delay(Timeout.Infinite, cancellationToken);
     }
 }

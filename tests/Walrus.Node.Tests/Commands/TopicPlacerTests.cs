@@ -54,11 +54,13 @@ public sealed class TopicPlacerTests
 
         public ClusterMetadata State { get; } = ClusterMetadata.Empty with
         {
-            Nodes = ClusterMetadata.Empty.Nodes.AddRange(Enumerable.Range(1, 3).Select(id => KeyValuePair.Create(new NodeId(id), SomeNode.Of(id)))),
+            Nodes = ClusterMetadata.Empty.Nodes.AddRange(
+                Enumerable.Range(1, 3).Select(id => KeyValuePair.Create(new NodeId(id), SomeNode.Of(id)))),
         };
 
         public bool IsLive(NodeId node) => node.Value <= Live;
 
-        public Task ChangedAsync(ClusterMetadata seen, CancellationToken cancellationToken) => Task.Delay(Timeout.Infinite, cancellationToken);
+        public Task ChangedAsync(ClusterMetadata seen, CancellationToken cancellationToken) =>
+            Task.Delay(Timeout.Infinite, cancellationToken);
     }
 }

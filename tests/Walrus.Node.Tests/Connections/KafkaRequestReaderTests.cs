@@ -23,7 +23,13 @@ public sealed class KafkaRequestReaderTests : IDisposable
     public async Task Next_RequestsInPieces_AreWhole(int pieceMax)
     {
         Random random = new(pieceMax);
-        byte[][] requests = [.. new[] { 1, 4_092, 4_093, 4_096, 4_097, 20, 20, 200_000, 3, 64 * 1024, 70_000, 1_000 }.Select(length => Bytes(random, length))];
+        byte[][] requests =
+        [
+            .. new[]
+            {
+                1, 4_092, 4_093, 4_096, 4_097, 20, 20, 200_000, 3, 64 * 1024, 70_000, 1_000,
+            }.Select(length => Bytes(random, length)),
+        ];
         KafkaRequestReader reader = Reader([.. requests.SelectMany(Frame)], pieceMax, random);
         foreach (byte[] request in requests)
         {
@@ -88,7 +94,8 @@ public sealed class KafkaRequestReaderTests : IDisposable
         return frame;
     }
 
-    private KafkaRequestReader Reader(byte[] bytes, int pieceMax, Random random) => new(new InPieces(bytes, pieceMax, random), TimeProvider.System, new ConnectionProbe(_meter));
+    private KafkaRequestReader Reader(byte[] bytes, int pieceMax, Random random) =>
+        new(new InPieces(bytes, pieceMax, random), TimeProvider.System, new ConnectionProbe(_meter));
 
     /// <summary>Gives as much at once as a socket might.</summary>
     private sealed class InPieces(byte[] bytes, int pieceMax, Random random) : MemoryStream(bytes)

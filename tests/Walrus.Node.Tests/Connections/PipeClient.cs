@@ -21,21 +21,28 @@ internal sealed class PipeClient : IAsyncDisposable
     private readonly CancellationTokenSource _left = new();
     private readonly FrameReader _frames = new(Limits.FrameBytesMax);
 
-    public PipeClient(IEnumerable<ICommandHandler> handlers, WindowLimits? window = null, int frameBytesMax = 1024, TimeProvider? time = null)
+    public PipeClient(
+        IEnumerable<ICommandHandler> handlers, WindowLimits? window = null, int frameBytesMax = 1024, TimeProvider? time = null)
     {
         _toServer = new Pipe(new PipeOptions(pauseWriterThreshold: 4096, resumeWriterThreshold: 2048, useSynchronizationContext: false));
         _toClient = new Pipe(new PipeOptions(pauseWriterThreshold: 4096, resumeWriterThreshold: 2048, useSynchronizationContext: false));
         ConnectionServices services = new(
             Open(new CommandDispatcher(handlers)), window ?? new WindowLimits(), frameBytesMax, new ConnectionProbe(_meter),
             time ?? TimeProvider.System, () => ValueTask.CompletedTask);
-        Connection = new ClientConnection(new Duplex(_toServer.Reader, _toClient.Writer), services, new ClientSession("127.0.0.1", isSecure: true), _left.Token, () => HalfFrames++);
+        Connection = new ClientConnection(
+            new Duplex(_toServer.Reader, _toClient.Writer),
+            services,
+            new ClientSession("127.0.0.1", isSecure: true),
+            _left.Token,
+            () => HalfFrames++);
         Run = Connection.RunAsync();
     }
 
     /// <summary>Commands that every client may use.</summary>
     private static AuthorizingDispatcher Open(CommandDispatcher commands)
     {
-        SecurityContext door = SecurityContext.Of(static () => ClusterMetadata.Empty, recovers: false, tokens: null, NullLoggerFactory.Instance, TimeProvider.System);
+        SecurityContext door = SecurityContext.Of(
+            static () => ClusterMetadata.Empty, recovers: false, tokens: null, NullLoggerFactory.Instance, TimeProvider.System);
         return new AuthorizingDispatcher(commands, door);
     }
 

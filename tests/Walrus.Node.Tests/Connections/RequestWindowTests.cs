@@ -155,7 +155,8 @@ public sealed class RequestWindowTests
     {
         CountAdmitted(new RequestCost(RequestKind.Put, Topic, 1)).ShouldBe(Limits.RequestsInFlightMax);
         CountAdmitted(new RequestCost(RequestKind.Put, Topic, Limits.RequestBytesInFlightMax / 8)).ShouldBe(8);
-        CountAdmitted(new RequestCost(RequestKind.Get, Topic, 1), new WindowLimits { EntryBytesMax = 1 }).ShouldBe(Limits.CursorReadsInFlightMax);
+        CountAdmitted(new RequestCost(RequestKind.Get, Topic, 1), new WindowLimits { EntryBytesMax = 1 })
+            .ShouldBe(Limits.CursorReadsInFlightMax);
         CountAdmitted(new RequestCost(RequestKind.Get, Topic, 1)).ShouldBe(Limits.ReplyBytesInFlightMax / Limits.FrameBytesDefault);
     }
 

@@ -63,7 +63,12 @@ public sealed class CoalescingTimeProviderTests : IDisposable
     {
         foreach (TimeSpan interval in new[]
         {
-            Limits.LeaseInterval, Limits.PeerSweepIntervalMax, Limits.RaftTickDefault * Limits.NodeHeartbeatTicks, Limits.ReplicationRestInterval, Limits.FailoverRestInterval, Limits.RepairInterval,
+            Limits.LeaseInterval,
+            Limits.PeerSweepIntervalMax,
+            Limits.RaftTickDefault * Limits.NodeHeartbeatTicks,
+            Limits.ReplicationRestInterval,
+            Limits.FailoverRestInterval,
+            Limits.RepairInterval,
         })
         {
             (interval.Ticks % Limits.NodeBeat.Ticks).ShouldBe(0, $"{interval} would need a timer of its own");

@@ -48,7 +48,8 @@ public sealed class LifecycleTests
 
         await node.RestartAsync();
         using RawConnection after = await node.ConnectAsync();
-        List<string?> answers = await after.AskAllAsync("STATE logs", "SEEK logs g end", "TAKE logs g", "SEEK logs h 100 0", "GROUP logs h");
+        List<string?> answers =
+            await after.AskAllAsync("STATE logs", "SEEK logs g end", "TAKE logs g", "SEEK logs h 100 0", "GROUP logs h");
         JsonElement partition = JsonDocument.Parse(answers[0]!).RootElement.GetProperty("partitions")[0];
         (partition.TryGetProperty("end_offset", out JsonElement end) ? end.GetInt64() : 100).ShouldBe(100);
         if (answers[1] == "OK")
@@ -112,7 +113,8 @@ public sealed class LifecycleTests
         sockets.MaxReadBufferSize.ShouldBe(Limits.ConnectionReadBytesMax);
         sockets.MaxWriteBufferSize.ShouldBe(Limits.ConnectionWriteBytesMax);
         node.Host.Services.GetRequiredService<IOptions<HostOptions>>().Value.ShutdownTimeout.ShouldBe(Limits.ShutdownDrainMax);
-        (Limits.HandOverMax + Limits.ShutdownDrainMax + Limits.ShutdownCloseMax).ShouldBe(TimeSpan.FromSeconds(30), "the grace period of most supervisors");
+        (Limits.HandOverMax + Limits.ShutdownDrainMax + Limits.ShutdownCloseMax)
+            .ShouldBe(TimeSpan.FromSeconds(30), "the grace period of most supervisors");
     }
 
     [Fact]
@@ -128,7 +130,8 @@ public sealed class LifecycleTests
         using Socket accepted = await listener.AcceptAsync();
 
         accepted.GetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive).ShouldBe(1);
-        accepted.GetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime).ShouldBe((int)Limits.ConnectionProbeAfter.TotalSeconds);
+        accepted.GetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime)
+            .ShouldBe((int)Limits.ConnectionProbeAfter.TotalSeconds);
     }
 
     [Fact]
@@ -148,7 +151,8 @@ public sealed class LifecycleTests
         using HttpClient http = new();
 
         using HttpResponseMessage post = await http.PostAsync(new Uri($"http://{node.Host.Http}/metrics"), null);
-        using HttpResponseMessage head = await http.SendAsync(new HttpRequestMessage(HttpMethod.Head, new Uri($"http://{node.Host.Http}/readyz")));
+        using HttpResponseMessage head =
+            await http.SendAsync(new HttpRequestMessage(HttpMethod.Head, new Uri($"http://{node.Host.Http}/readyz")));
 
         post.StatusCode.ShouldBe(HttpStatusCode.MethodNotAllowed);
         head.StatusCode.ShouldBe(HttpStatusCode.OK);
@@ -390,7 +394,8 @@ public sealed class LifecycleTests
 
     private static async Task<string> FailToStartAsync(NodeOptions options)
     {
-        Exception problem = await Should.ThrowAsync<Exception>(() => NodeHost.StartAsync(options, TimeProvider.System, CancellationToken.None));
+        Exception problem =
+            await Should.ThrowAsync<Exception>(() => NodeHost.StartAsync(options, TimeProvider.System, CancellationToken.None));
         string line = StartFailure.Describe(problem).ShouldNotBeNull(problem.ToString());
         line.ShouldNotContain('\n');
         return line;

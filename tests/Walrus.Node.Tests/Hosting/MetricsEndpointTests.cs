@@ -5,7 +5,9 @@ using Walrus.Testing.Programs;
 
 namespace Walrus.Node.Tests.Hosting;
 
-/// <summary>Tests that run while no other does: meters are found by their names in the whole process, so nodes of other tests would speak, too.</summary>
+/// <summary>
+/// Tests that run while no other does: meters are found by their names in the whole process, so nodes of other tests would speak, too.
+/// </summary>
 [CollectionDefinition(nameof(OneNodeAtATime), DisableParallelization = true)]
 public sealed class OneNodeAtATime;
 
@@ -40,7 +42,8 @@ public sealed partial class MetricsEndpointTests
             Match sample = SampleLine().Match(line);
             sample.Success.ShouldBeTrue(line);
             string value = sample.Groups["value"].Value;
-            (value is "+Inf" or "-Inf" or "NaN" || double.TryParse(value, NumberStyles.Float, CultureInfo.InvariantCulture, out _)).ShouldBeTrue(line);
+            (value is "+Inf" or "-Inf" or "NaN" || double.TryParse(value, NumberStyles.Float, CultureInfo.InvariantCulture, out _))
+                .ShouldBeTrue(line);
             string name = sample.Groups["name"].Value;
             (types.Contains(name) || types.Contains(HistogramSuffix().Replace(name, string.Empty))).ShouldBeTrue($"no TYPE for {line}");
         }
@@ -50,7 +53,8 @@ public sealed partial class MetricsEndpointTests
             "walrus_storage_appends_total", "walrus_storage_append_bytes_total", "walrus_storage_flush_duration_seconds",
             "walrus_node_connections_active", "walrus_node_connections_opened_total", "walrus_node_requests_total",
             "walrus_node_request_duration_seconds", "walrus_node_received_bytes_total", "walrus_node_sent_bytes_total",
-            "walrus_node_disk_free_bytes", "walrus_node_memory_anonymous_bytes", "walrus_node_recovery_cut_bytes", "walrus_node_recovery_duration_seconds",
+            "walrus_node_disk_free_bytes", "walrus_node_memory_anonymous_bytes", "walrus_node_recovery_cut_bytes",
+            "walrus_node_recovery_duration_seconds",
             "walrus_node_ready", "process_start_time_seconds",
         })
         {
@@ -67,7 +71,8 @@ public sealed partial class MetricsEndpointTests
     {
         await using NodeFixture node = await NodeFixture.StartAsync();
         using RawConnection client = await node.ConnectAsync();
-        await client.AskAllAsync("REGISTER counted", "PUT counted a", "PUT counted b", "GET counted", "GET counted", "GET counted", "PUT counted c");
+        await client.AskAllAsync(
+            "REGISTER counted", "PUT counted a", "PUT counted b", "GET counted", "GET counted", "GET counted", "PUT counted c");
 
         (_, string body) = await node.HttpGetAsync("/metrics");
 
@@ -85,7 +90,11 @@ public sealed partial class MetricsEndpointTests
 
         (_, string body) = await node.HttpGetAsync("/metrics");
 
-        string[] rows = [.. RepositoryFile.Read("docs/monitoring.md").Split('\n').Where(line => line.StartsWith("| `walrus_", StringComparison.Ordinal)).Select(line => line.Split('|')[1])];
+        string[] rows =
+        [
+            .. RepositoryFile.Read("docs/monitoring.md").Split('\n').Where(line => line.StartsWith("| `walrus_", StringComparison.Ordinal))
+            .Select(line => line.Split('|')[1]),
+        ];
         string[] names = [.. rows.SelectMany(row => DocumentedName().Matches(row)).Select(match => match.Groups["name"].Value)];
         names.Length.ShouldBeGreaterThan(30);
         names.Where(name => !body.Contains($"# TYPE {name}", StringComparison.Ordinal)).ShouldBeEmpty();
@@ -103,7 +112,11 @@ public sealed partial class MetricsEndpointTests
 
         (_, string body) = await node.HttpGetAsync("/metrics");
 
-        string[] names = [.. MetricName().Matches(RepositoryFile.Read(file)).Select(match => HistogramSuffix().Replace(match.Value, string.Empty)).Distinct()];
+        string[] names =
+        [
+            .. MetricName().Matches(RepositoryFile.Read(file))
+            .Select(match => HistogramSuffix().Replace(match.Value, string.Empty)).Distinct(),
+        ];
         names.Length.ShouldBeGreaterThan(5);
         names.Where(name => !body.Contains($"# TYPE {name} ", StringComparison.Ordinal)).ShouldBeEmpty();
         body.ShouldContain("\nwalrus_group_lag{group=\"billing\",topic=\"logs\"} 1\n");
@@ -124,7 +137,9 @@ public sealed partial class MetricsEndpointTests
     private static partial Regex CommentLine();
 
     [GeneratedRegex(
-        """^(?<name>[a-zA-Z_:][a-zA-Z0-9_:]*)(\{([a-zA-Z_][a-zA-Z0-9_]*="([^"\\\n]|\\["\\n])*",?)+\})? (?<value>\S+)$""", RegexOptions.ExplicitCapture, 1000)]
+        """^(?<name>[a-zA-Z_:][a-zA-Z0-9_:]*)(\{([a-zA-Z_][a-zA-Z0-9_]*="([^"\\\n]|\\["\\n])*",?)+\})? (?<value>\S+)$""",
+        RegexOptions.ExplicitCapture,
+        1000)]
     private static partial Regex SampleLine();
 
     [GeneratedRegex("_(bucket|sum|count)$", RegexOptions.ExplicitCapture, 1000)]

@@ -19,7 +19,8 @@ public sealed class NodeCertificatesTests
         PeerTlsFiles files = new(directory.File("cert"), directory.File("key"), directory.File("ca"));
         Write(files, First, withKey: true);
         ManualTime time = new();
-        using NodeCertificates certificates = NodeCertificates.BetweenNodes(files, takesPlain: false, time, NullLogger<NodeCertificates>.Instance);
+        using NodeCertificates certificates =
+            NodeCertificates.BetweenNodes(files, takesPlain: false, time, NullLogger<NodeCertificates>.Instance);
         certificates.Tls.Expires.ShouldBe(First);
 
         Write(files, First.AddYears(1), withKey: false);
@@ -39,13 +40,16 @@ public sealed class NodeCertificatesTests
         using TempDirectory directory = new();
 
         Should.Throw<NodeStartException>(() => NodeCertificates.ForClients(
-            new PeerTlsFiles(directory.File("cert"), directory.File("key"), directory.File("ca")), new ManualTime(), NullLogger<NodeCertificates>.Instance)).Message.ShouldStartWith("--certs-dir");
+            new PeerTlsFiles(directory.File("cert"), directory.File("key"), directory.File("ca")),
+            new ManualTime(),
+            NullLogger<NodeCertificates>.Instance)).Message.ShouldStartWith("--certs-dir");
     }
 
     private static void Write(PeerTlsFiles files, DateTimeOffset expires, bool withKey)
     {
         using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        using X509Certificate2 certificate = new CertificateRequest("CN=walrus-node-1", key, HashAlgorithmName.SHA256).CreateSelfSigned(First.AddYears(-5), expires);
+        using X509Certificate2 certificate =
+            new CertificateRequest("CN=walrus-node-1", key, HashAlgorithmName.SHA256).CreateSelfSigned(First.AddYears(-5), expires);
         File.WriteAllText(files.Certificate, certificate.ExportCertificatePem());
         File.WriteAllText(files.Authorities, certificate.ExportCertificatePem());
         if (withKey)

@@ -27,22 +27,26 @@ public sealed class NodeHealthTests
 
     [Fact]
     public void Of_ANodeThatHasNotEnteredItsCluster_IsAliveAndNotReady() =>
-        NodeHealth.Of(EngineState.Open, takesPart: false, isStopping: false, null).ShouldBe(new NodeHealth(true, false, "entering the cluster"));
+        NodeHealth.Of(EngineState.Open, takesPart: false, isStopping: false, null)
+            .ShouldBe(new NodeHealth(true, false, "entering the cluster"));
 
     /// <summary>A restart would not help it, and clients are better served elsewhere.</summary>
     [Fact]
     public void Of_ANodeWithoutAMajority_IsAliveAndNotReady()
     {
-        MemberSet three = MemberSet.OfVoters(RaftMember.Of(new NodeId(1), 0), RaftMember.Of(new NodeId(2), 0), RaftMember.Of(new NodeId(3), 0));
+        MemberSet three =
+            MemberSet.OfVoters(RaftMember.Of(new NodeId(1), 0), RaftMember.Of(new NodeId(2), 0), RaftMember.Of(new NodeId(3), 0));
         string isolation = GroupMembers.DescribeIsolation(three, static node => node.Value == 1).ShouldNotBeNull();
 
         isolation.ShouldBe("no majority: 1 of 3 voting nodes are reachable; unreachable: 2, 3");
-        NodeHealth.Of(EngineState.Open, takesPart: true, isStopping: false, null, isolation).ShouldBe(new NodeHealth(true, false, isolation));
+        NodeHealth.Of(EngineState.Open, takesPart: true, isStopping: false, null, isolation)
+            .ShouldBe(new NodeHealth(true, false, isolation));
         GroupMembers.DescribeIsolation(three, static node => node.Value < 3).ShouldBeNull();
         GroupMembers.DescribeIsolation(MemberSet.Empty, static _ => false).ShouldBeNull();
     }
 
     [Fact]
     public void Of_ANodeWhosePartHasEnded_IsNotAlive() =>
-        NodeHealth.Of(EngineState.Open, takesPart: true, isStopping: false, "the disk is full").ShouldBe(new NodeHealth(false, false, "failed: the disk is full"));
+        NodeHealth.Of(EngineState.Open, takesPart: true, isStopping: false, "the disk is full")
+            .ShouldBe(new NodeHealth(false, false, "failed: the disk is full"));
 }

@@ -57,7 +57,18 @@ public sealed class ProgramTests
     {
         using TempDirectory directory = new();
         using Process process = Start(
-            "--data-dir", directory.File("data"), "--client-port", "0", "--raft-port", "0", "--http-port", "0", "--journal-file-bytes", "65536", "--journal-files", "2");
+            "--data-dir",
+            directory.File("data"),
+            "--client-port",
+            "0",
+            "--raft-port",
+            "0",
+            "--http-port",
+            "0",
+            "--journal-file-bytes",
+            "65536",
+            "--journal-files",
+            "2");
         string ready = (await process.StandardOutput.ReadLineAsync())!;
         Task<string> error = process.StandardError.ReadToEndAsync();
         ready.ShouldStartWith("walrus ready client=127.0.0.1:");
@@ -83,7 +94,8 @@ public sealed class ProgramTests
         taken.Listen();
         string port = ((IPEndPoint)taken.LocalEndPoint!).Port.ToString(CultureInfo.InvariantCulture);
 
-        (int code, string output, string error) = await RunToEndAsync("--data-dir", directory.File("data"), "--client-port", "0", "--raft-port", port, "--no-http");
+        (int code, string output, string error) =
+            await RunToEndAsync("--data-dir", directory.File("data"), "--client-port", "0", "--raft-port", port, "--no-http");
 
         code.ShouldBe(1);
         output.ShouldBeEmpty();
@@ -97,7 +109,14 @@ public sealed class ProgramTests
         using TempDirectory directory = new();
         using Socket manager = new(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
         manager.Bind(new UnixDomainSocketEndPoint(directory.File("notify")));
-        using Process process = Start("env", [$"NOTIFY_SOCKET={directory.File("notify")}", "dotnet", Path.Combine(AppContext.BaseDirectory, "walrus.dll"), .. Small(directory)]);
+        using Process process = Start(
+            "env",
+            [
+                $"NOTIFY_SOCKET={directory.File("notify")}",
+                "dotnet",
+                Path.Combine(AppContext.BaseDirectory, "walrus.dll"),
+                .. Small(directory),
+            ]);
         _ = process.StandardError.ReadToEndAsync();
         byte[] told = new byte[100];
 
@@ -141,7 +160,8 @@ public sealed class ProgramTests
 
         using TempDirectory directory = new();
         string log = directory.File("walrus.log");
-        string command = string.Join(' ', ["exec", "dotnet", Path.Combine(AppContext.BaseDirectory, "walrus.dll"), .. Small(directory), "--log-file", log]);
+        string command = string.Join(
+            ' ', ["exec", "dotnet", Path.Combine(AppContext.BaseDirectory, "walrus.dll"), .. Small(directory), "--log-file", log]);
         using Process terminal = Start("script", ["--quiet", "--return", "--command", $"echo $$; {command}", "/dev/null"]);
         int broker = int.Parse((await terminal.StandardOutput.ReadLineAsync())!, CultureInfo.InvariantCulture);
         Task<string> rest = terminal.StandardOutput.ReadToEndAsync();
@@ -163,7 +183,8 @@ public sealed class ProgramTests
         }
 
         using TempDirectory directory = new();
-        string command = string.Join(' ', ["ulimit -n 400; exec dotnet", Path.Combine(AppContext.BaseDirectory, "walrus.dll"), .. Small(directory)]);
+        string command =
+            string.Join(' ', ["ulimit -n 400; exec dotnet", Path.Combine(AppContext.BaseDirectory, "walrus.dll"), .. Small(directory)]);
         using Process process = Start("sh", ["-c", command]);
         Task<string> error = process.StandardError.ReadToEndAsync();
         int port = int.Parse((await process.StandardOutput.ReadLineAsync())!.Split(' ')[2].Split(':')[1], CultureInfo.InvariantCulture);
@@ -192,7 +213,10 @@ public sealed class ProgramTests
     }
 
     private static string[] Small(TempDirectory directory) =>
-        ["--data-dir", directory.File("data"), "--client-port", "0", "--raft-port", "0", "--no-http", "--journal-file-bytes", "65536", "--journal-files", "2"];
+        [
+            "--data-dir", directory.File("data"), "--client-port", "0", "--raft-port", "0", "--no-http", "--journal-file-bytes", "65536",
+            "--journal-files", "2",
+        ];
 
     private static async Task SendAsync(string signal, int process)
     {

@@ -46,7 +46,8 @@ public sealed class WalrusBrokerTests
 
     [Fact]
     public async Task Options_WithAnAddressThatIsNone_AreRefusedByName() =>
-        (await Should.ThrowAsync<ArgumentException>(() => WalrusBroker.StartAsync(new WalrusBrokerOptions { Join = "nowhere" }))).Message.ShouldContain("nowhere");
+        (await Should.ThrowAsync<ArgumentException>(() => WalrusBroker.StartAsync(new WalrusBrokerOptions { Join = "nowhere" }))).Message
+            .ShouldContain("nowhere");
 
     private static async Task<List<string>> RoundTripAsync(WalrusBroker broker, string text)
     {

@@ -25,7 +25,9 @@ public sealed class ApiTests : IDisposable
                 ["partition"] = 1,
                 ["key"] = $"k{number}",
                 ["value"] = $"{{\"id\":{9007199254740993 + number},\"text\":\"<script>\"}}",
-                ["headers"] = new JsonArray(new JsonObject { ["name"] = "trace", ["value"] = "t" }, new JsonObject { ["name"] = "bare", ["value_base64"] = "/w==" }),
+                ["headers"] = new JsonArray(
+                    new JsonObject { ["name"] = "trace", ["value"] = "t" },
+                    new JsonObject { ["name"] = "bare", ["value_base64"] = "/w==" }),
             });
             place.ToJsonString().ShouldBe($"{{\"partition\":1,\"offset\":{number}}}");
         }
@@ -40,7 +42,8 @@ public sealed class ApiTests : IDisposable
         found["entries"]!.AsArray().Count.ShouldBe(1);
         (found["read"]!.GetValue<long>(), found["next"]!.GetValue<long>(), found["at_end"]!.GetValue<bool>()).ShouldBe((5, 5, true));
 
-        await Wait.UntilAsync(async () => (await GetAsync(node, Topic))["entries"]!.GetValue<long>() == 5); // How many there are may be a second old.
+        // How many there are may be a second old.
+        await Wait.UntilAsync(async () => (await GetAsync(node, Topic))["entries"]!.GetValue<long>() == 5);
         (await StatusAsync(node, "topics/none")).ShouldBe(HttpStatusCode.NotFound);
         (await StatusAsync(node, $"{Topic}/entries?partition=2")).ShouldBe(HttpStatusCode.NotFound);
         (await StatusAsync(node, $"{Topic}/entries?from=there")).ShouldBe(HttpStatusCode.BadRequest);
@@ -59,8 +62,10 @@ public sealed class ApiTests : IDisposable
         (await client.AskAsync("RECEIVE orders billing 60000"))!.ShouldStartWith("OK");
 
         JsonNode? group = null; // What it shows may be a second old.
-        await Wait.UntilAsync(async () => (group = (await GetAsync(node, "groups?points=10"))["groups"]!.AsArray().FirstOrDefault()) is not null);
-        (group!["topic"]!.GetValue<string>(), group["group"]!.GetValue<string>(), group["lag"]!.GetValue<long>(), group["in_flight"]!.GetValue<int>()).ShouldBe(("orders", "billing", 2, 1));
+        await Wait.UntilAsync(async () =>
+            (group = (await GetAsync(node, "groups?points=10"))["groups"]!.AsArray().FirstOrDefault()) is not null);
+        (group!["topic"]!.GetValue<string>(), group["group"]!.GetValue<string>(), group["lag"]!.GetValue<long>(),
+            group["in_flight"]!.GetValue<int>()).ShouldBe(("orders", "billing", 2, 1));
 
         await SendAsync(node, HttpMethod.Post, "topics/orders/groups/billing", new JsonObject { ["place"] = "end" });
         (await client.AskAsync("GROUP orders billing"))!.ShouldContain("\"lag\":0");
@@ -69,14 +74,16 @@ public sealed class ApiTests : IDisposable
         (await GetAsync(node, "topics/orders"))["own_settings"]!["retention_age"]!.GetValue<long>().ShouldBe(1000);
         await SendAsync(node, HttpMethod.Delete, "topics/orders", []);
         (await client.AskAsync("STATE orders"))!.ShouldStartWith("ERR unknown topic");
-        (await GetAsync(node, "events"))["events"]!.AsArray().Select(one => one!["text"]!.GetValue<string>()).Take(3).ShouldBe(["orders deleted", "orders configured", "orders created"]);
+        (await GetAsync(node, "events"))["events"]!.AsArray().Select(one => one!["text"]!.GetValue<string>()).Take(3)
+            .ShouldBe(["orders deleted", "orders configured", "orders created"]);
     }
 
     [Fact]
     public async Task Live_WhenTheNodeStops_EndsAtOnce()
     {
         await using NodeFixture node = await NodeFixture.StartAsync();
-        using HttpResponseMessage response = await _http.GetAsync(Address(node, "live?of=session&of=topics%3Flimit%3D1"), HttpCompletionOption.ResponseHeadersRead);
+        using HttpResponseMessage response =
+            await _http.GetAsync(Address(node, "live?of=session&of=topics%3Flimit%3D1"), HttpCompletionOption.ResponseHeadersRead);
         response.Content.Headers.ContentType!.MediaType.ShouldBe("text/event-stream");
         using StreamReader events = new(await response.Content.ReadAsStreamAsync());
         (await events.ReadLineAsync()).ShouldBe("retry: 1000");
@@ -99,7 +106,8 @@ public sealed class ApiTests : IDisposable
 
         using HttpResponseMessage wrong = await _http.PostAsJsonAsync(Address(node, "login"), new { user = "admin", password = "wrong" });
         wrong.StatusCode.ShouldBe(HttpStatusCode.Unauthorized);
-        using HttpResponseMessage right = await _http.PostAsJsonAsync(Address(node, "login"), new { user = "admin", password = "a long password" });
+        using HttpResponseMessage right =
+            await _http.PostAsJsonAsync(Address(node, "login"), new { user = "admin", password = "a long password" });
         right.StatusCode.ShouldBe(HttpStatusCode.OK);
         string cookie = right.Headers.GetValues("Set-Cookie").ShouldHaveSingleItem();
         cookie.ShouldContain("samesite=strict");
@@ -179,7 +187,8 @@ public sealed class ApiTests : IDisposable
 
     private static Uri Address(NodeFixture node, string path) => new($"http://{node.Host.Http}/api/v1/{path}");
 
-    private async Task<JsonNode> GetAsync(NodeFixture node, string path) => JsonNode.Parse(await _http.GetStringAsync(Address(node, path)))!;
+    private async Task<JsonNode> GetAsync(NodeFixture node, string path) =>
+        JsonNode.Parse(await _http.GetStringAsync(Address(node, path)))!;
 
     private async Task<HttpStatusCode> StatusAsync(NodeFixture node, string path)
     {

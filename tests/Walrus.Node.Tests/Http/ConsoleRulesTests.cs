@@ -21,7 +21,8 @@ public sealed class ConsoleRulesTests
     [InlineData(true, true, "localhost", "cross-site", 403)]
     [InlineData(false, true, "localhost", "same-site", 403)]
     public void Refuse_ByWhereARequestComesFrom_Decides(bool isFree, bool isLocal, string host, string fetchSite, int status) =>
-        Status(new ConsoleRequest { IsFree = isFree, IsLocal = isLocal, Host = host, FetchSite = fetchSite, IsApi = true }).ShouldBe(status);
+        Status(new ConsoleRequest { IsFree = isFree, IsLocal = isLocal, Host = host, FetchSite = fetchSite, IsApi = true })
+            .ShouldBe(status);
 
     [Fact]
     public void Refuse_OtherMachines_WhenTheConsoleWasAskedFor_LetsThemIn() =>
@@ -33,7 +34,8 @@ public sealed class ConsoleRulesTests
     [InlineData("text/plain", 415)] // What a form of another page could send.
     [InlineData(null, 415)]
     public void Refuse_AChange_ThatIsNotJson_IsRefused(string? type, int status) =>
-        Status(new ConsoleRequest { IsLocal = true, Host = "localhost", FetchSite = "", IsApi = true, IsChange = true, ContentType = type }).ShouldBe(status);
+        Status(new ConsoleRequest { IsLocal = true, Host = "localhost", FetchSite = "", IsApi = true, IsChange = true, ContentType = type })
+            .ShouldBe(status);
 
     [Fact]
     public void Cookie_OfALogin_HoldsUntilItsEndOrUntilThePasswordChanges()

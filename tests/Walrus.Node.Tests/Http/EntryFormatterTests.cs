@@ -21,7 +21,8 @@ public sealed class EntryFormatterTests
     }
 
     [Fact]
-    public void Of_OtherBytes_ShowsThemInBase64() => EntryFormatter.Of([0xFF, 0x00, 0x80], 2).ShouldBe(new ApiBytes(null, Convert.ToBase64String([0xFF, 0x00]), 3));
+    public void Of_OtherBytes_ShowsThemInBase64() =>
+        EntryFormatter.Of([0xFF, 0x00, 0x80], 2).ShouldBe(new ApiBytes(null, Convert.ToBase64String([0xFF, 0x00]), 3));
 
     [Theory]
     [InlineData("alu", true)]
@@ -31,7 +32,11 @@ public sealed class EntryFormatterTests
     [InlineData("Value", false)]
     public void Contains_LooksAtValueKeyAndHeaders(string sought, bool isThere)
     {
-        Entry entry = new(new Offset(1), default, "value"u8.ToArray()) { Key = "key-1"u8.ToArray(), Headers = [new EntryHeader("empty", null), new EntryHeader("trace", "t-7"u8.ToArray())] };
+        Entry entry = new(new Offset(1), default, "value"u8.ToArray())
+        {
+            Key = "key-1"u8.ToArray(),
+            Headers = [new EntryHeader("empty", null), new EntryHeader("trace", "t-7"u8.ToArray())],
+        };
         EntryFormatter.Contains(entry, Encoding.UTF8.GetBytes(sought)).ShouldBe(isThere);
     }
 }

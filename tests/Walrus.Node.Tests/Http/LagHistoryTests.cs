@@ -60,7 +60,8 @@ public sealed class LagHistoryTests : IAsyncLifetime
             history.Add(sample);
         }
 
-        history.BehindOf(sample!.Groups[0], sample).ShouldBe(TimeSpan.FromMinutes(10)); // 50 entries were there after the first minute: the last look before that counts.
+        // 50 entries were there after the first minute: the last look before that counts.
+        history.BehindOf(sample!.Groups[0], sample).ShouldBe(TimeSpan.FromMinutes(10));
         ClusterSample later = Sample(Start.AddMinutes(10), [1000, 0], [0, 700, 0, 0], sample);
         history.BehindOf(later.Groups[0], later).ShouldBe(TimeSpan.FromMinutes(3));
         ClusterSample done = Sample(Start.AddMinutes(10), [1000, 0], [0, 1000, 0, 0], sample);
@@ -88,7 +89,8 @@ public sealed class LagHistoryTests : IAsyncLifetime
     public void Figures_AsNodesSendThem_ComeBackTheSame()
     {
         NodeStats sent = new() { Ends = [1, 0, 1L << 60], Groups = [new GroupStats("billing", 1, false, null, [0, 40, 10, 3])] };
-        NodeStats? read = JsonSerializer.Deserialize(JsonSerializer.SerializeToUtf8Bytes(sent, NodeStatsJson.Default.NodeStats), NodeStatsJson.Default.NodeStats);
+        NodeStats? read = JsonSerializer.Deserialize(
+            JsonSerializer.SerializeToUtf8Bytes(sent, NodeStatsJson.Default.NodeStats), NodeStatsJson.Default.NodeStats);
         read!.Ends.ShouldBe(sent.Ends);
         read.Groups.ShouldHaveSingleItem().Places.ShouldBe(sent.Groups[0].Places);
     }

@@ -40,7 +40,8 @@ public sealed class OtlpTests : IAsyncLifetime, IDisposable
     [Theory]
     [InlineData("", "", "walrus", "7")]
     [InlineData("orders-log", "service.instance.id=pod-b", "orders-log", "pod-b")]
-    public async Task Export_WithAndWithoutNamesInTheEnvironment_NamesServiceAndInstance(string service, string attributes, string name, string instance)
+    public async Task Export_WithAndWithoutNamesInTheEnvironment_NamesServiceAndInstance(
+        string service, string attributes, string name, string instance)
     {
         await using NodeProcess node = await StartAsync(("OTEL_SERVICE_NAME", service), ("OTEL_RESOURCE_ATTRIBUTES", attributes));
 
@@ -56,7 +57,8 @@ public sealed class OtlpTests : IAsyncLifetime, IDisposable
         _status = StatusCodes.Status403Forbidden;
         await using NodeProcess node = await StartAsync();
 
-        (await node.FindLogAsync(static line => line.Contains("could not be sent over OTLP", StringComparison.Ordinal))).ShouldContain(_receiver.Urls.Single());
+        (await node.FindLogAsync(static line => line.Contains("could not be sent over OTLP", StringComparison.Ordinal)))
+            .ShouldContain(_receiver.Urls.Single());
     }
 
     [Fact]
@@ -70,7 +72,10 @@ public sealed class OtlpTests : IAsyncLifetime, IDisposable
         _exports.Reader.Count.ShouldBe(0);
     }
 
-    /// <summary>The value of a resource's attribute. In protobuf the key is followed by the value's tag and length, then by the tag (a line feed) and length of the text in it.</summary>
+    /// <summary>
+    /// The value of a resource's attribute. In protobuf the key is followed by the value's tag and length, then by the tag (a line feed)
+    /// and length of the text in it.
+    /// </summary>
     private static string Attribute(string export, string key)
     {
         export.ShouldContain(key);
@@ -80,14 +85,17 @@ public sealed class OtlpTests : IAsyncLifetime, IDisposable
         return rest.Substring(text + lengthBytes, rest[text] & 0x7F);
     }
 
-    private Task<NodeProcess> StartAsync(params (string Name, string Value)[] variables) => NodeProcess.StartAsync(NodeSettings.SmallJournal(_directory.File("data")) with
-    {
-        NodeId = 7,
-        Variables = new Dictionary<string, string>(variables.Where(static variable => variable.Value.Length > 0).Select(static variable => KeyValuePair.Create(variable.Name, variable.Value)))
+    private Task<NodeProcess> StartAsync(params (string Name, string Value)[] variables) =>
+        NodeProcess.StartAsync(NodeSettings.SmallJournal(_directory.File("data")) with
         {
-            ["OTEL_EXPORTER_OTLP_ENDPOINT"] = _receiver.Urls.Single(),
-            ["OTEL_EXPORTER_OTLP_PROTOCOL"] = "http/protobuf",
-            ["OTEL_METRIC_EXPORT_INTERVAL"] = "100",
-        },
-    });
+            NodeId = 7,
+            Variables = new Dictionary<string, string>(
+                variables.Where(static variable => variable.Value.Length > 0)
+                    .Select(static variable => KeyValuePair.Create(variable.Name, variable.Value)))
+            {
+                ["OTEL_EXPORTER_OTLP_ENDPOINT"] = _receiver.Urls.Single(),
+                ["OTEL_EXPORTER_OTLP_PROTOCOL"] = "http/protobuf",
+                ["OTEL_METRIC_EXPORT_INTERVAL"] = "100",
+            },
+        });
 }

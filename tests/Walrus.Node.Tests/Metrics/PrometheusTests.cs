@@ -69,10 +69,12 @@ public sealed class PrometheusTests
         string name = $"Test.{Guid.NewGuid():N}";
         using Meter meter = new(name);
         using PrometheusExporter exporter = new();
-        using MeterProvider provider = Sdk.CreateMeterProviderBuilder().AddMeter(name).AddReader(new BaseExportingMetricReader(exporter)).Build();
+        using MeterProvider provider =
+            Sdk.CreateMeterProviderBuilder().AddMeter(name).AddReader(new BaseExportingMetricReader(exporter)).Build();
         meter.CreateCounter<long>("t.hits").Add(1);
 
-        string?[] texts = await Task.WhenAll(Enumerable.Range(0, 20).Select(_ => Task.Run(() => exporter.ScrapeAsync(CancellationToken.None))));
+        string?[] texts =
+            await Task.WhenAll(Enumerable.Range(0, 20).Select(_ => Task.Run(() => exporter.ScrapeAsync(CancellationToken.None))));
 
         texts.ShouldAllBe(text => text == "# TYPE t_hits_total counter\nt_hits_total 1\n");
     }

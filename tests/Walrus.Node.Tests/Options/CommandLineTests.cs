@@ -42,7 +42,8 @@ public sealed class CommandLineTests
             "--node-id", "7", "--data-dir", "/tmp/x", "--raft-host", "0.0.0.0", "--raft-port", "6100", "--raft-advertise-host", "node7",
             "--client-host", "::1", "--client-port", "0", "--http-host", "localhost", "--http-port", "9000", "--fsync", "200ms",
             "--max-frame-bytes", "2048", "--max-connections", "3", "--idle-frame-timeout", "5s", "--journal-file-bytes", "65536",
-            "--journal-files", "2", "--pack-compression", "zstd:5", "--journal-backend", "io-uring", "--log-file", "walrus.log", "--log-format", "json",
+            "--journal-files", "2", "--pack-compression", "zstd:5", "--journal-backend", "io-uring", "--log-file", "walrus.log",
+            "--log-format", "json",
         ]);
 
         options.NodeId.ShouldBe(new NodeId(7));
@@ -197,7 +198,8 @@ public sealed class CommandLineTests
             Run([], ("WALRUS_MONITOR_CHECK_MS", $"{bound.TotalMilliseconds}")).MonitorInterval.ShouldBe(bound);
         }
 
-        Run([], ("WALRUS_MONITOR_CHECK_MS", $"{Limits.MonitorIntervalMax.TotalMilliseconds + 1}")).MonitorInterval.ShouldBe(Limits.MonitorIntervalDefault);
+        Run([], ("WALRUS_MONITOR_CHECK_MS", $"{Limits.MonitorIntervalMax.TotalMilliseconds + 1}")).MonitorInterval
+            .ShouldBe(Limits.MonitorIntervalDefault);
     }
 
     [Fact]
@@ -231,7 +233,10 @@ public sealed class CommandLineTests
     public void Parse_ClusterFlags_AreTaken()
     {
         NodeOptions options = Run(
-            ["--join", "a:1", "--initial-peer", "b:2", "--initial-peer", "[::1]:3", "--replication-factor", "2", "--acks", "leader", "--node-name", "left"]);
+            [
+                "--join", "a:1", "--initial-peer", "b:2", "--initial-peer", "[::1]:3", "--replication-factor", "2", "--acks", "leader",
+                "--node-name", "left",
+            ]);
 
         options.Join.ShouldBe(new PeerAddress("a", 1));
         options.InitialPeers.ShouldBe([new PeerAddress("b", 2), new PeerAddress("::1", 3)]);
@@ -300,13 +305,18 @@ public sealed class CommandLineTests
 
         (options.SegmentEntriesMax, options.IsSegmentEntriesSet).ShouldBe((1, true));
         options.MonitorInterval.ShouldBe(Limits.MonitorIntervalMin);
-        options.Warnings.ShouldBe(["WALRUS_MAX_SEGMENT_ENTRIES: 0 is too low; using 1.", "WALRUS_MONITOR_CHECK_MS: 1 is too low; using 10."]);
+        options.Warnings.ShouldBe(
+            ["WALRUS_MAX_SEGMENT_ENTRIES: 0 is too low; using 1.", "WALRUS_MONITOR_CHECK_MS: 1 is too low; using 10."]);
     }
 
     [Fact]
     public void Parse_FlagGivenTwice_TheLastOneHolds()
     {
-        NodeOptions options = Run(["--client-port", "1", "--fsync", "each", "--no-http", "--log-file=a", "--client-port", "2", "--fsync=none", "--no-http", "--log-file", "b", "--kafka", "on", "--kafka", "off"]);
+        NodeOptions options = Run(
+        [
+            "--client-port", "1", "--fsync", "each", "--no-http", "--log-file=a", "--client-port", "2", "--fsync=none", "--no-http",
+            "--log-file", "b", "--kafka", "on", "--kafka", "off",
+        ]);
 
         options.Client.Port.ShouldBe(2);
         options.Fsync.ShouldBe(FsyncSchedule.NoFsync);
@@ -360,7 +370,8 @@ public sealed class CommandLineTests
     [Fact]
     public void Parse_EnvironmentNumbers_AreTaken()
     {
-        NodeOptions options = Run([], ("WALRUS_MAX_SEGMENT_ENTRIES", "5"), ("WALRUS_MONITOR_CHECK_MS", "10"), ("WALRUS_DISABLE_IO_URING", "1"));
+        NodeOptions options =
+            Run([], ("WALRUS_MAX_SEGMENT_ENTRIES", "5"), ("WALRUS_MONITOR_CHECK_MS", "10"), ("WALRUS_DISABLE_IO_URING", "1"));
 
         (options.SegmentEntriesMax, options.IsSegmentEntriesSet).ShouldBe((5, true));
         options.MonitorInterval.ShouldBe(TimeSpan.FromMilliseconds(10));
@@ -395,7 +406,10 @@ public sealed class CommandLineTests
     public void Parse_DotNetLevels_WinOverRustLog()
     {
         LogLevels levels = Run(
-            [], ("RUST_LOG", "debug,walrus=info"), ("Logging__LogLevel__Default", "Error"), ("Logging__LogLevel__Walrus", "Trace")).LogLevels;
+            [],
+            ("RUST_LOG", "debug,walrus=info"),
+            ("Logging__LogLevel__Default", "Error"),
+            ("Logging__LogLevel__Walrus", "Trace")).LogLevels;
 
         levels.Minimum.ShouldBe(LogLevel.Error);
         levels.Rules[^1].ShouldBe(("Walrus", LogLevel.Trace));
@@ -417,7 +431,8 @@ public sealed class CommandLineTests
         Run([], ("OTEL_EXPORTER_OTLP_ENDPOINT", "http://localhost:4317"), ("OTEL_SDK_DISABLED", "true")).ExportsOtlp.ShouldBeFalse();
 
     private static NodeOptions Run(string[] args, params (string Name, string Value)[] environment) =>
-        CommandLine.Parse(args, environment.ToDictionary(pair => pair.Name, pair => pair.Value), "0").ShouldBeOfType<OptionsOutcome.Run>().Options;
+        CommandLine.Parse(args, environment.ToDictionary(pair => pair.Name, pair => pair.Value), "0")
+            .ShouldBeOfType<OptionsOutcome.Run>().Options;
 
     private static string Usage(string[] args) =>
         CommandLine.Parse(args, NoEnvironment, "0").ShouldBeOfType<OptionsOutcome.UsageError>().Line;

@@ -18,5 +18,6 @@ public sealed class HelpTests
         }
     }
 
-    private static OptionsOutcome Parse(params string[] args) => CommandLine.Parse(args, new Dictionary<string, string>(StringComparer.Ordinal), "1");
+    private static OptionsOutcome Parse(params string[] args) =>
+        CommandLine.Parse(args, new Dictionary<string, string>(StringComparer.Ordinal), "1");
 }

@@ -21,7 +21,8 @@ public sealed class RolloverMonitorTests
         state.RootElement.GetProperty("last_sealed_entry_offset").GetInt64().ShouldBe(3);
         state.RootElement.GetProperty("sealed_segments").GetRawText().ShouldBe("""{"1":3}""");
         state.RootElement.GetProperty("segment_leaders").GetRawText().ShouldBe("""{"1":1,"2":1}""");
-        (await client.AskAllAsync("FETCH logs 1 2", "FETCH logs 1 3", "FETCH logs 2 0", "FETCH logs 2 1", "FETCH logs 2 2", "FETCH logs 3 0"))
+        (await client.AskAllAsync(
+            "FETCH logs 1 2", "FETCH logs 1 3", "FETCH logs 2 0", "FETCH logs 2 1", "FETCH logs 2 2", "FETCH logs 3 0"))
             .ShouldBe(["OK 3 2", "EMPTY", "OK 1 3", "OK 2 4", "EMPTY", "ERR unknown segment 3 of topic logs"]);
         (await client.AskAllAsync([.. Enumerable.Repeat("GET logs", 6)])).ShouldBe(["OK 0", "OK 1", "OK 2", "OK 3", "OK 4", "EMPTY"]);
     }
@@ -37,8 +38,10 @@ public sealed class RolloverMonitorTests
         (await client.AskAsync("PUT logs 2")).ShouldBe("OK");
         (await client.AskAsync("TRIM logs 1"))!.ShouldStartWith("OK nothing was freed", Case.Sensitive, "it is no way out of a full disk");
         (await client.AskAsync("TRIM logs 2")).ShouldBe("OK");
-        (await client.AskAllAsync("TRIM logs 2", "TRIM logs 1")).ShouldAllBe(answer => answer!.StartsWith("OK nothing was freed"), "what is gone already stays so");
-        (await client.AskAllAsync("GET logs", "GET logs", "FETCH logs 1 0", "FETCH logs 2 0")).ShouldBe(["OK 2", "EMPTY", "ERR unknown segment 1 of topic logs", "OK 1 2"]);
+        (await client.AskAllAsync("TRIM logs 2", "TRIM logs 1"))
+            .ShouldAllBe(answer => answer!.StartsWith("OK nothing was freed"), "what is gone already stays so");
+        (await client.AskAllAsync("GET logs", "GET logs", "FETCH logs 1 0", "FETCH logs 2 0"))
+            .ShouldBe(["OK 2", "EMPTY", "ERR unknown segment 1 of topic logs", "OK 1 2"]);
         (await client.AskAsync("TAKE logs billing")).ShouldNotBeNull().ShouldEndWith("\n2\n");
     }
 
@@ -62,7 +65,8 @@ public sealed class RolloverMonitorTests
         }
 
         using RawConnection after = await node.ConnectAsync();
-        (await after.AskAllAsync("PUT logs 2", "FETCH logs 2 0", "PUT idle 0", "FETCH idle 1 0")).ShouldBe(["OK", "OK 1 2", "OK", "OK 1 0"]);
+        (await after.AskAllAsync("PUT logs 2", "FETCH logs 2 0", "PUT idle 0", "FETCH idle 1 0"))
+            .ShouldBe(["OK", "OK 1 2", "OK", "OK 1 0"]);
         using JsonDocument state = JsonDocument.Parse((await after.AskAsync("STATE logs"))!);
         state.RootElement.GetProperty("current_segment").GetInt32().ShouldBe(2);
         state.RootElement.GetProperty("sealed_segments").GetRawText().ShouldBe("""{"1":2}""");

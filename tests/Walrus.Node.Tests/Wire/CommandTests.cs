@@ -56,7 +56,8 @@ public sealed class CommandTests
         await node.RestartAsync();
         using RawConnection again = await node.ConnectAsync();
         using JsonDocument topics = JsonDocument.Parse((await again.AskAsync("TOPICS"))!);
-        topics.RootElement.GetProperty("topics").EnumerateArray().Select(topic => topic.GetProperty("name").GetString()).ShouldContain(name);
+        topics.RootElement.GetProperty("topics").EnumerateArray()
+            .Select(topic => topic.GetProperty("name").GetString()).ShouldContain(name);
         using JsonDocument groups = JsonDocument.Parse((await again.AskAsync($"GROUPS {name}"))!);
         groups.RootElement.GetProperty("groups").EnumerateArray().Select(group => group.GetString()).ShouldBe([name]);
         (await again.AskAsync($"GET {name}")).ShouldBe("OK 2");
@@ -87,7 +88,8 @@ public sealed class CommandTests
 
         List<string?> answers = await client.AskAllAsync("PUT t 0", "REGISTER t", "PUT t 1", "TOPICS", "GET t");
 
-        answers.ShouldBe(["ERR unknown topic t", "OK", "OK", """{"topics":[{"name":"logs","partitions":1},{"name":"t","partitions":1}]}""", "OK 1"]);
+        answers.ShouldBe(
+            ["ERR unknown topic t", "OK", "OK", """{"topics":[{"name":"logs","partitions":1},{"name":"t","partitions":1}]}""", "OK 1"]);
     }
 
     [Fact]

@@ -72,7 +72,8 @@ public sealed class FrameTests
         await using NodeFixture node = await NodeFixture.StartAsync();
         using RawConnection client = await node.ConnectAsync();
 
-        await client.SendRawAsync([.. BitConverter.GetBytes((uint)length), (byte)'P']); // The first letter tells it from a request of a Kafka client.
+        // The first letter tells it from a request of a Kafka client.
+        await client.SendRawAsync([.. BitConverter.GetBytes((uint)length), (byte)'P']);
 
         (await client.ReceiveAsync())!.ShouldMatch(TooLong);
         (await client.IsClosedByNodeAsync()).ShouldBeTrue();

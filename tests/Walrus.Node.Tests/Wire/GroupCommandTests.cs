@@ -42,7 +42,10 @@ public sealed class GroupCommandTests
         (await client.AskAsync("GET logs")).ShouldBe("OK one", "GET has a cursor of its own");
     }
 
-    /// <summary>A topic that is made anew begins its offsets again, and which of two owners of groups is the later one cannot be told between topics.</summary>
+    /// <summary>
+    /// A topic that is made anew begins its offsets again, and which of two owners of groups is the later one cannot be told between
+    /// topics.
+    /// </summary>
     [Fact]
     public async Task Ack_WithAReceiptOfAFormerTopicOfThatName_IsLateAndLeavesTheEntry()
     {

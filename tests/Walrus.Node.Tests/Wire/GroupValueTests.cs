@@ -3,7 +3,10 @@ using Walrus.Protocol;
 
 namespace Walrus.Node.Tests.Wire;
 
-/// <summary>What consumers get over real sockets while others seek, give entries back and vanish with answers that they have not read: each entry has its own bytes.</summary>
+/// <summary>
+/// What consumers get over real sockets while others seek, give entries back and vanish with answers that they have not read: each entry
+/// has its own bytes.
+/// </summary>
 public sealed class GroupValueTests
 {
     private const int Entries = 400;
@@ -16,10 +19,12 @@ public sealed class GroupValueTests
         await using NodeFixture node = await NodeFixture.StartAsync();
         using (RawConnection producer = await node.ConnectAsync())
         {
-            (await producer.AskAllAsync([.. Enumerable.Range(0, Entries).Select(offset => $"PUT logs {Payload(offset)}")])).ShouldAllBe(answer => answer == "OK");
+            (await producer.AskAllAsync([.. Enumerable.Range(0, Entries).Select(offset => $"PUT logs {Payload(offset)}")]))
+                .ShouldAllBe(answer => answer == "OK");
         }
 
-        int[] seen = await Task.WhenAll(Enumerable.Range(1, Consumers).Select(seed => Task.Run(() => ConsumeAsync(node, new Random(seed)))));
+        int[] seen =
+            await Task.WhenAll(Enumerable.Range(1, Consumers).Select(seed => Task.Run(() => ConsumeAsync(node, new Random(seed)))));
         seen.ShouldAllBe(entries => entries > Turns);
     }
 

@@ -10,8 +10,10 @@ public sealed class TranscriptTests
     [Fact]
     public async Task Requests_OfEveryCommand_GetTheAnswersOfTheTranscript()
     {
-        await using NodeFixture node = await NodeFixture.StartAsync(new NodeOptions { NodeId = new NodeId(7), MonitorInterval = TimeSpan.FromMilliseconds(10) });
+        await using NodeFixture node =
+            await NodeFixture.StartAsync(new NodeOptions { NodeId = new NodeId(7), MonitorInterval = TimeSpan.FromMilliseconds(10) });
         using RawConnection client = await node.ConnectAsync();
-        await Transcript.CheckAsync(RepositoryFile.PathOf("tests/Walrus.Node.Tests/Wire/protocol.txt"), new Transcript(client.AskAsync).PlayAsync);
+        await Transcript.CheckAsync(
+            RepositoryFile.PathOf("tests/Walrus.Node.Tests/Wire/protocol.txt"), new Transcript(client.AskAsync).PlayAsync);
     }
 }

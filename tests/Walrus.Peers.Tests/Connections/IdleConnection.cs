@@ -4,7 +4,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Walrus.Peers.Tests.Connections;
 
 /// <summary>Takes every frame and does nothing with it.</summary>
-internal sealed class IdleConnection(IDuplexPipe transport, PeerLane lane, PeerContext context) : FrameConnection(transport, TestNode.Options(2).Identity, lane, context)
+internal sealed class IdleConnection(IDuplexPipe transport, PeerLane lane, PeerContext context)
+    : FrameConnection(transport, TestNode.Options(2).Identity, lane, context)
 {
     /// <summary>Released for each frame.</summary>
     public SemaphoreSlim Taken { get; } = new(0);

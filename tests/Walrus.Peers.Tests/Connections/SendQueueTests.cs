@@ -51,7 +51,9 @@ public sealed class SendQueueTests
         Random random = new(3);
         for (int i = 0; i < 1000; i++)
         {
-            queue.TryAdd(Header, new PeerPayload(BitConverter.GetBytes(i), new byte[random.Next(10) == 0 ? Limits.PeerSendChunkBytes : random.Next(500)]));
+            queue.TryAdd(
+                Header,
+                new PeerPayload(BitConverter.GetBytes(i), new byte[random.Next(10) == 0 ? Limits.PeerSendChunkBytes : random.Next(500)]));
         }
 
         List<int> numbers = [];
@@ -182,7 +184,8 @@ public sealed class SendQueueTests
 
     private static SendOutcome Add(SendQueue queue, int number) => queue.TryAdd(Header, BitConverter.GetBytes(number));
 
-    private static Task<SendOutcome> AddAsync(SendQueue queue, int number) => queue.AddAsync(Header, BitConverter.GetBytes(number), CancellationToken.None).AsTask();
+    private static Task<SendOutcome> AddAsync(SendQueue queue, int number) =>
+        queue.AddAsync(Header, BitConverter.GetBytes(number), CancellationToken.None).AsTask();
 
     private static List<int> TakeAll(SendQueue queue)
     {

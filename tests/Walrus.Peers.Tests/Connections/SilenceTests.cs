@@ -64,8 +64,11 @@ public sealed class SilenceTests : IDisposable
     [Fact]
     public async Task Connection_WhosePeerIsAliveButTakesNothing_IsGivenUpInTheEnd()
     {
-        _frames.Queue.TryAdd(new FrameHeader(FrameKind.Message), new PeerPayload(new byte[Limits.PeerFlushBytes])).ShouldBe(SendOutcome.Queued);
-        for (TimeSpan passed = TimeSpan.Zero; passed < Limits.PeerStuckMax - Limits.PeerKeepAliveDefault; passed += Limits.PeerKeepAliveDefault)
+        _frames.Queue.TryAdd(new FrameHeader(FrameKind.Message), new PeerPayload(new byte[Limits.PeerFlushBytes]))
+            .ShouldBe(SendOutcome.Queued);
+        for (TimeSpan passed = TimeSpan.Zero;
+            passed < Limits.PeerStuckMax - Limits.PeerKeepAliveDefault;
+            passed += Limits.PeerKeepAliveDefault)
         {
             await HearAsync();
         }
@@ -85,9 +88,12 @@ public sealed class SilenceTests : IDisposable
     [Fact]
     public async Task Connection_WhosePeerTakesNothing_IsGivenUpAlsoByAProcessThatPausesNowAndThen()
     {
-        _frames.Queue.TryAdd(new FrameHeader(FrameKind.Message), new PeerPayload(new byte[Limits.PeerFlushBytes])).ShouldBe(SendOutcome.Queued);
+        _frames.Queue.TryAdd(new FrameHeader(FrameKind.Message), new PeerPayload(new byte[Limits.PeerFlushBytes]))
+            .ShouldBe(SendOutcome.Queued);
         _ = await _out.Reader.ReadAsync().Soon(); // From here on the writer waits for a reader to take it.
-        for (TimeSpan passed = TimeSpan.Zero; passed < Limits.PeerStuckMax * 1.5 && _frames.Reason == LinkEndReason.None; passed += Limits.PeerKeepAliveDefault)
+        for (TimeSpan passed = TimeSpan.Zero;
+            passed < Limits.PeerStuckMax * 1.5 && _frames.Reason == LinkEndReason.None;
+            passed += Limits.PeerKeepAliveDefault)
         {
             await HearAsync();
             if (passed.Ticks % (Limits.PeerStuckMax / 2).Ticks == 0)

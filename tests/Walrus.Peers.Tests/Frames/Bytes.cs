@@ -13,7 +13,9 @@ internal static class Bytes
         return bytes;
     }
 
-    /// <summary>An annotated dump of docs/internals/formats/golden: hexadecimal bytes, <c>78*100</c> for a repeated one, <c>#</c> begins a comment.</summary>
+    /// <summary>
+    /// An annotated dump of docs/internals/formats/golden: hexadecimal bytes, <c>78*100</c> for a repeated one, <c>#</c> begins a comment.
+    /// </summary>
     public static byte[] Golden(string name)
     {
         List<byte> bytes = [];

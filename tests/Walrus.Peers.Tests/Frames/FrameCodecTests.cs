@@ -28,7 +28,8 @@ public sealed class FrameCodecTests
              select (header, head, body, cuts)).ToArbitrary(),
             sample =>
             {
-                byte[] bytes = [.. Bytes.Of(sample.header, new PeerPayload(sample.head, sample.body)), .. Bytes.Of(new FrameHeader(FrameKind.Ping))];
+                byte[] bytes =
+                    [.. Bytes.Of(sample.header, new PeerPayload(sample.head, sample.body)), .. Bytes.Of(new FrameHeader(FrameKind.Ping))];
                 ReadOnlySequence<byte> buffer = Pieces.Of(bytes, sample.cuts);
 
                 FrameCodec.TryRead(ref buffer, 1000, out Frame frame).ShouldBe(FrameStatus.Frame);
@@ -49,7 +50,9 @@ public sealed class FrameCodecTests
              select (Bytes: magic ? [.. "WLP\u0001"u8.ToArray(), .. bytes] : bytes, cuts)).ToArbitrary(),
             sample =>
             {
-                ReadOnlySequence<byte> buffer = sample.Bytes.Length == 0 ? ReadOnlySequence<byte>.Empty : Pieces.Of(sample.Bytes, sample.cuts);
+                ReadOnlySequence<byte> buffer = sample.Bytes.Length == 0
+                    ? ReadOnlySequence<byte>.Empty
+                    : Pieces.Of(sample.Bytes, sample.cuts);
                 FrameCodec.TryRead(ref buffer, 1000, out _).ShouldNotBe(FrameStatus.Frame);
             }).ShouldHold();
 

@@ -29,7 +29,8 @@ public sealed class AuthenticationTests
     {
         await using TestNode server = Start(1, Required);
         using RawPeer first = await RawPeer.ConnectAsync(server.Address);
-        byte[] proof = Bytes.Of(new FrameHeader(FrameKind.Proof), new MembershipProof(Required.Secret, Hello).Respond(await GreetAsync(first))!);
+        byte[] proof =
+            Bytes.Of(new FrameHeader(FrameKind.Proof), new MembershipProof(Required.Secret, Hello).Respond(await GreetAsync(first))!);
         await first.SendAsync(proof);
         (await first.ReceiveAsync()).Header.Kind.ShouldBe(FrameKind.Welcome);
 

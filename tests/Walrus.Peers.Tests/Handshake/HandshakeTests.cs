@@ -186,7 +186,9 @@ public sealed class HandshakeTests
         Should.Throw<InvalidOperationException>(node.Network.Start);
     }
 
-    /// <summary>A listener fires the token of a connection as soon as the caller has ended its direction, whatever of it was not read by then.</summary>
+    /// <summary>
+    /// A listener fires the token of a connection as soon as the caller has ended its direction, whatever of it was not read by then.
+    /// </summary>
     [Fact]
     public async Task Caller_ThatEndsItsSideBehindRubbish_IsRefusedForTheRubbish()
     {

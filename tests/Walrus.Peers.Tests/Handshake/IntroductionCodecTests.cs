@@ -10,9 +10,15 @@ public sealed class IntroductionCodecTests
     public void TryRead_WhatWriteWrote_IsTheSame()
     {
         Read(IntroductionCodec.Write(GoldenFrames.Hello)).ShouldBe(GoldenFrames.Hello);
-        Introduction guest = GoldenFrames.Hello with { Identity = new PeerIdentity(ClusterId.None, NodeId.None, new Incarnation(0), new PeerAddress("::1", 1)) };
+        Introduction guest = GoldenFrames.Hello with
+        {
+            Identity = new PeerIdentity(ClusterId.None, NodeId.None, new Incarnation(0), new PeerAddress("::1", 1)),
+        };
         Read(IntroductionCodec.Write(guest)).ShouldBe(guest);
-        Introduction longest = GoldenFrames.Hello with { Identity = GoldenFrames.Hello.Identity with { Advertised = new PeerAddress(new string('h', Limits.PeerHostCharsMax), 65535) } };
+        Introduction longest = GoldenFrames.Hello with
+        {
+            Identity = GoldenFrames.Hello.Identity with { Advertised = new PeerAddress(new string('h', Limits.PeerHostCharsMax), 65535) },
+        };
         Read(IntroductionCodec.Write(longest)).ShouldBe(longest);
     }
 

@@ -24,7 +24,8 @@ public sealed class PeerRosterTests
     [Fact]
     public void JudgeHello_OfAnotherCluster_IsRefusedWithBothNames()
     {
-        Verdict verdict = _roster.ValidateHello(Hello(Identity(2) with { Cluster = new ClusterId(new Guid("12345678-0000-0000-0000-000000000000")) }), NotConnected);
+        Verdict verdict = _roster.ValidateHello(
+            Hello(Identity(2) with { Cluster = new ClusterId(new Guid("12345678-0000-0000-0000-000000000000")) }), NotConnected);
         verdict.Refusal.ShouldBe(WrongCluster);
         verdict.Text.ShouldContain("12345678");
         verdict.Text.ShouldContain(Own.Cluster.ToString());
@@ -124,15 +125,18 @@ public sealed class PeerRosterTests
     [Fact]
     public void JudgeWelcome_AVersionThatIsNotOurs_IsRefused()
     {
-        _roster.ValidateWelcome(Welcome(Identity(2)) with { Versions = new VersionRange(5, 5) }, new NodeId(2), NotConnected).Refusal.ShouldBe(HandshakeError.Version);
-        _roster.ValidateWelcome(Welcome(Identity(2)) with { Versions = new VersionRange(3, 4) }, new NodeId(2), NotConnected).Refusal.ShouldBe(HandshakeError.Version);
+        _roster.ValidateWelcome(Welcome(Identity(2)) with { Versions = new VersionRange(5, 5) }, new NodeId(2), NotConnected).Refusal
+            .ShouldBe(HandshakeError.Version);
+        _roster.ValidateWelcome(Welcome(Identity(2)) with { Versions = new VersionRange(3, 4) }, new NodeId(2), NotConnected).Refusal
+            .ShouldBe(HandshakeError.Version);
     }
 
     private static bool Connected(NodeId node) => true;
 
     private static bool NotConnected(NodeId node) => false;
 
-    private static PeerIdentity Identity(int node, int incarnation = 1) => new(TestNode.Cluster, new NodeId(node), new Incarnation(incarnation), new PeerAddress("host", node > 60_000 ? 1 : node));
+    private static PeerIdentity Identity(int node, int incarnation = 1) =>
+        new(TestNode.Cluster, new NodeId(node), new Incarnation(incarnation), new PeerAddress("host", node > 60_000 ? 1 : node));
 
     private static Introduction Hello(PeerIdentity identity) => new(new VersionRange(2, 4), PeerLane.Urgent, identity, new NodeId(1));
 

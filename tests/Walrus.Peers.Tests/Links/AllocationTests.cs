@@ -19,7 +19,9 @@ public sealed class AllocationTests
         Skip.If(
             typeof(PeerNetwork).Assembly.GetCustomAttribute<DebuggableAttribute>()?.IsJITOptimizerDisabled ?? false,
             "Without optimisation every asynchronous method allocates its state.");
-        Skip.If(Environment.ProcessorCount == 1, "With one processor each message wakes its reader by itself, and the pool's queue takes an object for that.");
+        Skip.If(
+            Environment.ProcessorCount == 1,
+            "With one processor each message wakes its reader by itself, and the pool's queue takes an object for that.");
         MemoryNetwork memory = new();
         await using TestNode a = TestNode.InMemory(memory, TestNode.Options(1));
         await using TestNode b = TestNode.InMemory(memory, TestNode.Options(2));

@@ -5,7 +5,8 @@ namespace Walrus.Peers.Tests.Links;
 /// <summary>Nodes without an id, which ask before they belong to the cluster.</summary>
 public sealed class GuestTests : IAsyncLifetime
 {
-    private static readonly PeerOptions Options = new() { Identity = new PeerIdentity(ClusterId.None, NodeId.None, new Incarnation(0), new PeerAddress("10.0.0.9", 9)) };
+    private static readonly PeerOptions Options =
+        new() { Identity = new PeerIdentity(ClusterId.None, NodeId.None, new Incarnation(0), new PeerAddress("10.0.0.9", 9)) };
     private static readonly TimeSpan Long = TimeSpan.FromMinutes(1);
 
     private readonly MemoryNetwork _memory = new();
@@ -17,7 +18,11 @@ public sealed class GuestTests : IAsyncLifetime
         _open = TestNode.InMemory(_memory, TestNode.Options(1) with { TakesGuests = true });
         _closed = TestNode.InMemory(_memory, TestNode.Options(2));
         _open.Services
-            .OnGuestRequest(Normal, Kind, Request((question, _) => ValueTask.FromResult(PeerReply.Answer(new[] { (byte)question.From.Node.Value, question.Payload.Span[0] }))))
+            .OnGuestRequest(
+                Normal,
+                Kind,
+                Request((question, _) =>
+                    ValueTask.FromResult(PeerReply.Answer(new[] { (byte)question.From.Node.Value, question.Payload.Span[0] }))))
             .OnRequest(Normal, SecondKind, Echo);
         _open.Network.Start();
         _closed.Network.Start();
@@ -60,7 +65,8 @@ public sealed class GuestTests : IAsyncLifetime
     public void Guest_WithAName_IsRefused() =>
         Should.Throw<ArgumentException>(() => new BootstrapClient(TestNode.Options(1), _memory, TimeProvider.System));
 
-    private Task<(PeerResponse Answer, PeerIdentity? Member)> AskAsync(TestNode node, MessageKind kind, Action<HandshakeError, string>? unreached = null) =>
+    private Task<(PeerResponse Answer, PeerIdentity? Member)> AskAsync(
+        TestNode node, MessageKind kind, Action<HandshakeError, string>? unreached = null) =>
         new BootstrapClient(Options, _memory, TimeProvider.System)
             .AskAsync(node.Address, Normal, kind, new byte[] { 7 }, Long, unreached ?? ((_, _) => { }), CancellationToken.None).Soon();
 }

@@ -50,7 +50,11 @@ public sealed class MessageTests : IAsyncLifetime
         byte[] body = new byte[300_000];
 
         // More than queue, socket buffers and inbox together.
-        Task<SendOutcome>[] sends = [.. Enumerable.Range(0, 100).Select(i => link.SendAsync(Bulk, Kind, new PeerPayload(BitConverter.GetBytes(i), body), CancellationToken.None).AsTask())];
+        Task<SendOutcome>[] sends =
+        [
+            .. Enumerable.Range(0, 100)
+            .Select(i => link.SendAsync(Bulk, Kind, new PeerPayload(BitConverter.GetBytes(i), body), CancellationToken.None).AsTask()),
+        ];
 
         for (int i = 0; i < 100; i++)
         {

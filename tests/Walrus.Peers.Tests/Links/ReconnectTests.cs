@@ -84,7 +84,8 @@ public sealed class ReconnectTests
         }
 
         _memory.CutAll();
-        (await a.Recorder.EndedAsync(PeerLane.Normal)).Lost.ShouldBeGreaterThan(20); // What the queue holds, less what an inbox may have taken meanwhile.
+        // What the queue holds, less what an inbox may have taken meanwhile.
+        (await a.Recorder.EndedAsync(PeerLane.Normal)).Lost.ShouldBeGreaterThan(20);
         gate.SetResult();
     }
 
@@ -93,7 +94,8 @@ public sealed class ReconnectTests
     {
         await using TestNode a = TestNode.InMemory(_memory, TestNode.Options(1));
         await using TestNode b = TestNode.InMemory(_memory, TestNode.Options(2));
-        _memory.Unlisten(a.Address.ToEndPoint()); // Else the second calls back at some time, and moves the link to where it says that it is.
+        // Else the second calls back at some time, and moves the link to where it says that it is.
+        _memory.Unlisten(a.Address.ToEndPoint());
         a.Network.Start();
         b.Network.Start();
         PeerLink link = await a.DialAsync(b);
@@ -120,7 +122,8 @@ public sealed class ReconnectTests
         _memory.Unlisten(b.Address.ToEndPoint());
         await b.DisposeAsync();
         PeerOptions options = TestNode.Options(2, incarnation: 2);
-        await using TestNode moved = TestNode.InMemory(_memory, options with { Identity = options.Identity with { Advertised = new PeerAddress("10.9.9.9", 9) } });
+        await using TestNode moved =
+            TestNode.InMemory(_memory, options with { Identity = options.Identity with { Advertised = new PeerAddress("10.9.9.9", 9) } });
         moved.Network.Start();
 
         await moved.DialAsync(a);
@@ -226,7 +229,10 @@ public sealed class ReconnectTests
         (await peer.ReceiveAsync(takesPings: true)).Header.ShouldBe(new FrameHeader(FrameKind.Ping));
     }
 
-    /// <summary>The others bear more silence by themselves, but who waits for answers on them must not wait any longer than the peer counts as there.</summary>
+    /// <summary>
+    /// The others bear more silence by themselves, but who waits for answers on them must not wait any longer than the peer counts as
+    /// there.
+    /// </summary>
     [Fact]
     public async Task Silence_OnTheUrgentLane_EndsTheOthersWithIt()
     {
@@ -339,7 +345,10 @@ public sealed class ReconnectTests
         await SendUntilItArrivesAsync(link, b.Recorder).Soon();
     }
 
-    /// <summary>Lets time pass until a task completes, no faster than the node works: each time its one connection, of the normal lane, says that it is alive, and that has to leave first.</summary>
+    /// <summary>
+    /// Lets time pass until a task completes, no faster than the node works: each time its one connection, of the normal lane, says that it
+    /// is alive, and that has to leave first.
+    /// </summary>
     private static async Task PassUntilAsync(Task ended, ManualTime time, Counters counters)
     {
         for (int pings = 1; !ended.IsCompleted; pings++)
@@ -364,6 +373,7 @@ public sealed class ReconnectTests
 
     private static async Task AskAsync(PeerLink link, PeerChannel channel)
     {
-        using PeerResponse answer = await link.RequestAsync(channel, Kind, PeerPayload.Empty, Limits.PeerWaitMax, CancellationToken.None).Soon();
+        using PeerResponse answer =
+            await link.RequestAsync(channel, Kind, PeerPayload.Empty, Limits.PeerWaitMax, CancellationToken.None).Soon();
     }
 }

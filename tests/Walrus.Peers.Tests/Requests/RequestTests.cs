@@ -34,9 +34,11 @@ public sealed class RequestTests : IAsyncLifetime
     [Fact]
     public async Task Request_TheHandlerRefuses_CodeAndTextArrive()
     {
-        _b.Services.OnRequest(Normal, Kind, Request((_, _) => ValueTask.FromResult(PeerReply.Refuse(new PeerErrorCode(300), "not the leader"))));
+        _b.Services.OnRequest(
+            Normal, Kind, Request((_, _) => ValueTask.FromResult(PeerReply.Refuse(new PeerErrorCode(300), "not the leader"))));
         using PeerResponse answer = await AskAsync();
-        (answer.Outcome, answer.Code.Value, answer.Text, answer.IsOutcomeUnknown).ShouldBe((PeerOutcome.Refused, (ushort)300, "not the leader", false));
+        (answer.Outcome, answer.Code.Value, answer.Text, answer.IsOutcomeUnknown)
+            .ShouldBe((PeerOutcome.Refused, (ushort)300, "not the leader", false));
         Should.Throw<ArgumentOutOfRangeException>(() => PeerReply.Refuse(new PeerErrorCode(255), ""));
     }
 
@@ -78,7 +80,11 @@ public sealed class RequestTests : IAsyncLifetime
     public async Task Message_TheHandlerThrows_TheNextOneIsHandled()
     {
         int calls = 0;
-        _b.Services.OnMessage(Normal, Kind, Message((message, stop) => ++calls == 1 ? throw new InvalidOperationException("boom") : _b.Recorder.HandleAsync(message, stop)));
+        _b.Services.OnMessage(
+            Normal,
+            Kind,
+            Message((message, stop) =>
+                ++calls == 1 ? throw new InvalidOperationException("boom") : _b.Recorder.HandleAsync(message, stop)));
         PeerLink link = await StartAsync();
         link.TrySend(Normal, Kind, new byte[] { 1 });
         link.TrySend(Normal, Kind, new byte[] { 2 });
@@ -108,7 +114,8 @@ public sealed class RequestTests : IAsyncLifetime
         using PeerResponse answer = await asking.Soon();
         (answer.Outcome, answer.IsOutcomeUnknown).ShouldBe((PeerOutcome.TimedOut, true));
         await cancelled.Task.Soon();
-        (await link.RequestAsync(Normal, SecondKind, PeerPayload.Empty, Second, CancellationToken.None).Soon()).IsAnswered.ShouldBeTrue(); // The late refusal harms nobody.
+        // The late refusal harms nobody.
+        (await link.RequestAsync(Normal, SecondKind, PeerPayload.Empty, Second, CancellationToken.None).Soon()).IsAnswered.ShouldBeTrue();
     }
 
     [Fact]
@@ -229,7 +236,8 @@ public sealed class RequestTests : IAsyncLifetime
     public async Task Request_TimeoutOutOfRange_Throws()
     {
         PeerLink link = await StartAsync();
-        await Should.ThrowAsync<ArgumentOutOfRangeException>(async () => await link.RequestAsync(Normal, Kind, PeerPayload.Empty, TimeSpan.Zero, CancellationToken.None));
+        await Should.ThrowAsync<ArgumentOutOfRangeException>(async () =>
+            await link.RequestAsync(Normal, Kind, PeerPayload.Empty, TimeSpan.Zero, CancellationToken.None));
         await Should.ThrowAsync<ArgumentOutOfRangeException>(
             async () => await link.RequestAsync(Normal, Kind, PeerPayload.Empty, Limits.PeerWaitMax + Second, CancellationToken.None));
     }

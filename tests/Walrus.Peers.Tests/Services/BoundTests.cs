@@ -81,13 +81,18 @@ public sealed class BoundTests : IAsyncLifetime
     }
 
     [Fact]
-    public Task Requests_MoreThanMayBeInFlight_AreRefusedBeforeTheyAreSent() => Task.Run(async () => // xunit's context takes its time with thousands of continuations.
+    // xunit's context takes its time with thousands of continuations.
+    public Task Requests_MoreThanMayBeInFlight_AreRefusedBeforeTheyAreSent() => Task.Run(async () =>
     {
         PeerLink link = await _a.DialAsync(_b);
         Task<PeerResponse>[] waiting =
-            [.. Enumerable.Range(0, Limits.PeerRequestsInFlightMax).Select(_ => link.RequestAsync(Normal, SecondKind, PeerPayload.Empty, Limits.PeerWaitMax, CancellationToken.None).AsTask())];
+            [
+                .. Enumerable.Range(0, Limits.PeerRequestsInFlightMax)
+                .Select(_ => link.RequestAsync(Normal, SecondKind, PeerPayload.Empty, Limits.PeerWaitMax, CancellationToken.None).AsTask()),
+            ];
 
-        (await link.RequestAsync(Normal, SecondKind, PeerPayload.Empty, Limits.PeerWaitMax, CancellationToken.None).Soon()).Outcome.ShouldBe(PeerOutcome.QueueFull);
+        (await link.RequestAsync(Normal, SecondKind, PeerPayload.Empty, Limits.PeerWaitMax, CancellationToken.None).Soon()).Outcome
+            .ShouldBe(PeerOutcome.QueueFull);
         _gate.SetResult();
         (await Task.WhenAll(waiting).Soon()).Count(answer => answer.IsAnswered).ShouldBe(waiting.Length);
     });
@@ -162,7 +167,8 @@ public sealed class BoundTests : IAsyncLifetime
         node.Network.Start();
         using RawPeer peer = await RawPeer.WelcomedAsync(node);
         await peer.SendAsync([.. Enumerable.Range(1, Limits.PeerRequestsInFlightMax + 1)
-            .Select(number => Bytes.Of(new FrameHeader(FrameKind.Request, Normal.Number, Kind.Value, (ulong)number), BitConverter.GetBytes(number)))]);
+            .Select(number =>
+                Bytes.Of(new FrameHeader(FrameKind.Request, Normal.Number, Kind.Value, (ulong)number), BitConverter.GetBytes(number)))]);
 
         Frame refusal = await peer.ReceiveAsync();
         (refusal.Header.Kind, refusal.Header.Code).ShouldBe((FrameKind.Refusal, PeerErrorCode.Busy.Value));
@@ -191,7 +197,11 @@ public sealed class BoundTests : IAsyncLifetime
         }));
         node.Network.Start();
         using RawPeer peer = await RawPeer.WelcomedAsync(node);
-        Task sending = peer.SendAsync([.. Enumerable.Range(1, Requests).Select(number => Bytes.Of(new FrameHeader(FrameKind.Request, Normal.Number, Kind.Value, (ulong)number), payload))]);
+        Task sending = peer.SendAsync(
+        [
+            .. Enumerable.Range(1, Requests)
+            .Select(number => Bytes.Of(new FrameHeader(FrameKind.Request, Normal.Number, Kind.Value, (ulong)number), payload)),
+        ]);
 
         // Only now it begins to read: until then answers pile up, and with them requests.
         await started.Task.Soon();
@@ -216,7 +226,11 @@ public sealed class BoundTests : IAsyncLifetime
         node.Network.Start();
         using (RawPeer peer = await RawPeer.WelcomedAsync(node))
         {
-            await peer.SendAsync([.. Enumerable.Range(1, 3).Select(number => Bytes.Of(new FrameHeader(FrameKind.Request, Normal.Number, Kind.Value, (ulong)number), new byte[1]))]);
+            await peer.SendAsync(
+            [
+                .. Enumerable.Range(1, 3)
+                .Select(number => Bytes.Of(new FrameHeader(FrameKind.Request, Normal.Number, Kind.Value, (ulong)number), new byte[1])),
+            ]);
             await handler.Asked.Task.Soon();
         }
 

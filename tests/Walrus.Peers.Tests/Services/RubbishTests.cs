@@ -39,7 +39,8 @@ public sealed class RubbishTests : IAsyncLifetime, IDisposable
     [InlineData("bad_header")]
     public async Task Frame_Spoilt_EndsTheConnection(string reason)
     {
-        byte[] bytes = Bytes.Of(new FrameHeader(FrameKind.Message, Normal.Number, Kind.Value), new byte[reason == "too_long" ? 100_001 : 10]);
+        byte[] bytes =
+            Bytes.Of(new FrameHeader(FrameKind.Message, Normal.Number, Kind.Value), new byte[reason == "too_long" ? 100_001 : 10]);
         switch (reason)
         {
             case "bad_magic":
@@ -120,7 +121,9 @@ public sealed class RubbishTests : IAsyncLifetime, IDisposable
     public async Task Message_WithoutAHandler_IsDroppedAndCounted()
     {
         using RawPeer peer = await RawPeer.WelcomedAsync(_node);
-        await peer.SendAsync(Bytes.Of(new FrameHeader(FrameKind.Message, 999, 1)), Bytes.Of(new FrameHeader(FrameKind.Message, Normal.Number, Kind.Value), new byte[] { 1 }));
+        await peer.SendAsync(
+            Bytes.Of(new FrameHeader(FrameKind.Message, 999, 1)),
+            Bytes.Of(new FrameHeader(FrameKind.Message, Normal.Number, Kind.Value), new byte[] { 1 }));
         (await _node.Recorder.MessageAsync()).ShouldBe([1]);
         _counters["messages.unhandled"].ShouldBe(1);
     }
@@ -129,7 +132,11 @@ public sealed class RubbishTests : IAsyncLifetime, IDisposable
     public async Task Messages_LastOnesBeforeAnOrderlyClose_AreHandled()
     {
         using RawPeer peer = await RawPeer.WelcomedAsync(_node);
-        await peer.SendAsync([.. Enumerable.Range(0, 100).Select(i => Bytes.Of(new FrameHeader(FrameKind.Message, Normal.Number, Kind.Value), new[] { (byte)i }))]);
+        await peer.SendAsync(
+        [
+            .. Enumerable.Range(0, 100)
+            .Select(i => Bytes.Of(new FrameHeader(FrameKind.Message, Normal.Number, Kind.Value), new[] { (byte)i })),
+        ]);
         peer.FinishSending();
         for (int i = 0; i < 100; i++)
         {

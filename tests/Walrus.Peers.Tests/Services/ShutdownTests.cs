@@ -35,7 +35,8 @@ public sealed class ShutdownTests
         PeerOutcome later;
         do
         {
-            using PeerResponse answer = await link.RequestAsync(Normal, SecondKind, PeerPayload.Empty, Second, CancellationToken.None).Soon();
+            using PeerResponse answer =
+                await link.RequestAsync(Normal, SecondKind, PeerPayload.Empty, Second, CancellationToken.None).Soon();
             later = answer.Outcome; // Until the stop has come that far.
         }
         while (later == PeerOutcome.Answered);

@@ -2,7 +2,9 @@ using Walrus.Simulation.Cluster;
 
 namespace Walrus.Simulation.Tests.Cluster;
 
-/// <summary>A simulator that finds nothing proves nothing: each deliberate mistake must be found within a bounded number of seeds.</summary>
+/// <summary>
+/// A simulator that finds nothing proves nothing: each deliberate mistake must be found within a bounded number of seeds.
+/// </summary>
 public sealed class ClusterMistakeTests
 {
     private const string SeedsMax = "300";

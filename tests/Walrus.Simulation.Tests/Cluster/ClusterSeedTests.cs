@@ -8,10 +8,12 @@ namespace Walrus.Simulation.Tests.Cluster;
 public sealed class ClusterSeedTests
 {
     /// <summary>
-    /// <c>WALRUS_SIMULATION_SEEDS</c>: seeds of one run. The deliberate mistakes are all found within the first 110, and what a seed below 5,000 has found in the product has a test of its own;
-    /// <c>make test-all</c> runs those and some that nobody has run yet.
+    /// <c>WALRUS_SIMULATION_SEEDS</c>: seeds of one run. The deliberate mistakes are all found within the first 110, and what a seed below
+    /// 5,000 has found in the product has a test of its own; <c>make test-all</c> runs those and some that nobody has run yet.
     /// </summary>
-    private static readonly int SeedCount = Environment.GetEnvironmentVariable("WALRUS_SIMULATION_SEEDS") is { Length: > 0 } text ? int.Parse(text, NumberStyles.None, CultureInfo.InvariantCulture) : 110;
+    private static readonly int SeedCount = Environment.GetEnvironmentVariable("WALRUS_SIMULATION_SEEDS") is { Length: > 0 } text
+        ? int.Parse(text, NumberStyles.None, CultureInfo.InvariantCulture)
+        : 110;
 
     /// <summary>First seeds and counts. A test has at most 500, because one that takes ten minutes counts as hung.</summary>
     public static TheoryData<int, int> Stretches()
@@ -37,7 +39,8 @@ public sealed class ClusterSeedTests
     [MemberData(nameof(Stretches))]
     public async Task Seeds_AllOfThem_StaySafeAndGetOn(int first, int count)
     {
-        FleetReport report = await ClusterProgram.Fleet().RunAsync(first, count, nameof(Mistake), Environment.ProcessorCount, CancellationToken.None);
+        FleetReport report =
+            await ClusterProgram.Fleet().RunAsync(first, count, nameof(Mistake), Environment.ProcessorCount, CancellationToken.None);
 
         report.Failures.ShouldBeEmpty("tell one with: make simulate-cluster SEED=n");
         report.Seeds.ShouldBe(count);
@@ -60,7 +63,10 @@ public sealed class ClusterSeedTests
     public async Task Seed_ThatFoundAFault_EndsWell(int seed) =>
         (await ClusterProgram.Fleet().AskAsync("cluster-work", $"{seed}", "1", "1", nameof(Mistake))).TrimEnd().ShouldEndWith("ok");
 
-    /// <summary>The last word of a line is how it ended, the one before is a hash of every choice that was made. In 5 a disk is lost, in 64 some bits flip.</summary>
+    /// <summary>
+    /// The last word of a line is how it ended, the one before is a hash of every choice that was made. In 5 a disk is lost, in 64 some
+    /// bits flip.
+    /// </summary>
     [Theory]
     [InlineData(5)]
     [InlineData(23)]

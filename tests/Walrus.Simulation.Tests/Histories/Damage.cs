@@ -2,14 +2,19 @@ using Walrus.Testing.Histories;
 
 namespace Walrus.Simulation.Tests.Histories;
 
-/// <summary>Ways to spoil a correct history so that no log and cursor can have given its answers. Each returns null where the history has nothing to spoil in that way.</summary>
+/// <summary>
+/// Ways to spoil a correct history so that no log and cursor can have given its answers. Each returns null where the history has nothing to
+/// spoil in that way.
+/// </summary>
 internal static class Damage
 {
     /// <summary>An acknowledged entry is missing in every reading.</summary>
     public static History? Lose(History history, Random random)
     {
         History bare = Bare(history);
-        return Pick(bare, random, IsAcknowledged) is { } append ? InReadings(bare, log => [.. log.Where(value => value != append.Values[0])]) : null;
+        return Pick(bare, random, IsAcknowledged) is { } append
+            ? InReadings(bare, log => [.. log.Where(value => value != append.Values[0])])
+            : null;
     }
 
     /// <summary>An entry is there once more, at the end.</summary>
@@ -23,12 +28,15 @@ internal static class Damage
     public static History? Reorder(History history, Random random)
     {
         History bare = Bare(history);
-        if (Pick(bare, random, IsAcknowledged) is not { } early || Pick(bare, random, later => IsAcknowledged(later) && later.Started > early.Ended) is not { } late)
+        if (Pick(bare, random, IsAcknowledged) is not { } early
+            || Pick(bare, random, later => IsAcknowledged(later) && later.Started > early.Ended) is not { } late)
         {
             return null;
         }
 
-        return InReadings(bare, log => [.. log.Select(value => value == early.Values[0] ? late.Values[0] : value == late.Values[0] ? early.Values[0] : value)]);
+        return InReadings(
+            bare,
+            log => [.. log.Select(value => value == early.Values[0] ? late.Values[0] : value == late.Values[0] ? early.Values[0] : value)]);
     }
 
     /// <summary>After an append was acknowledged, somebody is told that the log ends below it.</summary>
@@ -71,26 +79,39 @@ internal static class Damage
 
     /// <summary>The cursor gives an entry once more.</summary>
     public static History? HandOutAgain(History history, Random random) =>
-        Pick(history, random, IsTaken) is { } take ? Add(history, take with { Client = "again", Started = take.Ended + random.Next(20), Ended = take.Ended + 30 }) : null;
+        Pick(history, random, IsTaken) is { } take
+            ? Add(history, take with { Client = "again", Started = take.Ended + random.Next(20), Ended = take.Ended + 30 })
+            : null;
 
     /// <summary>Two GETs, one after the other, have each other's entries.</summary>
     public static History? HandOutOfOrder(History history, Random random)
     {
-        if (Pick(history, random, IsTaken) is not { } early || Pick(history, random, later => IsTaken(later) && later.Started > early.Ended) is not { } late)
+        if (Pick(history, random, IsTaken) is not { } early
+            || Pick(history, random, later => IsTaken(later) && later.Started > early.Ended) is not { } late)
         {
             return null;
         }
 
         return history with
         {
-            Operations = [.. history.Operations.Select(each => each == early ? each with { Values = late.Values } : each == late ? each with { Values = early.Values } : each)],
+            Operations =
+            [
+                .. history.Operations.Select(each =>
+                    each == early ? each with { Values = late.Values } : each == late ? each with { Values = early.Values } : each),
+            ],
         };
     }
 
     /// <summary>A GET that was given an entry never was, and nobody's GET is unknown: the cursor went past it.</summary>
     public static History? Skip(History history, Random random)
     {
-        History known = history with { Operations = [.. history.Operations.Where(operation => operation is not { Kind: OperationKind.Take, Outcome: OperationOutcome.Unknown })] };
+        History known = history with
+        {
+            Operations =
+            [
+                .. history.Operations.Where(operation => operation is not { Kind: OperationKind.Take, Outcome: OperationOutcome.Unknown }),
+            ],
+        };
         List<string> log = [.. history.Operations.Last(IsReading).Values];
         Operation[] takes = [.. history.Operations.Where(IsTaken).OrderBy(take => log.IndexOf(take.Values[0]))];
         if (takes.Length < 2)
@@ -107,7 +128,17 @@ internal static class Damage
     {
         History known = history with { Operations = [.. history.Operations.Where(operation => operation.Kind != OperationKind.Take)] };
         return Pick(known, random, IsAcknowledged) is { } append
-            ? Add(known, new Operation { Number = 0, Client = "empty", Kind = OperationKind.Take, Outcome = OperationOutcome.Empty, Started = append.Ended + 1, Ended = append.Ended + 5 })
+            ? Add(
+                known,
+                new Operation
+                {
+                    Number = 0,
+                    Client = "empty",
+                    Kind = OperationKind.Take,
+                    Outcome = OperationOutcome.Empty,
+                    Started = append.Ended + 1,
+                    Ended = append.Ended + 5,
+                })
             : null;
     }
 
@@ -123,14 +154,22 @@ internal static class Damage
         return fit.Length == 0 ? null : fit[random.Next(fit.Length)];
     }
 
-    private static History Add(History history, Operation operation) => history with { Operations = [.. history.Operations, operation with { Number = history.Operations.Count }] };
+    private static History Add(History history, Operation operation) =>
+        history with { Operations = [.. history.Operations, operation with { Number = history.Operations.Count }] };
 
     private static History InReadings(History history, Func<IReadOnlyList<string>, IReadOnlyList<string>> change) =>
-        history with { Operations = [.. history.Operations.Select(each => IsReading(each) ? each with { Values = change(each.Values) } : each)] };
+        history with
+        {
+            Operations = [.. history.Operations.Select(each => IsReading(each) ? each with { Values = change(each.Values) } : each)],
+        };
 
     /// <summary>Without what else would give the damage away: offsets that were told, readings of single entries, and the cursor.</summary>
     private static History Bare(History history) => history with
     {
-        Operations = [.. history.Operations.Where(each => each.Kind == OperationKind.Append || IsReading(each)).Select(each => each.Kind == OperationKind.Append ? each with { Offset = null } : each)],
+        Operations =
+        [
+            .. history.Operations.Where(each => each.Kind == OperationKind.Append || IsReading(each))
+            .Select(each => each.Kind == OperationKind.Append ? each with { Offset = null } : each),
+        ],
     };
 }

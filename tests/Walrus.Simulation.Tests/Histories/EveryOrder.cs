@@ -2,11 +2,14 @@ using Walrus.Testing.Histories;
 
 namespace Walrus.Simulation.Tests.Histories;
 
-/// <summary>Linearizability by its definition: tries every order of the operations that real time allows. For a handful of them only.</summary>
+/// <summary>
+/// Linearizability by its definition: tries every order of the operations that real time allows. For a handful of them only.
+/// </summary>
 internal static class EveryOrder
 {
     /// <summary>True when some order explains all answers.</summary>
-    public static bool Explains(History history) => Explains([.. history.Operations.Where(operation => operation.Outcome != OperationOutcome.NotDone)], [], 0);
+    public static bool Explains(History history) =>
+        Explains([.. history.Operations.Where(operation => operation.Outcome != OperationOutcome.NotDone)], [], 0);
 
     private static bool Explains(List<Operation> left, List<string> log, int cursor)
     {
@@ -47,6 +50,7 @@ internal static class EveryOrder
     private static bool IsRight(Operation read, List<string> log)
     {
         int from = (int)read.Offset!.Value;
-        return (!read.SaidEnd || log.Count <= read.End) && (read.Values.Count == 0 || log.Skip(from).Take(read.Values.Count).SequenceEqual(read.Values));
+        return (!read.SaidEnd || log.Count <= read.End)
+            && (read.Values.Count == 0 || log.Skip(from).Take(read.Values.Count).SequenceEqual(read.Values));
     }
 }

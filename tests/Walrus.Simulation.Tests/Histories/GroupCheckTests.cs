@@ -122,7 +122,8 @@ public sealed class GroupCheckTests
 
     private static GivenEntry Entry(int offset, int count) => new(0, offset, count, Value(offset));
 
-    private void Receive(TimeSpan visibility, params IReadOnlyList<int> offsets) => _recorder.Receive("c", "g", 8, visibility).Received([.. offsets.Select(offset => Entry(offset, 1))]);
+    private void Receive(TimeSpan visibility, params IReadOnlyList<int> offsets) =>
+        _recorder.Receive("c", "g", 8, visibility).Received([.. offsets.Select(offset => Entry(offset, 1))]);
 
     private void Receive(TimeSpan visibility, params IReadOnlyList<(int Offset, int Count)> entries) =>
         _recorder.Receive("c", "g", 8, visibility).Received([.. entries.Select(entry => Entry(entry.Offset, entry.Count))]);
@@ -132,6 +133,7 @@ public sealed class GroupCheckTests
     private void Verify(params Breach[] breaches)
     {
         _recorder.Read("r", 0, 0).Found([.. Enumerable.Range(0, 4).Select(Value)], saidEnd: true);
-        HistoryChecker.Check(_recorder.Snapshot()).Select(contradiction => contradiction.Breach).Distinct().Order().ShouldBe(breaches.Order());
+        HistoryChecker.Check(_recorder.Snapshot()).Select(contradiction => contradiction.Breach).Distinct().Order()
+            .ShouldBe(breaches.Order());
     }
 }

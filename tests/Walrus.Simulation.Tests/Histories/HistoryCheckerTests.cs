@@ -226,14 +226,17 @@ public sealed class HistoryCheckerTests
         Append("b", "two");
         Read("c", 0, "two", "one");
         History history = _recorder.Snapshot();
-        HistoryContradictedException thrown = Should.Throw<HistoryContradictedException>(() => HistoryContradictedException.ThrowIfContradicted(history));
-        thrown.Message.ShouldContain("OutOfOrder: 'two' stands at offset 0 of partition 0, below 'one' at offset 1, which was acknowledged before it was sent");
+        HistoryContradictedException thrown =
+            Should.Throw<HistoryContradictedException>(() => HistoryContradictedException.ThrowIfContradicted(history));
+        thrown.Message.ShouldContain(
+            "OutOfOrder: 'two' stands at offset 0 of partition 0, below 'one' at offset 1, which was acknowledged before it was sent");
         thrown.Message.ShouldContain("#0 a [0 to 1]: append 'one', acknowledged");
         thrown.Contradictions[0].Operations.Count.ShouldBe(2);
 
         string path = thrown.Message[(thrown.Message.LastIndexOf(": ", StringComparison.Ordinal) + 2)..];
         History kept = HistoryFile.Read(path);
-        kept.Operations.Select(operation => operation with { Values = [], Given = [] }).ShouldBe(history.Operations.Select(operation => operation with { Values = [], Given = [] }));
+        kept.Operations.Select(operation => operation with { Values = [], Given = [] })
+            .ShouldBe(history.Operations.Select(operation => operation with { Values = [], Given = [] }));
         kept.Operations.SelectMany(operation => operation.Values).ShouldBe(["one", "two", "two", "one"]);
         HistoryChecker.Check(kept).Single().Words.ShouldBe(thrown.Contradictions.Single().Words);
         Directory.Delete(Path.GetDirectoryName(path)!, recursive: true);
@@ -251,7 +254,9 @@ public sealed class HistoryCheckerTests
 
     private void Append(string client, string value) => _recorder.Append(client, value).Appended();
 
-    private void Read(string client, long from, params IReadOnlyList<string> values) => _recorder.Read(client, 0, from).Found(values, saidEnd: true);
+    private void Read(string client, long from, params IReadOnlyList<string> values) =>
+        _recorder.Read(client, 0, from).Found(values, saidEnd: true);
 
-    private void Verify(params Breach[] breaches) => HistoryChecker.Check(_recorder.Snapshot()).Select(contradiction => contradiction.Breach).Distinct().ShouldBe(breaches);
+    private void Verify(params Breach[] breaches) =>
+        HistoryChecker.Check(_recorder.Snapshot()).Select(contradiction => contradiction.Breach).Distinct().ShouldBe(breaches);
 }

@@ -36,8 +36,10 @@ public sealed class HistoryPropertyTests
     {
         History history = SimulatedHistory.Of(seed, clients: 2 + (seed % 5), each: 30, partitions: 2 + (seed % 3));
         HistoryChecker.Check(history).Select(contradiction => contradiction.Words).ShouldBeEmpty();
-        (Damage.HandOutAgain(history, new Random(seed)) is not { } again || HistoryChecker.Check(again)[0].Breach == Breach.HandedOutTwice).ShouldBeTrue();
-        (Damage.SayEmpty(history, new Random(seed)) is not { } denied || HistoryChecker.Check(denied)[0].Breach == Breach.EmptyUnjustified).ShouldBeTrue();
+        (Damage.HandOutAgain(history, new Random(seed)) is not { } again || HistoryChecker.Check(again)[0].Breach == Breach.HandedOutTwice)
+            .ShouldBeTrue();
+        (Damage.SayEmpty(history, new Random(seed)) is not { } denied || HistoryChecker.Check(denied)[0].Breach == Breach.EmptyUnjustified)
+            .ShouldBeTrue();
     }).ShouldHold();
 
     [Theory]
@@ -92,12 +94,18 @@ public sealed class HistoryPropertyTests
 
             operations[i] = random.Next(6) switch
             {
-                0 when operation.Ended != Operation.Never => operation with { Ended = Math.Max(operation.Started, operation.Ended - random.Next(20)) },
+                0 when operation.Ended != Operation.Never =>
+                    operation with { Ended = Math.Max(operation.Started, operation.Ended - random.Next(20)) },
                 1 => operation with { Started = Math.Min(operation.Ended, operation.Started + random.Next(20)) },
                 // Who never got an answer cannot have been told EMPTY: that is no history (seed 825,845,590).
                 2 when operation.Kind == OperationKind.Take && operations[j].Kind == OperationKind.Take
-                    && (operation.Ended != Operation.Never || operations[j].Outcome == OperationOutcome.Unknown) => operation with { Outcome = operations[j].Outcome, Values = operations[j].Values },
-                3 when operation.Kind == OperationKind.Append && operation.Outcome != OperationOutcome.Done => operation with { Outcome = operations[j].Outcome == OperationOutcome.NotDone ? OperationOutcome.NotDone : OperationOutcome.Unknown },
+                    && (operation.Ended != Operation.Never || operations[j].Outcome == OperationOutcome.Unknown) =>
+                        operation with { Outcome = operations[j].Outcome, Values = operations[j].Values },
+                3 when operation.Kind == OperationKind.Append && operation.Outcome != OperationOutcome.Done =>
+                    operation with
+                    {
+                        Outcome = operations[j].Outcome == OperationOutcome.NotDone ? OperationOutcome.NotDone : OperationOutcome.Unknown,
+                    },
                 4 when operation.Kind == OperationKind.Read => operation with { SaidEnd = !operation.SaidEnd },
                 5 when operation.Kind == OperationKind.Read => operation with { Offset = random.Next(4) },
                 _ => operation,

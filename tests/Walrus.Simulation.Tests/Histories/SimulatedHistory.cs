@@ -3,8 +3,9 @@ using Walrus.Testing.Histories;
 namespace Walrus.Simulation.Tests.Histories;
 
 /// <summary>
-/// Clients of a correct topic and its cursor, by a seed: each asks one thing after another, each thing is done at a moment between its beginning and its end, or late or never when its client is told nothing. Closes with
-/// readings from 0 to the end. Correct by construction, without any of the checker's reasoning.
+/// Clients of a correct topic and its cursor, by a seed: each asks one thing after another, each thing is done at a moment between its
+/// beginning and its end, or late or never when its client is told nothing. Closes with readings from 0 to the end. Correct by
+/// construction, without any of the checker's reasoning.
 /// </summary>
 internal sealed class SimulatedHistory
 {
@@ -45,7 +46,8 @@ internal sealed class SimulatedHistory
     private bool TellsOffsets { get; }
 
     /// <summary>A history with so many clients, each with so many requests.</summary>
-    public static History Of(int seed, int clients, int each, int partitions = 1) => new SimulatedHistory(seed, clients, each, partitions).Run();
+    public static History Of(int seed, int clients, int each, int partitions = 1) =>
+        new SimulatedHistory(seed, clients, each, partitions).Run();
 
     private static Operation Reading(string client, int partition, long started, long ended) => new()
     {
@@ -69,7 +71,8 @@ internal sealed class SimulatedHistory
             1 => OperationOutcome.NotDone,
             _ => OperationOutcome.Done,
         };
-        Operation operation = new() { Number = 0, Client = $"client-{client}", Kind = kind, Partition = 0, Started = now, Ended = ended, Outcome = outcome };
+        Operation operation =
+            new() { Number = 0, Client = $"client-{client}", Kind = kind, Partition = 0, Started = now, Ended = ended, Outcome = outcome };
         if (outcome == OperationOutcome.Unknown)
         {
             // Done now, some time later than its client waits, or never.
@@ -85,7 +88,11 @@ internal sealed class SimulatedHistory
         List<Operation> operations = [];
         foreach ((long effect, Operation step) in _steps.OrderBy(step => step.Effect))
         {
-            Operation asked = step with { Number = operations.Count, Partition = step.Client.StartsWith("reader", StringComparison.Ordinal) ? step.Partition : _partitions.Next(_logs.Length) };
+            Operation asked = step with
+            {
+                Number = operations.Count,
+                Partition = step.Client.StartsWith("reader", StringComparison.Ordinal) ? step.Partition : _partitions.Next(_logs.Length),
+            };
             operations.Add(asked.Kind switch
             {
                 OperationKind.Append => Append(asked, effect),
@@ -107,7 +114,11 @@ internal sealed class SimulatedHistory
             log.Add(value);
         }
 
-        return asked with { Values = [value], Offset = isDone && TellsOffsets && asked.Outcome == OperationOutcome.Done ? log.Count - 1 : null };
+        return asked with
+        {
+            Values = [value],
+            Offset = isDone && TellsOffsets && asked.Outcome == OperationOutcome.Done ? log.Count - 1 : null,
+        };
     }
 
     private Operation Read(Operation asked)
@@ -116,14 +127,17 @@ internal sealed class SimulatedHistory
         int from = asked.Client.StartsWith("reader", StringComparison.Ordinal) ? 0 : _random.Next(log.Count + 2);
         int count = from >= log.Count ? 0 : asked.SaidEnd ? log.Count - from : _random.Next(1, Math.Min(4, log.Count - from + 1));
         bool isEnd = from + count >= log.Count;
-        return asked.Outcome == OperationOutcome.Done ? asked with { Offset = from, Values = [.. log.Skip(from).Take(count)], SaidEnd = isEnd } : asked with { Offset = from };
+        return asked.Outcome == OperationOutcome.Done
+            ? asked with { Offset = from, Values = [.. log.Skip(from).Take(count)], SaidEnd = isEnd }
+            : asked with { Offset = from };
     }
 
     private Operation Take(Operation asked, long effect)
     {
         // It begins with some partition and takes from the first that has an entry.
         int from = asked.Partition!.Value;
-        int partition = Enumerable.Range(from, _logs.Length).Select(each => each % _logs.Length).FirstOrDefault(each => _cursors[each] < _logs[each].Count, -1);
+        int partition = Enumerable.Range(from, _logs.Length).Select(each => each % _logs.Length)
+            .FirstOrDefault(each => _cursors[each] < _logs[each].Count, -1);
         bool isMoved = asked.Outcome != OperationOutcome.NotDone && effect != Operation.Never && partition >= 0;
         string? value = isMoved ? _logs[partition][_cursors[partition]++] : null;
         return asked.Outcome switch

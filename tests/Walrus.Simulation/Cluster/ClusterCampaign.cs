@@ -13,7 +13,9 @@ internal static class ClusterCampaign
     {
         Stopwatch watch = Stopwatch.StartNew();
         ClusterFleet fleet = new(OwnProgram());
-        using CancellationTokenSource over = minutes > 0 ? new CancellationTokenSource(TimeSpan.FromMinutes(minutes)) : new CancellationTokenSource();
+        using CancellationTokenSource over = minutes > 0
+            ? new CancellationTokenSource(TimeSpan.FromMinutes(minutes))
+            : new CancellationTokenSource();
         Task<FleetReport> running = fleet.RunAsync(first, seeds, nameof(Mistake), Environment.ProcessorCount, over.Token);
         while (await Task.WhenAny(running, Task.Delay(ReportEvery, CancellationToken.None)) != running)
         {
@@ -38,7 +40,9 @@ internal static class ClusterCampaign
         return 1;
 
         void Tell(FleetReport so) => Console.WriteLine(string.Create(
-            CultureInfo.InvariantCulture, $"{so.Seeds} seeds from {first}: {so.Steps} steps, {so.Acknowledged} acknowledged, {so.HandedOut} handed out, {watch.Elapsed.TotalSeconds:F0} s"));
+            CultureInfo.InvariantCulture,
+            $"{so.Seeds} seeds from {first}: {so.Steps} steps, {so.Acknowledged} acknowledged, {so.HandedOut} handed out, "
+                + $"{watch.Elapsed.TotalSeconds:F0} s"));
     }
 
     /// <summary>Runs seeds one after another in this process, a line for each.</summary>
@@ -49,7 +53,9 @@ internal static class ClusterCampaign
         {
             ClusterResult result = ClusterRunner.Run(seed, wrong);
             Console.WriteLine(string.Create(
-                CultureInfo.InvariantCulture, $"{seed} {result.Steps} {result.Acknowledged} {result.HandedOut} {result.Hash:x16} {(result.Failure is null ? "ok" : Line(result.Failure.Message))}"));
+                CultureInfo.InvariantCulture,
+                $"{seed} {result.Steps} {result.Acknowledged} {result.HandedOut} {result.Hash:x16} "
+                    + $"{(result.Failure is null ? "ok" : Line(result.Failure.Message))}"));
             if (result.Failure is not null)
             {
                 return 1;
@@ -59,7 +65,9 @@ internal static class ClusterCampaign
         return 0;
     }
 
-    /// <summary>How many seeds each deliberate mistake takes; of every <paramref name="stride"/> the one at <paramref name="at"/>.</summary>
+    /// <summary>
+    /// How many seeds each deliberate mistake takes; of every <paramref name="stride"/> the one at <paramref name="at"/>.
+    /// </summary>
     public static int Mistakes(int seedsMax, int at, int stride)
     {
         bool isAnyMissed = false;
@@ -70,7 +78,10 @@ internal static class ClusterCampaign
                 .Select(seed => (seed, ClusterRunner.Run(seed, mistake).Failure))
                 .FirstOrDefault(tried => mistake.IsFoundBy(tried.Failure));
             isAnyMissed |= found is null;
-            Console.WriteLine(found is not null ? $"{mistake.Name}: seed {seed}, {Line(found.Message)}" : $"{mistake.Name}: NOT FOUND in {seedsMax} seeds");
+            Console.WriteLine(
+                found is not null
+                    ? $"{mistake.Name}: seed {seed}, {Line(found.Message)}"
+                    : $"{mistake.Name}: NOT FOUND in {seedsMax} seeds");
         }
 
         return isAnyMissed ? 1 : 0;

@@ -125,7 +125,8 @@ internal sealed class ClusterFleet(string program)
             RedirectStandardError = true,
         };
 
-        // A good third of the time of a short run is compiling, and these make it cheaper. A long run gains more from profiles than they cost.
+        // A good third of the time of a short run is compiling, and these make it cheaper. A long run gains more from profiles than they
+        // cost.
         start.Environment["DOTNET_EnableWriteXorExecute"] = "0";
         start.Environment["DOTNET_TieredPGO"] = isLong ? "1" : "0";
         start.Environment["DOTNET_GCgen0size"] = "0x1000000";

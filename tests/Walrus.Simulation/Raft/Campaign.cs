@@ -2,7 +2,9 @@ using System.Diagnostics;
 
 namespace Walrus.Simulation.Raft;
 
-/// <summary>What the console runs: many seeds, one seed with its story, or the search for each deliberate mistake. Returns the exit code.</summary>
+/// <summary>
+/// What the console runs: many seeds, one seed with its story, or the search for each deliberate mistake. Returns the exit code.
+/// </summary>
 internal static class Campaign
 {
     private static readonly TimeSpan ReportEvery = TimeSpan.FromSeconds(30);
@@ -47,7 +49,8 @@ internal static class Campaign
         Report();
         return failed is null ? 0 : Tell(failed);
 
-        void Report() => Console.WriteLine($"{count} seeds from {first}: {events} events, {commits} commits, {watch.Elapsed.TotalSeconds:F0} s");
+        void Report() =>
+            Console.WriteLine($"{count} seeds from {first}: {events} events, {commits} commits, {watch.Elapsed.TotalSeconds:F0} s");
     }
 
     /// <summary>Tells the story of one seed.</summary>
@@ -71,7 +74,10 @@ internal static class Campaign
             }
 
             isAnyMissed |= result.Failure is null;
-            Console.WriteLine(result.Failure is { } found ? $"{mutation.Name}: seed {seed}, {found.Message.Split('\n')[0]}" : $"{mutation.Name}: NOT FOUND in {seedsMax} seeds");
+            Console.WriteLine(
+                result.Failure is { } found
+                    ? $"{mutation.Name}: seed {seed}, {found.Message.Split('\n')[0]}"
+                    : $"{mutation.Name}: NOT FOUND in {seedsMax} seeds");
         }
 
         return isAnyMissed ? 1 : 0;

@@ -20,7 +20,8 @@ public class JournalBackendsTests
     [InlineData(JournalBackend.Positioned, false, true, true, JournalBackend.Positioned)]
     [InlineData(JournalBackend.IoUring, true, true, true, JournalBackend.IoUring)]
     [InlineData(JournalBackend.IoUring, false, true, true, JournalBackend.IoUring)]
-    public void Choose_WhatWorks_IsTakenWithoutAWord(JournalBackend? wanted, bool syncsEach, bool mayUseIoUring, bool isLinux, JournalBackend expected) =>
+    public void Choose_WhatWorks_IsTakenWithoutAWord(
+        JournalBackend? wanted, bool syncsEach, bool mayUseIoUring, bool isLinux, JournalBackend expected) =>
         JournalBackends.Choose(wanted, Schedule(syncsEach), mayUseIoUring, isLinux).ShouldBe(new JournalBackendInUse(expected));
 
     [Theory]
@@ -29,7 +30,8 @@ public class JournalBackendsTests
     [InlineData(JournalBackend.MappedReads, true, false, JournalBackend.Positioned, OnlyLinux)]
     public void Choose_WhatDoesNotWork_IsReplacedAndTold(
         JournalBackend wanted, bool mayUseIoUring, bool isLinux, JournalBackend expected, string because) =>
-        JournalBackends.Choose(wanted, FsyncSchedule.SyncEach, mayUseIoUring, isLinux).ShouldBe(new JournalBackendInUse(expected, wanted, because));
+        JournalBackends.Choose(wanted, FsyncSchedule.SyncEach, mayUseIoUring, isLinux)
+            .ShouldBe(new JournalBackendInUse(expected, wanted, because));
 
     [Theory]
     [InlineData(JournalBackend.Mapped)]
@@ -66,7 +68,8 @@ public class JournalBackendsTests
     public void Open_FileSystemWithoutMappings_IsReadByPosition(JournalBackend backend)
     {
         const string Unmappable = "/sys/kernel/mm/transparent_hugepage/enabled";
-        Skip.IfNot(OperatingSystem.IsLinux() && File.Exists(Unmappable) && Environment.IsPrivilegedProcess, "needs a writable file in sysfs");
+        Skip.IfNot(
+            OperatingSystem.IsLinux() && File.Exists(Unmappable) && Environment.IsPrivilegedProcess, "needs a writable file in sysfs");
         OsFileSystem files = new(backend);
 
         using IJournalFile journal = files.OpenJournalFile(Unmappable, 4096);
@@ -95,7 +98,10 @@ public class JournalBackendsTests
 
         engine.Backend.ShouldNotBe(JournalBackend.IoUring);
         lines.All.Where(line => line.Id == 20).Select(line => line.Text).ShouldBe(
-            [$"The journal is written with backend {engine.Backend} instead of IoUring: {(OperatingSystem.IsLinux() ? "io_uring was turned off" : OnlyLinux)}"]);
+            [
+                $"The journal is written with backend {engine.Backend} instead of IoUring: "
+                    + $"{(OperatingSystem.IsLinux() ? "io_uring was turned off" : OnlyLinux)}",
+            ]);
     }
 
     [Theory]
@@ -130,7 +136,8 @@ public class JournalBackendsTests
         using TempDirectory directory = new();
         LogOptions options = new() { Directory = directory.File("store"), Backend = (JournalBackend)99 };
 
-        Should.Throw<ArgumentOutOfRangeException>(() => new EngineOpener(options, new OsFileSystem(JournalBackend.Mapped), EngineOpener.CreateStoreIdentity).Open());
+        Should.Throw<ArgumentOutOfRangeException>(() =>
+            new EngineOpener(options, new OsFileSystem(JournalBackend.Mapped), EngineOpener.CreateStoreIdentity).Open());
     }
 
     private static FsyncSchedule Schedule(bool syncsEach) => syncsEach ? FsyncSchedule.SyncEach : FsyncSchedule.NoFsync;
@@ -150,7 +157,8 @@ public class JournalBackendsTests
 
         public bool IsEnabled(LogLevel logLevel) => true;
 
-        public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
+        public void Log<TState>(
+            LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
         {
             lock (All)
             {

@@ -57,7 +57,9 @@ public sealed class PositionedJournalFileTests : OsJournalFileSuite
 {
     private protected override IFileSystem Files { get; } = new OsFileSystem(JournalBackend.Positioned);
 
-    /// <summary>The mapped backend cannot report this (SIGBUS); the positioned one must not return old bytes of the buffer as read.</summary>
+    /// <summary>
+    /// The mapped backend cannot report this (SIGBUS); the positioned one must not return old bytes of the buffer as read.
+    /// </summary>
     [Fact]
     public void Read_FileCutShortWhileOpen_IsCorruptWhereItEnds()
     {
@@ -73,7 +75,9 @@ public sealed class PositionedJournalFileTests : OsJournalFileSuite
     }
 }
 
-/// <summary>Where the kernel refuses io_uring this runs over the backend that takes its place, which has to keep the same promises.</summary>
+/// <summary>
+/// Where the kernel refuses io_uring this runs over the backend that takes its place, which has to keep the same promises.
+/// </summary>
 public sealed class IoUringJournalFileTests : OsJournalFileSuite
 {
     private protected override IFileSystem Files { get; } = new OsFileSystem(JournalBackend.IoUring);
@@ -165,7 +169,8 @@ public sealed class RefusedUringTests : OsJournalFileSuite
         Files.Backend.ShouldBe(new JournalBackendInUse(JournalBackend.MappedReads, JournalBackend.IoUring, "no luck today"));
     }
 
-    private static bool Refuse([System.Diagnostics.CodeAnalysis.NotNullWhen(true)] out Walrus.Storage.Files.Uring.UringWriter? writer, out string refusal)
+    private static bool Refuse(
+        [System.Diagnostics.CodeAnalysis.NotNullWhen(true)] out Walrus.Storage.Files.Uring.UringWriter? writer, out string refusal)
     {
         writer = null;
         refusal = "no luck today";

@@ -45,7 +45,10 @@ public sealed class CheckpointRoomTests
         Should.Throw<TooManyTopicsException>(() => log.GetCursor(Name(Limits.PartitionCursorsMax)));
     }
 
-    /// <summary>The topic that finds no room is refused; those before it, their entries and the store itself stay as they were, also after reopening.</summary>
+    /// <summary>
+    /// The topic that finds no room is refused; those before it, their entries and the store itself stay as they were, also after
+    /// reopening.
+    /// </summary>
     [Fact]
     public async Task Topics_UntilTheirShareOfTheSmallestFileIsTaken_AreRefusedAndTheOthersStay()
     {

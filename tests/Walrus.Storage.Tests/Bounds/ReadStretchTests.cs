@@ -3,7 +3,10 @@ using Walrus.Storage.Tests.Engine.Places;
 
 namespace Walrus.Storage.Tests.Bounds;
 
-/// <summary>Readers copy batches of the journal that lie side by side at once, up to a bound: neither it nor another topic's batches in between show.</summary>
+/// <summary>
+/// Readers copy batches of the journal that lie side by side at once, up to a bound: neither it nor another topic's batches in between
+/// show.
+/// </summary>
 public sealed class ReadStretchTests
 {
     [Theory]
@@ -23,7 +26,8 @@ public sealed class ReadStretchTests
         }
 
         // Runs of a few batches of each topic, some of them as long as a stretch, one longer.
-        int Length(int number) => number % 10 == 9 ? Limits.ReadStretchBytes + (number * 8) : (number * 977) % (Limits.ReadStretchBytes / 3);
+        int Length(int number) =>
+            number % 10 == 9 ? Limits.ReadStretchBytes + (number * 8) : (number * 977) % (Limits.ReadStretchBytes / 3);
         for (int i = 0; i < count; i += 4)
         {
             foreach (PartitionLog log in logs)

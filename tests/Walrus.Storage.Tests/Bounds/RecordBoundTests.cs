@@ -7,7 +7,9 @@ namespace Walrus.Storage.Tests.Bounds;
 /// <summary>Records around the size of the buffers that they pass.</summary>
 public sealed class RecordBoundTests
 {
-    /// <summary>A record is built in the stage up to a bound, and goes to the file by itself beyond it: no size may lose or misplace a byte.</summary>
+    /// <summary>
+    /// A record is built in the stage up to a bound, and goes to the file by itself beyond it: no size may lose or misplace a byte.
+    /// </summary>
     [Theory]
     [InlineData(PlaceKind.Simulated)]
     [InlineData(PlaceKind.Mapped)]

@@ -17,7 +17,9 @@ public sealed class RecoveryWindowTests
         get
         {
             TheoryData<int> positions = [];
-            for (int position = Limits.RecoveryWindowBytes - (2 * RecordFrame.Bytes); position <= Limits.RecoveryWindowBytes + RecordFrame.Bytes; position += RecordFrame.Alignment)
+            for (int position = Limits.RecoveryWindowBytes - (2 * RecordFrame.Bytes);
+                position <= Limits.RecoveryWindowBytes + RecordFrame.Bytes;
+                position += RecordFrame.Alignment)
             {
                 positions.Add(position);
             }
@@ -34,7 +36,8 @@ public sealed class RecoveryWindowTests
     {
         ArrayJournalFile file = new(FileBytes);
         JournalPosition flushedTo = new(Generation, 12_345);
-        RecordFrame.Write(file.Content.AsSpan(position, RecordFrame.Bytes), RecordKind.FlushMark, default, Generation, flushedTo, Salt.At(position));
+        RecordFrame.Write(
+            file.Content.AsSpan(position, RecordFrame.Bytes), RecordKind.FlushMark, default, Generation, flushedTo, Salt.At(position));
         using JournalWindow window = new(file, FileBytes);
 
         TailEvidence.Search(window, 4096, Generation, Salt).ShouldBe(new TailEvidence(flushedTo, position + RecordFrame.Bytes));
@@ -46,7 +49,13 @@ public sealed class RecoveryWindowTests
         ArrayJournalFile file = new(FileBytes);
         for (int position = 4096; position < FileBytes; position += 4096)
         {
-            RecordFrame.Write(file.Content.AsSpan(position, RecordFrame.Bytes), RecordKind.FlushMark, default, new Generation(6), default, Salt.At(position));
+            RecordFrame.Write(
+                file.Content.AsSpan(position, RecordFrame.Bytes),
+                RecordKind.FlushMark,
+                default,
+                new Generation(6),
+                default,
+                Salt.At(position));
         }
 
         using JournalWindow window = new(file, FileBytes);

@@ -5,7 +5,10 @@ using Walrus.Testing.Disks;
 
 namespace Walrus.Storage.Tests.Bounds;
 
-/// <summary>Retention's and background work's limits, at the bound and one beyond. Those of merging are in MergePlanTests, of open files in PackHandleCacheTests.</summary>
+/// <summary>
+/// Retention's and background work's limits, at the bound and one beyond. Those of merging are in MergePlanTests, of open files in
+/// PackHandleCacheTests.
+/// </summary>
 public sealed class RetentionBoundTests
 {
     [Fact]
@@ -37,7 +40,12 @@ public sealed class RetentionBoundTests
     [Fact]
     public async Task Interval_AtItsBounds_IsTaken()
     {
-        foreach (TimeSpan interval in (TimeSpan[])[Limits.RetentionIntervalMin, Limits.RetentionIntervalDefault, Limits.RetentionIntervalMax])
+        foreach (TimeSpan interval in (TimeSpan[])
+        [
+            Limits.RetentionIntervalMin,
+            Limits.RetentionIntervalDefault,
+            Limits.RetentionIntervalMax,
+        ])
         {
             await using LogEngine engine = Open(new ManualTime(), interval, Limits.BackgroundBytesPerSecondDefault);
             engine.State.ShouldBe(EngineState.Open);
@@ -51,8 +59,10 @@ public sealed class RetentionBoundTests
     public void Options_BeyondTheirBounds_AreRefused()
     {
         ManualTime time = new();
-        Should.Throw<ArgumentOutOfRangeException>(() => Open(time, Limits.RetentionIntervalMin - TimeSpan.FromTicks(1), Limits.BackgroundBytesPerSecondMin));
-        Should.Throw<ArgumentOutOfRangeException>(() => Open(time, Limits.RetentionIntervalMax + TimeSpan.FromTicks(1), Limits.BackgroundBytesPerSecondMin));
+        Should.Throw<ArgumentOutOfRangeException>(() =>
+            Open(time, Limits.RetentionIntervalMin - TimeSpan.FromTicks(1), Limits.BackgroundBytesPerSecondMin));
+        Should.Throw<ArgumentOutOfRangeException>(() =>
+            Open(time, Limits.RetentionIntervalMax + TimeSpan.FromTicks(1), Limits.BackgroundBytesPerSecondMin));
         Should.Throw<ArgumentOutOfRangeException>(() => Open(time, Limits.RetentionIntervalMin, Limits.BackgroundBytesPerSecondMin - 1));
     }
 

@@ -35,7 +35,10 @@ public sealed class RingBoundTests
         store.Place.Files.DirectoryExists(store.Place.Root).ShouldBeFalse();
     }
 
-    /// <summary>Each file keeps room for the publications of all that there are. A ring that has grown beyond its bound may have too many for much smaller files.</summary>
+    /// <summary>
+    /// Each file keeps room for the publications of all that there are. A ring that has grown beyond its bound may have too many for much
+    /// smaller files.
+    /// </summary>
     [Fact]
     public async Task Files_MoreThanMuchSmallerOnesHaveRoomFor_AreRefusedUntilTheyAreFewer()
     {
@@ -66,7 +69,8 @@ public sealed class RingBoundTests
         FaultFileSystem disk = new(new SimFileSystem());
         ManualTime time = new();
         RecordedTime recorded = new(time);
-        LogOptions options = new() { Directory = "/store", JournalFileBytes = Limits.JournalFileBytesMin, JournalFilesMax = 3, Time = recorded };
+        LogOptions options =
+            new() { Directory = "/store", JournalFileBytes = Limits.JournalFileBytesMin, JournalFilesMax = 3, Time = recorded };
         await using LogEngine engine = new EngineOpener(options, disk, TestStore.CreateStoreIdentity).Open();
         PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Soon()).Partitions[0];
         disk.Fail(new FaultPlan(InjectedFault.DiskFull, disk.CallCount + 1, Persistent: true, Only: call =>

@@ -46,7 +46,8 @@ public sealed class BatchJoinerTests
     [Fact]
     public void Join_AsOneBatch_IsWhatTheBuilderWouldHaveMade()
     {
-        NewEntry[] entries = Enumerable.Range(0, 300).Select(i => new NewEntry(new byte[i]) { Timestamp = new EntryTimestamp(Samples.Time + (i * 100)) }).ToArray();
+        NewEntry[] entries = Enumerable.Range(0, 300)
+            .Select(i => new NewEntry(new byte[i]) { Timestamp = new EntryTimestamp(Samples.Time + (i * 100)) }).ToArray();
         using BatchJoiner joiner = new();
         for (int i = 0; i < entries.Length; i++)
         {
@@ -152,6 +153,8 @@ public sealed class BatchJoinerTests
     }
 
     private static string Describe(Entry entry) =>
-        $"{entry.Offset} {entry.Timestamp.UnixMilliseconds} {(entry.Key is { } key ? Convert.ToHexString(key.Span) : "null")} {Convert.ToHexString(entry.Value.Span)} "
-        + string.Join(',', entry.Headers.Select(header => $"{header.Name}={(header.Value is { } value ? Convert.ToHexString(value.Span) : "null")}"));
+        $"{entry.Offset} {entry.Timestamp.UnixMilliseconds} {(entry.Key is { } key ? Convert.ToHexString(key.Span) : "null")} "
+            + $"{Convert.ToHexString(entry.Value.Span)} "
+        + string.Join(
+            ',', entry.Headers.Select(header => $"{header.Name}={(header.Value is { } value ? Convert.ToHexString(value.Span) : "null")}"));
 }

@@ -81,7 +81,8 @@ public sealed class CodecTests : IDisposable
         byte[] room = new byte[plain.Length + 64];
         for (int length = 0; length < compressed.Length; length++)
         {
-            codec.Decompress(compressed.AsSpan(0, length), room.AsSpan(0, plain.Length), out _).ShouldNotBe(DecompressStatus.Done, $"cut to {length}");
+            codec.Decompress(compressed.AsSpan(0, length), room.AsSpan(0, plain.Length), out _)
+                .ShouldNotBe(DecompressStatus.Done, $"cut to {length}");
         }
 
         Random random = new(7);
@@ -136,16 +137,20 @@ public sealed class CodecTests : IDisposable
     {
         ICodec codec = Find(name);
         high.ShouldBeGreaterThan(low);
-        Parallel.For(0, 2 * Limits.CodecContextsKept, new ParallelOptions { MaxDegreeOfParallelism = 2 * Limits.CodecContextsKept }, thread =>
-        {
-            byte[] plain = Enumerable.Range(0, 20_000).Select(i => (byte)(i / (thread + 3))).ToArray();
-            byte[] inflated = new byte[plain.Length];
-            for (int i = 0; i < 20; i++)
+        Parallel.For(
+            0,
+            2 * Limits.CodecContextsKept,
+            new ParallelOptions { MaxDegreeOfParallelism = 2 * Limits.CodecContextsKept },
+            thread =>
             {
-                codec.Decompress(Compress(codec, plain, low), inflated, out _).ShouldBe(DecompressStatus.Done);
-                inflated.ShouldBe(plain);
-            }
-        });
+                byte[] plain = Enumerable.Range(0, 20_000).Select(i => (byte)(i / (thread + 3))).ToArray();
+                byte[] inflated = new byte[plain.Length];
+                for (int i = 0; i < 20; i++)
+                {
+                    codec.Decompress(Compress(codec, plain, low), inflated, out _).ShouldBe(DecompressStatus.Done);
+                    inflated.ShouldBe(plain);
+                }
+            });
     }
 
     [Fact]
@@ -175,7 +180,9 @@ public sealed class CodecTests : IDisposable
 
     private static Gen<byte[]> Plain() => Gen.OneOf(
         Gen.Choose(0, 255).Select(value => (byte)value).NonEmptyListOf().Select(bytes => bytes.ToArray()),
-        from length in Gen.Choose(1, 70_000) from period in Gen.Choose(1, 900) select Enumerable.Range(0, length).Select(i => (byte)(i % period * 31)).ToArray(),
+        from length in Gen.Choose(1, 70_000)
+            from period in Gen.Choose(1, 900)
+            select Enumerable.Range(0, length).Select(i => (byte)(i % period * 31)).ToArray(),
         from length in Gen.Choose(1, 70_000) from seed in Gen.Choose(0, 1000) select Noise(length, seed));
 
     private static byte[] Noise(int length, int seed)
@@ -185,7 +192,8 @@ public sealed class CodecTests : IDisposable
         return noise;
     }
 
-    private static byte[] Block(byte[] bare) => [(byte)(bare.Length >> 24), (byte)(bare.Length >> 16), (byte)(bare.Length >> 8), (byte)bare.Length, .. bare];
+    private static byte[] Block(byte[] bare) =>
+        [(byte)(bare.Length >> 24), (byte)(bare.Length >> 16), (byte)(bare.Length >> 8), (byte)bare.Length, .. bare];
 
     private ICodec Find(string name) => _codecs.Find(Enum.Parse<CompressionCode>(name))!;
 }

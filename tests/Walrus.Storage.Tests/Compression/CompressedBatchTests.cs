@@ -22,7 +22,8 @@ public sealed class CompressedBatchTests : IDisposable
     public void Inflate_GoldenBatch_IsThePlainGoldenBatch(string name)
     {
         byte[] golden = GoldenFile.Load($"compressed-{name}.hex");
-        BinaryPrimitives.ReadUInt32BigEndian(golden.AsSpan(17)).ShouldBe(BitwiseCrc32C.Append(0, golden.AsSpan(21)), "by an independent checksum");
+        BinaryPrimitives.ReadUInt32BigEndian(golden.AsSpan(17))
+            .ShouldBe(BitwiseCrc32C.Append(0, golden.AsSpan(21)), "by an independent checksum");
         BatchCheck.Verify(golden).ShouldBe(BatchFault.None);
         BatchCheck.VerifyEntries(golden).ShouldBe(BatchFault.Compressed);
         BatchHeader.TryRead(golden, out BatchHeader header).ShouldBeTrue();
@@ -128,17 +129,20 @@ public sealed class CompressedBatchTests : IDisposable
         byte[] plain = Batch(0, 3, i => TestBytes(i, 100));
         GzipCodec gzip = new();
         byte[] entries = plain[BatchHeader.Bytes..];
-        Decompress(Compressed(CompressionCode.Gzip, 3, CodecTests.Compress(gzip, entries, 1)), out byte[] good).ShouldBe(DecompressFault.None);
+        Decompress(Compressed(CompressionCode.Gzip, 3, CodecTests.Compress(gzip, entries, 1)), out byte[] good)
+            .ShouldBe(DecompressFault.None);
         good.ShouldBe(plain);
         Decompress(Compressed(CompressionCode.Gzip, 2, CodecTests.Compress(gzip, entries, 1)), out _).ShouldBe(DecompressFault.BadEntries);
         Decompress(Compressed(CompressionCode.Gzip, 4, CodecTests.Compress(gzip, entries, 1)), out _).ShouldBe(DecompressFault.BadEntries);
-        Decompress(Compressed(CompressionCode.Gzip, 3, CodecTests.Compress(gzip, entries[..^1], 1)), out _).ShouldBe(DecompressFault.BadEntries);
+        Decompress(Compressed(CompressionCode.Gzip, 3, CodecTests.Compress(gzip, entries[..^1], 1)), out _)
+            .ShouldBe(DecompressFault.BadEntries);
         Decompress(Compressed(CompressionCode.Gzip, 3, entries), out _).ShouldBe(DecompressFault.Damaged);
         Decompress(Compressed(CompressionCode.Gzip, 3, []), out _).ShouldBe(DecompressFault.Damaged);
     }
 
     [Fact]
-    public void Inflate_CodeThatNobodyHas_IsAFaultOfItsOwn() => Decompress(Compressed((CompressionCode)5, 1, [1, 2, 3]), out _).ShouldBe(DecompressFault.UnknownCode);
+    public void Inflate_CodeThatNobodyHas_IsAFaultOfItsOwn() =>
+        Decompress(Compressed((CompressionCode)5, 1, [1, 2, 3]), out _).ShouldBe(DecompressFault.UnknownCode);
 
     [Fact]
     public void Inflate_EveryFlippedBitOfACompressedBatch_IsFoundOrHarmless()
@@ -164,7 +168,9 @@ public sealed class CompressedBatchTests : IDisposable
     internal static byte[] TestBytes(int number, int length) => Enumerable.Range(0, length).Select(i => (byte)(number + (i / 9))).ToArray();
 
     internal static byte[] Batch(long first, int count, Func<int, byte[]> value) =>
-        Samples.Batch(new Offset(first), [.. Enumerable.Range(0, count).Select(i => new NewEntry(value(i)) { Timestamp = new EntryTimestamp(Samples.Time + i) })]);
+        Samples.Batch(
+            new Offset(first),
+            [.. Enumerable.Range(0, count).Select(i => new NewEntry(value(i)) { Timestamp = new EntryTimestamp(Samples.Time + i) })]);
 
     private static byte[] Compressed(CompressionCode code, int count, byte[] body)
     {

@@ -121,15 +121,18 @@ public sealed class CompressedStoreTests
     public async Task InspectAndRepair_CompressedPacks_FindThemWholeAndTakeThemOver(string compression)
     {
         using TestStore store = await PackedAsync(compression);
-        StoreInspection found = new StoreInspector(store.Place.Files, new InspectionOptions { Directory = store.Place.Root, Verify = true }).Run(isInUse: false, null, default);
+        StoreInspection found = new StoreInspector(store.Place.Files, new InspectionOptions { Directory = store.Place.Root, Verify = true })
+            .Run(isInUse: false, null, default);
         found.IsIntact.ShouldBeTrue(string.Join(", ", found.Damages));
         found.Packs.SelectMany(pack => pack.Runs).ShouldAllBe(run => run.PlainBytes > run.Bytes);
 
         const string to = "/repaired";
         RepairReport report = new StoreRepair(
-            store.Place.Files, new RepairOptions { Directory = store.Place.Root, To = to }, TestStore.CreateStoreIdentity, store.Time).Run(default);
+            store.Place.Files, new RepairOptions { Directory = store.Place.Root, To = to }, TestStore.CreateStoreIdentity, store.Time)
+                .Run(default);
         report.Entries.ShouldBe(Entries);
-        LogEngine engine = new EngineOpener(store.Options() with { Directory = to }, store.Place.Files, TestStore.CreateStoreIdentity).Open();
+        LogEngine engine =
+            new EngineOpener(store.Options() with { Directory = to }, store.Place.Files, TestStore.CreateStoreIdentity).Open();
         await using (engine)
         {
             engine.Topics.Single().Partitions[0].ShouldHold(Entries, Length);
@@ -139,12 +142,15 @@ public sealed class CompressedStoreTests
     private static async Task<TestStore> PackedAsync(string compression)
     {
         PackCompression.TryParse(compression, out PackCompression asked).ShouldBeTrue();
-        TestStore store = new(PlaceKind.Simulated) { FileBytes = 512 * 1024, FilesMax = 4, Fsync = FsyncSchedule.NoFsync, Compression = asked };
+        TestStore store =
+            new(PlaceKind.Simulated) { FileBytes = 512 * 1024, FilesMax = 4, Fsync = FsyncSchedule.NoFsync, Compression = asked };
         await PackAsync(store);
         return store;
     }
 
-    /// <summary>Fills a store and closes it, which packs what is left; journal files are filled one by one, so that there is time to compress.</summary>
+    /// <summary>
+    /// Fills a store and closes it, which packs what is left; journal files are filled one by one, so that there is time to compress.
+    /// </summary>
     private static async Task PackAsync(TestStore store)
     {
         for (int at = 0; at < Entries; at += Entries / 3)

@@ -45,7 +45,9 @@ public sealed class PackBatchWriterTests
         (PackRun behind, List<byte[]> plain) = Feed("gzip", Behind, small);
         plain.ShouldAllBe(batch => Header(batch).Compression == CompressionCode.None);
         plain.Count.ShouldBeInRange(8, 9, "of 64 KiB");
-        plain.SelectMany(batch => Samples.ReadAll(batch)).Select(entry => entry.Offset.Value).ShouldBe(Enumerable.Range(0, 1000).Select(i => (long)i));
+        plain.SelectMany(batch => Samples.ReadAll(batch))
+            .Select(entry => entry.Offset.Value)
+            .ShouldBe(Enumerable.Range(0, 1000).Select(i => (long)i));
         behind.PlainBytes.ShouldBe(behind.Bytes);
     }
 

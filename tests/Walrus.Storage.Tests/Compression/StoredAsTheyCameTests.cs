@@ -7,7 +7,9 @@ using Walrus.Testing;
 
 namespace Walrus.Storage.Tests.Compression;
 
-/// <summary>Batches that clients have compressed: checked once, stored and handed on as they came, and readable for those who want entries.</summary>
+/// <summary>
+/// Batches that clients have compressed: checked once, stored and handed on as they came, and readable for those who want entries.
+/// </summary>
 public sealed class StoredAsTheyCameTests
 {
     private const int Batches = 3;
@@ -45,7 +47,8 @@ public sealed class StoredAsTheyCameTests
 
             for (int at = 0; at < Batches * 3; at++)
             {
-                log.ReadEntry(new Offset(at), Visibility.Durable).ShouldNotBeNull().Value.ToArray().ShouldBe(Samples.GoldenEntries[at % 3].Value.ToArray());
+                log.ReadEntry(new Offset(at), Visibility.Durable).ShouldNotBeNull().Value.ToArray()
+                    .ShouldBe(Samples.GoldenEntries[at % 3].Value.ToArray());
             }
 
             // Once from the journal, once from packs.
@@ -84,7 +87,8 @@ public sealed class StoredAsTheyCameTests
                 Samples.ReadAll(read.Batches.ToArray()).Select(entry => entry.Offset.Value).ShouldBe([0, 1]);
             }
 
-            log.ReadEntry(new Offset(4), Visibility.Durable).ShouldNotBeNull().Value.ToArray().ShouldBe(Samples.GoldenEntries[2].Value.ToArray());
+            log.ReadEntry(new Offset(4), Visibility.Durable).ShouldNotBeNull().Value.ToArray()
+                .ShouldBe(Samples.GoldenEntries[2].Value.ToArray());
             await engine.DisposeAsync().Soon();
             (engine, log) = await store.OpenLogAsync();
         }

@@ -88,7 +88,8 @@ public sealed class LevelTests
     {
         using var store = new TestStore(PlaceKind.Simulated);
         await using LogEngine engine = store.Open();
-        await Should.ThrowAsync<ArgumentOutOfRangeException>(async () => await engine.RaiseLevelAsync(new FormatLevel(FormatLevel.Newest.Value + 1)));
+        await Should.ThrowAsync<ArgumentOutOfRangeException>(async () =>
+            await engine.RaiseLevelAsync(new FormatLevel(FormatLevel.Newest.Value + 1)));
     }
 
     private static async Task WriteAsync(TestStore store, int first)
@@ -105,7 +106,8 @@ public sealed class LevelTests
         foreach (string name in store.Place.Files.List(directory))
         {
             byte[] block = new byte[JournalFileHeader.Bytes];
-            using Storage.Files.IFile file = store.Place.Files.Open(Path.Combine(directory, name), Storage.Files.FileOpening.ExistingReadOnly);
+            using Storage.Files.IFile file =
+                store.Place.Files.Open(Path.Combine(directory, name), Storage.Files.FileOpening.ExistingReadOnly);
             _ = file.Read(0, block);
             if (JournalFileHeader.TryRead(block, out JournalFileHeader header) == HeaderCheck.Good)
             {

@@ -9,7 +9,8 @@ public sealed class RecordBatchesTests
     public async Task TryRead_BatchesOfAnotherLog_GivesItsEntriesWithinTheBounds()
     {
         byte[] batches = await BatchesAsync();
-        RecordBatches.TryRead(batches, new Offset(6), new Offset(8), out IReadOnlyList<Entry> entries, out string fault).ShouldBeTrue(fault);
+        RecordBatches.TryRead(batches, new Offset(6), new Offset(8), out IReadOnlyList<Entry> entries, out string fault)
+            .ShouldBeTrue(fault);
         entries.Select(entry => entry.Offset.Value).ShouldBe([6, 7]);
         entries.Select(entry => System.Text.Encoding.ASCII.GetString(entry.Value.Span)).ShouldBe(["value 6", "value 7"]);
         entries[0].Key!.Value.ToArray().ShouldBe("key"u8.ToArray());
@@ -35,14 +36,17 @@ public sealed class RecordBatchesTests
 
         bool IsThere(Entry entry) => batches.AsSpan().Overlaps(entry.Value.Span);
 
-        static string Describe(Entry entry) => $"{entry.Offset} {entry.Timestamp} {System.Text.Encoding.ASCII.GetString(entry.Key!.Value.Span)} {System.Text.Encoding.ASCII.GetString(entry.Value.Span)}";
+        static string Describe(Entry entry) =>
+            $"{entry.Offset} {entry.Timestamp} {System.Text.Encoding.ASCII.GetString(entry.Key!.Value.Span)} "
+                + $"{System.Text.Encoding.ASCII.GetString(entry.Value.Span)}";
     }
 
     [Fact]
     public async Task LendChecked_AnEmptyValue_IsEmpty()
     {
         using TempDirectory directory = new();
-        await using LogEngine engine = await LogEngine.OpenAsync(new LogOptions { Directory = directory.Path, Fsync = FsyncSchedule.NoFsync });
+        await using LogEngine engine =
+            await LogEngine.OpenAsync(new LogOptions { Directory = directory.Path, Fsync = FsyncSchedule.NoFsync });
         PartitionLog log = engine.CreateTopic(new TopicName("empty")).Partitions[0];
         log.Append(ReadOnlySpan<byte>.Empty);
         using BatchReadResult read = log.ReadBatches(Offset.Zero, 1, Visibility.Written);
@@ -77,7 +81,8 @@ public sealed class RecordBatchesTests
     public async Task TryMeasure_CutAnywhere_IsRefusedUnlessBetweenBatches()
     {
         byte[] batches = await BatchesAsync();
-        int whole = Enumerable.Range(0, batches.Length + 1).Count(length => RecordBatches.TryMeasure(batches.AsSpan(0, length), out _, out _));
+        int whole =
+            Enumerable.Range(0, batches.Length + 1).Count(length => RecordBatches.TryMeasure(batches.AsSpan(0, length), out _, out _));
         whole.ShouldBe(2);
     }
 
@@ -85,11 +90,16 @@ public sealed class RecordBatchesTests
     private static async Task<byte[]> BatchesAsync()
     {
         using TempDirectory directory = new();
-        await using LogEngine engine = await LogEngine.OpenAsync(new LogOptions { Directory = directory.Path, Fsync = FsyncSchedule.NoFsync });
+        await using LogEngine engine =
+            await LogEngine.OpenAsync(new LogOptions { Directory = directory.Path, Fsync = FsyncSchedule.NoFsync });
         PartitionLog log = engine.CreateTopic(new TopicName("from"), new Offset(5)).Partitions[0];
         for (int first = 5; first < 11; first += 3)
         {
-            log.Append([.. Enumerable.Range(first, 3).Select(offset => new NewEntry(System.Text.Encoding.ASCII.GetBytes($"value {offset}")) { Key = "key"u8.ToArray() })]);
+            log.Append(
+            [
+                .. Enumerable.Range(first, 3)
+                .Select(offset => new NewEntry(System.Text.Encoding.ASCII.GetBytes($"value {offset}")) { Key = "key"u8.ToArray() }),
+            ]);
         }
 
         using BatchReadResult read = log.ReadBatches(new Offset(5), 1 << 20, Visibility.Written);

@@ -13,7 +13,8 @@ public sealed class ServiceCollectionTests : IDisposable
     public async Task Log_OfAnApplication_IsOneAndIsClosedWithIt()
     {
         LogEngine log;
-        await using (ServiceProvider services = new ServiceCollection().AddWalrusLog(new LogOptions { Directory = _directory.File("log") }).BuildServiceProvider())
+        await using (ServiceProvider services =
+            new ServiceCollection().AddWalrusLog(new LogOptions { Directory = _directory.File("log") }).BuildServiceProvider())
         {
             log = services.GetRequiredService<LogEngine>();
             services.GetRequiredService<LogEngine>().ShouldBeSameAs(log);

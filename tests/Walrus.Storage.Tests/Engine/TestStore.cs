@@ -63,7 +63,14 @@ internal sealed class TestStore(Place place, IFileSystem? files = null) : IDispo
         return (engine, topic.Partitions[0]);
     }
 
-    public TestStore AfterKill() => new(Place.AfterKill()) { FileBytes = FileBytes, FilesMax = FilesMax, Fsync = Fsync, Consistency = Consistency, Compression = Compression };
+    public TestStore AfterKill() => new(Place.AfterKill())
+    {
+        FileBytes = FileBytes,
+        FilesMax = FilesMax,
+        Fsync = Fsync,
+        Consistency = Consistency,
+        Compression = Compression,
+    };
 
     public void Dispose() => Place.Dispose();
 }
@@ -100,7 +107,8 @@ internal static class TestLog
     }
 
     /// <summary>All entries from <paramref name="from"/> to the visible end; offsets must follow one another.</summary>
-    public static List<byte[]> ReadAll(this PartitionLog log, Visibility visibility = Visibility.Written, long from = 0, int bytesMax = 64 * 1024)
+    public static List<byte[]> ReadAll(
+        this PartitionLog log, Visibility visibility = Visibility.Written, long from = 0, int bytesMax = 64 * 1024)
     {
         List<byte[]> values = [];
         var at = new Offset(from);

@@ -245,7 +245,9 @@ public abstract class FileSystemSuite : IDisposable
         Content("a").ShouldBe(expected);
     }
 
-    /// <summary>A position within a block cannot go past the page cache; it must arrive all the same, whatever was written before.</summary>
+    /// <summary>
+    /// A position within a block cannot go past the page cache; it must arrive all the same, whatever was written before.
+    /// </summary>
     [Fact]
     public void StartWrite_OddPositionAndPlainWrites_MixFreely()
     {

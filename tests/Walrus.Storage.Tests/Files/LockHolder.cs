@@ -13,7 +13,12 @@ internal sealed class LockHolder : IDisposable
         // -F: no fork, so that the process that holds the lock is the one we started and kill. cat ends with our end of its input.
         string[] command = [.. prefix, "flock", "-x", "-F", path, "sh", "-c", $"echo $$ > '{path}'; echo held; exec cat"];
         _process = Process.Start(
-            new ProcessStartInfo(command[0], command[1..]) { UseShellExecute = false, RedirectStandardInput = true, RedirectStandardOutput = true })!;
+            new ProcessStartInfo(command[0], command[1..])
+            {
+                UseShellExecute = false,
+                RedirectStandardInput = true,
+                RedirectStandardOutput = true,
+            })!;
         if (_process.StandardOutput.ReadLine() != "held")
         {
             _process.WaitForExit();

@@ -222,7 +222,8 @@ public class OsFaultTests
             }
             else
             {
-                Array.ForEach(_paths, path => File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute));
+                Array.ForEach(
+                    _paths, path => File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute));
             }
         }
 
@@ -230,7 +231,8 @@ public class OsFaultTests
         {
             try
             {
-                using Process process = Process.Start(new ProcessStartInfo("chattr", [flag, .. _paths]) { UseShellExecute = false, RedirectStandardError = true })!;
+                using Process process = Process.Start(
+                    new ProcessStartInfo("chattr", [flag, .. _paths]) { UseShellExecute = false, RedirectStandardError = true })!;
                 process.WaitForExit();
                 return process.ExitCode == 0;
             }

@@ -105,7 +105,8 @@ public sealed class OsLockFileTests : IDisposable
     /// <summary>By a shell: .NET's own writes ask for a lock.</summary>
     private void Overwrite(string content)
     {
-        using Process shell = Process.Start(new ProcessStartInfo("sh", ["-c", $"cat > '{Path}'"]) { UseShellExecute = false, RedirectStandardInput = true })!;
+        using Process shell =
+            Process.Start(new ProcessStartInfo("sh", ["-c", $"cat > '{Path}'"]) { UseShellExecute = false, RedirectStandardInput = true })!;
         shell.StandardInput.Write(content);
         shell.StandardInput.Close();
         shell.WaitForExit();

@@ -37,7 +37,8 @@ public sealed class BatchTests
         Prop.ForAll(AnyEntry.NonEmptyListOf().ToArbitrary(), (List<NewEntry> entries) =>
         {
             byte[] record = Samples.Record(entries, new Offset(41), Samples.Two, new JournalPosition(new Generation(6), 1234));
-            RecordFrame.TryRead(record, Samples.Generation, Samples.Store.Salt, record.Length, out FrameHeader frame).ShouldBe(FrameCheck.Good);
+            RecordFrame.TryRead(record, Samples.Generation, Samples.Store.Salt, record.Length, out FrameHeader frame)
+                .ShouldBe(FrameCheck.Good);
             frame.ShouldBe(new FrameHeader(
                 record.Length, RecordKind.Batch, Samples.Two, Samples.Generation, new JournalPosition(new Generation(6), 1234)));
 

@@ -1,6 +1,8 @@
 namespace Walrus.Storage.Tests.Format;
 
-/// <summary>CRC-32C from its polynomial, one bit at a time: shares nothing with the product's, which uses the processor's instruction.</summary>
+/// <summary>
+/// CRC-32C from its polynomial, one bit at a time: shares nothing with the product's, which uses the processor's instruction.
+/// </summary>
 internal static class BitwiseCrc32C
 {
     private const uint ReflectedPolynomial = 0x82F63B78;

@@ -8,7 +8,8 @@ public sealed class CheckpointTests
 {
     private static readonly Gen<Offset> AnyOffset = ArbMap.Default.GeneratorFor<NonNegativeInt>().Select(value => new Offset(value.Get));
 
-    private static readonly Gen<PartitionId> AnyPartition = ArbMap.Default.GeneratorFor<PositiveInt>().Select(value => new PartitionId((uint)value.Get));
+    private static readonly Gen<PartitionId> AnyPartition =
+        ArbMap.Default.GeneratorFor<PositiveInt>().Select(value => new PartitionId((uint)value.Get));
 
     private static readonly Gen<string> AnyName = Gen.Elements("a", "orders", new string('n', Limits.NameCharsMax));
 
@@ -94,7 +95,11 @@ public sealed class CheckpointTests
     [Fact]
     public void Add_PartCutInsideOfAnItem_IsMalformed()
     {
-        CheckpointItem[] items = [new CheckpointItem.Partition(Samples.One, Offset.Zero, new Offset(5), SegmentNumber.First, Offset.Zero), new CheckpointItem.Counters(Samples.Two, new PackId(3))];
+        CheckpointItem[] items =
+        [
+            new CheckpointItem.Partition(Samples.One, Offset.Zero, new Offset(5), SegmentNumber.First, Offset.Zero),
+            new CheckpointItem.Counters(Samples.Two, new PackId(3)),
+        ];
         byte[] part = CheckpointWriter.Split(items).Single();
         int wholeFirstItem = CheckpointWriter.PartHeaderBytes + items[0].Bytes;
         for (int length = 0; length < part.Length; length++)
@@ -136,7 +141,8 @@ public sealed class CheckpointTests
 
     private static IReadOnlyList<byte[]> ThreeParts()
     {
-        CheckpointItem item = new CheckpointItem.Topic(new TopicCreatedBody(new TopicName(new string('t', Limits.NameCharsMax)), Samples.One, 1));
+        CheckpointItem item =
+            new CheckpointItem.Topic(new TopicCreatedBody(new TopicName(new string('t', Limits.NameCharsMax)), Samples.One, 1));
         return CheckpointWriter.Split(Enumerable.Repeat(item, 5 * Limits.CheckpointPartBytesMax / 2 / item.Bytes).ToArray());
     }
 

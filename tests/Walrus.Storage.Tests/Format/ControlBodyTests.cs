@@ -94,7 +94,11 @@ public sealed class ControlBodyTests
     [Fact]
     public void TopicDeleted_WrittenAndRead_IsTheSame()
     {
-        foreach (TopicDeletedBody body in (TopicDeletedBody[])[new(new TopicName("t"), new PartitionId(1)), new(new TopicName(LongestName), new PartitionId(uint.MaxValue))])
+        foreach (TopicDeletedBody body in (TopicDeletedBody[])
+        [
+            new(new TopicName("t"), new PartitionId(1)),
+            new(new TopicName(LongestName), new PartitionId(uint.MaxValue)),
+        ])
         {
             byte[] bytes = new byte[body.Bytes];
             body.Write(bytes);
@@ -222,7 +226,8 @@ public sealed class ControlBodyTests
         [
             ("no partition", bytes => bytes.AsSpan(0, 4).Clear()),
             ("negative age", bytes => bytes[11] = 0x80),
-            ("an age beyond the bound", bytes => BitConverter.TryWriteBytes(bytes.AsSpan(4), (long)Limits.RetentionAgeMax.TotalMilliseconds + 1)),
+            ("an age beyond the bound",
+                bytes => BitConverter.TryWriteBytes(bytes.AsSpan(4), (long)Limits.RetentionAgeMax.TotalMilliseconds + 1)),
             ("negative bytes", bytes => bytes[19] = 0x80),
             ("neither yes nor no", bytes => bytes[20] = 2),
         ];

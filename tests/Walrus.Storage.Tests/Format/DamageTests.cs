@@ -3,7 +3,9 @@ using Walrus.Storage.Format;
 
 namespace Walrus.Storage.Tests.Format;
 
-/// <summary>What the checksums are for: nothing that differs from what was written passes, and no bytes at all make a decoder throw.</summary>
+/// <summary>
+/// What the checksums are for: nothing that differs from what was written passes, and no bytes at all make a decoder throw.
+/// </summary>
 public sealed class DamageTests
 {
     public static TheoryData<string> Records => new(SampleRecords.Keys);
@@ -159,7 +161,8 @@ public sealed class DamageTests
     }
 
     private static bool IsIntact(ReadOnlySpan<byte> record) =>
-        RecordFrame.TryRead(record, Samples.Generation, Samples.Store.Salt, RecordFrame.RecordBytesMax, out FrameHeader header) == FrameCheck.Good
+        RecordFrame.TryRead(record, Samples.Generation, Samples.Store.Salt, RecordFrame.RecordBytesMax, out FrameHeader header)
+            == FrameCheck.Good
         && header.Length == record.Length
         && (header.Kind != RecordKind.Batch || BatchCheck.Verify(record[RecordFrame.Bytes..header.Length]) == BatchFault.None);
 

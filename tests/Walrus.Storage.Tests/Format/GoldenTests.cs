@@ -5,8 +5,8 @@ using Walrus.Testing;
 namespace Walrus.Storage.Tests.Format;
 
 /// <summary>
-/// Text, bytes and code of the formats cannot part: the golden files are what docs/internals/formats describes, derived without the product's code,
-/// and the product must write and read exactly them.
+/// Text, bytes and code of the formats cannot part: the golden files are what docs/internals/formats describes, derived without the
+/// product's code, and the product must write and read exactly them.
 /// </summary>
 public sealed class GoldenTests
 {
@@ -91,7 +91,12 @@ public sealed class GoldenTests
         byte[] golden = GoldenFile.Load("journal.hex");
         byte[] written = new byte[golden.Length];
         new JournalFileHeader(
-            Samples.Store, Samples.Generation, Limits.JournalFileBytesDefault, new Generation(5), Previous, new EntryTimestamp(Samples.Time)).Write(written);
+            Samples.Store,
+            Samples.Generation,
+            Limits.JournalFileBytesDefault,
+            new Generation(5),
+            Previous,
+            new EntryTimestamp(Samples.Time)).Write(written);
         int at = JournalFileHeader.Bytes;
         PutBody(RecordKind.TopicCreated, PartitionId.None, new JournalPosition(new Generation(6), 0x1234560), Created);
         Samples.GoldenRecord(at).CopyTo(written, at);
@@ -139,11 +144,13 @@ public sealed class GoldenTests
         List<RecordKind> kinds = [];
         for (int at = JournalFileHeader.Bytes; at < golden.Length;)
         {
-            FrameCheck check = RecordFrame.TryRead(golden.AsSpan(at), header.Generation, header.Store.Salt.At(at), golden.Length, out FrameHeader frame);
+            FrameCheck check =
+                RecordFrame.TryRead(golden.AsSpan(at), header.Generation, header.Store.Salt.At(at), golden.Length, out FrameHeader frame);
             check.ShouldBe(FrameCheck.Good, $"at {at}");
             ShouldHaveDocumentedBody(frame.Kind, golden.AsSpan(at + RecordFrame.Bytes, frame.BodyBytes));
             frame.Partition.Value.ShouldBe(
-                frame.Kind is RecordKind.Batch or RecordKind.CursorMoved or RecordKind.SegmentSealed or RecordKind.Trimmed or RecordKind.Cut or RecordKind.CursorDeleted ? 1U : 0U);
+                frame.Kind is RecordKind.Batch or RecordKind.CursorMoved or RecordKind.SegmentSealed or RecordKind.Trimmed
+                    or RecordKind.Cut or RecordKind.CursorDeleted ? 1U : 0U);
             kinds.Add(frame.Kind);
             at += frame.PaddedBytes;
         }
@@ -151,7 +158,8 @@ public sealed class GoldenTests
         kinds.ShouldBe([
             RecordKind.TopicCreated, RecordKind.Batch, RecordKind.CursorMoved, RecordKind.SegmentSealed,
             RecordKind.PackPublished, RecordKind.CheckpointPart, RecordKind.FlushMark, RecordKind.TopicDeleted, RecordKind.Trimmed,
-            RecordKind.TopicConfigured, RecordKind.PacksReplaced, RecordKind.PacksReplaced, RecordKind.ValueSet, RecordKind.ValueSet, RecordKind.Cut,
+            RecordKind.TopicConfigured, RecordKind.PacksReplaced, RecordKind.PacksReplaced, RecordKind.ValueSet, RecordKind.ValueSet,
+            RecordKind.Cut,
             RecordKind.CursorDeleted, RecordKind.Closed,
         ]);
     }

@@ -6,7 +6,12 @@ namespace Walrus.Storage.Tests.Format;
 public sealed class JournalFileHeaderTests
 {
     private static readonly JournalFileHeader Header = new(
-        Samples.Store, Samples.Generation, Limits.JournalFileBytesDefault, new Generation(5), new JournalPosition(new Generation(6), 0x1234560), new EntryTimestamp(Samples.Time));
+        Samples.Store,
+        Samples.Generation,
+        Limits.JournalFileBytesDefault,
+        new Generation(5),
+        new JournalPosition(new Generation(6), 0x1234560),
+        new EntryTimestamp(Samples.Time));
 
     [Fact]
     public void TryRead_WhatWasWritten_GivesItBack()

@@ -27,14 +27,20 @@ internal static class Samples
             Timestamp = new EntryTimestamp(Time),
         },
         new NewEntry(ReadOnlyMemory<byte>.Empty) { Timestamp = new EntryTimestamp(Time - 1) },
-        new NewEntry(Enumerable.Repeat((byte)'x', 100).ToArray()) { Key = ReadOnlyMemory<byte>.Empty, Timestamp = new EntryTimestamp(Time + 300) },
+        new NewEntry(Enumerable.Repeat((byte)'x', 100).ToArray())
+        {
+            Key = ReadOnlyMemory<byte>.Empty,
+            Timestamp = new EntryTimestamp(Time + 300),
+        },
     ];
 
-    public static byte[] GoldenRecord(int at = 0) => Record(GoldenEntries, new Offset(1000), One, new JournalPosition(Generation, 4096), at);
+    public static byte[] GoldenRecord(int at = 0) =>
+        Record(GoldenEntries, new Offset(1000), One, new JournalPosition(Generation, 4096), at);
 
     public static byte[] GoldenBatch() => GoldenRecord()[RecordFrame.Bytes..];
 
-    public static byte[] Record(IEnumerable<NewEntry> entries, Offset baseOffset, PartitionId partition, JournalPosition flushedTo = default, int at = 0)
+    public static byte[] Record(
+        IEnumerable<NewEntry> entries, Offset baseOffset, PartitionId partition, JournalPosition flushedTo = default, int at = 0)
     {
         using BatchBuilder builder = new(ArrayPool<byte>.Shared);
         foreach (NewEntry entry in entries)

@@ -7,7 +7,9 @@ using Walrus.Testing.Disks;
 
 namespace Walrus.Storage.Tests.Inspection;
 
-/// <summary>Entries are read from a store's files without opening it: all of a whole store, and of a damaged one what a repair saves.</summary>
+/// <summary>
+/// Entries are read from a store's files without opening it: all of a whole store, and of a damaged one what a repair saves.
+/// </summary>
 public sealed class EntryListingTests
 {
     private const string To = "/new";
@@ -16,7 +18,9 @@ public sealed class EntryListingTests
     public Task Entries_WholeStore_AreAllThatItHoldsInOrder() => Seeds.RunSideBySideAsync(25, async seed =>
     {
         RandomStore store = await RandomStore.MakeAsync(seed);
-        var found = Read(store.Disk, RandomStore.Root).GroupBy(entry => (entry.Topic, entry.Partition)).ToDictionary(group => group.Key, group => group.ToArray());
+        var found = Read(store.Disk, RandomStore.Root)
+            .GroupBy(entry => (entry.Topic, entry.Partition))
+            .ToDictionary(group => group.Key, group => group.ToArray());
         foreach (TopicInspection topic in RandomStore.Inspect(store.Disk).Topics)
         {
             foreach (PartitionInspection partition in topic.Partitions)
@@ -42,7 +46,11 @@ public sealed class EntryListingTests
             var damage = Damage.Do(disk, random);
             try
             {
-                _ = new StoreRepair(disk, new RepairOptions { Directory = RandomStore.Root, To = To }, TestStore.CreateStoreIdentity, TimeProvider.System).Run(default);
+                _ = new StoreRepair(
+                    disk,
+                    new RepairOptions { Directory = RandomStore.Root, To = To },
+                    TestStore.CreateStoreIdentity,
+                    TimeProvider.System).Run(default);
             }
             catch (RepairFailedException)
             {
@@ -51,7 +59,8 @@ public sealed class EntryListingTests
             }
 
             // What no readable record names has a name in the new store only.
-            var saved = Read(disk, To).Where(entry => !entry.Topic.Value.StartsWith("salvaged-partition-", StringComparison.Ordinal)).Select(entry => (entry.Offset, entry.Value)).Order();
+            var saved = Read(disk, To).Where(entry => !entry.Topic.Value.StartsWith("salvaged-partition-", StringComparison.Ordinal))
+                .Select(entry => (entry.Offset, entry.Value)).Order();
             Read(disk, RandomStore.Root).Select(entry => (entry.Offset, entry.Value)).Order().ShouldBe(saved, $"{damage}");
             disk.OpenFiles.ShouldBe(0, $"{damage}");
         }
@@ -76,5 +85,7 @@ public sealed class EntryListingTests
 
     private static List<(TopicName Topic, int Partition, long Offset, string Value)> Read(SimFileSystem disk, string root) =>
         [.. new EntryListing(disk, new StoreFolders(root), only: null).Run(default)
-            .SelectMany(found => found.Entries.Select(entry => (found.Topic, found.Partition, entry.Offset.Value, Convert.ToBase64String(entry.Value.Span))))];
+            .SelectMany(found =>
+                found.Entries.Select(entry =>
+                    (found.Topic, found.Partition, entry.Offset.Value, Convert.ToBase64String(entry.Value.Span))))];
 }

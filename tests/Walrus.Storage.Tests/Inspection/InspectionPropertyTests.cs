@@ -4,7 +4,9 @@ using Walrus.Testing.Disks;
 
 namespace Walrus.Storage.Tests.Inspection;
 
-/// <summary>Over random stores and random harm: an inspection never throws, calls whole what is whole, and finds whatever opening refuses.</summary>
+/// <summary>
+/// Over random stores and random harm: an inspection never throws, calls whole what is whole, and finds whatever opening refuses.
+/// </summary>
 public sealed class InspectionPropertyTests
 {
     [Fact]
@@ -64,7 +66,10 @@ public sealed class InspectionPropertyTests
     private static Dictionary<string, string> Snapshot(SimFileSystem disk) =>
         new[] { "journal", "packs" }
             .SelectMany(folder => disk.List($"{RandomStore.Root}/{folder}").Select(name => $"{RandomStore.Root}/{folder}/{name}"))
-            .ToDictionary(path => path, path => Convert.ToHexString(System.Security.Cryptography.SHA256.HashData(RandomStore.Bytes(disk, path))), StringComparer.Ordinal);
+            .ToDictionary(
+                path => path,
+                path => Convert.ToHexString(System.Security.Cryptography.SHA256.HashData(RandomStore.Bytes(disk, path))),
+                StringComparer.Ordinal);
 
     private static async Task<StorageException?> TryOpenAsync(SimFileSystem disk)
     {

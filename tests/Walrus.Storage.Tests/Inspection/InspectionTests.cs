@@ -54,7 +54,10 @@ public sealed class InspectionTests
     public async Task Inspect_BitInTheLastRecord_IsATornEndAndNoDamage()
     {
         SimFileSystem disk = new();
-        LogEngine engine = new EngineOpener(DamagedStore.Options() with { Fsync = FsyncSchedule.NoFsync, JournalFileBytes = 1024 * 1024 }, disk, TestStore.CreateStoreIdentity).Open();
+        LogEngine engine = new EngineOpener(
+            DamagedStore.Options() with { Fsync = FsyncSchedule.NoFsync, JournalFileBytes = 1024 * 1024 },
+            disk,
+            TestStore.CreateStoreIdentity).Open();
         PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Soon()).Partitions[0];
         const int Length = 2 * Limits.JournalStagedRecordBytesMax; // Not in the stage, which would have what the file lacks.
         await log.FillAsync(5, Length);
@@ -78,7 +81,8 @@ public sealed class InspectionTests
     public async Task Inspect_NewestEntriesOnlyInTheStage_AreSeenAsOpeningWouldTakeThem()
     {
         SimFileSystem disk = new();
-        LogEngine engine = new EngineOpener(DamagedStore.Options() with { Fsync = FsyncSchedule.NoFsync }, disk, TestStore.CreateStoreIdentity).Open();
+        LogEngine engine =
+            new EngineOpener(DamagedStore.Options() with { Fsync = FsyncSchedule.NoFsync }, disk, TestStore.CreateStoreIdentity).Open();
         PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Soon()).Partitions[0];
         await log.FillAsync(5, 60);
         SimFileSystem left = disk.Kill();
@@ -162,7 +166,8 @@ public sealed class InspectionTests
     {
         using TempDirectory temp = new();
         string root = Path.Combine(temp.Path, "store");
-        await using LogEngine engine = await LogEngine.OpenAsync(new LogOptions { Directory = root, JournalFileBytes = Limits.JournalFileBytesMin });
+        await using LogEngine engine =
+            await LogEngine.OpenAsync(new LogOptions { Directory = root, JournalFileBytes = Limits.JournalFileBytesMin });
         PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Soon()).Partitions[0];
         await log.FillAsync(3, 50);
         StoreInspection found = StoreInspections.Inspect(new InspectionOptions { Directory = root, Verify = true });

@@ -3,7 +3,9 @@ using Walrus.Storage.Files.Backends;
 
 namespace Walrus.Storage.Tests.Inspection;
 
-/// <summary>A disk for reading on which something happens between two calls: what an engine at work does while somebody else looks.</summary>
+/// <summary>
+/// A disk for reading on which something happens between two calls: what an engine at work does while somebody else looks.
+/// </summary>
 internal sealed class MovingFiles(IFileSystem disk) : IFileSystem
 {
     /// <summary>What is on the disk now.</summary>

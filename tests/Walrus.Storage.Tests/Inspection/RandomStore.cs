@@ -10,8 +10,8 @@ using Walrus.Testing.Disks;
 namespace Walrus.Storage.Tests.Inspection;
 
 /// <summary>
-/// A store with a history drawn from a seed: topics made and deleted, batches, cursors, seals, trims, clean stops and kills. All was acknowledged
-/// as durable. Remembers every value at its offset, so that whatever is read of it later can be told true from invented.
+/// A store with a history drawn from a seed: topics made and deleted, batches, cursors, seals, trims, clean stops and kills. All was
+/// acknowledged as durable. Remembers every value at its offset, so that whatever is read of it later can be told true from invented.
 /// </summary>
 internal sealed class RandomStore
 {
@@ -42,7 +42,9 @@ internal sealed class RandomStore
     /// <summary>The lowest offset that the partition was ever cut to; below it there was only ever one history.</summary>
     public long CutTo(TopicName topic, int partition) => _cutTo.GetValueOrDefault((topic, partition), long.MaxValue);
 
-    /// <summary>Topics that were not deleted, and what each partition got and was not cut, by offset; nothing where it begins late.</summary>
+    /// <summary>
+    /// Topics that were not deleted, and what each partition got and was not cut, by offset; nothing where it begins late.
+    /// </summary>
     public IReadOnlyDictionary<TopicName, List<byte[]>[]> Values => _values;
 
     public static async Task<RandomStore> MakeAsync(int seed, int actions = 60)
@@ -75,12 +77,14 @@ internal sealed class RandomStore
         Time = new ManualTime(),
     };
 
-    public static LogEngine Open(SimFileSystem disk, string root = Root) => new EngineOpener(Options(root), disk, TestStore.CreateStoreIdentity).Open();
+    public static LogEngine Open(SimFileSystem disk, string root = Root) =>
+        new EngineOpener(Options(root), disk, TestStore.CreateStoreIdentity).Open();
 
     public static StoreInspection Inspect(SimFileSystem disk, bool verify = true, string root = Root) =>
         new StoreInspector(disk, new InspectionOptions { Directory = root, Verify = verify }).Run(isInUse: false, null, default);
 
-    public static IReadOnlyList<BatchInspection> Batches(SimFileSystem disk) => [.. new BatchListing(disk, new StoreFolders(Root), null).Run(default)];
+    public static IReadOnlyList<BatchInspection> Batches(SimFileSystem disk) =>
+        [.. new BatchListing(disk, new StoreFolders(Root), null).Run(default)];
 
     public bool IsTrue(long offset, ReadOnlySpan<byte> value) => _all.Contains((offset, Convert.ToBase64String(value)));
 
@@ -107,7 +111,10 @@ internal sealed class RandomStore
 
     /// <summary>All files but the lock.</summary>
     public static IReadOnlyList<string> Files(SimFileSystem disk) =>
-        [.. new[] { "journal", "packs" }.SelectMany(folder => disk.List($"{Root}/{folder}").Order(StringComparer.Ordinal).Select(name => $"{Root}/{folder}/{name}"))];
+        [
+            .. new[] { "journal", "packs" }.SelectMany(folder =>
+                disk.List($"{Root}/{folder}").Order(StringComparer.Ordinal).Select(name => $"{Root}/{folder}/{name}")),
+        ];
 
     public static byte[] Bytes(SimFileSystem disk, string path)
     {
@@ -127,7 +134,11 @@ internal sealed class RandomStore
 
     private LogEngine Open() => new EngineOpener(
         _keepsFiles
-            ? Options(Root) with { Fsync = FsyncSchedule.NoFsync, Keeping = new ArchiveThresholds(StretchBytesMin: 1, BatchBytesMin: 1) { LivePercentMin = 2 } }
+            ? Options(Root) with
+            {
+                Fsync = FsyncSchedule.NoFsync,
+                Keeping = new ArchiveThresholds(StretchBytesMin: 1, BatchBytesMin: 1) { LivePercentMin = 2 },
+            }
             : Options(Root, _compression),
         _disk,
         TestStore.CreateStoreIdentity).Open();
@@ -145,7 +156,8 @@ internal sealed class RandomStore
                 Topic made = _random.Next(4) == 0
                     ? await engine.CreateTopicAsync(name, new Offset(_random.Next(1, 40))).Soon()
                     : await engine.CreateTopicAsync(name, partitions).Soon();
-                if (_values.TryAdd(name, [.. made.Partitions.Select(made => Enumerable.Repeat(Array.Empty<byte>(), (int)made.Start.Value).ToList())]))
+                if (_values.TryAdd(
+                    name, [.. made.Partitions.Select(made => Enumerable.Repeat(Array.Empty<byte>(), (int)made.Start.Value).ToList())]))
                 {
                     _history.Add((name, [.. made.Partitions.Select(_ => new HashSet<(long, string)>())]));
                     foreach (PartitionLog each in made.Partitions)
@@ -163,7 +175,8 @@ internal sealed class RandomStore
                 _ = await log.TrimAsync(log.Start + _random.NextInt64(log.End - log.Start)).Soon();
                 break;
             case 3 when log is not null:
-                await log.GetCursor(new CursorName($"c{_random.Next(2)}")).MoveAsync(log.Start + _random.NextInt64(log.End - log.Start + 1)).Soon();
+                await log.GetCursor(new CursorName($"c{_random.Next(2)}"))
+                    .MoveAsync(log.Start + _random.NextInt64(log.End - log.Start + 1)).Soon();
                 break;
             case 4 when log is not null:
                 _ = await log.SealSegmentAsync(log.Segments[^1].Number).Soon();

@@ -28,7 +28,8 @@ public sealed class BackgroundFlushTests
     public async Task AppendAsync_AtTheBoundWhileAFlushHangs_IsNotAcknowledgedAndLeavesItsThreadFree()
     {
         GateFileSystem gate = new(new SimFileSystem(4096));
-        using TestStore store = new(Place.New(PlaceKind.Simulated), gate) { Fsync = FsyncSchedule.NoFsync, FileBytes = Limits.JournalFileBytesDefault };
+        using TestStore store =
+            new(Place.New(PlaceKind.Simulated), gate) { Fsync = FsyncSchedule.NoFsync, FileBytes = Limits.JournalFileBytesDefault };
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await using LogEngine held = engine;
         gate.Hold();

@@ -41,7 +41,8 @@ public sealed class PackRestTests
     {
         ManualTime time = new();
         CountingWorkers workers = new();
-        await using LogEngine engine = new EngineOpener(Options(time), new SimFileSystem(), TestStore.CreateStoreIdentity, workers: workers).Open();
+        await using LogEngine engine =
+            new EngineOpener(Options(time), new SimFileSystem(), TestStore.CreateStoreIdentity, workers: workers).Open();
         await using IAsyncEnumerator<EngineEvent> events = engine.WatchAsync().GetAsyncEnumerator();
         (await events.MoveNextAsync().AsTask().Soon()).ShouldBeTrue(); // It watches from its first step on.
         PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Soon()).Partitions[0];

@@ -77,7 +77,8 @@ public sealed class SlowPackTests : IAsyncLifetime, IDisposable
                 }
             },
             CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
-        await TendedStore.UntilAsync(() => Volatile.Read(ref writer)?.ThreadState.HasFlag(ThreadState.WaitSleepJoin) == true, "the writer waits");
+        await TendedStore.UntilAsync(
+            () => Volatile.Read(ref writer)?.ThreadState.HasFlag(ThreadState.WaitSleepJoin) == true, "the writer waits");
 
         await _engine.SetValueAsync(State, new byte[1]).Soon();
 
@@ -99,9 +100,11 @@ public sealed class SlowPackTests : IAsyncLifetime, IDisposable
         await room.Soon();
         await _log.FillAsync(EntriesOfFile / 2, Length, first: _count);
         await _engine.FlushAsync().Soon();
-        foreach (SimFileSystem left in Enumerable.Range(1, 3).Select(seed => _disk.Crash(new Random(seed))).Append(_disk.CrashLosingUnflushed()))
+        foreach (SimFileSystem left in Enumerable.Range(1, 3).Select(seed => _disk.Crash(new Random(seed)))
+            .Append(_disk.CrashLosingUnflushed()))
         {
-            await using LogEngine again = new EngineOpener(Options with { Time = new ManualTime() }, left, TestStore.CreateStoreIdentity).Open();
+            await using LogEngine again =
+                new EngineOpener(Options with { Time = new ManualTime() }, left, TestStore.CreateStoreIdentity).Open();
             again.Topics[0].Partitions[0].ShouldHold(_count + (EntriesOfFile / 2), Length);
         }
     }

@@ -29,7 +29,8 @@ public sealed class WriteBehindTests
             file.TimeFor(missing + behind.QueueBytes).ShouldBeLessThan(TimeSpan.FromMilliseconds(100));
         }
 
-        behind.WindowBytes.ShouldBeGreaterThanOrEqualTo(Math.Min(megabytesPerSecond * 19_200, Limits.JournalBehindBytesMax), "the disk is kept busy");
+        behind.WindowBytes.ShouldBeGreaterThanOrEqualTo(
+            Math.Min(megabytesPerSecond * 19_200, Limits.JournalBehindBytesMax), "the disk is kept busy");
         behind.IsDiskLate.ShouldBe(megabytesPerSecond < 1_000);
     }
 

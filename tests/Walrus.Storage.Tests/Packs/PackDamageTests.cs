@@ -19,7 +19,8 @@ public sealed class PackDamageTests
         for (int bit = 0; bit < summary.FileBytes * 8; bit++)
         {
             file.Content[bit / 8] ^= (byte)(1 << (bit % 8));
-            StoreCorruptException found = Should.Throw<StoreCorruptException>(() => PackSamples.ReadEverything(Copy(file), summary), $"bit {bit}");
+            StoreCorruptException found =
+                Should.Throw<StoreCorruptException>(() => PackSamples.ReadEverything(Copy(file), summary), $"bit {bit}");
             found.Path.ShouldBe(file.Path);
             found.Position.ShouldBeLessThanOrEqualTo(bit / 8);
             file.Content[bit / 8] ^= (byte)(1 << (bit % 8));
@@ -37,7 +38,8 @@ public sealed class PackDamageTests
             Should.Throw<StoreCorruptException>(() => PackSamples.Open(cut, summary), $"cut at {length}");
 
             // The same when nobody remembers how long it was.
-            Should.Throw<StoreCorruptException>(() => PackReader.Open(cut, Samples.Store, PackSamples.Id, length, summary.FooterCrc), $"cut at {length}");
+            Should.Throw<StoreCorruptException>(
+                () => PackReader.Open(cut, Samples.Store, PackSamples.Id, length, summary.FooterCrc), $"cut at {length}");
         }
 
         MemoryFile longer = new() { Content = [.. file.Content, 0] };
@@ -54,7 +56,8 @@ public sealed class PackDamageTests
             .Message.ShouldContain("belongs to store 00112233-4455-6677-8899-aabbccddeeff");
         Should.Throw<StoreCorruptException>(() => PackReader.Open(file, Samples.Store, new PackId(8), summary.FileBytes, summary.FooterCrc))
             .Message.ShouldContain("id 9; expected 8");
-        Should.Throw<StoreCorruptException>(() => PackReader.Open(file, Samples.Store, PackSamples.Id, summary.FileBytes, summary.FooterCrc + 1))
+        Should.Throw<StoreCorruptException>(() =>
+            PackReader.Open(file, Samples.Store, PackSamples.Id, summary.FileBytes, summary.FooterCrc + 1))
             .Message.ShouldContain("trailer");
         file.IsDisposed.ShouldBeFalse();
     }
@@ -81,7 +84,8 @@ public sealed class PackDamageTests
         PackSummary summary = PackSamples.WriteGolden(file);
         using PackReader reader = PackSamples.Open(file, summary);
         file.Content = file.Content[..4200];
-        StoreCorruptException found = Should.Throw<StoreCorruptException>(() => { reader.ReadBatches(reader.Runs[0], 4096, new byte[4096]); });
+        StoreCorruptException found =
+            Should.Throw<StoreCorruptException>(() => { reader.ReadBatches(reader.Runs[0], 4096, new byte[4096]); });
         found.Position.ShouldBe(4200);
     }
 

@@ -30,7 +30,9 @@ internal static class PackSamples
     public static PackReader Open(MemoryFile file, PackSummary summary) =>
         PackReader.Open(file, Samples.Store, Id, summary.FileBytes, summary.FooterCrc);
 
-    /// <summary>Every batch of a run, read with buffers of <paramref name="bufferBytes"/> that grow only when a batch asks for it.</summary>
+    /// <summary>
+    /// Every batch of a run, read with buffers of <paramref name="bufferBytes"/> that grow only when a batch asks for it.
+    /// </summary>
     public static List<byte[]> ReadRun(PackReader reader, PackRun run, int bufferBytes, long? from = null)
     {
         List<byte[]> batches = [];

@@ -52,11 +52,13 @@ public sealed class PackTests
         using PackReader reader = PackReader.Open(file, Samples.Store, PackSamples.Id, 4848, 0x19122265);
         reader.Runs.Count.ShouldBe(2);
         PackRun first = reader.Runs[0];
-        (first.Partition, first.First, first.Next, first.Batches, first.Entries).ShouldBe((Samples.One, new Offset(1000), new Offset(1004), 2L, 4L));
+        (first.Partition, first.First, first.Next, first.Batches, first.Entries)
+            .ShouldBe((Samples.One, new Offset(1000), new Offset(1004), 2L, 4L));
         (first.Position, first.MinTimestamp, first.MaxTimestamp)
             .ShouldBe((4096L, new EntryTimestamp(Samples.Time - 1), new EntryTimestamp(Samples.Time + 500)));
         PackSamples.ReadRun(reader, first, 4096)[0].ShouldBe(GoldenFile.Load("kafka-batch.hex"));
-        Samples.ReadAll(PackSamples.ReadRun(reader, reader.Runs[1], 4096).Single()).Single().Value.ToArray().ShouldBe("partition 2"u8.ToArray());
+        Samples.ReadAll(PackSamples.ReadRun(reader, reader.Runs[1], 4096).Single()).Single().Value.ToArray()
+            .ShouldBe("partition 2"u8.ToArray());
     }
 
     [Fact]
@@ -133,7 +135,8 @@ public sealed class PackTests
     public void Writer_LargePack_WritesInLargePieces()
     {
         MemoryFile file = new();
-        PackSummary summary = PackSamples.Write(file, Enumerable.Range(0, 6).Select(i => (Samples.One, Small(i, valueBytes: 700_000))).ToArray());
+        PackSummary summary =
+            PackSamples.Write(file, Enumerable.Range(0, 6).Select(i => (Samples.One, Small(i, valueBytes: 700_000))).ToArray());
         file.Writes.SkipLast(1).ShouldAllBe(bytes => bytes == Limits.PackWriteBytes);
         file.Writes.Count.ShouldBe(5);
         PackSamples.ReadEverything(file, summary);
@@ -172,7 +175,8 @@ public sealed class PackTests
 
     [Fact]
     public void Writer_FileThatIsNotEmpty_IsRefused() =>
-        Should.Throw<ArgumentException>(() => new PackWriter(new MemoryFile { Content = [1] }, Samples.Store, PackSamples.Id, Samples.Generation));
+        Should.Throw<ArgumentException>(() =>
+            new PackWriter(new MemoryFile { Content = [1] }, Samples.Store, PackSamples.Id, Samples.Generation));
 
     [Fact]
     public void Reader_ManyThreads_ReadTheSame()

@@ -24,7 +24,8 @@ public sealed class KeptReadAheadTests
 
         _ = engine.Topics[0].Partitions[1].ReadAll(bytesMax: 1);
 
-        (string Path, long Position, long Bytes)[] asked = [.. store.Disk.AskedAhead.Where(range => range.Path.EndsWith(".wal", StringComparison.Ordinal))];
+        (string Path, long Position, long Bytes)[] asked =
+            [.. store.Disk.AskedAhead.Where(range => range.Path.EndsWith(".wal", StringComparison.Ordinal))];
         asked.Distinct().Count().ShouldBe(asked.Length);
         asked.Sum(range => range.Bytes).ShouldBeGreaterThan(StoredBytes / Partitions * 8 / 10, "all but what the first two reads took");
         foreach ((string path, long position, long bytes) in asked)
@@ -58,7 +59,8 @@ public sealed class KeptReadAheadTests
         StoreCorruptException damage = Should.Throw<StoreCorruptException>(() => engine.Topics[0].Partitions[0].ReadAll(bytesMax: 1));
 
         damage.Path.ShouldBe(second);
-        damage.Offset.ShouldNotBeNull().Value.ShouldBeGreaterThanOrEqualTo((FileBytes / Partitions / EntryBytes) - 1, "the first file is intact");
+        damage.Offset.ShouldNotBeNull()
+            .Value.ShouldBeGreaterThanOrEqualTo((FileBytes / Partitions / EntryBytes) - 1, "the first file is intact");
     }
 
     private static async Task<TendedStore> FillAsync(int entryBytes)

@@ -10,7 +10,9 @@ using Walrus.Testing;
 
 namespace Walrus.Storage.Tests.ReadAhead;
 
-/// <summary>Sequential readers of packs are found, and what comes next is asked for once, in time, and no further than there is something.</summary>
+/// <summary>
+/// Sequential readers of packs are found, and what comes next is asked for once, in time, and no further than there is something.
+/// </summary>
 public sealed class ReadAheadTests
 {
     private const int Batch = 256 * 1024;
@@ -83,7 +85,9 @@ public sealed class ReadAheadTests
         Limits.ReadAheadStreams.ShouldBeGreaterThan(4);
     }
 
-    /// <summary>A pack's table has a row for every partition in it, and the readers that are remembered stay until others need their places.</summary>
+    /// <summary>
+    /// A pack's table has a row for every partition in it, and the readers that are remembered stay until others need their places.
+    /// </summary>
     [Fact]
     public void Note_OfAPackThatIsMergedAway_LeavesNothingOfItInMemory()
     {
@@ -117,7 +121,8 @@ public sealed class ReadAheadTests
         byte[] read = new byte[written.Length];
         file.Read(0, read).ShouldBe(written.Length);
         read.ShouldBe(written);
-        files.WantsReadAhead(directory.File("")).ShouldBe(KernelReadAhead.BytesBelow(directory.File("")) is { } bytes && bytes < Limits.ReadAheadKernelBytes);
+        files.WantsReadAhead(directory.File(""))
+            .ShouldBe(KernelReadAhead.BytesBelow(directory.File("")) is { } bytes && bytes < Limits.ReadAheadKernelBytes);
     }
 
     [Theory]
@@ -199,7 +204,11 @@ public sealed class ReadAheadTests
     {
         MemoryFile memory = new();
         PackSummary summary = PackSamples.Write(
-            memory, [.. Enumerable.Range(0, batches).Select(i => (partition, Samples.Batch(new Offset(first + i), Samples.Time, new byte[Batch])))]);
+            memory,
+            [
+                .. Enumerable.Range(0, batches)
+                .Select(i => (partition, Samples.Batch(new Offset(first + i), Samples.Time, new byte[Batch]))),
+            ]);
         RecordingFile file = new(memory);
         PackReader pack = PackReader.Open(file, Samples.Store, PackSamples.Id, summary.FileBytes, summary.FooterCrc);
         return (new PackedRun(pack, pack.FindRow(partition)!.Value), file);

@@ -5,12 +5,16 @@ using Walrus.Testing.Programs;
 
 namespace Walrus.Storage.Tests.Releases;
 
-/// <summary>Stores that programs wrote with a released engine open with this one, and nothing of them is another. <c>eng/release-stores</c> adds the store of a release.</summary>
+/// <summary>
+/// Stores that programs wrote with a released engine open with this one, and nothing of them is another. <c>eng/release-stores</c> adds the
+/// store of a release.
+/// </summary>
 public sealed class ReleasedStoreTests
 {
     private static readonly string Stores = RepositoryFile.PathOf("tests/Walrus.Storage.Tests/Releases/Stores");
 
-    public static TheoryData<string> Builds => [.. Directory.EnumerateFiles(Stores, "*.tar.gz").Select(path => Path.GetFileName(path)[..^".tar.gz".Length])];
+    public static TheoryData<string> Builds =>
+        [.. Directory.EnumerateFiles(Stores, "*.tar.gz").Select(path => Path.GetFileName(path)[..^".tar.gz".Length])];
 
     [Theory]
     [MemberData(nameof(Builds))]

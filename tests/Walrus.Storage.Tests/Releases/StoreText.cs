@@ -6,12 +6,19 @@ namespace Walrus.Storage.Tests.Releases;
 /// <summary>Everything that programs can see of a store, as text. Compiled against old builds too, so it keeps to what they have.</summary>
 public static class StoreText
 {
-    public static LogOptions Options(string directory) => new() { Directory = directory, JournalFileBytes = 256 * 1024, JournalFilesMax = 3, PackCompression = PackCompression.Of(PackCodec.Brotli) };
+    public static LogOptions Options(string directory) => new()
+    {
+        Directory = directory,
+        JournalFileBytes = 256 * 1024,
+        JournalFilesMax = 3,
+        PackCompression = PackCompression.Of(PackCodec.Brotli),
+    };
 
     public static string Of(LogEngine engine)
     {
         StringBuilder text = new();
-        foreach ((ValueName name, ReadOnlyMemory<byte> value) in engine.Values.OrderBy(value => value.Key.ToString(), StringComparer.Ordinal))
+        foreach ((ValueName name, ReadOnlyMemory<byte> value) in engine.Values.OrderBy(
+            value => value.Key.ToString(), StringComparer.Ordinal))
         {
             text.Append(CultureInfo.InvariantCulture, $"value {name}: {Convert.ToHexString(value.Span)}\n");
         }
@@ -21,8 +28,17 @@ public static class StoreText
             foreach (PartitionLog log in topic.Partitions)
             {
                 text.Append(CultureInfo.InvariantCulture, $"\n{topic.Name}/{log.Number} from {log.Start} to {log.End}\n");
-                text.Append("segments:").Append(string.Concat(log.Segments.Select(segment => string.Create(CultureInfo.InvariantCulture, $" {segment.Number}:{segment.Base}-{segment.SealedEnd}")))).Append('\n');
-                text.Append("cursors:").Append(string.Concat(log.CursorNames.OrderBy(name => name.Value, StringComparer.Ordinal).Select(name => $" {name}:{log.GetCursor(name).Position}"))).Append('\n');
+                text.Append("segments:")
+                    .Append(
+                        string.Concat(
+                            log.Segments.Select(
+                                segment => string.Create(
+                                    CultureInfo.InvariantCulture, $" {segment.Number}:{segment.Base}-{segment.SealedEnd}")))).Append('\n');
+                text.Append("cursors:")
+                    .Append(
+                        string.Concat(
+                            log.CursorNames.OrderBy(name => name.Value, StringComparer.Ordinal).Select(
+                                name => $" {name}:{log.GetCursor(name).Position}"))).Append('\n');
                 for (Offset at = log.Start; at < log.End;)
                 {
                     using ReadResult read = log.Read(at, 64 * 1024, Visibility.Written);
@@ -42,8 +58,13 @@ public static class StoreText
     private static string Line(Entry entry)
     {
         string key = entry.Key is { } bytes ? $" key={Encoding.UTF8.GetString(bytes.Span)}" : "";
-        string headers = string.Concat(entry.Headers.Select(header => $" {header.Name}={(header.Value is { } value ? Encoding.UTF8.GetString(value.Span) : "(none)")}"));
+        string headers = string.Concat(
+            entry.Headers.Select(header =>
+                $" {header.Name}={(header.Value is { } value ? Encoding.UTF8.GetString(value.Span) : "(none)")}"));
         string payload = Encoding.UTF8.GetString(entry.Value.Span);
-        return string.Create(CultureInfo.InvariantCulture, $"{entry.Offset} @{entry.Timestamp.UnixMilliseconds}{key}{headers}: {(payload.Length > 40 ? $"{payload[..20]}... {payload.Length}" : payload)}");
+        return string.Create(
+            CultureInfo.InvariantCulture,
+            $"{entry.Offset} @{entry.Timestamp.UnixMilliseconds}{key}{headers}: "
+                + $"{(payload.Length > 40 ? $"{payload[..20]}... {payload.Length}" : payload)}");
     }
 }

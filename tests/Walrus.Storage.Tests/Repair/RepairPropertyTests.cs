@@ -7,8 +7,8 @@ using Walrus.Testing.Disks;
 namespace Walrus.Storage.Tests.Repair;
 
 /// <summary>
-/// Over random stores and random harm: the new store opens, every entry in it is one that was written at that offset, and no entry is missing
-/// whose record was spared.
+/// Over random stores and random harm: the new store opens, every entry in it is one that was written at that offset, and no entry is
+/// missing whose record was spared.
 /// </summary>
 public sealed class RepairPropertyTests
 {
@@ -19,7 +19,11 @@ public sealed class RepairPropertyTests
     {
         RandomStore store = await RandomStore.MakeAsync(seed, actions: 90);
         SimFileSystem disk = store.Disk.Kill();
-        RepairReport report = new StoreRepair(disk, new RepairOptions { Directory = RandomStore.Root, To = To }, TestStore.CreateStoreIdentity, TimeProvider.System).Run(default);
+        RepairReport report = new StoreRepair(
+            disk,
+            new RepairOptions { Directory = RandomStore.Root, To = To },
+            TestStore.CreateStoreIdentity,
+            TimeProvider.System).Run(default);
         (report.EntriesLost, report.Damages.Count).ShouldBe((0, 0));
         LogEngine source = RandomStore.Open(store.Disk.Kill());
         LogEngine made = RandomStore.Open(disk, To);
@@ -52,47 +56,53 @@ public sealed class RepairPropertyTests
     });
 
     [Fact]
-    public Task Repair_DamagedStore_LosesNothingThatWasSparedAndInventsNothing() => Seeds.RunSideBySideAsync(Seeds.Count(8, all: 20), async seed =>
-    {
-        RandomStore store = await RandomStore.MakeAsync(seed);
-        IReadOnlyList<BatchInspection> batches = RandomStore.Batches(store.Disk);
-        var starts = RandomStore.Inspect(store.Disk).Topics
-            .SelectMany(topic => topic.Partitions.Select(partition => (Key: (topic.Name, partition.Number), partition.Start)))
-            .ToDictionary(pair => pair.Key, pair => pair.Start);
-        var random = new Random(seed);
-        for (int i = 0; i < 12; i++)
+    public Task Repair_DamagedStore_LosesNothingThatWasSparedAndInventsNothing() =>
+        Seeds.RunSideBySideAsync(Seeds.Count(8, all: 20), async seed =>
         {
-            SimFileSystem disk = store.Disk.Kill();
-            Damage[] damages = [.. Enumerable.Range(0, random.Next(1, 4)).Select(_ => Damage.Do(disk, random))];
-            string what = string.Join(", ", damages.Select(damage => damage.ToString()));
-            RepairKeep keep = i % 2 == 0 ? RepairKeep.Oldest : RepairKeep.Newest;
-            HashSet<(long, string)> held;
-            try
+            RandomStore store = await RandomStore.MakeAsync(seed);
+            IReadOnlyList<BatchInspection> batches = RandomStore.Batches(store.Disk);
+            var starts = RandomStore.Inspect(store.Disk).Topics
+                .SelectMany(topic => topic.Partitions.Select(partition => (Key: (topic.Name, partition.Number), partition.Start)))
+                .ToDictionary(pair => pair.Key, pair => pair.Start);
+            var random = new Random(seed);
+            for (int i = 0; i < 12; i++)
             {
-                var report = new StoreRepair(disk, new RepairOptions { Directory = RandomStore.Root, To = To, Keep = keep }, TestStore.CreateStoreIdentity, TimeProvider.System).Run(default);
-                held = await ReadAsync(disk, store, what);
-                report.Entries.ShouldBe(held.Count, what);
-            }
-            catch (RepairFailedException nothing) when (nothing.Message.StartsWith("Nothing in", StringComparison.Ordinal))
-            {
-                held = [];
-            }
-
-            disk.OpenFiles.ShouldBe(0, what);
-            foreach (BatchInspection batch in batches.Where(batch => batch.Topic is not null && damages.All(damage => damage.Spares(batch))))
-            {
-                List<byte[]> values = store.Values[batch.Topic!.Value][batch.Partition!.Value];
-
-                // From where on it was cut, more than one batch tells of an offset, and the one that counts may not have been spared.
-                long end = Math.Min(batch.Base.Value + batch.Count, store.CutTo(batch.Topic.Value, batch.Partition.Value));
-                for (long at = Math.Max(batch.Base.Value, starts[(batch.Topic.Value, batch.Partition.Value)].Value); at < end; at++)
+                SimFileSystem disk = store.Disk.Kill();
+                Damage[] damages = [.. Enumerable.Range(0, random.Next(1, 4)).Select(_ => Damage.Do(disk, random))];
+                string what = string.Join(", ", damages.Select(damage => damage.ToString()));
+                RepairKeep keep = i % 2 == 0 ? RepairKeep.Oldest : RepairKeep.Newest;
+                HashSet<(long, string)> held;
+                try
                 {
-                    held.Contains((at, Convert.ToBase64String(values[(int)at])))
-                        .ShouldBeTrue($"{what}: offset {at} of {batch.Topic} {batch.Partition}, in {batch.Path} at {batch.Position}");
+                    var report = new StoreRepair(
+                        disk,
+                        new RepairOptions { Directory = RandomStore.Root, To = To, Keep = keep },
+                        TestStore.CreateStoreIdentity,
+                        TimeProvider.System).Run(default);
+                    held = await ReadAsync(disk, store, what);
+                    report.Entries.ShouldBe(held.Count, what);
+                }
+                catch (RepairFailedException nothing) when (nothing.Message.StartsWith("Nothing in", StringComparison.Ordinal))
+                {
+                    held = [];
+                }
+
+                disk.OpenFiles.ShouldBe(0, what);
+                foreach (BatchInspection batch in batches.Where(batch =>
+                    batch.Topic is not null && damages.All(damage => damage.Spares(batch))))
+                {
+                    List<byte[]> values = store.Values[batch.Topic!.Value][batch.Partition!.Value];
+
+                    // From where on it was cut, more than one batch tells of an offset, and the one that counts may not have been spared.
+                    long end = Math.Min(batch.Base.Value + batch.Count, store.CutTo(batch.Topic.Value, batch.Partition.Value));
+                    for (long at = Math.Max(batch.Base.Value, starts[(batch.Topic.Value, batch.Partition.Value)].Value); at < end; at++)
+                    {
+                        held.Contains((at, Convert.ToBase64String(values[(int)at])))
+                            .ShouldBeTrue($"{what}: offset {at} of {batch.Topic} {batch.Partition}, in {batch.Path} at {batch.Position}");
+                    }
                 }
             }
-        }
-    });
+        });
 
     /// <summary>Opens the new store with the engine itself and reads all of it.</summary>
     private static async Task<HashSet<(long, string)>> ReadAsync(SimFileSystem disk, RandomStore store, string what)
@@ -113,10 +123,12 @@ public sealed class RepairPropertyTests
                     store.IsTrue(at.Value, entry.Value).ShouldBeTrue($"{what}: {log.Topic} {log.Number} offset {at} was never written");
                     if (store.HadTopic(log.Topic))
                     {
-                        store.WasOf(log.Topic, log.Number, at.Value, entry.Value).ShouldBeTrue($"{what}: {log.Topic} {log.Number} offset {at} is another's");
+                        store.WasOf(log.Topic, log.Number, at.Value, entry.Value)
+                            .ShouldBeTrue($"{what}: {log.Topic} {log.Number} offset {at} is another's");
                     }
 
-                    held.Add((at.Value, Convert.ToBase64String(entry.Value))).ShouldBeTrue($"{what}: {log.Topic} offset {at} is there twice");
+                    held.Add((at.Value, Convert.ToBase64String(entry.Value)))
+                        .ShouldBeTrue($"{what}: {log.Topic} offset {at} is there twice");
                     at = at.Next;
                 }
             }

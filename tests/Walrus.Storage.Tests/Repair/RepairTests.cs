@@ -71,7 +71,9 @@ public sealed class RepairTests
         report.EntriesLost.ShouldBe(1);
     }
 
-    /// <summary>Retention by what was consumed asks all cursors: without this one, entries would go that its consumer has not read.</summary>
+    /// <summary>
+    /// Retention by what was consumed asks all cursors: without this one, entries would go that its consumer has not read.
+    /// </summary>
     [Fact]
     public async Task Repair_CursorThatComesToStandAtTheStart_IsThereInTheNewStore()
     {
@@ -112,7 +114,8 @@ public sealed class RepairTests
         }
 
         RepairReport report = Repair(disk, RepairKeep.Oldest);
-        report.Topics.Select(topic => (topic.Name.Value, topic.IsNameLost)).ShouldBe([("salvaged-partition-1", true), ("salvaged-partition-2", true)]);
+        report.Topics.Select(topic => (topic.Name.Value, topic.IsNameLost))
+            .ShouldBe([("salvaged-partition-1", true), ("salvaged-partition-2", true)]);
         report.Entries.ShouldBe(DamagedStore.Entries);
     }
 
@@ -123,7 +126,8 @@ public sealed class RepairTests
         SimFileSystem disk = store.Copy();
         Should.Throw<ArgumentException>(() => Repair(disk, RepairKeep.Oldest, "/store/new")).Message.ShouldContain("inside");
         Should.Throw<ArgumentException>(() => Repair(disk, RepairKeep.Oldest, "/store")).Message.ShouldContain("inside");
-        Should.Throw<ArgumentException>(() => Repair(disk, RepairKeep.Oldest, "/store/new", from: "/store/")).Message.ShouldContain("inside", Case.Sensitive, "as a shell completes it");
+        Should.Throw<ArgumentException>(() => Repair(disk, RepairKeep.Oldest, "/store/new", from: "/store/")).Message
+            .ShouldContain("inside", Case.Sensitive, "as a shell completes it");
         disk.DirectoryExists("/store/new").ShouldBeFalse();
         disk.CreateDirectory("/new/journal");
         RandomStore.Replace(disk, "/new/journal/x", [1]);
@@ -152,9 +156,11 @@ public sealed class RepairTests
     {
         using TempDirectory temp = new();
         string root = Path.Combine(temp.Path, "store");
-        await using LogEngine engine = await LogEngine.OpenAsync(new LogOptions { Directory = root, JournalFileBytes = Limits.JournalFileBytesMin });
+        await using LogEngine engine =
+            await LogEngine.OpenAsync(new LogOptions { Directory = root, JournalFileBytes = Limits.JournalFileBytesMin });
         var options = new RepairOptions { Directory = root, To = Path.Combine(temp.Path, "new") };
-        Should.Throw<DirectoryInUseException>(() => StoreRepairs.Repair(options, TimeProvider.System)).HolderProcessId.ShouldBe(Environment.ProcessId);
+        Should.Throw<DirectoryInUseException>(() => StoreRepairs.Repair(options, TimeProvider.System)).HolderProcessId
+            .ShouldBe(Environment.ProcessId);
         Directory.Exists(options.To).ShouldBeFalse();
     }
 
@@ -166,7 +172,8 @@ public sealed class RepairTests
         LogEngine engine = await LogEngine.OpenAsync(new LogOptions { Directory = root, JournalFileBytes = Limits.JournalFileBytesMin });
         await (await engine.CreateTopicAsync(TestStore.Topic).Soon()).Partitions[0].FillAsync(200, 600);
         await engine.DisposeAsync().Soon();
-        Dictionary<string, byte[]> before = Directory.GetFiles(root, "*", SearchOption.AllDirectories).ToDictionary(path => path, File.ReadAllBytes);
+        Dictionary<string, byte[]> before =
+            Directory.GetFiles(root, "*", SearchOption.AllDirectories).ToDictionary(path => path, File.ReadAllBytes);
 
         string to = Path.Combine(temp.Path, "new");
         RepairReport report = StoreRepairs.Repair(new RepairOptions { Directory = root, To = to }, TimeProvider.System);
@@ -176,7 +183,8 @@ public sealed class RepairTests
             File.ReadAllBytes(path).ShouldBe(bytes, path);
         }
 
-        await using LogEngine repaired = await LogEngine.OpenAsync(new LogOptions { Directory = to, JournalFileBytes = Limits.JournalFileBytesMin });
+        await using LogEngine repaired =
+            await LogEngine.OpenAsync(new LogOptions { Directory = to, JournalFileBytes = Limits.JournalFileBytesMin });
         repaired.Topics[0].Partitions[0].ShouldHold(200, 600);
     }
 
@@ -195,7 +203,8 @@ public sealed class RepairTests
         (Limits.RepairPackBytes / Limits.PackIndexStrideBytes * 24).ShouldBeLessThan(1024 * 1024);
 
     private static RepairReport Repair(SimFileSystem disk, RepairKeep keep, string to = To, string from = DamagedStore.Root) =>
-        new StoreRepair(disk, new RepairOptions { Directory = from, To = to, Keep = keep }, TestStore.CreateStoreIdentity, new ManualTime()).Run(default);
+        new StoreRepair(disk, new RepairOptions { Directory = from, To = to, Keep = keep }, TestStore.CreateStoreIdentity, new ManualTime())
+            .Run(default);
 
     private static OffsetRange Range(long from, long to) => new(new Offset(from), new Offset(to));
 

@@ -88,7 +88,8 @@ public class FaultFileSystemTests
     public void Fail_OnlySomePaths_LeavesTheOthers()
     {
         using IFile file = NewFile();
-        _files.Fail(new FaultPlan(InjectedFault.InputOutput, 1, Persistent: true, Only: call => call.Path.EndsWith("other", StringComparison.Ordinal)));
+        _files.Fail(new FaultPlan(
+            InjectedFault.InputOutput, 1, Persistent: true, Only: call => call.Path.EndsWith("other", StringComparison.Ordinal)));
 
         file.Write(0, [1]);
         Should.Throw<FileAccessException>(() => _files.Open("/d/other", FileOpening.New));

@@ -35,7 +35,8 @@ public class SeedsTests
         ran.Clear();
         await Seeds.RunSideBySideAsync(20, seed => Task.Run(() => ran.Enqueue(seed)));
         ran.Order().ShouldBe(Enumerable.Range(1, 20));
-        (await Should.ThrowAsync<SeedFailedException>(() => Seeds.RunSideBySideAsync(20, seed => Task.Run(() => seed.ShouldNotBe(7))))).Seed.ShouldBe(7);
+        (await Should.ThrowAsync<SeedFailedException>(() => Seeds.RunSideBySideAsync(20, seed => Task.Run(() => seed.ShouldNotBe(7)))))
+            .Seed.ShouldBe(7);
     }
 
     [SkippableFact]

@@ -2,7 +2,10 @@ using Shouldly;
 
 namespace Walrus.Testing.Assertions;
 
-/// <summary>Comparisons of bytes, which the compiler prefers to Shouldly's own: those look at each byte through two objects, which was half of the time of whole test projects.</summary>
+/// <summary>
+/// Comparisons of bytes, which the compiler prefers to Shouldly's own: those look at each byte through two objects, which was half of the
+/// time of whole test projects.
+/// </summary>
 [ShouldlyMethods]
 public static class ByteAssertions
 {

@@ -21,7 +21,9 @@ internal sealed class CrashDice
     /// <summary>Whether a directory operation survives.</summary>
     public bool Keep() => _random is not null && _random.NextDouble() < _keep;
 
-    /// <summary>Which of a thing's states survives: the <paramref name="newest"/>, the <paramref name="durable"/>, or one in between.</summary>
+    /// <summary>
+    /// Which of a thing's states survives: the <paramref name="newest"/>, the <paramref name="durable"/>, or one in between.
+    /// </summary>
     public T Choose<T>(T durable, IReadOnlyList<T>? superseded, T newest)
     {
         if (Keep())

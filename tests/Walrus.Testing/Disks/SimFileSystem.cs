@@ -52,7 +52,9 @@ internal sealed class SimFileSystem(int sectorBytes = 512, long capacityBytes = 
         }
     }
 
-    /// <summary>Inverts the bits of <paramref name="mask"/> in one byte, on the platter and in the cache alike: silent corruption.</summary>
+    /// <summary>
+    /// Inverts the bits of <paramref name="mask"/> in one byte, on the platter and in the cache alike: silent corruption.
+    /// </summary>
     public void Corrupt(string path, long position, byte mask)
     {
         lock (Gate)
@@ -122,7 +124,8 @@ internal sealed class SimFileSystem(int sectorBytes = 512, long capacityBytes = 
         lock (Gate)
         {
             string normal = Normal(directory);
-            IEnumerable<string> below = _directories.Keys.Where(path => Path.GetDirectoryName(path) == normal).Select(path => Path.GetFileName(path));
+            IEnumerable<string> below =
+                _directories.Keys.Where(path => Path.GetDirectoryName(path) == normal).Select(path => Path.GetFileName(path));
             return [.. Folder(normal, "list", directory).Entries.Keys, .. below];
         }
     }
@@ -256,7 +259,8 @@ internal sealed class SimFileSystem(int sectorBytes = 512, long capacityBytes = 
         lock (Gate)
         {
             Dictionary<SimInode, SimInode> left = new(ReferenceEqualityComparer.Instance);
-            return With(directory => directory.Survivor(dice, inode => Once(left, inode, static (each, with) => each.Survivor(with), dice)));
+            return With(directory =>
+                directory.Survivor(dice, inode => Once(left, inode, static (each, with) => each.Survivor(with), dice)));
         }
     }
 
@@ -274,7 +278,9 @@ internal sealed class SimFileSystem(int sectorBytes = 512, long capacityBytes = 
     private long FreeBytes() => capacityBytes - _directories.Values.Sum(directory => directory.Entries.Values.Sum(inode => inode.Length));
 
     private SimInode? Find(string path) =>
-        _directories.TryGetValue(Parent(path), out SimDirectory? folder) ? folder.Entries.GetValueOrDefault(Path.GetFileName(Normal(path))) : null;
+        _directories.TryGetValue(Parent(path), out SimDirectory? folder)
+            ? folder.Entries.GetValueOrDefault(Path.GetFileName(Normal(path)))
+            : null;
 
     private SimInode Inode(string path, string operation) =>
         Find(path) ?? throw new FileAccessException(operation, path, "no such file or directory");

@@ -108,7 +108,9 @@ internal sealed class SimInode(int sectorBytes)
         Forget();
     }
 
-    /// <summary>What a kernel does after a failed write-back: the pages stay readable and count as clean, so no later flush writes them.</summary>
+    /// <summary>
+    /// What a kernel does after a failed write-back: the pages stay readable and count as clean, so no later flush writes them.
+    /// </summary>
     public void Forget()
     {
         _dirty.Clear();

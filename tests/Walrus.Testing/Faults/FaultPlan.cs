@@ -14,7 +14,8 @@ internal sealed record FaultPlan(InjectedFault Fault, int FromCall, bool Persist
     /// <summary>Whether a call of that kind can end that way in life.</summary>
     public static bool CanMeet(InjectedFault fault, IoKind kind) => fault switch
     {
-        InjectedFault.DiskFull => kind is IoKind.CreateDirectory or IoKind.Create or IoKind.Rename or IoKind.Lock or IoKind.Allocate or IoKind.Write,
+        InjectedFault.DiskFull =>
+            kind is IoKind.CreateDirectory or IoKind.Create or IoKind.Rename or IoKind.Lock or IoKind.Allocate or IoKind.Write,
         InjectedFault.FlushFailure => kind is IoKind.Flush or IoKind.FlushDirectory,
         InjectedFault.TooManyOpenFiles =>
             kind is IoKind.List or IoKind.Open or IoKind.Create or IoKind.FlushDirectory or IoKind.Lock or IoKind.OpenJournal,

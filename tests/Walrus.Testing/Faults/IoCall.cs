@@ -36,7 +36,9 @@ internal enum InjectedFault
     /// <summary>EIO: any call; a write is half done, a flush is a failed flush.</summary>
     InputOutput,
 
-    /// <summary>A flush of a file or directory fails; on a simulated disk the unflushed writes are then lost while they stay readable.</summary>
+    /// <summary>
+    /// A flush of a file or directory fails; on a simulated disk the unflushed writes are then lost while they stay readable.
+    /// </summary>
     FlushFailure,
 
     /// <summary>EMFILE: whatever needs a descriptor.</summary>

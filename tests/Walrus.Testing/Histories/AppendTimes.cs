@@ -1,8 +1,9 @@
 namespace Walrus.Testing.Histories;
 
 /// <summary>
-/// The third step: when each entry of a partition came to be in the log. <see cref="After"/>: not before its append began, nor before a reading began that said "no more" at its offset or below.
-/// <see cref="Before"/>: not after its append was acknowledged, nor after a reading that found it ended.
+/// The third step: when each entry of a partition came to be in the log. <see cref="After"/>: not before its append began, nor before a
+/// reading began that said "no more" at its offset or below. <see cref="Before"/>: not after its append was acknowledged, nor after a
+/// reading that found it ended.
 /// </summary>
 internal sealed class AppendTimes
 {
@@ -13,7 +14,9 @@ internal sealed class AppendTimes
         Before = [.. log.Select(entry => BeforeOf(entry!))];
         foreach (Operation read in history.Operations)
         {
-            if (read is { Kind: OperationKind.Read, Outcome: OperationOutcome.Done, End: { } end } && read.Partition == partition && end < After.Length)
+            if (read is { Kind: OperationKind.Read, Outcome: OperationOutcome.Done, End: { } end }
+                && read.Partition == partition
+                && end < After.Length)
             {
                 After[end] = After[end].Max(Bound.After(read));
             }
@@ -50,7 +53,8 @@ internal sealed class AppendTimes
         return entry.Append.Outcome == OperationOutcome.Done ? Bound.Before(entry.Append).Min(seen) : seen;
     }
 
-    private static Contradiction Tell(IReadOnlyList<PlacedEntry?> log, int partition, (int Offset, Operation By) late, (int Offset, Operation By) early)
+    private static Contradiction Tell(
+        IReadOnlyList<PlacedEntry?> log, int partition, (int Offset, Operation By) late, (int Offset, Operation By) early)
     {
         string known = early.By.Kind == OperationKind.Append ? "was acknowledged" : "had been read";
         string entry = HistoryWords.Value(log[early.Offset]!.Value);
@@ -58,17 +62,23 @@ internal sealed class AppendTimes
         {
             return HistoryWords.Tell(
                 Breach.StaleEnd,
-                $"partition {partition} was said to end at offset {late.By.End}, by a reading that began after {entry} {known} at offset {early.Offset}",
+                $"partition {partition} was said to end at offset {late.By.End}, "
+                    + $"by a reading that began after {entry} {known} at offset {early.Offset}",
                 late.By,
                 early.By,
                 log[early.Offset]!.Append);
         }
 
         return late.Offset == early.Offset
-            ? HistoryWords.Tell(Breach.TooEarly, $"{entry} at offset {early.Offset} of partition {partition} {known} before its append began", late.By, early.By)
+            ? HistoryWords.Tell(
+                Breach.TooEarly,
+                $"{entry} at offset {early.Offset} of partition {partition} {known} before its append began",
+                late.By,
+                early.By)
             : HistoryWords.Tell(
                 Breach.OutOfOrder,
-                $"{HistoryWords.Value(log[late.Offset]!.Value)} stands at offset {late.Offset} of partition {partition}, below {entry} at offset {early.Offset}, which {known} before it was sent",
+                $"{HistoryWords.Value(log[late.Offset]!.Value)} stands at offset {late.Offset} of partition {partition}, "
+                    + $"below {entry} at offset {early.Offset}, which {known} before it was sent",
                 late.By,
                 early.By,
                 log[early.Offset]!.Append);

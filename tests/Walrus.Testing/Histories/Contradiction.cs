@@ -39,7 +39,10 @@ public enum Breach
     /// <summary>GET said EMPTY although an entry waited all the time.</summary>
     EmptyUnjustified = 11,
 
-    /// <summary>Not a fault of the product: the history does not tell enough. Somebody has to read each partition from 0 to its end after the last acknowledgement.</summary>
+    /// <summary>
+    /// Not a fault of the product: the history does not tell enough. Somebody has to read each partition from 0 to its end after the last
+    /// acknowledgement.
+    /// </summary>
     Unread = 12,
 
     /// <summary>A group was given an entry again that it was done with: acknowledged, or taken for good.</summary>
@@ -55,5 +58,7 @@ public enum Breach
 /// <summary>A promise that a history breaks.</summary>
 /// <param name="Breach">Which.</param>
 /// <param name="Words">The story, for people.</param>
-/// <param name="Operations">The two or three operations that contradict each other (four or more only where an EMPTY is refuted step by step).</param>
+/// <param name="Operations">
+/// The two or three operations that contradict each other (four or more only where an EMPTY is refuted step by step).
+/// </param>
 public sealed record Contradiction(Breach Breach, string Words, IReadOnlyList<Operation> Operations);

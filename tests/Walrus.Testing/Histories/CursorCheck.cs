@@ -1,7 +1,8 @@
 namespace Walrus.Testing.Histories;
 
 /// <summary>
-/// The fourth step: the shared cursor in one partition, see <see cref="HistoryChecker"/>. A GET of unknown outcome may have moved it in any partition: each counts it for itself, and <see cref="CheckTogether"/> for all.
+/// The fourth step: the shared cursor in one partition, see <see cref="HistoryChecker"/>. A GET of unknown outcome may have moved it in any
+/// partition: each counts it for itself, and <see cref="CheckTogether"/> for all.
 /// </summary>
 internal sealed class CursorCheck
 {
@@ -19,7 +20,10 @@ internal sealed class CursorCheck
         _takers = new Operation?[_log.Count];
         _after = new Bound[_log.Count];
         Operation[] takes = [.. history.Operations.Where(operation => operation.Kind == OperationKind.Take)];
-        Given = [.. takes.Where(take => take.Outcome == OperationOutcome.Done && (places.Find(take.Values[0])?.Partition ?? 0) == partition)];
+        Given =
+        [
+            .. takes.Where(take => take.Outcome == OperationOutcome.Done && (places.Find(take.Values[0])?.Partition ?? 0) == partition),
+        ];
         _unknown = [.. takes.Where(take => take.Outcome == OperationOutcome.Unknown).OrderBy(take => take.Started)];
         _empty = [.. takes.Where(take => take.Outcome == OperationOutcome.Empty).OrderBy(take => take.Started)];
     }
@@ -42,18 +46,23 @@ internal sealed class CursorCheck
         return found.Count > 0 ? found : Empties();
     }
 
-    /// <summary>Entries that the cursors went past without giving them to anybody each need an unknown GET of their own that began in time, whichever partition they are in.</summary>
+    /// <summary>
+    /// Entries that the cursors went past without giving them to anybody each need an unknown GET of their own that began in time,
+    /// whichever partition they are in.
+    /// </summary>
     public static IEnumerable<Contradiction> CheckTogether(IReadOnlyList<CursorCheck> partitions)
     {
         Operation[] unknown = partitions[0]._unknown;
-        (PlacedEntry Entry, Operation By)[] passed = [.. partitions.SelectMany(partition => partition.PassedOver()).OrderBy(gap => gap.By.Ended)];
+        (PlacedEntry Entry, Operation By)[] passed =
+            [.. partitions.SelectMany(partition => partition.PassedOver()).OrderBy(gap => gap.By.Ended)];
         for (int i = 0; i < passed.Length; i++)
         {
             if (i >= unknown.Length || unknown[i].Started > passed[i].By.Ended)
             {
                 yield return HistoryWords.Tell(
                     Breach.Skipped,
-                    $"the cursors went past {i + 1} entries without giving them to anybody, {HistoryWords.Value(passed[i].Entry.Value)} among them, and only {Math.Min(i, unknown.Length)} GETs with an unknown outcome began in time",
+                    $"the cursors went past {i + 1} entries without giving them to anybody, {HistoryWords.Value(passed[i].Entry.Value)} "
+                        + $"among them, and only {Math.Min(i, unknown.Length)} GETs with an unknown outcome began in time",
                     passed[i].Entry.Append,
                     passed[i].By);
                 yield break;
@@ -92,7 +101,8 @@ internal sealed class CursorCheck
             }
             else if (_takers[place.Offset] is { } other)
             {
-                yield return HistoryWords.Tell(Breach.HandedOutTwice, $"two GETs were given {value}, at offset {place.Offset}", other, take);
+                yield return HistoryWords.Tell(
+                    Breach.HandedOutTwice, $"two GETs were given {value}, at offset {place.Offset}", other, take);
             }
             else
             {
@@ -102,8 +112,8 @@ internal sealed class CursorCheck
     }
 
     /// <summary>
-    /// When the cursor passed each offset at the earliest: when the GET began that was given it, or the unknown GET that may have been. Those that began first serve the lowest offsets: any other choice
-    /// allows less. What no unknown GET is left for was not passed.
+    /// When the cursor passed each offset at the earliest: when the GET began that was given it, or the unknown GET that may have been.
+    /// Those that began first serve the lowest offsets: any other choice allows less. What no unknown GET is left for was not passed.
     /// </summary>
     private IEnumerable<Contradiction> Pass()
     {
@@ -121,10 +131,13 @@ internal sealed class CursorCheck
             }
             else if (offset < last)
             {
-                string spare = _unknown.Length == 0 ? "no GET has an unknown outcome" : $"{_unknown.Length} GETs with an unknown outcome account for others";
+                string spare = _unknown.Length == 0
+                    ? "no GET has an unknown outcome"
+                    : $"{_unknown.Length} GETs with an unknown outcome account for others";
                 yield return HistoryWords.Tell(
                     Breach.Skipped,
-                    $"the cursor went past {HistoryWords.Value(_log[offset]!.Value)} at offset {offset} without giving it to anybody ({spare})",
+                    $"the cursor went past {HistoryWords.Value(_log[offset]!.Value)} at offset {offset} without giving it to anybody "
+                        + $"({spare})",
                     _log[offset]!.Append,
                     _takers[last]!);
             }
@@ -135,7 +148,9 @@ internal sealed class CursorCheck
         }
     }
 
-    /// <summary>Goes up the log: nothing at or below an offset may have come, or been passed, later than the GET ended that was given that offset.</summary>
+    /// <summary>
+    /// Goes up the log: nothing at or below an offset may have come, or been passed, later than the GET ended that was given that offset.
+    /// </summary>
     private IEnumerable<Contradiction> Order()
     {
         Bound sent = Bound.Earliest;
@@ -152,21 +167,32 @@ internal sealed class CursorCheck
             string value = HistoryWords.Value(taker.Values[0]);
             if (sent.Time > taker.Ended)
             {
-                yield return HistoryWords.Tell(Breach.TooEarly, $"GET gave {value} at offset {offset} before it can have been in the log", sent.By!, taker);
+                yield return HistoryWords.Tell(
+                    Breach.TooEarly, $"GET gave {value} at offset {offset} before it can have been in the log", sent.By!, taker);
             }
 
             if (passed.Time > taker.Ended)
             {
                 yield return passed.By!.Outcome == OperationOutcome.Unknown
-                    ? HistoryWords.Tell(Breach.Skipped, $"GET gave {value} at offset {offset}, and an entry below it was given to nobody: the only GET that is left for it began later", taker, passed.By)
-                    : HistoryWords.Tell(Breach.HandedOutOfOrder, $"GET gave {value} at offset {offset}, and a GET that began after it ended gave an entry below", taker, passed.By);
+                    ? HistoryWords.Tell(
+                        Breach.Skipped,
+                        $"GET gave {value} at offset {offset}, and an entry below it was given to nobody: "
+                            + $"the only GET that is left for it began later",
+                        taker,
+                        passed.By)
+                    : HistoryWords.Tell(
+                        Breach.HandedOutOfOrder,
+                        $"GET gave {value} at offset {offset}, and a GET that began after it ended gave an entry below",
+                        taker,
+                        passed.By);
             }
         }
     }
 
     /// <summary>
-    /// EMPTY needs a moment between its beginning and its end at which all that was in the log had been passed. An entry speaks against the moments after which it was certainly in the log and before which it
-    /// certainly was not passed. Both rise with the offset, so the moments of a GET are gone through from the first on, each time to where the highest entry that speaks against it lets go.
+    /// EMPTY needs a moment between its beginning and its end at which all that was in the log had been passed. An entry speaks against the
+    /// moments after which it was certainly in the log and before which it certainly was not passed. Both rise with the offset, so the
+    /// moments of a GET are gone through from the first on, each time to where the highest entry that speaks against it lets go.
     /// </summary>
     private IEnumerable<Contradiction> Empties()
     {
@@ -194,7 +220,8 @@ internal sealed class CursorCheck
             {
                 yield return HistoryWords.Tell(
                     Breach.EmptyUnjustified,
-                    $"GET said EMPTY, and at every moment between its beginning and its end an entry was in the log and waited ({last} at the end)",
+                    $"GET said EMPTY, and at every moment between its beginning and its end an entry was in the log and waited ({last} at "
+                        + $"the end)",
                     against);
             }
         }

@@ -1,8 +1,8 @@
 namespace Walrus.Testing.Histories;
 
 /// <summary>
-/// The first step of a check: where each entry stands, by everybody who was told. What does not fit already here (two entries at one place, one at two, an entry that nobody sent, one that was certainly not
-/// sent) is a contradiction by itself.
+/// The first step of a check: where each entry stands, by everybody who was told. What does not fit already here (two entries at one place,
+/// one at two, an entry that nobody sent, one that was certainly not sent) is a contradiction by itself.
 /// </summary>
 internal sealed class EntryPlaces
 {
@@ -20,7 +20,9 @@ internal sealed class EntryPlaces
         {
             if (!_appends.TryAdd(append.Values[0], append))
             {
-                throw new ArgumentException($"Two appends sent {HistoryWords.Value(append.Values[0])}: which of them is in the log nobody could tell.", nameof(history));
+                throw new ArgumentException(
+                    $"Two appends sent {HistoryWords.Value(append.Values[0])}: which of them is in the log nobody could tell.",
+                    nameof(history));
             }
         }
 
@@ -43,7 +45,8 @@ internal sealed class EntryPlaces
     public Operation? AppendOf(string value) => _appends.GetValueOrDefault(value);
 
     /// <summary>Where an entry is; null when nobody was told.</summary>
-    public (int Partition, long Offset)? Find(string value) => _places.TryGetValue(value, out var place) ? (place.Partition, place.Offset) : null;
+    public (int Partition, long Offset)? Find(string value) =>
+        _places.TryGetValue(value, out var place) ? (place.Partition, place.Offset) : null;
 
     private void Place(Operation operation)
     {
@@ -75,13 +78,22 @@ internal sealed class EntryPlaces
 
         if (append.Outcome == OperationOutcome.NotDone)
         {
-            Add(Breach.NotDoneButThere, $"{HistoryWords.Value(value)} stands at offset {offset} of partition {partition}, and its client was told that it was not stored", append, witness);
+            Add(
+                Breach.NotDoneButThere,
+                $"{HistoryWords.Value(value)} stands at offset {offset} of partition {partition}, "
+                    + $"and its client was told that it was not stored",
+                append,
+                witness);
             return;
         }
 
         if (append.Partition is { } meant && meant != partition)
         {
-            Add(Breach.Differs, $"{HistoryWords.Value(value)} was sent to partition {meant} and stands in partition {partition}", append, witness);
+            Add(
+                Breach.Differs,
+                $"{HistoryWords.Value(value)} was sent to partition {meant} and stands in partition {partition}",
+                append,
+                witness);
             return;
         }
 
@@ -93,14 +105,27 @@ internal sealed class EntryPlaces
 
         if (log[(int)offset] is { } there && there.Value != value)
         {
-            Add(Breach.Differs, $"offset {offset} of partition {partition} is {HistoryWords.Value(there.Value)} for one and {HistoryWords.Value(value)} for another", there.Witness, witness);
+            Add(
+                Breach.Differs,
+                $"offset {offset} of partition {partition} is {HistoryWords.Value(there.Value)} for one and {HistoryWords.Value(value)} "
+                    + $"for another",
+                there.Witness,
+                witness);
             return;
         }
 
         if (_places.TryGetValue(value, out var place) && (place.Partition, place.Offset) != (partition, offset))
         {
-            Breach breach = place.Witness.Kind == OperationKind.Append || witness.Kind == OperationKind.Append ? Breach.Differs : Breach.Twice;
-            Add(breach, $"{HistoryWords.Value(value)} stands at offset {place.Offset} of partition {place.Partition} and at offset {offset} of partition {partition}", append, place.Witness, witness);
+            Breach breach = place.Witness.Kind == OperationKind.Append || witness.Kind == OperationKind.Append
+                ? Breach.Differs
+                : Breach.Twice;
+            Add(
+                breach,
+                $"{HistoryWords.Value(value)} stands at offset {place.Offset} of partition {place.Partition} and at offset {offset} of "
+                    + $"partition {partition}",
+                append,
+                place.Witness,
+                witness);
             return;
         }
 

@@ -11,7 +11,9 @@ public sealed class HistoryContradictedException : Exception
     /// <summary>All that were found.</summary>
     public IReadOnlyList<Contradiction> Contradictions { get; }
 
-    /// <summary>Does nothing when a history is linearizable. Otherwise keeps it in a file below the temporary folder, which stays, and throws.</summary>
+    /// <summary>
+    /// Does nothing when a history is linearizable. Otherwise keeps it in a file below the temporary folder, which stays, and throws.
+    /// </summary>
     /// <exception cref="HistoryContradictedException">It is not.</exception>
     public static void ThrowIfContradicted(History history)
     {
@@ -25,7 +27,8 @@ public sealed class HistoryContradictedException : Exception
         HistoryFile.Write(path, history);
         string more = contradictions.Count > Told ? $"\n(and {contradictions.Count - Told} more)" : "";
         throw new HistoryContradictedException(
-            $"The history of topic {history.Topic} ({history.Operations.Count} operations) cannot be that of one log:\n{string.Join('\n', contradictions.Take(Told).Select(each => each.Words))}{more}\nThe whole history: {path}",
+            $"The history of topic {history.Topic} ({history.Operations.Count} operations) cannot be that of one log:\n"
+                + $"{string.Join('\n', contradictions.Take(Told).Select(each => each.Words))}{more}\nThe whole history: {path}",
             contradictions);
     }
 }

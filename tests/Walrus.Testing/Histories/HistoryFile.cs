@@ -6,7 +6,8 @@ namespace Walrus.Testing.Histories;
 /// <summary>A history as a file: JSON lines, the first with the topic and its partitions, then one for each operation.</summary>
 public static class HistoryFile
 {
-    private static readonly JsonSerializerOptions Form = new() { DefaultIgnoreCondition = System.Text.Json.Serialization.JsonIgnoreCondition.WhenWritingNull };
+    private static readonly JsonSerializerOptions Form =
+        new() { DefaultIgnoreCondition = System.Text.Json.Serialization.JsonIgnoreCondition.WhenWritingNull };
 
     /// <summary>Writes it, over whatever is there.</summary>
     public static void Write(string path, History history)
@@ -26,7 +27,10 @@ public static class HistoryFile
         string[] lines = File.ReadAllLines(path);
         try
         {
-            return JsonSerializer.Deserialize<History>(lines[0])! with { Operations = [.. lines.Skip(1).Select(line => JsonSerializer.Deserialize<Operation>(line)!)] };
+            return JsonSerializer.Deserialize<History>(lines[0])! with
+            {
+                Operations = [.. lines.Skip(1).Select(line => JsonSerializer.Deserialize<Operation>(line)!)],
+            };
         }
         catch (Exception problem) when (problem is JsonException or IndexOutOfRangeException)
         {

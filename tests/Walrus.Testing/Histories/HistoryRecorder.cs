@@ -1,8 +1,9 @@
 namespace Walrus.Testing.Histories;
 
 /// <summary>
-/// Writes down what clients of one topic ask and what they are told, outside of the cluster, on one monotonic clock. An operation begins with a call here, before its request leaves, and ends with one on its
-/// <see cref="Invocation"/>, after its answer is there; one that never ends stays unknown. Thread-safe.
+/// Writes down what clients of one topic ask and what they are told, outside of the cluster, on one monotonic clock. An operation begins
+/// with a call here, before its request leaves, and ends with one on its <see cref="Invocation"/>, after its answer is there; one that
+/// never ends stays unknown. Thread-safe.
 /// </summary>
 public sealed class HistoryRecorder
 {
@@ -46,7 +47,9 @@ public sealed class HistoryRecorder
     /// <summary>A client is about to take the next entry of the shared cursor.</summary>
     public Invocation Take(string client) => Begin(new Operation { Number = 0, Client = client, Kind = OperationKind.Take, Started = 0 });
 
-    /// <summary>A client is about to ask for a group's next entries; without <paramref name="visibility"/> they are done with when they are given.</summary>
+    /// <summary>
+    /// A client is about to ask for a group's next entries; without <paramref name="visibility"/> they are done with when they are given.
+    /// </summary>
     public Invocation Receive(string client, string group, int entriesMax, TimeSpan? visibility) => Begin(new Operation
     {
         Number = 0,

@@ -20,7 +20,9 @@ public readonly struct Invocation
         Offset = place?.Offset,
     });
 
-    /// <summary>A read found these entries one behind the other; <paramref name="saidEnd"/> when it was said that there is no more.</summary>
+    /// <summary>
+    /// A read found these entries one behind the other; <paramref name="saidEnd"/> when it was said that there is no more.
+    /// </summary>
     public void Found(IReadOnlyList<string> values, bool saidEnd) =>
         _recorder.End(_number, operation => operation with { Outcome = OperationOutcome.Done, Values = values, SaidEnd = saidEnd });
 
@@ -32,14 +34,16 @@ public readonly struct Invocation
     });
 
     /// <summary>
-    /// A group was given these entries; none when it was said that there are none. <paramref name="mayBeRepeated"/> when the client may have asked before on a connection that broke: what that was given came to nobody.
+    /// A group was given these entries; none when it was said that there are none. <paramref name="mayBeRepeated"/> when the client may
+    /// have asked before on a connection that broke: what that was given came to nobody.
     /// </summary>
-    public void Received(IReadOnlyList<GivenEntry> entries, bool mayBeRepeated = false) => _recorder.End(_number, operation => operation with
-    {
-        Outcome = entries.Count == 0 ? OperationOutcome.Empty : OperationOutcome.Done,
-        Given = entries,
-        MayBeRepeated = mayBeRepeated,
-    });
+    public void Received(IReadOnlyList<GivenEntry> entries, bool mayBeRepeated = false) =>
+        _recorder.End(_number, operation => operation with
+        {
+            Outcome = entries.Count == 0 ? OperationOutcome.Empty : OperationOutcome.Done,
+            Given = entries,
+            MayBeRepeated = mayBeRepeated,
+        });
 
     /// <summary>It was said that the acknowledgement holds, or that the entry is given back.</summary>
     public void Settled() => _recorder.End(_number, operation => operation with { Outcome = OperationOutcome.Done });
@@ -47,6 +51,8 @@ public readonly struct Invocation
     /// <summary>It was said that it was not done.</summary>
     public void NotDone() => _recorder.End(_number, operation => operation with { Outcome = OperationOutcome.NotDone });
 
-    /// <summary>Nobody knows, and the client has given up waiting. It may be done later than this: the time of giving up bounds nothing.</summary>
+    /// <summary>
+    /// Nobody knows, and the client has given up waiting. It may be done later than this: the time of giving up bounds nothing.
+    /// </summary>
     public void Unknown() => _recorder.End(_number, operation => operation with { Outcome = OperationOutcome.Unknown });
 }

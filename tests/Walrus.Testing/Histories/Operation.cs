@@ -22,7 +22,9 @@ public enum OperationKind
 /// <summary>What the client was told.</summary>
 public enum OperationOutcome
 {
-    /// <summary>Nothing for certain: no answer, a lost connection, "outcome unknown". It may have been done, may be done yet, or never.</summary>
+    /// <summary>
+    /// Nothing for certain: no answer, a lost connection, "outcome unknown". It may have been done, may be done yet, or never.
+    /// </summary>
     Unknown = 0,
 
     /// <summary>It was done.</summary>
@@ -63,7 +65,10 @@ public sealed record Operation
     /// <summary>Append: the offset that was told, if one was. Read: the first offset that was asked for.</summary>
     public long? Offset { get; init; }
 
-    /// <summary>Append: the entry, unlike that of every other append. Take: the entry that was given. Read: what was found, in order. Otherwise nothing.</summary>
+    /// <summary>
+    /// Append: the entry, unlike that of every other append. Take: the entry that was given. Read: what was found, in order. Otherwise
+    /// nothing.
+    /// </summary>
     public IReadOnlyList<string> Values { get; init; } = [];
 
     /// <summary>Read: behind the last of <see cref="Values"/> it was said that there is no more.</summary>

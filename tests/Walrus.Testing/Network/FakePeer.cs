@@ -14,7 +14,8 @@ public sealed class FakePeer(Socket socket) : IDisposable
     public int Available => socket.Available;
 
     /// <summary>The next request's text.</summary>
-    public async Task<string> ReadAsync() => await TryReadAsync().Soon() ?? throw new EndOfStreamException("The client closed the connection.");
+    public async Task<string> ReadAsync() =>
+        await TryReadAsync().Soon() ?? throw new EndOfStreamException("The client closed the connection.");
 
     /// <summary>The next request's text; null when the client closed.</summary>
     public async Task<string?> TryReadAsync() => await TryReadBytesAsync() is { } body ? Encoding.UTF8.GetString(body) : null;

@@ -4,9 +4,9 @@ using System.Net.Sockets;
 namespace Walrus.Testing;
 
 /// <summary>
-/// A TCP proxy in front of a port, for tests of networks that fail. Each direction of all its connections passes bytes, holds them (as a partition does: nothing is lost,
-/// nothing arrives, and what was held goes on afterwards), or drops them (bytes vanish from the stream, which no network does and no peer may survive unnoticed). Connections
-/// may go by <see cref="ProxyRoad"/>s of their own.
+/// A TCP proxy in front of a port, for tests of networks that fail. Each direction of all its connections passes bytes, holds them (as a
+/// partition does: nothing is lost, nothing arrives, and what was held goes on afterwards), or drops them (bytes vanish from the stream,
+/// which no network does and no peer may survive unnoticed). Connections may go by <see cref="ProxyRoad"/>s of their own.
 /// </summary>
 public sealed class FaultyProxy : IAsyncDisposable
 {
@@ -31,7 +31,8 @@ public sealed class FaultyProxy : IAsyncDisposable
     /// <param name="target">Need not be there yet.</param>
     /// <param name="introductionBytes">How many bytes of a client are read before <paramref name="choose"/> is asked.</param>
     /// <param name="choose">The road of a connection by these first bytes. Null: all go by the one that <see cref="Set"/> is for.</param>
-    public FaultyProxy(IPEndPoint listen, IPEndPoint target, int introductionBytes = 0, Func<ReadOnlyMemory<byte>, ProxyRoad>? choose = null)
+    public FaultyProxy(
+        IPEndPoint listen, IPEndPoint target, int introductionBytes = 0, Func<ReadOnlyMemory<byte>, ProxyRoad>? choose = null)
     {
         _target = target;
         _introductionBytes = introductionBytes;
@@ -58,7 +59,9 @@ public sealed class FaultyProxy : IAsyncDisposable
         }
     }
 
-    /// <summary>What happens to bytes on their way to the target, and back from it; new connections are made all the same, as far as the proxy.</summary>
+    /// <summary>
+    /// What happens to bytes on their way to the target, and back from it; new connections are made all the same, as far as the proxy.
+    /// </summary>
     public void Set(ProxyFault toTarget, ProxyFault fromTarget) => _road.Set(toTarget, fromTarget);
 
     /// <summary>Everything passes.</summary>

@@ -32,11 +32,14 @@ public sealed class MemoryConnection : ConnectionContext
     /// <summary>Two ends; each direction buffers <paramref name="bufferBytes"/> twice before its writer waits.</summary>
     public static (MemoryConnection Dialled, MemoryConnection Accepted) Pair(string id, int bufferBytes = 32 * 1024)
     {
-        PipeOptions options = new(pauseWriterThreshold: bufferBytes, resumeWriterThreshold: bufferBytes / 2, useSynchronizationContext: false);
-        (Pipe fromDialled, Pipe toAccepted, Pipe fromAccepted, Pipe toDialled) = (new Pipe(options), new Pipe(options), new Pipe(options), new Pipe(options));
+        PipeOptions options =
+            new(pauseWriterThreshold: bufferBytes, resumeWriterThreshold: bufferBytes / 2, useSynchronizationContext: false);
+        (Pipe fromDialled, Pipe toAccepted, Pipe fromAccepted, Pipe toDialled) =
+            (new Pipe(options), new Pipe(options), new Pipe(options), new Pipe(options));
         MemoryWire wire = new();
         wire.Connect(fromDialled, toAccepted, fromAccepted, toDialled);
-        return (new MemoryConnection(id, wire, toDialled.Reader, fromDialled.Writer), new MemoryConnection(id, wire, toAccepted.Reader, fromAccepted.Writer));
+        return (new MemoryConnection(id, wire, toDialled.Reader, fromDialled.Writer),
+            new MemoryConnection(id, wire, toAccepted.Reader, fromAccepted.Writer));
     }
 
     /// <inheritdoc/>

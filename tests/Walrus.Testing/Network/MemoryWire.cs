@@ -4,7 +4,10 @@ using Microsoft.AspNetCore.Connections;
 
 namespace Walrus.Testing;
 
-/// <summary>What lies between the two ends of a connection in memory: copies bytes both ways until it is cut, and alone touches the inner ends of the pipes, as a socket does.</summary>
+/// <summary>
+/// What lies between the two ends of a connection in memory: copies bytes both ways until it is cut, and alone touches the inner ends of
+/// the pipes, as a socket does.
+/// </summary>
 #pragma warning disable CA1001 // The source has no timer and nothing to give back, and both ends may cut at any time.
 internal sealed class MemoryWire
 #pragma warning restore CA1001

@@ -5,12 +5,15 @@ using System.Net;
 namespace Walrus.Testing;
 
 /// <summary>
-/// The network between the nodes of a cluster of processes on this machine: a proxy in front of each node's port for other nodes, which knows by its hello who has connected
-/// (docs/internals/formats/peer-frames.md, without TLS). A node listens on 127.0.0.1 and has to advertise <see cref="Host"/>; its proxy listens on the same port there.
+/// The network between the nodes of a cluster of processes on this machine: a proxy in front of each node's port for other nodes, which
+/// knows by its hello who has connected (docs/internals/formats/peer-frames.md, without TLS). A node listens on 127.0.0.1 and has to
+/// advertise <see cref="Host"/>; its proxy listens on the same port there.
 /// </summary>
 public sealed class PeerRoads : IAsyncDisposable
 {
-    /// <summary>Where the proxies listen: another address of the loopback interface, all of whose 127.0.0.0/8 Linux takes for its own.</summary>
+    /// <summary>
+    /// Where the proxies listen: another address of the loopback interface, all of whose 127.0.0.0/8 Linux takes for its own.
+    /// </summary>
     public const string Host = "127.0.0.2";
 
     private const int FrameHeaderBytes = 28;
@@ -27,7 +30,10 @@ public sealed class PeerRoads : IAsyncDisposable
         IntroductionBytes,
         hello => Road(BinaryPrimitives.ReadInt64LittleEndian(hello.Span[NodePosition..]), node));
 
-    /// <summary>Nothing that <paramref name="from"/> sends reaches <paramref name="to"/> any more, whoever of them has connected; the other direction is as it was.</summary>
+    /// <summary>
+    /// Nothing that <paramref name="from"/> sends reaches <paramref name="to"/> any more, whoever of them has connected; the other
+    /// direction is as it was.
+    /// </summary>
     public void Cut(long from, long to) => Set(from, to, ProxyFault.Hold);
 
     /// <summary>Whatever <paramref name="from"/> sends, and has sent meanwhile, reaches <paramref name="to"/>.</summary>

@@ -21,7 +21,8 @@ public sealed class TestAuthority : IDisposable
     public TestAuthority(string name, TestAuthority? above = null)
     {
         CertificateRequest request = new($"CN={name}", _key, HashAlgorithmName.SHA256);
-        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(certificateAuthority: true, hasPathLengthConstraint: false, 0, critical: true));
+        request.CertificateExtensions.Add(
+            new X509BasicConstraintsExtension(certificateAuthority: true, hasPathLengthConstraint: false, 0, critical: true));
         _own = above is null
             ? request.CreateSelfSigned(From, DateTimeOffset.UtcNow.AddDays(2))
             : request.Create(above._own, From, new DateTimeOffset(above._own.NotAfter), above.NextSerial()).CopyWithPrivateKey(_key);
@@ -57,7 +58,8 @@ public sealed class TestAuthority : IDisposable
 
         byte[] serial = NextSerial();
         using X509Certificate2 certificate = request.Create(_own, From, until ?? DateTimeOffset.UtcNow.AddDays(1), serial);
-        return new TestCertificate(Write($"{_serial}.crt", certificate.ExportCertificatePem() + "\n"), Write($"{_serial}.key", key.ExportPkcs8PrivateKeyPem()));
+        return new TestCertificate(
+            Write($"{_serial}.crt", certificate.ExportCertificatePem() + "\n"), Write($"{_serial}.key", key.ExportPkcs8PrivateKeyPem()));
     }
 
     public void Dispose()

@@ -4,7 +4,9 @@ using Walrus.Testing.Programs;
 
 namespace Walrus.Testing.Processes;
 
-/// <summary>A program of this build as a child process. Disposing it kills it (SIGKILL) if it still runs and waits until it is gone.</summary>
+/// <summary>
+/// A program of this build as a child process. Disposing it kills it (SIGKILL) if it still runs and waits until it is gone.
+/// </summary>
 public sealed class ChildProcess : IAsyncDisposable
 {
     private readonly Process _process;
@@ -28,7 +30,8 @@ public sealed class ChildProcess : IAsyncDisposable
     public ProcessLines Errors { get; }
 
     /// <summary>Starts a program with <paramref name="home"/> as its home and working directory.</summary>
-    public static ChildProcess Start(string program, IEnumerable<string> arguments, string home, IReadOnlyDictionary<string, string>? environment = null)
+    public static ChildProcess Start(
+        string program, IEnumerable<string> arguments, string home, IReadOnlyDictionary<string, string>? environment = null)
     {
         ProcessStartInfo start = BuiltProgram.StartInfo(program, arguments, home);
         foreach ((string variable, string value) in environment ?? new Dictionary<string, string>())

@@ -4,8 +4,9 @@ using System.Net.Sockets;
 namespace Walrus.Testing.Processes;
 
 /// <summary>
-/// Ports that a node may have for all of its lives. From below the range that the system gives to outgoing connections (ip_local_port_range, from 32768), which would take the port of a node that
-/// is down. Each process of tests has a block of its own, so that none takes what another one's node, down for the moment, will listen at again.
+/// Ports that a node may have for all of its lives. From below the range that the system gives to outgoing connections
+/// (ip_local_port_range, from 32768), which would take the port of a node that is down. Each process of tests has a block of its own, so
+/// that none takes what another one's node, down for the moment, will listen at again.
 /// </summary>
 public static class FreePorts
 {
@@ -43,7 +44,8 @@ public static class FreePorts
         {
             try
             {
-                FileStream file = new(Path.Combine(folder, $"{First + (block * BlockPorts)}"), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
+                FileStream file = new(
+                    Path.Combine(folder, $"{First + (block * BlockPorts)}"), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
                 return new PortBlock(First + (block * BlockPorts), BlockPorts, file);
             }
             catch (IOException)

@@ -14,7 +14,8 @@ public sealed class NodeProcess : IAsyncDisposable
     private NodeProcess(ChildProcess process, string ready)
     {
         _process = process;
-        Dictionary<string, string> said = ready[ReadyMark.Length..].Split(' ').Select(item => item.Split('=')).ToDictionary(item => item[0], item => item[1]);
+        Dictionary<string, string> said =
+            ready[ReadyMark.Length..].Split(' ').Select(item => item.Split('=')).ToDictionary(item => item[0], item => item[1]);
         Client = IPEndPoint.Parse(said["client"]);
         Raft = IPEndPoint.Parse(said["raft"]);
         Http = IPEndPoint.Parse(said["http"]);
@@ -58,7 +59,8 @@ public sealed class NodeProcess : IAsyncDisposable
 
     /// <summary>Starts a node and does not wait; the caller disposes it.</summary>
     public static ChildProcess Launch(NodeSettings settings) => settings.Namespace is { } name
-        ? ChildProcess.Start("ip", ["netns", "exec", name, settings.Program ?? Program, .. settings.Arguments()], Home, settings.Environment())
+        ? ChildProcess.Start(
+            "ip", ["netns", "exec", name, settings.Program ?? Program, .. settings.Arguments()], Home, settings.Environment())
         : ChildProcess.Start(settings.Program ?? Program, settings.Arguments(), Home, settings.Environment());
 
     /// <summary>Runs <c>walrus</c> with arguments with which it is to end by itself.</summary>

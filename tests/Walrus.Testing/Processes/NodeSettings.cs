@@ -45,7 +45,8 @@ public sealed record NodeSettings(string DataDirectory)
     public IReadOnlyList<string> Flags { get; init; } = [];
 
     /// <summary>A ring of small files: some hundred entries fill one, so that files change and packs are written all the time.</summary>
-    public static NodeSettings SmallJournal(string dataDirectory) => new(dataDirectory) { JournalFileBytes = 1024 * 1024, JournalFiles = 3 };
+    public static NodeSettings SmallJournal(string dataDirectory) =>
+        new(dataDirectory) { JournalFileBytes = 1024 * 1024, JournalFiles = 3 };
 
     /// <summary>Further variables of its environment.</summary>
     public IReadOnlyDictionary<string, string> Variables { get; init; } = new Dictionary<string, string>();

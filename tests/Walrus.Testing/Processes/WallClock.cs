@@ -4,8 +4,8 @@ using System.Diagnostics;
 namespace Walrus.Testing.Processes;
 
 /// <summary>
-/// A wall clock that a test sets, for processes that are started with its <see cref="Variables"/>; time that passes is not touched. A small library, which the loader takes before the system's, adds to the system's time what stands in
-/// a file. Linux, with a C compiler.
+/// A wall clock that a test sets, for processes that are started with its <see cref="Variables"/>; time that passes is not touched. A small
+/// library, which the loader takes before the system's, adds to the system's time what stands in a file. Linux, with a C compiler.
 /// </summary>
 public sealed class WallClock : IDisposable
 {
@@ -50,7 +50,8 @@ public sealed class WallClock : IDisposable
     {
         Ahead = TimeSpan.Zero;
         File.WriteAllText(_directory.File("clock.c"), Source);
-        using Process compiler = Process.Start(new ProcessStartInfo("cc", ["-O2", "-shared", "-fPIC", "-o", _directory.File("clock.so"), _directory.File("clock.c")]) { UseShellExecute = false })!;
+        using Process compiler = Process.Start(new ProcessStartInfo(
+            "cc", ["-O2", "-shared", "-fPIC", "-o", _directory.File("clock.so"), _directory.File("clock.c")]) { UseShellExecute = false })!;
         compiler.WaitForExit();
         if (compiler.ExitCode != 0)
         {
@@ -59,7 +60,8 @@ public sealed class WallClock : IDisposable
     }
 
     /// <summary>Null where it can be used; otherwise why not.</summary>
-    public static string? Missing => OperatingSystem.IsLinux() && File.Exists("/usr/bin/cc") ? null : "needs Linux and a C compiler at /usr/bin/cc";
+    public static string? Missing =>
+        OperatingSystem.IsLinux() && File.Exists("/usr/bin/cc") ? null : "needs Linux and a C compiler at /usr/bin/cc";
 
     /// <summary>What its processes have to be started with.</summary>
     public IReadOnlyDictionary<string, string> Variables => new Dictionary<string, string>(StringComparer.Ordinal)

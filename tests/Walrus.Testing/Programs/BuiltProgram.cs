@@ -45,5 +45,7 @@ public static class BuiltProgram
     }
 
     private static bool IsReadByWalrus(string variable) =>
-        variable == "RUST_LOG" || variable.StartsWith("WALRUS_", StringComparison.Ordinal) || variable.StartsWith("OTEL_", StringComparison.Ordinal);
+        variable == "RUST_LOG"
+        || variable.StartsWith("WALRUS_", StringComparison.Ordinal)
+        || variable.StartsWith("OTEL_", StringComparison.Ordinal);
 }

@@ -16,7 +16,12 @@ internal sealed partial class Holes
 
     /// <summary>The text with the words that its holes stand for.</summary>
     /// <exception cref="FormatException">Nothing has filled one of them yet.</exception>
-    public string Fill(string text) => Hole().Replace(text, hole => _words.TryGetValue(hole.Value, out string? word) ? word : throw new FormatException($"Nothing has filled {hole.Value} of '{text}'."));
+    public string Fill(string text) =>
+        Hole().Replace(
+            text,
+            hole => _words.TryGetValue(hole.Value, out string? word)
+                ? word
+                : throw new FormatException($"Nothing has filled {hole.Value} of '{text}'."));
 
     /// <summary>True when the answer is the expected one; the words of new holes are kept then.</summary>
     public bool Matches(string expected, string answer)
@@ -47,7 +52,11 @@ internal sealed partial class Holes
             }
         }
 
-        Match match = Regex.Match(answer, pattern.Append(Regex.Escape(expected[at..])).Append("\\z").ToString(), RegexOptions.Singleline, TimeSpan.FromSeconds(10));
+        Match match = Regex.Match(
+            answer,
+            pattern.Append(Regex.Escape(expected[at..])).Append("\\z").ToString(),
+            RegexOptions.Singleline,
+            TimeSpan.FromSeconds(10));
         for (int i = 0; match.Success && i < names.Count; i++)
         {
             _words[names[i]] = match.Groups[i + 1].Value;

@@ -21,7 +21,9 @@ internal static class JsonLines
             return;
         }
 
-        (string? Name, JsonNode? Value)[] members = node is JsonObject item ? [.. item.Select(member => ((string?)member.Key, member.Value))] : [.. ((JsonArray)node).Select(value => ((string?)null, value))];
+        (string? Name, JsonNode? Value)[] members = node is JsonObject item
+            ? [.. item.Select(member => ((string?)member.Key, member.Value))]
+            : [.. ((JsonArray)node).Select(value => ((string?)null, value))];
         text.Append(node is JsonObject ? '{' : '[');
         for (int i = 0; i < members.Length; i++)
         {

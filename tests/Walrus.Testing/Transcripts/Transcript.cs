@@ -6,12 +6,12 @@ using Walrus.Testing.Assertions;
 namespace Walrus.Testing.Transcripts;
 
 /// <summary>
-/// A conversation with a node as text that people read and review: <c>&gt; </c> begins a request, <c>&lt; </c> each line of its answer, and everything else is for the reader. Playing it gives the text with the
-/// answers of today, which differs from the one before where the product does.
-/// <para>
-/// <c>{name}</c> in an answer stands for a word that may be another each time; from there on it stands for that word, in requests too. <c>{*}</c> stands for any text, and in JSON <c>"{*}"</c> for any value.
-/// <c>?&gt; </c> begins a request that is repeated until its answer is the expected one, for what takes its time. JSON is written with line breaks.
-/// </para>
+/// A conversation with a node as text that people read and review: <c>&gt; </c> begins a request, <c>&lt; </c> each line of its answer, and
+/// everything else is for the reader. Playing it gives the text with the answers of today, which differs from the one before where the
+/// product does.
+/// <para> <c>{name}</c> in an answer stands for a word that may be another each time; from there on it stands for that word, in requests
+/// too. <c>{*}</c> stands for any text, and in JSON <c>"{*}"</c> for any value. <c>?&gt; </c> begins a request that is repeated until its
+/// answer is the expected one, for what takes its time. JSON is written with line breaks. </para>
 /// </summary>
 /// <param name="ask">Sends a request and gives its answer.</param>
 /// <param name="isOfOlderBuild">The answers were given by an older build: what JSON objects have got since then is left out.</param>
@@ -25,7 +25,9 @@ public sealed class Transcript(Func<string, Task<string?>> ask, bool isOfOlderBu
 
     private readonly Holes _holes = new();
 
-    /// <summary>Has a file compared with what is said today, or, with <c>WALRUS_ACCEPT=1</c>, written anew, to be reviewed as a diff.</summary>
+    /// <summary>
+    /// Has a file compared with what is said today, or, with <c>WALRUS_ACCEPT=1</c>, written anew, to be reviewed as a diff.
+    /// </summary>
     public static async Task CheckAsync(string path, Func<string, Task<string>> play)
     {
         string before = await File.ReadAllTextAsync(path);
@@ -36,7 +38,8 @@ public sealed class Transcript(Func<string, Task<string?>> ask, bool isOfOlderBu
         }
         else if (Difference(before, now) is { } difference)
         {
-            throw new InvalidOperationException($"{path}: {difference}\nIf that is meant, run the test with WALRUS_ACCEPT=1 and commit the diff.");
+            throw new InvalidOperationException(
+                $"{path}: {difference}\nIf that is meant, run the test with WALRUS_ACCEPT=1 and commit the diff.");
         }
     }
 
@@ -60,7 +63,8 @@ public sealed class Transcript(Func<string, Task<string?>> ask, bool isOfOlderBu
                 end++;
             }
 
-            string expected = string.Join('\n', lines[(i + 1)..end].Select(line => line.Length < Answer.Length ? "" : line[Answer.Length..]));
+            string expected =
+                string.Join('\n', lines[(i + 1)..end].Select(line => line.Length < Answer.Length ? "" : line[Answer.Length..]));
             string request = _holes.Fill(lines[i][(isRepeated ? Repeated : Request).Length..]);
             foreach (string line in (await AnswerAsync(request, expected, isRepeated)).Split('\n'))
             {
@@ -85,7 +89,8 @@ public sealed class Transcript(Func<string, Task<string?>> ask, bool isOfOlderBu
         }
 
         string request = said.Take(at + 1).LastOrDefault(line => !IsAnswer(line) && line.Contains(Request, StringComparison.Ordinal)) ?? "";
-        return $"line {at + 1}, after '{request}'\n  expected: {string.Join("\n            ", expected.Skip(at).Take(4))}\n  answered: {string.Join("\n            ", said.Skip(at).Take(4))}";
+        return $"line {at + 1}, after '{request}'\n  expected: {string.Join("\n            ", expected.Skip(at).Take(4))}\n  answered: "
+            + $"{string.Join("\n            ", said.Skip(at).Take(4))}";
     }
 
     /// <summary><c>&lt;</c> alone is an empty line.</summary>
@@ -129,8 +134,11 @@ public sealed class Transcript(Func<string, Task<string?>> ask, bool isOfOlderBu
     {
         switch (before, now)
         {
-            case (JsonValue value, _) when value.GetValueKind() == JsonValueKind.String && Holes.IsHole(value.GetValue<string>()) && now is not null:
-                return _holes.Matches(value.GetValue<string>(), now is JsonValue ? now.ToString() : "") || value.GetValue<string>() == Holes.Any ? value.DeepClone() : now.DeepClone();
+            case (JsonValue value, _) when value.GetValueKind() == JsonValueKind.String
+                && Holes.IsHole(value.GetValue<string>())
+                && now is not null:
+                return _holes.Matches(value.GetValue<string>(), now is JsonValue ? now.ToString() : "")
+                    || value.GetValue<string>() == Holes.Any ? value.DeepClone() : now.DeepClone();
             case (JsonObject expected, JsonObject answered):
                 JsonObject merged = [];
                 foreach ((string name, JsonNode? value) in answered)

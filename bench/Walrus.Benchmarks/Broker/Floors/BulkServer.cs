@@ -4,7 +4,9 @@ using System.Net.Sockets;
 
 namespace Walrus.Benchmarks.Broker.Floors;
 
-/// <summary>Sends as fast as the loopback takes it: half a megabyte for each request, from one buffer, on a thread for each connection.</summary>
+/// <summary>
+/// Sends as fast as the loopback takes it: half a megabyte for each request, from one buffer, on a thread for each connection.
+/// </summary>
 internal static class BulkServer
 {
     private const int AnswerBytes = 512 * 1024;

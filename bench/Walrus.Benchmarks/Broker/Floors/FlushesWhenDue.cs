@@ -8,14 +8,18 @@ using Walrus.Storage.Files;
 namespace Walrus.Benchmarks.Broker.Floors;
 
 /// <summary>
-/// Entries that come at a fixed rate, whatever the disk does, and one thread that writes and flushes those that are due: no broker can be faster for the same load. Flushes timed one after the other
-/// say less, for a pause of the machine then meets one of them, and here every entry that was due in it.
+/// Entries that come at a fixed rate, whatever the disk does, and one thread that writes and flushes those that are due: no broker can be
+/// faster for the same load. Flushes timed one after the other say less, for a pause of the machine then meets one of them, and here every
+/// entry that was due in it.
 /// </summary>
 internal static unsafe class FlushesWhenDue
 {
     private const int EntriesMax = 4096;
 
-    /// <summary>From when an entry was due until it was durable, over <paramref name="time"/>; the file is made in <paramref name="directory"/> and removed.</summary>
+    /// <summary>
+    /// From when an entry was due until it was durable, over <paramref name="time"/>; the file is made in <paramref name="directory"/> and
+    /// removed.
+    /// </summary>
     public static (TimeSpan P50, TimeSpan P99) Measure(string directory, int entryBytes, double rate, TimeSpan time)
     {
         string path = Path.Combine(directory, "due");
@@ -29,7 +33,8 @@ internal static unsafe class FlushesWhenDue
         return Run(handle, path, new byte[EntriesMax * entryBytes], entryBytes, rate, time);
     }
 
-    private static (TimeSpan P50, TimeSpan P99) Run(SafeFileHandle file, string path, byte[] entries, int entryBytes, double rate, TimeSpan time)
+    private static (TimeSpan P50, TimeSpan P99) Run(
+        SafeFileHandle file, string path, byte[] entries, int entryBytes, double rate, TimeSpan time)
     {
         _ = SocketCalls.Control(SocketCalls.TimerSlack, 1);
         LatencyHistogram latencies = new(LatencyHistogram.PreciseBits);
@@ -64,7 +69,8 @@ internal static unsafe class FlushesWhenDue
 
     private static void Wait(TimeSpan time)
     {
-        SocketCalls.TimeSpec timeout = new() { Nanoseconds = (nint)(Math.Max(time.Ticks, 0) % TimeSpan.TicksPerSecond * TimeSpan.NanosecondsPerTick) };
+        SocketCalls.TimeSpec timeout =
+            new() { Nanoseconds = (nint)(Math.Max(time.Ticks, 0) % TimeSpan.TicksPerSecond * TimeSpan.NanosecondsPerTick) };
         _ = SocketCalls.Poll(null, 0, &timeout, 0);
     }
 }

@@ -21,7 +21,13 @@ internal sealed record LoadFigures(long Answers, long Entries, long Bytes, TimeS
     public static LoadFigures Parse(string line)
     {
         string[] words = line.Split(' ');
-        return new LoadFigures(Number(words[0]), Number(words[1]), Number(words[2]), new TimeSpan(Number(words[3])), new TimeSpan(Number(words[4])), new TimeSpan(Number(words[5])),
+        return new LoadFigures(
+            Number(words[0]),
+            Number(words[1]),
+            Number(words[2]),
+            new TimeSpan(Number(words[3])),
+            new TimeSpan(Number(words[4])),
+            new TimeSpan(Number(words[5])),
             double.Parse(words[6], CultureInfo.InvariantCulture));
     }
 

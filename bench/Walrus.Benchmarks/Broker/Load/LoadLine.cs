@@ -3,7 +3,10 @@ using System.Net;
 
 namespace Walrus.Benchmarks.Broker.Load;
 
-/// <summary>What a load generator does, and its command line. Topics are called <c>NAME-0000</c> and so on; each connection goes through all of them.</summary>
+/// <summary>
+/// What a load generator does, and its command line. Topics are called <c>NAME-0000</c> and so on; each connection goes through all of
+/// them.
+/// </summary>
 internal sealed record LoadLine(IPEndPoint Address, LoadVerb Verb, string Name)
 {
     public const string Command = "broker-load";
@@ -21,7 +24,10 @@ internal sealed record LoadLine(IPEndPoint Address, LoadVerb Verb, string Name)
     /// <summary>Whose entries <see cref="LoadVerb.Take"/> takes: each group gets all of them.</summary>
     public string Group { get; init; } = "all";
 
-    /// <summary>Requests a second of all connections together, sent when they are due whatever the answers do; 0 sends the next when an answer has come.</summary>
+    /// <summary>
+    /// Requests a second of all connections together, sent when they are due whatever the answers do; 0 sends the next when an answer has
+    /// come.
+    /// </summary>
     public double Rate { get; init; }
 
     /// <summary>How long it is measured, or until the first EMPTY.</summary>
@@ -50,7 +56,8 @@ internal sealed record LoadLine(IPEndPoint Address, LoadVerb Verb, string Name)
 
     public string[] Words() =>
     [
-        Command, Address.ToString(), Verb.ToString(), Name, Text(Connections), Text(Depth), Text(Bytes), Text(Topics), Text(Rate), Text(Time.TotalSeconds), Text(WarmUp.TotalSeconds), Group, First,
+        Command, Address.ToString(), Verb.ToString(), Name, Text(Connections), Text(Depth), Text(Bytes), Text(Topics), Text(Rate),
+        Text(Time.TotalSeconds), Text(WarmUp.TotalSeconds), Group, First,
     ];
 
     private static string Text(double number) => number.ToString("R", CultureInfo.InvariantCulture);

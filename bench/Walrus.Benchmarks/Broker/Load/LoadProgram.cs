@@ -3,7 +3,10 @@ using Walrus.Cli.Bench.Latency;
 
 namespace Walrus.Benchmarks.Broker.Load;
 
-/// <summary>The load generator: one thread over all its connections, in a process of its own, so that it takes as little as can be from the nodes that it measures.</summary>
+/// <summary>
+/// The load generator: one thread over all its connections, in a process of its own, so that it takes as little as can be from the nodes
+/// that it measures.
+/// </summary>
 internal sealed unsafe class LoadProgram : IDisposable
 {
     private readonly LoadLine _line;
@@ -17,7 +20,10 @@ internal sealed unsafe class LoadProgram : IDisposable
     {
         _line = line;
         _connections = [.. Enumerable.Range(0, line.Connections).Select(number => new LoadConnection(line, number))];
-        _sockets = [.. _connections.Select(connection => new SocketCalls.PollSocket { Socket = connection.Handle, Wanted = SocketCalls.PollIn })];
+        _sockets =
+        [
+            .. _connections.Select(connection => new SocketCalls.PollSocket { Socket = connection.Handle, Wanted = SocketCalls.PollIn }),
+        ];
     }
 
     /// <summary>Runs one load and prints what it measured.</summary>
@@ -57,11 +63,18 @@ internal sealed unsafe class LoadProgram : IDisposable
         }
 
         return new LoadFigures(
-            _latencies.Count - (after.Empties - before.Empties), after.Entries - before.Entries, after.Bytes - before.Bytes, taken, _latencies.AtShare(0.5), _latencies.AtShare(0.99), processor / taken);
+            _latencies.Count - (after.Empties - before.Empties),
+            after.Entries - before.Entries,
+            after.Bytes - before.Bytes,
+            taken,
+            _latencies.AtShare(0.5),
+            _latencies.AtShare(0.99),
+            processor / taken);
     }
 
     private (long Entries, long Empties, long Bytes) Sums() =>
-        (_connections.Sum(connection => connection.Answers.Entries), _connections.Sum(connection => connection.Answers.Empties), _connections.Sum(connection => connection.Bytes));
+        (_connections.Sum(connection => connection.Answers.Entries), _connections.Sum(connection => connection.Answers.Empties),
+            _connections.Sum(connection => connection.Bytes));
 
     /// <summary>Runs until the time is over or there is nothing more to get; says how long that was.</summary>
     private TimeSpan RunFor(TimeSpan time)
@@ -98,7 +111,11 @@ internal sealed unsafe class LoadProgram : IDisposable
 
     private bool Wait(TimeSpan time)
     {
-        SocketCalls.TimeSpec timeout = new() { Seconds = (nint)time.TotalSeconds, Nanoseconds = (nint)(time.Ticks % TimeSpan.TicksPerSecond * TimeSpan.NanosecondsPerTick) };
+        SocketCalls.TimeSpec timeout = new()
+        {
+            Seconds = (nint)time.TotalSeconds,
+            Nanoseconds = (nint)(time.Ticks % TimeSpan.TicksPerSecond * TimeSpan.NanosecondsPerTick),
+        };
         fixed (SocketCalls.PollSocket* sockets = _sockets)
         {
             return SocketCalls.Poll(sockets, (nuint)_sockets.Length, &timeout, 0) > 0;

@@ -3,7 +3,9 @@ using System.Text;
 
 namespace Walrus.Benchmarks.Broker.Load;
 
-/// <summary>The requests of a connection, one behind the other as they are sent, all of one length; after the last comes the first again.</summary>
+/// <summary>
+/// The requests of a connection, one behind the other as they are sent, all of one length; after the last comes the first again.
+/// </summary>
 internal sealed class RequestFrames
 {
     private const int IndexDigits = 9;
@@ -24,7 +26,9 @@ internal sealed class RequestFrames
 
     public byte[] Bytes { get; }
 
-    /// <summary>Where the next requests lie, up to <paramref name="count"/> of them, which is lowered where they would go beyond the last.</summary>
+    /// <summary>
+    /// Where the next requests lie, up to <paramref name="count"/> of them, which is lowered where they would go beyond the last.
+    /// </summary>
     public (int From, int Length) Take(ref int count)
     {
         count = Math.Min(count, _count - _next);
@@ -33,7 +37,8 @@ internal sealed class RequestFrames
         {
             for (int i = 1; i <= count; i++)
             {
-                _ = _index++.TryFormat(Bytes.AsSpan(range.From + (i * _frameBytes) - IndexDigits), out _, "D9", CultureInfo.InvariantCulture);
+                _ = _index++.TryFormat(
+                    Bytes.AsSpan(range.From + (i * _frameBytes) - IndexDigits), out _, "D9", CultureInfo.InvariantCulture);
             }
         }
 

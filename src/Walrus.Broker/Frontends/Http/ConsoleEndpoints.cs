@@ -19,11 +19,19 @@ namespace Walrus.Broker.Frontends.Http;
 
 /// <summary>Serves the web console and its API, and applies authentication, size limits and flow control.</summary>
 internal sealed class ConsoleEndpoints(
-    ClusterNodeHandle cluster, Lazy<SecurityContext> security, Lazy<HttpLogin> login, Lazy<BrokerServices> services, ClusterMonitor monitor, NodeOptions options, IHostApplicationLifetime lifetime, TimeProvider time)
+    ClusterNodeHandle cluster,
+    Lazy<SecurityContext> security,
+    Lazy<HttpLogin> login,
+    Lazy<BrokerServices> services,
+    ClusterMonitor monitor,
+    NodeOptions options,
+    IHostApplicationLifetime lifetime,
+    TimeProvider time)
 {
     /// <summary>The Content-Security-Policy: same-origin resources only, no inline scripts and no framing.</summary>
     private const string Policy =
-        "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'";
+        "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'none'; "
+            + "frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'";
 
     private readonly ConsoleFiles _files = new();
     private readonly FrozenSet<string> _names = NamesOf(options).ToFrozenSet(StringComparer.OrdinalIgnoreCase);
@@ -80,7 +88,11 @@ internal sealed class ConsoleEndpoints(
 
     /// <summary>The host names that are valid for this node in a Host header.</summary>
     private static IEnumerable<string> NamesOf(NodeOptions options) =>
-        new[] { Dns.GetHostName(), options.Http?.Host, options.Client.Host, options.ClientAdvertisedHost, options.ClientAdvertised?.Host, options.RaftAdvertisedHost }.OfType<string>();
+        new[]
+        {
+            Dns.GetHostName(), options.Http?.Host, options.Client.Host, options.ClientAdvertisedHost, options.ClientAdvertised?.Host,
+            options.RaftAdvertisedHost,
+        }.OfType<string>();
 
     private async Task<bool> AskAsync(HttpContext context)
     {
@@ -101,7 +113,9 @@ internal sealed class ConsoleEndpoints(
         {
             await WriteAsync(context, security.Value.Authorizer.NeedsLogin(session)
                 ? ApiResponse.Error(401, Protocol.AccessErrors.LogIn)
-                : ApiResponse.Error(413, $"the request body is too large: the limit is {limit} bytes (--max-frame-bytes, or the topic's max.message.bytes)"));
+                : ApiResponse.Error(
+                    413,
+                    $"the request body is too large: the limit is {limit} bytes (--max-frame-bytes, or the topic's max.message.bytes)"));
             return true;
         }
 
@@ -144,7 +158,9 @@ internal sealed class ConsoleEndpoints(
         try
         {
             LoginDocument claim = call.Read(ApiJson.Plain.LoginDocument);
-            return !call.Session.IsSecure ? ApiResponse.Error(403, "Passwords are accepted only over TLS or from localhost: start the node with --certs-dir (docs/security.md)")
+            return !call.Session.IsSecure
+                ? ApiResponse.Error(
+                    403, "Passwords are accepted only over TLS or from localhost: start the node with --certs-dir (docs/security.md)")
                 : await login.Value.TryEnterAsync(context, claim.User, claim.Password) ? ApiResponse.Done
                 : ApiResponse.Error(401, "wrong name or password");
         }
@@ -182,6 +198,8 @@ internal sealed class ConsoleEndpoints(
         context.Response.ContentType = "application/json; charset=utf-8";
         context.Response.ContentLength = response.Body.Length;
         context.Response.Headers.CacheControl = "no-store";
-        return HttpMethods.IsHead(context.Request.Method) ? Task.CompletedTask : context.Response.Body.WriteAsync(response.Body, context.RequestAborted).AsTask();
+        return HttpMethods.IsHead(context.Request.Method)
+            ? Task.CompletedTask
+            : context.Response.Body.WriteAsync(response.Body, context.RequestAborted).AsTask();
     }
 }

@@ -19,7 +19,8 @@ internal static class AdminErrors
         MetadataError.TooManyTopics or MetadataError.TooManySegments => KafkaError.PolicyViolation,
         MetadataError.InvalidConfiguration => KafkaError.InvalidConfig,
         // These conflicts are transient, so the client should retry.
-        MetadataError.ConfigurationChanged or MetadataError.UnknownNode or MetadataError.NodeNotActive or MetadataError.StaleIncarnation => KafkaError.RequestTimedOut,
+        MetadataError.ConfigurationChanged or MetadataError.UnknownNode or MetadataError.NodeNotActive or MetadataError.StaleIncarnation =>
+            KafkaError.RequestTimedOut,
         _ => KafkaError.InvalidRequest,
     };
 }

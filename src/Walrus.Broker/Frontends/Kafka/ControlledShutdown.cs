@@ -49,7 +49,9 @@ internal sealed class ControlledShutdown(IClusterView view, Func<Task> handOver,
     {
         if (key is ApiKey.SyncGroup or ApiKey.Heartbeat or ApiKey.LeaveGroup)
         {
-            _connections[session] = key != ApiKey.LeaveGroup && response is not (HeartbeatResponse { Error: KafkaError.NotCoordinator } or SyncGroupResponse { Error: KafkaError.NotCoordinator });
+            _connections[session] = key != ApiKey.LeaveGroup
+                && response is not (HeartbeatResponse { Error: KafkaError.NotCoordinator }
+                    or SyncGroupResponse { Error: KafkaError.NotCoordinator });
         }
     }
 

@@ -14,7 +14,8 @@ namespace Walrus.Broker.Frontends.Kafka;
 /// <param name="Client">The connection's addresses.</param>
 /// <param name="Left">Cancelled when the client disconnects.</param>
 /// <param name="StopWaiting">Ends long polls. Cancelled when the client disconnects or the node is stopping.</param>
-internal readonly record struct KafkaCall(RequestHeader Header, object Fields, ClientOrigin Client, CancellationToken Left, CancellationToken StopWaiting)
+internal readonly record struct KafkaCall(
+    RequestHeader Header, object Fields, ClientOrigin Client, CancellationToken Left, CancellationToken StopWaiting)
 {
     /// <summary>The encoded request, including its header. Valid only until the handler returns its task.</summary>
     public ReadOnlyMemory<byte> Frame { get; init; }
@@ -40,7 +41,8 @@ internal readonly record struct KafkaCall(RequestHeader Header, object Fields, C
     public KafkaCall Keep()
     {
         byte[] frame = Frame.ToArray();
-        return RequestHeader.TryRead(frame, out RequestHeader header, out KafkaReader from) && RequestReading.Read(header.Range.Key, ref from) is { } fields
+        return RequestHeader.TryRead(frame, out RequestHeader header, out KafkaReader from)
+            && RequestReading.Read(header.Range.Key, ref from) is { } fields
             ? this with { Fields = fields, Frame = frame, Memory = null }
             : throw new InvalidOperationException($"The copy of a valid {Header.Range.Key} request cannot be decoded.");
     }
@@ -49,9 +51,10 @@ internal readonly record struct KafkaCall(RequestHeader Header, object Fields, C
 /// <summary>The remote and local endpoints of a client connection.</summary>
 internal sealed record ClientOrigin(EndPoint? Remote, IPEndPoint? Local)
 {
-    public static ClientOrigin Of(ConnectionContext connection) => new(connection.RemoteEndPoint, connection.LocalEndPoint is IPEndPoint local
-        ? new IPEndPoint(local.Address.IsIPv4MappedToIPv6 ? local.Address.MapToIPv4() : local.Address, local.Port)
-        : null);
+    public static ClientOrigin Of(ConnectionContext connection) =>
+        new(connection.RemoteEndPoint, connection.LocalEndPoint is IPEndPoint local
+            ? new IPEndPoint(local.Address.IsIPv4MappedToIPv6 ? local.Address.MapToIPv4() : local.Address, local.Port)
+            : null);
 
     /// <summary>The client host in Kafka's format, such as <c>/10.0.0.1</c>.</summary>
     public string HostText { get; init; } = Remote is IPEndPoint ip ? $"/{ip.Address}" : "/unknown";

@@ -25,7 +25,9 @@ internal sealed class KafkaDispatcher
             }
         }
 
-        if (ApiVersionTable.All.FirstOrDefault(range => range.Key != ApiKey.ApiVersions && !before.Contains(range.Key) && !_handlers.ContainsKey(range.Key)) is { Max: > 0 } lacking)
+        if (ApiVersionTable.All.FirstOrDefault(
+            range => range.Key != ApiKey.ApiVersions && !before.Contains(range.Key) && !_handlers.ContainsKey(range.Key))
+                is { Max: > 0 } lacking)
         {
             throw new ArgumentException($"{lacking.Key} is advertised but has no handler.", nameof(handlers));
         }
@@ -36,7 +38,8 @@ internal sealed class KafkaDispatcher
     {
         UnsupportedApiVersions => new ValueTask<KafkaReply>(new KafkaReply(
             new ApiVersionsResponse(KafkaError.UnsupportedVersion, [ApiVersionTable.Find((short)ApiKey.ApiVersions)!.Value]))),
-        ApiVersionsRequest { HasValidNames: false } => new ValueTask<KafkaReply>(new KafkaReply(new ApiVersionsResponse(KafkaError.InvalidRequest, []))),
+        ApiVersionsRequest { HasValidNames: false } =>
+            new ValueTask<KafkaReply>(new KafkaReply(new ApiVersionsResponse(KafkaError.InvalidRequest, []))),
         ApiVersionsRequest request => new ValueTask<KafkaReply>(ListVersions(request, call)),
         _ => _handlers[call.Header.Range.Key].HandleAsync(call),
     };

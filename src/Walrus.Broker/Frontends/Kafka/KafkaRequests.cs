@@ -15,7 +15,13 @@ namespace Walrus.Broker.Frontends.Kafka;
 internal static class KafkaRequests
 {
     /// <summary>Creates the handlers of all supported APIs, wrapped in the authorizer.</summary>
-    public static KafkaAuthorizer Create(ClusterNode node, BrokerServices services, KafkaOptions options, SecurityContext security, ControlledShutdown shutdown, TimeProvider time)
+    public static KafkaAuthorizer Create(
+        ClusterNode node,
+        BrokerServices services,
+        KafkaOptions options,
+        SecurityContext security,
+        ControlledShutdown shutdown,
+        TimeProvider time)
     {
         KafkaContext context = new(node.View, services.Log, node.Data, time, options);
         return new KafkaAuthorizer(CreateDispatcher(context, shutdown), context, security, services.Access);

@@ -50,7 +50,8 @@ internal sealed partial class ClusterNode : IAsyncDisposable
         PeerPortWarning = new PeerPortWarning(View, parts.Options, parts.Logging.CreateLogger<PeerPortWarning>());
         Timeline = new Timeline(_feed, parts.Time);
         Liveness.Changed += (_, _) => Timeline.Look(View);
-        _rollover = new RolloverMonitor(View, Proposer, Data.Segments, parts.Options.MonitorInterval, parts.Time, parts.Logging.CreateLogger<RolloverMonitor>())
+        _rollover = new RolloverMonitor(
+            View, Proposer, Data.Segments, parts.Options.MonitorInterval, parts.Time, parts.Logging.CreateLogger<RolloverMonitor>())
         {
             Contents = Data.Contents,
             EntriesMaxHere = parts.Options.IsSegmentEntriesSet ? parts.Options.SegmentEntriesMax : null,
@@ -91,7 +92,8 @@ internal sealed partial class ClusterNode : IAsyncDisposable
     public bool IsAlone => View.State.Nodes.Values.All(node => node.Id == View.Own.Node || node.Status == NodeStatus.Removed);
 
     /// <summary>The number of members that this node cannot reach.</summary>
-    public long SilentNodes => View.State.Nodes.Values.LongCount(node => node.Status is NodeStatus.Alive or NodeStatus.Draining && !View.IsLive(node.Id));
+    public long SilentNodes =>
+        View.State.Nodes.Values.LongCount(node => node.Status is NodeStatus.Alive or NodeStatus.Draining && !View.IsLive(node.Id));
 
     /// <summary>The report on this node's missing and corrupt replicas. Null if it is not available yet.</summary>
     public ReplicaRepairReport? Copies
@@ -127,14 +129,16 @@ internal sealed partial class ClusterNode : IAsyncDisposable
     }
 
     /// <summary>Returns the newest format level that a node supports, or null if the node is unreachable.</summary>
-    public FormatLevel? LevelOf(NodeId node) => node == View.Own.Node ? FormatLevel.Newest : View.IsLive(node) ? _network?.LevelOf(node) : null;
+    public FormatLevel? LevelOf(NodeId node) =>
+        node == View.Own.Node ? FormatLevel.Newest : View.IsLive(node) ? _network?.LevelOf(node) : null;
 
     /// <summary>Waits until this node has applied all committed metadata changes (Raft ReadIndex). Returns false if that fails.</summary>
     public async ValueTask<bool> CatchUpAsync(CancellationToken cancellationToken) =>
         (await _raft.ReadIndexAsync(cancellationToken)).End == RaftOutcome.Done;
 
     /// <summary>Transfers the leadership of one partition to another node.</summary>
-    public Task HandOverAsync(PartitionId partition, CancellationToken cancellationToken) => _rollover.HandOverAsync(cancellationToken, partition);
+    public Task HandOverAsync(PartitionId partition, CancellationToken cancellationToken) =>
+        _rollover.HandOverAsync(cancellationToken, partition);
 
     /// <summary>
     /// Transfers segment leadership, then Raft leadership, before a graceful stop. Failover covers anything that is not transferred within
@@ -151,7 +155,9 @@ internal sealed partial class ClusterNode : IAsyncDisposable
         try
         {
             await _rollover.HandOverAsync(bound.Token);
-            NodeId heir = Group.Status is { IsLeader: true } status ? GroupMembers.HeirOf(status, View.State.Nodes, View.IsLive) : NodeId.None;
+            NodeId heir = Group.Status is { IsLeader: true } status
+                ? GroupMembers.HeirOf(status, View.State.Nodes, View.IsLive)
+                : NodeId.None;
             if (!heir.IsNone)
             {
                 _ = await Group.TransferLeadershipAsync(heir, bound.Token);
@@ -188,8 +194,10 @@ internal sealed partial class ClusterNode : IAsyncDisposable
     {
         PeerTransport transport = new();
         _network = OpenNetwork(plan, transport);
-        _group = await RaftHost.StartAsync(GroupOptions(plan), _parts.Engine, new MetadataReplica(new MetadataMachine(Timeline)), transport, cancellationToken);
-        _records = new NodeRecordUpdater(records, plan.Record, () => Group.Status.Members, _parts.Logging.CreateLogger<NodeRecordUpdater>());
+        _group = await RaftHost.StartAsync(
+            GroupOptions(plan), _parts.Engine, new MetadataReplica(new MetadataMachine(Timeline)), transport, cancellationToken);
+        _records = new NodeRecordUpdater(
+            records, plan.Record, () => Group.Status.Members, _parts.Logging.CreateLogger<NodeRecordUpdater>());
         SecretDistributor secret = new(View, Proposer, _records, _network, _parts.Logging.CreateLogger<SecretDistributor>());
         transport.Join(_network, Group);
         _disks.Join(_network);
@@ -211,7 +219,14 @@ internal sealed partial class ClusterNode : IAsyncDisposable
         MembershipReconciler members = new(Group, View, _parts.Logging.CreateLogger<MembershipReconciler>());
         Reconciler reconciler = new(
             View,
-            [state => _eviction.Reconcile(state, Group.Status), directory.Reconcile, Data.Reconcile, _records.Reconcile, _rollover.Reconcile, members.Reconcile],
+            [
+                state => _eviction.Reconcile(state, Group.Status),
+                directory.Reconcile,
+                Data.Reconcile,
+                _records.Reconcile,
+                _rollover.Reconcile,
+                members.Reconcile,
+            ],
             _parts.Time,
             _parts.Logging.CreateLogger<Reconciler>());
         Liveness.Changed += (_, _) => Data.Trigger();
@@ -243,8 +258,10 @@ internal sealed partial class ClusterNode : IAsyncDisposable
         if (forgotten is not null)
         {
             throw new NodeStartException(
-                $"This broker's topic metadata is corrupt, and no other node has a replica. {forgotten} No broker can start from {_parts.Directory}, but the records can be salvaged: `walrus-cli inspect {_parts.Directory}` lists "
-                + $"the topics by number, and `walrus-cli export __seg.NUMBER FILE --data-dir {_parts.Directory}` exports one topic. Then start with an empty directory and import the files.");
+                $"This broker's topic metadata is corrupt, and no other node has a replica. {forgotten} No broker can start from "
+                    + $"{_parts.Directory}, but the records can be salvaged: `walrus-cli inspect {_parts.Directory}` lists "
+                + $"the topics by number, and `walrus-cli export __seg.NUMBER FILE --data-dir {_parts.Directory}` exports one topic. "
+                + $"Then start with an empty directory and import the files.");
         }
     }
 
@@ -263,12 +280,16 @@ internal sealed partial class ClusterNode : IAsyncDisposable
     private async Task EnterAsync(NodeRecord record, Func<Task> becomeMember, CancellationToken cancellationToken)
     {
         using CancellationTokenSource given = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        Task entering = new NodeRegistration(_parts, View, Proposer, Data.Segments.Settled, _parts.Logging.CreateLogger<NodeRegistration>()).EnterAsync(record, becomeMember, given.Token);
+        Task entering = new NodeRegistration(_parts, View, Proposer, Data.Segments.Settled, _parts.Logging.CreateLogger<NodeRegistration>())
+            .EnterAsync(record, becomeMember, given.Token);
         if (await Task.WhenAny(entering, Ended) == Ended && await Ended is { } cause)
         {
             await given.CancelAsync();
-            await entering.ContinueWith(static _ => { }, CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
-            throw cause is NodeStartException ? cause : new NodeStartException($"This node cannot join the cluster: {cause.Message}", cause);
+            await entering.ContinueWith(
+                static _ => { }, CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
+            throw cause is NodeStartException
+                ? cause
+                : new NodeStartException($"This node cannot join the cluster: {cause.Message}", cause);
         }
 
         await entering;
@@ -298,7 +319,12 @@ internal sealed partial class ClusterNode : IAsyncDisposable
 
     private RaftHostOptions GroupOptions(StartPlan plan) => new()
     {
-        Raft = new RaftOptions { Id = RaftMember.Of(View.Own.Node, plan.Record.StoreNumber), HeartbeatTicks = Limits.NodeHeartbeatTicks, IsBarrier = static command => CommandLevels.IsBarrier(command.Span) },
+        Raft = new RaftOptions
+        {
+            Id = RaftMember.Of(View.Own.Node, plan.Record.StoreNumber),
+            HeartbeatTicks = Limits.NodeHeartbeatTicks,
+            IsBarrier = static command => CommandLevels.IsBarrier(command.Span),
+        },
         Start = plan.RaftStart,
         InitialMembers = plan.Record.Phase == NodePhase.Founding ? MemberSet.OfVoters(View.Own.Node) : MemberSet.Empty,
         Jitter = CreateJitter().Next,
@@ -321,6 +347,9 @@ internal sealed partial class ClusterNode : IAsyncDisposable
         Data.RunIn(_loops);
     }
 
-    [LoggerMessage(1340, LogLevel.Warning, "Leadership transfer did not finish within {Max}; the remaining partitions will fail over after this node stops")]
+    [LoggerMessage(
+        1340,
+        LogLevel.Warning,
+        "Leadership transfer did not finish within {Max}; the remaining partitions will fail over after this node stops")]
     private partial void LogHandOverTookTooLong(TimeSpan max);
 }

@@ -33,7 +33,8 @@ internal sealed class ClusterNodeHandle
     }
 
     /// <summary>Keeps completing consumers' long polls until cancelled.</summary>
-    public Task EndWaitsAsync(CancellationToken cancellationToken) => _part?.Data.Groups.EndWaitsAsync(cancellationToken) ?? Task.CompletedTask;
+    public Task EndWaitsAsync(CancellationToken cancellationToken) =>
+        _part?.Data.Groups.EndWaitsAsync(cancellationToken) ?? Task.CompletedTask;
 
     /// <summary>
     /// Transfers leadership. Call <see cref="LeaveAsync"/> right afterwards, or peers will assign new segments to this node.

@@ -68,7 +68,8 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
     public SharedCursors Cursors { get; }
 
     /// <summary>Queries a node's missing replicas and repair progress. Returns null on timeout.</summary>
-    public ValueTask<ReplicaRepairReport?> ReportAsync(NodeId node, CancellationToken cancellationToken) => _peers.ReportAsync(node, cancellationToken);
+    public ValueTask<ReplicaRepairReport?> ReportAsync(NodeId node, CancellationToken cancellationToken) =>
+        _peers.ReportAsync(node, cancellationToken);
 
     /// <summary>Routes native consumer group requests to their coordinator.</summary>
     public ConsumerGroups Groups { get; }

@@ -18,7 +18,8 @@ internal static class IdentityResolver
     public static async Task<StartPlan> EnterAsync(NodeDependencies parts, NodeRecordStore store, CancellationToken cancellationToken)
     {
         StartPlan plan = StartPlan.Decide(store.Load(), parts.Options, parts.Advertised.Peer, Guid.NewGuid, parts.Directory);
-        await using IAsyncDisposable? waiting = plan.MayBeKnown || (plan.Record.Phase == NodePhase.Joining && !parts.Options.InitialPeers.IsEmpty)
+        await using IAsyncDisposable? waiting = plan.MayBeKnown
+            || (plan.Record.Phase == NodePhase.Joining && !parts.Options.InitialPeers.IsEmpty)
             ? parts.Links.Wait(parts.Options.NodeId, parts.Advertised.Peer, new WaitingService(founds: plan.MayBeKnown))
             : null;
         if (plan.MayBeKnown && await Client(parts, plan).IsThereAClusterAsync(cancellationToken))
@@ -44,13 +45,16 @@ internal static class IdentityResolver
     }
 
     /// <summary>Joins a cluster. Each step is persisted before the next, so a join can resume after a crash.</summary>
-    private static async Task<NodeRecord> JoinAsync(NodeDependencies parts, NodeRecordStore store, StartPlan plan, CancellationToken cancellationToken)
+    private static async Task<NodeRecord> JoinAsync(
+        NodeDependencies parts, NodeRecordStore store, StartPlan plan, CancellationToken cancellationToken)
     {
         // An interrupted earlier join may have recorded further members to contact.
         ImmutableArray<PeerAddress> ask = [.. plan.Ask, .. plan.Record.Peers.Select(peer => new PeerAddress(peer.Host, peer.Port))];
         if (ask.IsEmpty)
         {
-            throw new NodeStartException($"--join: the store in {parts.Directory} belongs to a node that has not finished joining a cluster; specify a member's peer address.");
+            throw new NodeStartException(
+                $"--join: the store in {parts.Directory} belongs to a node that has not finished joining a cluster; "
+                    + $"specify a member's peer address.");
         }
 
         JoinClient client = Client(parts, plan with { Ask = ask });

@@ -31,9 +31,13 @@ internal sealed class NameResolvingLoggerFactory(ILoggerFactory inner) : ILogger
 
         public bool IsEnabled(LogLevel logLevel) => inner.IsEnabled(logLevel);
 
-        public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
+        public void Log<TState>(
+            LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
         {
-            if (IsEnabled(logLevel) && names._view?.State is { } known && state is IReadOnlyList<KeyValuePair<string, object?>> fields && NamedFields.Of(known, fields) is { } named)
+            if (IsEnabled(logLevel)
+                && names._view?.State is { } known
+                && state is IReadOnlyList<KeyValuePair<string, object?>> fields
+                && NamedFields.Of(known, fields) is { } named)
             {
                 inner.Log(logLevel, eventId, named, exception, static (line, _) => line.ToString());
             }

@@ -9,4 +9,10 @@ namespace Walrus.Broker.Node.Clustering;
 /// The dependencies of a <see cref="ClusterNode"/>. The caller owns the engine and the links, and disposes them after the node.
 /// </summary>
 internal sealed record NodeDependencies(
-    LogEngine Engine, string Directory, INodeLinks Links, Advertisement Advertised, NodeOptions Options, TimeProvider Time, ILoggerFactory Logging);
+    LogEngine Engine,
+    string Directory,
+    INodeLinks Links,
+    Advertisement Advertised,
+    NodeOptions Options,
+    TimeProvider Time,
+    ILoggerFactory Logging);

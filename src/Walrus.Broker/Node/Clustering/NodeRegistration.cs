@@ -8,7 +8,8 @@ using Walrus.Security;
 namespace Walrus.Broker.Node.Clustering;
 
 /// <summary>Registers and activates this node at startup. The first node also bootstraps the cluster. Every step is idempotent.</summary>
-internal sealed partial class NodeRegistration(NodeDependencies parts, IClusterView view, IMetadataProposer proposer, Task settled, ILogger<NodeRegistration> log)
+internal sealed partial class NodeRegistration(
+    NodeDependencies parts, IClusterView view, IMetadataProposer proposer, Task settled, ILogger<NodeRegistration> log)
 {
     private static readonly TopicName FirstTopic = new("logs");
 
@@ -23,7 +24,8 @@ internal sealed partial class NodeRegistration(NodeDependencies parts, IClusterV
         ClusterId cluster = new(record.Cluster);
         if (record.Phase == NodePhase.Founding)
         {
-            await ProposeAsync(new BootstrapCluster(cluster, Defaults()) { Level = FormatLevel.Newest, Seed = Guid.NewGuid() }, cancellationToken);
+            await ProposeAsync(
+                new BootstrapCluster(cluster, Defaults()) { Level = FormatLevel.Newest, Seed = Guid.NewGuid() }, cancellationToken);
             if (record.Secret?.ToAuthentication() is { } authentication)
             {
                 await ProposeAsync(new CreateSecret(authentication.Secret), cancellationToken);
@@ -31,7 +33,8 @@ internal sealed partial class NodeRegistration(NodeDependencies parts, IClusterV
 
             if (parts.Options.AdminPassword is { } password && view.State.Access == AccessTable.Empty)
             {
-                await ProposeAsync(new ChangeAccess(0, [new SetUser(Administrator(password)), new SetMode(AccessMode.Required)]), cancellationToken);
+                await ProposeAsync(
+                    new ChangeAccess(0, [new SetUser(Administrator(password)), new SetMode(AccessMode.Required)]), cancellationToken);
             }
         }
 
@@ -103,9 +106,21 @@ internal sealed partial class NodeRegistration(NodeDependencies parts, IClusterV
     {
         while (view.State.FindTopic(name) is null)
         {
-            if (SegmentPlacement.ForTopic(PlacementFacts.From(view.State, view.CanLead, view.IsFull), partitions, view.State.Configuration.TopicDefaults.ReplicationFactor) is { } places)
+            if (SegmentPlacement.ForTopic(
+                PlacementFacts.From(view.State, view.CanLead, view.IsFull),
+                partitions,
+                view.State.Configuration.TopicDefaults.ReplicationFactor) is { } places)
             {
-                await ProposeAsync(new CreateTopic { Uuid = TopicUuid.Of(Guid.NewGuid()), Name = name, Partitions = places, AcceptsAnyCount = true, Configuration = configuration }, cancellationToken);
+                await ProposeAsync(
+                    new CreateTopic
+                    {
+                        Uuid = TopicUuid.Of(Guid.NewGuid()),
+                        Name = name,
+                        Partitions = places,
+                        AcceptsAnyCount = true,
+                        Configuration = configuration,
+                    },
+                    cancellationToken);
                 return;
             }
 
@@ -144,9 +159,12 @@ internal sealed partial class NodeRegistration(NodeDependencies parts, IClusterV
 
     private string Advice(MetadataResult refused) => refused.Refusal switch
     {
-        MetadataError.StaleIncarnation => $"{MetadataErrorTexts.Describe(refused)}, and this is incarnation {view.Own.Incarnation}. The data directory {parts.Directory} is an old copy, or a copy of it runs "
-            + "elsewhere. If no other instance is running, delete the directory and restart with --join and a member's address; the replicas are restored from the other nodes.",
-        MetadataError.NodeIdTaken => $"{MetadataErrorTexts.Describe(refused)}. If {parts.Directory} was created by walrus-cli repair, it is not needed: the other nodes have replicas of the data. Start "
+        MetadataError.StaleIncarnation => $"{MetadataErrorTexts.Describe(refused)}, and this is incarnation {view.Own.Incarnation}. "
+            + $"The data directory {parts.Directory} is an old copy, or a copy of it runs "
+            + "elsewhere. If no other instance is running, delete the directory and restart with --join and a member's address; "
+            + "the replicas are restored from the other nodes.",
+        MetadataError.NodeIdTaken => $"{MetadataErrorTexts.Describe(refused)}. If {parts.Directory} was created by walrus-cli repair, "
+            + $"it is not needed: the other nodes have replicas of the data. Start "
             + "with an empty directory instead, and with --join and a member's address.",
         _ => $"{MetadataErrorTexts.Describe(refused)}.",
     };
@@ -154,6 +172,9 @@ internal sealed partial class NodeRegistration(NodeDependencies parts, IClusterV
     [LoggerMessage(1320, LogLevel.Information, "Node {Life} is active in cluster {Cluster}")]
     private partial void LogEntered(NodeIncarnation life, ClusterId cluster);
 
-    [LoggerMessage(1321, LogLevel.Warning, "Node {Node} was removed from the cluster. It serves no clients, and will exit when the quorum no longer needs its vote")]
+    [LoggerMessage(
+        1321,
+        LogLevel.Warning,
+        "Node {Node} was removed from the cluster. It serves no clients, and will exit when the quorum no longer needs its vote")]
     private partial void LogRemoved(NodeId node);
 }

@@ -35,6 +35,9 @@ internal sealed record GroupStats(string Name, long Topic, bool IsKafka, int? Me
     public const int PlaceNumbers = 4;
 }
 
-[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower, RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true)]
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,
+    RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true)]
 [JsonSerializable(typeof(NodeStats))]
 internal sealed partial class NodeStatsJson : JsonSerializerContext;

@@ -31,7 +31,8 @@ internal sealed class NodeStatsService(IClusterView view, DataPlane data, string
             return null;
         }
 
-        using PeerResponse response = await link.RequestAsync(ClusterChannels.Figures, Kind, PeerPayload.Empty, Limits.FiguresPatience, CancellationToken.None);
+        using PeerResponse response =
+            await link.RequestAsync(ClusterChannels.Figures, Kind, PeerPayload.Empty, Limits.FiguresPatience, CancellationToken.None);
         try
         {
             return response.IsAnswered ? JsonSerializer.Deserialize(response.Payload.Span, NodeStatsJson.Default.NodeStats) : null;
@@ -62,7 +63,11 @@ internal sealed class NodeStatsService(IClusterView view, DataPlane data, string
         return new NodeStats
         {
             Ends = ends,
-            Groups = [.. data.OwnedGroups.Where(group => state.FindTopic(group.Topic) is not null).Select(Describe), .. data.KafkaGroups.Serving.SelectMany(static groups => Describe(groups.Records()))],
+            Groups =
+            [
+                .. data.OwnedGroups.Where(group => state.FindTopic(group.Topic) is not null).Select(Describe),
+                .. data.KafkaGroups.Serving.SelectMany(static groups => Describe(groups.Records())),
+            ],
             DiskFree = disk?.AvailableFreeSpace,
             DiskSize = disk?.TotalSize,
             Uptime = (long)time.GetElapsedTime(_began).TotalMilliseconds,
@@ -71,18 +76,31 @@ internal sealed class NodeStatsService(IClusterView view, DataPlane data, string
     }
 
     private static GroupStats Describe(GroupProgressSummary group) => new(
-        group.Name.Value, group.Topic.Value, IsKafka: false, Members: null, [.. group.Places.SelectMany(static place => new[] { place.Partition.Value, place.Position.Value, place.DoneAbove, place.InFlight })]);
+        group.Name.Value,
+        group.Topic.Value,
+        IsKafka: false,
+        Members: null,
+        [
+            .. group.Places.SelectMany(static place =>
+                new[] { place.Partition.Value, place.Position.Value, place.DoneAbove, place.InFlight }),
+        ]);
 
     /// <summary>Returns one item for each Kafka group and topic.</summary>
     private static IEnumerable<GroupStats> Describe(IReadOnlyList<GroupRecord> records)
     {
-        Dictionary<string, int> members = records.OfType<GroupStored>().ToDictionary(static group => group.Group, static group => group.Members.Count, StringComparer.Ordinal);
+        Dictionary<string, int> members = records.OfType<GroupStored>()
+            .ToDictionary(static group => group.Group, static group => group.Members.Count, StringComparer.Ordinal);
         foreach (PositionsStored group in records.OfType<PositionsStored>())
         {
-            foreach (IGrouping<TopicId, KeyValuePair<PositionKey, GroupPosition>> topic in group.Positions.Where(static position => position.Value.Offset >= 0).GroupBy(static position => position.Key.Topic))
+            foreach (IGrouping<TopicId, KeyValuePair<PositionKey, GroupPosition>> topic in
+                group.Positions.Where(static position => position.Value.Offset >= 0).GroupBy(static position => position.Key.Topic))
             {
                 yield return new GroupStats(
-                    group.Group, topic.Key.Value, IsKafka: true, members.GetValueOrDefault(group.Group), [.. topic.SelectMany(static position => new[] { position.Key.Partition, position.Value.Offset, 0, 0 })]);
+                    group.Group,
+                    topic.Key.Value,
+                    IsKafka: true,
+                    members.GetValueOrDefault(group.Group),
+                    [.. topic.SelectMany(static position => new[] { position.Key.Partition, position.Value.Offset, 0, 0 })]);
             }
         }
     }

@@ -16,12 +16,23 @@ internal sealed class SegmentMaintenance : IDisposable
     /// <summary>
     /// Creates the loops without starting them. Most act only while <paramref name="leads"/> reports that this node is the metadata leader.
     /// </summary>
-    public SegmentMaintenance(NodeDependencies parts, IClusterView view, IMetadataProposer proposer, (SegmentHost Own, SegmentPeers Others) copies, Func<bool> leads)
+    public SegmentMaintenance(
+        NodeDependencies parts,
+        IClusterView view,
+        IMetadataProposer proposer,
+        (SegmentHost Own, SegmentPeers Others) copies,
+        Func<bool> leads)
     {
         _failover = new FailoverController(view, proposer, copies.Others, leads, parts.Time, parts.Logging);
         _gaps = new GapFiller(view, copies.Own, copies.Own, copies.Others.Fill, parts.Time, parts.Logging);
         _repair = new ReplicaRepair(view, proposer, copies.Others, leads, parts.Time, parts.Logging) { Progress = copies.Others.Progress };
-        _scrubber = new Scrubber(view.Own.Node, copies.Own, parts.Options.Scrub, parts.Time, new Random(RandomNumberGenerator.GetInt32(int.MaxValue)), parts.Logging);
+        _scrubber = new Scrubber(
+            view.Own.Node,
+            copies.Own,
+            parts.Options.Scrub,
+            parts.Time,
+            new Random(RandomNumberGenerator.GetInt32(int.MaxValue)),
+            parts.Logging);
         _retention = new ClusterRetention(view, proposer, copies.Others, leads, parts.Time, parts.Logging);
     }
 

@@ -78,7 +78,8 @@ internal sealed class Timeline(IMetadataListener next, TimeProvider time) : IMet
     {
         lock (_gate)
         {
-            foreach (NodeMetadata node in view.State.Nodes.Values.Where(node => node.Id != view.Own.Node && node.Status != NodeStatus.Removed))
+            foreach (NodeMetadata node in view.State.Nodes.Values.Where(node =>
+                node.Id != view.Own.Node && node.Status != NodeStatus.Removed))
             {
                 bool answers = view.IsLive(node.Id);
                 if (answers != _answers.GetValueOrDefault(node.Id))
@@ -140,8 +141,18 @@ internal sealed class Timeline(IMetadataListener next, TimeProvider time) : IMet
             case TopicConfigured { Topic: var topic }:
                 Add(TimelineKind.TopicConfigured, after, topic);
                 break;
-            case SegmentSealed { Partition: var partition, Segment: var segment, IsClean: var isClean } when after.FindPartition(partition) is { } chain:
-                Add(isClean ? TimelineKind.RolledOver : TimelineKind.TookOver, after, partition.Topic, segment.Leader.Node, chain.Last.Leader.Node);
+            case SegmentSealed
+            {
+                Partition: var partition,
+                Segment: var segment,
+                IsClean: var isClean,
+            } when after.FindPartition(partition) is { } chain:
+                Add(
+                    isClean ? TimelineKind.RolledOver : TimelineKind.TookOver,
+                    after,
+                    partition.Topic,
+                    segment.Leader.Node,
+                    chain.Last.Leader.Node);
                 break;
             case ReplicasChanged { Partition: var partition }:
                 Add(TimelineKind.Copied, after, partition.Topic);
@@ -172,7 +183,8 @@ internal sealed class Timeline(IMetadataListener next, TimeProvider time) : IMet
 
         DateTimeOffset now = time.GetUtcNow();
         ImmutableList<TimelineEvent> events = _events;
-        int same = events.FindLastIndex(one => one.Kind == kind && one.Node == node && one.Other == other && now - one.At < Limits.TimelineMerge);
+        int same = events.FindLastIndex(one =>
+            one.Kind == kind && one.Node == node && one.Other == other && now - one.At < Limits.TimelineMerge);
         if (same >= 0)
         {
             TimelineEvent one = events[same];
@@ -180,7 +192,8 @@ internal sealed class Timeline(IMetadataListener next, TimeProvider time) : IMet
         }
         else
         {
-            events = (events.Count < Limits.TimelineEventsMax ? events : events.RemoveAt(0)).Add(new TimelineEvent(now, kind, node, other, topic, 1));
+            events = (events.Count < Limits.TimelineEventsMax ? events : events.RemoveAt(0))
+                .Add(new TimelineEvent(now, kind, node, other, topic, 1));
         }
 
         Volatile.Write(ref _events, events);

@@ -37,7 +37,8 @@ internal sealed record SecretRecord(byte[] Key, bool IsRequired)
     public static SecretRecord Of(PeerAuthentication authentication) => new(authentication.Secret.Key.ToArray(), authentication.IsRequired);
 
     /// <summary>Returns null if the key has the wrong length.</summary>
-    public PeerAuthentication? ToAuthentication() => ClusterSecret.From(Key) is { } secret ? new PeerAuthentication(secret, IsRequired) : null;
+    public PeerAuthentication? ToAuthentication() =>
+        ClusterSecret.From(Key) is { } secret ? new PeerAuthentication(secret, IsRequired) : null;
 }
 
 /// <summary>A peer's ID and last known peer address.</summary>

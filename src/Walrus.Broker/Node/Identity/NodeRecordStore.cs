@@ -33,7 +33,8 @@ internal sealed class NodeRecordStore(LogEngine engine, string directory)
         }
 
         throw new NodeStartException(
-            $"The store in {directory} has an unreadable node record: a newer version wrote it, or it was changed by hand. Use the version that wrote it, or salvage the data with walrus-cli repair.");
+            $"The store in {directory} has an unreadable node record: a newer version wrote it, or it was changed by hand. "
+                + $"Use the version that wrote it, or salvage the data with walrus-cli repair.");
     }
 
     /// <summary>Saves the node record durably.</summary>
@@ -53,5 +54,6 @@ internal sealed class NodeRecordStore(LogEngine engine, string directory)
 
     private static bool IsValid(PeerRecord? peer) => peer is { Node: > 0 } && Peers.PeerAddress.TryParse(Joined(peer), out _);
 
-    private static string Joined(PeerRecord peer) => peer.Host.Contains(':', StringComparison.Ordinal) ? $"[{peer.Host}]:{peer.Port}" : $"{peer.Host}:{peer.Port}";
+    private static string Joined(PeerRecord peer) =>
+        peer.Host.Contains(':', StringComparison.Ordinal) ? $"[{peer.Host}]:{peer.Port}" : $"{peer.Host}:{peer.Port}";
 }

@@ -8,7 +8,8 @@ using Walrus.Storage;
 namespace Walrus.Broker.Node.Identity;
 
 /// <summary>Serializes updates to the node record, and keeps its peer addresses current for the next start.</summary>
-internal sealed partial class NodeRecordUpdater(NodeRecordStore store, NodeRecord record, Func<MemberSet> members, ILogger<NodeRecordUpdater> log) : IAsyncDisposable
+internal sealed partial class NodeRecordUpdater(
+    NodeRecordStore store, NodeRecord record, Func<MemberSet> members, ILogger<NodeRecordUpdater> log) : IAsyncDisposable
 {
     private readonly Lock _gate = new();
     private readonly NodeId _own = new(record.Node);

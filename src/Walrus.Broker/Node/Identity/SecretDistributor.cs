@@ -56,7 +56,8 @@ internal sealed partial class SecretDistributor
             ClusterMetadata state = _view.State;
             await (Next(state, _view.Own.Node, _stored) switch
             {
-                SecretStep.Create => _proposer.ProposeOrWaitAsync(new CreateSecret(ClusterSecret.Generate()), _view, state, cancellationToken),
+                SecretStep.Create =>
+                    _proposer.ProposeOrWaitAsync(new CreateSecret(ClusterSecret.Generate()), _view, state, cancellationToken),
                 SecretStep.Store => StoreAsync(state.PeerAuthentication!),
                 SecretStep.Confirm => _proposer.ProposeOrWaitAsync(new ConfirmSecret(_view.Own.Node), _view, state, cancellationToken),
                 _ => _view.ChangedAsync(state, cancellationToken),

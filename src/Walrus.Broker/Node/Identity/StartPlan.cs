@@ -37,13 +37,18 @@ internal sealed record StartPlan(NodeRecord Record, ImmutableArray<PeerAddress> 
     /// <exception cref="NodeStartException">The data directory belongs to another node.</exception>
     public static StartPlan Decide(NodeRecord? found, NodeOptions options, PeerAddress own, Func<Guid> newCluster, string directory)
     {
-        ImmutableArray<PeerAddress> ask = [.. options.Join is { } join ? [join] : ImmutableArray<PeerAddress>.Empty, .. options.InitialPeers.Where(peer => peer != own).Distinct()];
+        ImmutableArray<PeerAddress> ask =
+        [
+            .. options.Join is { } join ? [join] : ImmutableArray<PeerAddress>.Empty,
+            .. options.InitialPeers.Where(peer => peer != own).Distinct(),
+        ];
         if (found is not null)
         {
             return found.Node == options.NodeId.Value
                 ? new StartPlan(found with { Starts = found.Starts + 1 }, ask)
                 : throw new NodeStartException(
-                    $"--node-id {options.NodeId}: the data directory {directory} belongs to node {found.Node}. Use --node-id {found.Node}, or give this node a directory of its own.");
+                    $"--node-id {options.NodeId}: the data directory {directory} belongs to node {found.Node}. Use --node-id {found.Node}, "
+                        + $"or give this node a directory of its own.");
         }
 
         bool founds = options.Join is null && (options.InitialPeers.IsEmpty || options.InitialPeers[0] == own);

@@ -10,7 +10,8 @@ using Walrus.Security;
 namespace Walrus.Broker.Node.Joining;
 
 /// <summary>Sends join and discovery requests to seed members, before this node has regular peer connections.</summary>
-internal sealed partial class JoinClient(BootstrapClient guest, ImmutableArray<PeerAddress> members, TimeProvider time, ILogger<JoinClient> log)
+internal sealed partial class JoinClient(
+    BootstrapClient guest, ImmutableArray<PeerAddress> members, TimeProvider time, ILogger<JoinClient> log)
 {
     private readonly Dictionary<PeerAddress, string> _said = [];
 
@@ -48,7 +49,8 @@ internal sealed partial class JoinClient(BootstrapClient guest, ImmutableArray<P
                     return response;
                 }
 
-                bool isPermanent = response is { MayPass: false } || (response is { IsIdInUse: true } && time.GetElapsedTime(began) > Limits.FormerStoreWaitMax);
+                bool isPermanent = response is { MayPass: false }
+                    || (response is { IsIdInUse: true } && time.GetElapsedTime(began) > Limits.FormerStoreWaitMax);
                 if (isPermanent)
                 {
                     throw new NodeStartException($"--join: the member at {member} rejected node {registration.Node}: {response!.Refusal}.");
@@ -59,7 +61,8 @@ internal sealed partial class JoinClient(BootstrapClient guest, ImmutableArray<P
 
             if (time.GetElapsedTime(began) > Limits.JoinWaitMax)
             {
-                throw new NodeStartException($"--join: no member accepted this node within {Limits.JoinWaitMax.TotalSeconds:F0} s; last error: {problem}.");
+                throw new NodeStartException(
+                    $"--join: no member accepted this node within {Limits.JoinWaitMax.TotalSeconds:F0} s; last error: {problem}.");
             }
 
             await PauseAsync(began, cancellationToken);
@@ -89,7 +92,8 @@ internal sealed partial class JoinClient(BootstrapClient guest, ImmutableArray<P
             if (identity.Cluster != own)
             {
                 throw new NodeStartException(
-                    $"--join: {member} belongs to cluster {identity.Cluster}, the data directory {directory} to cluster {own}. Leave the flag out, or start with an empty directory to join.");
+                    $"--join: {member} belongs to cluster {identity.Cluster}, the data directory {directory} to cluster {own}. "
+                        + $"Leave the flag out, or start with an empty directory to join.");
             }
 
             asked.Add(new FoundMember(identity.Node, identity.Advertised));
@@ -123,7 +127,8 @@ internal sealed partial class JoinClient(BootstrapClient guest, ImmutableArray<P
                 if (response is { Founds: true })
                 {
                     throw new NodeStartException(
-                        $"--initial-peer: the node at {member} is the first in its list, too, and there would be two clusters. Give all initial peers the same list in the same order.");
+                        $"--initial-peer: the node at {member} is the first in its list, too, and there would be two clusters. "
+                            + $"Give all initial peers the same list in the same order.");
                 }
 
                 if (response is null)
@@ -142,7 +147,9 @@ internal sealed partial class JoinClient(BootstrapClient guest, ImmutableArray<P
                 if (time.GetElapsedTime(began) > Limits.JoinWaitMax)
                 {
                     throw new NodeStartException(
-                        $"--initial-peer: all initial peers must confirm that they have no cluster before one is bootstrapped, and {members.Length - waiting.Count} did not respond within {Limits.JoinWaitMax.TotalSeconds:F0} s ({problem}). "
+                        $"--initial-peer: all initial peers must confirm that they have no cluster before one is bootstrapped, and "
+                            + $"{members.Length - waiting.Count} did not respond within {Limits.JoinWaitMax.TotalSeconds:F0} s "
+                            + $"({problem}). "
                             + "Start all of them; if this node has lost its data, it will rejoin them.");
                 }
 
@@ -172,7 +179,8 @@ internal sealed partial class JoinClient(BootstrapClient guest, ImmutableArray<P
                 break;
             }
 
-            (response, _, problem) = await AskAsync(member, request with { Login = request.Login! with { Final = proof } }, cancellationToken);
+            (response, _, problem) =
+                await AskAsync(member, request with { Login = request.Login! with { Final = proof } }, cancellationToken);
             if (response is not { NeedsLogin: true })
             {
                 break;
@@ -186,7 +194,10 @@ internal sealed partial class JoinClient(BootstrapClient guest, ImmutableArray<P
     private Task PauseAsync(long began, CancellationToken cancellationToken)
     {
         TimeSpan pause = time.GetElapsedTime(began) / 4;
-        return Task.Delay(pause < Limits.JoinPauseMin ? Limits.JoinPauseMin : pause > Limits.JoinPause ? Limits.JoinPause : pause, time, cancellationToken);
+        return Task.Delay(
+            pause < Limits.JoinPauseMin ? Limits.JoinPauseMin : pause > Limits.JoinPause ? Limits.JoinPause : pause,
+            time,
+            cancellationToken);
     }
 
     /// <summary>Logs a member's problem only when it changes, because requests are retried several times per second.</summary>
@@ -208,7 +219,8 @@ internal sealed partial class JoinClient(BootstrapClient guest, ImmutableArray<P
         }
     }
 
-    private async Task<(JoinResponse? Answer, PeerIdentity? Member, string Problem)> AskAsync(PeerAddress member, JoinRequest joinRequest, CancellationToken cancellationToken)
+    private async Task<(JoinResponse? Answer, PeerIdentity? Member, string Problem)> AskAsync(
+        PeerAddress member, JoinRequest joinRequest, CancellationToken cancellationToken)
     {
         string problem = "";
         bool isNoPeer = false;
@@ -224,7 +236,9 @@ internal sealed partial class JoinClient(BootstrapClient guest, ImmutableArray<P
         {
             if (isNoPeer)
             {
-                throw new NodeStartException($"{member} is not a peer address ({problem}). Name the member's --raft-host and --raft-port (6000 unless set), not its client or HTTP port.");
+                throw new NodeStartException(
+                    $"{member} is not a peer address ({problem}). Name the member's --raft-host and --raft-port (6000 unless set), "
+                        + $"not its client or HTTP port.");
             }
 
             if (!response.IsAnswered)
@@ -247,10 +261,18 @@ internal sealed partial class JoinClient(BootstrapClient guest, ImmutableArray<P
     [LoggerMessage(1300, LogLevel.Information, "Node {Node} joined cluster {Cluster} through the member at {Member}")]
     private partial void LogTaken(long node, Guid cluster, PeerAddress member);
 
-    [LoggerMessage(1303, LogLevel.Warning, "Node {Node} was registered with a different data directory. This one replaces it as incarnation {Incarnation}, as assigned by the member at {Member}")]
+    [LoggerMessage(
+        1303,
+        LogLevel.Warning,
+        "Node {Node} was registered with a different data directory. This one replaces it as incarnation {Incarnation}, "
+            + "as assigned by the member at {Member}")]
     private partial void LogReplaces(long node, PeerAddress member, long incarnation);
 
-    [LoggerMessage(1304, LogLevel.Warning, "The node at {Member} belongs to a cluster already: this node, whose directory is empty, joins that cluster instead of bootstrapping a new one")]
+    [LoggerMessage(
+        1304,
+        LogLevel.Warning,
+        "The node at {Member} belongs to a cluster already: this node, whose directory is empty, "
+            + "joins that cluster instead of bootstrapping a new one")]
     private partial void LogThereIs(PeerAddress member);
 
     [LoggerMessage(1301, LogLevel.Warning, "The join or discovery request to {Member} failed: {Problem}")]

@@ -75,7 +75,8 @@ internal sealed partial class JoinService(
         }
     }
 
-    private static JoinResponse Refuse(JoinResponse response, string why, bool mayPass = false) => response with { Refusal = why, MayPass = mayPass };
+    private static JoinResponse Refuse(JoinResponse response, string why, bool mayPass = false) =>
+        response with { Refusal = why, MayPass = mayPass };
 
     private async Task<JoinResponse> JoinAsync(
         PeerMessage sender, JoinRegistration asked, JoinLogin? login, JoinResponse response, CancellationToken cancellationToken)
@@ -121,7 +122,10 @@ internal sealed partial class JoinService(
     {
         if (asked.Cluster != Guid.Empty && asked.Cluster != view.State.Cluster.Value)
         {
-            return Refuse(response, $"its data directory belongs to cluster {asked.Cluster} already, this node to cluster {view.State.Cluster}; start it with an empty directory to join this one");
+            return Refuse(
+                response,
+                $"its data directory belongs to cluster {asked.Cluster} already, this node to cluster {view.State.Cluster}; "
+                    + $"start it with an empty directory to join this one");
         }
 
         if (!NodeAddress.TryCreate(asked.ClientHost, asked.ClientPort, out NodeAddress client)
@@ -133,7 +137,8 @@ internal sealed partial class JoinService(
 
         if (await ResolveAsync(peer.Host, cancellationToken) is { } unresolved)
         {
-            return Refuse(response, $"it advertises {peer}, which node {view.Own.Node} cannot resolve ({unresolved}); set --raft-advertise-host");
+            return Refuse(
+                response, $"it advertises {peer}, which node {view.Own.Node} cannot resolve ({unresolved}); set --raft-advertise-host");
         }
 
         if (asked.Replaces && IsOfAnotherStore(asked) && view.IsLive(new NodeId(asked.Node)))
@@ -183,11 +188,13 @@ internal sealed partial class JoinService(
         NodeMetadata? known = view.State.FindNode(new NodeId(node));
         return Refuse(
             response,
-            $"node id {node} belongs to another data directory, whose node is running at {known?.PeerAddress}; give each node an id of its own",
+            $"node id {node} belongs to another data directory, whose node is running at {known?.PeerAddress}; "
+                + $"give each node an id of its own",
             mayPass: true) with { IsIdInUse = true };
     }
 
-    private bool IsOfAnotherStore(JoinRegistration asked) => view.State.FindNode(new NodeId(asked.Node)) is { } known && known.Store.Value != asked.Store;
+    private bool IsOfAnotherStore(JoinRegistration asked) =>
+        view.State.FindNode(new NodeId(asked.Node)) is { } known && known.Store.Value != asked.Store;
 
     /// <summary>Returns null if the host name resolves, otherwise the reason.</summary>
     private static async Task<string?> ResolveAsync(string host, CancellationToken cancellationToken)

@@ -7,7 +7,8 @@ namespace Walrus.Broker.Node.Joining;
 /// Rediscovers peer addresses through the seed members while there is no Raft leader. This reconnects a cluster whose nodes all changed
 /// address at once.
 /// </summary>
-internal sealed class MemberSearch(JoinClient client, (ClusterId Cluster, NodeId Node) own, PeerNetwork network, Func<bool> hasLeader, TimeProvider time)
+internal sealed class MemberSearch(
+    JoinClient client, (ClusterId Cluster, NodeId Node) own, PeerNetwork network, Func<bool> hasLeader, TimeProvider time)
 {
     /// <summary>Runs until a leader is known or the token is cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)

@@ -13,7 +13,14 @@ internal sealed class WaitingService(bool founds) : IPeerRequestHandler
     /// <inheritdoc/>
     public ValueTask<PeerReply> HandleAsync(PeerMessage request, CancellationToken cancellationToken)
     {
-        JoinResponse response = new() { Cluster = Guid.Empty, IsWaiting = true, Founds = founds, Refusal = "the node does not belong to a cluster yet", MayPass = true };
+        JoinResponse response = new()
+        {
+            Cluster = Guid.Empty,
+            IsWaiting = true,
+            Founds = founds,
+            Refusal = "the node does not belong to a cluster yet",
+            MayPass = true,
+        };
         return new ValueTask<PeerReply>(PeerReply.Answer(JsonSerializer.SerializeToUtf8Bytes(response, JoinJson.Default.JoinResponse)));
     }
 }

@@ -40,7 +40,8 @@ internal sealed class GroupCoordinator : ICoordinator<GroupLog>
         _log = log;
         _time = time;
         _sessions = sessions;
-        _timer = time.CreateTimer(static state => ((GroupCoordinator)state!).Advance(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _timer = time.CreateTimer(
+            static state => ((GroupCoordinator)state!).Advance(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         TimeSpan now = Now(time);
         log.Table.Resume(now);
         _awaitsSessions = log.Table.Sessions(now).Any();

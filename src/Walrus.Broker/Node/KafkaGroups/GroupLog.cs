@@ -69,7 +69,8 @@ internal sealed class GroupLog(bool isWhole, Func<GroupTable> newTable, Func<Tim
     }
 
     /// <inheritdoc/>
-    public void RemoveDeletedTopics(ClusterMetadata metadata) => Table.ForgetTopics(topic => topic < metadata.NextTopic && metadata.FindTopic(topic) is null);
+    public void RemoveDeletedTopics(ClusterMetadata metadata) =>
+        Table.ForgetTopics(topic => topic < metadata.NextTopic && metadata.FindTopic(topic) is null);
 
     /// <inheritdoc/>
     public IEnumerable<byte[]> Snapshot(SegmentNumber segment, long number)

@@ -23,7 +23,8 @@ internal sealed class GroupRelay(INodeRpcClient calls) : IPeerRequestHandler
     public void Serve(IRelayTarget target) => Volatile.Write(ref _target, target);
 
     /// <summary>Sends the client's request frame to another node.</summary>
-    public async ValueTask<NodeResponse> ForwardAsync(NodeId node, string clientHost, ReadOnlyMemory<byte> frame, TimeSpan timeout, CancellationToken cancellationToken)
+    public async ValueTask<NodeResponse> ForwardAsync(
+        NodeId node, string clientHost, ReadOnlyMemory<byte> frame, TimeSpan timeout, CancellationToken cancellationToken)
     {
         byte[] host = Encoding.UTF8.GetBytes(clientHost);
         PeerPayload request = new((byte[])[(byte)host.Length, .. host], frame);
@@ -47,5 +48,6 @@ internal sealed class GroupRelay(INodeRpcClient calls) : IPeerRequestHandler
         Volatile.Read(ref _target)?.CommitAsync(group, positions) ?? new(BrokerError.Unavailable("this node is still starting"));
 
     public ValueTask<PeerReply> HandleAsync(PeerMessage request, CancellationToken cancellationToken) =>
-        Volatile.Read(ref _target)?.HandleAsync(request, cancellationToken) ?? new(PeerReply.Refuse(NotReady, "The node is still starting."));
+        Volatile.Read(ref _target)?.HandleAsync(request, cancellationToken)
+        ?? new(PeerReply.Refuse(NotReady, "The node is still starting."));
 }

@@ -21,5 +21,6 @@ internal static class GroupTopic
     /// <summary>
     /// Maps a group to its partition by the CRC-32C of its UTF-8 name. The mapping is part of the stored format and must never change.
     /// </summary>
-    public static PartitionNumber PartitionOf(string group, int partitions) => new((int)(Crc32C.Compute(Encoding.UTF8.GetBytes(group)) % (uint)partitions));
+    public static PartitionNumber PartitionOf(string group, int partitions) =>
+        new((int)(Crc32C.Compute(Encoding.UTF8.GetBytes(group)) % (uint)partitions));
 }

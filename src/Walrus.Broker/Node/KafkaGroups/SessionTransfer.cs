@@ -25,7 +25,8 @@ internal sealed class SessionTransfer(IClusterView view, INodeRpcClient calls, A
 
     /// <summary>Keeps the sessions of a segment's coordinator for its successor.</summary>
     public void Publish(OwnedSegment segment, MemberSession[] sessions) =>
-        _published[segment.Partition] = (new ConfirmLeaderRequest(new SegmentId(segment.Partition, segment.Number), segment.Epoch), sessions);
+        _published[segment.Partition] =
+            (new ConfirmLeaderRequest(new SegmentId(segment.Partition, segment.Number), segment.Epoch), sessions);
 
     /// <summary>The sessions of the last coordinator before <paramref name="next"/>, as far as they are available.</summary>
     public async Task<MemberSession[]> FetchAsync(OwnedSegment next)

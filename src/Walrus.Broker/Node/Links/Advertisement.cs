@@ -29,7 +29,8 @@ internal sealed record Advertisement(PeerAddress Peer, string ClientHost, int Cl
         string? peer = options.RaftAdvertisedHost ?? UnlessWildcard(options.Raft.Host);
         string? advertised = options.ClientAdvertised?.Host ?? options.ClientAdvertisedHost;
         string? client = advertised ?? UnlessWildcard(options.Client.Host) ?? peer;
-        return new Advertisement(new PeerAddress(peer ?? machine, peerPort), client ?? machine, options.ClientAdvertised?.Port ?? clientPort)
+        return new Advertisement(
+            new PeerAddress(peer ?? machine, peerPort), client ?? machine, options.ClientAdvertised?.Port ?? clientPort)
         {
             UsesLocalPort = advertised is null,
             UsesLocalHost = advertised is null && !IsHostName(UnlessWildcard(options.Client.Host) ?? (peer == "localhost" ? null : peer)),
@@ -53,5 +54,7 @@ internal sealed record Advertisement(PeerAddress Peer, string ClientHost, int Cl
     private static bool IsHostName(string? host) => host is not null && !IPAddress.TryParse(host, out _);
 
     private static string? UnlessWildcard(string host) =>
-        IPAddress.TryParse(host, out IPAddress? address) && (address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any)) ? null : host;
+        IPAddress.TryParse(host, out IPAddress? address) && (address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any))
+            ? null
+            : host;
 }

@@ -24,7 +24,8 @@ internal sealed partial class NodeCertificates : IDisposable
         _log = log;
         _seen = Fingerprint();
         Tls = Guard(() => PeerTls.FromPemFiles(files.Certificate, files.Key, files.Authorities, takesPlain));
-        _looks = time.CreateTimer(static state => ((NodeCertificates)state!).Look(), this, Limits.CertificateLookInterval, Limits.CertificateLookInterval);
+        _looks = time.CreateTimer(
+            static state => ((NodeCertificates)state!).Look(), this, Limits.CertificateLookInterval, Limits.CertificateLookInterval);
     }
 
     /// <summary>The TLS configuration. Reloads update this instance in place.</summary>
@@ -61,7 +62,8 @@ internal sealed partial class NodeCertificates : IDisposable
         {
             return read();
         }
-        catch (Exception problem) when (problem is CryptographicException or IOException or UnauthorizedAccessException or ArgumentException)
+        catch (Exception problem)
+            when (problem is CryptographicException or IOException or UnauthorizedAccessException or ArgumentException)
         {
             throw new NodeStartException($"{_flag} cannot be used: {problem.Message}", problem);
         }
@@ -91,7 +93,14 @@ internal sealed partial class NodeCertificates : IDisposable
     {
         try
         {
-            return SHA256.HashData([.. File.ReadAllBytes(_files.Certificate), 0, .. File.ReadAllBytes(_files.Key), 0, .. File.ReadAllBytes(_files.Authorities)]);
+            return SHA256.HashData(
+            [
+                .. File.ReadAllBytes(_files.Certificate),
+                0,
+                .. File.ReadAllBytes(_files.Key),
+                0,
+                .. File.ReadAllBytes(_files.Authorities),
+            ]);
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException or ArgumentException)
         {
@@ -102,6 +111,10 @@ internal sealed partial class NodeCertificates : IDisposable
     [LoggerMessage(1410, LogLevel.Information, "Reloaded the certificate {File}; it expires at {Expires:u}")]
     private partial void LogChanged(string file, DateTimeOffset expires);
 
-    [LoggerMessage(1411, LogLevel.Warning, "The certificate {File}, its key or its CA file changed and cannot be used. The previous certificates stay in use until the files change again. {Problem}")]
+    [LoggerMessage(
+        1411,
+        LogLevel.Warning,
+        "The certificate {File}, its key or its CA file changed and cannot be used. "
+            + "The previous certificates stay in use until the files change again. {Problem}")]
     private partial void LogUnusable(string file, string problem);
 }

@@ -37,10 +37,13 @@ internal sealed class NodeLinks : INodeLinks, IAsyncDisposable
 
     /// <summary>Binds the port. Connections wait until <see cref="Start"/>.</summary>
     /// <exception cref="NodeStartException">The address cannot be bound, or a certificate cannot be read.</exception>
-    public static async Task<NodeLinks> BindAsync(NodeOptions options, TimeProvider time, ILoggerFactory logging, CancellationToken cancellationToken)
+    public static async Task<NodeLinks> BindAsync(
+        NodeOptions options, TimeProvider time, ILoggerFactory logging, CancellationToken cancellationToken)
     {
         IPEndPoint asked = await ListenEndPoint.ResolveAsync(options.Raft, "--raft-host", cancellationToken);
-        NodeCertificates? certificates = options.PeerTls is { } files ? NodeCertificates.BetweenNodes(files, options.PeerTlsTakesPlain, time, logging.CreateLogger<NodeCertificates>()) : null;
+        NodeCertificates? certificates = options.PeerTls is { } files
+            ? NodeCertificates.BetweenNodes(files, options.PeerTlsTakesPlain, time, logging.CreateLogger<NodeCertificates>())
+            : null;
         try
         {
             return new NodeLinks(new PeerListener(asked, time, logging), certificates, options, time, logging);
@@ -68,7 +71,8 @@ internal sealed class NodeLinks : INodeLinks, IAsyncDisposable
         // The handshake needs a cluster ID, so use a random one.
         PeerIdentity outsider = new(new ClusterId(Guid.NewGuid()), node, new Incarnation(1), advertised);
         PeerServices services = new PeerServices().OnGuestRequest(ClusterChannels.Joining, JoinClient.Kind, service);
-        PeerNetwork waiting = new(Options(outsider) with { TakesOnlyGuests = true }, services, _connections, new Random(0), _time, _logging);
+        PeerNetwork waiting =
+            new(Options(outsider) with { TakesOnlyGuests = true }, services, _connections, new Random(0), _time, _logging);
         waiting.Start();
         _listener.Serve(waiting);
         return waiting;

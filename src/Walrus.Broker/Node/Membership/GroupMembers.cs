@@ -15,29 +15,35 @@ internal static class GroupMembers
     public static bool HasVote(MemberSet members, NodeId node) => members.Voters.Any(voter => RaftMember.NodeOf(voter) == node);
 
     /// <summary>Whether any of the node's stores is a Raft voter or learner.</summary>
-    public static bool Contain(MemberSet members, NodeId node) => HasVote(members, node) || members.Learners.Any(learner => RaftMember.NodeOf(learner) == node);
+    public static bool Contain(MemberSet members, NodeId node) =>
+        HasVote(members, node) || members.Learners.Any(learner => RaftMember.NodeOf(learner) == node);
 
     /// <summary>Whether a Raft member's node has been removed from the cluster.</summary>
-    public static bool IsRemoved(ImmutableSortedDictionary<NodeId, NodeMetadata> nodes, NodeId member) => nodes.GetValueOrDefault(RaftMember.NodeOf(member)) is { Status: NodeStatus.Removed };
+    public static bool IsRemoved(ImmutableSortedDictionary<NodeId, NodeMetadata> nodes, NodeId member) =>
+        nodes.GetValueOrDefault(RaftMember.NodeOf(member)) is { Status: NodeStatus.Removed };
 
     /// <summary>
     /// Chooses the target of a Raft leadership transfer: the most up-to-date reachable voter, avoiding removed nodes. None if no voter is
     /// reachable.
     /// </summary>
-    public static NodeId HeirOf(RaftStatus leader, ImmutableSortedDictionary<NodeId, NodeMetadata> nodes, Func<NodeId, bool> isLive) => leader.Followers
-        .Where(follower => leader.Members.IsVoter(follower.Id) && isLive(RaftMember.NodeOf(follower.Id)))
-        .OrderBy(follower => IsRemoved(nodes, follower.Id))
-        .ThenByDescending(static follower => follower.Matched.Value)
-        .FirstOrDefault().Id;
+    public static NodeId HeirOf(RaftStatus leader, ImmutableSortedDictionary<NodeId, NodeMetadata> nodes, Func<NodeId, bool> isLive) =>
+        leader.Followers
+            .Where(follower => leader.Members.IsVoter(follower.Id) && isLive(RaftMember.NodeOf(follower.Id)))
+            .OrderBy(follower => IsRemoved(nodes, follower.Id))
+            .ThenByDescending(static follower => follower.Matched.Value)
+            .FirstOrDefault().Id;
 
     /// <summary>Returns an explanation if the reachable voters are not a majority, otherwise null.</summary>
     public static string? DescribeIsolation(MemberSet members, Func<NodeId, bool> isLive)
     {
         long[] silent = [.. NodesOf(members.Voters.Where(voter => !isLive(RaftMember.NodeOf(voter)))).Order()];
         int answering = members.Voters.Length - silent.Length;
-        return members.Voters.IsEmpty || 2 * answering > members.Voters.Length ? null : $"no majority: {answering} of {members.Voters.Length} voting nodes are reachable; unreachable: {string.Join(", ", silent)}";
+        return members.Voters.IsEmpty || 2 * answering > members.Voters.Length
+            ? null
+            : $"no majority: {answering} of {members.Voters.Length} voting nodes are reachable; unreachable: {string.Join(", ", silent)}";
     }
 
     /// <summary>Converts Raft member IDs to node IDs.</summary>
-    public static IEnumerable<long> NodesOf(IEnumerable<NodeId> members) => members.Select(static member => RaftMember.NodeOf(member).Value);
+    public static IEnumerable<long> NodesOf(IEnumerable<NodeId> members) =>
+        members.Select(static member => RaftMember.NodeOf(member).Value);
 }

@@ -17,7 +17,10 @@ internal static class MembershipPolicy
     /// <paramref name="hasCaughtUp"/> treats all as caught up.
     /// </summary>
     public static MembershipChange? Next(
-        ImmutableSortedDictionary<NodeId, NodeMetadata> nodes, MemberSet members, Func<NodeId, bool> isLive, Func<NodeId, bool>? hasCaughtUp = null)
+        ImmutableSortedDictionary<NodeId, NodeMetadata> nodes,
+        MemberSet members,
+        Func<NodeId, bool> isLive,
+        Func<NodeId, bool>? hasCaughtUp = null)
     {
         foreach (NodeId member in members.Voters.AddRange(members.Learners))
         {
@@ -67,12 +70,18 @@ internal static class MembershipPolicy
     }
 
     private static MembershipChange? NextVoter(
-        ImmutableSortedDictionary<NodeId, NodeMetadata> nodes, MemberSet members, Func<NodeId, bool> isLive, Func<NodeId, bool>? hasCaughtUp)
+        ImmutableSortedDictionary<NodeId, NodeMetadata> nodes,
+        MemberSet members,
+        Func<NodeId, bool> isLive,
+        Func<NodeId, bool>? hasCaughtUp)
     {
         foreach (NodeId learner in members.Learners)
         {
             NodeId node = RaftMember.NodeOf(learner);
-            if (nodes.GetValueOrDefault(node) is { Status: NodeStatus.Alive } known && GroupMembers.MemberOf(known) == learner && isLive(node) && hasCaughtUp?.Invoke(learner) != false)
+            if (nodes.GetValueOrDefault(node) is { Status: NodeStatus.Alive } known
+                && GroupMembers.MemberOf(known) == learner
+                && isLive(node)
+                && hasCaughtUp?.Invoke(learner) != false)
             {
                 return new MembershipChange(MembershipChangeKind.Promote, learner);
             }

@@ -10,7 +10,8 @@ namespace Walrus.Broker.Node.Membership;
 /// <summary>Runs on the Raft leader and applies <see cref="MembershipPolicy"/>, one change at a time.</summary>
 internal sealed partial class MembershipReconciler(RaftHost raft, IClusterView view, ILogger<MembershipReconciler> log)
 {
-    private readonly Channel<bool> _due = Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite, SingleReader = true });
+    private readonly Channel<bool> _due =
+        Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite, SingleReader = true });
 
     /// <summary>
     /// Wakes <see cref="RunAsync"/> if a change is due. Must be called periodically, to retry failed changes and to observe learners'
@@ -42,7 +43,8 @@ internal sealed partial class MembershipReconciler(RaftHost raft, IClusterView v
     }
 
     /// <summary>Returns the leader's next action: a leadership transfer to <c>Heir</c>, a membership change, or neither.</summary>
-    internal static (NodeId Heir, MembershipChange? Change) Next(RaftStatus status, ImmutableSortedDictionary<NodeId, NodeMetadata> nodes, Func<NodeId, bool> isLive)
+    internal static (NodeId Heir, MembershipChange? Change) Next(
+        RaftStatus status, ImmutableSortedDictionary<NodeId, NodeMetadata> nodes, Func<NodeId, bool> isLive)
     {
         if (!status.IsLeader)
         {
@@ -63,7 +65,9 @@ internal sealed partial class MembershipReconciler(RaftHost raft, IClusterView v
 
     /// <summary>Mirrors Raft's own condition for promoting a learner.</summary>
     private static bool HasCaughtUp(RaftStatus status, NodeId learner) => status.Followers.Any(follower =>
-        follower.Id == learner && follower.Matched != LogIndex.Zero && status.Last.Index - follower.Matched <= Limits.PromotionLagEntriesMax);
+        follower.Id == learner
+            && follower.Matched != LogIndex.Zero
+            && status.Last.Index - follower.Matched <= Limits.PromotionLagEntriesMax);
 
     private async Task LookAsync(CancellationToken cancellationToken)
     {
@@ -81,10 +85,15 @@ internal sealed partial class MembershipReconciler(RaftHost raft, IClusterView v
         RaftResult response = await raft.ChangeMembershipAsync(change, cancellationToken);
         if (response.End == RaftOutcome.Done)
         {
-            LogChanged(change.Kind, RaftMember.NodeOf(change.Node), RaftMember.StoreOf(change.Node), string.Join(", ", GroupMembers.NodesOf(raft.Status.Members.Voters)));
+            LogChanged(
+                change.Kind,
+                RaftMember.NodeOf(change.Node),
+                RaftMember.StoreOf(change.Node),
+                string.Join(", ", GroupMembers.NodesOf(raft.Status.Members.Voters)));
         }
     }
 
-    [LoggerMessage(1310, LogLevel.Information, "Metadata group: {Kind} node {Node} with its store number {Store}; voters are nodes {Voters}")]
+    [LoggerMessage(
+        1310, LogLevel.Information, "Metadata group: {Kind} node {Node} with its store number {Store}; voters are nodes {Voters}")]
     private partial void LogChanged(MembershipChangeKind kind, NodeId node, long store, string voters);
 }

@@ -9,7 +9,11 @@ internal static class ProposerExtensions
     /// decide again: at once if the outcome is unknown, otherwise when the metadata has changed.
     /// </summary>
     public static async Task ProposeOrWaitAsync(
-        this IMetadataProposer proposer, MetadataCommand command, IClusterView view, ClusterMetadata seen, CancellationToken cancellationToken)
+        this IMetadataProposer proposer,
+        MetadataCommand command,
+        IClusterView view,
+        ClusterMetadata seen,
+        CancellationToken cancellationToken)
     {
         if ((await proposer.ProposeAsync(command, cancellationToken)).Fate != ProposalStatus.Unknown)
         {

@@ -35,9 +35,10 @@ internal sealed partial class ClusterAdminService(
             : RemovalProgress.Draining(NodeUse.Count(view.State, node));
     }
 
-    public ValueTask<BrokerError?> RaiseLevelAsync(FormatLevel level) => FormatUpgradeCheck.FindObstacle(view.State, level, levelOf) is { } obstacle
-        ? new(BrokerError.Invalid(obstacle))
-        : metadata.ChangeAsync(new RaiseLevel(level, Guid.NewGuid()));
+    public ValueTask<BrokerError?> RaiseLevelAsync(FormatLevel level) =>
+        FormatUpgradeCheck.FindObstacle(view.State, level, levelOf) is { } obstacle
+            ? new(BrokerError.Invalid(obstacle))
+            : metadata.ChangeAsync(new RaiseLevel(level, Guid.NewGuid()));
 
     /// <summary>Changes the topic defaults. Returns the topics whose retention becomes shorter.</summary>
     public async ValueTask<Result<string[]>> SetDefaultsAsync(SettingsPatch patch)
@@ -57,7 +58,8 @@ internal sealed partial class ClusterAdminService(
             return shortened;
         }
 
-        if (await metadata.ChangeAsync(new SetClusterConfiguration(state.ConfigurationVersion, new ClusterConfiguration(settings))) is { } error)
+        if (await metadata.ChangeAsync(
+            new SetClusterConfiguration(state.ConfigurationVersion, new ClusterConfiguration(settings))) is { } error)
         {
             return error;
         }

@@ -9,7 +9,10 @@ namespace Walrus.Broker.Services;
 
 /// <summary>Reports the status of the nodes, the metadata Raft group and replication.</summary>
 internal sealed class ClusterStatusService(
-    RaftHost group, IClusterView view, Func<NodeId, CancellationToken, ValueTask<ReplicaRepairReport?>> report, Func<NodeId, FormatLevel?> levelOf)
+    RaftHost group,
+    IClusterView view,
+    Func<NodeId, CancellationToken, ValueTask<ReplicaRepairReport?>> report,
+    Func<NodeId, FormatLevel?> levelOf)
 {
     /// <summary>Returns the current security warning, or null.</summary>
     public Func<string?>? Warning { get; init; }
@@ -66,7 +69,16 @@ internal sealed class ClusterStatusService(
                 status.Term.Value,
                 [.. GroupMembers.NodesOf(status.Members.Voters).Order()],
                 [.. GroupMembers.NodesOf(status.Members.Learners).Order()]),
-            Nodes = [.. state.Nodes.Values.Select(node => Describe(node, view.IsLive(node.Id), status.Members, (led.GetValueOrDefault(node.Id), held.GetValueOrDefault(node.Id)), reports.GetValueOrDefault(node.Id)) with { Level = levelOf(node.Id)?.Value })],
+            Nodes =
+            [
+                .. state.Nodes.Values.Select(node =>
+                    Describe(
+                        node,
+                        view.IsLive(node.Id),
+                        status.Members,
+                        (led.GetValueOrDefault(node.Id), held.GetValueOrDefault(node.Id)),
+                        reports.GetValueOrDefault(node.Id)) with { Level = levelOf(node.Id)?.Value }),
+            ],
             Topics = state.Topics.Values.LongCount(topic => !topic.IsInternal),
             Segments = state.SegmentCount,
             UnderReplicatedSegments = health.Lacking,
@@ -74,9 +86,11 @@ internal sealed class ClusterStatusService(
         };
     }
 
-    private async Task<(NodeId Node, ReplicaRepairReport? Report)> AskAsync(NodeId node) => (node, await report(node, CancellationToken.None));
+    private async Task<(NodeId Node, ReplicaRepairReport? Report)> AskAsync(NodeId node) =>
+        (node, await report(node, CancellationToken.None));
 
-    private static ClusterNodeDocument Describe(NodeMetadata node, bool isLive, MemberSet members, (long Led, long Held) segments, ReplicaRepairReport? report) => new()
+    private static ClusterNodeDocument Describe(
+        NodeMetadata node, bool isLive, MemberSet members, (long Led, long Held) segments, ReplicaRepairReport? report) => new()
     {
         Id = node.Id.Value,
         Name = node.Name,
@@ -89,7 +103,9 @@ internal sealed class ClusterStatusService(
         Replicas = segments.Held,
         Lacking = report?.Lacking,
         Damaged = report?.Damaged,
-        RaftRole = members.IsVoter(GroupMembers.MemberOf(node)) ? "voter" : members.IsLearner(GroupMembers.MemberOf(node)) ? "learner" : "none",
+        RaftRole = members.IsVoter(GroupMembers.MemberOf(node)) ? "voter"
+            : members.IsLearner(GroupMembers.MemberOf(node)) ? "learner"
+            : "none",
     };
 
     private static string StatusOf(NodeStatus status) => status switch

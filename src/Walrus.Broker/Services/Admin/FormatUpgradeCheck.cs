@@ -25,7 +25,8 @@ internal static class FormatUpgradeCheck
         string[] obstacles =
         [
             .. members.Where(node => levelOf(node.Id) is { } known && known < target)
-                .Select(node => $"node {node.Id} ({node.Name}) runs a build that knows level {levelOf(node.Id)}: install a newer release there"),
+                .Select(node =>
+                    $"node {node.Id} ({node.Name}) runs a build that knows level {levelOf(node.Id)}: install a newer release there"),
             .. members.Where(node => levelOf(node.Id) is null)
                 .Select(node => $"node {node.Id} ({node.Name}) is unreachable, so its supported level is unknown: start it, or remove it"),
         ];

@@ -40,24 +40,42 @@ internal sealed class BackupService(IClusterView view, TopicLookup topics, IPart
             _positions.Shares + KafkaShares,
             SettingsMapper.OwnOf(state.Configuration.TopicDefaults),
             [
-                .. state.Topics.Values.Where(static topic => !topic.IsInternal).OrderBy(static topic => topic.Name.Value, StringComparer.Ordinal).Select(static topic =>
-                    new SavedTopicDocument(topic.Name.Value, topic.Id.Value, topic.Uuid.Value, topic.Partitions.Length, SettingsMapper.Of(topic.Configuration), topic.Configuration.Kept.Text)),
+                .. state.Topics.Values.Where(static topic => !topic.IsInternal)
+                .OrderBy(static topic => topic.Name.Value, StringComparer.Ordinal)
+                .Select(static topic =>
+                    new SavedTopicDocument(
+                        topic.Name.Value,
+                        topic.Id.Value,
+                        topic.Uuid.Value,
+                        topic.Partitions.Length,
+                        SettingsMapper.Of(topic.Configuration),
+                        topic.Configuration.Kept.Text)),
             ],
             AccessMapper.Save(state.Access));
     }
 
     private async ValueTask<Result<PositionsDocument>> CursorsAsync(int share)
     {
-        (IReadOnlyList<CursorOffset> cursors, IReadOnlyList<GroupAcknowledgements> groups, string? problem) = await _positions.ReadAsync(share, CancellationToken.None);
+        (IReadOnlyList<CursorOffset> cursors, IReadOnlyList<GroupAcknowledgements> groups, string? problem) =
+            await _positions.ReadAsync(share, CancellationToken.None);
         ClusterMetadata state = view.State;
         return problem is not null ? BrokerError.Unavailable(problem) : new PositionsDocument(
             [
                 .. cursors.Where(cursor => state.FindPartition(cursor.Partition) is not null).Select(cursor =>
-                    new SavedCursorDocument(NameOf(state, cursor.Partition.Topic), cursor.Partition.Topic.Value, cursor.Partition.Number.Value, cursor.Name.Value, cursor.Position.Value)),
+                    new SavedCursorDocument(
+                        NameOf(state, cursor.Partition.Topic),
+                        cursor.Partition.Topic.Value,
+                        cursor.Partition.Number.Value,
+                        cursor.Name.Value,
+                        cursor.Position.Value)),
             ],
             [
                 .. groups.Where(group => state.FindPartition(group.Partition) is not null).Select(group => new SavedGroupDocument(
-                    NameOf(state, group.Partition.Topic), group.Partition.Topic.Value, group.Partition.Number.Value, group.Name.Value, group.Position.Value,
+                    NameOf(state, group.Partition.Topic),
+                    group.Partition.Topic.Value,
+                    group.Partition.Number.Value,
+                    group.Name.Value,
+                    group.Position.Value,
                     [.. group.Done.SelectMany(static range => new[] { range.From.Value, range.To.Value })])),
             ],
             []);
@@ -71,14 +89,26 @@ internal sealed class BackupService(IClusterView view, TopicLookup topics, IPart
         }
 
         (GroupLog? log, string? problem) = await _survey.ReadAsync(
-            topic.PartitionId(share), isWhole => new GroupLog(isWhole, static () => new GroupTable(TimeSpan.Zero, static () => Guid.Empty), () => GroupCoordinator.Now(time)), CancellationToken.None);
+            topic.PartitionId(share),
+            isWhole => new GroupLog(
+                isWhole, static () => new GroupTable(TimeSpan.Zero, static () => Guid.Empty), () => GroupCoordinator.Now(time)),
+            CancellationToken.None);
         ClusterMetadata state = view.State;
         return log is null ? BrokerError.Unavailable(problem) : new PositionsDocument([], [],
         [
-            .. log.Table.Snapshot().OfType<PositionsStored>().SelectMany(static stored => stored.Positions.Select(position => (stored.Group, position.Key, position.Value)))
-                .Where(position => position.Value.Offset >= 0 && state.FindTopic(position.Key.Topic)?.Find(new PartitionNumber(position.Key.Partition)) is not null)
+            .. log.Table.Snapshot()
+            .OfType<PositionsStored>()
+            .SelectMany(static stored => stored.Positions.Select(position => (stored.Group, position.Key, position.Value)))
+                .Where(position =>
+                    position.Value.Offset >= 0
+                        && state.FindTopic(position.Key.Topic)?.Find(new PartitionNumber(position.Key.Partition)) is not null)
                 .Select(position => new SavedCommitDocument(
-                    NameOf(state, position.Key.Topic), position.Key.Topic.Value, position.Key.Partition, position.Group, position.Value.Offset, position.Value.Metadata)),
+                    NameOf(state, position.Key.Topic),
+                    position.Key.Topic.Value,
+                    position.Key.Partition,
+                    position.Group,
+                    position.Value.Offset,
+                    position.Value.Metadata)),
         ]);
     }
 

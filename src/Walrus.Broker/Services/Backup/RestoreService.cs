@@ -26,13 +26,17 @@ internal sealed class RestoreService(IClusterView view, TopicLookup topics, Topi
 
         string? problem = null;
         if (topic.Starts.Count > Limits.TopicPartitionsMax || topic.Starts.Any(static start => start is < 0 or > Limits.MetadataNumberMax)
-            || !SettingsPatchJson.TryRead(new ReadOnlySequence<byte>(JsonSerializer.SerializeToUtf8Bytes(topic.Settings, ProtocolJson.Default.OwnSettingsDocument)), out SettingsPatch? settings, out problem)
+            || !SettingsPatchJson.TryRead(
+                new ReadOnlySequence<byte>(JsonSerializer.SerializeToUtf8Bytes(topic.Settings, ProtocolJson.Default.OwnSettingsDocument)),
+                out SettingsPatch? settings,
+                out problem)
             || ExtraTopicSettings.TryParse(topic.Kept) is not { } kept)
         {
             return BrokerError.Invalid(SavingErrors.Invalid(problem ?? $"topic {name} has invalid partitions or settings"));
         }
 
-        TopicConfiguration configuration = SettingsMapper.Apply(settings, TopicConfiguration.Default, view.State.Configuration.TopicDefaults) with { Kept = kept };
+        TopicConfiguration configuration =
+            SettingsMapper.Apply(settings, TopicConfiguration.Default, view.State.Configuration.TopicDefaults) with { Kept = kept };
         if (topic.Starts.Count == 0)
         {
             TopicSearch search = await topics.FindAsync(name);
@@ -82,19 +86,23 @@ internal sealed class RestoreService(IClusterView view, TopicLookup topics, Topi
                 return notThere;
             }
 
-            GroupRpcResponse change = await data.Groups.ResumeAsync(partition, name, new Offset(group.Position), done, CancellationToken.None);
+            GroupRpcResponse change =
+                await data.Groups.ResumeAsync(partition, name, new Offset(group.Position), done, CancellationToken.None);
             if (change.Fate != CursorStatus.Done)
             {
                 return GroupAdminService.ErrorOf(change, new TopicName(group.Topic));
             }
         }
 
-        foreach (IGrouping<string, SavedCommitDocument> group in positions.KafkaGroups.GroupBy(static commit => commit.Group, StringComparer.Ordinal))
+        foreach (IGrouping<string, SavedCommitDocument> group in
+            positions.KafkaGroups.GroupBy(static commit => commit.Group, StringComparer.Ordinal))
         {
             TopicItems<CommittedPosition>[] items =
             [
-                .. group.GroupBy(static commit => commit.Topic, StringComparer.Ordinal).Select(static topic => new TopicItems<CommittedPosition>(
-                    topic.Key, [.. topic.Select(static commit => new CommittedPosition(commit.Partition, commit.Position, -1, commit.Metadata))])),
+                .. group.GroupBy(static commit => commit.Topic, StringComparer.Ordinal)
+                .Select(static topic => new TopicItems<CommittedPosition>(
+                    topic.Key,
+                    [.. topic.Select(static commit => new CommittedPosition(commit.Partition, commit.Position, -1, commit.Metadata))])),
             ];
             if (await data.KafkaRelay.CommitAsync(group.Key, items) is { } problem)
             {

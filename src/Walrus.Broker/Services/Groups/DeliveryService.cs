@@ -35,7 +35,8 @@ internal sealed class DeliveryService(
 
     /// <summary>Reads for a consumer group (TAKE or RECEIVE). If records were delivered, the caller must dispose <c>Read</c>.</summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    public async ValueTask<Result<(TopicId Topic, GroupRpcResponse Read)>> ReadAsync(RequestKind kind, TopicName name, GroupRequest group, CancellationToken left)
+    public async ValueTask<Result<(TopicId Topic, GroupRpcResponse Read)>> ReadAsync(
+        RequestKind kind, TopicName name, GroupRequest group, CancellationToken left)
     {
         Result<TopicMetadata> topic = resolver.TryResolve(name) ?? await resolver.ResolveAsync(name, TopicId.None);
         if (topic.Error is { } error)
@@ -46,8 +47,11 @@ internal sealed class DeliveryService(
         try
         {
             TopicId id = topic.Value.Id;
-            GroupRpcResponse read = await (group.Wait == TimeSpan.Zero ? CallAsync(kind, id, group, CancellationToken.None) : WaitAsync(kind, id, group, left));
-            return read.Fate is CursorStatus.Done or CursorStatus.Empty ? (id, read) : GroupAdminService.ErrorOf(read.Fate, name, read.Reason);
+            GroupRpcResponse read =
+                await (group.Wait == TimeSpan.Zero ? CallAsync(kind, id, group, CancellationToken.None) : WaitAsync(kind, id, group, left));
+            return read.Fate is CursorStatus.Done or CursorStatus.Empty
+                ? (id, read)
+                : GroupAdminService.ErrorOf(read.Fate, name, read.Reason);
         }
         catch (OperationCanceledException)
         {
@@ -55,7 +59,8 @@ internal sealed class DeliveryService(
         }
     }
 
-    public async ValueTask<Result<SettledReceipts>> SettleAsync(RequestKind kind, TopicName name, GroupRequest group, List<(TopicId Topic, DeliveryReceipt Receipt)> given)
+    public async ValueTask<Result<SettledReceipts>> SettleAsync(
+        RequestKind kind, TopicName name, GroupRequest group, List<(TopicId Topic, DeliveryReceipt Receipt)> given)
     {
         TopicSearch search = await topics.FindAsync(name);
         if (search.Topic is not { } topic)
@@ -76,7 +81,11 @@ internal sealed class DeliveryService(
             return GroupAdminService.ErrorOf(settled.Fate, name, settled.Reason);
         }
 
-        string[] late = [.. given.Where(one => one.Topic != topic.Id).Select(one => one.Receipt.ToText(one.Topic)), .. settled.Late.Select(one => one.ToText(topic.Id))];
+        string[] late =
+        [
+            .. given.Where(one => one.Topic != topic.Id).Select(one => one.Receipt.ToText(one.Topic)),
+            .. settled.Late.Select(one => one.ToText(topic.Id)),
+        ];
         return new SettledReceipts(given.Count - late.Length, late);
     }
 
@@ -105,7 +114,8 @@ internal sealed class DeliveryService(
         return await CallAsync(kind, topic, group, over.Token);
     }
 
-    private ValueTask<GroupRpcResponse> CallAsync(RequestKind kind, TopicId topic, GroupRequest group, CancellationToken cancellationToken) => kind == RequestKind.Take
+    private ValueTask<GroupRpcResponse> CallAsync(
+        RequestKind kind, TopicId topic, GroupRequest group, CancellationToken cancellationToken) => kind == RequestKind.Take
         ? groups.TakeAsync(topic, group.Group, group.EntriesMax, group.Wait, cancellationToken)
         : groups.ReceiveAsync(topic, group.Group, group.EntriesMax, group.Visibility, group.Wait, cancellationToken);
 }

@@ -9,7 +9,9 @@ internal sealed class GroupAdminService(TopicLookup topics, ConsumerGroups group
 {
     /// <summary>Rejects a group name that the cluster's format level cannot store.</summary>
     public static BrokerError? CheckName(CursorName group, FormatLevel level) =>
-        group is { Value.Length: > 0, IsPlain: false } && level == FormatLevel.First ? BrokerError.Invalid(GroupErrors.NameNeedsLevel(group)) : null;
+        group is { Value.Length: > 0, IsPlain: false } && level == FormatLevel.First
+            ? BrokerError.Invalid(GroupErrors.NameNeedsLevel(group))
+            : null;
 
     /// <summary>Converts a failed coordinator call to an error.</summary>
     public static BrokerError ErrorOf(CursorStatus fate, TopicName topic, string? reason) => fate switch
@@ -21,7 +23,8 @@ internal sealed class GroupAdminService(TopicLookup topics, ConsumerGroups group
     };
 
     /// <summary>Returns the error of a coordinator call, or null on success.</summary>
-    public static BrokerError? ErrorOf(GroupRpcResponse change, TopicName topic) => change.Fate == CursorStatus.Done ? null : ErrorOf(change.Fate, topic, change.Reason);
+    public static BrokerError? ErrorOf(GroupRpcResponse change, TopicName topic) =>
+        change.Fate == CursorStatus.Done ? null : ErrorOf(change.Fate, topic, change.Reason);
 
     public async ValueTask<Result<CursorName[]>> ListAsync(TopicName name)
     {
@@ -57,7 +60,8 @@ internal sealed class GroupAdminService(TopicLookup topics, ConsumerGroups group
         List<GroupPartitionDocument> partitions = [];
         for (int number = 0; number < topic.Partitions.Length; number++)
         {
-            GroupPartitionProgress known = description.Places.FirstOrDefault(place => place.Partition.Value == number, new GroupPartitionProgress(new PartitionNumber(number), Offset.Zero, 0, 0));
+            GroupPartitionProgress known = description.Places.FirstOrDefault(
+                place => place.Partition.Value == number, new GroupPartitionProgress(new PartitionNumber(number), Offset.Zero, 0, 0));
             Offset position = Offset.Max(known.Position, topic.Partitions[number].Start);
             if (await ends.FindAsync(topic.PartitionId(number), CancellationToken.None) is not { } committed)
             {
@@ -103,7 +107,9 @@ internal sealed class GroupAdminService(TopicLookup topics, ConsumerGroups group
         for (int index = 0; index < positions.Length; index++)
         {
             Offset start = topic.Partitions[first + index].Start;
-            Offset? found = group.Place == SeekPlace.Start ? start : await ends.FindAsync(topic.PartitionId(first + index), CancellationToken.None);
+            Offset? found = group.Place == SeekPlace.Start
+                ? start
+                : await ends.FindAsync(topic.PartitionId(first + index), CancellationToken.None);
             if (found is not { } end)
             {
                 return BrokerError.EndUnavailable;
@@ -129,7 +135,8 @@ internal sealed class GroupAdminService(TopicLookup topics, ConsumerGroups group
     {
         for (int index = 0; index < positions.Length; index++)
         {
-            GroupRpcResponse change = await groups.SeekAsync(topic.PartitionId(first + index), group, positions[index], CancellationToken.None);
+            GroupRpcResponse change =
+                await groups.SeekAsync(topic.PartitionId(first + index), group, positions[index], CancellationToken.None);
             if (change.Fate != CursorStatus.Done)
             {
                 bool isPartDone = index > 0 && change.Fate == CursorStatus.Unavailable;

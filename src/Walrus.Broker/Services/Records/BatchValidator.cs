@@ -19,7 +19,8 @@ internal sealed class BatchValidator(BatchIntake intake, TimeProvider time)
         int bytesMax = topic.Kept.MessageBytesMax ?? defaultBytesMax;
         if (batch.Length > bytesMax)
         {
-            return new BatchValidation(IntakeFault.TooLarge, $"the batch has {batch.Length} bytes; raise the topic's max.message.bytes above {bytesMax}");
+            return new BatchValidation(
+                IntakeFault.TooLarge, $"the batch has {batch.Length} bytes; raise the topic's max.message.bytes above {bytesMax}");
         }
 
         IntakeRules rules = RulesOf(topic, time.GetUtcNow());
@@ -41,13 +42,17 @@ internal sealed class BatchValidator(BatchIntake intake, TimeProvider time)
         IntakeFault.NoBatch => "the payload must be exactly one record batch in format v2",
         IntakeFault.Checksum => "the batch does not match its checksum",
         IntakeFault.TooLarge => "the batch's content exceeds the size limit; send smaller batches",
-        IntakeFault.Marks => "the batch is a transactional or control batch, which is not supported, or its producer has no epoch or sequence",
-        IntakeFault.Time => $"a record's timestamp is further ahead of this broker's clock than the topic allows ({AheadMax}, 1 hour unless set)",
+        IntakeFault.Marks =>
+            "the batch is a transactional or control batch, which is not supported, or its producer has no epoch or sequence",
+        IntakeFault.Time =>
+            $"a record's timestamp is further ahead of this broker's clock than the topic allows ({AheadMax}, 1 hour unless set)",
         IntakeFault.Key => "a record has no key, but a compacted topic requires one",
         IntakeFault.Compression => "the batch cannot be decompressed",
         _ => "the records are malformed, or their count does not match the batch header",
     };
 
     private static long AheadMilliseconds(TopicConfiguration topic) =>
-        long.TryParse(topic.Kept.Find(AheadMax), CultureInfo.InvariantCulture, out long milliseconds) ? milliseconds : AheadMillisecondsDefault;
+        long.TryParse(topic.Kept.Find(AheadMax), CultureInfo.InvariantCulture, out long milliseconds)
+            ? milliseconds
+            : AheadMillisecondsDefault;
 }

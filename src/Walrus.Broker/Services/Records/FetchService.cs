@@ -14,7 +14,8 @@ internal sealed class FetchService(IClusterView view, ITopicResolver resolver, P
 
     /// <summary>Starts a fetch: checks that the partition exists and returns its confirmed offsets.</summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    public async ValueTask<Result<ConfirmedPartition>> BeginAsync(TopicMetadata topic, int partition, CancellationToken cancellationToken) =>
+    public async ValueTask<Result<ConfirmedPartition>> BeginAsync(
+        TopicMetadata topic, int partition, CancellationToken cancellationToken) =>
         resolver.TryResolve(topic.Name)?.Error is { } error ? error
         : topic.Find(new PartitionNumber(partition)) is null ? BrokerError.UnknownPartition(topic.Name, partition)
         : await ConfirmAsync(topic.PartitionId(partition), cancellationToken) is { } confirmed ? confirmed
@@ -29,7 +30,8 @@ internal sealed class FetchService(IClusterView view, ITopicResolver resolver, P
             ? new ConfirmedPartition(chain, Offset.Max(committed, chain.Last.Base), Offset.Max(logEnd, chain.Last.Base))
             : null;
 
-    public ValueTask<Offset?> FindEndAsync(PartitionId partition, CancellationToken cancellationToken) => ends.FindAsync(partition, cancellationToken);
+    public ValueTask<Offset?> FindEndAsync(PartitionId partition, CancellationToken cancellationToken) =>
+        ends.FindAsync(partition, cancellationToken);
 
     public ValueTask<TimeSearch> FindTimeAsync(PartitionId partition, EntryTimestamp timestamp, CancellationToken cancellationToken) =>
         reader.FindTimeAsync(partition, timestamp, cancellationToken);
@@ -108,13 +110,14 @@ internal sealed class FetchService(IClusterView view, ITopicResolver resolver, P
             : new Location(topic.Value.PartitionId(at.Partition), segment, from);
     }
 
-    private BrokerError? ErrorOf(PartitionReadStatus outcome, string? reason, in SegmentPosition at, PartitionId partition) => outcome switch
-    {
-        PartitionReadStatus.Entries or PartitionReadStatus.AtEnd => null,
-        PartitionReadStatus.Gone when view.State.FindTopic(at.Topic)?.Id != partition.Topic => BrokerError.TopicGone(at.Topic),
-        PartitionReadStatus.Unavailable => BrokerError.Unavailable(reason),
-        _ => BrokerError.UnknownSegment(at.Topic, at.Segment),
-    };
+    private BrokerError? ErrorOf(PartitionReadStatus outcome, string? reason, in SegmentPosition at, PartitionId partition) =>
+        outcome switch
+        {
+            PartitionReadStatus.Entries or PartitionReadStatus.AtEnd => null,
+            PartitionReadStatus.Gone when view.State.FindTopic(at.Topic)?.Id != partition.Topic => BrokerError.TopicGone(at.Topic),
+            PartitionReadStatus.Unavailable => BrokerError.Unavailable(reason),
+            _ => BrokerError.UnknownSegment(at.Topic, at.Segment),
+        };
 
     /// <summary>A resolved position. <c>From</c> is null if it exceeds the largest possible offset.</summary>
     private readonly record struct Location(PartitionId Partition, SegmentMetadata? Segment, Offset? From);

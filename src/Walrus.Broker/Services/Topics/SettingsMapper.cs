@@ -36,7 +36,8 @@ internal static class SettingsMapper
     {
         if (patch.RetentionAge is { IsGiven: true, Value: var age })
         {
-            own = own.WithRetention(RetentionLimits.Age, age is null ? null : new(age == TimeSpan.Zero ? null : age, null), defaults.Retention);
+            own = own.WithRetention(
+                RetentionLimits.Age, age is null ? null : new(age == TimeSpan.Zero ? null : age, null), defaults.Retention);
         }
 
         if (patch.RetentionBytes is { IsGiven: true, Value: var bytes })

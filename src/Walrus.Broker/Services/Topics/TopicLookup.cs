@@ -104,7 +104,8 @@ internal sealed class TopicLookup(IClusterView view, Func<CancellationToken, Val
 
     public Result<TopicMetadata>? TryResolve(TopicName name) => Find(name) is { } topic ? topic : default(Result<TopicMetadata>?);
 
-    public async ValueTask<Result<TopicMetadata>> ResolveAsync(TopicName name, TopicId id, int partition = 0, SegmentNumber segment = default)
+    public async ValueTask<Result<TopicMetadata>> ResolveAsync(
+        TopicName name, TopicId id, int partition = 0, SegmentNumber segment = default)
     {
         TopicSearch search = await FindAsync(name, id, partition, segment);
         return search.Topic is not { } topic ? search.Error
@@ -118,7 +119,8 @@ internal sealed class TopicLookup(IClusterView view, Func<CancellationToken, Val
     /// </summary>
     public async Task<(TopicMetadata Topic, Offset?[] Ends)> FindEndsAsync(TopicMetadata topic, CommittedEnds ends)
     {
-        Offset?[] found = await Task.WhenAll(topic.Partitions.Select((_, number) => ends.FindAsync(topic.PartitionId(number), CancellationToken.None).AsTask()));
+        Offset?[] found = await Task.WhenAll(
+            topic.Partitions.Select((_, number) => ends.FindAsync(topic.PartitionId(number), CancellationToken.None).AsTask()));
         TopicMetadata after = view.State.FindTopic(topic.Id) ?? topic;
         // Sealed segments are fully committed.
         return (after, [.. after.Partitions.Zip(found, static (chain, end) => end < chain.Last.Base ? chain.Last.Base : end)]);

@@ -55,7 +55,8 @@ internal sealed class TopicPlacer(IClusterView view, TimeProvider time)
                 facts = facts.With(assignment);
             }
 
-            ImmutableArray<SegmentAssignment>? places = SegmentPlacement.ForTopic(facts, partitions, copies ?? state.Configuration.TopicDefaults.ReplicationFactor);
+            ImmutableArray<SegmentAssignment>? places =
+                SegmentPlacement.ForTopic(facts, partitions, copies ?? state.Configuration.TopicDefaults.ReplicationFactor);
             if (places is { } placed)
             {
                 _ = _pending.Add(placed);

@@ -12,5 +12,6 @@ internal readonly record struct TopicSearch(TopicName Name, TopicMetadata? Topic
     /// <summary>The error to return if the topic was not found.</summary>
     public BrokerError Error => IsCertain
         ? BrokerError.UnknownTopic(Name)
-        : BrokerError.Unavailable($"topic {Name.Value} is not known here in its current state, and the metadata has no leader; retry later");
+        : BrokerError.Unavailable(
+            $"topic {Name.Value} is not known here in its current state, and the metadata has no leader; retry later");
 }

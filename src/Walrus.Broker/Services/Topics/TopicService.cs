@@ -11,14 +11,16 @@ namespace Walrus.Broker.Services;
 /// <summary>Creates, describes, configures, trims and deletes topics.</summary>
 internal sealed class TopicService(IClusterView view, TopicLookup topics, MetadataUpdater metadata, CommittedEnds ends, TimeProvider time)
 {
-    private static readonly BrokerError TooFewNodes = BrokerError.Unavailable("too few nodes are reachable to place the partitions; retry later");
+    private static readonly BrokerError TooFewNodes =
+        BrokerError.Unavailable("too few nodes are reachable to place the partitions; retry later");
 
     private readonly TopicPlacer _placer = new(view, time);
 
     /// <summary>Lists the non-internal topics, sorted by name.</summary>
     public async ValueTask<Result<TopicMetadata[]>> ListAsync() => await topics.CatchUpAsync() is { } stale
         ? stale
-        : view.State.Topics.Values.Where(static topic => !topic.IsInternal).OrderBy(static topic => topic.Name.Value, StringComparer.Ordinal).ToArray();
+        : view.State.Topics.Values.Where(static topic => !topic.IsInternal)
+            .OrderBy(static topic => topic.Name.Value, StringComparer.Ordinal).ToArray();
 
     /// <summary>Returns a topic's metadata and high watermarks. A high watermark is null if its leader is unavailable.</summary>
     public async ValueTask<Result<(TopicMetadata Topic, Offset?[] Ends)>> DescribeAsync(TopicName name)
@@ -37,7 +39,8 @@ internal sealed class TopicService(IClusterView view, TopicLookup topics, Metada
         }
 
         return KafkaNames.IsReserved(name.Value)
-            ? BrokerError.Invalid($"{ErrorTexts.InvalidTopicName(Encoding.UTF8.GetBytes(name.Value))}: {KafkaNames.ReservedReason(name.Value)}")
+            ? BrokerError.Invalid(
+                $"{ErrorTexts.InvalidTopicName(Encoding.UTF8.GetBytes(name.Value))}: {KafkaNames.ReservedReason(name.Value)}")
             : (await CreateAsync(new TopicDefinition(name, partitions))).Error;
     }
 
@@ -116,7 +119,8 @@ internal sealed class TopicService(IClusterView view, TopicLookup topics, Metada
     public ValueTask<BrokerError?> DeleteAsync(TopicMetadata topic) => metadata.ChangeAsync(new DeleteTopic(topic.Id));
 
     /// <summary>Advances log start offsets. The caller must have checked them against the high watermarks.</summary>
-    public ValueTask<BrokerError?> DeleteRecordsAsync(ImmutableArray<PartitionStart> starts) => metadata.ChangeAsync(new AdvanceStarts(starts));
+    public ValueTask<BrokerError?> DeleteRecordsAsync(ImmutableArray<PartitionStart> starts) =>
+        metadata.ChangeAsync(new AdvanceStarts(starts));
 
     /// <summary>Deletes the records before record <paramref name="index"/> of segment <paramref name="first"/>.</summary>
     public async ValueTask<Result<TrimOutcome>> TrimAsync(TopicName name, int number, SegmentNumber first, long index)

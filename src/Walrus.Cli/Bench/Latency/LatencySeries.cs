@@ -3,7 +3,8 @@ namespace Walrus.Cli.Bench.Latency;
 /// <summary>A latency time series, grouped by each operation's scheduled start. Thread-safe.</summary>
 internal sealed class LatencySeries(TimeSpan measured)
 {
-    private readonly LatencyHistogram[] _intervals = [.. Enumerable.Range(0, Limits.BenchIntervals).Select(_ => new LatencyHistogram(LatencyHistogram.CoarseBits))];
+    private readonly LatencyHistogram[] _intervals =
+        [.. Enumerable.Range(0, Limits.BenchIntervals).Select(_ => new LatencyHistogram(LatencyHistogram.CoarseBits))];
 
     /// <summary>Records a latency. Ignores operations that started outside the measurement.</summary>
     public void Record(TimeSpan began, TimeSpan latency)
@@ -17,7 +18,13 @@ internal sealed class LatencySeries(TimeSpan measured)
     /// <summary>Returns the non-empty intervals in order.</summary>
     public IReadOnlyList<LatencyInterval> Intervals() =>
     [
-        .. _intervals.Select((interval, number) => new LatencyInterval(measured * (number / (double)Limits.BenchIntervals), interval.Count, interval.AtShare(0.5), interval.AtShare(0.99), interval.Max))
+        .. _intervals.Select((interval, number) =>
+            new LatencyInterval(
+                measured * (number / (double)Limits.BenchIntervals),
+                interval.Count,
+                interval.AtShare(0.5),
+                interval.AtShare(0.99),
+                interval.Max))
             .Where(interval => interval.Count > 0),
     ];
 }

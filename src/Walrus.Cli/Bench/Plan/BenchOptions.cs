@@ -9,16 +9,25 @@ namespace Walrus.Cli.Bench.Plan;
 /// <summary>The options of <c>bench</c>: each checked as it is read.</summary>
 internal sealed class BenchOptions
 {
-    private readonly Option<ServerAddress[]> _nodes = Addresses("--node", "Broker to connect to. Repeat to spread connections round-robin (default: --addr)");
-    private readonly Option<ServerAddress[]> _http = Addresses("--http", "HTTP address of a node whose CPU and memory usage to report. Repeatable (default: none)");
-    private readonly Option<long?> _connections = Number("--connections", "Number of connections (default: 8)", Limits.BenchConnectionsMax, "-c");
+    private readonly Option<ServerAddress[]> _nodes =
+        Addresses("--node", "Broker to connect to. Repeat to spread connections round-robin (default: --addr)");
+    private readonly Option<ServerAddress[]> _http =
+        Addresses("--http", "HTTP address of a node whose CPU and memory usage to report. Repeatable (default: none)");
+    private readonly Option<long?> _connections =
+        Number("--connections", "Number of connections (default: 8)", Limits.BenchConnectionsMax, "-c");
     private readonly Option<long?> _depth = Number("--depth", "Requests in flight per connection (default: 1)", Limits.BenchDepthMax, "-d");
-    private readonly Option<long?> _size = Arguments.Number("--size", "Entry size in bytes (default: 100)", "BYTES", Limits.BenchEntryBytesMin, Limits.BenchEntryBytesMax, "-s");
+    private readonly Option<long?> _size = Arguments.Number(
+        "--size", "Entry size in bytes (default: 100)", "BYTES", Limits.BenchEntryBytesMin, Limits.BenchEntryBytesMax, "-s");
     private readonly Option<long?> _topics = Number("--topics", "Number of topics (default: 1)", Limits.BenchTopicsMax);
     private readonly Option<long?> _partitions = Number("--partitions", "Partitions per topic (default: 1)", Limits.TopicPartitionsMax);
-    private readonly Option<long?> _batch = Number("--batch", "Entries per operation. Above 1, uses PRODUCE and TAKE instead of PUT and GET (default: 1)", Limits.BenchBatchEntriesMax);
-    private readonly Option<long?> _rate = Number("--rate", "Total operations per second, sent on a fixed schedule (default: as fast as possible)", Limits.BenchRateMax);
-    private readonly Option<long?> _entries = Number("--entries", "Entries to write before the consume workload starts (default: 200000)", Limits.BenchEntriesMax);
+    private readonly Option<long?> _batch = Number(
+        "--batch",
+        "Entries per operation. Above 1, uses PRODUCE and TAKE instead of PUT and GET (default: 1)",
+        Limits.BenchBatchEntriesMax);
+    private readonly Option<long?> _rate =
+        Number("--rate", "Total operations per second, sent on a fixed schedule (default: as fast as possible)", Limits.BenchRateMax);
+    private readonly Option<long?> _entries =
+        Number("--entries", "Entries to write before the consume workload starts (default: 200000)", Limits.BenchEntriesMax);
     private readonly Option<AckMode?> _acks = new("--acks")
     {
         Description = "Acknowledgement mode of the benchmark topics (default: the cluster's)",
@@ -40,13 +49,19 @@ internal sealed class BenchOptions
     };
 
     private readonly Option<TimeSpan?> _duration = GlobalOptions.DurationOption("--duration", "Measurement duration (default: 10s)");
-    private readonly Option<TimeSpan?> _warmUp = GlobalOptions.DurationOption("--warm-up", "Warm-up duration before the measurement (default: 2s)");
-    private readonly Option<string?> _name = new("--name") { Description = "Name prefix of the benchmark topics (default: bench-DATE-TIME)", HelpName = "NAME" };
+    private readonly Option<TimeSpan?> _warmUp =
+        GlobalOptions.DurationOption("--warm-up", "Warm-up duration before the measurement (default: 2s)");
+    private readonly Option<string?> _name =
+        new("--name") { Description = "Name prefix of the benchmark topics (default: bench-DATE-TIME)", HelpName = "NAME" };
     private readonly Option<bool> _keep = new("--keep") { Description = "Keep the benchmark topics instead of deleting them" };
 
     public void AddTo(Command command)
     {
-        Option[] all = [_nodes, _http, _connections, _depth, _size, _topics, _partitions, _acks, _batch, _rate, _entries, _duration, _warmUp, _name, _keep];
+        Option[] all =
+        [
+            _nodes, _http, _connections, _depth, _size, _topics, _partitions, _acks, _batch, _rate, _entries, _duration, _warmUp, _name,
+            _keep,
+        ];
         foreach (var option in all)
         {
             command.Options.Add(option);
@@ -81,7 +96,8 @@ internal sealed class BenchOptions
         };
     }
 
-    private static Option<long?> Number(string name, string description, long max, params string[] aliases) => Arguments.Number(name, description, "N", 1, max, aliases);
+    private static Option<long?> Number(string name, string description, long max, params string[] aliases) =>
+        Arguments.Number(name, description, "N", 1, max, aliases);
 
     private static Option<ServerAddress[]> Addresses(string name, string description) => new(name)
     {

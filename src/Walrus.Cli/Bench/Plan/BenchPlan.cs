@@ -78,7 +78,8 @@ internal sealed record BenchPlan
     {
         if (!Walrus.TopicName.TryParse(TopicName(Topics - 1), out _))
         {
-            return $"--name: '{Name}' with a number is not a topic name: 1 to {Limits.NameCharsMax} bytes without white space and control characters";
+            return $"--name: '{Name}' with a number is not a topic name: "
+                + $"1 to {Limits.NameCharsMax} bytes without white space and control characters";
         }
 
         if ((long)Connections * Depth > Limits.BenchLanesMax)
@@ -96,6 +97,8 @@ internal sealed record BenchPlan
             return $"--size times --batch is at most {Limits.BenchEntryBytesMax} bytes: an operation is one request";
         }
 
-        return Duration > Limits.BenchDurationMax || WarmUp > Limits.BenchDurationMax ? $"--duration and --warm-up are at most {Limits.BenchDurationMax.TotalHours} hours" : null;
+        return Duration > Limits.BenchDurationMax || WarmUp > Limits.BenchDurationMax
+            ? $"--duration and --warm-up are at most {Limits.BenchDurationMax.TotalHours} hours"
+            : null;
     }
 }

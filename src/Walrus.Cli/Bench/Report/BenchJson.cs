@@ -6,7 +6,9 @@ using Walrus.Cli.Bench.Run;
 
 namespace Walrus.Cli.Bench.Report;
 
-/// <summary>A report as the fields of a JSON object; docs/internals/formats/cli-json.md lists them. Latencies are in milliseconds.</summary>
+/// <summary>
+/// A report as the fields of a JSON object; docs/internals/formats/cli-json.md lists them. Latencies are in milliseconds.
+/// </summary>
 internal static class BenchJson
 {
     public static void Write(Utf8JsonWriter json, BenchReport report)

@@ -24,10 +24,16 @@ internal static class BenchText
 
         if (report.Plan.Rate is not null)
         {
-            text.Append(CultureInfo.InvariantCulture, $"the timer here was late by p50 {Time(report.Lateness.P50)}, p99 {Time(report.Lateness.P99)}; that is part of the latencies\n");
+            text.Append(
+                CultureInfo.InvariantCulture,
+                $"the timer here was late by p50 {Time(report.Lateness.P50)}, p99 {Time(report.Lateness.P99)}; "
+                    + $"that is part of the latencies\n");
             if (report.Unsent > 0)
             {
-                text.Append(CultureInfo.InvariantCulture, $"NOT SENT: {Quantity.Count(report.Unsent)} operations were due and no connection was free: the rate is above what is possible\n");
+                text.Append(
+                    CultureInfo.InvariantCulture,
+                    $"NOT SENT: {Quantity.Count(report.Unsent)} operations were due and no connection was free: "
+                        + $"the rate is above what is possible\n");
             }
         }
 
@@ -53,27 +59,40 @@ internal static class BenchText
     /// <summary>Describes the benchmark parameters in one line.</summary>
     public static string Head(BenchPlan plan)
     {
-        var pace = plan.Rate is { } rate ? string.Create(CultureInfo.InvariantCulture, $"open loop at {Quantity.Count(rate)} operations/s") : "closed loop";
+        var pace = plan.Rate is { } rate
+            ? string.Create(CultureInfo.InvariantCulture, $"open loop at {Quantity.Count(rate)} operations/s")
+            : "closed loop";
         var acks = plan.Acks is { } mode ? $", acks {mode.ToString().ToLowerInvariant()}" : "";
         var batch = plan.Batch > 1 ? string.Create(CultureInfo.InvariantCulture, $", {plan.Batch} entries each") : "";
         return string.Create(
             CultureInfo.InvariantCulture,
-            $"{WorkloadName(plan.Workload)}: {Many(plan.Connections, "connection")} to {Many(plan.Nodes.Count, "node")}, depth {plan.Depth}, entries of {plan.EntryBytes} bytes{batch}, {Many(plan.Topics, "topic")} of {Many(plan.Partitions, "partition")}{acks}, {pace}");
+            $"{WorkloadName(plan.Workload)}: {Many(plan.Connections, "connection")} to {Many(plan.Nodes.Count, "node")}, depth "
+                + $"{plan.Depth}, entries of {plan.EntryBytes} bytes{batch}, "
+                + $"{Many(plan.Topics, "topic")} of {Many(plan.Partitions, "partition")}{acks}, {pace}");
     }
 
-    private static string Many(int count, string what) => string.Create(CultureInfo.InvariantCulture, $"{count} {what}{(count == 1 ? "" : "s")}");
+    private static string Many(int count, string what) =>
+        string.Create(CultureInfo.InvariantCulture, $"{count} {what}{(count == 1 ? "" : "s")}");
 
     /// <summary>A workload as it is written on the command line.</summary>
-    public static string WorkloadName(BenchWorkload workload) => workload == BenchWorkload.EndToEnd ? "end-to-end" : workload.ToString().ToLowerInvariant();
+    public static string WorkloadName(BenchWorkload workload) =>
+        workload == BenchWorkload.EndToEnd ? "end-to-end" : workload.ToString().ToLowerInvariant();
 
     private static void Append(StringBuilder text, BenchReport report, LoadResult load)
     {
         var latency = load.Latency;
-        text.Append(CultureInfo.InvariantCulture, $"{load.Name,-11}{Quantity.Count((long)report.PerSecond(load.Entries)),12} entries/s {Quantity.Bytes(report.PerSecond(load.Bytes)),10}/s\n");
-        text.Append(CultureInfo.InvariantCulture, $"  latency of {Quantity.Count(latency.Count)}: p50 {Time(latency.P50)}, p90 {Time(latency.P90)}, p99 {Time(latency.P99)}, p99.9 {Time(latency.P999)}, max {Time(latency.Max)}\n");
+        text.Append(
+            CultureInfo.InvariantCulture,
+            $"{load.Name,-11}{Quantity.Count((long)report.PerSecond(load.Entries)),12} entries/s "
+                + $"{Quantity.Bytes(report.PerSecond(load.Bytes)),10}/s\n");
+        text.Append(
+            CultureInfo.InvariantCulture,
+            $"  latency of {Quantity.Count(latency.Count)}: p50 {Time(latency.P50)}, p90 {Time(latency.P90)}, p99 {Time(latency.P99)}, "
+                + $"p99.9 {Time(latency.P999)}, max {Time(latency.Max)}\n");
         if (load.Failures > 0)
         {
-            text.Append(CultureInfo.InvariantCulture, $"  FAILED: {Quantity.Count(load.Failures)} operations; first error: {load.FirstFailure}\n");
+            text.Append(
+                CultureInfo.InvariantCulture, $"  FAILED: {Quantity.Count(load.Failures)} operations; first error: {load.FirstFailure}\n");
         }
     }
 

@@ -22,13 +22,22 @@ internal static class LatencyPlot
     public static string Of(BenchReport report)
     {
         var svg = new StringBuilder();
-        svg.Append(CultureInfo.InvariantCulture, $"<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {Width} {Height}\" font-family=\"sans-serif\" font-size=\"12\">\n");
+        svg.Append(
+            CultureInfo.InvariantCulture,
+            $"<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {Width} {Height}\" font-family=\"sans-serif\" font-size=\"12\">\n");
         svg.Append(CultureInfo.InvariantCulture, $"<rect width=\"{Width}\" height=\"{Height}\" fill=\"white\"/>\n");
         Text(svg, 15, 22, Escape(BenchText.Head(report.Plan)), "start", 10);
         for (var i = 0; i < report.Loads.Count; i++)
         {
             var load = report.Loads[i];
-            Text(svg, Left, 43 + (i * 15), string.Create(CultureInfo.InvariantCulture, $"{Escape(load.Name)}: {report.PerSecond(load.Entries):N0} entries/s"), "start", 12, Colours[i % Colours.Length]);
+            Text(
+                svg,
+                Left,
+                43 + (i * 15),
+                string.Create(CultureInfo.InvariantCulture, $"{Escape(load.Name)}: {report.PerSecond(load.Entries):N0} entries/s"),
+                "start",
+                12,
+                Colours[i % Colours.Length]);
         }
 
         Curves(svg, report);
@@ -47,7 +56,9 @@ internal static class LatencyPlot
         {
             var x = nines.At(nine);
             Line(svg, x, CurveTop, x, CurveBottom);
-            var percent = nine == 0 ? "0 %" : string.Create(CultureInfo.InvariantCulture, $"{Math.Round(100 - (100 * Math.Pow(10, -nine)), 6)} %");
+            var percent = nine == 0
+                ? "0 %"
+                : string.Create(CultureInfo.InvariantCulture, $"{Math.Round(100 - (100 * Math.Pow(10, -nine)), 6)} %");
             Text(svg, x, CurveBottom + 16, percent, "middle", 11);
         }
 
@@ -56,7 +67,13 @@ internal static class LatencyPlot
             var load = report.Loads[i];
             if (load.Latency.Count > 0)
             {
-                Curve(svg, Colours[i % Colours.Length], "none", load.Curve.Select((time, step) => (Nine: step / 10.0, time)).Where(point => point.Nine <= most).Select(point => (nines.At(point.Nine), latency.At(Milliseconds(point.time)))));
+                Curve(
+                    svg,
+                    Colours[i % Colours.Length],
+                    "none",
+                    load.Curve.Select((time, step) => (Nine: step / 10.0, time))
+                        .Where(point => point.Nine <= most)
+                        .Select(point => (nines.At(point.Nine), latency.At(Milliseconds(point.time)))));
             }
         }
     }
@@ -76,12 +93,17 @@ internal static class LatencyPlot
         {
             foreach (var (name, dash) in Lines)
             {
-                Curve(svg, Colours[i % Colours.Length], dash, report.Loads[i].OverTime.Select(interval => (seconds.At(interval.Began.TotalSeconds), latency.At(Milliseconds(name switch
-                {
-                    "p50" => interval.Median,
-                    "p99" => interval.P99,
-                    _ => interval.Max,
-                })))));
+                Curve(
+                    svg,
+                    Colours[i % Colours.Length],
+                    dash,
+                    report.Loads[i].OverTime.Select(interval =>
+                        (seconds.At(interval.Began.TotalSeconds), latency.At(Milliseconds(name switch
+                        {
+                            "p50" => interval.Median,
+                            "p99" => interval.P99,
+                            _ => interval.Max,
+                        })))));
             }
         }
     }
@@ -104,22 +126,30 @@ internal static class LatencyPlot
             Text(svg, Left - 8, y + 4, BenchText.Time(TimeSpan.FromMilliseconds(decade)), "end", 11);
         }
 
-        svg.Append(CultureInfo.InvariantCulture, $"<rect x=\"{Left}\" y=\"{top}\" width=\"{Right - Left}\" height=\"{bottom - top}\" fill=\"none\" stroke=\"#57606a\"/>\n");
+        svg.Append(
+            CultureInfo.InvariantCulture,
+            $"<rect x=\"{Left}\" y=\"{top}\" width=\"{Right - Left}\" height=\"{bottom - top}\" fill=\"none\" stroke=\"#57606a\"/>\n");
     }
 
     private static void Line(StringBuilder svg, double x1, double y1, double x2, double y2) =>
-        svg.Append(CultureInfo.InvariantCulture, $"<line x1=\"{x1:0.#}\" y1=\"{y1:0.#}\" x2=\"{x2:0.#}\" y2=\"{y2:0.#}\" stroke=\"#d0d7de\"/>\n");
+        svg.Append(
+            CultureInfo.InvariantCulture, $"<line x1=\"{x1:0.#}\" y1=\"{y1:0.#}\" x2=\"{x2:0.#}\" y2=\"{y2:0.#}\" stroke=\"#d0d7de\"/>\n");
 
     private static void Text(StringBuilder svg, double x, double y, string text, string anchor, int size, string colour = "#24292f") =>
-        svg.Append(CultureInfo.InvariantCulture, $"<text x=\"{x:0.#}\" y=\"{y:0.#}\" text-anchor=\"{anchor}\" font-size=\"{size}\" fill=\"{colour}\">{text}</text>\n");
+        svg.Append(
+            CultureInfo.InvariantCulture,
+            $"<text x=\"{x:0.#}\" y=\"{y:0.#}\" text-anchor=\"{anchor}\" font-size=\"{size}\" fill=\"{colour}\">{text}</text>\n");
 
     private static void Curve(StringBuilder svg, string colour, string dash, IEnumerable<(double X, double Y)> points)
     {
         var path = string.Join(' ', points.Select(point => string.Create(CultureInfo.InvariantCulture, $"{point.X:0.#},{point.Y:0.#}")));
-        svg.Append(CultureInfo.InvariantCulture, $"<polyline points=\"{path}\" fill=\"none\" stroke=\"{colour}\" stroke-width=\"1.5\" stroke-dasharray=\"{dash}\"/>\n");
+        svg.Append(
+            CultureInfo.InvariantCulture,
+            $"<polyline points=\"{path}\" fill=\"none\" stroke=\"{colour}\" stroke-width=\"1.5\" stroke-dasharray=\"{dash}\"/>\n");
     }
 
     private static double Milliseconds(TimeSpan time) => Math.Max(MillisecondsMin, time.TotalMilliseconds);
 
-    private static string Escape(string text) => text.Replace("&", "&amp;", StringComparison.Ordinal).Replace("<", "&lt;", StringComparison.Ordinal);
+    private static string Escape(string text) =>
+        text.Replace("&", "&amp;", StringComparison.Ordinal).Replace("<", "&lt;", StringComparison.Ordinal);
 }

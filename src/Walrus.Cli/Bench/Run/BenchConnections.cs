@@ -13,7 +13,11 @@ internal sealed class BenchConnections : IAsyncDisposable
         var putting = plan.Batch > 1 ? 0 : plan.Producers;
         Putters = [.. Enumerable.Range(0, putting).Select(number => Keep(NewClient(plan, plan.Nodes[number % plan.Nodes.Count], time)))];
         Batchers = [.. Enumerable.Range(0, plan.Producers - putting).Select(number => Keep(NewProducer(plan, number, time)))];
-        Takers = [.. Enumerable.Range(0, plan.Consumers).Select(number => Keep(NewClient(plan, plan.Nodes[(plan.Producers + number) % plan.Nodes.Count], time)))];
+        Takers =
+        [
+            .. Enumerable.Range(0, plan.Consumers)
+            .Select(number => Keep(NewClient(plan, plan.Nodes[(plan.Producers + number) % plan.Nodes.Count], time))),
+        ];
     }
 
     /// <summary>The clients that write one entry per operation.</summary>

@@ -4,7 +4,9 @@ using Walrus.Cli.Terminal;
 
 namespace Walrus.Cli.Bench.Run;
 
-/// <summary>Shows a running benchmark on standard error: a line that redraws itself on a terminal, a line every few seconds elsewhere.</summary>
+/// <summary>
+/// Shows a running benchmark on standard error: a line that redraws itself on a terminal, a line every few seconds elsewhere.
+/// </summary>
 internal sealed class BenchDisplay(CliConsole console, BenchWindow window, BenchLoad load, TimeProvider time)
 {
     private const string EraseLine = "\r\u001b[K";
@@ -53,10 +55,12 @@ internal sealed class BenchDisplay(CliConsole console, BenchWindow window, Bench
         var (put, putBytes) = load.Put.Ever;
         var (taken, takenBytes) = load.Taken.Ever;
         var seconds = Math.Max(time.GetElapsedTime(_last.At, now).TotalSeconds, 0.001);
-        var rate = $"{Quantity.Count((long)((put + taken - _last.Entries) / seconds))} entries/s, {Quantity.Bytes((putBytes + takenBytes - _last.Bytes) / seconds)}/s";
+        var rate = $"{Quantity.Count((long)((put + taken - _last.Entries) / seconds))} entries/s, "
+            + $"{Quantity.Bytes((putBytes + takenBytes - _last.Bytes) / seconds)}/s";
         _last = (now, put + taken, putBytes + takenBytes);
         var latencies = load.Taken.Latencies.Count > 0 ? load.Taken.Latencies : load.Put.Latencies;
         var failures = load.Put.Failures + load.Taken.Failures;
-        return $"{stage}{left}: {rate}, p50 {BenchText.Time(latencies.AtShare(0.5))}, p99 {BenchText.Time(latencies.AtShare(0.99))}{(failures > 0 ? $", {Quantity.Count(failures)} failed" : "")}";
+        return $"{stage}{left}: {rate}, p50 {BenchText.Time(latencies.AtShare(0.5))}, "
+            + $"p99 {BenchText.Time(latencies.AtShare(0.99))}{(failures > 0 ? $", {Quantity.Count(failures)} failed" : "")}";
     }
 }

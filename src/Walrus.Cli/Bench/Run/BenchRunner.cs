@@ -58,7 +58,9 @@ internal sealed class BenchRunner(CommandSession session, BenchPlan plan, bool i
         var load = new BenchLoad(plan, session.Time, window);
         using var nodes = new ClusterUsageMonitor(plan.Http, session.Time);
         using var displayed = new CancellationTokenSource();
-        var display = isQuiet ? Task.CompletedTask : new BenchDisplay(session.Context.Console, window, load, session.Time).RunAsync(displayed.Token);
+        var display = isQuiet
+            ? Task.CompletedTask
+            : new BenchDisplay(session.Context.Console, window, load, session.Time).RunAsync(displayed.Token);
         await using (stop.Register(window.Close))
         {
             var watching = nodes.RunAsync(window);
@@ -96,8 +98,18 @@ internal sealed class BenchRunner(CommandSession session, BenchPlan plan, bool i
             BenchWorkload.Consume => [load.Taken],
             _ => [load.Put, load.Taken],
         };
-        var early = wasStopped ? BenchReport.Interrupted : plan.Workload == BenchWorkload.Consume && window.Length < plan.Duration ? "nothing was left to consume; more --entries make it longer" : null;
+        var early = wasStopped ? BenchReport.Interrupted
+            : plan.Workload == BenchWorkload.Consume && window.Length < plan.Duration
+                ? "nothing was left to consume; more --entries make it longer"
+            : null;
         return new BenchReport(
-            plan, window.Length, [.. loads.Select(each => each.Result())], nodes.Usages, nodes.Own, LatencySummary.Of(load.Pace.Lateness), load.Pace.Unsent, early);
+            plan,
+            window.Length,
+            [.. loads.Select(each => each.Result())],
+            nodes.Usages,
+            nodes.Own,
+            LatencySummary.Of(load.Pace.Lateness),
+            load.Pace.Unsent,
+            early);
     }
 }

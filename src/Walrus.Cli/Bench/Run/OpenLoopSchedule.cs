@@ -7,5 +7,6 @@ internal readonly struct OpenLoopSchedule(long begins, int perSecond, long ticks
     public long DueAt(long number) => begins + (long)((Int128)number * ticksPerSecond / perSecond);
 
     /// <summary>How many operations are to begin before a timestamp.</summary>
-    public long CountBefore(long timestamp) => timestamp <= begins ? 0 : (long)((((Int128)(timestamp - begins) * perSecond) + ticksPerSecond - 1) / ticksPerSecond);
+    public long CountBefore(long timestamp) =>
+        timestamp <= begins ? 0 : (long)((((Int128)(timestamp - begins) * perSecond) + ticksPerSecond - 1) / ticksPerSecond);
 }

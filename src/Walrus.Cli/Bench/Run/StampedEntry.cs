@@ -33,5 +33,6 @@ internal sealed class StampedEntry
 
     /// <summary>Parses a payload's timestamp, or returns null.</summary>
     public static long? StampOf(ReadOnlySpan<byte> entry) =>
-        entry.Length >= Limits.BenchEntryBytesMin && long.TryParse(entry[..Digits], NumberStyles.None, CultureInfo.InvariantCulture, out var stamp) ? stamp : null;
+        entry.Length >= Limits.BenchEntryBytesMin
+            && long.TryParse(entry[..Digits], NumberStyles.None, CultureInfo.InvariantCulture, out var stamp) ? stamp : null;
 }

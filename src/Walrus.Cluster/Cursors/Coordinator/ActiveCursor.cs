@@ -121,7 +121,9 @@ internal sealed class ActiveCursor(CursorCoordinator owner, CursorPosition start
             }
             else
             {
-                Complete(_turns.TakeNext(waiting), CursorRpcResponse.Unmoved("the cursor must move back because entries were lost, and the move was rejected"));
+                Complete(
+                    _turns.TakeNext(waiting),
+                    CursorRpcResponse.Unmoved("the cursor must move back because entries were lost, and the move was rejected"));
             }
 
             return false;
@@ -143,7 +145,9 @@ internal sealed class ActiveCursor(CursorCoordinator owner, CursorPosition start
                 return false;
         }
 
-        Complete(_turns.TakeNext(waiting), read.Fate == PartitionReadStatus.AtEnd ? new CursorRpcResponse(CursorStatus.Empty) : Unread(read, _next));
+        Complete(
+            _turns.TakeNext(waiting),
+            read.Fate == PartitionReadStatus.AtEnd ? new CursorRpcResponse(CursorStatus.Empty) : Unread(read, _next));
         return false;
     }
 
@@ -151,8 +155,11 @@ internal sealed class ActiveCursor(CursorCoordinator owner, CursorPosition start
     private CursorRpcResponse Unread(in PartitionRead read, Offset at)
     {
         ClusterMetadata state = owner.Parts.View.State;
-        bool isGone = read.Fate == PartitionReadStatus.Gone && _key.Partition.Topic < state.NextTopic && state.FindPartition(_key.Partition) is null;
-        return isGone ? CursorRpcResponse.Gone : CursorRpcResponse.Unmoved(read.Reason ?? $"partition {_key.Partition} could not be read at {at}");
+        bool isGone =
+            read.Fate == PartitionReadStatus.Gone && _key.Partition.Topic < state.NextTopic && state.FindPartition(_key.Partition) is null;
+        return isGone
+            ? CursorRpcResponse.Gone
+            : CursorRpcResponse.Unmoved(read.Reason ?? $"partition {_key.Partition} could not be read at {at}");
     }
 
     /// <summary>Serves a position query or a seek. A seek is raised to the log start, and rejected beyond the committed end.</summary>
@@ -174,7 +181,8 @@ internal sealed class ActiveCursor(CursorCoordinator owner, CursorPosition start
             refusal = read.Fate switch
             {
                 PartitionReadStatus.Entries or PartitionReadStatus.OutOfRange => null,
-                PartitionReadStatus.AtEnd => new CursorRpcResponse(CursorStatus.Refused, Reason: $"offset {position} is beyond the committed end of partition {_key.Partition}"),
+                PartitionReadStatus.AtEnd => new CursorRpcResponse(
+                    CursorStatus.Refused, Reason: $"offset {position} is beyond the committed end of partition {_key.Partition}"),
                 _ => Unread(read, position),
             };
             position = read.Fate == PartitionReadStatus.OutOfRange ? Offset.Max(position, read.Start) : position;
@@ -203,7 +211,8 @@ internal sealed class ActiveCursor(CursorCoordinator owner, CursorPosition start
     }
 
     /// <summary>Never decreases, because a previous coordinator may have had newer metadata.</summary>
-    private SegmentNumber NewestOf(PartitionMetadata? partition) => partition?.Last.Number is { } last && last.Value > _newest.Value ? last : _newest;
+    private SegmentNumber NewestOf(PartitionMetadata? partition) =>
+        partition?.Last.Number is { } last && last.Value > _newest.Value ? last : _newest;
 
     /// <summary>Writes a position update. If the append is rejected synchronously, fails the requests and returns false.</summary>
     private bool Append(CursorRecord record, List<QueuedCursorRequest> turns, Entry[]? entries)
@@ -230,7 +239,8 @@ internal sealed class ActiveCursor(CursorCoordinator owner, CursorPosition start
         return true;
     }
 
-    private async Task FinishAsync(ValueTask<AppendOutcome> append, CursorRecord record, List<QueuedCursorRequest> turns, Entry[]? entries, Task before)
+    private async Task FinishAsync(
+        ValueTask<AppendOutcome> append, CursorRecord record, List<QueuedCursorRequest> turns, Entry[]? entries, Task before)
     {
         AppendOutcome outcome;
         try
@@ -251,7 +261,8 @@ internal sealed class ActiveCursor(CursorCoordinator owner, CursorPosition start
         }
     }
 
-    private static CursorRpcResponse Done(CursorRecord record, Entry? entry) => new(CursorStatus.Done, (record as CursorPlaced)?.To.Position, entry);
+    private static CursorRpcResponse Done(CursorRecord record, Entry? entry) =>
+        new(CursorStatus.Done, (record as CursorPlaced)?.To.Position, entry);
 
     /// <summary>
     /// An asynchronous rejection is also an unknown outcome: a later update may have committed and skipped these records.
@@ -260,7 +271,8 @@ internal sealed class ActiveCursor(CursorCoordinator owner, CursorPosition start
         ? $"the cursor update failed: {failure.Message}"
         : "the cursor update was not acknowledged; the cursor may have moved");
 
-    private static CursorRpcResponse TooMany() => new(CursorStatus.Refused, Reason: $"there are {Limits.CursorsPerOwnerMax} cursors already; delete some");
+    private static CursorRpcResponse TooMany() =>
+        new(CursorStatus.Refused, Reason: $"there are {Limits.CursorsPerOwnerMax} cursors already; delete some");
 
     private static void Complete(List<QueuedCursorRequest> turns, in CursorRpcResponse response)
     {

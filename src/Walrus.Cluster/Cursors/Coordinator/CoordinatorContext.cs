@@ -1,7 +1,8 @@
 namespace Walrus.Cluster;
 
 /// <summary>The dependencies shared by this node's cursor coordinators.</summary>
-internal sealed record CoordinatorContext(IClusterView View, IPartitionReader Reader, ReadAheadBudget Budget, TimeProvider Time, CursorLog Log)
+internal sealed record CoordinatorContext(
+    IClusterView View, IPartitionReader Reader, ReadAheadBudget Budget, TimeProvider Time, CursorLog Log)
 {
     private readonly long _began = Time.GetTimestamp();
 

@@ -103,8 +103,10 @@ internal sealed class CursorCoordinator : ICoordinator<CursorTable>
     {
         lock (_gate)
         {
-            return _table.Count + _table.Groups.Count >= Limits.CursorsPerOwnerMax ? $"there are {Limits.CursorsPerOwnerMax} cursors and groups already; delete some"
-                : _table.Groups.CountOf(key.Topic) >= Limits.GroupsPerTopicMax ? $"the topic has {Limits.GroupsPerTopicMax} groups in this cursor partition already; delete some"
+            return _table.Count + _table.Groups.Count >= Limits.CursorsPerOwnerMax
+                ? $"there are {Limits.CursorsPerOwnerMax} cursors and groups already; delete some"
+                : _table.Groups.CountOf(key.Topic) >= Limits.GroupsPerTopicMax
+                    ? $"the topic has {Limits.GroupsPerTopicMax} groups in this cursor partition already; delete some"
                 : null;
         }
     }
@@ -128,11 +130,13 @@ internal sealed class CursorCoordinator : ICoordinator<CursorTable>
         }
     }
 
-    private static GroupProgressSummary Describe(GroupKey key, GroupState state, Dictionary<PartitionNumber, int> inFlight) => new(key.Topic, key.Name, [.. state.Partitions.Keys.Union(inFlight.Keys).Select(partition =>
-    {
-        AckedOffsets? acked = state.Partitions.GetValueOrDefault(partition)?.Acked;
-        return new GroupPartitionProgress(partition, acked?.Position ?? Offset.Zero, acked?.CountAbove ?? 0, inFlight.GetValueOrDefault(partition));
-    })]);
+    private static GroupProgressSummary Describe(GroupKey key, GroupState state, Dictionary<PartitionNumber, int> inFlight) =>
+        new(key.Topic, key.Name, [.. state.Partitions.Keys.Union(inFlight.Keys).Select(partition =>
+        {
+            AckedOffsets? acked = state.Partitions.GetValueOrDefault(partition)?.Acked;
+            return new GroupPartitionProgress(
+                partition, acked?.Position ?? Offset.Zero, acked?.CountAbove ?? 0, inFlight.GetValueOrDefault(partition));
+        })]);
 
     /// <summary>Confirms with a quorum that this node is still the coordinator, so that its state is current.</summary>
     public async ValueTask<bool> IsStillOwnerAsync()

@@ -93,7 +93,9 @@ internal sealed class CursorRequestQueue(TimeProvider time)
         List<QueuedCursorRequest> taken = [];
         lock (_gate)
         {
-            while (taken.Count < max && _waiting.TryPeek(out QueuedCursorRequest? turn) && (turn.Question.Verb == CursorVerb.Next) == isNext)
+            while (taken.Count < max
+                && _waiting.TryPeek(out QueuedCursorRequest? turn)
+                && (turn.Question.Verb == CursorVerb.Next) == isNext)
             {
                 _waiting.Dequeue();
                 if (turn.TryBegin())

@@ -28,4 +28,5 @@ internal readonly record struct CursorRpcRequest(CursorVerb Verb, CursorKey Key,
 }
 
 /// <summary>A cursor request queued at its coordinator.</summary>
-internal sealed class QueuedCursorRequest(CursorRpcRequest request, CancellationToken cancellation) : QueuedCoordinatorRequest<CursorRpcRequest, CursorRpcResponse>(request, cancellation);
+internal sealed class QueuedCursorRequest(CursorRpcRequest request, CancellationToken cancellation)
+    : QueuedCoordinatorRequest<CursorRpcRequest, CursorRpcResponse>(request, cancellation);

@@ -63,12 +63,15 @@ internal sealed class TopicReads(CursorCoordinator owner, TopicId topic, bool ar
     }
 
     /// <summary>Reads without a timeout. Safe to call concurrently.</summary>
-    public async ValueTask<PartitionRead> ReadOnceAsync(PartitionNumber partition, Offset at, int bytesMax, CancellationToken cancellationToken)
+    public async ValueTask<PartitionRead> ReadOnceAsync(
+        PartitionNumber partition, Offset at, int bytesMax, CancellationToken cancellationToken)
     {
         try
         {
             PartitionId id = new(topic, partition);
-            return await (areLent ? owner.Parts.Reader.LendAsync(id, at, bytesMax, cancellationToken) : owner.Parts.Reader.ReadAsync(id, at, bytesMax, cancellationToken));
+            return await (areLent
+                ? owner.Parts.Reader.LendAsync(id, at, bytesMax, cancellationToken)
+                : owner.Parts.Reader.ReadAsync(id, at, bytesMax, cancellationToken));
         }
         catch (StorageException e)
         {
@@ -87,7 +90,8 @@ internal sealed class TopicReads(CursorCoordinator owner, TopicId topic, bool ar
         _late.Clear();
     }
 
-    private static PartitionRead IsLate(PartitionNumber partition) => new(PartitionReadStatus.Unavailable, [], default, $"partition {partition} has not responded yet");
+    private static PartitionRead IsLate(PartitionNumber partition) =>
+        new(PartitionReadStatus.Unavailable, [], default, $"partition {partition} has not responded yet");
 
     private static async Task LetGoAsync(Task<PartitionRead> read)
     {

@@ -33,37 +33,52 @@ internal sealed class ConsumerGroups : IAsyncDisposable
 
     /// <summary>Registers the peer request handlers. Call before the network starts.</summary>
     public void RegisterWith(PeerServices services) =>
-        services.OnRequest(ClusterChannels.Groups, GroupService.Kind, Service).OnRequest(ClusterChannels.Groups, GroupService.EndWaits, Service);
+        services.OnRequest(ClusterChannels.Groups, GroupService.Kind, Service)
+            .OnRequest(ClusterChannels.Groups, GroupService.EndWaits, Service);
 
     /// <summary>
     /// Consumes records at most once: they are acknowledged before delivery, so cancelling can lose them. Long-polls for up to
     /// <paramref name="wait"/>. A new group starts at the beginning of the topic.
     /// </summary>
-    public ValueTask<GroupRpcResponse> TakeAsync(TopicId topic, CursorName group, int entriesMax, TimeSpan wait, CancellationToken cancellationToken) =>
-        CallAsync(new GroupRpcRequest(GroupVerb.Take, new GroupKey(topic, group)) { EntriesMax = entriesMax, Wait = wait }, cancellationToken);
+    public ValueTask<GroupRpcResponse> TakeAsync(
+        TopicId topic, CursorName group, int entriesMax, TimeSpan wait, CancellationToken cancellationToken) =>
+        CallAsync(
+            new GroupRpcRequest(GroupVerb.Take, new GroupKey(topic, group)) { EntriesMax = entriesMax, Wait = wait }, cancellationToken);
 
     /// <summary>
     /// Consumes records at least once: those not acknowledged within <paramref name="visibility"/> are redelivered before new records.
     /// Long-polls for up to <paramref name="wait"/>. A new group starts at the beginning of the topic.
     /// </summary>
     public ValueTask<GroupRpcResponse> ReceiveAsync(
-        TopicId topic, CursorName group, int entriesMax, TimeSpan visibility, TimeSpan wait, CancellationToken cancellationToken) => CallAsync(
-        new GroupRpcRequest(GroupVerb.Receive, new GroupKey(topic, group)) { EntriesMax = entriesMax, Visibility = visibility, Wait = wait },
-        cancellationToken);
+        TopicId topic, CursorName group, int entriesMax, TimeSpan visibility, TimeSpan wait, CancellationToken cancellationToken) =>
+        CallAsync(
+            new GroupRpcRequest(GroupVerb.Receive, new GroupKey(topic, group))
+            {
+                EntriesMax = entriesMax,
+                Visibility = visibility,
+                Wait = wait,
+            },
+            cancellationToken);
 
     /// <summary>
     /// Durably acknowledges records. A receipt for a record that has since been redelivered is reported as late and ignored.
     /// </summary>
-    public ValueTask<GroupSettlement> AcknowledgeAsync(TopicId topic, CursorName group, ImmutableArray<DeliveryReceipt> receipts, CancellationToken cancellationToken) =>
+    public ValueTask<GroupSettlement> AcknowledgeAsync(
+        TopicId topic, CursorName group, ImmutableArray<DeliveryReceipt> receipts, CancellationToken cancellationToken) =>
         SettleAsync(new GroupRpcRequest(GroupVerb.Acknowledge, new GroupKey(topic, group)) { Receipts = receipts }, cancellationToken);
 
     /// <summary>Releases records for immediate redelivery.</summary>
-    public ValueTask<GroupSettlement> ReleaseAsync(TopicId topic, CursorName group, ImmutableArray<DeliveryReceipt> receipts, CancellationToken cancellationToken) =>
+    public ValueTask<GroupSettlement> ReleaseAsync(
+        TopicId topic, CursorName group, ImmutableArray<DeliveryReceipt> receipts, CancellationToken cancellationToken) =>
         SettleAsync(new GroupRpcRequest(GroupVerb.Release, new GroupKey(topic, group)) { Receipts = receipts }, cancellationToken);
 
     /// <summary>Resets the records' visibility timeout to <paramref name="visibility"/> from now.</summary>
     public ValueTask<GroupSettlement> ExtendAsync(
-        TopicId topic, CursorName group, ImmutableArray<DeliveryReceipt> receipts, TimeSpan visibility, CancellationToken cancellationToken) => SettleAsync(
+        TopicId topic,
+        CursorName group,
+        ImmutableArray<DeliveryReceipt> receipts,
+        TimeSpan visibility,
+        CancellationToken cancellationToken) => SettleAsync(
         new GroupRpcRequest(GroupVerb.Extend, new GroupKey(topic, group)) { Receipts = receipts, Visibility = visibility },
         cancellationToken);
 
@@ -71,17 +86,23 @@ internal sealed class ConsumerGroups : IAsyncDisposable
     /// Sets the group's position in a partition and invalidates its in-flight deliveries. Creates the group if needed. The caller must
     /// check that <paramref name="position"/> is not beyond the committed end.
     /// </summary>
-    public ValueTask<GroupRpcResponse> SeekAsync(PartitionId partition, CursorName group, Offset position, CancellationToken cancellationToken) =>
-        CallAsync(new GroupRpcRequest(GroupVerb.Place, new GroupKey(partition.Topic, group)) { Partition = partition.Number, Position = position }, cancellationToken);
+    public ValueTask<GroupRpcResponse> SeekAsync(
+        PartitionId partition, CursorName group, Offset position, CancellationToken cancellationToken) =>
+        CallAsync(
+            new GroupRpcRequest(
+                GroupVerb.Place, new GroupKey(partition.Topic, group)) { Partition = partition.Number, Position = position },
+            cancellationToken);
 
     /// <summary>
     /// Restores a group's progress: seeks to <paramref name="position"/> and acknowledges the ranges in <paramref name="done"/>. Not
     /// atomic.
     /// </summary>
-    public async ValueTask<GroupRpcResponse> ResumeAsync(PartitionId partition, CursorName group, Offset position, ImmutableArray<OffsetRange> done, CancellationToken cancellationToken)
+    public async ValueTask<GroupRpcResponse> ResumeAsync(
+        PartitionId partition, CursorName group, Offset position, ImmutableArray<OffsetRange> done, CancellationToken cancellationToken)
     {
         GroupRpcResponse change = await SeekAsync(partition, group, position, cancellationToken);
-        IEnumerable<Offset> offsets = done.SelectMany(static range => Enumerable.Range(0, checked((int)range.Count)).Select(index => range.From + index));
+        IEnumerable<Offset> offsets =
+            done.SelectMany(static range => Enumerable.Range(0, checked((int)range.Count)).Select(index => range.From + index));
         foreach (Offset[] some in offsets.Chunk(Limits.GroupReceiptsMax))
         {
             if (change.Fate != CursorStatus.Done)
@@ -89,7 +110,8 @@ internal sealed class ConsumerGroups : IAsyncDisposable
                 break;
             }
 
-            ImmutableArray<DeliveryReceipt> receipts = [.. some.Select(offset => new DeliveryReceipt(partition.Number, offset, DeliveryStamp.Last))];
+            ImmutableArray<DeliveryReceipt> receipts =
+                [.. some.Select(offset => new DeliveryReceipt(partition.Number, offset, DeliveryStamp.Last))];
             GroupSettlement settled = await AcknowledgeAsync(partition.Topic, group, receipts, cancellationToken);
             change = new GroupRpcResponse(settled.Fate, settled.Reason);
         }
@@ -115,9 +137,15 @@ internal sealed class ConsumerGroups : IAsyncDisposable
         }
 
         GroupRpcResponse[] responses = await Task.WhenAll(Enumerable.Range(0, shares).Select(share => CallAsync(
-            new GroupRpcRequest(GroupVerb.List, new GroupKey(topic, default)) { Share = new PartitionNumber(share) }, cancellationToken).AsTask()));
+            new GroupRpcRequest(GroupVerb.List, new GroupKey(topic, default)) { Share = new PartitionNumber(share) }, cancellationToken)
+                .AsTask()));
         int failed = Array.FindIndex(responses, response => response.Fate != CursorStatus.Done);
-        return failed >= 0 ? responses[failed] : GroupRpcResponse.Done with { Names = [.. responses.SelectMany(response => response.Names).OrderBy(name => name.Value, StringComparer.Ordinal)] };
+        return failed >= 0
+            ? responses[failed]
+            : GroupRpcResponse.Done with
+            {
+                Names = [.. responses.SelectMany(response => response.Names).OrderBy(name => name.Value, StringComparer.Ordinal)],
+            };
     }
 
     /// <summary>
@@ -131,7 +159,10 @@ internal sealed class ConsumerGroups : IAsyncDisposable
     private async ValueTask<GroupSettlement> SettleAsync(GroupRpcRequest request, CancellationToken cancellationToken)
     {
         GroupRpcResponse response = await CallAsync(request, cancellationToken);
-        return new GroupSettlement(response.Fate, [.. response.Late.Where(late => late < request.Receipts.Length).Select(late => request.Receipts[late])], response.Reason);
+        return new GroupSettlement(
+            response.Fate,
+            [.. response.Late.Where(late => late < request.Receipts.Length).Select(late => request.Receipts[late])],
+            response.Reason);
     }
 
     private ValueTask<GroupRpcResponse> CallAsync(GroupRpcRequest request, CancellationToken cancellationToken) =>

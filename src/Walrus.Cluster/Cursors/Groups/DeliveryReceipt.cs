@@ -32,7 +32,8 @@ public readonly record struct DeliveryReceipt(PartitionNumber Partition, Offset 
         }
 
         topic = new TopicId(topicId);
-        receipt = new DeliveryReceipt(new PartitionNumber((int)partition), new Offset(offset), new DeliveryStamp(new SegmentNumber((int)segment), number));
+        receipt = new DeliveryReceipt(
+            new PartitionNumber((int)partition), new Offset(offset), new DeliveryStamp(new SegmentNumber((int)segment), number));
         return true;
     }
 

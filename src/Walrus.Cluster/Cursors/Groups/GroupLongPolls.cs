@@ -15,7 +15,8 @@ internal sealed class GroupLongPolls(CoordinatorRoute route)
     public bool AreOver => _areOver;
 
     /// <summary>Forwards a request. Drops its long-poll time if too many long polls are already forwarded.</summary>
-    public async ValueTask<NodeResponse> ForwardAsync(NodeId owner, GroupRpcRequest request, TimeSpan timeout, CancellationToken cancellationToken)
+    public async ValueTask<NodeResponse> ForwardAsync(
+        NodeId owner, GroupRpcRequest request, TimeSpan timeout, CancellationToken cancellationToken)
     {
         bool waits = request.Wait > TimeSpan.Zero;
         if (waits && Interlocked.Increment(ref _forwarded) > Limits.GroupWaitsForwardedMax)
@@ -25,7 +26,8 @@ internal sealed class GroupLongPolls(CoordinatorRoute route)
 
         try
         {
-            return await route.Calls.AskAsync(owner, ClusterChannels.Groups, GroupService.Kind, GroupRequestCodec.Encode(request), timeout, cancellationToken);
+            return await route.Calls.AskAsync(
+                owner, ClusterChannels.Groups, GroupService.Kind, GroupRequestCodec.Encode(request), timeout, cancellationToken);
         }
         finally
         {
@@ -56,6 +58,7 @@ internal sealed class GroupLongPolls(CoordinatorRoute route)
     /// <summary>Ignores the outcome, because the request is repeated periodically.</summary>
     private async Task AskAsync(NodeId owner, CancellationToken cancellationToken)
     {
-        using NodeResponse response = await route.Calls.AskAsync(owner, ClusterChannels.Groups, GroupService.EndWaits, PeerPayload.Empty, Limits.GroupEndWaitsPause, cancellationToken);
+        using NodeResponse response = await route.Calls.AskAsync(
+            owner, ClusterChannels.Groups, GroupService.EndWaits, PeerPayload.Empty, Limits.GroupEndWaitsPause, cancellationToken);
     }
 }

@@ -3,8 +3,8 @@ using System.Collections.Immutable;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// A record of the cursor topic (docs/internals/formats/cursors.md). <paramref name="Segment"/> fences the writer: a record stored in another segment
-/// came from a deposed coordinator and is ignored.
+/// A record of the cursor topic (docs/internals/formats/cursors.md). <paramref name="Segment"/> fences the writer: a record stored in
+/// another segment came from a deposed coordinator and is ignored.
 /// </summary>
 internal abstract record CursorRecord(SegmentNumber Segment);
 

@@ -35,9 +35,13 @@ internal static class CursorRecordCodec
             CursorsPiece piece => writer.Begin(Kind.Piece, record).Number(piece.Snapshot).List(piece.Cursors, Write),
             CursorsEnd end => writer.Begin(Kind.End, record).Number(end.Snapshot).Number(end.Cursors),
             GroupCreated created => writer.Begin(Kind.GroupCreated, record).Write(created.Key).Write(created.Stamp),
-            GroupAcknowledged acknowledged => writer.Begin(Kind.GroupAcknowledged, record).Write(acknowledged.Key).List(acknowledged.Parts, GroupRecordCodec.Write),
+            GroupAcknowledged acknowledged =>
+                writer.Begin(Kind.GroupAcknowledged, record).Write(acknowledged.Key).List(acknowledged.Parts, GroupRecordCodec.Write),
             GroupPlaced placed => writer.Begin(Kind.GroupPlaced, record)
-                .Write(placed.Key).Number(placed.Partition.Value).Write(placed.Stamp).Number(placed.Position.Value).Number(placed.Newest.Value),
+                .Write(placed.Key).Number(placed.Partition.Value)
+                .Write(placed.Stamp)
+                .Number(placed.Position.Value)
+                .Number(placed.Newest.Value),
             GroupDropped dropped => writer.Begin(Kind.GroupDropped, record).Write(dropped.Key),
             GroupsPiece piece => writer.Begin(Kind.GroupsPiece, record).Number(piece.Snapshot).List(piece.Items, GroupRecordCodec.Write),
             _ => throw new ArgumentException($"{record.GetType().Name} has no encoding.", nameof(record)),
@@ -70,11 +74,14 @@ internal static class CursorRecordCodec
             Kind.Placed => new CursorPlaced(segment, ReadPosition(ref reader, hasNewest)),
             Kind.Dropped => new CursorDropped(segment, ReadKey(ref reader)),
             Kind.Begin => new CursorsBegin(segment, reader.Number(), reader.Number(int.MaxValue)),
-            Kind.Piece => new CursorsPiece(segment, reader.Number(), reader.List(int.MaxValue, (ref from) => ReadPosition(ref from, hasNewest))),
+            Kind.Piece =>
+                new CursorsPiece(segment, reader.Number(), reader.List(int.MaxValue, (ref from) => ReadPosition(ref from, hasNewest))),
             Kind.End => new CursorsEnd(segment, reader.Number(), reader.Number(int.MaxValue)),
             Kind.GroupCreated => new GroupCreated(segment, GroupRecordCodec.ReadKey(ref reader), GroupRecordCodec.ReadStamp(ref reader)),
             Kind.GroupAcknowledged => new GroupAcknowledged(
-                segment, GroupRecordCodec.ReadKey(ref reader), reader.List(Limits.TopicPartitionsMax, (ref from) => GroupRecordCodec.ReadPart(ref from, hasNewest))),
+                segment,
+                GroupRecordCodec.ReadKey(ref reader),
+                reader.List(Limits.TopicPartitionsMax, (ref from) => GroupRecordCodec.ReadPart(ref from, hasNewest))),
             Kind.GroupPlaced => new GroupPlaced(
                 segment,
                 GroupRecordCodec.ReadKey(ref reader),
@@ -83,7 +90,8 @@ internal static class CursorRecordCodec
                 new Offset(reader.Number()),
                 ReadNewest(ref reader, hasNewest)),
             Kind.GroupDropped => new GroupDropped(segment, GroupRecordCodec.ReadKey(ref reader)),
-            Kind.GroupsPiece => new GroupsPiece(segment, reader.Number(), reader.List(int.MaxValue, (ref from) => GroupRecordCodec.ReadItem(ref from, hasNewest))),
+            Kind.GroupsPiece => new GroupsPiece(
+                segment, reader.Number(), reader.List(int.MaxValue, (ref from) => GroupRecordCodec.ReadItem(ref from, hasNewest))),
             _ => null,
         };
         return reader.IsAtEnd && segment.Value > 0 ? record : null;
@@ -104,11 +112,13 @@ internal static class CursorRecordCodec
         return name;
     }
 
-    private static MetadataWriter Begin(this MetadataWriter writer, Kind kind, CursorRecord record) => writer.Byte(Version).Byte((byte)kind).Number(record.Segment.Value);
+    private static MetadataWriter Begin(this MetadataWriter writer, Kind kind, CursorRecord record) =>
+        writer.Byte(Version).Byte((byte)kind).Number(record.Segment.Value);
 
     internal static SegmentNumber ReadNewest(ref MetadataReader reader, bool hasNewest) => hasNewest ? reader.ReadSegmentNumber() : default;
 
-    private static MetadataWriter Write(this MetadataWriter writer, CursorPosition cursor) => writer.Write(cursor.Key).Number(cursor.Position.Value).Number(cursor.Newest.Value);
+    private static MetadataWriter Write(this MetadataWriter writer, CursorPosition cursor) =>
+        writer.Write(cursor.Key).Number(cursor.Position.Value).Number(cursor.Newest.Value);
 
     private static CursorPosition ReadPosition(ref MetadataReader reader, bool hasNewest) =>
         new(ReadKey(ref reader), new Offset(reader.Number()), ReadNewest(ref reader, hasNewest));

@@ -14,7 +14,11 @@ internal static class CursorSnapshot
     /// items.
     /// </summary>
     public static IEnumerable<CursorRecord> Records(
-        SegmentNumber segment, long snapshot, IReadOnlyCollection<CursorPosition> cursors, IReadOnlyCollection<GroupItem> groups, int pieceBytes)
+        SegmentNumber segment,
+        long snapshot,
+        IReadOnlyCollection<CursorPosition> cursors,
+        IReadOnlyCollection<GroupItem> groups,
+        int pieceBytes)
     {
         int count = cursors.Count + groups.Count;
         yield return new CursorsBegin(segment, snapshot, count);
@@ -23,7 +27,8 @@ internal static class CursorSnapshot
             yield return new CursorsPiece(segment, snapshot, some);
         }
 
-        foreach (ImmutableArray<GroupItem> items in Pieces(groups, static item => BytesOf(item.Key.Name, item.Part?.Ranges.Length ?? 0), pieceBytes))
+        foreach (ImmutableArray<GroupItem> items in Pieces(
+            groups, static item => BytesOf(item.Key.Name, item.Part?.Ranges.Length ?? 0), pieceBytes))
         {
             yield return new GroupsPiece(segment, snapshot, items);
         }
@@ -31,7 +36,8 @@ internal static class CursorSnapshot
         yield return new CursorsEnd(segment, snapshot, count);
     }
 
-    private static int BytesOf(CursorName name, int ranges) => PositionBytes + Encoding.UTF8.GetByteCount(name.Value) + (ranges * RangeBytes);
+    private static int BytesOf(CursorName name, int ranges) =>
+        PositionBytes + Encoding.UTF8.GetByteCount(name.Value) + (ranges * RangeBytes);
 
     private static IEnumerable<ImmutableArray<T>> Pieces<T>(IEnumerable<T> items, Func<T, int> bytesOf, int pieceBytes)
     {

@@ -37,12 +37,14 @@ internal sealed class CursorTable(bool isWhole) : IPartitionState
     /// <inheritdoc/>
     public void RemoveDeletedTopics(ClusterMetadata metadata)
     {
-        foreach (CursorKey gone in _positions.Keys.Where(key => key.Partition.Topic < metadata.NextTopic && metadata.FindPartition(key.Partition) is null).ToArray())
+        foreach (CursorKey gone in _positions.Keys.Where(
+            key => key.Partition.Topic < metadata.NextTopic && metadata.FindPartition(key.Partition) is null).ToArray())
         {
             _positions.Remove(gone);
         }
 
-        foreach (GroupKey gone in Groups.Keys.Where(group => group.Topic < metadata.NextTopic && metadata.FindTopic(group.Topic) is null).ToArray())
+        foreach (GroupKey gone in Groups.Keys.Where(group => group.Topic < metadata.NextTopic && metadata.FindTopic(group.Topic) is null)
+            .ToArray())
         {
             Groups.Drop(gone);
         }
@@ -50,7 +52,8 @@ internal sealed class CursorTable(bool isWhole) : IPartitionState
 
     /// <inheritdoc/>
     public IEnumerable<byte[]> Snapshot(SegmentNumber segment, long number) =>
-        CursorSnapshot.Records(segment, number, [.. Cursors], [.. Groups.Items], Limits.CursorSnapshotPieceBytes).Select(CursorRecordCodec.Encode);
+        CursorSnapshot.Records(segment, number, [.. Cursors], [.. Groups.Items], Limits.CursorSnapshotPieceBytes)
+            .Select(CursorRecordCodec.Encode);
 
     /// <summary>Applies a record that is stored in <paramref name="segment"/>.</summary>
     public void Apply(SegmentNumber segment, CursorRecord record)

@@ -1,7 +1,8 @@
 namespace Walrus.Cluster;
 
 /// <summary>The dependencies for routing cursor and group requests.</summary>
-internal sealed record CoordinatorRoute(IClusterView View, CursorHost Host, INodeRpcClient Calls, TimeProvider Time, CursorLog Log, CancellationToken Stopping);
+internal sealed record CoordinatorRoute(
+    IClusterView View, CursorHost Host, INodeRpcClient Calls, TimeProvider Time, CursorLog Log, CancellationToken Stopping);
 
 /// <summary>A cursor or native group request, with its retry policy. Each attempt goes through <see cref="CoordinatorRouter"/>.</summary>
 internal abstract class CoordinatorCall<TRequest, TResponse>(CoordinatorRoute route, TRequest question, CancellationToken cancellation)
@@ -64,12 +65,15 @@ internal abstract class CoordinatorCall<TRequest, TResponse>(CoordinatorRoute ro
             switch (result.Outcome)
             {
                 case NodeResponseStatus.Unlinked:
-                    return new RetryReason(state, $"node {owner}, which owns the {TRequest.Noun}, cannot be reached: {result.Reason}", owner);
+                    return new RetryReason(
+                        state, $"node {owner}, which owns the {TRequest.Noun}, cannot be reached: {result.Reason}", owner);
                 case NodeResponseStatus.NotTaken:
                     return new RetryReason(state, $"node {owner}, which owns the {TRequest.Noun}, rejected the request: {result.Reason}");
             }
 
-            answer = result.Outcome == NodeResponseStatus.Lost ? TResponse.Unknown($"no response from node {owner}: {result.Reason}; {Doubt}") : result.Response!;
+            answer = result.Outcome == NodeResponseStatus.Lost
+                ? TResponse.Unknown($"no response from node {owner}: {result.Reason}; {Doubt}")
+                : result.Response!;
         }
         catch (OperationCanceledException)
         {

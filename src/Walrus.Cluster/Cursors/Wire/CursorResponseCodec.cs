@@ -3,8 +3,8 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Encodes cursor coordinator responses (docs/internals/formats/cursors.md): a fixed header, then a record value or an error message. Keys and
-/// headers are omitted.
+/// Encodes cursor coordinator responses (docs/internals/formats/cursors.md): a fixed header, then a record value or an error message. Keys
+/// and headers are omitted.
 /// </summary>
 internal static class CursorResponseCodec
 {
@@ -45,6 +45,8 @@ internal static class CursorResponseCodec
         response = new CursorRpcResponse(fate, (flags & PositionFlag) == 0 ? null : position, entry, reason is "" ? null : reason);
 
         // Fields whose flag is clear must be zero.
-        return !reader.IsFailed && (response.Position is not null || position == default) && (entry is not null || (reason is not null && offset == default && timestamp == default));
+        return !reader.IsFailed
+            && (response.Position is not null || position == default)
+            && (entry is not null || (reason is not null && offset == default && timestamp == default));
     }
 }

@@ -9,13 +9,15 @@ public abstract record SegmentCommand(PartitionId Partition, SegmentNumber Segme
 /// Starts a failover, or takes over an unfinished one, if the segment's epoch is still <paramref name="Expected"/>. Increments the epoch,
 /// with which the coordinator then fences the replicas. The coordinator's incarnation must be registered.
 /// </summary>
-public sealed record BeginSeal(PartitionId Partition, SegmentNumber Segment, SegmentEpoch Expected, NodeIncarnation Coordinator) : SegmentCommand(Partition, Segment);
+public sealed record BeginSeal(PartitionId Partition, SegmentNumber Segment, SegmentEpoch Expected, NodeIncarnation Coordinator)
+    : SegmentCommand(Partition, Segment);
 
 /// <summary>
 /// Atomically fixes a segment's end offset (exclusive) and opens the next segment. In a rollover, the leader proposes this after draining
 /// the segment. In a failover, the seal coordinator does. Any other proposer or epoch is rejected, so the first commit wins.
 /// </summary>
-public sealed record CompleteSeal(PartitionId Partition, SegmentNumber Segment, SegmentEpoch Epoch, NodeIncarnation Proposer, Offset End, SegmentAssignment Next)
+public sealed record CompleteSeal(
+    PartitionId Partition, SegmentNumber Segment, SegmentEpoch Epoch, NodeIncarnation Proposer, Offset End, SegmentAssignment Next)
     : SegmentCommand(Partition, Segment)
 {
     /// <summary>The number of offsets in the segment that have no record.</summary>
@@ -32,13 +34,16 @@ public sealed record CompleteSeal(PartitionId Partition, SegmentNumber Segment, 
 /// Ends a failover by reopening a never-written, single-replica segment under its restarted leader. Restarting an idle broker therefore
 /// creates no empty segments. Proposed by the seal coordinator.
 /// </summary>
-public sealed record ContinueSegment(PartitionId Partition, SegmentNumber Segment, SegmentEpoch Epoch, NodeIncarnation Coordinator, NodeIncarnation Leader) : SegmentCommand(Partition, Segment);
+public sealed record ContinueSegment(
+    PartitionId Partition, SegmentNumber Segment, SegmentEpoch Epoch, NodeIncarnation Coordinator, NodeIncarnation Leader)
+    : SegmentCommand(Partition, Segment);
 
 /// <summary>
 /// Changes a sealed segment's replica set if it is still <paramref name="Expected"/>. New replicas must already have the data, and at least
 /// one old replica must remain. Idempotent.
 /// </summary>
-public sealed record SetReplicas(PartitionId Partition, SegmentNumber Segment, ReplicaSet Expected, ReplicaSet Replicas) : SegmentCommand(Partition, Segment);
+public sealed record SetReplicas(PartitionId Partition, SegmentNumber Segment, ReplicaSet Expected, ReplicaSet Replicas)
+    : SegmentCommand(Partition, Segment);
 
 /// <summary>
 /// Removes a partition's sealed segments up to and including <paramref name="Through"/>. Nodes delete the data only after this commits.
@@ -62,4 +67,5 @@ public readonly record struct PartitionStart(PartitionId Partition, Offset Start
 /// Marks an open segment as accepting idempotent writes. Its leader proposes this after storing the producer snapshot on an ack quorum,
 /// where later leaders recover it (docs/internals/decisions/0010-producer-state.md).
 /// </summary>
-public sealed record MarkSequenced(PartitionId Partition, SegmentNumber Segment, SegmentEpoch Epoch, NodeIncarnation Leader) : SegmentCommand(Partition, Segment);
+public sealed record MarkSequenced(PartitionId Partition, SegmentNumber Segment, SegmentEpoch Epoch, NodeIncarnation Leader)
+    : SegmentCommand(Partition, Segment);

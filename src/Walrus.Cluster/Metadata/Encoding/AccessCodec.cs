@@ -22,9 +22,11 @@ internal static class AccessCodec
         RevokeUser = 6,
     }
 
-    public static MetadataWriter Write(this MetadataWriter into, ChangeAccess command) => into.Number(command.Expected).List(command.Changes, Write);
+    public static MetadataWriter Write(this MetadataWriter into, ChangeAccess command) =>
+        into.Number(command.Expected).List(command.Changes, Write);
 
-    public static ChangeAccess ReadChangeAccess(this ref MetadataReader from) => new(from.Number(), from.List(Limits.AccessChangesMax, ReadChange));
+    public static ChangeAccess ReadChangeAccess(this ref MetadataReader from) =>
+        new(from.Number(), from.List(Limits.AccessChangesMax, ReadChange));
 
     public static void Write(this MetadataWriter into, AccessTable table)
     {
@@ -44,7 +46,11 @@ internal static class AccessCodec
         AccessTable table = AccessTable.Empty with { Mode = (AccessMode)(mode & ~HasRevocations), Version = from.Number() };
         ImmutableArray<User> users = from.List(Limits.UsersMax, ReadUser);
         ImmutableArray<Grant> grants = from.List(Limits.GrantsMax, ReadGrant);
-        table = table with { Users = table.Users.SetItems(users.Select(static user => KeyValuePair.Create(user.Name, user))), Grants = table.Grants.Union(grants) };
+        table = table with
+        {
+            Users = table.Users.SetItems(users.Select(static user => KeyValuePair.Create(user.Name, user))),
+            Grants = table.Grants.Union(grants),
+        };
         if ((mode & HasRevocations) != 0)
         {
             ImmutableArray<KeyValuePair<string, long>> revocations =
@@ -101,7 +107,11 @@ internal static class AccessCodec
         .Blob(credential.ServerKey.AsSpan());
 
     private static ScramCredential ReadCredential(ref MetadataReader from) => new(
-        (ScramMechanism)from.Byte(), from.Number(Limits.PasswordIterationsMax), [.. from.Blob(Limits.SaltBytesMax)], [.. from.Blob(KeyBytesMax)], [.. from.Blob(KeyBytesMax)]);
+        (ScramMechanism)from.Byte(),
+        from.Number(Limits.PasswordIterationsMax),
+        [.. from.Blob(Limits.SaltBytesMax)],
+        [.. from.Blob(KeyBytesMax)],
+        [.. from.Blob(KeyBytesMax)]);
 
     private static MetadataWriter Write(this MetadataWriter into, Grant grant) => into
         .Name(grant.User)

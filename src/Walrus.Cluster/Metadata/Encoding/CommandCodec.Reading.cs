@@ -9,7 +9,8 @@ public static partial class CommandCodec
     {
         CommandKind.BootstrapCluster => ReadFound(version, ref from),
         CommandKind.RaiseLevel => new RaiseLevel(from.ReadLevel(), from.Guid()),
-        CommandKind.SetClusterConfiguration => new SetClusterConfiguration(new ConfigurationVersion(from.Number()), new ClusterConfiguration(from.ReadSettings())),
+        CommandKind.SetClusterConfiguration =>
+            new SetClusterConfiguration(new ConfigurationVersion(from.Number()), new ClusterConfiguration(from.ReadSettings())),
         CommandKind.ChangeAccess => from.ReadChangeAccess(),
         CommandKind.RegisterNode => ReadRegister(ref from),
         CommandKind.ActivateNode => new ActivateNode(from.ReadNodeIncarnation()),
@@ -21,15 +22,25 @@ public static partial class CommandCodec
         CommandKind.ReserveProducers => new ReserveProducers(from.Number(Limits.ProducerIdBlock)),
         CommandKind.CreateTopic => ReadCreate(version, ref from),
         CommandKind.DeleteTopic => new DeleteTopic(new TopicId(from.Number())),
-        CommandKind.ConfigureTopic => new ConfigureTopic(new TopicId(from.Number()), new ConfigurationVersion(from.Number()), from.ReadConfiguration()),
-        CommandKind.AddPartitions => new AddPartitions(new TopicId(from.Number()), from.Number(Limits.TopicPartitionsMax), ReadAssignments(ref from)),
-        CommandKind.BeginSeal => new BeginSeal(from.ReadPartitionId(), from.ReadSegmentNumber(), new SegmentEpoch(from.Number()), from.ReadNodeIncarnation()),
+        CommandKind.ConfigureTopic =>
+            new ConfigureTopic(new TopicId(from.Number()), new ConfigurationVersion(from.Number()), from.ReadConfiguration()),
+        CommandKind.AddPartitions =>
+            new AddPartitions(new TopicId(from.Number()), from.Number(Limits.TopicPartitionsMax), ReadAssignments(ref from)),
+        CommandKind.BeginSeal =>
+            new BeginSeal(from.ReadPartitionId(), from.ReadSegmentNumber(), new SegmentEpoch(from.Number()), from.ReadNodeIncarnation()),
         CommandKind.CompleteSeal => ReadComplete(version, ref from),
-        CommandKind.SetReplicas => new SetReplicas(from.ReadPartitionId(), from.ReadSegmentNumber(), from.ReadReplicas(), from.ReadReplicas()),
+        CommandKind.SetReplicas =>
+            new SetReplicas(from.ReadPartitionId(), from.ReadSegmentNumber(), from.ReadReplicas(), from.ReadReplicas()),
         CommandKind.TrimSegments => new TrimSegments(from.ReadPartitionId(), from.ReadSegmentNumber()),
         CommandKind.AdvanceStarts => ReadAdvance(ref from),
-        CommandKind.MarkSequenced => new MarkSequenced(from.ReadPartitionId(), from.ReadSegmentNumber(), new SegmentEpoch(from.Number()), from.ReadNodeIncarnation()),
-        CommandKind.ContinueSegment => new ContinueSegment(from.ReadPartitionId(), from.ReadSegmentNumber(), new SegmentEpoch(from.Number()), from.ReadNodeIncarnation(), from.ReadNodeIncarnation()),
+        CommandKind.MarkSequenced => new MarkSequenced(
+            from.ReadPartitionId(), from.ReadSegmentNumber(), new SegmentEpoch(from.Number()), from.ReadNodeIncarnation()),
+        CommandKind.ContinueSegment => new ContinueSegment(
+            from.ReadPartitionId(),
+            from.ReadSegmentNumber(),
+            new SegmentEpoch(from.Number()),
+            from.ReadNodeIncarnation(),
+            from.ReadNodeIncarnation()),
         _ => null,
     };
 
@@ -62,14 +73,23 @@ public static partial class CommandCodec
             Partitions = ReadAssignments(ref from),
         };
         from.Require(version < Third || !create.Partitions.IsEmpty); // Without start offsets, the canonical form is an older version.
-        return version < Third ? create : create with { Starts = from.Items(create.Partitions.Length, static (ref from) => new Offset(from.Number())) };
+        return version < Third
+            ? create
+            : create with { Starts = from.Items(create.Partitions.Length, static (ref from) => new Offset(from.Number())) };
     }
 
-    private static ImmutableArray<SegmentAssignment> ReadAssignments(ref MetadataReader from) => from.List(Limits.TopicPartitionsMax, PartsCodec.ReadAssignment);
+    private static ImmutableArray<SegmentAssignment> ReadAssignments(ref MetadataReader from) =>
+        from.List(Limits.TopicPartitionsMax, PartsCodec.ReadAssignment);
 
     private static CompleteSeal ReadComplete(byte version, ref MetadataReader from)
     {
-        CompleteSeal complete = new(from.ReadPartitionId(), from.ReadSegmentNumber(), new SegmentEpoch(from.Number()), from.ReadNodeIncarnation(), new Offset(from.Number()), from.ReadAssignment());
+        CompleteSeal complete = new(
+            from.ReadPartitionId(),
+            from.ReadSegmentNumber(),
+            new SegmentEpoch(from.Number()),
+            from.ReadNodeIncarnation(),
+            new Offset(from.Number()),
+            from.ReadAssignment());
         if (version == First)
         {
             return complete;
@@ -84,7 +104,8 @@ public static partial class CommandCodec
 
     private static AdvanceStarts ReadAdvance(ref MetadataReader from)
     {
-        ImmutableArray<PartitionStart> starts = from.List(Limits.StartsAtOnceMax, static (ref from) => new PartitionStart(from.ReadPartitionId(), new Offset(from.Number())));
+        ImmutableArray<PartitionStart> starts =
+            from.List(Limits.StartsAtOnceMax, static (ref from) => new PartitionStart(from.ReadPartitionId(), new Offset(from.Number())));
         return from.Checked(new AdvanceStarts(starts), starts.AscendBy(static start => start.Partition));
     }
 }

@@ -7,7 +7,8 @@ public static partial class CommandCodec
     {
         BootstrapCluster found => WriteFound(found, into),
         RaiseLevel raise => into.Begin(CommandKind.RaiseLevel).Number(raise.Level.Value).Guid(raise.Seed),
-        SetClusterConfiguration set => into.Begin(CommandKind.SetClusterConfiguration).Number(set.Expected.Value).Write(set.Configuration.TopicDefaults),
+        SetClusterConfiguration set =>
+            into.Begin(CommandKind.SetClusterConfiguration).Number(set.Expected.Value).Write(set.Configuration.TopicDefaults),
         ChangeAccess change => into.Begin(CommandKind.ChangeAccess).Write(change),
         RegisterNode register => WriteRegister(register, into),
         ActivateNode activate => into.Begin(CommandKind.ActivateNode).Write(activate.Life),
@@ -19,15 +20,21 @@ public static partial class CommandCodec
         ReserveProducers reserve => into.Begin(CommandKind.ReserveProducers).Number(reserve.Count),
         CreateTopic create => WriteCreate(create, into),
         DeleteTopic delete => into.Begin(CommandKind.DeleteTopic).Number(delete.Topic.Value),
-        ConfigureTopic configure => into.Begin(CommandKind.ConfigureTopic).Number(configure.Topic.Value).Number(configure.Expected.Value).Write(configure.Configuration),
-        AddPartitions add => into.Begin(CommandKind.AddPartitions).Number(add.Topic.Value).Number(add.Present).List(add.Partitions, PartsCodec.Write),
+        ConfigureTopic configure => into.Begin(CommandKind.ConfigureTopic)
+            .Number(configure.Topic.Value)
+            .Number(configure.Expected.Value)
+            .Write(configure.Configuration),
+        AddPartitions add =>
+            into.Begin(CommandKind.AddPartitions).Number(add.Topic.Value).Number(add.Present).List(add.Partitions, PartsCodec.Write),
         BeginSeal begin => into.Begin(CommandKind.BeginSeal, begin).Number(begin.Expected.Value).Write(begin.Coordinator),
         CompleteSeal complete => WriteComplete(complete, into),
         SetReplicas set => into.Begin(CommandKind.SetReplicas, set).Write(set.Expected).Write(set.Replicas),
         TrimSegments trim => into.Begin(CommandKind.TrimSegments).Write(trim.Partition).Number(trim.Through.Value),
-        AdvanceStarts advance => into.Begin(CommandKind.AdvanceStarts).List(advance.Starts, static (into, start) => into.Write(start.Partition).Number(start.Start.Value)),
+        AdvanceStarts advance => into.Begin(CommandKind.AdvanceStarts)
+            .List(advance.Starts, static (into, start) => into.Write(start.Partition).Number(start.Start.Value)),
         MarkSequenced mark => into.Begin(CommandKind.MarkSequenced, mark).Number(mark.Epoch.Value).Write(mark.Leader),
-        ContinueSegment next => into.Begin(CommandKind.ContinueSegment, next).Number(next.Epoch.Value).Write(next.Coordinator).Write(next.Leader),
+        ContinueSegment next =>
+            into.Begin(CommandKind.ContinueSegment, next).Number(next.Epoch.Value).Write(next.Coordinator).Write(next.Leader),
         _ => throw new ArgumentException($"{command.GetType().Name} has no encoding.", nameof(command)),
     };
 
@@ -82,7 +89,8 @@ public static partial class CommandCodec
         return complete.Spare is { } spare ? into.Number(spare.Value) : into;
     }
 
-    private static MetadataWriter Begin(this MetadataWriter into, CommandKind kind, byte version = First) => into.Byte((byte)kind).Byte(version);
+    private static MetadataWriter Begin(this MetadataWriter into, CommandKind kind, byte version = First) =>
+        into.Byte((byte)kind).Byte(version);
 
     private static MetadataWriter Begin(this MetadataWriter into, CommandKind kind, SegmentCommand command, byte version = First) =>
         into.Begin(kind, version).Write(command.Partition).Number(command.Segment.Value);

@@ -37,10 +37,13 @@ public static class CommandLevels
     /// True if the encoded command raises the format level. Level 0 builds would skip it, so it must be a Raft barrier entry.
     /// </summary>
     public static bool IsBarrier(ReadOnlySpan<byte> command) =>
-        command.Length > 1 && ((CommandKind)command[0] == CommandKind.RaiseLevel || ((CommandKind)command[0] == CommandKind.BootstrapCluster && command[1] > 1));
+        command.Length > 1
+        && ((CommandKind)command[0] == CommandKind.RaiseLevel
+            || ((CommandKind)command[0] == CommandKind.BootstrapCluster && command[1] > 1));
 
     private static bool Keeps(MetadataCommand command) =>
-        (command is CreateTopic create && create.Configuration.Kept != ExtraTopicSettings.None) || (command is ConfigureTopic configure && configure.Configuration.Kept != ExtraTopicSettings.None);
+        (command is CreateTopic create && create.Configuration.Kept != ExtraTopicSettings.None)
+        || (command is ConfigureTopic configure && configure.Configuration.Kept != ExtraTopicSettings.None);
 
     /// <summary>True if level 0 builds would reject the topic name or treat it as internal.</summary>
     private static bool HasNewName(MetadataCommand command) =>
@@ -59,7 +62,8 @@ public static class CommandLevels
     /// <summary>Drops the optional level 1 fields. Returns null if there are none, or if the command needs level 1.</summary>
     private static MetadataCommand? WithoutFacts(MetadataCommand command) => command switch
     {
-        CreateTopic { Starts.IsEmpty: true } create when create.Uuid != TopicUuid.None && !Keeps(create) && !HasNewName(create) => create with { Uuid = TopicUuid.None },
+        CreateTopic { Starts.IsEmpty: true } create when create.Uuid != TopicUuid.None && !Keeps(create) && !HasNewName(create) =>
+            create with { Uuid = TopicUuid.None },
         CompleteSeal { Holes: 0, Spare: null, Facts.IsUnknown: false } complete => complete with { Facts = SealedSegmentStats.Unknown },
         _ => null,
     };

@@ -28,7 +28,11 @@ internal static class ConfigurationCodec
     {
         TopicConfiguration all = from.ReadConfiguration();
         from.Require(all.InheritedRetention == RetentionLimits.None);
-        return all is { ReplicationFactor: { } copies, Acks: { } acks, SegmentEntriesMax: { } entries, SegmentBytesMax: { } bytes, Retention: { } retention }
+        return all is
+        {
+            ReplicationFactor: { } copies, Acks: { } acks, SegmentEntriesMax: { } entries, SegmentBytesMax: { } bytes,
+            Retention: { } retention,
+        }
             ? new TopicSettings(copies, acks, entries, bytes, retention)
             : from.Checked(TopicSettings.Default, isSound: false);
     }
@@ -97,7 +101,8 @@ internal static class ConfigurationCodec
     private static RetentionBounds ReadRetention(this ref MetadataReader from)
     {
         byte bounds = from.Byte(AllBounds);
-        return new RetentionBounds((bounds & HasAge) != 0 ? from.ReadAge() : null, (bounds & HasRetentionBytes) != 0 ? from.Number() : null);
+        return new RetentionBounds(
+            (bounds & HasAge) != 0 ? from.ReadAge() : null, (bounds & HasRetentionBytes) != 0 ? from.Number() : null);
     }
 
     private static TimeSpan ReadAge(this ref MetadataReader from)

@@ -3,7 +3,9 @@ using System.Text;
 
 namespace Walrus.Cluster;
 
-/// <summary>A fluent writer for the canonical field encoding of docs/internals/formats/metadata.md. Equal values produce equal bytes.</summary>
+/// <summary>
+/// A fluent writer for the canonical field encoding of docs/internals/formats/metadata.md. Equal values produce equal bytes.
+/// </summary>
 internal readonly ref struct MetadataWriter(IBufferWriter<byte> into)
 {
     private const int NumberBytesMax = 9;

@@ -6,9 +6,11 @@ namespace Walrus.Cluster;
 /// <summary>Encodes the field types that commands, results and snapshots share.</summary>
 internal static class PartsCodec
 {
-    public static MetadataWriter Write(this MetadataWriter into, NodeIncarnation life) => into.Number(life.Node.Value).Number(life.Incarnation.Value);
+    public static MetadataWriter Write(this MetadataWriter into, NodeIncarnation life) =>
+        into.Number(life.Node.Value).Number(life.Incarnation.Value);
 
-    public static NodeIncarnation ReadNodeIncarnation(this ref MetadataReader from) => new(new NodeId(from.Number()), new Incarnation(from.Number()));
+    public static NodeIncarnation ReadNodeIncarnation(this ref MetadataReader from) =>
+        new(new NodeId(from.Number()), new Incarnation(from.Number()));
 
     /// <summary>Reads a format level above 0. Level 0 is implied by encodings without this field.</summary>
     public static FormatLevel ReadLevel(this ref MetadataReader from)
@@ -19,7 +21,8 @@ internal static class PartsCodec
 
     public static MetadataWriter Write(this MetadataWriter into, PartitionId id) => into.Number(id.Topic.Value).Number(id.Number.Value);
 
-    public static PartitionId ReadPartitionId(this ref MetadataReader from) => new(new TopicId(from.Number()), new PartitionNumber(from.Number(int.MaxValue)));
+    public static PartitionId ReadPartitionId(this ref MetadataReader from) =>
+        new(new TopicId(from.Number()), new PartitionNumber(from.Number(int.MaxValue)));
 
     public static SegmentNumber ReadSegmentNumber(this ref MetadataReader from) => new(from.Number(Limits.SegmentNumberMax));
 
@@ -70,7 +73,8 @@ internal static class PartsCodec
         return from.Checked(uuid, uuid.Value == value);
     }
 
-    public static MetadataWriter Write(this MetadataWriter into, ReplicaSet replicas) => into.List(replicas.Nodes, static (into, node) => into.Number(node.Value));
+    public static MetadataWriter Write(this MetadataWriter into, ReplicaSet replicas) =>
+        into.List(replicas.Nodes, static (into, node) => into.Number(node.Value));
 
     /// <summary>Reads a replica set. If it is invalid or unsorted, fails the reader and returns a placeholder.</summary>
     public static ReplicaSet ReadReplicas(this ref MetadataReader from)
@@ -79,7 +83,8 @@ internal static class PartsCodec
         return ReplicaSet.TryOfSorted(nodes) ?? from.Checked(ReplicaSet.Of(new NodeId(1)), isSound: false);
     }
 
-    public static MetadataWriter Write(this MetadataWriter into, SegmentAssignment assignment) => into.Write(assignment.Leader).Write(assignment.Replicas);
+    public static MetadataWriter Write(this MetadataWriter into, SegmentAssignment assignment) =>
+        into.Write(assignment.Leader).Write(assignment.Replicas);
 
     public static SegmentAssignment ReadAssignment(this ref MetadataReader from) => new(from.ReadNodeIncarnation(), from.ReadReplicas());
 }

@@ -86,7 +86,8 @@ internal static class SegmentRecordCodec
             && (flags & HasHoles) != 0 == (holes > 0)
             && (flags & HasFacts) != 0 != facts.IsUnknown
             && replicas is not null && places == OnNodes != replicas.Equals(before?.Replicas)
-            && length <= Limits.MetadataNumberMax - start.Value - gap && serial.Value <= Limits.MetadataNumberMax && epoch.Value <= Limits.MetadataNumberMax;
+            && length <= Limits.MetadataNumberMax - start.Value - gap && serial.Value <= Limits.MetadataNumberMax
+            && epoch.Value <= Limits.MetadataNumberMax;
         from.Require(isSound);
         return from.IsBroken ? null : new SegmentMetadata
         {
@@ -138,10 +139,12 @@ internal static class SegmentRecordCodec
     }
 
     /// <summary>The offset gap after the previous segment. Nonzero only if a failover sealed it below the log start offset.</summary>
-    private static long GapOf(SegmentMetadata segment, SegmentMetadata? before) => before is null ? 0 : segment.Base - before.SealedEnd!.Value;
+    private static long GapOf(SegmentMetadata segment, SegmentMetadata? before) =>
+        before is null ? 0 : segment.Base - before.SealedEnd!.Value;
 
     /// <summary>The default leader epoch: the previous epoch plus one, or the segment number for the first segment.</summary>
-    private static LeaderEpoch UsualEpoch(SegmentNumber number, SegmentMetadata? before) => before?.LeaderEpoch.Next ?? new LeaderEpoch(number.Value);
+    private static LeaderEpoch UsualEpoch(SegmentNumber number, SegmentMetadata? before) =>
+        before?.LeaderEpoch.Next ?? new LeaderEpoch(number.Value);
 
     private static EntryTimestamp LastOf(SegmentMetadata? segment) => segment?.Facts.Times?.Last ?? default;
 }

@@ -6,7 +6,8 @@ namespace Walrus.Cluster;
 /// <content>Decoding.</content>
 public static partial class SnapshotCodec
 {
-    private static bool ReadMagic(ref MetadataReader from) => (from.Byte() | (from.Byte() << 8) | (from.Byte() << 16) | (from.Byte() << 24)) == Magic;
+    private static bool ReadMagic(ref MetadataReader from) =>
+        (from.Byte() | (from.Byte() << 8) | (from.Byte() << 16) | (from.Byte() << 24)) == Magic;
 
     private static ClusterMetadata? Read(ref MetadataReader from)
     {
@@ -66,7 +67,8 @@ public static partial class SnapshotCodec
     {
         LeaderEpoch floor = new(from.Number(FirstEpochs.EpochMax));
         ImmutableArray<KeyValuePair<string, LeaderEpoch>> deleted = from.List(
-            FirstEpochs.NamesMax, static (ref from) => KeyValuePair.Create(from.Name(), new LeaderEpoch(from.Number(FirstEpochs.EpochMax))));
+            FirstEpochs.NamesMax,
+            static (ref from) => KeyValuePair.Create(from.Name(), new LeaderEpoch(from.Number(FirstEpochs.EpochMax))));
         FirstEpochs epochs = new(floor, FirstEpochs.Initial.Deleted.SetItems(deleted));
         bool isCanonical = epochs.Deleted.SequenceEqual(deleted);
         return from.Checked(epochs, isCanonical && floor >= LeaderEpoch.First && deleted.All(item => item.Value >= floor));
@@ -112,7 +114,10 @@ public static partial class SnapshotCodec
         int count = from.Count(Limits.ClusterSegmentsMax);
         from.Require(count > 0 && number.Value + (long)count <= Limits.SegmentNumberMax + 1L);
         List<SegmentMetadata> segments = new(count);
-        while (segments.Count < count && (version == First ? from.ReadSegment(number, start) : from.ReadRecord(number, start, segments.LastOrDefault())) is { } segment)
+        while (segments.Count < count
+            && (version == First
+                ? from.ReadSegment(number, start)
+                : from.ReadRecord(number, start, segments.LastOrDefault())) is { } segment)
         {
             // Intern replica sets, because thousands of segments share a few.
             _ = sets.TryAdd(segment.Replicas, segment.Replicas);

@@ -46,7 +46,8 @@ public sealed record TopicConfigured(TopicId Topic, ConfigurationVersion Version
 public sealed record SegmentOpened(PartitionId Partition, SegmentMetadata Segment) : MetadataEvent;
 
 /// <summary>A failover started in a new epoch, superseding the leader and earlier seal coordinators.</summary>
-public sealed record SealBegan(PartitionId Partition, SegmentNumber Segment, SegmentEpoch Epoch, NodeIncarnation Coordinator) : MetadataEvent;
+public sealed record SealBegan(PartitionId Partition, SegmentNumber Segment, SegmentEpoch Epoch, NodeIncarnation Coordinator)
+    : MetadataEvent;
 
 /// <summary>A segment was sealed. <paramref name="IsClean"/> is true for a rollover and false for a failover.</summary>
 public sealed record SegmentSealed(PartitionId Partition, SegmentMetadata Segment, bool IsClean) : MetadataEvent;

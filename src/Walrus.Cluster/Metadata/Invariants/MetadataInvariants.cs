@@ -27,14 +27,18 @@ public static class MetadataInvariants
     private static void CheckNodes(ClusterMetadata state, ImmutableArray<string>.Builder found)
     {
         bool isFounded = state.Cluster != ClusterId.None;
-        if ((!isFounded && (state.Nodes.Count > 0 || state.Topics.Count > 0)) || state.ConfigurationVersion.Value < 1 || state.Level > FormatLevel.Newest || !state.Configuration.TopicDefaults.IsValid)
+        if ((!isFounded && (state.Nodes.Count > 0 || state.Topics.Count > 0))
+            || state.ConfigurationVersion.Value < 1
+            || state.Level > FormatLevel.Newest
+            || !state.Configuration.TopicDefaults.IsValid)
         {
             found.Add("DomainConsistency: the cluster's own fields");
         }
 
         foreach ((NodeId id, NodeMetadata node) in state.Nodes)
         {
-            if (node.Id != id || id.Value < 1 || id >= state.NextNode || id.Value > Limits.NodeIdMax || node.StoreNumber is < 0 or > Limits.NodeStoresMax || node.Incarnation.Value < 1 || node.Store.Value == Guid.Empty)
+            if (node.Id != id || id.Value < 1 || id >= state.NextNode || id.Value > Limits.NodeIdMax
+                || node.StoreNumber is < 0 or > Limits.NodeStoresMax || node.Incarnation.Value < 1 || node.Store.Value == Guid.Empty)
             {
                 found.Add($"DomainConsistency: node {id}");
             }
@@ -44,8 +48,10 @@ public static class MetadataInvariants
     private static void CheckAccess(ClusterMetadata state, ImmutableArray<string>.Builder found)
     {
         AccessTable access = state.Access;
-        bool isSound = access.Mode is AccessMode.Open or AccessMode.Required && access.Users.All(user => user.Key == user.Value.Name && user.Value.IsValid) && access.Grants.All(grant => grant.IsValid)
-            && access.Users.Count <= Limits.UsersMax && access.Grants.Count <= Limits.GrantsMax && (access.Mode == AccessMode.Open || access.HasAdministrator);
+        bool isSound = access.Mode is AccessMode.Open or AccessMode.Required
+            && access.Users.All(user => user.Key == user.Value.Name && user.Value.IsValid) && access.Grants.All(grant => grant.IsValid)
+            && access.Users.Count <= Limits.UsersMax && access.Grants.Count <= Limits.GrantsMax
+            && (access.Mode == AccessMode.Open || access.HasAdministrator);
         if (!isSound || (state.Level == FormatLevel.First && access != AccessTable.Empty))
         {
             found.Add("DomainConsistency: users and grants");
@@ -57,7 +63,8 @@ public static class MetadataInvariants
         foreach ((TopicId id, TopicMetadata topic) in state.Topics)
         {
             bool isListed = state.TopicIds.TryGetValue(topic.Name, out TopicId listed) && listed == id;
-            bool isSound = isListed && topic.Id == id && id >= TopicId.First && id < state.NextTopic && topic.ConfigurationVersion.Value >= 1
+            bool isSound = isListed && topic.Id == id && id >= TopicId.First && id < state.NextTopic
+                && topic.ConfigurationVersion.Value >= 1
                 && topic.Configuration.IsValid && topic.Partitions.Length is > 0 and <= Limits.TopicPartitionsMax;
             if (!isSound)
             {
@@ -79,9 +86,13 @@ public static class MetadataInvariants
 
     private static void CheckChain(ClusterMetadata state, PartitionId id, PartitionMetadata partition, ImmutableArray<string>.Builder found)
     {
-        if (partition.Trimmed < 0 || partition.Start.Value > Limits.MetadataNumberMax || partition.Tidied().First.Number != partition.First.Number)
+        if (partition.Trimmed < 0
+            || partition.Start.Value > Limits.MetadataNumberMax
+            || partition.Tidied().First.Number != partition.First.Number)
         {
-            found.Add($"NothingBelowStart: {id} begins at {partition.Start}, and still has segment {partition.First.Number} from {partition.First.Base} to {partition.First.SealedEnd}");
+            found.Add(
+                $"NothingBelowStart: {id} begins at {partition.Start}, "
+                    + $"and still has segment {partition.First.Number} from {partition.First.Base} to {partition.First.SealedEnd}");
         }
 
         if (state.Level == FormatLevel.First && partition.Trimmed > 0)
@@ -113,7 +124,8 @@ public static class MetadataInvariants
                 found.Add($"NoWritesPastOpenSegment: {id} has segment {segment.Number} after {before.Number}, which is not sealed");
             }
 
-            if (segment.Number != before.Number.Next || (segment.Base != before.SealedEnd && !(before.SealedEnd < segment.Base && segment.Base <= partition.Start)))
+            if (segment.Number != before.Number.Next
+                || (segment.Base != before.SealedEnd && !(before.SealedEnd < segment.Base && segment.Base <= partition.Start)))
             {
                 found.Add($"SequentialChain: {id} segment {segment.Number} from {segment.Base} does not follow on {before.Number}");
             }
@@ -125,7 +137,9 @@ public static class MetadataInvariants
 
             if (segment.LeaderEpoch < before.LeaderEpoch || (state.Level > FormatLevel.First && segment.Serial <= before.Serial))
             {
-                found.Add($"EpochsNeverDecrease: {id} segment {segment.Number} has leader epoch {segment.LeaderEpoch} after {before.LeaderEpoch}, and serial {segment.Serial} after {before.Serial}");
+                found.Add(
+                    $"EpochsNeverDecrease: {id} segment {segment.Number} has leader epoch {segment.LeaderEpoch} after "
+                        + $"{before.LeaderEpoch}, and serial {segment.Serial} after {before.Serial}");
             }
 
             before = segment;
@@ -139,13 +153,17 @@ public static class MetadataInvariants
 
     /// <summary>True if the segment has exactly the fields that the format level can store.</summary>
     private static bool IsOfLevel(ClusterMetadata state, SegmentMetadata segment) => state.Level == FormatLevel.First
-        ? segment.Serial == SegmentSerial.None && segment.LeaderEpoch.Value == segment.Number.Value && segment.Holes == 0 && segment.Facts.IsUnknown
+        ? segment.Serial == SegmentSerial.None
+            && segment.LeaderEpoch.Value == segment.Number.Value
+            && segment.Holes == 0
+            && segment.Facts.IsUnknown
         : segment.Serial >= SegmentSerial.First && segment.Serial < state.NextSerial;
 
     /// <summary>Validates a segment's numbers and node references. An unsealed segment's leader must be one of its replicas.</summary>
     private static bool IsKnown(ClusterMetadata state, SegmentMetadata segment) =>
         segment.Number.Value >= 1 && segment.Epoch.Value >= 1 && segment.SealedLength >= 0
-        && segment.LeaderEpoch >= LeaderEpoch.First && segment.Facts.IsValid && (segment.Holes == 0 || (segment.Holes > 0 && segment.Holes < segment.SealedLength))
+        && segment.LeaderEpoch >= LeaderEpoch.First && segment.Facts.IsValid
+        && (segment.Holes == 0 || (segment.Holes > 0 && segment.Holes < segment.SealedLength))
         && (segment.IsSealed || (segment.SealedLength == 0 && segment.Facts.IsUnknown && segment.Replicas.Contains(segment.Leader.Node)))
         && segment.Coordinator.IsNone == (segment.Status != SegmentStatus.Sealing)
         && IsKnownIncarnation(state, segment.Leader)

@@ -15,12 +15,15 @@ public static class MetadataErrorTexts
         MetadataError.InvalidConfiguration => "the configuration has a value outside its range",
         MetadataError.ConfigurationChanged => $"the configuration was changed meanwhile and is at version {result.Version}",
         MetadataError.InvalidValue => "a value is outside its range",
-        MetadataError.LevelTooLow => "the cluster may hold this only after its level was raised; upgrade all nodes, then raise the format level with `walrus-cli cluster level`",
+        MetadataError.LevelTooLow => "the cluster may hold this only after its level was raised; upgrade all nodes, "
+            + "then raise the format level with `walrus-cli cluster level`",
         MetadataError.AccessChanged => "users and grants were changed concurrently; try again",
-        MetadataError.NoAdministrator => "clients have to log in, and no administrator would be left; create another one first: `walrus-cli users create NAME --role admin`",
+        MetadataError.NoAdministrator => "clients have to log in, and no administrator would be left; create another one first: "
+            + "`walrus-cli users create NAME --role admin`",
         MetadataError.TooManyGrants => $"the cluster has {Limits.UsersMax} users or {Limits.GrantsMax} grants already",
         MetadataError.UnknownNode => $"node {result.Node.Node} is not known",
-        MetadataError.NodeRemoved => $"node {result.Node.Node} was removed from the cluster; a node that comes back needs a new id and an empty data directory",
+        MetadataError.NodeRemoved =>
+            $"node {result.Node.Node} was removed from the cluster; a node that comes back needs a new id and an empty data directory",
         MetadataError.NodeNotActive => $"node {result.Node.Node} has not joined completely yet",
         MetadataError.StaleIncarnation => $"node {result.Node.Node} is registered with incarnation {result.Node.Incarnation}",
         MetadataError.NodeIdTaken => $"node id {result.Node.Node} belongs to another data directory; give each node an id of its own",

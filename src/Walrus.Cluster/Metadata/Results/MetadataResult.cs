@@ -41,5 +41,6 @@ public sealed record MetadataResult(MetadataOutcome Outcome)
     public bool IsSuccess => Outcome != MetadataOutcome.Refused;
 
     /// <summary>Creates a rejection.</summary>
-    internal static MetadataResult Refuse(MetadataError refusal, NodeIncarnation node = default) => new(MetadataOutcome.Refused) { Refusal = refusal, Node = node };
+    internal static MetadataResult Refuse(MetadataError refusal, NodeIncarnation node = default) =>
+        new(MetadataOutcome.Refused) { Refusal = refusal, Node = node };
 }

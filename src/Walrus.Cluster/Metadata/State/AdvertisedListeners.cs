@@ -28,7 +28,8 @@ public sealed record AdvertisedListeners(ImmutableArray<AdvertisedListener> Item
         name.Length is > 0 and <= NameCharsMax && name.All(static c => c is (>= 'a' and <= 'z') or (>= '0' and <= '9') or '-' or '_');
 
     /// <summary>The address of a listener, or null if the node has no listener of that name.</summary>
-    public NodeAddress? Find(string name) => Items.FirstOrDefault(item => item.Name == name) is { Name: not null } found ? found.Address : null;
+    public NodeAddress? Find(string name) =>
+        Items.FirstOrDefault(item => item.Name == name) is { Name: not null } found ? found.Address : null;
 
     /// <inheritdoc/>
     public bool Equals(AdvertisedListeners? other) => other is not null && Items.SequenceEqual(other.Items);

@@ -36,7 +36,8 @@ public sealed record ClusterMetadata
     public ConfigurationVersion ConfigurationVersion { get; init; } = ConfigurationVersion.First;
 
     /// <summary>All topics, internal ones included, in the order of their ids.</summary>
-    public ImmutableSortedDictionary<TopicId, TopicMetadata> Topics { get; init; } = ImmutableSortedDictionary<TopicId, TopicMetadata>.Empty;
+    public ImmutableSortedDictionary<TopicId, TopicMetadata> Topics { get; init; } =
+        ImmutableSortedDictionary<TopicId, TopicMetadata>.Empty;
 
     /// <summary>The ids of all topics by name.</summary>
     public ImmutableDictionary<TopicName, TopicId> TopicIds { get; init; } = ImmutableDictionary<TopicName, TopicId>.Empty;
@@ -92,7 +93,9 @@ public sealed record ClusterMetadata
     public TopicSettings SettingsOf(TopicMetadata topic)
     {
         TopicSettings settings = topic.Configuration.OverDefaults(Configuration.TopicDefaults);
-        return topic.IsInternal && settings.ReplicationFactor < Limits.ReplicationFactorDefault ? settings with { ReplicationFactor = Limits.ReplicationFactorDefault } : settings;
+        return topic.IsInternal && settings.ReplicationFactor < Limits.ReplicationFactorDefault
+            ? settings with { ReplicationFactor = Limits.ReplicationFactorDefault }
+            : settings;
     }
 
     /// <summary>All partitions with their topics, by topic id and number.</summary>
@@ -116,6 +119,7 @@ public sealed record ClusterMetadata
     {
         TopicMetadata topic = Topics[id.Topic];
         int added = partition.Segments.Count - topic.Partitions[id.Number.Value].Segments.Count;
-        return With(topic with { Partitions = topic.Partitions.SetItem(id.Number.Value, partition) }) with { SegmentCount = SegmentCount + added };
+        return With(
+            topic with { Partitions = topic.Partitions.SetItem(id.Number.Value, partition) }) with { SegmentCount = SegmentCount + added };
     }
 }

@@ -21,7 +21,8 @@ internal static class ClusterSeed
     /// Derives the first producer ID. It is random so that a client that outlives its cluster does not collide with a new cluster's
     /// producer and get falsely deduplicated.
     /// </summary>
-    public static ProducerId FirstProducer(Guid seed) => new(ProducersFrom | (BinaryPrimitives.ReadInt64BigEndian(Draw(seed, ForProducers)) & (ProducersFrom - 1)));
+    public static ProducerId FirstProducer(Guid seed) =>
+        new(ProducersFrom | (BinaryPrimitives.ReadInt64BigEndian(Draw(seed, ForProducers)) & (ProducersFrom - 1)));
 
     /// <summary>The first half of the SHA-256 of the seed and the number.</summary>
     private static byte[] Draw(Guid seed, long number)

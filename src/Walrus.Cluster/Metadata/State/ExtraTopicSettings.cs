@@ -55,21 +55,30 @@ public sealed record ExtraTopicSettings
         SortedDictionary<string, string> sorted = new(StringComparer.Ordinal);
         foreach ((string name, string value) in values)
         {
-            if (name.Length == 0 || name.Contains(EndOfName, StringComparison.Ordinal) || !name.All(IsPlain) || !value.All(IsPlain) || !sorted.TryAdd(name, value))
+            if (name.Length == 0
+                || name.Contains(EndOfName, StringComparison.Ordinal)
+                || !name.All(IsPlain)
+                || !value.All(IsPlain)
+                || !sorted.TryAdd(name, value))
             {
                 return null;
             }
         }
 
         string text = string.Concat(sorted.Select(static item => $"{item.Key}{EndOfName}{item.Value}{EndOfSetting}"));
-        return text.Length == 0 ? None : text.Length <= Limits.KeptSettingsCharsMax ? new ExtraTopicSettings(text, sorted.ToFrozenDictionary(StringComparer.Ordinal)) : null;
+        return text.Length == 0 ? None
+            : text.Length <= Limits.KeptSettingsCharsMax ? new ExtraTopicSettings(text, sorted.ToFrozenDictionary(StringComparer.Ordinal))
+            : null;
     }
 
     /// <summary>Parses <see cref="Text"/>; null when the text is not of that form.</summary>
     public static ExtraTopicSettings? TryParse(string text)
     {
-        string[][] lines = [.. text.Split(EndOfSetting, StringSplitOptions.RemoveEmptyEntries).Select(static line => line.Split(EndOfName, 2))];
-        return lines.All(static line => line.Length == 2) && TryCreate(lines.Select(static line => KeyValuePair.Create(line[0], line[1]))) is { } settings && settings.Text == text ? settings : null;
+        string[][] lines =
+            [.. text.Split(EndOfSetting, StringSplitOptions.RemoveEmptyEntries).Select(static line => line.Split(EndOfName, 2))];
+        return lines.All(static line => line.Length == 2)
+            && TryCreate(lines.Select(static line => KeyValuePair.Create(line[0], line[1]))) is { } settings
+            && settings.Text == text ? settings : null;
     }
 
     /// <summary>Sets a value, or removes it for null. Returns null in the same cases as <see cref="TryCreate"/>.</summary>

@@ -48,7 +48,8 @@ public sealed record PartitionMetadata(ImmutableList<SegmentMetadata> Segments)
     /// <summary>Drops segments below the log start offset that are no longer needed.</summary>
     internal PartitionMetadata Tidied() => Trimmed > 0 ? From(Start) : this;
 
-    internal PartitionMetadata With(SegmentMetadata segment) => this with { Segments = Segments.SetItem(segment.Number.Value - First.Number.Value, segment) };
+    internal PartitionMetadata With(SegmentMetadata segment) =>
+        this with { Segments = Segments.SetItem(segment.Number.Value - First.Number.Value, segment) };
 
     /// <summary>
     /// Detects log truncation (as in KIP-320) for a consumer that reached offset <paramref name="place"/> while <paramref name="newest"/>

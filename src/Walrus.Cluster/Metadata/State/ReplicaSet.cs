@@ -27,7 +27,8 @@ public sealed class ReplicaSet : IEquatable<ReplicaSet>
     /// <summary>Creates a set.</summary>
     /// <exception cref="ArgumentException">The nodes are invalid; see <see cref="TryCreate"/>.</exception>
     public static ReplicaSet Of(params ReadOnlySpan<NodeId> nodes) =>
-        TryCreate(nodes.ToArray()) ?? throw new ArgumentException($"Specify 1 to {Limits.ReplicationFactorMax} distinct nodes with positive ids.", nameof(nodes));
+        TryCreate(nodes.ToArray())
+        ?? throw new ArgumentException($"Specify 1 to {Limits.ReplicationFactorMax} distinct nodes with positive ids.", nameof(nodes));
 
     /// <summary>True if <paramref name="node"/> is a replica.</summary>
     public bool Contains(NodeId node) => Nodes.BinarySearch(node) >= 0;
@@ -36,7 +37,8 @@ public sealed class ReplicaSet : IEquatable<ReplicaSet>
     public bool Overlaps(ReplicaSet other) => Nodes.Any(other.Contains);
 
     /// <inheritdoc/>
-    public bool Equals(ReplicaSet? other) => ReferenceEquals(this, other) || (other is not null && Nodes.AsSpan().SequenceEqual(other.Nodes.AsSpan()));
+    public bool Equals(ReplicaSet? other) =>
+        ReferenceEquals(this, other) || (other is not null && Nodes.AsSpan().SequenceEqual(other.Nodes.AsSpan()));
 
     /// <inheritdoc/>
     public override bool Equals(object? obj) => Equals(obj as ReplicaSet);
@@ -49,5 +51,7 @@ public sealed class ReplicaSet : IEquatable<ReplicaSet>
 
     /// <summary>As <see cref="TryCreate"/>, and null also when the nodes are out of order.</summary>
     internal static ReplicaSet? TryOfSorted(ImmutableArray<NodeId> nodes) =>
-        nodes.Length is > 0 and <= Limits.ReplicationFactorMax && nodes[0] > NodeId.None && nodes.AscendBy(static node => node) ? new ReplicaSet(nodes) : null;
+        nodes.Length is > 0 and <= Limits.ReplicationFactorMax && nodes[0] > NodeId.None && nodes.AscendBy(static node => node)
+            ? new ReplicaSet(nodes)
+            : null;
 }

@@ -29,7 +29,12 @@ public readonly record struct SealedSegmentStats
     public bool IsUnknown => this == Unknown;
 
     /// <summary>True if all values are in range.</summary>
-    public bool IsValid => _bytes is >= 0 and <= Limits.MetadataNumberMax && _first >= 0 && _first <= _last && _last <= Limits.MetadataNumberMax && _first == 0 == (_last == 0);
+    public bool IsValid =>
+        _bytes is >= 0 and <= Limits.MetadataNumberMax
+        && _first >= 0
+        && _first <= _last
+        && _last <= Limits.MetadataNumberMax
+        && _first == 0 == (_last == 0);
 }
 
 /// <summary>The arrival times of a segment's first and last record, as the median of its replicas' clocks.</summary>

@@ -137,11 +137,17 @@ public sealed record ClusterConfiguration(TopicSettings TopicDefaults)
 }
 
 /// <summary>A topic's effective settings. <see cref="TopicConfiguration"/> describes each of them.</summary>
-public sealed record TopicSettings(int ReplicationFactor, AckPolicy Acks, long SegmentEntriesMax, long SegmentBytesMax, RetentionBounds Retention)
+public sealed record TopicSettings(
+    int ReplicationFactor, AckPolicy Acks, long SegmentEntriesMax, long SegmentBytesMax, RetentionBounds Retention)
 {
     /// <summary>The topic defaults of a new cluster.</summary>
     public static TopicSettings Default { get; } =
-        new(Limits.ReplicationFactorDefault, AckPolicy.Quorum, Limits.SegmentEntriesDefault, Limits.SegmentBytesDefault, RetentionBounds.Keep);
+        new(
+            Limits.ReplicationFactorDefault,
+            AckPolicy.Quorum,
+            Limits.SegmentEntriesDefault,
+            Limits.SegmentBytesDefault,
+            RetentionBounds.Keep);
 
     /// <summary>True if all values are in range.</summary>
     public bool IsValid =>

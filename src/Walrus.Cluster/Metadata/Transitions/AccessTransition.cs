@@ -10,9 +10,12 @@ internal static class AccessTransition
         (AccessTable after, AccessRefusal refusal) = AccessChanges.Apply(state.Access, command.Expected, command.Changes);
         return refusal switch
         {
-            AccessRefusal.None when ReferenceEquals(after, state.Access) => MetadataTransition.Unchanged(state, new MetadataResult(MetadataOutcome.AlreadyApplied) { Count = after.Version }),
-            AccessRefusal.None => MetadataTransition.Done(state with { Access = after }, new MetadataResult(MetadataOutcome.Done) { Count = after.Version }),
-            AccessRefusal.Changed => MetadataTransition.Unchanged(state, MetadataResult.Refuse(MetadataError.AccessChanged) with { Count = state.Access.Version }),
+            AccessRefusal.None when ReferenceEquals(after, state.Access) =>
+                MetadataTransition.Unchanged(state, new MetadataResult(MetadataOutcome.AlreadyApplied) { Count = after.Version }),
+            AccessRefusal.None =>
+                MetadataTransition.Done(state with { Access = after }, new MetadataResult(MetadataOutcome.Done) { Count = after.Version }),
+            AccessRefusal.Changed => MetadataTransition.Unchanged(
+                state, MetadataResult.Refuse(MetadataError.AccessChanged) with { Count = state.Access.Version }),
             AccessRefusal.NoAdministrator => MetadataTransition.Refused(state, MetadataError.NoAdministrator),
             AccessRefusal.TooMany => MetadataTransition.Refused(state, MetadataError.TooManyGrants),
             _ => MetadataTransition.Refused(state, MetadataError.InvalidValue),

@@ -7,9 +7,10 @@ internal static class AssignmentRules
     /// Requires active replicas, and a leader among them with its registered incarnation. Draining nodes are allowed, because there may be
     /// no others.
     /// </summary>
-    public static MetadataResult? Check(ClusterMetadata state, SegmentAssignment assignment) => assignment.Replicas.Contains(assignment.Leader.Node)
-        ? CheckReplicas(state, assignment.Replicas) ?? CheckIncarnation(state, assignment.Leader)
-        : MetadataResult.Refuse(MetadataError.LeaderNotReplica, assignment.Leader);
+    public static MetadataResult? Check(ClusterMetadata state, SegmentAssignment assignment) =>
+        assignment.Replicas.Contains(assignment.Leader.Node)
+            ? CheckReplicas(state, assignment.Replicas) ?? CheckIncarnation(state, assignment.Leader)
+            : MetadataResult.Refuse(MetadataError.LeaderNotReplica, assignment.Leader);
 
     /// <summary>Requires every replica to be active or draining.</summary>
     public static MetadataResult? CheckReplicas(ClusterMetadata state, ReplicaSet replicas) =>

@@ -31,16 +31,20 @@ internal static class ClusterTransitions
     {
         MetadataResult? unchanged = !command.Configuration.TopicDefaults.IsValid ? MetadataResult.Refuse(MetadataError.InvalidConfiguration)
             : state.Configuration == command.Configuration ? Answer(MetadataOutcome.AlreadyApplied, state)
-            : state.ConfigurationVersion != command.Expected ? MetadataResult.Refuse(MetadataError.ConfigurationChanged) with { Version = state.ConfigurationVersion }
+            : state.ConfigurationVersion != command.Expected
+                ? MetadataResult.Refuse(MetadataError.ConfigurationChanged) with { Version = state.ConfigurationVersion }
             : null;
         if (unchanged is not null)
         {
             return MetadataTransition.Unchanged(state, unchanged);
         }
 
-        ClusterMetadata after = state with { Configuration = command.Configuration, ConfigurationVersion = state.ConfigurationVersion.Next };
-        return MetadataTransition.Done(after, Answer(MetadataOutcome.Done, after), new ClusterConfigured(after.ConfigurationVersion, after.Configuration));
+        ClusterMetadata after =
+            state with { Configuration = command.Configuration, ConfigurationVersion = state.ConfigurationVersion.Next };
+        return MetadataTransition.Done(
+            after, Answer(MetadataOutcome.Done, after), new ClusterConfigured(after.ConfigurationVersion, after.Configuration));
     }
 
-    private static MetadataResult Answer(MetadataOutcome outcome, ClusterMetadata state) => new(outcome) { Version = state.ConfigurationVersion };
+    private static MetadataResult Answer(MetadataOutcome outcome, ClusterMetadata state) =>
+        new(outcome) { Version = state.ConfigurationVersion };
 }

@@ -10,7 +10,10 @@ internal static class LevelTransition
         MetadataResult response = new(MetadataOutcome.AlreadyApplied) { Version = state.ConfigurationVersion };
         return command.Level <= state.Level
             ? MetadataTransition.Unchanged(state, response)
-            : MetadataTransition.Done(Raise(state, command.Level, command.Seed), response with { Outcome = MetadataOutcome.Done }, new LevelRaised(command.Level));
+            : MetadataTransition.Done(
+                Raise(state, command.Level, command.Seed),
+                response with { Outcome = MetadataOutcome.Done },
+                new LevelRaised(command.Level));
     }
 
     /// <summary>Runs the migration of each level that <paramref name="state"/> has not reached yet, exactly once.</summary>
@@ -30,7 +33,11 @@ internal static class LevelTransition
             foreach (PartitionMetadata partition in topic.Partitions)
             {
                 SegmentSerial first = next;
-                partitions.Add(partition with { Segments = [.. partition.Segments.Select((segment, index) => segment with { Serial = first.After(index) })] });
+                partitions.Add(
+                    partition with
+                    {
+                        Segments = [.. partition.Segments.Select((segment, index) => segment with { Serial = first.After(index) })],
+                    });
                 next = next.After(partition.Segments.Count);
             }
 

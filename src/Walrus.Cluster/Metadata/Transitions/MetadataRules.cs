@@ -45,12 +45,15 @@ public static class MetadataRules
         };
     }
 
-    private static MetadataTransition OnPartition(ClusterMetadata state, PartitionId id, Func<PartitionMetadata, MetadataTransition> apply) =>
+    private static MetadataTransition OnPartition(
+        ClusterMetadata state, PartitionId id, Func<PartitionMetadata, MetadataTransition> apply) =>
         state.FindPartition(id) is { } partition
             ? apply(partition)
-            : MetadataTransition.Refused(state, state.FindTopic(id.Topic) is null ? MetadataError.UnknownTopic : MetadataError.UnknownPartition);
+            : MetadataTransition.Refused(
+                state, state.FindTopic(id.Topic) is null ? MetadataError.UnknownTopic : MetadataError.UnknownPartition);
 
-    private static MetadataTransition OnSegment(ClusterMetadata state, SegmentCommand command, PartitionMetadata partition, MetadataBounds bounds)
+    private static MetadataTransition OnSegment(
+        ClusterMetadata state, SegmentCommand command, PartitionMetadata partition, MetadataBounds bounds)
     {
         if (partition.Find(command.Segment) is not { } segment)
         {
@@ -78,7 +81,8 @@ public sealed record MetadataTransition(ClusterMetadata State, MetadataResult Re
 
     internal static MetadataTransition Unchanged(ClusterMetadata state, MetadataResult result) => new(state, result, []);
 
-    internal static MetadataTransition Refused(ClusterMetadata state, MetadataError refusal, NodeIncarnation node = default) => Unchanged(state, MetadataResult.Refuse(refusal, node));
+    internal static MetadataTransition Refused(ClusterMetadata state, MetadataError refusal, NodeIncarnation node = default) =>
+        Unchanged(state, MetadataResult.Refuse(refusal, node));
 }
 
 /// <summary>Metadata size limits, adjustable for tests. All nodes must use the same values, or their states diverge.</summary>

@@ -11,7 +11,9 @@ internal static class NodeTransitions
         }
 
         NodeMetadata node = state.Nodes[command.Life.Node];
-        return node.Status != NodeStatus.Joining ? AlreadyApplied(state, node) : Change(state, node, NodeStatus.Alive, new NodeActivated(node.Id));
+        return node.Status != NodeStatus.Joining
+            ? AlreadyApplied(state, node)
+            : Change(state, node, NodeStatus.Alive, new NodeActivated(node.Id));
     }
 
     public static MetadataTransition SetListeners(ClusterMetadata state, SetListeners command)
@@ -37,7 +39,9 @@ internal static class NodeTransitions
 
         NodeMetadata node = state.Nodes[command.Node];
         NodeStatus wanted = command.IsDraining ? NodeStatus.Draining : NodeStatus.Alive;
-        return node.Status == wanted ? AlreadyApplied(state, node) : Change(state, node, wanted, new NodeDrainChanged(node.Id, command.IsDraining));
+        return node.Status == wanted
+            ? AlreadyApplied(state, node)
+            : Change(state, node, wanted, new NodeDrainChanged(node.Id, command.IsDraining));
     }
 
     public static MetadataTransition Remove(ClusterMetadata state, RemoveNode command)
@@ -64,7 +68,8 @@ internal static class NodeTransitions
     }
 
     private static MetadataTransition Change(ClusterMetadata state, NodeMetadata node, NodeStatus status, MetadataEvent happened) =>
-        MetadataTransition.Done(state.With(node with { Status = status }), new MetadataResult(MetadataOutcome.Done) { Node = node.Life }, happened);
+        MetadataTransition.Done(
+            state.With(node with { Status = status }), new MetadataResult(MetadataOutcome.Done) { Node = node.Life }, happened);
 
     private static MetadataTransition AlreadyApplied(ClusterMetadata state, NodeMetadata node) =>
         MetadataTransition.Unchanged(state, new MetadataResult(MetadataOutcome.AlreadyApplied) { Node = node.Life });

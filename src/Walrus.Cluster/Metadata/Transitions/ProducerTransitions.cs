@@ -17,7 +17,8 @@ internal static class ProducerTransitions
             new ProducersReserved(first, command.Count));
     }
 
-    public static MetadataTransition Mark(ClusterMetadata state, MarkSequenced command, PartitionMetadata partition, SegmentMetadata segment)
+    public static MetadataTransition Mark(
+        ClusterMetadata state, MarkSequenced command, PartitionMetadata partition, SegmentMetadata segment)
     {
         MetadataError refusal = segment.IsSealed ? MetadataError.SegmentSealed
             : segment.Status != SegmentStatus.Open || segment.Epoch != command.Epoch ? MetadataError.WrongEpoch

@@ -15,7 +15,9 @@ internal static class RegisterTransition
             return MetadataTransition.Refused(state, MetadataError.InvalidValue);
         }
 
-        NodeMetadata? known = command.Node.IsNone ? state.Nodes.Values.FirstOrDefault(node => node.Store == command.Store) : state.FindNode(command.Node);
+        NodeMetadata? known = command.Node.IsNone
+            ? state.Nodes.Values.FirstOrDefault(node => node.Store == command.Store)
+            : state.FindNode(command.Node);
         return known is null ? RegisterNew(state, command, bounds) : RegisterKnown(state, known, command);
     }
 
@@ -37,7 +39,8 @@ internal static class RegisterTransition
         NodeMetadata node = Describe(id, NodeStatus.Joining, storeNumber: 0, command);
         NodeId next = id >= state.NextNode ? new NodeId(id.Value + 1) : state.NextNode;
         ClusterMetadata after = state.With(node) with { NextNode = next };
-        return MetadataTransition.Done(after, Answer(MetadataOutcome.Done, node), new NodeRegistered(node, IsNew: true, HasNewStore: false));
+        return MetadataTransition.Done(
+            after, Answer(MetadataOutcome.Done, node), new NodeRegistered(node, IsNew: true, HasNewStore: false));
     }
 
     private static MetadataTransition RegisterKnown(ClusterMetadata state, NodeMetadata known, RegisterNode command)
@@ -66,7 +69,8 @@ internal static class RegisterTransition
 
         return command.Incarnation <= known.Incarnation
             ? MetadataTransition.Refused(state, MetadataError.StaleIncarnation, known.Life)
-            : MetadataTransition.Done(state.With(node), Answer(MetadataOutcome.Done, node), new NodeRegistered(node, IsNew: false, hasNewStore));
+            : MetadataTransition.Done(
+                state.With(node), Answer(MetadataOutcome.Done, node), new NodeRegistered(node, IsNew: false, hasNewStore));
     }
 
     private static NodeMetadata Describe(NodeId id, NodeStatus status, long storeNumber, RegisterNode command) => new()

@@ -38,7 +38,8 @@ internal static class SealTransitions
             return Refuse(state, MetadataError.InvalidValue, partition, segment);
         }
 
-        SegmentMetadata sealing = segment with { Status = SegmentStatus.Sealing, Epoch = segment.Epoch.Next, Coordinator = command.Coordinator };
+        SegmentMetadata sealing =
+            segment with { Status = SegmentStatus.Sealing, Epoch = segment.Epoch.Next, Coordinator = command.Coordinator };
         ClusterMetadata after = state.With(command.Partition, partition.With(sealing));
         return MetadataTransition.Done(
             after,
@@ -46,7 +47,8 @@ internal static class SealTransitions
             new SealBegan(command.Partition, sealing.Number, sealing.Epoch, sealing.Coordinator));
     }
 
-    public static MetadataTransition Complete(ClusterMetadata state, CompleteSeal command, PartitionMetadata partition, SegmentMetadata segment, MetadataBounds bounds)
+    public static MetadataTransition Complete(
+        ClusterMetadata state, CompleteSeal command, PartitionMetadata partition, SegmentMetadata segment, MetadataBounds bounds)
     {
         if (segment.IsSealed)
         {
@@ -62,7 +64,8 @@ internal static class SealTransitions
             return Refuse(state, refusal, partition, segment);
         }
 
-        MetadataResult? misfit = AssignmentRules.Check(state, command.Next) ?? (command.Spare is { } spare ? AssignmentRules.CheckNode(state, spare) : null);
+        MetadataResult? misfit =
+            AssignmentRules.Check(state, command.Next) ?? (command.Spare is { } spare ? AssignmentRules.CheckNode(state, spare) : null);
         return misfit is null
             ? Seal(state, command, partition, segment)
             : MetadataTransition.Unchanged(state, misfit with { Segment = segment, Open = partition.Last });
@@ -72,7 +75,8 @@ internal static class SealTransitions
     /// Reopens an empty single-replica segment. This is safe because its only replica confirmed that it never had a record, and the old
     /// leader incarnation has ended.
     /// </summary>
-    public static MetadataTransition Continue(ClusterMetadata state, ContinueSegment command, PartitionMetadata partition, SegmentMetadata segment)
+    public static MetadataTransition Continue(
+        ClusterMetadata state, ContinueSegment command, PartitionMetadata partition, SegmentMetadata segment)
     {
         if (segment.Status == SegmentStatus.Open && segment.Leader == command.Leader && segment.Epoch == command.Epoch.Next)
         {
@@ -113,20 +117,23 @@ internal static class SealTransitions
     /// incarnation of its leader.
     /// </summary>
     public static bool MayContinue(SegmentMetadata segment, NodeIncarnation leader) =>
-        segment.Replicas.Count == 1 && leader.Node == segment.Leader.Node && leader.Incarnation > segment.Leader.Incarnation && !segment.IsSequenced
+        segment.Replicas.Count == 1 && leader.Node == segment.Leader.Node && leader.Incarnation > segment.Leader.Incarnation
+        && !segment.IsSequenced
         && segment.Epoch.Value < Limits.MetadataNumberMax && segment.LeaderEpoch.Value < Limits.SegmentNumberMax;
 
     private static MetadataError Check(ClusterMetadata state, SegmentMetadata segment, CompleteSeal command, MetadataBounds bounds)
     {
         bool isClean = segment.Status == SegmentStatus.Open;
         bool isContent = command.Facts.IsValid && (command.Holes == 0 || (command.Holes > 0 && command.Holes < command.End - segment.Base));
-        bool hasRoom = state.SegmentCount < (isClean ? bounds.SegmentsForRollover : bounds.Segments) && segment.Number.Value < Limits.SegmentNumberMax;
+        bool hasRoom =
+            state.SegmentCount < (isClean ? bounds.SegmentsForRollover : bounds.Segments) && segment.Number.Value < Limits.SegmentNumberMax;
         return segment.Epoch != command.Epoch ? MetadataError.WrongEpoch
             : isClean && command.Proposer != segment.Leader ? MetadataError.NotTheLeader
             : !isClean && command.Proposer != segment.Coordinator ? MetadataError.NotTheCoordinator
             : command.End < segment.Base ? MetadataError.EndBeforeBase
             : (isClean && command.Spare is not null) || Holders(segment, command) is null ? MetadataError.InvalidValue
-            : !isContent || command.End.Value > Limits.MetadataNumberMax || segment.Epoch.Value >= Limits.MetadataNumberMax ? MetadataError.InvalidValue
+            : !isContent || command.End.Value > Limits.MetadataNumberMax || segment.Epoch.Value >= Limits.MetadataNumberMax
+                ? MetadataError.InvalidValue
             : !hasRoom ? MetadataError.TooManySegments
             : MetadataError.None;
     }
@@ -135,7 +142,8 @@ internal static class SealTransitions
     private static ReplicaSet? Holders(SegmentMetadata segment, CompleteSeal command) =>
         command.Spare is { } spare ? ReplicaSet.TryCreate([.. segment.Replicas.Nodes, spare]) : segment.Replicas;
 
-    private static MetadataTransition Seal(ClusterMetadata state, CompleteSeal command, PartitionMetadata partition, SegmentMetadata segment)
+    private static MetadataTransition Seal(
+        ClusterMetadata state, CompleteSeal command, PartitionMetadata partition, SegmentMetadata segment)
     {
         SegmentMetadata done = segment with
         {
@@ -172,8 +180,10 @@ internal static class SealTransitions
             ]);
     }
 
-    private static MetadataResult Answer(MetadataOutcome outcome, SegmentMetadata segment, SegmentMetadata open) => new(outcome) { Segment = segment, Open = open };
+    private static MetadataResult Answer(MetadataOutcome outcome, SegmentMetadata segment, SegmentMetadata open) =>
+        new(outcome) { Segment = segment, Open = open };
 
-    private static MetadataTransition Refuse(ClusterMetadata state, MetadataError refusal, PartitionMetadata partition, SegmentMetadata segment) =>
+    private static MetadataTransition Refuse(
+        ClusterMetadata state, MetadataError refusal, PartitionMetadata partition, SegmentMetadata segment) =>
         MetadataTransition.Unchanged(state, MetadataResult.Refuse(refusal) with { Segment = segment, Open = partition.Last });
 }

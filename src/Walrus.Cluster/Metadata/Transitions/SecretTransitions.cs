@@ -15,7 +15,8 @@ internal static class SecretTransitions
         _ => AlreadyApplied(state),
     };
 
-    private static MetadataTransition Done(ClusterMetadata after) => MetadataTransition.Done(after, new MetadataResult(MetadataOutcome.Done));
+    private static MetadataTransition Done(ClusterMetadata after) =>
+        MetadataTransition.Done(after, new MetadataResult(MetadataOutcome.Done));
 
     private static MetadataTransition AlreadyApplied(ClusterMetadata state) =>
         MetadataTransition.Unchanged(state, new MetadataResult(MetadataOutcome.AlreadyApplied));

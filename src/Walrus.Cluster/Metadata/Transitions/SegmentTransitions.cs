@@ -3,7 +3,8 @@ namespace Walrus.Cluster;
 /// <summary>Applies replica changes and trims to sealed segments.</summary>
 internal static class SegmentTransitions
 {
-    public static MetadataTransition SetReplicas(ClusterMetadata state, SetReplicas command, PartitionMetadata partition, SegmentMetadata segment)
+    public static MetadataTransition SetReplicas(
+        ClusterMetadata state, SetReplicas command, PartitionMetadata partition, SegmentMetadata segment)
     {
         MetadataResult? unchanged = !segment.IsSealed ? MetadataResult.Refuse(MetadataError.SegmentNotSealed)
             : segment.Replicas.Equals(command.Replicas) ? new MetadataResult(MetadataOutcome.AlreadyApplied)
@@ -25,16 +26,19 @@ internal static class SegmentTransitions
     public static MetadataTransition Trim(ClusterMetadata state, TrimSegments command, PartitionMetadata partition)
     {
         int through = command.Through.Value;
-        MetadataResult? unchanged = through < SegmentNumber.First.Value || through > partition.Last.Number.Value ? MetadataResult.Refuse(MetadataError.UnknownSegment)
+        MetadataResult? unchanged = through < SegmentNumber.First.Value || through > partition.Last.Number.Value
+            ? MetadataResult.Refuse(MetadataError.UnknownSegment)
             : through < partition.First.Number.Value ? new MetadataResult(MetadataOutcome.AlreadyApplied) { Segment = partition.First }
-            : through == partition.Last.Number.Value ? MetadataResult.Refuse(MetadataError.SegmentNotSealed) with { Segment = partition.Last }
+            : through == partition.Last.Number.Value
+                ? MetadataResult.Refuse(MetadataError.SegmentNotSealed) with { Segment = partition.Last }
             : null;
         if (unchanged is not null)
         {
             return MetadataTransition.Unchanged(state, unchanged);
         }
 
-        PartitionMetadata rest = partition with { Segments = partition.Segments.RemoveRange(0, through - partition.First.Number.Value + 1) };
+        PartitionMetadata rest =
+            partition with { Segments = partition.Segments.RemoveRange(0, through - partition.First.Number.Value + 1) };
         rest = (rest with { Trimmed = Math.Max(0, partition.Start - rest.First.Base) }).Tidied();
         return MetadataTransition.Done(
             state.With(command.Partition, rest),

@@ -27,22 +27,28 @@ internal static class StartTransition
         return moved == 0
             ? MetadataTransition.Unchanged(state, new MetadataResult(MetadataOutcome.AlreadyApplied))
             : new MetadataTransition(
-                after with { SegmentCount = state.SegmentCount - events.OfType<SegmentsTrimmed>().Sum(gone => gone.Through.Value - gone.First.Value + 1L) },
+                after with
+                {
+                    SegmentCount =
+                        state.SegmentCount - events.OfType<SegmentsTrimmed>().Sum(gone => gone.Through.Value - gone.First.Value + 1L),
+                },
                 new MetadataResult(MetadataOutcome.Done) { Count = moved },
                 events.ToImmutable());
     }
 
     /// <summary>Returns a <see cref="SegmentsTrimmed"/> event if whole segments were removed.</summary>
-    public static ImmutableArray<MetadataEvent> Gone(PartitionId id, PartitionMetadata before, PartitionMetadata after) => after.First.Number == before.First.Number
-        ? []
-        : [new SegmentsTrimmed(id, before.First.Number, new SegmentNumber(after.First.Number.Value - 1), after.Start)];
+    public static ImmutableArray<MetadataEvent> Gone(PartitionId id, PartitionMetadata before, PartitionMetadata after) =>
+        after.First.Number == before.First.Number
+            ? []
+            : [new SegmentsTrimmed(id, before.First.Number, new SegmentNumber(after.First.Number.Value - 1), after.Start)];
 
     private static bool IsSound(ImmutableArray<PartitionStart> starts) => starts.Length is > 0 and <= Limits.StartsAtOnceMax
         && starts.All(static start => start.Start.Value <= Limits.MetadataNumberMax)
         && starts.AscendBy(static start => start.Partition);
 
     /// <summary>Updates a topic's partitions together, so that the array is copied once.</summary>
-    private static (TopicMetadata Topic, int Moved) Advance(TopicMetadata topic, IEnumerable<PartitionStart> starts, ImmutableArray<MetadataEvent>.Builder events)
+    private static (TopicMetadata Topic, int Moved) Advance(
+        TopicMetadata topic, IEnumerable<PartitionStart> starts, ImmutableArray<MetadataEvent>.Builder events)
     {
         ImmutableArray<PartitionMetadata>.Builder partitions = topic.Partitions.ToBuilder();
         int moved = 0;

@@ -44,7 +44,8 @@ internal static class TopicTransitions
             FirstEpochs = state.Level >= FormatLevel.Two ? state.FirstEpochs.AfterDeleting(topic) : state.FirstEpochs,
             SegmentCount = state.SegmentCount - topic.Partitions.Sum(partition => (long)partition.Segments.Count),
         };
-        return MetadataTransition.Done(after, new MetadataResult(MetadataOutcome.Done) { Topic = topic.Id }, new TopicDeleted(topic.Id, topic.Name));
+        return MetadataTransition.Done(
+            after, new MetadataResult(MetadataOutcome.Done) { Topic = topic.Id }, new TopicDeleted(topic.Id, topic.Name));
     }
 
     public static MetadataTransition Configure(ClusterMetadata state, ConfigureTopic command)
@@ -96,15 +97,20 @@ internal static class TopicTransitions
 
     private static MetadataResult? Check(ClusterMetadata state, CreateTopic command, MetadataBounds bounds)
     {
-        bool areStartsSound = command.Starts.IsEmpty || (command.Starts.Length == command.Partitions.Length && command.Starts.All(static start => start.Value <= Limits.MetadataNumberMax));
+        bool areStartsSound = command.Starts.IsEmpty
+            || (command.Starts.Length == command.Partitions.Length
+                && command.Starts.All(static start => start.Value <= Limits.MetadataNumberMax));
         return !command.Configuration.IsValid ? MetadataResult.Refuse(MetadataError.InvalidConfiguration)
-            : state.Topics.Count >= bounds.Topics || IdOf(state, command).Value >= Limits.MetadataNumberMax ? MetadataResult.Refuse(MetadataError.TooManyTopics)
+            : state.Topics.Count >= bounds.Topics || IdOf(state, command).Value >= Limits.MetadataNumberMax
+                ? MetadataResult.Refuse(MetadataError.TooManyTopics)
             : !areStartsSound ? MetadataResult.Refuse(MetadataError.InvalidValue)
             : CheckAssignments(state, command.Partitions, 0, bounds);
     }
 
-    private static MetadataResult? CheckAssignments(ClusterMetadata state, ImmutableArray<SegmentAssignment> assignments, int present, MetadataBounds bounds) =>
-        assignments.Length < 1 || present + assignments.Length > Limits.TopicPartitionsMax ? MetadataResult.Refuse(MetadataError.InvalidPartitionCount)
+    private static MetadataResult? CheckAssignments(
+        ClusterMetadata state, ImmutableArray<SegmentAssignment> assignments, int present, MetadataBounds bounds) =>
+        assignments.Length < 1 || present + assignments.Length > Limits.TopicPartitionsMax
+            ? MetadataResult.Refuse(MetadataError.InvalidPartitionCount)
         : state.SegmentCount + assignments.Length > bounds.SegmentsForRollover ? MetadataResult.Refuse(MetadataError.TooManySegments)
         : assignments.Select(assignment => AssignmentRules.Check(state, assignment)).FirstOrDefault(static refusal => refusal is not null);
 
@@ -113,14 +119,18 @@ internal static class TopicTransitions
     /// </summary>
     private static TopicId IdOf(ClusterMetadata state, CreateTopic command) => command.Starts.IsEmpty
         ? state.NextTopic
-        : new TopicId(state.NextTopic.Value + (BinaryPrimitives.ReadInt32BigEndian(command.Uuid.Value.ToByteArray(bigEndian: true).AsSpan(^sizeof(int))) & 0xFF_FFFF));
+        : new TopicId(
+            state.NextTopic.Value
+                + (BinaryPrimitives.ReadInt32BigEndian(command.Uuid.Value.ToByteArray(bigEndian: true).AsSpan(^sizeof(int))) & 0xFF_FFFF));
 
     private static MetadataTransition Make(ClusterMetadata state, CreateTopic command)
     {
         TopicMetadata topic = new()
         {
             Id = IdOf(state, command),
-            Uuid = command.Uuid != TopicUuid.None || state.Level == FormatLevel.First ? command.Uuid : ClusterSeed.UuidOf(state.Seed, state.NextTopic),
+            Uuid = command.Uuid != TopicUuid.None || state.Level == FormatLevel.First
+                ? command.Uuid
+                : ClusterSeed.UuidOf(state.Seed, state.NextTopic),
             Name = command.Name,
             Configuration = command.Configuration,
             ConfigurationVersion = ConfigurationVersion.First,
@@ -148,14 +158,15 @@ internal static class TopicTransitions
             [FirstSegment(assignment, state.NextSerial.After(number), starts.ElementAtOrDefault(number), state.FirstEpochs.Of(topic))])),
     ];
 
-    private static SegmentMetadata FirstSegment(SegmentAssignment assignment, SegmentSerial serial, Offset start, LeaderEpoch epoch) => new()
-    {
-        Number = SegmentNumber.First,
-        Serial = serial,
-        LeaderEpoch = epoch,
-        Epoch = SegmentEpoch.First,
-        Leader = assignment.Leader,
-        Replicas = assignment.Replicas,
-        Base = start,
-    };
+    private static SegmentMetadata FirstSegment(SegmentAssignment assignment, SegmentSerial serial, Offset start, LeaderEpoch epoch) =>
+        new()
+        {
+            Number = SegmentNumber.First,
+            Serial = serial,
+            LeaderEpoch = epoch,
+            Epoch = SegmentEpoch.First,
+            Leader = assignment.Leader,
+            Replicas = assignment.Replicas,
+            Base = start,
+        };
 }

@@ -24,7 +24,8 @@ internal sealed class FollowerLane(SegmentLeader leader, int index, NodeId node)
         using BatchReadResult? lent = batches;
         ReplicationCodec.Write(message, _head);
         PeerPayload payload = new(_head, lent?.Batches ?? default);
-        if (await link.SendAsync(ClusterChannels.Replication, ReplicationCodec.AppendKind, payload, cancellationToken) != SendOutcome.Queued)
+        if (await link.SendAsync(ClusterChannels.Replication, ReplicationCodec.AppendKind, payload, cancellationToken)
+            != SendOutcome.Queued)
         {
             OnNoLink();
             return false;

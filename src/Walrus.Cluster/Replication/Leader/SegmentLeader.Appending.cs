@@ -128,7 +128,9 @@ internal sealed partial class SegmentLeader
         }
 
         AppendWaiter waiter = _parts.Waiters.Rent(this, isForQuorum, isDetached);
-        ValueTask<AppendOutcome> task = isDetached ? new ValueTask<AppendOutcome>(new AppendOutcome(AppendStatus.Acknowledged)) : waiter.Task;
+        ValueTask<AppendOutcome> task = isDetached
+            ? new ValueTask<AppendOutcome>(new AppendOutcome(AppendStatus.Acknowledged))
+            : waiter.Task;
         waiter.Begin(local);
         return task;
     }

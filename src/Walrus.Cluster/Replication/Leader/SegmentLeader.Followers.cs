@@ -133,7 +133,8 @@ internal sealed partial class SegmentLeader
     }
 
     /// <summary>Returns each follower's lag in records.</summary>
-    public IEnumerable<(NodeId Node, long Entries)> Lags() => _step?.Followers.Select(follower => (follower.Node, Math.Max(0, _step.Written - follower.Durable))) ?? [];
+    public IEnumerable<(NodeId Node, long Entries)> Lags() =>
+        _step?.Followers.Select(follower => (follower.Node, Math.Max(0, _step.Written - follower.Durable))) ?? [];
 
     /// <summary>Builds the next message for a follower, or returns null. The caller disposes the batches.</summary>
     public (AppendMessage Message, BatchReadResult? Batches)? TakeMessage(int follower)

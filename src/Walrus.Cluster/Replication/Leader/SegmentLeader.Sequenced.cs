@@ -23,7 +23,8 @@ internal sealed partial class SegmentLeader
     public ValueTask<AppendOutcome> AppendAsync(in SequencedEntries entries)
     {
         SequencedEntries own = entries;
-        return AppendSequenced(entries.Stamp, entries.Count, log => log.AppendAsync(Cut(own), own.Stamp), AckPolicy.Quorum, takesUnknown: false);
+        return AppendSequenced(
+            entries.Stamp, entries.Count, log => log.AppendAsync(Cut(own), own.Stamp), AckPolicy.Quorum, takesUnknown: false);
     }
 
     /// <summary>See <see cref="IPartitionAppender.AppendAsync(PartitionId, in BatchAppend)"/>.</summary>
@@ -40,7 +41,9 @@ internal sealed partial class SegmentLeader
             _needsStableLeader = true;
         }
 
-        return Log is { } log ? Append(log, append) : new ValueTask<AppendOutcome>(new AppendOutcome(_fence.IsEnded ? AppendStatus.NotLeader : AppendStatus.Unprepared));
+        return Log is { } log
+            ? Append(log, append)
+            : new ValueTask<AppendOutcome>(new AppendOutcome(_fence.IsEnded ? AppendStatus.NotLeader : AppendStatus.Unprepared));
     }
 
     private static NewEntry[] Cut(in SequencedEntries entries)
@@ -101,7 +104,8 @@ internal sealed partial class SegmentLeader
             SequenceVerdict.Duplicate => CommittedAsync(decision.Offset, count, policy),
             SequenceVerdict.OutOfOrder => RefuseAsync(new AppendOutcome(AppendStatus.OutOfOrder) { Number = decision.Expected.Value }),
             SequenceVerdict.UnknownProducer => RefuseAsync(new AppendOutcome(AppendStatus.UnknownProducer)),
-            SequenceVerdict.Fenced => new ValueTask<AppendOutcome>(new AppendOutcome(AppendStatus.Fenced) { Number = decision.Epoch.Value }),
+            SequenceVerdict.Fenced =>
+                new ValueTask<AppendOutcome>(new AppendOutcome(AppendStatus.Fenced) { Number = decision.Epoch.Value }),
             _ => new ValueTask<AppendOutcome>(new AppendOutcome(AppendStatus.Busy)), // The producer's in-flight batches must finish first.
         };
     }
@@ -165,10 +169,12 @@ internal sealed partial class SegmentLeader
         return WaitAsync(task, first);
     }
 
-    private static async ValueTask<AppendOutcome> WaitAsync(ValueTask<AppendOutcome> committed, Offset first) => await committed with { Offset = first };
+    private static async ValueTask<AppendOutcome> WaitAsync(ValueTask<AppendOutcome> committed, Offset first) =>
+        await committed with { Offset = first };
 
     /// <summary>The local write of an idempotent batch.</summary>
-    internal sealed class LocalAppend(PartitionLog log, LeaderSequences sequences, ProducerStamp stamp, int count, Func<PartitionLog, ValueTask<AppendResult>> store)
+    internal sealed class LocalAppend(
+        PartitionLog log, LeaderSequences sequences, ProducerStamp stamp, int count, Func<PartitionLog, ValueTask<AppendResult>> store)
     {
         /// <summary>The write's result. Set by <see cref="Run"/>.</summary>
         public ValueTask<AppendResult> Stored { get; private set; }
@@ -191,7 +197,8 @@ internal sealed partial class SegmentLeader
         }
 
         /// <summary>Completes the retries that wait for this batch.</summary>
-        public void Finish(TaskCompletionSource<AppendOutcome> own, in AppendOutcome outcome) => sequences.Finish(stamp, count, own, outcome);
+        public void Finish(TaskCompletionSource<AppendOutcome> own, in AppendOutcome outcome) =>
+            sequences.Finish(stamp, count, own, outcome);
 
         private void Take(ValueTask<AppendResult> stored) => Stored = stored;
     }

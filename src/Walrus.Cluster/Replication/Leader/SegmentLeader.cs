@@ -163,7 +163,8 @@ internal sealed partial class SegmentLeader
         await _copy.Moved.UntilAsync(() => _fence.IsEnded || Committed >= end, cancellationToken);
 
         // Give streaming followers a moment to catch up. Repair completes the others later.
-        _ = await _parts.Time.WithinAsync(Limits.ReplicationEvenPatience, token => _copy.Moved.UntilAsync(() => _fence.IsEnded || IsEven(end), token), cancellationToken);
+        _ = await _parts.Time.WithinAsync(
+            Limits.ReplicationEvenPatience, token => _copy.Moved.UntilAsync(() => _fence.IsEnded || IsEven(end), token), cancellationToken);
         return _fence.IsEnded ? null : end;
     }
 

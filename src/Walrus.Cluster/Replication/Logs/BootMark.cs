@@ -4,8 +4,8 @@ using Walrus.Storage;
 namespace Walrus.Cluster.Replication;
 
 /// <summary>
-/// Records the fsync policy and OS boot ID of the last startup (docs/internals/formats/replication.md). Acknowledged writes are known to have
-/// survived if each was flushed (<paramref name="IsEach"/>), the shutdown was clean, or the OS has not rebooted.
+/// Records the fsync policy and OS boot ID of the last startup (docs/internals/formats/replication.md). Acknowledged writes are known to
+/// have survived if each was flushed (<paramref name="IsEach"/>), the shutdown was clean, or the OS has not rebooted.
 /// </summary>
 internal sealed record BootMark(bool IsEach, string BootId)
 {
@@ -20,7 +20,8 @@ internal sealed record BootMark(bool IsEach, string BootId)
 
     /// <summary>True if all writes acknowledged in the previous run are known to have survived. False without a previous mark.</summary>
     public static bool ProvesNoLoss(BootMark? before, bool wasClean, string bootId) =>
-        before is not null && (before.IsEach || wasClean || (before.BootId.Length > 0 && string.Equals(before.BootId, bootId, StringComparison.Ordinal)));
+        before is not null
+        && (before.IsEach || wasClean || (before.BootId.Length > 0 && string.Equals(before.BootId, bootId, StringComparison.Ordinal)));
 
     /// <summary>Encodes the version, the flush flag and the UTF-8 boot ID.</summary>
     public byte[] Encode() => [Version, IsEach ? (byte)1 : (byte)0, .. Encoding.UTF8.GetBytes(BootId)];

@@ -92,7 +92,8 @@ internal sealed class FenceLog(LogEngine engine, PartitionLog log)
     }
 
     /// <summary>Tracks a segment's oldest needed record. A Continued record makes all of them obsolete.</summary>
-    private void Keep(in FenceRecord note, Offset at) => _ = note.Kind == FenceRecordKind.Continued ? _oldest.Remove(note.Segment) : _oldest.TryAdd(note.Segment, at);
+    private void Keep(in FenceRecord note, Offset at) =>
+        _ = note.Kind == FenceRecordKind.Continued ? _oldest.Remove(note.Segment) : _oldest.TryAdd(note.Segment, at);
 
     private void Replay(Action<FenceRecord> take)
     {
@@ -103,7 +104,9 @@ internal sealed class FenceLog(LogEngine engine, PartitionLog log)
             {
                 if (!FenceRecord.TryRead(entry.Value.Span, out FenceRecord note))
                 {
-                    throw new InvalidDataException($"Entry {entry.Offset} of {SegmentNames.Promises} is not a valid fence record: another program or a newer version wrote this store.");
+                    throw new InvalidDataException(
+                        $"Entry {entry.Offset} of {SegmentNames.Promises} is not a valid fence record: "
+                            + $"another program or a newer version wrote this store.");
                 }
 
                 Keep(note, entry.Offset);

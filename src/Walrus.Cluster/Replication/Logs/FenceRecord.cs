@@ -16,8 +16,8 @@ internal enum FenceRecordKind : byte
 }
 
 /// <summary>
-/// A persistent fence or data-loss marker for a replica of an unsealed segment (docs/internals/formats/replication.md). <paramref name="Epoch"/> is 0
-/// unless it is a fence. <paramref name="End"/> is the replica's end offset at that time.
+/// A persistent fence or data-loss marker for a replica of an unsealed segment (docs/internals/formats/replication.md).
+/// <paramref name="Epoch"/> is 0 unless it is a fence. <paramref name="End"/> is the replica's end offset at that time.
 /// </summary>
 internal readonly record struct FenceRecord(FenceRecordKind Kind, SegmentId Segment, SegmentEpoch Epoch, Offset End)
 {

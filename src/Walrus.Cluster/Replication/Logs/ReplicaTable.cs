@@ -101,8 +101,11 @@ internal sealed class ReplicaTable(HostContext parts, SegmentWork work, Cancella
         {
             try
             {
-                Topic topic = await parts.Engine.CreateTopicAsync(SegmentNames.Of(copy.Id, copy.Replaced), copy.Base, cancellationToken: cancellationToken);
-                await Notes.AddAsync(new FenceRecord(FenceRecordKind.Continued, copy.Id, new SegmentEpoch(0), topic.Partitions[0].End), CancellationToken.None);
+                Topic topic = await parts.Engine.CreateTopicAsync(
+                    SegmentNames.Of(copy.Id, copy.Replaced), copy.Base, cancellationToken: cancellationToken);
+                await Notes.AddAsync(
+                    new FenceRecord(FenceRecordKind.Continued, copy.Id, new SegmentEpoch(0), topic.Partitions[0].End),
+                    CancellationToken.None);
                 copy.SetLog(topic.Partitions[0]);
             }
             catch (StorageException failure) when (!failure.IsTransient)
@@ -133,7 +136,10 @@ internal sealed class ReplicaTable(HostContext parts, SegmentWork work, Cancella
     /// </summary>
     public async Task MarkPossiblyTruncatedAsync(SegmentId id, Offset start, CancellationToken cancellationToken)
     {
-        LocalReplica copy = _copies.GetOrAdd(id, static (id, item) => new LocalReplica(id, item.Start, wasLoaded: false, item.Parts) { IsDoubted = true }, (Start: start, Parts: parts));
+        LocalReplica copy = _copies.GetOrAdd(
+            id,
+            static (id, item) => new LocalReplica(id, item.Start, wasLoaded: false, item.Parts) { IsDoubted = true },
+            (Start: start, Parts: parts));
         copy.IsDoubted = true;
         PartitionLog log = await LogOfAsync(copy, cancellationToken);
         await Notes.AddAsync(new FenceRecord(FenceRecordKind.Doubted, id, new SegmentEpoch(0), log.End), cancellationToken);
@@ -183,7 +189,8 @@ internal sealed class ReplicaTable(HostContext parts, SegmentWork work, Cancella
     {
         if (copy.Log is { } log && log.Start < start)
         {
-            work.Begin("Trimming the front", copy.Id, cancellationToken => log.TrimAsync(Offset.Min(start, log.End), cancellationToken).AsTask());
+            work.Begin(
+                "Trimming the front", copy.Id, cancellationToken => log.TrimAsync(Offset.Min(start, log.End), cancellationToken).AsTask());
         }
     }
 
@@ -242,7 +249,8 @@ internal sealed class ReplicaTable(HostContext parts, SegmentWork work, Cancella
 
     /// <summary>Gets or creates the replacement log for a corrupt replica.</summary>
     public async Task<PartitionLog> ReplacementOfAsync(LocalReplica copy, CancellationToken cancellationToken) =>
-        (await parts.Engine.CreateTopicAsync(SegmentNames.Of(copy.Id, copy.Replaced + 1), copy.Base, cancellationToken: cancellationToken)).Partitions[0];
+        (await parts.Engine.CreateTopicAsync(
+            SegmentNames.Of(copy.Id, copy.Replaced + 1), copy.Base, cancellationToken: cancellationToken)).Partitions[0];
 
     /// <summary>Registers a log found at startup. If a segment has two, the later is an unfinished replacement and is deleted.</summary>
     private void Take(SegmentId id, int replaced, PartitionLog log)
@@ -250,7 +258,10 @@ internal sealed class ReplicaTable(HostContext parts, SegmentWork work, Cancella
         if (_copies.TryGetValue(id, out LocalReplica? known))
         {
             TopicName later = SegmentNames.Of(id, Math.Max(known.Replaced, replaced));
-            work.Begin("Deleting the unfinished replica", id, cancellationToken => parts.Engine.DeleteTopicAsync(later, cancellationToken).AsTask());
+            work.Begin(
+                "Deleting the unfinished replica",
+                id,
+                cancellationToken => parts.Engine.DeleteTopicAsync(later, cancellationToken).AsTask());
             if (known.Replaced < replaced)
             {
                 return;

@@ -16,7 +16,9 @@ internal static class SegmentNames
     /// <summary>Returns the engine topic name of a replica.</summary>
     public static TopicName Of(SegmentId segment, int replaced = 0) => replaced == 0
         ? new(string.Create(CultureInfo.InvariantCulture, $"{Prefix}{segment.Partition.Topic}.{segment.Partition.Number}.{segment.Number}"))
-        : new(string.Create(CultureInfo.InvariantCulture, $"{Prefix}{segment.Partition.Topic}.{segment.Partition.Number}.{segment.Number}.{replaced}"));
+        : new(
+            string.Create(
+                CultureInfo.InvariantCulture, $"{Prefix}{segment.Partition.Topic}.{segment.Partition.Number}.{segment.Number}.{replaced}"));
 
     /// <summary>Parses a name produced by <see cref="Of"/>. Returns false for any other name.</summary>
     public static bool TryParse(TopicName name, out SegmentId segment, out int replaced)
@@ -30,11 +32,13 @@ internal static class SegmentNames
 
         string[] parts = name.Value[Prefix.Length..].Split('.');
         if (parts.Length is not (3 or 4)
-            || (parts.Length == 4 && (!int.TryParse(parts[3], NumberStyles.None, CultureInfo.InvariantCulture, out replaced) || replaced < 1))
+            || (parts.Length == 4
+                && (!int.TryParse(parts[3], NumberStyles.None, CultureInfo.InvariantCulture, out replaced) || replaced < 1))
             || !long.TryParse(parts[0], NumberStyles.None, CultureInfo.InvariantCulture, out long topic)
             || !int.TryParse(parts[1], NumberStyles.None, CultureInfo.InvariantCulture, out int partition)
             || !int.TryParse(parts[2], NumberStyles.None, CultureInfo.InvariantCulture, out int number)
-            || topic is <= 0 or > Limits.MetadataNumberMax || partition >= Limits.TopicPartitionsMax || number is <= 0 or > Limits.SegmentNumberMax)
+            || topic is <= 0 or > Limits.MetadataNumberMax || partition >= Limits.TopicPartitionsMax
+            || number is <= 0 or > Limits.SegmentNumberMax)
         {
             return false;
         }

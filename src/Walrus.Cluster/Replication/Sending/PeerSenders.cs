@@ -26,7 +26,8 @@ internal sealed class PeerSenders(PeerNetwork network, ReplicationLog log, Cance
     }
 
     /// <summary>Sends a best-effort message without waiting.</summary>
-    public void TrySend(NodeId peer, MessageKind kind, PeerPayload payload) => network.Find(peer)?.TrySend(ClusterChannels.Replication, kind, payload);
+    public void TrySend(NodeId peer, MessageKind kind, PeerPayload payload) =>
+        network.Find(peer)?.TrySend(ClusterChannels.Replication, kind, payload);
 
     /// <summary>Waits for all loops to exit. Cancel the stop token first.</summary>
     public Task EndAsync()

@@ -19,7 +19,8 @@ internal enum TakeOutcome
 /// The header of a replication message. It covers the offsets from <paramref name="Base"/> to <paramref name="Next"/> (exclusive), and
 /// carries the leader's high watermark in <paramref name="Committed"/>.
 /// </summary>
-internal readonly record struct LeaderMessage(NodeIncarnation From, SegmentEpoch Epoch, long Attempt, Offset Base, Offset Next, Offset Committed);
+internal readonly record struct LeaderMessage(
+    NodeIncarnation From, SegmentEpoch Epoch, long Attempt, Offset Base, Offset Next, Offset Committed);
 
 /// <summary>
 /// The follower's replication state machine. Accepts the leader's batches in order until fenced, and reports its log end. The initial range

@@ -25,4 +25,5 @@ internal enum FollowerResponseStatus : byte
 /// <param name="Durable">The follower's durable end offset (exclusive).</param>
 /// <param name="Expected">The offset at which the next message must start.</param>
 /// <param name="Promised">The epoch at which the follower is fenced, or 0.</param>
-internal readonly record struct FollowerResponse(FollowerResponseStatus Fate, long Attempt, Offset Durable, Offset Expected, SegmentEpoch Promised);
+internal readonly record struct FollowerResponse(
+    FollowerResponseStatus Fate, long Attempt, Offset Durable, Offset Expected, SegmentEpoch Promised);

@@ -31,7 +31,8 @@ internal sealed class LeaderReplica(NodeId own, ReplicaSet replicas, Offset star
     private readonly int _ackQuorum = replicas.AckQuorum;
 
     /// <summary>All replicas except the leader.</summary>
-    public IReadOnlyList<FollowerProgress> Followers { get; } = [.. replicas.Nodes.Where(node => node != own).Select(node => new FollowerProgress(node, start))];
+    public IReadOnlyList<FollowerProgress> Followers { get; } =
+        [.. replicas.Nodes.Where(node => node != own).Select(node => new FollowerProgress(node, start))];
 
     /// <summary>The end of the leader's own log.</summary>
     public Offset Written { get; private set; } = start;
@@ -96,7 +97,8 @@ internal sealed class LeaderReplica(NodeId own, ReplicaSet replicas, Offset star
     public void LinkLost(int follower) => Followers[follower].Leave();
 
     /// <summary>Processes a follower's response. <paramref name="hasCommitted"/> is true if the high watermark advanced.</summary>
-    public FollowerResponseOutcome Answered(int follower, Incarnation life, in FollowerResponse response, TimeSpan now, out bool hasCommitted)
+    public FollowerResponseOutcome Answered(
+        int follower, Incarnation life, in FollowerResponse response, TimeSpan now, out bool hasCommitted)
     {
         hasCommitted = false;
         FollowerProgress progress = Followers[follower];
@@ -143,7 +145,8 @@ internal sealed class LeaderReplica(NodeId own, ReplicaSet replicas, Offset star
         return progress.State switch
         {
             FollowerState.Probing when !progress.IsAsked => new SendPlan(progress.Attempt, progress.Next, IsEmpty: true, Committed),
-            FollowerState.Streaming when progress.Next < Written && progress.HasRoom => new SendPlan(progress.Attempt, progress.Next, IsEmpty: false, Committed),
+            FollowerState.Streaming when progress.Next < Written && progress.HasRoom =>
+                new SendPlan(progress.Attempt, progress.Next, IsEmpty: false, Committed),
             FollowerState.Streaming when progress.Next >= Written && progress.CommittedSent < Committed =>
                 new SendPlan(progress.Attempt, progress.Next, IsEmpty: true, Committed),
             _ => null,

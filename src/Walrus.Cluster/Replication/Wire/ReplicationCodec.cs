@@ -3,7 +3,8 @@ using Walrus.Peers;
 namespace Walrus.Cluster.Replication;
 
 /// <summary>
-/// Encodes and decodes replication messages (docs/internals/formats/replication.md). Does not allocate, and range-checks every decoded field.
+/// Encodes and decodes replication messages (docs/internals/formats/replication.md). Does not allocate, and range-checks every decoded
+/// field.
 /// </summary>
 internal static class ReplicationCodec
 {
@@ -41,12 +42,22 @@ internal static class ReplicationCodec
 
     /// <summary>Encodes an append header.</summary>
     public static void Write(in AppendMessage message, Span<byte> into) =>
-        Write(into, message.Segment, 0, message.BatchBytes, [message.Epoch.Value, message.Attempt, message.Base.Value, message.Next.Value, message.Committed.Value]);
+        Write(
+            into,
+            message.Segment,
+            0,
+            message.BatchBytes,
+            [message.Epoch.Value, message.Attempt, message.Base.Value, message.Next.Value, message.Committed.Value]);
 
     public static void Write(in FollowerResponseMessage message, Span<byte> into)
     {
         FollowerResponse response = message.Answer;
-        Write(into, message.Segment, (byte)response.Fate, 0, [message.Epoch.Value, response.Attempt, response.Durable.Value, response.Expected.Value, response.Promised.Value]);
+        Write(
+            into,
+            message.Segment,
+            (byte)response.Fate,
+            0,
+            [message.Epoch.Value, response.Attempt, response.Durable.Value, response.Expected.Value, response.Promised.Value]);
     }
 
     /// <summary>Decodes an append header. Does not validate the batches that follow it.</summary>
@@ -54,8 +65,12 @@ internal static class ReplicationCodec
     {
         SpanReader from = new(bytes);
         (SegmentId segment, byte fate, int batchBytes, SegmentEpoch epoch) = ReadHead(ref from);
-        message = new AppendMessage(segment, epoch, Attempt: from.Number(), Base: from.Offset(), Next: from.Offset(), Committed: from.Offset(), batchBytes);
-        return !from.IsFailed && fate == 0 && batchBytes == from.Remaining && (batchBytes == 0 ? message.Next == message.Base : message.Next > message.Base);
+        message = new AppendMessage(
+            segment, epoch, Attempt: from.Number(), Base: from.Offset(), Next: from.Offset(), Committed: from.Offset(), batchBytes);
+        return !from.IsFailed
+            && fate == 0
+            && batchBytes == from.Remaining
+            && (batchBytes == 0 ? message.Next == message.Base : message.Next > message.Base);
     }
 
     /// <summary>Returns false if the response is malformed.</summary>
@@ -63,7 +78,12 @@ internal static class ReplicationCodec
     {
         SpanReader from = new(bytes);
         (SegmentId segment, byte fate, int batchBytes, SegmentEpoch epoch) = ReadHead(ref from);
-        FollowerResponse response = new((FollowerResponseStatus)fate, Attempt: from.Number(), Durable: from.Offset(), Expected: from.Offset(), Promised: new SegmentEpoch(from.Number()));
+        FollowerResponse response = new(
+            (FollowerResponseStatus)fate,
+            Attempt: from.Number(),
+            Durable: from.Offset(),
+            Expected: from.Offset(),
+            Promised: new SegmentEpoch(from.Number()));
         message = new FollowerResponseMessage(segment, epoch, response);
         return from.IsComplete && batchBytes == 0;
     }
@@ -92,7 +112,9 @@ internal static class ReplicationCodec
         SegmentNumber number = new(from.Int32(Limits.SegmentNumberMax));
         int batchBytes = from.Int32(int.MaxValue);
         SegmentEpoch epoch = new(from.Number());
-        return from.Checked((new SegmentId(new PartitionId(topic, partition), number), fate, batchBytes, epoch), zero == 0 && topic.Value > 0 && number.Value > 0 && epoch.Value > 0);
+        return from.Checked(
+            (new SegmentId(new PartitionId(topic, partition), number), fate, batchBytes, epoch),
+            zero == 0 && topic.Value > 0 && number.Value > 0 && epoch.Value > 0);
     }
 }
 

@@ -58,7 +58,8 @@ public static class MessageReader
             MessageKind.AppendReply => new AppendReply(from, to, term, reader.Index(), Has(MessageFormat.IsRejected), reader.Position()),
             MessageKind.Heartbeat => new Heartbeat(from, to, term, reader.Index(), reader.Int64()),
             MessageKind.HeartbeatReply => new HeartbeatReply(from, to, term, reader.Int64()),
-            MessageKind.SnapshotChunk => new SnapshotChunk(from, to, term, reader.Snapshot(), reader.Int64(), reader.Bytes(reader.Int32()).ToArray()),
+            MessageKind.SnapshotChunk =>
+                new SnapshotChunk(from, to, term, reader.Snapshot(), reader.Int64(), reader.Bytes(reader.Int32()).ToArray()),
             MessageKind.SnapshotReply => new SnapshotReply(from, to, term, reader.Position(), reader.Int64()),
             _ => new TimeoutNow(from, to, term),
         };

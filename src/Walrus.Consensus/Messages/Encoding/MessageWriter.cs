@@ -1,8 +1,8 @@
 namespace Walrus.Consensus;
 
 /// <summary>
-/// Encodes Raft messages (docs/internals/formats/raft-messages.md). The peer link provides framing and checksums. Allocates only for a snapshot's
-/// membership.
+/// Encodes Raft messages (docs/internals/formats/raft-messages.md). The peer link provides framing and checksums. Allocates only for a
+/// snapshot's membership.
 /// </summary>
 public static class MessageWriter
 {
@@ -100,8 +100,10 @@ public static class MessageWriter
 
     private static (MessageKind Kind, int Flags) HeadOf(Message message) => message switch
     {
-        VoteRequest request => (MessageKind.VoteRequest, (request.IsPreVote ? MessageFormat.IsPreVote : 0) | (request.IsTransfer ? MessageFormat.IsTransfer : 0)),
-        VoteReply reply => (MessageKind.VoteReply, (reply.IsPreVote ? MessageFormat.IsPreVote : 0) | (reply.IsGranted ? MessageFormat.IsGranted : 0)),
+        VoteRequest request => (MessageKind.VoteRequest,
+            (request.IsPreVote ? MessageFormat.IsPreVote : 0) | (request.IsTransfer ? MessageFormat.IsTransfer : 0)),
+        VoteReply reply =>
+            (MessageKind.VoteReply, (reply.IsPreVote ? MessageFormat.IsPreVote : 0) | (reply.IsGranted ? MessageFormat.IsGranted : 0)),
         AppendRequest => (MessageKind.AppendRequest, 0),
         AppendReply reply => (MessageKind.AppendReply, reply.IsRejected ? MessageFormat.IsRejected : 0),
         Heartbeat => (MessageKind.Heartbeat, 0),

@@ -19,7 +19,8 @@ internal static class RaftFields
         return members ?? MemberSet.Empty;
     }
 
-    public static Snapshot Snapshot(this ref SpanReader reader) => new(reader.Position(), Bytes: reader.Int64(), Checksum: reader.UInt32(), Members: reader.Members());
+    public static Snapshot Snapshot(this ref SpanReader reader) =>
+        new(reader.Position(), Bytes: reader.Int64(), Checksum: reader.UInt32(), Members: reader.Members());
 
     public static void Position(this ref SpanWriter writer, LogPosition value)
     {

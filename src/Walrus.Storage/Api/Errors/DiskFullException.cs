@@ -35,6 +35,8 @@ public sealed class DiskFullException : StorageException
         string kept = keptBytes >= 1024 * 1024 ? $" ({keptBytes >> 20} MiB are reserved for trimming and deleting topics)"
             : keptBytes > 0 ? $" ({keptBytes >> 10} KiB are reserved for trimming and deleting topics)"
             : "";
-        return string.Create(CultureInfo.InvariantCulture, $"No space left for '{path}'{kept}. Free some space on its volume; the rejected append wrote nothing.");
+        return string.Create(
+            CultureInfo.InvariantCulture,
+            $"No space left for '{path}'{kept}. Free some space on its volume; the rejected append wrote nothing.");
     }
 }

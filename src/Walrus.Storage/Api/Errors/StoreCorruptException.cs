@@ -44,8 +44,10 @@ public sealed class StoreCorruptException : StorageException
             _ => string.Empty,
         };
         string store = StoreOf(path);
-        return $"'{path}' is corrupt at byte {position}{whose}: {reason}. Nothing was changed. Restore the file from a backup, or list the corruption with "
-            + $"`walrus-cli inspect {store}` and salvage valid data with `walrus-cli repair {store} --to NEW`. To rebuild a cluster node from its peers, "
+        return $"'{path}' is corrupt at byte {position}{whose}: {reason}. Nothing was changed. Restore the file from a backup, "
+            + $"or list the corruption with "
+            + $"`walrus-cli inspect {store}` and salvage valid data with `walrus-cli repair {store} --to NEW`. "
+            + $"To rebuild a cluster node from its peers, "
             + "move the data directory away and start the node with --join and the same --node-id.";
     }
 

@@ -5,7 +5,9 @@ namespace Walrus.Storage;
 /// begin a new one, and start again.
 /// </summary>
 public sealed class StoreGoneException(string path)
-    : StorageException($"'{path}' was deleted, moved or replaced while it was in use. Everything written there since then is lost; put the directory back and start again.")
+    : StorageException(
+        $"'{path}' was deleted, moved or replaced while it was in use. Everything written there since then is lost; "
+            + $"put the directory back and start again.")
 {
     /// <summary>The original path.</summary>
     public string Path { get; } = path;

@@ -9,7 +9,8 @@ namespace Walrus.Storage.Files.Backends;
 /// <see cref="JournalBackend.MappedReads"/>. Uses the page cache so that readers find recent data there.
 /// </summary>
 [SupportedOSPlatform("linux")]
-internal sealed class IoUringJournalFile(MappedJournalFile file, SafeFileHandle handle, UringWriter writer, SharedUring share) : IJournalFile
+internal sealed class IoUringJournalFile(MappedJournalFile file, SafeFileHandle handle, UringWriter writer, SharedUring share)
+    : IJournalFile
 {
     private int _isDisposed;
 

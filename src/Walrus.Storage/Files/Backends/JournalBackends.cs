@@ -28,7 +28,9 @@ internal static class JournalBackends
 
         // Not reported unless a backend was requested: on these systems this is the normal choice.
         return chosen.Backend == JournalBackend.MappedReads && !isLinux
-            ? wanted is null ? new JournalBackendInUse(JournalBackend.Positioned) : chosen.Replace(JournalBackend.Positioned, "combining mmap reads with pwrite requires Linux")
+            ? wanted is null
+                ? new JournalBackendInUse(JournalBackend.Positioned)
+                : chosen.Replace(JournalBackend.Positioned, "combining mmap reads with pwrite requires Linux")
             : chosen;
     }
 
@@ -38,12 +40,14 @@ internal static class JournalBackends
         : before.Replace(JournalBackend.Positioned, "memory mapping is unsafe on a network volume");
 
     /// <summary>Disables mapped writes on copy-on-write file systems, where a full volume raises SIGBUS.</summary>
-    public static JournalBackendInUse OnCopying(JournalBackendInUse before) => before.Backend is JournalBackend.Mapped or JournalBackend.IoUring
-        ? before.Replace(JournalBackend.MappedReads, "overwrites on a copy-on-write file system can run out of space")
-        : before;
+    public static JournalBackendInUse OnCopying(JournalBackendInUse before) =>
+        before.Backend is JournalBackend.Mapped or JournalBackend.IoUring
+            ? before.Replace(JournalBackend.MappedReads, "overwrites on a copy-on-write file system can run out of space")
+            : before;
 
     /// <summary>True if mmap failed because the file system does not support it.</summary>
-    public static bool IsMappingRefused(Files.FileFault fault) => fault.Code == NoMappings || fault.Kind == Files.FileFaultKind.NotSupported;
+    public static bool IsMappingRefused(Files.FileFault fault) =>
+        fault.Code == NoMappings || fault.Kind == Files.FileFaultKind.NotSupported;
 }
 
 /// <summary>

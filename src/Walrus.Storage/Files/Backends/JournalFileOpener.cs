@@ -27,7 +27,8 @@ internal sealed class JournalFileOpener(JournalBackendInUse start, SharedUring u
         {
             return Open(handle, path, length, InUse.Backend);
         }
-        catch (FileAccessException refusal) when (refusal.InnerException is { } cause && JournalBackends.IsMappingRefused(FileFaults.Classify(cause)))
+        catch (FileAccessException refusal)
+            when (refusal.InnerException is { } cause && JournalBackends.IsMappingRefused(FileFaults.Classify(cause)))
         {
             Replace(JournalBackend.Positioned, "the file system does not support shared memory mappings");
             return new PositionedJournalFile(new OsFile(openHandle(), path), length) { IsCopyOnWrite = _copies };
@@ -48,7 +49,8 @@ internal sealed class JournalFileOpener(JournalBackendInUse start, SharedUring u
         {
             return new MappedJournalFile(openHandle(), path, length);
         }
-        catch (FileAccessException refusal) when (refusal.InnerException is { } cause && JournalBackends.IsMappingRefused(FileFaults.Classify(cause)))
+        catch (FileAccessException refusal)
+            when (refusal.InnerException is { } cause && JournalBackends.IsMappingRefused(FileFaults.Classify(cause)))
         {
             return null;
         }

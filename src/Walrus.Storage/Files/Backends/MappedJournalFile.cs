@@ -37,7 +37,8 @@ internal sealed unsafe class MappedJournalFile : IJournalFile
         {
             // Before mapping: the runtime would lengthen a shorter file, with holes.
             JournalRange.CheckLength(path, RandomAccess.GetLength(handle), length);
-            _mapping = MemoryMappedFile.CreateFromFile(handle, null, length, MemoryMappedFileAccess.ReadWrite, HandleInheritability.None, leaveOpen: true);
+            _mapping = MemoryMappedFile.CreateFromFile(
+                handle, null, length, MemoryMappedFileAccess.ReadWrite, HandleInheritability.None, leaveOpen: true);
             _view = _mapping.CreateViewAccessor(0, length, MemoryMappedFileAccess.ReadWrite);
             _bytes = _view.SafeMemoryMappedViewHandle;
             _offset = _view.PointerOffset;

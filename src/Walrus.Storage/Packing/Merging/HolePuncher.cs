@@ -41,7 +41,9 @@ internal sealed class HolePuncher(IFileSystem files, MergeThresholds bounds)
         return punched;
 
         bool IsDue(PackRun run) =>
-            (startOf(run.Partition) is not { } start || run.Next <= start) && run.Bytes >= bounds.HoleBytesMin && !_done.Contains((pack.Id, run.Partition));
+            (startOf(run.Partition) is not { } start || run.Next <= start)
+            && run.Bytes >= bounds.HoleBytesMin
+            && !_done.Contains((pack.Id, run.Partition));
     }
 
     public void Forget(PackId pack) => _ = _done.RemoveWhere(done => done.Pack == pack);

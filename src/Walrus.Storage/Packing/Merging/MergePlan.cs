@@ -35,7 +35,9 @@ internal static class MergePlan
         for (int first = 0; first < packs.Count; first++)
         {
             (int count, long bytes) = LongestFrom(packs, first, Math.Min(bounds.MergedBytesMax, Limits.MergedPackBytesMax));
-            if (count >= bounds.PacksMin && bytes < bestBytes && (packs.Count > bounds.PacksLeftMax || HaveShortRuns(packs.Skip(first).Take(count), bytes)))
+            if (count >= bounds.PacksMin
+                && bytes < bestBytes
+                && (packs.Count > bounds.PacksLeftMax || HaveShortRuns(packs.Skip(first).Take(count), bytes)))
             {
                 (best, bestBytes) = ((first, count), bytes);
             }

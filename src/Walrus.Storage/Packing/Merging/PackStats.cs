@@ -16,13 +16,15 @@ internal readonly record struct PackStats(PackId Id, long Bytes, long DeadBytes)
     public long LiveBytes => Bytes - DeadBytes;
 
     /// <summary>Estimates deleted bytes without I/O. Partly deleted runs are prorated by offset.</summary>
-    public static PackStats Of(PackReader pack, Func<PackReader, PackRun, OffsetRange?> aliveIn) => Count(pack, aliveIn, static (_, run, alive) =>
-        Math.Min((long)(run.Bytes * (1 - ((double)alive.Count / (run.Next - run.First)))), run.Bytes - 1));
+    public static PackStats Of(PackReader pack, Func<PackReader, PackRun, OffsetRange?> aliveIn) =>
+        Count(pack, aliveIn, static (_, run, alive) =>
+            Math.Min((long)(run.Bytes * (1 - ((double)alive.Count / (run.Next - run.First)))), run.Bytes - 1));
 
     /// <summary>Computes a lower bound for reclaimable bytes from the indexes. An overestimate would cause endless rewrites.</summary>
     /// <exception cref="StorageException">An index cannot be read or is corrupt.</exception>
-    public static PackStats ExactlyOf(PackReader pack, Func<PackReader, PackRun, OffsetRange?> aliveIn) => Count(pack, aliveIn, static (from, run, alive) =>
-        (alive.From > run.First ? from.BytesBefore(run, alive.From) : 0) + (alive.To < run.Next ? from.BytesBehind(run, alive.To) : 0));
+    public static PackStats ExactlyOf(PackReader pack, Func<PackReader, PackRun, OffsetRange?> aliveIn) =>
+        Count(pack, aliveIn, static (from, run, alive) =>
+            (alive.From > run.First ? from.BytesBefore(run, alive.From) : 0) + (alive.To < run.Next ? from.BytesBehind(run, alive.To) : 0));
 
     private static PackStats Count(
         PackReader pack, Func<PackReader, PackRun, OffsetRange?> aliveIn, Func<PackReader, PackRun, OffsetRange, long> deadBeside)
@@ -45,5 +47,6 @@ internal readonly record struct PackStats(PackId Id, long Bytes, long DeadBytes)
     }
 
     /// <summary>True if the run is fragmented across a retained journal file.</summary>
-    private static bool IsScattered(PackReader pack, in PackRun run) => pack.IsKept && run.Bytes / run.IndexItems < Limits.KeptLateStretchBytesMin;
+    private static bool IsScattered(PackReader pack, in PackRun run) =>
+        pack.IsKept && run.Bytes / run.IndexItems < Limits.KeptLateStretchBytesMin;
 }

@@ -103,7 +103,8 @@ internal sealed class StoreMaintenance : IDisposable
         {
             _context.Log.TendingFailed(fault.Message);
         }
-        catch (Exception fault) when (fault is StorageException || (fault is ObjectDisposedException && _context.Health.State == EngineState.Closed))
+        catch (Exception fault)
+            when (fault is StorageException || (fault is ObjectDisposedException && _context.Health.State == EngineState.Closed))
         {
             return false;
         }
@@ -177,7 +178,11 @@ internal sealed class StoreMaintenance : IDisposable
             return false;
         }
 
-        MergeThresholds room = _options.Bounds with { MergedBytesMax = _context.Reserve.SpareBytes, RewrittenBytesMax = _context.Reserve.SpareBytesToFreeMore };
+        MergeThresholds room = _options.Bounds with
+        {
+            MergedBytesMax = _context.Reserve.SpareBytes,
+            RewrittenBytesMax = _context.Reserve.SpareBytesToFreeMore,
+        };
         if (Choose(MergePlan.Next(Facts(), room)) is not { Count: > 0 } next)
         {
             return false;
@@ -302,7 +307,8 @@ internal sealed class StoreMaintenance : IDisposable
     }
 
     /// <summary>True if the engine has failed or closed. A failed flush of a merge's output is not fatal.</summary>
-    private bool IsFinal(StorageException fault) => fault is EngineFailedException or EngineClosedException || _context.Health.Failure is not null;
+    private bool IsFinal(StorageException fault) =>
+        fault is EngineFailedException or EngineClosedException || _context.Health.Failure is not null;
 
     private static string? PathOf(StorageException fault) => fault switch
     {

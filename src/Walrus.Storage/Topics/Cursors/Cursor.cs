@@ -43,7 +43,8 @@ public sealed partial class Cursor
     internal TopicName Topic => _log.Topic;
 
     /// <summary>The exception to throw if the cursor or its topic was deleted, otherwise null.</summary>
-    internal StorageException? Deletion => _log.Index.IsDeleted ? new TopicDeletedException(Topic) : _isDeleted ? new CursorDeletedException(Topic, Name) : null;
+    internal StorageException? Deletion =>
+        _log.Index.IsDeleted ? new TopicDeletedException(Topic) : _isDeleted ? new CursorDeletedException(Topic, Name) : null;
 
     /// <summary>The upper limit for persisted positions. Requires the committer role.</summary>
     internal Offset LogEnd => _log.Index.Next;

@@ -29,12 +29,15 @@ internal sealed class ReplicaAppendCommand(EngineContext context) : PooledAppend
         ReadOnlySpan<byte> rest = _batches.Span;
         _end = Log.Index.Next;
         if (Log.Index.IsDeleted || _end != _expected || !BatchHeader.TryRead(rest, out BatchHeader header)
-            || header.BaseOffset < _expected || (header.BaseOffset > _expected && (!_origin.MayLeaveOut || writer.Level < StoreLevels.Holes)))
+            || header.BaseOffset < _expected
+            || (header.BaseOffset > _expected && (!_origin.MayLeaveOut || writer.Level < StoreLevels.Holes)))
         {
             return true;
         }
 
-        if (!(_origin.Ages is { Count: > 0 } ages ? TryReserve(writer, ages, header.BaseOffset) : TryReserve(writer, BudgetBytes, header.BaseOffset)))
+        if (!(_origin.Ages is { Count: > 0 } ages
+            ? TryReserve(writer, ages, header.BaseOffset)
+            : TryReserve(writer, BudgetBytes, header.BaseOffset)))
         {
             return false;
         }

@@ -15,7 +15,8 @@ internal static class ReplicaCheck
     /// <param name="decompressor">Validates compressed entries. Null if the sender has done so.</param>
     /// <param name="recordBytes">The journal space required.</param>
     /// <param name="position">The byte position of the invalid batch.</param>
-    public static string? Fault(ReadOnlySpan<byte> batches, in ReplicaRules rules, BatchDecompressor? decompressor, out int recordBytes, out int position)
+    public static string? Fault(
+        ReadOnlySpan<byte> batches, in ReplicaRules rules, BatchDecompressor? decompressor, out int recordBytes, out int position)
     {
         recordBytes = 0;
         position = 0;
@@ -48,7 +49,9 @@ internal static class ReplicaCheck
 
             if (fault != BatchFault.None)
             {
-                return fault == BatchFault.Compressed ? $"it is compressed, which requires store level {StoreLevels.Compression}: raise the store's level" : $"it is corrupt ({fault})";
+                return fault == BatchFault.Compressed
+                    ? $"it is compressed, which requires store level {StoreLevels.Compression}: raise the store's level"
+                    : $"it is corrupt ({fault})";
             }
 
             if (next is { } wanted && (header.BaseOffset < wanted || (header.BaseOffset > wanted && !rules.MayLeaveOut)))

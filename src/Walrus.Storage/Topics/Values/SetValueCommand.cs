@@ -4,7 +4,8 @@ using Walrus.Storage.Journal;
 namespace Walrus.Storage.Topics.Values;
 
 /// <summary>Atomically sets or removes a durable value. The last record wins.</summary>
-internal sealed class SetValueCommand(ValueName name, ReadOnlyMemory<byte> value, Durability durability, StoreCatalog catalog) : JournalCommand<bool>
+internal sealed class SetValueCommand(ValueName name, ReadOnlyMemory<byte> value, Durability durability, StoreCatalog catalog)
+    : JournalCommand<bool>
 {
     /// <inheritdoc/>
     public override bool NeedsFlush => durability == Durability.Disk;
@@ -34,7 +35,8 @@ internal sealed class SetValueCommand(ValueName name, ReadOnlyMemory<byte> value
         int more = (value.IsEmpty ? 0 : CheckpointSize.OfValue(name, value.Length)) - before;
 
         // An existing value may grow into reserved space, so that its owner can keep updating its state.
-        if ((!value.IsEmpty && !values.HasPlaceFor(name)) || (more > 0 && !catalog.TryReserveCheckpointSpace(more, isEssential: before > 0)))
+        if ((!value.IsEmpty && !values.HasPlaceFor(name))
+            || (more > 0 && !catalog.TryReserveCheckpointSpace(more, isEssential: before > 0)))
         {
             return Refuse(new TooManyValuesException(name));
         }

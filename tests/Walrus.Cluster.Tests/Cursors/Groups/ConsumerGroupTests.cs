@@ -21,8 +21,10 @@ public sealed class ConsumerGroupTests
         Values(await Take(cluster[2], 2)).ShouldBe([3, 4]);
         Values(await Take(cluster[3], 2)).ShouldBe([5]);
         (await Take(cluster[2], 2)).Fate.ShouldBe(CursorStatus.Empty);
-        Values(await cluster[2].Groups.TakeAsync(Topic, new CursorName("other"), 9, TimeSpan.Zero, CancellationToken.None)).ShouldBe([1, 2, 3, 4, 5]);
-        (await cluster[3].Cursors.NextAsync(Logs, CursorName.Shared, CancellationToken.None)).Entry!.Value.ToArray().ShouldBe([1], "GET has a cursor of its own");
+        Values(await cluster[2].Groups.TakeAsync(Topic, new CursorName("other"), 9, TimeSpan.Zero, CancellationToken.None))
+            .ShouldBe([1, 2, 3, 4, 5]);
+        (await cluster[3].Cursors.NextAsync(Logs, CursorName.Shared, CancellationToken.None)).Entry!.Value.ToArray()
+            .ShouldBe([1], "GET has a cursor of its own");
         GroupPartitionProgress place = await Place(cluster[3]);
         place.Position.ShouldBe(new Offset(5));
         place.InFlight.ShouldBe(0);
@@ -111,12 +113,16 @@ public sealed class ConsumerGroupTests
         (cluster[1].Reader.Reads - reads).ShouldBeLessThan(1_000, "it waited, it did not poll");
     });
 
-    /// <summary>Its call came back as one that nobody had taken: others of the group waited for the next try, and the log told of trouble whenever a consumer stopped.</summary>
+    /// <summary>
+    /// Its call came back as one that nobody had taken: others of the group waited for the next try, and the log told of trouble whenever a
+    /// consumer stopped.
+    /// </summary>
     [Fact]
     public void ReceiveAsync_OfAConsumerThatLeft_HoldsNobodyUp() => Run(async cluster =>
     {
         using CancellationTokenSource left = new();
-        Task<GroupRpcResponse> waiting = cluster[1].Groups.ReceiveAsync(Topic, Billing, 1, Visibility, TimeSpan.FromSeconds(5), left.Token).AsTask();
+        Task<GroupRpcResponse> waiting =
+            cluster[1].Groups.ReceiveAsync(Topic, Billing, 1, Visibility, TimeSpan.FromSeconds(5), left.Token).AsTask();
         await left.CancelAsync();
         await Should.ThrowAsync<OperationCanceledException>(() => waiting);
         cluster.Put(Logs, 1, 2);
@@ -127,7 +133,10 @@ public sealed class ConsumerGroupTests
         cluster.Time.GetElapsedTime(began).ShouldBeLessThan(Limits.RoutePauseMin);
     });
 
-    /// <summary>Its wait began anew at the next owner, or it was told that nobody had taken it: one that is longer than calls are tried for failed whenever the owner changed late.</summary>
+    /// <summary>
+    /// Its wait began anew at the next owner, or it was told that nobody had taken it: one that is longer than calls are tried for failed
+    /// whenever the owner changed late.
+    /// </summary>
     [Theory]
     [InlineData(3)]
     [InlineData(9)]
@@ -174,7 +183,8 @@ public sealed class ConsumerGroupTests
         GroupRpcResponse next = await Receive(cluster[2], 9);
         Values(next).ShouldBe([2, 5]);
         next.Deliveries.Select(delivery => delivery.Count).ShouldBe([2, 1]);
-        (await cluster[3].Groups.AcknowledgeAsync(Topic, Billing, [first.Deliveries[3].Receipt], CancellationToken.None)).Late.ShouldBeEmpty();
+        (await cluster[3].Groups.AcknowledgeAsync(Topic, Billing, [first.Deliveries[3].Receipt], CancellationToken.None))
+            .Late.ShouldBeEmpty();
 
         await Pause(cluster, Visibility / 2);
         GroupRpcResponse expired = await Receive(cluster[2], 9);
@@ -210,21 +220,28 @@ public sealed class ConsumerGroupTests
     {
         cluster.Put(Logs, 1, 2, 3, 4, 5, 6);
         GroupRpcResponse first = await Receive(cluster[3], 4);
-        _ = await cluster[3].Groups.AcknowledgeAsync(Topic, Billing, [first.Deliveries[0].Receipt, first.Deliveries[2].Receipt], CancellationToken.None);
+        _ = await cluster[3].Groups.AcknowledgeAsync(
+            Topic, Billing, [first.Deliveries[0].Receipt, first.Deliveries[2].Receipt], CancellationToken.None);
         cluster.Roll(Moves, 2);
         cluster.TellAll();
-        (await Place(cluster[3])).ShouldBe(new GroupPartitionProgress(PartitionNumber.First, new Offset(1), 1, 0), "it knows of nothing in flight");
+        (await Place(cluster[3]))
+            .ShouldBe(new GroupPartitionProgress(PartitionNumber.First, new Offset(1), 1, 0), "it knows of nothing in flight");
 
         // What nobody else was given since is acknowledged by its old receipt.
-        (await cluster[3].Groups.AcknowledgeAsync(Topic, Billing, [first.Deliveries[3].Receipt], CancellationToken.None)).Late.ShouldBeEmpty();
+        (await cluster[3].Groups.AcknowledgeAsync(Topic, Billing, [first.Deliveries[3].Receipt], CancellationToken.None))
+            .Late.ShouldBeEmpty();
         GroupRpcResponse again = await Receive(cluster[1], 9);
         Values(again).ShouldBe([2, 5, 6]);
-        (await cluster[3].Groups.AcknowledgeAsync(Topic, Billing, [first.Deliveries[1].Receipt], CancellationToken.None)).Late.Length.ShouldBe(1, "another consumer has it");
+        (await cluster[3].Groups.AcknowledgeAsync(Topic, Billing, [first.Deliveries[1].Receipt], CancellationToken.None)).Late.Length
+            .ShouldBe(1, "another consumer has it");
         (await Acknowledge(cluster[2], again)).Late.ShouldBeEmpty();
         (await Place(cluster[2])).Position.ShouldBe(new Offset(6));
     });
 
-    /// <summary>The group has taken them for done by then, but the record that says so never came to be: a simulated cluster (seed 30,119) handed them out again.</summary>
+    /// <summary>
+    /// The group has taken them for done by then, but the record that says so never came to be: a simulated cluster (seed 30,119) handed
+    /// them out again.
+    /// </summary>
     [Fact]
     public void AcknowledgeAsync_AgainWhileTheFirstOneWaitsToBeWrittenByAnOwnerThatGoes_IsNotDoneByThat() => Run(async cluster =>
     {
@@ -356,7 +373,12 @@ public sealed class ConsumerGroupTests
     {
         cluster.Put(Logs, 1, 2);
         DeliveryReceipt real = (await Receive(cluster[1], 1)).Deliveries[0].Receipt;
-        DeliveryReceipt[] madeUp = [real with { Offset = new Offset(77) }, real with { Partition = new PartitionNumber(3) }, real with { Stamp = new DeliveryStamp(Segment(1), 99) }];
+        DeliveryReceipt[] madeUp =
+        [
+            real with { Offset = new Offset(77) },
+            real with { Partition = new PartitionNumber(3) },
+            real with { Stamp = new DeliveryStamp(Segment(1), 99) },
+        ];
         GroupSettlement settled = await cluster[2].Groups.AcknowledgeAsync(Topic, Billing, [.. madeUp], CancellationToken.None);
         settled.Late.ShouldBe(madeUp);
         (await cluster[2].Groups.AcknowledgeAsync(Topic, new CursorName("none"), [real], CancellationToken.None)).Late.ShouldBe([real]);
@@ -367,7 +389,8 @@ public sealed class ConsumerGroupTests
     public void AnyCall_OfADeletedTopic_IsGone() => Run(async cluster =>
     {
         cluster.Put(Logs, 1);
-        Task<GroupRpcResponse> waiting = cluster[3].Groups.ReceiveAsync(Topic, new CursorName("w"), 1, Visibility, TimeSpan.FromSeconds(5), CancellationToken.None).AsTask();
+        Task<GroupRpcResponse> waiting = cluster[3].Groups.ReceiveAsync(
+            Topic, new CursorName("w"), 1, Visibility, TimeSpan.FromSeconds(5), CancellationToken.None).AsTask();
         _ = await waiting;
         cluster.Scene.Does(new DeleteTopic(Topic));
         cluster[1].Learn(cluster.Scene.State);
@@ -398,7 +421,8 @@ public sealed class ConsumerGroupTests
         }
 
         List<byte> got = [];
-        while (await cluster[2].Groups.ReceiveAsync(wide, Billing, 4, Visibility, TimeSpan.Zero, CancellationToken.None) is { Fate: CursorStatus.Done } read)
+        while (await cluster[2].Groups.ReceiveAsync(wide, Billing, 4, Visibility, TimeSpan.Zero, CancellationToken.None)
+            is { Fate: CursorStatus.Done } read)
         {
             got.AddRange(Values(read));
             (await cluster[3].Groups.AcknowledgeAsync(wide, Billing, Receipts(read), CancellationToken.None)).Late.ShouldBeEmpty();
@@ -411,7 +435,8 @@ public sealed class ConsumerGroupTests
 
     private static void Run(Func<FakeCluster, Task> test) => FakeCluster.Run(() => FakeCluster.WithCursors(3), test);
 
-    private static Task<GroupRpcResponse> Take(FakeNode node, int max) => node.Groups.TakeAsync(Topic, Billing, max, TimeSpan.Zero, CancellationToken.None).AsTask();
+    private static Task<GroupRpcResponse> Take(FakeNode node, int max) =>
+        node.Groups.TakeAsync(Topic, Billing, max, TimeSpan.Zero, CancellationToken.None).AsTask();
 
     private static Task<GroupRpcResponse> Receive(FakeNode node, int max, TimeSpan wait = default) =>
         node.Groups.ReceiveAsync(Topic, Billing, max, Visibility, wait, CancellationToken.None).AsTask();
@@ -419,7 +444,8 @@ public sealed class ConsumerGroupTests
     private static Task<GroupSettlement> Acknowledge(FakeNode node, GroupRpcResponse read) =>
         node.Groups.AcknowledgeAsync(Topic, Billing, Receipts(read), CancellationToken.None).AsTask();
 
-    private static async Task<GroupPartitionProgress> Place(FakeNode node) => (await node.Groups.DescribeAsync(Topic, Billing, CancellationToken.None)).Places.ShouldHaveSingleItem();
+    private static async Task<GroupPartitionProgress> Place(FakeNode node) =>
+        (await node.Groups.DescribeAsync(Topic, Billing, CancellationToken.None)).Places.ShouldHaveSingleItem();
 
     private static async Task<string[]> List(FakeNode node)
     {
@@ -428,7 +454,8 @@ public sealed class ConsumerGroupTests
         return [.. list.Names.Select(name => name.Value)];
     }
 
-    private static ImmutableArray<DeliveryReceipt> Receipts(GroupRpcResponse read) => [.. read.Deliveries.Select(delivery => delivery.Receipt)];
+    private static ImmutableArray<DeliveryReceipt> Receipts(GroupRpcResponse read) =>
+        [.. read.Deliveries.Select(delivery => delivery.Receipt)];
 
     private static byte[] Values(GroupRpcResponse read)
     {

@@ -26,15 +26,16 @@ public sealed class GoneEntriesTests
     });
 
     /// <summary>
-    /// An entry that is never acknowledged holds the position, and retention passes it. When the consumers are gone too, nobody reads: what was done with below the start was taken off the entries from there
-    /// on, and a group that fell behind had no lag.
+    /// An entry that is never acknowledged holds the position, and retention passes it. When the consumers are gone too, nobody reads: what
+    /// was done with below the start was taken off the entries from there on, and a group that fell behind had no lag.
     /// </summary>
     [Fact]
     public void DescribeAsync_OfAGroupWhoseEntriesWereTrimmed_CountsWhatIsLeft() => Run(async cluster =>
     {
         cluster.Put(Logs, 1, 2, 3);
         GroupRpcResponse got = await Receive(cluster[2], 3);
-        (await cluster[2].Groups.AcknowledgeAsync(Topic, Billing, [got.Deliveries[1].Receipt, got.Deliveries[2].Receipt], CancellationToken.None)).Late.ShouldBeEmpty();
+        (await cluster[2].Groups.AcknowledgeAsync(
+            Topic, Billing, [got.Deliveries[1].Receipt, got.Deliveries[2].Receipt], CancellationToken.None)).Late.ShouldBeEmpty();
 
         cluster.GiveUpFirst(Logs, 4, 5);
 
@@ -42,28 +43,29 @@ public sealed class GoneEntriesTests
     });
 
     /// <summary>
-    /// A new owner has only the segment of the last acknowledgement from the log. A trim moved the group beyond that segment's end, which looked like a cut: it
-    /// went back, and forgot what had been acknowledged since.
+    /// A new owner has only the segment of the last acknowledgement from the log. A trim moved the group beyond that segment's end, which
+    /// looked like a cut: it went back, and forgot what had been acknowledged since.
     /// </summary>
     [Fact]
-    public void ReceiveAsync_AfterATrimMovedTheGroupIntoANewerSegment_DoesNotHandOutAcknowledgedEntries() => FakeCluster.Run(() => FakeCluster.WithCursors(3, level: 1), async cluster =>
-    {
-        cluster.Put(Logs, 1, 2);
-        (await Acknowledge(cluster[2], await Receive(cluster[2], 9))).Late.ShouldBeEmpty();
-        cluster.Roll(Logs, 1);
-        cluster.Put(Logs, 3, 4, 5);
-        cluster.TellAll();
-        GroupRpcResponse held = await Receive(cluster[2], 2);
-        Values(held).ShouldBe([3, 4]);
-        cluster.Roll(Moves, 2);
-        cluster.Scene.Does(new AdvanceStarts([new PartitionStart(Logs, new Offset(3))]));
-        cluster.TellAll();
-        (await Place(cluster[2])).Position.ShouldBe(new Offset(3));
+    public void ReceiveAsync_AfterATrimMovedTheGroupIntoANewerSegment_DoesNotHandOutAcknowledgedEntries() =>
+        FakeCluster.Run(() => FakeCluster.WithCursors(3, level: 1), async cluster =>
+        {
+            cluster.Put(Logs, 1, 2);
+            (await Acknowledge(cluster[2], await Receive(cluster[2], 9))).Late.ShouldBeEmpty();
+            cluster.Roll(Logs, 1);
+            cluster.Put(Logs, 3, 4, 5);
+            cluster.TellAll();
+            GroupRpcResponse held = await Receive(cluster[2], 2);
+            Values(held).ShouldBe([3, 4]);
+            cluster.Roll(Moves, 2);
+            cluster.Scene.Does(new AdvanceStarts([new PartitionStart(Logs, new Offset(3))]));
+            cluster.TellAll();
+            (await Place(cluster[2])).Position.ShouldBe(new Offset(3));
 
-        (await Acknowledge(cluster[2], held)).Late.ShouldBeEmpty();
+            (await Acknowledge(cluster[2], held)).Late.ShouldBeEmpty();
 
-        Values(await Receive(cluster[2], 9)).ShouldBe([5]);
-    });
+            Values(await Receive(cluster[2], 9)).ShouldBe([5]);
+        });
 
     [Fact]
     public void ReceiveAsync_ByANewGroupOfATrimmedTopic_BeginsItAtTheStart() => Run(async cluster =>
@@ -77,7 +79,10 @@ public sealed class GoneEntriesTests
         (await Place(cluster[2])).ShouldBe(new GroupPartitionProgress(PartitionNumber.First, new Offset(5), 0, 0));
     });
 
-    /// <summary>As with the shared cursor, <see cref="SharedCursorTests"/>; what is left and was not done with is still handed out, and nothing else of it.</summary>
+    /// <summary>
+    /// As with the shared cursor, <see cref="SharedCursorTests"/>; what is left and was not done with is still handed out, and nothing else
+    /// of it.
+    /// </summary>
     [Fact]
     public void ReceiveAsync_AfterEntriesWereLostThatHadBeenHandedOut_HandsOutThoseThatTakeTheirPlace() => Run(async cluster =>
     {
@@ -104,7 +109,8 @@ public sealed class GoneEntriesTests
     {
         cluster.Put(Logs, 1, 2, 3, 4, 5, 6);
         GroupRpcResponse first = await Receive(cluster[2], 9);
-        (await cluster[2].Groups.AcknowledgeAsync(Topic, Billing, [.. first.Deliveries.Select(delivery => delivery.Receipt)], CancellationToken.None)).Late.ShouldBeEmpty();
+        (await cluster[2].Groups.AcknowledgeAsync(
+            Topic, Billing, [.. first.Deliveries.Select(delivery => delivery.Receipt)], CancellationToken.None)).Late.ShouldBeEmpty();
 
         cluster.Lose(Logs, 4);
         cluster.Put(Logs, 7, 8, 9, 10, 11, 12);
@@ -117,7 +123,10 @@ public sealed class GoneEntriesTests
         Values(await Receive(cluster[3], 9)).ShouldBe([7, 8, 9, 10, 11, 12]);
     });
 
-    /// <summary>What was read ahead is of before the loss, and others have its offsets: they counted as done with when it was handed out, and nobody got them, ever.</summary>
+    /// <summary>
+    /// What was read ahead is of before the loss, and others have its offsets: they counted as done with when it was handed out, and nobody
+    /// got them, ever.
+    /// </summary>
     [Fact]
     public void TakeAsync_AfterEntriesWereLostThatHadBeenReadAhead_HandsOutThoseThatTakeTheirPlace() => Run(async cluster =>
     {
@@ -182,7 +191,9 @@ public sealed class GoneEntriesTests
         (await TakeAll(cluster[1], first.Topic)).ShouldBe([3, 4, 5]);
     });
 
-    /// <summary>Else the place would look cut as soon as the owner learns of the segment, and the group would get what it was put behind.</summary>
+    /// <summary>
+    /// Else the place would look cut as soon as the owner learns of the segment, and the group would get what it was put behind.
+    /// </summary>
     [Fact]
     public void SeekAsync_IntoASegmentThatTheOwnerDoesNotKnowYet_WaitsForIt() => Run(async cluster =>
     {
@@ -221,9 +232,11 @@ public sealed class GoneEntriesTests
     private static Task<GroupSettlement> Acknowledge(FakeNode node, GroupRpcResponse read) =>
         node.Groups.AcknowledgeAsync(Topic, Billing, Receipts(read), CancellationToken.None).AsTask();
 
-    private static async Task<GroupPartitionProgress> Place(FakeNode node) => (await node.Groups.DescribeAsync(Topic, Billing, CancellationToken.None)).Places.ShouldHaveSingleItem();
+    private static async Task<GroupPartitionProgress> Place(FakeNode node) =>
+        (await node.Groups.DescribeAsync(Topic, Billing, CancellationToken.None)).Places.ShouldHaveSingleItem();
 
-    private static ImmutableArray<DeliveryReceipt> Receipts(GroupRpcResponse read) => [.. read.Deliveries.Select(delivery => delivery.Receipt)];
+    private static ImmutableArray<DeliveryReceipt> Receipts(GroupRpcResponse read) =>
+        [.. read.Deliveries.Select(delivery => delivery.Receipt)];
 
     private static byte[] Values(GroupRpcResponse read)
     {

@@ -35,8 +35,10 @@ public sealed class GroupBoundTests
         GroupRpcResponse beyond = await Receive(cluster[2], 1);
         beyond.Fate.ShouldBe(CursorStatus.Refused);
         beyond.Reason.ShouldNotBeNull().ShouldContain("too many entries are in flight");
-        (await cluster[2].Groups.TakeAsync(Topic, Billing, 1, TimeSpan.Zero, CancellationToken.None)).Fate.ShouldBe(CursorStatus.Done, "what is taken for good is in nobody's hands");
-        Task<GroupRpcResponse> waiting = cluster[3].Groups.ReceiveAsync(Topic, Billing, 1, Visibility, TimeSpan.FromSeconds(5), CancellationToken.None).AsTask();
+        (await cluster[2].Groups.TakeAsync(Topic, Billing, 1, TimeSpan.Zero, CancellationToken.None)).Fate
+            .ShouldBe(CursorStatus.Done, "what is taken for good is in nobody's hands");
+        Task<GroupRpcResponse> waiting =
+            cluster[3].Groups.ReceiveAsync(Topic, Billing, 1, Visibility, TimeSpan.FromSeconds(5), CancellationToken.None).AsTask();
         await Pause(cluster, TimeSpan.FromSeconds(1));
         waiting.IsCompleted.ShouldBeFalse();
         (await cluster[2].Groups.AcknowledgeAsync(Topic, Billing, [last], CancellationToken.None)).Late.ShouldBeEmpty();
@@ -73,10 +75,15 @@ public sealed class GroupBoundTests
     {
         cluster.Put(Logs, 1, 2, 3);
         FakeNode node = cluster[1];
-        CoordinatorContext parts = new(node.View, node.Reader, new ReadAheadBudget(), cluster.Time, new CursorLog(NullLogger.Instance, new NodeId(1)));
-        using (CursorCoordinator ownership = new(new OwnedSegment(Moves, cluster.Scene.Chain(2).Last, node.View, node.Appender), new CursorTable(isWhole: true), parts))
+        CoordinatorContext parts =
+            new(node.View, node.Reader, new ReadAheadBudget(), cluster.Time, new CursorLog(NullLogger.Instance, new NodeId(1)));
+        using (CursorCoordinator ownership =
+            new(new OwnedSegment(Moves, cluster.Scene.Chain(2).Last, node.View, node.Appender), new CursorTable(isWhole: true), parts))
         {
-            (await Ask(ownership, new GroupRpcRequest(GroupVerb.Receive, new GroupKey(Topic, Billing)) { EntriesMax = 2, Visibility = Visibility })).Deliveries.Length.ShouldBe(2);
+            (await Ask(
+                ownership,
+                new GroupRpcRequest(GroupVerb.Receive, new GroupKey(Topic, Billing)) { EntriesMax = 2, Visibility = Visibility }))
+                    .Deliveries.Length.ShouldBe(2);
             parts.Groups.Room.ShouldBe(Limits.GroupsInFlightMax - 2);
         }
 
@@ -90,11 +97,15 @@ public sealed class GroupBoundTests
     {
         cluster.Put(Logs, 1);
         FakeNode node = cluster[1];
-        CoordinatorContext parts = new(node.View, node.Reader, new ReadAheadBudget(), cluster.Time, new CursorLog(NullLogger.Instance, new NodeId(1)));
-        using CursorCoordinator ownership = new(new OwnedSegment(Moves, cluster.Scene.Chain(2).Last, node.View, node.Appender), new CursorTable(isWhole: true), parts);
+        CoordinatorContext parts =
+            new(node.View, node.Reader, new ReadAheadBudget(), cluster.Time, new CursorLog(NullLogger.Instance, new NodeId(1)));
+        using CursorCoordinator ownership =
+            new(new OwnedSegment(Moves, cluster.Scene.Chain(2).Last, node.View, node.Appender), new CursorTable(isWhole: true), parts);
         parts.Groups.Add(Limits.GroupsInFlightMax);
         GroupKey key = new(Topic, Billing);
-        Task<GroupRpcResponse> waiting = Ask(ownership, new GroupRpcRequest(GroupVerb.Receive, key) { EntriesMax = 1, Visibility = Visibility, Wait = TimeSpan.FromSeconds(5) });
+        Task<GroupRpcResponse> waiting = Ask(
+            ownership,
+            new GroupRpcRequest(GroupVerb.Receive, key) { EntriesMax = 1, Visibility = Visibility, Wait = TimeSpan.FromSeconds(5) });
         await Pause(cluster, TimeSpan.FromSeconds(1));
 
         (await Ask(ownership, new GroupRpcRequest(GroupVerb.Take, key) { EntriesMax = 1 })).Deliveries.Length.ShouldBe(1);
@@ -102,15 +113,23 @@ public sealed class GroupBoundTests
         waiting.IsCompleted.ShouldBeFalse();
     });
 
-    /// <summary>Nobody acknowledges entries of a topic that is gone: they counted among those of all groups of the node until their time had passed, which may be half a day.</summary>
+    /// <summary>
+    /// Nobody acknowledges entries of a topic that is gone: they counted among those of all groups of the node until their time had passed,
+    /// which may be half a day.
+    /// </summary>
     [Fact]
     public void Budget_WhenTheTopicIsDeleted_IsGivenBack() => Run(async cluster =>
     {
         cluster.Put(Logs, 1, 2, 3);
         FakeNode node = cluster[1];
-        CoordinatorContext parts = new(node.View, node.Reader, new ReadAheadBudget(), cluster.Time, new CursorLog(NullLogger.Instance, new NodeId(1)));
-        using CursorCoordinator ownership = new(new OwnedSegment(Moves, cluster.Scene.Chain(2).Last, node.View, node.Appender), new CursorTable(isWhole: true), parts);
-        (await Ask(ownership, new GroupRpcRequest(GroupVerb.Receive, new GroupKey(Topic, Billing)) { EntriesMax = 2, Visibility = Visibility })).Deliveries.Length.ShouldBe(2);
+        CoordinatorContext parts =
+            new(node.View, node.Reader, new ReadAheadBudget(), cluster.Time, new CursorLog(NullLogger.Instance, new NodeId(1)));
+        using CursorCoordinator ownership =
+            new(new OwnedSegment(Moves, cluster.Scene.Chain(2).Last, node.View, node.Appender), new CursorTable(isWhole: true), parts);
+        (await Ask(
+            ownership,
+            new GroupRpcRequest(GroupVerb.Receive, new GroupKey(Topic, Billing)) { EntriesMax = 2, Visibility = Visibility }))
+                .Deliveries.Length.ShouldBe(2);
         cluster.Time.Advance(Limits.CursorIdleMax);
         ownership.Sweep();
         parts.Groups.Room.ShouldBe(Limits.GroupsInFlightMax - 2);
@@ -127,15 +146,18 @@ public sealed class GroupBoundTests
     {
         cluster.Put(Logs, 1, 2, 3);
         FakeNode node = cluster[1];
-        CoordinatorContext parts = new(node.View, node.Reader, new ReadAheadBudget(), cluster.Time, new CursorLog(NullLogger.Instance, new NodeId(1)));
-        CursorCoordinator ownership = new(new OwnedSegment(Moves, cluster.Scene.Chain(2).Last, node.View, node.Appender), new CursorTable(isWhole: true), parts);
+        CoordinatorContext parts =
+            new(node.View, node.Reader, new ReadAheadBudget(), cluster.Time, new CursorLog(NullLogger.Instance, new NodeId(1)));
+        CursorCoordinator ownership =
+            new(new OwnedSegment(Moves, cluster.Scene.Chain(2).Last, node.View, node.Appender), new CursorTable(isWhole: true), parts);
         node.Reader.Before = () =>
         {
             ownership.Dispose();
             return Task.CompletedTask;
         };
 
-        GroupRpcResponse answer = await Ask(ownership, new GroupRpcRequest(GroupVerb.Take, new GroupKey(Topic, Billing)) { EntriesMax = 1 });
+        GroupRpcResponse answer =
+            await Ask(ownership, new GroupRpcRequest(GroupVerb.Take, new GroupKey(Topic, Billing)) { EntriesMax = 1 });
 
         answer.Fate.ShouldBe(CursorStatus.Unavailable);
         await Pause(cluster, TimeSpan.FromSeconds(1));
@@ -145,8 +167,9 @@ public sealed class GroupBoundTests
     });
 
     /// <summary>
-    /// An entry that comes back is read with those behind it, which are done with or with consumers. A group whose consumers went on asking kept them until something new came, up to half a MiB for each
-    /// partition: some hundred such, and nothing of what a node's cursors may read ahead was left.
+    /// An entry that comes back is read with those behind it, which are done with or with consumers. A group whose consumers went on asking
+    /// kept them until something new came, up to half a MiB for each partition: some hundred such, and nothing of what a node's cursors may
+    /// read ahead was left.
     /// </summary>
     [Fact]
     public void Read_ForAnEntryThatCameBack_IsNotKeptWhenNothingElseIsThere() => Run(async cluster =>
@@ -173,14 +196,16 @@ public sealed class GroupBoundTests
         cluster.Put(Logs, 1, 2);
         for (int i = 0; i < Limits.GroupsPerTopicMax; i++)
         {
-            (await cluster[1].Groups.SeekAsync(Logs, new CursorName($"g{i}"), Offset.Zero, CancellationToken.None)).Fate.ShouldBe(CursorStatus.Done);
+            (await cluster[1].Groups.SeekAsync(Logs, new CursorName($"g{i}"), Offset.Zero, CancellationToken.None)).Fate
+                .ShouldBe(CursorStatus.Done);
         }
 
         GroupRpcResponse read = await Receive(cluster[2], 1);
         read.Fate.ShouldBe(CursorStatus.Refused);
         read.Reason.ShouldNotBeNull().ShouldContain($"the topic has {Limits.GroupsPerTopicMax} groups");
         (await cluster[2].Groups.SeekAsync(Logs, Billing, Offset.Zero, CancellationToken.None)).Fate.ShouldBe(CursorStatus.Refused);
-        (await cluster[2].Groups.TakeAsync(Topic, new CursorName("g0"), 1, TimeSpan.Zero, CancellationToken.None)).Fate.ShouldBe(CursorStatus.Done);
+        (await cluster[2].Groups.TakeAsync(Topic, new CursorName("g0"), 1, TimeSpan.Zero, CancellationToken.None)).Fate
+            .ShouldBe(CursorStatus.Done);
         (await cluster[2].Groups.DeleteAsync(Topic, new CursorName("g1"), CancellationToken.None)).Fate.ShouldBe(CursorStatus.Done);
         (await Receive(cluster[2], 1)).Fate.ShouldBe(CursorStatus.Done);
     });
@@ -191,9 +216,11 @@ public sealed class GroupBoundTests
         Task<GroupRpcResponse>[] waiting =
         [
             .. Enumerable.Range(0, Limits.GroupWaitsForwardedMax)
-                .Select(_ => cluster[2].Groups.ReceiveAsync(Topic, Billing, 1, Visibility, Limits.GroupWaitMax, CancellationToken.None).AsTask()),
+                .Select(_ =>
+                    cluster[2].Groups.ReceiveAsync(Topic, Billing, 1, Visibility, Limits.GroupWaitMax, CancellationToken.None).AsTask()),
         ];
-        Task<GroupRpcResponse> beyond = cluster[2].Groups.ReceiveAsync(Topic, Billing, 1, Visibility, Limits.GroupWaitMax, CancellationToken.None).AsTask();
+        Task<GroupRpcResponse> beyond =
+            cluster[2].Groups.ReceiveAsync(Topic, Billing, 1, Visibility, Limits.GroupWaitMax, CancellationToken.None).AsTask();
         await Pause(cluster, TimeSpan.FromSeconds(1));
         (await beyond).Fate.ShouldBe(CursorStatus.Empty);
         waiting.ShouldAllBe(wait => !wait.IsCompleted);
@@ -221,8 +248,8 @@ public sealed class GroupBoundTests
     });
 
     /// <summary>
-    /// Reads wait for seconds until somebody can say what a partition holds. A group waited for one partition after the other, longer than its consumers do: a node that was away with the only copy of two
-    /// partitions kept everybody from what all others had.
+    /// Reads wait for seconds until somebody can say what a partition holds. A group waited for one partition after the other, longer than
+    /// its consumers do: a node that was away with the only copy of two partitions kept everybody from what all others had.
     /// </summary>
     [Fact]
     public void Partitions_ThatCannotBeRead_HoldUpNoOthers() => Run(async cluster =>
@@ -243,12 +270,17 @@ public sealed class GroupBoundTests
         cluster.Time.GetElapsedTime(began).ShouldBeLessThan(3 * Limits.PartitionReadPatience, "each of the two is waited for once");
         cluster.Put(wide.Of(0), 9);
         reader.Fails = _ => false;
-        (await ReceiveWide(Limits.GroupWaitMax)).Deliveries.ShouldHaveSingleItem().Entry.Value.ToArray().ShouldBe([9], "one that is back is read");
+        (await ReceiveWide(Limits.GroupWaitMax)).Deliveries.ShouldHaveSingleItem().Entry.Value.ToArray()
+            .ShouldBe([9], "one that is back is read");
 
-        Task<GroupRpcResponse> ReceiveWide(TimeSpan wait) => cluster[2].Groups.ReceiveAsync(wide, Billing, 9, Visibility, wait, CancellationToken.None).AsTask();
+        Task<GroupRpcResponse> ReceiveWide(TimeSpan wait) =>
+            cluster[2].Groups.ReceiveAsync(wide, Billing, 9, Visibility, wait, CancellationToken.None).AsTask();
     });
 
-    /// <summary>Whoever had entries could not say so while others were told again and again that there may be more, and was told that nobody took it, though the group's owner was well.</summary>
+    /// <summary>
+    /// Whoever had entries could not say so while others were told again and again that there may be more, and was told that nobody took
+    /// it, though the group's owner was well.
+    /// </summary>
     [Fact]
     public void Partitions_ThatCannotBeRead_HoldUpNoAcknowledgements() => Run(async cluster =>
     {
@@ -267,7 +299,8 @@ public sealed class GroupBoundTests
         cluster.Time.GetElapsedTime(began).ShouldBeLessThan(TimeSpan.FromMilliseconds(100));
         (await waiting).Fate.ShouldBe(CursorStatus.Unavailable);
 
-        Task<GroupRpcResponse> ReceiveWide() => cluster[2].Groups.ReceiveAsync(wide, Billing, 9, Visibility, TimeSpan.Zero, CancellationToken.None).AsTask();
+        Task<GroupRpcResponse> ReceiveWide() =>
+            cluster[2].Groups.ReceiveAsync(wide, Billing, 9, Visibility, TimeSpan.Zero, CancellationToken.None).AsTask();
     });
 
     [Fact]
@@ -277,7 +310,8 @@ public sealed class GroupBoundTests
         cluster[1].Reader.Hides = true;
         int reads = cluster[1].Reader.Reads;
         TimeSpan wait = TimeSpan.FromSeconds(2);
-        (await cluster[1].Groups.ReceiveAsync(Topic, Billing, 1, Visibility, wait, CancellationToken.None)).Fate.ShouldBe(CursorStatus.Empty);
+        (await cluster[1].Groups.ReceiveAsync(Topic, Billing, 1, Visibility, wait, CancellationToken.None)).Fate
+            .ShouldBe(CursorStatus.Empty);
         (cluster[1].Reader.Looks - reads).ShouldBeLessThan((int)(3 * (wait / Limits.GroupWatchPause)));
     });
 
@@ -287,7 +321,12 @@ public sealed class GroupBoundTests
         GroupKey key = new(Topic, Billing);
         GroupRpcRequest[] good =
         [
-            new(GroupVerb.Receive, key) { EntriesMax = Limits.GroupEntriesMax, Wait = Limits.GroupWaitMax, Visibility = Limits.GroupVisibilityMax },
+            new(GroupVerb.Receive, key)
+            {
+                EntriesMax = Limits.GroupEntriesMax,
+                Wait = Limits.GroupWaitMax,
+                Visibility = Limits.GroupVisibilityMax,
+            },
             new(GroupVerb.Acknowledge, key) { Receipts = [.. new DeliveryReceipt[Limits.GroupReceiptsMax]] },
         ];
         GroupRpcRequest[] bad =
@@ -315,7 +354,8 @@ public sealed class GroupBoundTests
         return await turn.End;
     }
 
-    private static ImmutableArray<DeliveryReceipt> Receipts(GroupRpcResponse read) => [.. read.Deliveries.Select(delivery => delivery.Receipt)];
+    private static ImmutableArray<DeliveryReceipt> Receipts(GroupRpcResponse read) =>
+        [.. read.Deliveries.Select(delivery => delivery.Receipt)];
 
     private static Task Pause(FakeCluster cluster, TimeSpan time) => Task.Delay(time, cluster.Time);
 }

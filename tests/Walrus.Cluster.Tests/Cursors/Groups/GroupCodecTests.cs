@@ -82,7 +82,11 @@ public sealed class GroupCodecTests
     {
         GroupKey billing = new(new TopicId(300), new CursorName("billing"));
         DeliveryStamp stamp = new(Segment(3), 200);
-        AckedPart part = new(new PartitionNumber(2), new Offset(128), [new OffsetRange(new Offset(130), new Offset(131)), new OffsetRange(new Offset(140), new Offset(340))], Segment(4));
+        AckedPart part = new(
+            new PartitionNumber(2),
+            new Offset(128),
+            [new OffsetRange(new Offset(130), new Offset(131)), new OffsetRange(new Offset(140), new Offset(340))],
+            Segment(4));
         CursorRecord[] records =
         [
             new GroupCreated(Segment(3), billing, stamp),
@@ -92,7 +96,8 @@ public sealed class GroupCodecTests
             new GroupsPiece(Segment(3), 1, [new GroupItem(billing, stamp, null), new GroupItem(billing, stamp, part)]),
         ];
         byte[][] golden = [.. GoldenFile.Load("group-records.hex")];
-        records.Select(record => Convert.ToHexStringLower(CursorRecordCodec.Encode(record))).ShouldBe(golden.Select(Convert.ToHexStringLower));
+        records.Select(record => Convert.ToHexStringLower(CursorRecordCodec.Encode(record)))
+            .ShouldBe(golden.Select(Convert.ToHexStringLower));
         foreach (byte[] bytes in golden)
         {
             CursorRecordCodec.Encode(CursorRecordCodec.Decode(bytes).ShouldNotBeNull()).ShouldBe(bytes);
@@ -103,7 +108,8 @@ public sealed class GroupCodecTests
     public void Messages_OfEveryKind_AreTheDocumentedBytes()
     {
         GroupKey billing = new(new TopicId(1), new CursorName("b"));
-        ImmutableArray<DeliveryReceipt> receipts = [new DeliveryReceipt(new PartitionNumber(2), new Offset(128), new DeliveryStamp(Segment(3), 4))];
+        ImmutableArray<DeliveryReceipt> receipts =
+            [new DeliveryReceipt(new PartitionNumber(2), new Offset(128), new DeliveryStamp(Segment(3), 4))];
         GroupRpcRequest[] questions =
         [
             new(GroupVerb.Take, billing) { EntriesMax = 10, Wait = TimeSpan.FromMilliseconds(500) },
@@ -123,7 +129,12 @@ public sealed class GroupCodecTests
             Places = [new GroupPartitionProgress(new PartitionNumber(2), new Offset(128), 3, 4)],
             Names = [new CursorName("b")],
         };
-        byte[][] bytes = [.. questions.Select(GroupRequestCodec.Encode), GroupResponseCodec.Encode(answer).ToArray(), GroupResponseCodec.Encode(GroupRpcResponse.Unmoved("no")).ToArray()];
+        byte[][] bytes =
+        [
+            .. questions.Select(GroupRequestCodec.Encode),
+            GroupResponseCodec.Encode(answer).ToArray(),
+            GroupResponseCodec.Encode(GroupRpcResponse.Unmoved("no")).ToArray(),
+        ];
         bytes.Select(Convert.ToHexStringLower).ShouldBe(GoldenFile.Load("group-messages.hex").Select(Convert.ToHexStringLower));
     }
 
@@ -143,7 +154,8 @@ public sealed class GroupCodecTests
 
         table.Apply(Segment(1), new CursorMoved(Segment(1), new CursorPosition(Key(1, "cursor"), new Offset(3), Segment(4))));
         CursorTable copy = new(isWhole: false);
-        foreach (CursorRecord record in CursorSnapshot.Records(segment, 1, [.. table.Cursors], [.. table.Groups.Items], pieceBytes: random.Next(1, 500)))
+        foreach (CursorRecord record in CursorSnapshot.Records(
+            segment, 1, [.. table.Cursors], [.. table.Groups.Items], pieceBytes: random.Next(1, 500)))
         {
             copy.IsWhole.ShouldBeFalse();
             copy.Apply(segment, CursorRecordCodec.Decode(CursorRecordCodec.Encode(record))!);
@@ -161,7 +173,8 @@ public sealed class GroupCodecTests
         GroupTable groups = new();
         for (int i = 0; i < 5; i++)
         {
-            groups.Apply(new GroupCreated(Segment(1), new GroupKey(new TopicId(1), new CursorName($"g{i}")), new DeliveryStamp(Segment(1), 1)));
+            groups.Apply(
+                new GroupCreated(Segment(1), new GroupKey(new TopicId(1), new CursorName($"g{i}")), new DeliveryStamp(Segment(1), 1)));
         }
 
         CursorTable copy = new(isWhole: false);
@@ -175,13 +188,17 @@ public sealed class GroupCodecTests
 
     private static string[] Describe(CursorTable table) =>
     [
-        .. table.Groups.Items.Select(item => $"{item.Key} {item.Stamp} {item.Part?.Partition} {item.Part?.Position} {item.Part?.Newest} {string.Join(',', item.Part?.Ranges ?? [])}")
+        .. table.Groups.Items.Select(item =>
+            $"{item.Key} {item.Stamp} {item.Part?.Partition} {item.Part?.Position} {item.Part?.Newest} "
+                + $"{string.Join(',', item.Part?.Ranges ?? [])}")
             .Order(StringComparer.Ordinal),
     ];
 
-    private static GroupKey AnyKey(System.Random random) => new(new TopicId(random.Next(1, 4)), new CursorName(new string((char)('a' + random.Next(3)), 2)));
+    private static GroupKey AnyKey(System.Random random) =>
+        new(new TopicId(random.Next(1, 4)), new CursorName(new string((char)('a' + random.Next(3)), 2)));
 
-    private static DeliveryStamp AnyStamp(System.Random random) => new(new SegmentNumber(random.Next(1, 9)), random.NextInt64(1, Limits.MetadataNumberMax));
+    private static DeliveryStamp AnyStamp(System.Random random) =>
+        new(new SegmentNumber(random.Next(1, 9)), random.NextInt64(1, Limits.MetadataNumberMax));
 
     private static PartitionNumber AnyPartition(System.Random random) => new(random.Next(3));
 
@@ -189,7 +206,12 @@ public sealed class GroupCodecTests
         new(AnyPartition(random), new Offset(random.NextInt64(Limits.MetadataNumberMax)), AnyStamp(random));
 
     private static AckedPart AnyPart(System.Random random) =>
-        AckedPart.Of(AnyPartition(random), new Offset(random.Next(20)), Enumerable.Range(0, random.Next(12)).Select(_ => new Offset(random.Next(20, 50))).Order().Select(at => new OffsetRange(at, at.Next)), new SegmentNumber(random.Next(9)));
+        AckedPart.Of(
+            AnyPartition(random),
+            new Offset(random.Next(20)),
+            Enumerable.Range(0, random.Next(12)).Select(_ => new Offset(random.Next(20, 50))).Order()
+                .Select(at => new OffsetRange(at, at.Next)),
+            new SegmentNumber(random.Next(9)));
 
     private static CursorRecord AnyRecord(System.Random random)
     {
@@ -197,9 +219,21 @@ public sealed class GroupCodecTests
         return random.Next(6) switch
         {
             0 => new GroupCreated(segment, AnyKey(random), AnyStamp(random)),
-            1 => new GroupPlaced(segment, AnyKey(random), AnyPartition(random), AnyStamp(random), new Offset(random.Next(40)), new SegmentNumber(random.Next(9))),
+            1 => new GroupPlaced(
+                segment,
+                AnyKey(random),
+                AnyPartition(random),
+                AnyStamp(random),
+                new Offset(random.Next(40)),
+                new SegmentNumber(random.Next(9))),
             2 => new GroupDropped(segment, AnyKey(random)),
-            3 => new GroupsPiece(segment, 1, [.. Enumerable.Range(0, random.Next(4)).Select(i => new GroupItem(AnyKey(random), AnyStamp(random), i % 2 == 0 ? null : AnyPart(random)))]),
+            3 => new GroupsPiece(
+                segment,
+                1,
+                [
+                    .. Enumerable.Range(0, random.Next(4))
+                    .Select(i => new GroupItem(AnyKey(random), AnyStamp(random), i % 2 == 0 ? null : AnyPart(random))),
+                ]),
             _ => new GroupAcknowledged(segment, AnyKey(random), [.. Enumerable.Range(0, random.Next(3)).Select(_ => AnyPart(random))]),
         };
     }
@@ -212,20 +246,29 @@ public sealed class GroupCodecTests
         return (GroupVerb)random.Next(1, 10) switch
         {
             GroupVerb.Take => new GroupRpcRequest(GroupVerb.Take, key) { EntriesMax = random.Next(1, 1_001), Wait = time },
-            GroupVerb.Receive => new GroupRpcRequest(GroupVerb.Receive, key) { EntriesMax = random.Next(1, 1_001), Wait = time, Visibility = time },
-            GroupVerb.Place => new GroupRpcRequest(GroupVerb.Place, key) { Partition = AnyPartition(random), Position = new Offset(random.Next()) },
+            GroupVerb.Receive =>
+                new GroupRpcRequest(GroupVerb.Receive, key) { EntriesMax = random.Next(1, 1_001), Wait = time, Visibility = time },
+            GroupVerb.Place =>
+                new GroupRpcRequest(GroupVerb.Place, key) { Partition = AnyPartition(random), Position = new Offset(random.Next()) },
             GroupVerb.List => new GroupRpcRequest(GroupVerb.List, key with { Name = default }) { Share = AnyPartition(random) },
             GroupVerb.Extend => new GroupRpcRequest(GroupVerb.Extend, key) { Receipts = receipts, Visibility = time },
-            GroupVerb verb => new GroupRpcRequest(verb, key) { Receipts = verb is GroupVerb.Acknowledge or GroupVerb.Release ? receipts : [] },
+            GroupVerb verb =>
+                new GroupRpcRequest(verb, key) { Receipts = verb is GroupVerb.Acknowledge or GroupVerb.Release ? receipts : [] },
         };
     }
 
-    private static GroupRpcResponse AnyAnswer(System.Random random) => new((CursorStatus)random.Next(6), random.Next(2) == 0 ? "grün" : null)
-    {
-        Deliveries = [.. Enumerable.Range(0, random.Next(3)).Select(_ => AnyReceipt(random)).Select(receipt =>
-            new GroupDelivery(receipt, random.Next(1, 9), new Entry(receipt.Offset, new EntryTimestamp(random.Next()), new byte[random.Next(5)])))],
-        Late = [.. Enumerable.Range(0, random.Next(3))],
-        Places = [.. Enumerable.Range(0, random.Next(3)).Select(i => new GroupPartitionProgress(new PartitionNumber(i), new Offset(random.Next()), random.Next(), random.Next()))],
-        Names = [.. Enumerable.Range(0, random.Next(3)).Select(i => new CursorName($"g{i}"))],
-    };
+    private static GroupRpcResponse AnyAnswer(System.Random random) =>
+        new((CursorStatus)random.Next(6), random.Next(2) == 0 ? "grün" : null)
+        {
+            Deliveries = [.. Enumerable.Range(0, random.Next(3)).Select(_ => AnyReceipt(random)).Select(receipt =>
+                new GroupDelivery(
+                    receipt, random.Next(1, 9), new Entry(receipt.Offset, new EntryTimestamp(random.Next()), new byte[random.Next(5)])))],
+            Late = [.. Enumerable.Range(0, random.Next(3))],
+            Places =
+            [
+                .. Enumerable.Range(0, random.Next(3))
+                .Select(i => new GroupPartitionProgress(new PartitionNumber(i), new Offset(random.Next()), random.Next(), random.Next())),
+            ],
+            Names = [.. Enumerable.Range(0, random.Next(3)).Select(i => new CursorName($"g{i}"))],
+        };
 }

@@ -10,25 +10,26 @@ public sealed class GroupLongPollsTests
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
-    public void EndWaitsAsync_OfANode_EndsTheWaitsOfItsConsumersOnly_WhoeverOwnsTheGroup(int node) => FakeCluster.Run(() => FakeCluster.WithCursors(3), async cluster =>
-    {
-        Task<GroupRpcResponse> waiting = WaitAsync(cluster[node]);
-        Task<GroupRpcResponse> other = WaitAsync(cluster[3]);
-        await Task.Delay(TimeSpan.FromSeconds(1), cluster.Time);
-        long began = cluster.Time.GetTimestamp();
-        using CancellationTokenSource drained = new();
-        Task ending = cluster[node].Groups.EndWaitsAsync(drained.Token);
+    public void EndWaitsAsync_OfANode_EndsTheWaitsOfItsConsumersOnly_WhoeverOwnsTheGroup(int node) =>
+        FakeCluster.Run(() => FakeCluster.WithCursors(3), async cluster =>
+        {
+            Task<GroupRpcResponse> waiting = WaitAsync(cluster[node]);
+            Task<GroupRpcResponse> other = WaitAsync(cluster[3]);
+            await Task.Delay(TimeSpan.FromSeconds(1), cluster.Time);
+            long began = cluster.Time.GetTimestamp();
+            using CancellationTokenSource drained = new();
+            Task ending = cluster[node].Groups.EndWaitsAsync(drained.Token);
 
-        (await waiting).Fate.ShouldBe(CursorStatus.Empty);
-        (await WaitAsync(cluster[node])).Fate.ShouldBe(CursorStatus.Empty, "nobody waits there any more");
+            (await waiting).Fate.ShouldBe(CursorStatus.Empty);
+            (await WaitAsync(cluster[node])).Fate.ShouldBe(CursorStatus.Empty, "nobody waits there any more");
 
-        cluster.Time.GetElapsedTime(began).ShouldBeLessThan(Limits.GroupEndWaitsPause);
-        other.IsCompleted.ShouldBeFalse();
-        cluster.Put(Partition(1), 1);
-        (await other).Deliveries.ShouldHaveSingleItem();
-        await drained.CancelAsync();
-        await ending;
-    });
+            cluster.Time.GetElapsedTime(began).ShouldBeLessThan(Limits.GroupEndWaitsPause);
+            other.IsCompleted.ShouldBeFalse();
+            cluster.Put(Partition(1), 1);
+            (await other).Deliveries.ShouldHaveSingleItem();
+            await drained.CancelAsync();
+            await ending;
+        });
 
     [Fact]
     public void EndWaitsAsync_WhoseQuestionIsLost_AsksAgain() => FakeCluster.Run(() => FakeCluster.WithCursors(3), async cluster =>
@@ -50,20 +51,21 @@ public sealed class GroupLongPollsTests
     });
 
     [Fact]
-    public void EndWaitsAsync_WhileTheOwnerCannotBeReached_LengthensNoCall() => FakeCluster.Run(() => FakeCluster.WithCursors(3), async cluster =>
-    {
-        cluster[2].Calls.Fault = _ => LinkFault.Down;
-        long began = cluster.Time.GetTimestamp();
-        Task<GroupRpcResponse> waiting = WaitAsync(cluster[2]);
-        using CancellationTokenSource drained = new();
-        Task ending = cluster[2].Groups.EndWaitsAsync(drained.Token);
+    public void EndWaitsAsync_WhileTheOwnerCannotBeReached_LengthensNoCall() =>
+        FakeCluster.Run(() => FakeCluster.WithCursors(3), async cluster =>
+        {
+            cluster[2].Calls.Fault = _ => LinkFault.Down;
+            long began = cluster.Time.GetTimestamp();
+            Task<GroupRpcResponse> waiting = WaitAsync(cluster[2]);
+            using CancellationTokenSource drained = new();
+            Task ending = cluster[2].Groups.EndWaitsAsync(drained.Token);
 
-        (await waiting).Fate.ShouldBe(CursorStatus.Unavailable);
+            (await waiting).Fate.ShouldBe(CursorStatus.Unavailable);
 
-        cluster.Time.GetElapsedTime(began).ShouldBeLessThan(Limits.RouteWaitMax + Limits.RouteAnswerMin);
-        await drained.CancelAsync();
-        await ending;
-    });
+            cluster.Time.GetElapsedTime(began).ShouldBeLessThan(Limits.RouteWaitMax + Limits.RouteAnswerMin);
+            await drained.CancelAsync();
+            await ending;
+        });
 
     private static Task<GroupRpcResponse> WaitAsync(FakeNode node) =>
         node.Groups.TakeAsync(new TopicId(1), new CursorName("billing"), 1, Limits.GroupWaitMax, CancellationToken.None).AsTask();

@@ -5,7 +5,9 @@ using static Walrus.Cluster.Tests.Scene;
 
 namespace Walrus.Cluster.Tests.Cursors.Groups;
 
-/// <summary>Entries of groups lie where they were read until nobody looks at them any more; the fake reader spoils what is given back.</summary>
+/// <summary>
+/// Entries of groups lie where they were read until nobody looks at them any more; the fake reader spoils what is given back.
+/// </summary>
 public sealed class PooledValuesTests
 {
     private const int Entries = 40;
@@ -87,14 +89,16 @@ public sealed class PooledValuesTests
             switch (random.Next(8))
             {
                 case 0:
-                    (await node.Groups.SeekAsync(Logs, Billing, new Offset(random.Next(Entries)), CancellationToken.None)).Fate.ShouldBe(CursorStatus.Done);
+                    (await node.Groups.SeekAsync(Logs, Billing, new Offset(random.Next(Entries)), CancellationToken.None)).Fate
+                        .ShouldBe(CursorStatus.Done);
                     break;
                 case 1:
                     await Task.Delay(Visibility / random.Next(1, 5), cluster.Time);
                     break;
                 case 2 or 3 when answers.Count > 0:
                     int at = random.Next(answers.Count);
-                    _ = await node.Groups.ReleaseAsync(Topic, Billing, [.. answers[at].Deliveries.Take(2).Select(delivery => delivery.Receipt)], CancellationToken.None);
+                    _ = await node.Groups.ReleaseAsync(
+                        Topic, Billing, [.. answers[at].Deliveries.Take(2).Select(delivery => delivery.Receipt)], CancellationToken.None);
                     answers[at].Dispose();
                     answers.RemoveAt(at);
                     break;
@@ -117,7 +121,8 @@ public sealed class PooledValuesTests
 
     private static void Run(Func<FakeCluster, Task> test) => FakeCluster.Run(() => FakeCluster.WithCursors(3), test);
 
-    private static Task<GroupRpcResponse> Take(FakeNode node, int max) => node.Groups.TakeAsync(Topic, Billing, max, TimeSpan.Zero, CancellationToken.None).AsTask();
+    private static Task<GroupRpcResponse> Take(FakeNode node, int max) =>
+        node.Groups.TakeAsync(Topic, Billing, max, TimeSpan.Zero, CancellationToken.None).AsTask();
 
     private static Task<GroupRpcResponse> Receive(FakeNode node, int max) =>
         node.Groups.ReceiveAsync(Topic, Billing, max, Visibility, TimeSpan.Zero, CancellationToken.None).AsTask();

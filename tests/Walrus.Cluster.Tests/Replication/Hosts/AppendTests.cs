@@ -82,7 +82,8 @@ public sealed class AppendTests
         await cluster.FillAsync(1, partition, 5);
         cluster.Isolate(1);
         Task<AppendOutcome> waits = cluster.AppendAsync(1, partition, 5).AsTask();
-        await cluster.UntilAsync(() => cluster.Extent(1, new SegmentId(partition, SegmentNumber.First)).End == new Offset(6), "the local append");
+        await cluster.UntilAsync(
+            () => cluster.Extent(1, new SegmentId(partition, SegmentNumber.First)).End == new Offset(6), "the local append");
         waits.IsCompleted.ShouldBeFalse();
         cluster.Scene.Does(new BeginSeal(partition, SegmentNumber.First, SegmentEpoch.First, Life(2)));
         cluster.Publish(1);
@@ -91,7 +92,9 @@ public sealed class AppendTests
         (await cluster.AppendAsync(1, partition, 6)).Fate.ShouldBe(AppendStatus.NotLeader);
     }
 
-    /// <summary>The followers get what the leader has written, whether its disk keeps it or not: the next leader may go on behind it.</summary>
+    /// <summary>
+    /// The followers get what the leader has written, whether its disk keeps it or not: the next leader may go on behind it.
+    /// </summary>
     [Fact]
     public async Task Append_WhoseFlushFailedAtTheLeader_IsUnknownAndNotFailed()
     {
@@ -139,7 +142,8 @@ public sealed class AppendTests
         await using HostCluster cluster = await HostCluster.StartAsync();
         PartitionId partition = cluster.Create("orders", 1, 2, 3);
         SegmentId segment = new(partition, SegmentNumber.First);
-        List<Task<AppendOutcome>> appends = [.. Enumerable.Range(0, 200).Select(number => cluster.AppendAsync(1, partition, number).AsTask())];
+        List<Task<AppendOutcome>> appends =
+            [.. Enumerable.Range(0, 200).Select(number => cluster.AppendAsync(1, partition, number).AsTask())];
         await cluster.UntilAsync(() => cluster[1].Host.Open.Count == 1, "the log to be there");
         Task<Offset?> drained = cluster[1].Host.DrainAsync(segment, SegmentEpoch.First, CancellationToken.None).AsTask();
         (await cluster.AppendAsync(1, partition, 200)).Fate.ShouldBe(AppendStatus.RollingOver);
@@ -159,11 +163,14 @@ public sealed class AppendTests
         PartitionId partition = cluster.Create("orders", 1, 2, 3);
         SegmentId segment = new(partition, SegmentNumber.First);
         await cluster.FillAsync(1, partition, 10);
-        await cluster.UntilAsync(() => cluster.Extent(2, segment).Committed == new Offset(10) && cluster.Extent(3, segment).Committed == new Offset(10), "both to stream");
+        await cluster.UntilAsync(
+            () => cluster.Extent(2, segment).Committed == new Offset(10) && cluster.Extent(3, segment).Committed == new Offset(10),
+            "both to stream");
         Task<AppendOutcome>[] appends = [.. Enumerable.Range(0, 90).Select(number => cluster.AppendAsync(1, partition, number).AsTask())];
 
         // Time stands still: nobody runs out of patience.
-        Offset? end = await cluster[1].Host.DrainAsync(segment, SegmentEpoch.First, CancellationToken.None).AsTask().WaitAsync(TimeSpan.FromSeconds(60));
+        Offset? end = await cluster[1].Host.DrainAsync(segment, SegmentEpoch.First, CancellationToken.None).AsTask()
+            .WaitAsync(TimeSpan.FromSeconds(60));
         end.ShouldBe(new Offset(100));
         (await Task.WhenAll(appends)).ShouldAllBe(outcome => outcome.Fate == AppendStatus.Acknowledged);
         cluster.Extent(2, segment).End.ShouldBe(new Offset(100));
@@ -182,7 +189,9 @@ public sealed class AppendTests
         await using HostCluster cluster = await HostCluster.StartAsync();
         PartitionId partition = cluster.Create("orders", 1, 2, 3);
         await cluster.FillAsync(1, partition, 30);
-        Offset? end = await cluster.EndAsync(cluster[1].Host.DrainAsync(new SegmentId(partition, SegmentNumber.First), SegmentEpoch.First, CancellationToken.None), "the drain");
+        Offset? end = await cluster.EndAsync(
+            cluster[1].Host.DrainAsync(new SegmentId(partition, SegmentNumber.First), SegmentEpoch.First, CancellationToken.None),
+            "the drain");
         cluster.Scene.Does(Complete(partition, 1, 1, Life(1), end!.Value.Value, On(2, 1, 3)));
         cluster.Publish();
         (await cluster.AppendAsync(1, partition, 0)).Fate.ShouldBe(AppendStatus.NotLeader);
@@ -200,7 +209,14 @@ public sealed class AppendTests
     {
         using TempDirectory folder = new();
         ManualTime time = new();
-        LogOptions options = new() { Directory = folder.File("data"), Fsync = FsyncSchedule.NoFsync, JournalFileBytes = 32 * 1024 * 1024, JournalFilesMax = 2, Time = time };
+        LogOptions options = new()
+        {
+            Directory = folder.File("data"),
+            Fsync = FsyncSchedule.NoFsync,
+            JournalFileBytes = 32 * 1024 * 1024,
+            JournalFilesMax = 2,
+            Time = time,
+        };
         await using LogEngine engine = await LogEngine.OpenAsync(options);
         await using PeerNetwork network = new(
             new PeerOptions { Identity = new PeerIdentity(Home, Life(1).Node, Life(1).Incarnation, HostNode.Address(1)) },

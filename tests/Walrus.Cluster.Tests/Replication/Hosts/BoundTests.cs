@@ -30,11 +30,14 @@ public sealed class BoundTests
         cluster.Rejoin(1);
         await cluster.UntilAsync(() => waiting.TrueForAll(append => append.IsCompleted), "the followers");
         (await Task.WhenAll(waiting)).ShouldAllBe(outcome => outcome.Fate == AppendStatus.Acknowledged);
-        Limits.ReplicationPooledWaitersMax.ShouldBeGreaterThanOrEqualTo(Limits.ReplicationWaitersMax, "else a full segment would make new ones all the time");
+        Limits.ReplicationPooledWaitersMax.ShouldBeGreaterThanOrEqualTo(
+            Limits.ReplicationWaitersMax, "else a full segment would make new ones all the time");
         await cluster.FillAsync(1, partition, 5, 1 + Limits.ReplicationWaitersMax);
     }
 
-    /// <summary>Whoever writes hears that nobody acknowledges it. What he was told is unknown stays, and is committed when the followers are back.</summary>
+    /// <summary>
+    /// Whoever writes hears that nobody acknowledges it. What he was told is unknown stays, and is committed when the followers are back.
+    /// </summary>
     [Fact]
     public async Task Append_ThatNoFollowerAcknowledges_EndsAsUnknownAndLaterOnesAreRefused_UntilOneDoes()
     {
@@ -48,7 +51,9 @@ public sealed class BoundTests
 
         cluster.Rejoin(1);
         await cluster.UntilAsync(() => cluster.Extent(2, segment).Committed == new Offset(1), "the followers");
-        await cluster.UntilAsync(() => cluster.AppendAsync(1, partition, 1).AsTask() is not { IsCompletedSuccessfully: true, Result.Fate: AppendStatus.Busy }, "the leader to notice");
+        await cluster.UntilAsync(
+            () => cluster.AppendAsync(1, partition, 1).AsTask() is not { IsCompletedSuccessfully: true, Result.Fate: AppendStatus.Busy },
+            "the leader to notice");
         cluster.Read(1, segment, 0, 1).ShouldBe(["value-0"]);
     }
 
@@ -94,7 +99,8 @@ public sealed class BoundTests
     public async Task Opening_WithTooMuchThatWaits_IsBusyInEntriesAndBytes()
     {
         OpeningQueue entries = new();
-        List<Task<AppendOutcome>> waiting = [.. Enumerable.Range(0, Limits.ReplicationOpeningAppendsMax).Select(_ => entries.Add(ReadOnlySequence<byte>.Empty).AsTask())];
+        List<Task<AppendOutcome>> waiting =
+            [.. Enumerable.Range(0, Limits.ReplicationOpeningAppendsMax).Select(_ => entries.Add(ReadOnlySequence<byte>.Empty).AsTask())];
         (await entries.Add(ReadOnlySequence<byte>.Empty)).Fate.ShouldBe(AppendStatus.Busy);
         waiting.ShouldAllBe(append => !append.IsCompleted);
         entries.Refuse(new AppendOutcome(AppendStatus.NotLeader));
@@ -115,7 +121,9 @@ public sealed class BoundTests
         outcome.Fate.ShouldBe(AppendStatus.Failed);
         outcome.Failure.ShouldBeOfType<EntryTooLargeException>();
         await cluster.FillAsync(1, partition, 1, 1);
-        (await cluster.EndAsync(cluster[1].Host.DrainAsync(new SegmentId(partition, SegmentNumber.First), SegmentEpoch.First, CancellationToken.None), "the drain")).ShouldBe(new Offset(2));
+        (await cluster.EndAsync(
+            cluster[1].Host.DrainAsync(new SegmentId(partition, SegmentNumber.First), SegmentEpoch.First, CancellationToken.None),
+            "the drain")).ShouldBe(new Offset(2));
     }
 
     [Fact]
@@ -130,7 +138,8 @@ public sealed class BoundTests
         ReadOnlySequence<byte> value = new(new byte[100_000]);
         for (int number = 0; number < 150; number++)
         {
-            (await cluster.EndAsync(cluster[1].Host.AppendAsync(partition, value), "an append")).ShouldBe(new AppendOutcome(AppendStatus.Acknowledged, new Offset(number)));
+            (await cluster.EndAsync(cluster[1].Host.AppendAsync(partition, value), "an append"))
+                .ShouldBe(new AppendOutcome(AppendStatus.Acknowledged, new Offset(number)));
         }
 
         await cluster.UntilAsync(() => cluster.Extent(2, segment).Committed == new Offset(150), "the other follower");
@@ -195,14 +204,16 @@ public sealed class BoundTests
         await FillAsync(small.Engine, other);
 
         SegmentEpoch epoch = new(2);
-        (await cluster.EndAsync(small.Host.SealAsync(segment, epoch, CancellationToken.None), "the promise")).ShouldBe(new SealResponse(SealStatus.Sealed, new Offset(1), epoch));
+        (await cluster.EndAsync(small.Host.SealAsync(segment, epoch, CancellationToken.None), "the promise"))
+            .ShouldBe(new SealResponse(SealStatus.Sealed, new Offset(1), epoch));
         using BatchReadResult batches = cluster[1].Host.Read(segment, new Offset(1), new Offset(9), 1 << 20).ShouldNotBeNull();
         await Should.ThrowAsync<DiskFullException>(async () => await cluster.EndAsync(CompleteAsync(), "the refusal"));
         (await small.Engine.DeleteTopicAsync(other)).ShouldBeTrue();
         await cluster.UntilAsync(() => !small.Engine.IsDiskFull, "room");
         (await cluster.EndAsync(CompleteAsync(), "the copy")).ShouldBe(new SealResponse(SealStatus.Sealed, batches.Next, epoch));
 
-        ValueTask<SealResponse> CompleteAsync() => small.Host.CompleteAsync(segment, epoch, new Offset(1), batches.Batches, CancellationToken.None);
+        ValueTask<SealResponse> CompleteAsync() =>
+            small.Host.CompleteAsync(segment, epoch, new Offset(1), batches.Batches, CancellationToken.None);
     }
 
     [Fact]
@@ -226,14 +237,17 @@ public sealed class BoundTests
         outcome.Failure.ShouldBeOfType<DiskFullException>();
         small.View.HasSuccessor = true;
         (await small.Host.AppendAsync(partition, value)).ShouldBe(new AppendOutcome(AppendStatus.RollingOver));
-        (await cluster.EndAsync(small.Host.DrainAsync(new SegmentId(partition, SegmentNumber.First), SegmentEpoch.First, CancellationToken.None), "the drain")).ShouldBe(new Offset(accepted));
+        (await cluster.EndAsync(
+            small.Host.DrainAsync(new SegmentId(partition, SegmentNumber.First), SegmentEpoch.First, CancellationToken.None),
+            "the drain")).ShouldBe(new Offset(accepted));
     }
 
     [Fact]
     public async Task Append_ToANewSegmentOfANodeWithTooManyTopics_IsRefusedUntilSomeAreDeleted()
     {
         ManualTime time = new();
-        await using HostNode node = await HostNode.StartAsync(Life(1), new SimFileSystem(), new MemoryNetwork(), time, journalFileBytes: 64 * 1024);
+        await using HostNode node =
+            await HostNode.StartAsync(Life(1), new SimFileSystem(), new MemoryNetwork(), time, journalFileBytes: 64 * 1024);
         Stack<TopicName> others = new();
         await Should.ThrowAsync<TooManyTopicsException>(async () =>
         {
@@ -286,7 +300,8 @@ public sealed class BoundTests
         await using HostCluster cluster = await HostCluster.StartAsync();
         PartitionId partition = cluster.Create("orders", 1, 2, 3);
         await cluster.FillAsync(1, partition, 4);
-        await cluster.UntilAsync(() => cluster.Extent(3, new SegmentId(partition, SegmentNumber.First)).Committed == new Offset(4), "the follower");
+        await cluster.UntilAsync(
+            () => cluster.Extent(3, new SegmentId(partition, SegmentNumber.First)).Committed == new Offset(4), "the follower");
         cluster.Isolate(3);
         await cluster.FillAsync(1, partition, 6, 4);
         Dictionary<long, long> lags = [];
@@ -314,7 +329,8 @@ public sealed class BoundTests
     public async Task Rubbish_FromAPeer_IsDropped()
     {
         await using HostCluster cluster = await HostCluster.StartAsync();
-        PartitionId partition = cluster.Create("orders", 1, 2, 3); // The third acknowledges while the leader takes the second for one without room.
+        // The third acknowledges while the leader takes the second for one without room.
+        PartitionId partition = cluster.Create("orders", 1, 2, 3);
         SegmentId segment = new(partition, SegmentNumber.First);
         await cluster.FillAsync(1, partition, 1);
         await cluster.UntilAsync(() => cluster.Extent(2, segment).End == new Offset(1), "the follower");

@@ -44,7 +44,8 @@ public sealed class DamagedCopyTests
         await using HostCluster cluster = await HostCluster.StartAsync();
         SegmentId segment = await SealedAsync(cluster);
         cluster[3].Host.MarkDamaged(segment, Damage);
-        SealedReplacement? begun = await cluster.EndAsync(cluster[3].Host.BeginReplacementAsync(segment, CancellationToken.None), "the beginning");
+        SealedReplacement? begun =
+            await cluster.EndAsync(cluster[3].Host.BeginReplacementAsync(segment, CancellationToken.None), "the beginning");
         begun.ShouldBe(new SealedReplacement(Offset.Zero, new Offset(6)));
 
         await cluster.StartNodeAsync(3, await cluster[3].CrashAsync(), incarnation: 2);
@@ -119,7 +120,9 @@ public sealed class DamagedCopyTests
         SegmentHost host = cluster[3].Host;
         _ = await cluster.EndAsync(host.BeginReplacementAsync(segment, CancellationToken.None), "the beginning");
         using BatchReadResult batches = cluster[1].Host.Read(segment, Offset.Zero, new Offset(6), 1 << 20).ShouldNotBeNull();
-        (await cluster.EndAsync(host.FillReplacementAsync(segment, Offset.Zero, new CopiedBatches(batches.Batches), CancellationToken.None), "the fill")).ShouldBe(new Offset(6));
+        (await cluster.EndAsync(
+            host.FillReplacementAsync(segment, Offset.Zero, new CopiedBatches(batches.Batches), CancellationToken.None),
+            "the fill")).ShouldBe(new Offset(6));
         (await cluster.EndAsync(host.ReplaceAsync(segment, CancellationToken.None), "the replacement")).ShouldBeTrue();
     }
 }

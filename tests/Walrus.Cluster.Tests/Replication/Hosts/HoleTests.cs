@@ -20,11 +20,13 @@ public sealed class HoleTests
         cluster.Isolate(3);
         foreach (int first in (int[])[10, 40])
         {
-            await using LogEngine other = new EngineOpener(new LogOptions { Directory = $"/other{first}" }, new SimFileSystem(), EngineOpener.CreateStoreIdentity).Open();
+            await using LogEngine other = new EngineOpener(
+                new LogOptions { Directory = $"/other{first}" }, new SimFileSystem(), EngineOpener.CreateStoreIdentity).Open();
             PartitionLog source = (await other.CreateTopicAsync(new TopicName("source"), new Offset(first))).Partitions[0];
             _ = await source.AppendAsync([new NewEntry(HostCluster.Value(first)), new NewEntry(HostCluster.Value(first + 1))]);
             using BatchReadResult read = source.ReadBatches(new Offset(first), 1 << 20, Visibility.Written);
-            (await led.AppendReplicaAsync(led.End, read.Batches.Span, new ReplicaOrigin { MayLeaveOut = true })).Outcome.ShouldBe(ReplicaAppendOutcome.Appended);
+            (await led.AppendReplicaAsync(led.End, read.Batches.Span, new ReplicaOrigin { MayLeaveOut = true })).Outcome
+                .ShouldBe(ReplicaAppendOutcome.Appended);
         }
 
         AppendOutcome behind = await cluster.EndAsync(cluster.AppendAsync(1, partition, 42), "an append behind the holes");
@@ -34,7 +36,8 @@ public sealed class HoleTests
         await cluster.UntilAsync(() => cluster.Extent(3, segment).Committed == new Offset(43), "committed at the follower that was away");
         foreach (int node in (int[])[1, 2, 3])
         {
-            cluster.Read(node, segment, 0, 43).ShouldBe(["value-0", "value-1", "value-2", "value-10", "value-11", "value-40", "value-41", "value-42"]);
+            cluster.Read(node, segment, 0, 43)
+                .ShouldBe(["value-0", "value-1", "value-2", "value-10", "value-11", "value-40", "value-41", "value-42"]);
             cluster.Read(node, segment, 20, 43)[0].ShouldBe("value-40");
         }
     }

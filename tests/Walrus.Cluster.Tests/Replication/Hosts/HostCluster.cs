@@ -35,7 +35,8 @@ internal sealed class HostCluster : IAsyncDisposable
 
     public HostNode this[int node] => _nodes[node];
 
-    public static async Task<HostCluster> StartAsync(int nodes = 3, FsyncSchedule? fsync = null, TimeSpan? appendWaitMax = null, int level = 0)
+    public static async Task<HostCluster> StartAsync(
+        int nodes = 3, FsyncSchedule? fsync = null, TimeSpan? appendWaitMax = null, int level = 0)
     {
         HostCluster cluster = new() { Scene = Of(nodes, level), Fsync = fsync ?? FsyncSchedule.SyncEach, AppendWaitMax = appendWaitMax };
         for (int node = 1; node <= nodes; node++)
@@ -48,9 +49,16 @@ internal sealed class HostCluster : IAsyncDisposable
 
     public static byte[] Value(int number) => System.Text.Encoding.UTF8.GetBytes($"value-{number}");
 
-    public async Task<HostNode> StartNodeAsync(int node, SimFileSystem disk, int incarnation = 1, string boot = "boot-1", bool replacesStore = false, FaultFileSystem? faults = null)
+    public async Task<HostNode> StartNodeAsync(
+        int node,
+        SimFileSystem disk,
+        int incarnation = 1,
+        string boot = "boot-1",
+        bool replacesStore = false,
+        FaultFileSystem? faults = null)
     {
-        HostNode started = await HostNode.StartAsync(Life(node, incarnation), disk, Memory, Time, Fsync, boot, replacesStore, Proposals, AppendWaitMax, faults: faults);
+        HostNode started = await HostNode.StartAsync(
+            Life(node, incarnation), disk, Memory, Time, Fsync, boot, replacesStore, Proposals, AppendWaitMax, faults: faults);
         foreach ((int other, HostNode known) in _nodes)
         {
             if (other != node)
@@ -128,7 +136,8 @@ internal sealed class HostCluster : IAsyncDisposable
     public List<string> Read(int node, SegmentId segment, long from, long end)
     {
         List<string> values = [];
-        Topic topic = _nodes[node].Engine.FindTopic(new TopicName($"__seg.{segment.Partition.Topic}.{segment.Partition.Number}.{segment.Number}")).ShouldNotBeNull();
+        Topic topic = _nodes[node].Engine.FindTopic(
+            new TopicName($"__seg.{segment.Partition.Topic}.{segment.Partition.Number}.{segment.Number}")).ShouldNotBeNull();
         for (Offset at = new(from); at < new Offset(end);)
         {
             Entry entry = topic.Partitions[0].ReadNext(at, Visibility.Written).ShouldNotBeNull();

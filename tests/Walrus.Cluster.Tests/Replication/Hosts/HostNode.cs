@@ -14,7 +14,13 @@ internal sealed class HostNode : IAsyncDisposable
 {
     private readonly MemoryNetwork _memory;
 
-    private HostNode(NodeIncarnation life, SimFileSystem disk, LogEngine engine, PeerNetwork network, (SegmentHost Host, ProducerHost Producers, HostView View) parts, MemoryNetwork memory)
+    private HostNode(
+        NodeIncarnation life,
+        SimFileSystem disk,
+        LogEngine engine,
+        PeerNetwork network,
+        (SegmentHost Host, ProducerHost Producers, HostView View) parts,
+        MemoryNetwork memory)
     {
         _memory = memory;
         Life = life;
@@ -54,7 +60,8 @@ internal sealed class HostNode : IAsyncDisposable
         FaultFileSystem? faults = null)
     {
         FsyncSchedule schedule = fsync ?? FsyncSchedule.SyncEach;
-        LogOptions options = new() { Directory = "/data", Fsync = schedule, JournalFileBytes = journalFileBytes, JournalFilesMax = 4, Time = time };
+        LogOptions options =
+            new() { Directory = "/data", Fsync = schedule, JournalFileBytes = journalFileBytes, JournalFilesMax = 4, Time = time };
         LogEngine engine = new EngineOpener(options, faults ?? (IFileSystem)disk, EngineOpener.CreateStoreIdentity).Open();
         HostView view = new(life);
         SegmentHost host = new(engine, life, new SegmentHostOptions
@@ -72,7 +79,13 @@ internal sealed class HostNode : IAsyncDisposable
         ProducerHost producers = new(engine, host, view, proposer ?? new HostProposals(), calls, time, NullLoggerFactory.Instance);
         producers.RegisterWith(services);
         PeerIdentity identity = new(Home, life.Node, life.Incarnation, Address((int)life.Node.Value));
-        PeerNetwork network = new(new PeerOptions { Identity = identity }, services, memory, new System.Random((int)life.Node.Value), time, NullLoggerFactory.Instance);
+        PeerNetwork network = new(
+            new PeerOptions { Identity = identity },
+            services,
+            memory,
+            new System.Random((int)life.Node.Value),
+            time,
+            NullLoggerFactory.Instance);
         memory.Listen(identity.Advertised.ToEndPoint(), network.AcceptAsync);
         calls.Join(network);
         producers.Load();
@@ -81,7 +94,10 @@ internal sealed class HostNode : IAsyncDisposable
         return new HostNode(life, disk, engine, network, (host, producers, view), memory);
     }
 
-    /// <summary>Ends its links and its host as a power cut does: nothing is finished, and what was not flushed is gone. Gives what is left of the disk.</summary>
+    /// <summary>
+    /// Ends its links and its host as a power cut does: nothing is finished, and what was not flushed is gone. Gives what is left of the
+    /// disk.
+    /// </summary>
     public async Task<SimFileSystem> CrashAsync(bool isPowerCut = true)
     {
         SimFileSystem left = isPowerCut ? Disk.CrashLosingUnflushed() : Disk.Kill();

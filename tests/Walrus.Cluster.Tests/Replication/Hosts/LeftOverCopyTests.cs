@@ -6,7 +6,10 @@ using static Walrus.Cluster.Tests.Scene;
 
 namespace Walrus.Cluster.Tests.Replication.Hosts;
 
-/// <summary>Copies that a node finds at its start, and for which the metadata does not name it: somebody may have asked its former life for them, and be about to name it.</summary>
+/// <summary>
+/// Copies that a node finds at its start, and for which the metadata does not name it: somebody may have asked its former life for them,
+/// and be about to name it.
+/// </summary>
 public sealed class LeftOverCopyTests
 {
     [Fact]
@@ -42,7 +45,8 @@ public sealed class LeftOverCopyTests
         PartitionId partition = cluster.Create("orders", 1, 2, 3);
         SegmentId segment = new(partition, SegmentNumber.First);
         await cluster.FillAsync(1, partition, 5);
-        await cluster.UntilAsync(() => cluster.Extent(2, segment).End == new Offset(5) && cluster.Extent(3, segment).End == new Offset(5), "the entries on all");
+        await cluster.UntilAsync(
+            () => cluster.Extent(2, segment).End == new Offset(5) && cluster.Extent(3, segment).End == new Offset(5), "the entries on all");
         cluster[2].Host.KeepDuringCopy(segment);
         cluster[3].Host.KeepDuringCopy(segment);
         cluster.Scene.Does(Complete(partition, 1, 1, Life(1), 5, On(1)));
@@ -71,20 +75,26 @@ public sealed class LeftOverCopyTests
         await cluster.UntilAsync(() => cluster.Extent(3, segment).End == new Offset(5), "the entries on all");
         cluster.Scene.Does(Complete(partition, 1, 1, Life(1), 5, On(1, 2)));
         cluster.Publish();
-        using BatchReadResult all = cluster[1].Engine.FindTopic(new TopicName("__seg.1.0.1"))!.Partitions[0].ReadBatches(Offset.Zero, 1 << 20, Visibility.Written);
+        using BatchReadResult all =
+            cluster[1].Engine.FindTopic(new TopicName("__seg.1.0.1"))!.Partitions[0].ReadBatches(Offset.Zero, 1 << 20, Visibility.Written);
         cluster.Scene.Does(new SetReplicas(partition, SegmentNumber.First, Nodes(1, 2, 3), Nodes(1, 2)));
         cluster.Publish();
 
-        (await cluster[3].Host.FillAsync(segment, Offset.Zero, new CopiedBatches(all.Batches), CancellationToken.None)).ShouldBe(Offset.Zero);
+        (await cluster[3].Host.FillAsync(segment, Offset.Zero, new CopiedBatches(all.Batches), CancellationToken.None))
+            .ShouldBe(Offset.Zero);
         cluster[3].Host.Find(segment).ShouldBeNull();
 
         // The log of the former copy is still being deleted: the new one must not be that.
         cluster[3].Host.KeepDuringCopy(segment);
-        (await cluster[3].Host.FillAsync(segment, Offset.Zero, new CopiedBatches(all.Batches), CancellationToken.None)).ShouldBe(new Offset(5));
+        (await cluster[3].Host.FillAsync(segment, Offset.Zero, new CopiedBatches(all.Batches), CancellationToken.None))
+            .ShouldBe(new Offset(5));
         cluster.Read(3, segment, 0, 5).Count.ShouldBe(5);
     }
 
-    /// <summary>The batches are lent: whoever gives up the fill gives them back, and by the time that the copy has its log they may be those of another segment.</summary>
+    /// <summary>
+    /// The batches are lent: whoever gives up the fill gives them back, and by the time that the copy has its log they may be those of
+    /// another segment.
+    /// </summary>
     [Fact]
     public async Task Fill_CancelledWhileItWaitsForItsLog_StoresNothingAfterwards()
     {
@@ -96,7 +106,8 @@ public sealed class LeftOverCopyTests
         SegmentId segment = new(partition, SegmentNumber.First);
         await cluster.FillAsync(1, partition, 5);
         await cluster.UntilAsync(() => cluster.Extent(3, segment).End == new Offset(5), "the entries on all");
-        using BatchReadResult all = cluster[1].Engine.FindTopic(new TopicName("__seg.1.0.1"))!.Partitions[0].ReadBatches(Offset.Zero, 1 << 20, Visibility.Written);
+        using BatchReadResult all =
+            cluster[1].Engine.FindTopic(new TopicName("__seg.1.0.1"))!.Partitions[0].ReadBatches(Offset.Zero, 1 << 20, Visibility.Written);
         cluster.Scene.Does(Complete(partition, 1, 1, Life(1), 5, On(1, 2)));
         cluster.Scene.Does(new SetReplicas(partition, SegmentNumber.First, Nodes(1, 2, 3), Nodes(1, 2)));
         faults.HoldFlushes();

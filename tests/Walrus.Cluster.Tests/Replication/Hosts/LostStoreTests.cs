@@ -69,7 +69,12 @@ public sealed class LostStoreTests
         await cluster.UntilAsync(() => cluster.Extent(1, segment).End == new Offset(5), "the local append");
         cluster.Isolate(3);
         byte[] late = new byte[ReplicationCodec.AnswerBytes];
-        ReplicationCodec.Write(new FollowerResponseMessage(segment, SegmentEpoch.First, new FollowerResponse(FollowerResponseStatus.Taken, 1, new Offset(5), new Offset(5), new SegmentEpoch(0))), late);
+        ReplicationCodec.Write(
+            new FollowerResponseMessage(
+                segment,
+                SegmentEpoch.First,
+                new FollowerResponse(FollowerResponseStatus.Taken, 1, new Offset(5), new Offset(5), new SegmentEpoch(0))),
+            late);
         PeerIdentity former = new(Home, Life(3).Node, new Incarnation(1), HostNode.Address(3));
         await cluster[1].Host.HandleAsync(
             new PeerMessage(former, ClusterChannels.Replication.Number, ReplicationCodec.AnswerKind, late), CancellationToken.None);
@@ -89,7 +94,9 @@ public sealed class LostStoreTests
         await using HostCluster cluster = await HostCluster.StartAsync();
         PartitionId partition = cluster.Create("orders", 1, 2, 3);
         await cluster.FillAsync(1, partition, 6);
-        Offset? end = await cluster.EndAsync(cluster[1].Host.DrainAsync(new SegmentId(partition, SegmentNumber.First), SegmentEpoch.First, CancellationToken.None), "the drain");
+        Offset? end = await cluster.EndAsync(
+            cluster[1].Host.DrainAsync(new SegmentId(partition, SegmentNumber.First), SegmentEpoch.First, CancellationToken.None),
+            "the drain");
         cluster.Scene.Does(Complete(partition, 1, 1, Life(1), end!.Value.Value, On(1, 2, 3)));
         cluster.Publish();
         _ = await LoseDiskAsync(cluster, 3);
@@ -99,10 +106,13 @@ public sealed class LostStoreTests
         cluster.Publish();
 
         cluster[3].Host.IsSettled.ShouldBeTrue();
-        cluster[3].Host.Gaps.ShouldHaveSingleItem().ShouldBe(new ReplicaGap(new SegmentId(partition, SegmentNumber.First), Offset.Zero, new Offset(6)));
+        cluster[3].Host.Gaps.ShouldHaveSingleItem()
+            .ShouldBe(new ReplicaGap(new SegmentId(partition, SegmentNumber.First), Offset.Zero, new Offset(6)));
     }
 
-    /// <summary>Who fills gaps asks for them all the time, also while a state is taken over that names segments which no state before it had.</summary>
+    /// <summary>
+    /// Who fills gaps asks for them all the time, also while a state is taken over that names segments which no state before it had.
+    /// </summary>
     [Fact]
     public async Task Gaps_AskedForWhileNewMetadataIsTakenOver_AreNotForgotten()
     {
@@ -118,7 +128,8 @@ public sealed class LostStoreTests
         cluster.Publish(3);
 
         between.Asked.ShouldBe(1);
-        host.Gaps.ShouldHaveSingleItem().ShouldBe(new ReplicaGap(new SegmentId(partition, SegmentNumber.First), Offset.Zero, new Offset(6)));
+        host.Gaps.ShouldHaveSingleItem()
+            .ShouldBe(new ReplicaGap(new SegmentId(partition, SegmentNumber.First), Offset.Zero, new Offset(6)));
     }
 
     [Fact]

@@ -10,7 +10,10 @@ public sealed class ProducerServiceTests
 {
     private static readonly ProducerStamp Stamp = new(new ProducerId(1), new ProducerEpoch(0), SequenceNumber.First);
 
-    /// <summary>A leader that has died since has the state at the base of the next segment kept just then, and what the copy noted is forgotten for that.</summary>
+    /// <summary>
+    /// A leader that has died since has the state at the base of the next segment kept just then, and what the copy noted is forgotten for
+    /// that.
+    /// </summary>
     [Fact]
     public async Task Answer_OfACopyThatIsForgottenWhileItIsRead_HasItsProducersAllTheSame()
     {
@@ -19,7 +22,8 @@ public sealed class ProducerServiceTests
         AppendOutcome stored;
         do
         {
-            stored = await cluster.EndAsync(cluster[1].Host.AppendAsync(partition, new SequencedEntries(Stamp, new[] { 1 }, "a"u8.ToArray())), "the batch");
+            stored = await cluster.EndAsync(
+                cluster[1].Host.AppendAsync(partition, new SequencedEntries(Stamp, new[] { 1 }, "a"u8.ToArray())), "the batch");
             stored.Fate.ShouldBeOneOf(AppendStatus.Acknowledged, AppendStatus.Unprepared, AppendStatus.NotLeader);
             int moments = 0;
             await cluster.UntilAsync(() => moments++ > 0, "a moment");
@@ -40,11 +44,15 @@ public sealed class ProducerServiceTests
         Interposed scheduler = new(turn: 3, async () =>
         {
             // The question has begun, and the copy has been read: what goes on now adds what was found.
-            kept += await service.KeepAsync(new SegmentId(partition, Segment(2)), ProducerTableCodec.Encode(known, FormatLevel.First, ProducerClock.Now(cluster.Time)), CancellationToken.None) ? 1 : 0;
+            kept += await service.KeepAsync(
+                new SegmentId(partition, Segment(2)),
+                ProducerTableCodec.Encode(known, FormatLevel.First, ProducerClock.Now(cluster.Time)),
+                CancellationToken.None) ? 1 : 0;
         });
 
         Task<ProducerStateResponse> asked = Task.Factory.StartNew(
-            () => service.AnswerAsync(new FetchProducerStateRequest(new SegmentId(partition, SegmentNumber.First), new Offset(1)), CancellationToken.None),
+            () => service.AnswerAsync(
+                new FetchProducerStateRequest(new SegmentId(partition, SegmentNumber.First), new Offset(1)), CancellationToken.None),
             CancellationToken.None,
             TaskCreationOptions.None,
             scheduler).Unwrap();
@@ -77,8 +85,8 @@ public sealed class ProducerServiceTests
     }
 
     /// <summary>
-    /// Runs tasks as they come, and something else before one of them, counted from 1. One after another: who begins a task and awaits it has come to that when it begins, and so goes on in a turn of its own,
-    /// however soon the task is done.
+    /// Runs tasks as they come, and something else before one of them, counted from 1. One after another: who begins a task and awaits it
+    /// has come to that when it begins, and so goes on in a turn of its own, however soon the task is done.
     /// </summary>
     private sealed class Interposed(int turn, Func<Task> before) : TaskScheduler
     {

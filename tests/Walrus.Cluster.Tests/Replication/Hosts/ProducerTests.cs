@@ -26,7 +26,10 @@ public sealed class ProducerTests
         cluster.Scene.Chain(1).Last.IsSequenced.ShouldBeTrue();
     }
 
-    /// <summary>What it lacks may have been written since by others: seed 158 of the simulation of the cluster, when that was new, had a producer's next batch refused for good by such a leader.</summary>
+    /// <summary>
+    /// What it lacks may have been written since by others: seed 158 of the simulation of the cluster, when that was new, had a producer's
+    /// next batch refused for good by such a leader.
+    /// </summary>
     [Fact]
     public async Task Leader_ThatIsBeingReplacedAndDoesNotKnow_DoesNotSayThatABatchCameTooEarly()
     {
@@ -35,7 +38,8 @@ public sealed class ProducerTests
         (await ProduceAsync(cluster, 1, partition, 0, "a")).ShouldBe(Stored(0));
         SegmentMetadata open = cluster.Scene.Chain(1).Last;
         cluster.Scene.Does(new BeginSeal(partition, open.Number, open.Epoch, Life(2))); // Nobody is told.
-        (await cluster.EndAsync(Send(cluster, 1, partition, Batch(1, 5, "x")), "the batch")).ShouldBe(new AppendOutcome(AppendStatus.NotLeader));
+        (await cluster.EndAsync(Send(cluster, 1, partition, Batch(1, 5, "x")), "the batch"))
+            .ShouldBe(new AppendOutcome(AppendStatus.NotLeader));
     }
 
     [Fact]
@@ -66,7 +70,9 @@ public sealed class ProducerTests
                 for (int index = 0; index < batch.Count; index++)
                 {
                     string value = cluster.Read(node, segment, (batch.First + index).Value, (batch.First + index).Value + 1)[0];
-                    long owner = value.StartsWith("one", StringComparison.Ordinal) ? 1 : value.StartsWith("two", StringComparison.Ordinal) ? 2 : 0;
+                    long owner = value.StartsWith("one", StringComparison.Ordinal) ? 1
+                        : value.StartsWith("two", StringComparison.Ordinal) ? 2
+                        : 0;
                     (batch.Producer?.Id.Value ?? 0).ShouldBe(owner);
                     if (owner > 0)
                     {
@@ -88,7 +94,8 @@ public sealed class ProducerTests
         await ReadyAsync(cluster, 1, partition);
         cluster.Isolate(1);
         Task<AppendOutcome> first = Send(cluster, 1, partition, Batch(1, 0, "a")).AsTask();
-        await cluster.UntilAsync(() => cluster.Extent(1, new SegmentId(partition, SegmentNumber.First)).End == new Offset(1), "the local append");
+        await cluster.UntilAsync(
+            () => cluster.Extent(1, new SegmentId(partition, SegmentNumber.First)).End == new Offset(1), "the local append");
         Task<AppendOutcome> again = Send(cluster, 1, partition, Batch(1, 0, "a")).AsTask();
         cluster.Time.Advance(TimeSpan.FromSeconds(1));
         first.IsCompleted.ShouldBeFalse();
@@ -125,7 +132,8 @@ public sealed class ProducerTests
         await using HostCluster cluster = await HostCluster.StartAsync();
         PartitionId partition = cluster.Create("orders", 1, 2, 3);
         (await ProduceAsync(cluster, 1, partition, 0, "a")).ShouldBe(Stored(0));
-        await cluster.UntilAsync(() => cluster.Extent(2, new SegmentId(partition, SegmentNumber.First)).End == new Offset(1), "the follower");
+        await cluster.UntilAsync(
+            () => cluster.Extent(2, new SegmentId(partition, SegmentNumber.First)).End == new Offset(1), "the follower");
         cluster.Isolate(1);
         Task<AppendOutcome> lost = Send(cluster, 1, partition, Batch(1, 1, "b")).AsTask();
         await FailOverAsync(cluster, partition, 1, On(2, 1, 3), 2, 3);
@@ -151,17 +159,24 @@ public sealed class ProducerTests
         (await ProduceAsync(cluster, 4, partition, 2, "c")).ShouldBe(Stored(2));
         await RollAsync(cluster, partition, 2, On(1, 2, 3));
         (await ProduceAsync(cluster, 1, partition, 3, "d")).ShouldBe(Stored(3));
-        await cluster.UntilAsync(() => cluster[1].Host.CopiesWithProducers == 1, "its copy of the first segment not to be asked any more, though it has none of the second");
+        await cluster.UntilAsync(
+            () => cluster[1].Host.CopiesWithProducers == 1,
+            "its copy of the first segment not to be asked any more, though it has none of the second");
     }
 
-    /// <summary>Nobody but its leader had a copy of it, and there was nothing to copy: seed 223573 of the simulation of the cluster lost that leader's disk, and no producer could write any more.</summary>
+    /// <summary>
+    /// Nobody but its leader had a copy of it, and there was nothing to copy: seed 223573 of the simulation of the cluster lost that
+    /// leader's disk, and no producer could write any more.
+    /// </summary>
     [Fact]
     public async Task Leader_AfterASegmentInWhichNobodyWroteWhoseLeaderIsGone_KnowsProducers()
     {
         await using HostCluster cluster = await HostCluster.StartAsync();
         PartitionId partition = cluster.Create("orders", 1, 2, 3);
         (await ProduceAsync(cluster, 1, partition, 0, "a")).ShouldBe(Stored(0));
-        Offset? end = await cluster.EndAsync(cluster[1].Host.DrainAsync(new SegmentId(partition, SegmentNumber.First), SegmentEpoch.First, CancellationToken.None), "the drain");
+        Offset? end = await cluster.EndAsync(
+            cluster[1].Host.DrainAsync(new SegmentId(partition, SegmentNumber.First), SegmentEpoch.First, CancellationToken.None),
+            "the drain");
         cluster.Scene.Does(Complete(partition, 1, 1, Life(1), end!.Value.Value, On(2, 1)));
         cluster.Told = [2]; // Node 1 is slow to learn: when it hears of the second segment, that has ended.
         cluster.Publish(2);
@@ -180,8 +195,11 @@ public sealed class ProducerTests
         await using HostCluster cluster = await HostCluster.StartAsync(4);
         PartitionId partition = cluster.Create("orders", 1, 2, 3);
         (await ProduceAsync(cluster, 1, partition, 0, "a")).ShouldBe(Stored(0));
-        await cluster.UntilAsync(() => cluster.Extent(2, new SegmentId(partition, SegmentNumber.First)).End == new Offset(1), "the follower");
-        Offset? end = await cluster.EndAsync(cluster[1].Host.DrainAsync(new SegmentId(partition, SegmentNumber.First), SegmentEpoch.First, CancellationToken.None), "the drain");
+        await cluster.UntilAsync(
+            () => cluster.Extent(2, new SegmentId(partition, SegmentNumber.First)).End == new Offset(1), "the follower");
+        Offset? end = await cluster.EndAsync(
+            cluster[1].Host.DrainAsync(new SegmentId(partition, SegmentNumber.First), SegmentEpoch.First, CancellationToken.None),
+            "the drain");
         cluster.Isolate(4);
         cluster.Scene.Does(Complete(partition, 1, 1, Life(1), end!.Value.Value, On(4)));
         cluster.Publish();
@@ -210,7 +228,8 @@ public sealed class ProducerTests
         cluster.Publish();
         cluster.Scene.Does(new BeginSeal(partition, Segment(2), Epoch(2), Life(3, 2)));
         cluster.Publish();
-        SealResponse answer = await cluster.EndAsync(cluster[3].Host.SealAsync(new SegmentId(partition, Segment(2)), Epoch(3), CancellationToken.None), "the promise");
+        SealResponse answer = await cluster.EndAsync(
+            cluster[3].Host.SealAsync(new SegmentId(partition, Segment(2)), Epoch(3), CancellationToken.None), "the promise");
         answer.End.ShouldBe(new Offset(3));
         cluster.Scene.Does(Complete(partition, 2, 3, Life(3, 2), 3, new SegmentAssignment(Life(3, 2), Nodes(1, 2, 3))));
         cluster.Publish();
@@ -233,7 +252,9 @@ public sealed class ProducerTests
         await cluster.RestartAllAsync();
         cluster.Scene.Does(new BeginSeal(partition, SegmentNumber.First, SegmentEpoch.First, Life(1, 2)));
         cluster.Publish();
-        (await cluster.EndAsync(cluster[1].Host.SealAsync(new SegmentId(partition, SegmentNumber.First), Two, CancellationToken.None), "the promise")).End.ShouldBe(new Offset(6));
+        (await cluster.EndAsync(
+            cluster[1].Host.SealAsync(new SegmentId(partition, SegmentNumber.First), Two, CancellationToken.None),
+            "the promise")).End.ShouldBe(new Offset(6));
         cluster.Scene.Does(Complete(partition, 1, 2, Life(1, 2), 6, new SegmentAssignment(Life(1, 2), Nodes(1))));
         cluster.Publish();
         (await ProduceAsync(cluster, 1, partition, 0, large)).ShouldBe(Stored(0));
@@ -249,7 +270,8 @@ public sealed class ProducerTests
         await using HostCluster cluster = await HostCluster.StartAsync(4, level: 1);
         PartitionId partition = cluster.Create("orders", 1, 2, 3);
         await ReadyAsync(cluster, 1, partition);
-        Task<AppendOutcome>[] appends = [.. Enumerable.Range(1, producers).Select(producer => Send(cluster, 1, partition, Batch(producer, 0, "a")).AsTask())];
+        Task<AppendOutcome>[] appends =
+            [.. Enumerable.Range(1, producers).Select(producer => Send(cluster, 1, partition, Batch(producer, 0, "a")).AsTask())];
         await cluster.UntilAsync(() => Array.TrueForAll(appends, append => append.IsCompleted), "the appends");
         AppendOutcome[] stored = await Task.WhenAll(appends);
         stored.ShouldAllBe(outcome => outcome.Fate == AppendStatus.Acknowledged);
@@ -285,7 +307,8 @@ public sealed class ProducerTests
     public async Task State_OfATopicThatIsDeleted_IsDeletedToo()
     {
         await using HostCluster cluster = await HostCluster.StartAsync();
-        PartitionId partition = cluster.Create("orders", 1); // Nobody else, whose word would be enough while this node is still keeping the state.
+        // Nobody else, whose word would be enough while this node is still keeping the state.
+        PartitionId partition = cluster.Create("orders", 1);
         _ = cluster.Create("others", 1, 2, 3);
         (await ProduceAsync(cluster, 1, partition, 0, "a")).ShouldBe(Stored(0));
         TopicName kept = new($"__prod.{partition.Topic}.{partition.Number}");
@@ -304,13 +327,16 @@ public sealed class ProducerTests
         values.Select(value => value.Length).ToArray(),
         System.Text.Encoding.ASCII.GetBytes(string.Concat(values)));
 
-    private static ValueTask<AppendOutcome> Send(HostCluster cluster, int node, PartitionId partition, SequencedEntries entries) => cluster[node].Host.AppendAsync(partition, entries);
+    private static ValueTask<AppendOutcome> Send(HostCluster cluster, int node, PartitionId partition, SequencedEntries entries) =>
+        cluster[node].Host.AppendAsync(partition, entries);
 
-    private static Task<AppendOutcome> ProduceAsync(HostCluster cluster, int node, PartitionId partition, int first, params string[] values) =>
+    private static Task<AppendOutcome> ProduceAsync(
+        HostCluster cluster, int node, PartitionId partition, int first, params string[] values) =>
         ProduceAsync(cluster, node, partition, first, 0, values);
 
     /// <summary>Sends a batch until it is taken or refused for good, as routing does.</summary>
-    private static Task<AppendOutcome> ProduceAsync(HostCluster cluster, int node, PartitionId partition, int first, int epoch, params string[] values) =>
+    private static Task<AppendOutcome> ProduceAsync(
+        HostCluster cluster, int node, PartitionId partition, int first, int epoch, params string[] values) =>
         ProduceAsync(cluster, node, partition, Batch(1, first, epoch, values));
 
     /// <inheritdoc cref="ProduceAsync(HostCluster, int, PartitionId, int, int, string[])"/>
@@ -342,19 +368,22 @@ public sealed class ProducerTests
         open.Number.ShouldBe(Segment(segment));
         int leader = (int)open.Leader.Node.Value;
         await cluster.UntilAsync(() => cluster[leader].Host.Open.Any(led => led.Partition == partition), "the segment's log");
-        Offset? end = await cluster.EndAsync(cluster[leader].Host.DrainAsync(new SegmentId(partition, open.Number), open.Epoch, CancellationToken.None), "the drain");
+        Offset? end = await cluster.EndAsync(
+            cluster[leader].Host.DrainAsync(new SegmentId(partition, open.Number), open.Epoch, CancellationToken.None), "the drain");
         cluster.Scene.Does(Complete(partition, segment, (int)open.Epoch.Value, open.Leader, end!.Value.Value, next));
         cluster.Publish();
     }
 
-    private static async Task FailOverAsync(HostCluster cluster, PartitionId partition, int segment, SegmentAssignment next, params int[] replicas)
+    private static async Task FailOverAsync(
+        HostCluster cluster, PartitionId partition, int segment, SegmentAssignment next, params int[] replicas)
     {
         cluster.Scene.Does(new BeginSeal(partition, Segment(segment), SegmentEpoch.First, next.Leader));
         cluster.Publish();
         Offset end = Offset.Zero;
         foreach (int node in replicas)
         {
-            SealResponse answer = await cluster.EndAsync(cluster[node].Host.SealAsync(new SegmentId(partition, Segment(segment)), Two, CancellationToken.None), "the promise");
+            SealResponse answer = await cluster.EndAsync(
+                cluster[node].Host.SealAsync(new SegmentId(partition, Segment(segment)), Two, CancellationToken.None), "the promise");
             end = Offset.Max(end, answer.End);
         }
 

@@ -23,7 +23,8 @@ public sealed class SealTests
             answer.Promised.ShouldBe(Two);
         }
 
-        Offset.Max(cluster.Extent(2, segment).End, cluster.Extent(3, segment).End).ShouldBe(new Offset(20), "one of them at least has what was acknowledged");
+        Offset.Max(cluster.Extent(2, segment).End, cluster.Extent(3, segment).End)
+            .ShouldBe(new Offset(20), "one of them at least has what was acknowledged");
         Task<AppendOutcome> late = cluster.AppendAsync(1, partition, 20).AsTask();
         await cluster.UntilAsync(() => cluster.Extent(1, segment).End == new Offset(21), "the local append");
         cluster.Time.Advance(TimeSpan.FromSeconds(10));
@@ -46,11 +47,13 @@ public sealed class SealTests
         PartitionId partition = cluster.Create("orders", 1, 2, 3);
         SegmentId segment = new(partition, SegmentNumber.First);
         await cluster.FillAsync(1, partition, 5);
-        await cluster.UntilAsync(() => cluster[2].Host.Find(segment) is not null && cluster[3].Host.Find(segment) is not null, "the copies");
+        await cluster.UntilAsync(
+            () => cluster[2].Host.Find(segment) is not null && cluster[3].Host.Find(segment) is not null, "the copies");
         foreach (int node in new[] { 1, 2, 3 })
         {
             cluster[node].Host.AcceptsLeader(segment, SegmentEpoch.First).ShouldBeTrue($"node {node}");
-            cluster[node].Host.AcceptsLeader(new SegmentId(partition, new SegmentNumber(2)), SegmentEpoch.First).ShouldBeFalse($"node {node} has no such segment");
+            cluster[node].Host.AcceptsLeader(new SegmentId(partition, new SegmentNumber(2)), SegmentEpoch.First)
+                .ShouldBeFalse($"node {node} has no such segment");
         }
 
         cluster[1].Host.AcceptsLeader(segment, Two).ShouldBeFalse("it leads in another epoch");
@@ -71,7 +74,8 @@ public sealed class SealTests
         PartitionId partition = cluster.Create("orders", 1, 2, 3);
         SegmentId segment = new(partition, SegmentNumber.First);
         await cluster.FillAsync(1, partition, 7);
-        (await cluster.EndAsync(cluster[1].Host.SealAsync(segment, Two, CancellationToken.None), "the promise")).ShouldBe(new SealResponse(SealStatus.Sealed, new Offset(7), Two));
+        (await cluster.EndAsync(cluster[1].Host.SealAsync(segment, Two, CancellationToken.None), "the promise"))
+            .ShouldBe(new SealResponse(SealStatus.Sealed, new Offset(7), Two));
         (await cluster.AppendAsync(1, partition, 7)).Fate.ShouldBe(AppendStatus.NotLeader);
         (await cluster[1].Host.DrainAsync(segment, SegmentEpoch.First, CancellationToken.None)).ShouldBeNull();
     }
@@ -84,13 +88,16 @@ public sealed class SealTests
         SegmentId segment = new(partition, SegmentNumber.First);
         await cluster.FillAsync(1, partition, 7);
         await cluster.UntilAsync(() => cluster.Extent(3, segment).End == new Offset(7), "the follower to have all");
-        SealResponse first = await cluster.EndAsync(cluster[3].Host.SealAsync(segment, new SegmentEpoch(3), CancellationToken.None), "the promise");
+        SealResponse first =
+            await cluster.EndAsync(cluster[3].Host.SealAsync(segment, new SegmentEpoch(3), CancellationToken.None), "the promise");
         first.ShouldBe(new SealResponse(SealStatus.Sealed, new Offset(7), new SegmentEpoch(3)));
         await cluster.StartNodeAsync(3, await cluster[3].CrashAsync(), incarnation: 2);
         cluster.Scene.Does(Register(3, incarnation: 2));
         cluster.Publish();
-        (await cluster.EndAsync(cluster[3].Host.SealAsync(segment, Two, CancellationToken.None), "the refusal")).Fate.ShouldBe(SealStatus.Fenced);
-        (await cluster.EndAsync(cluster[3].Host.SealAsync(segment, new SegmentEpoch(3), CancellationToken.None), "the same again")).ShouldBe(first);
+        (await cluster.EndAsync(cluster[3].Host.SealAsync(segment, Two, CancellationToken.None), "the refusal")).Fate
+            .ShouldBe(SealStatus.Fenced);
+        (await cluster.EndAsync(cluster[3].Host.SealAsync(segment, new SegmentEpoch(3), CancellationToken.None), "the same again"))
+            .ShouldBe(first);
         await cluster.FillAsync(1, partition, 5, 7);
         cluster.Time.Advance(TimeSpan.FromSeconds(5));
         cluster.Extent(3, segment).End.ShouldBe(new Offset(7));
@@ -106,12 +113,19 @@ public sealed class SealTests
         await cluster.FillAsync(1, partition, 9);
         (await cluster.EndAsync(cluster[3].Host.SealAsync(segment, Two, CancellationToken.None), "the promise")).End.ShouldBe(Offset.Zero);
         using BatchReadResult batches = cluster[1].Host.Read(segment, Offset.Zero, new Offset(9), 1 << 20).ShouldNotBeNull();
-        (await cluster.EndAsync(cluster[3].Host.CompleteAsync(segment, SegmentEpoch.First, Offset.Zero, batches.Batches, CancellationToken.None), "a lower epoch")).Fate.ShouldBe(SealStatus.Fenced);
-        (await cluster.EndAsync(cluster[3].Host.CompleteAsync(segment, new SegmentEpoch(5), Offset.Zero, batches.Batches, CancellationToken.None), "an epoch without a promise")).Fate.ShouldBe(SealStatus.NotSealing);
-        SealResponse done = await cluster.EndAsync(cluster[3].Host.CompleteAsync(segment, Two, Offset.Zero, batches.Batches, CancellationToken.None), "the copy");
+        (await cluster.EndAsync(
+            cluster[3].Host.CompleteAsync(segment, SegmentEpoch.First, Offset.Zero, batches.Batches, CancellationToken.None),
+            "a lower epoch")).Fate.ShouldBe(SealStatus.Fenced);
+        (await cluster.EndAsync(
+            cluster[3].Host.CompleteAsync(segment, new SegmentEpoch(5), Offset.Zero, batches.Batches, CancellationToken.None),
+            "an epoch without a promise")).Fate.ShouldBe(SealStatus.NotSealing);
+        SealResponse done = await cluster.EndAsync(
+            cluster[3].Host.CompleteAsync(segment, Two, Offset.Zero, batches.Batches, CancellationToken.None), "the copy");
         done.ShouldBe(new SealResponse(SealStatus.Sealed, batches.Next, Two));
         cluster.Read(3, segment, 0, done.End.Value).ShouldBe(cluster.Read(1, segment, 0, done.End.Value));
-        (await cluster.EndAsync(cluster[3].Host.CompleteAsync(segment, Two, Offset.Zero, batches.Batches, CancellationToken.None), "the same again")).End.ShouldBe(done.End);
+        (await cluster.EndAsync(
+            cluster[3].Host.CompleteAsync(segment, Two, Offset.Zero, batches.Batches, CancellationToken.None),
+            "the same again")).End.ShouldBe(done.End);
     }
 
     [Theory]
@@ -155,7 +169,8 @@ public sealed class SealTests
         cluster.Scene.Does(Register(1, incarnation: 2));
         cluster.Publish();
         SealResponse answer = await cluster.EndAsync(cluster[1].Host.SealAsync(segment, Two, CancellationToken.None), "the answer");
-        answer.ShouldBe(new SealResponse(SealStatus.Sealed, new Offset(5), Two), "nobody else could know better, and the schedule allows the loss");
+        answer.ShouldBe(
+            new SealResponse(SealStatus.Sealed, new Offset(5), Two), "nobody else could know better, and the schedule allows the loss");
     }
 
     [Fact]
@@ -179,7 +194,9 @@ public sealed class SealTests
         cluster.Extent(1, segment).Committed.ShouldBe(new Offset(3));
     }
 
-    /// <summary>The promise of before is over when the segment has gone on: a copy that lost entries to a power cut must not be vouched for by it.</summary>
+    /// <summary>
+    /// The promise of before is over when the segment has gone on: a copy that lost entries to a power cut must not be vouched for by it.
+    /// </summary>
     [Fact]
     public async Task Segment_ThatNeverHeldAnything_GoesOnInTheNextLife_AndIsDoubtedLikeAnyOther()
     {
@@ -195,7 +212,8 @@ public sealed class SealTests
         await cluster.StartNodeAsync(1, await cluster[1].CrashAsync(), incarnation: 3, "boot-2");
         cluster.Scene.Does(Register(1, incarnation: 3));
         cluster.Publish();
-        SealResponse answer = await cluster.EndAsync(cluster[1].Host.SealAsync(segment, new SegmentEpoch(4), CancellationToken.None), "the answer");
+        SealResponse answer =
+            await cluster.EndAsync(cluster[1].Host.SealAsync(segment, new SegmentEpoch(4), CancellationToken.None), "the answer");
         answer.ShouldBe(new SealResponse(SealStatus.SealedAsLeft, new Offset(3), new SegmentEpoch(4)));
 
         async Task GoOnAsync(int incarnation, SegmentEpoch epoch)
@@ -204,7 +222,8 @@ public sealed class SealTests
             cluster.Scene.Does(Register(1, incarnation));
             cluster.Scene.Does(new BeginSeal(partition, SegmentNumber.First, epoch, Life(1, incarnation)));
             cluster.Publish();
-            (await cluster.EndAsync(cluster[1].Host.SealAsync(segment, epoch.Next, CancellationToken.None), "the promise")).ShouldBe(new SealResponse(SealStatus.Sealed, Offset.Zero, epoch.Next));
+            (await cluster.EndAsync(cluster[1].Host.SealAsync(segment, epoch.Next, CancellationToken.None), "the promise"))
+                .ShouldBe(new SealResponse(SealStatus.Sealed, Offset.Zero, epoch.Next));
             cluster.Scene.Does(new ContinueSegment(partition, SegmentNumber.First, epoch.Next, Life(1, incarnation), Life(1, incarnation)));
             cluster.Publish();
         }
@@ -218,12 +237,15 @@ public sealed class SealTests
         PartitionId partition = cluster.Create("orders", 1, 2, 3);
         SegmentId segment = new(partition, SegmentNumber.First);
         await cluster.FillAsync(1, partition, 1);
-        await cluster.UntilAsync(() => cluster.Extent(2, segment).End == new Offset(1) && cluster.Extent(3, segment).End == new Offset(1), "the entry on all, and not only on a quorum");
+        await cluster.UntilAsync(
+            () => cluster.Extent(2, segment).End == new Offset(1) && cluster.Extent(3, segment).End == new Offset(1),
+            "the entry on all, and not only on a quorum");
         ClusterMetadata older = cluster.Scene.State;
         cluster.Scene.Does(new BeginSeal(partition, SegmentNumber.First, SegmentEpoch.First, Life(3)));
         foreach (int node in (int[])[2, 3])
         {
-            (await cluster.EndAsync(cluster[node].Host.SealAsync(segment, Two, CancellationToken.None), "the promise")).End.ShouldBe(new Offset(1));
+            (await cluster.EndAsync(cluster[node].Host.SealAsync(segment, Two, CancellationToken.None), "the promise"))
+                .End.ShouldBe(new Offset(1));
         }
 
         cluster.Scene.Does(Complete(partition, 1, 2, Life(3), 1, new SegmentAssignment(Life(3), Nodes(1, 2, 3))));
@@ -240,7 +262,9 @@ public sealed class SealTests
         cluster.Publish();
         (await append).Fate.ShouldBe(AppendStatus.Unknown);
         await cluster.FillAsync(3, partition, 1, 1);
-        await cluster.UntilAsync(() => cluster.Extent(2, new SegmentId(partition, new SegmentNumber(2))).Committed == new Offset(2), "node 2 to follow the next segment");
+        await cluster.UntilAsync(
+            () => cluster.Extent(2, new SegmentId(partition, new SegmentNumber(2))).Committed == new Offset(2),
+            "node 2 to follow the next segment");
     }
 
     [Fact]
@@ -259,8 +283,11 @@ public sealed class SealTests
         cluster[3].Host.Gaps.ShouldHaveSingleItem().ShouldBe(new ReplicaGap(segment, new Offset(4), new Offset(10)));
         cluster[2].Host.Gaps.ShouldBeEmpty();
         using BatchReadResult batches = cluster[1].Host.Read(segment, new Offset(4), new Offset(10), 1 << 20).ShouldNotBeNull();
-        (await cluster.EndAsync(cluster[3].Host.FillAsync(segment, new Offset(2), new CopiedBatches(batches.Batches), CancellationToken.None), "a wrong place")).ShouldBe(new Offset(4));
-        Offset filled = await cluster.EndAsync(cluster[3].Host.FillAsync(segment, new Offset(4), new CopiedBatches(batches.Batches), CancellationToken.None), "the fill");
+        (await cluster.EndAsync(
+            cluster[3].Host.FillAsync(segment, new Offset(2), new CopiedBatches(batches.Batches), CancellationToken.None),
+            "a wrong place")).ShouldBe(new Offset(4));
+        Offset filled = await cluster.EndAsync(
+            cluster[3].Host.FillAsync(segment, new Offset(4), new CopiedBatches(batches.Batches), CancellationToken.None), "the fill");
         filled.ShouldBe(batches.Next);
         cluster.Read(3, segment, 0, filled.Value).ShouldBe(cluster.Read(1, segment, 0, filled.Value));
         (filled < new Offset(10) || cluster[3].Host.Gaps.Count == 0).ShouldBeTrue();
@@ -276,14 +303,19 @@ public sealed class SealTests
         await cluster.FillAsync(1, other, 3);
         cluster[1].Host.Reconcile(ClusterMetadata.Empty);
         cluster.Extent(1, new SegmentId(other, SegmentNumber.First)).End.ShouldBe(new Offset(3));
-        Offset? end = await cluster.EndAsync(cluster[1].Host.DrainAsync(new SegmentId(partition, SegmentNumber.First), SegmentEpoch.First, CancellationToken.None), "the drain");
+        Offset? end = await cluster.EndAsync(
+            cluster[1].Host.DrainAsync(new SegmentId(partition, SegmentNumber.First), SegmentEpoch.First, CancellationToken.None),
+            "the drain");
         cluster.Scene.Does(Complete(partition, 1, 1, Life(1), end!.Value.Value, On(1, 2, 3)));
         cluster.Scene.Does(new TrimSegments(partition, SegmentNumber.First));
         cluster.Scene.Does(new DeleteTopic(other.Topic));
         cluster.Publish();
         cluster[1].Host.Find(new SegmentId(partition, SegmentNumber.First)).ShouldBeNull();
         cluster[1].Host.Find(new SegmentId(other, SegmentNumber.First)).ShouldBeNull();
-        await cluster.UntilAsync(() => cluster[1].Engine.FindTopic(new TopicName("__seg.1.0.1")) is null && cluster[1].Engine.FindTopic(new TopicName("__seg.2.0.1")) is null, "the logs to go");
+        await cluster.UntilAsync(
+            () => cluster[1].Engine.FindTopic(new TopicName("__seg.1.0.1")) is null
+                && cluster[1].Engine.FindTopic(new TopicName("__seg.2.0.1")) is null,
+            "the logs to go");
         await cluster.FillAsync(1, partition, 3, 3);
     }
 

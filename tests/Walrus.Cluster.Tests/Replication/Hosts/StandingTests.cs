@@ -4,7 +4,9 @@ using static Walrus.Cluster.Tests.Scene;
 
 namespace Walrus.Cluster.Tests.Replication.Hosts;
 
-/// <summary>Whether nodes that have started again stand by a segment's leader: by what belongs to their earlier lives they must not.</summary>
+/// <summary>
+/// Whether nodes that have started again stand by a segment's leader: by what belongs to their earlier lives they must not.
+/// </summary>
 public sealed class StandingTests
 {
     private static readonly SegmentEpoch Two = new(2);
@@ -18,11 +20,13 @@ public sealed class StandingTests
 
         cluster[1].Host.AcceptsLeader(segment, SegmentEpoch.First).ShouldBeFalse("it knows no metadata yet");
         cluster.Publish();
-        cluster.Extent(1, segment).ShouldBe(new ReplicaExtent(Offset.Zero, new Offset(5), Offset.Zero), "it does not know what was committed");
+        cluster.Extent(1, segment)
+            .ShouldBe(new ReplicaExtent(Offset.Zero, new Offset(5), Offset.Zero), "it does not know what was committed");
         cluster[1].Host.AcceptsLeader(segment, SegmentEpoch.First).ShouldBeFalse("by metadata from before its start it leads");
         cluster.Scene.Does(Register(1, incarnation: 2));
         cluster.Publish();
-        cluster[1].Host.AcceptsLeader(segment, SegmentEpoch.First).ShouldBeFalse("its earlier life led, and what that one acknowledged is not known here");
+        cluster[1].Host.AcceptsLeader(segment, SegmentEpoch.First)
+            .ShouldBeFalse("its earlier life led, and what that one acknowledged is not known here");
         cluster[2].Host.AcceptsLeader(segment, SegmentEpoch.First).ShouldBeTrue();
     }
 
@@ -88,7 +92,8 @@ public sealed class StandingTests
         PartitionId partition = cluster.Create("orders", 1, 2, 3);
         SegmentId segment = new(partition, SegmentNumber.First);
         await cluster.FillAsync(1, partition, 5);
-        await cluster.UntilAsync(() => cluster.Extent(2, segment).End == new Offset(5) && cluster.Extent(3, segment).End == new Offset(5), "the entries on all");
+        await cluster.UntilAsync(
+            () => cluster.Extent(2, segment).End == new Offset(5) && cluster.Extent(3, segment).End == new Offset(5), "the entries on all");
         return (partition, segment);
     }
 }

@@ -63,7 +63,12 @@ public sealed class LeaderReplicaTests
         probe.IsEmpty.ShouldBeTrue();
         probe.From.ShouldBe(Offset.Zero);
         leader.Plan(0).ShouldBeNull("one question at a time");
-        leader.Answered(0, First, new FollowerResponse(FollowerResponseStatus.OffsetMismatch, probe.Attempt, new Offset(0), new Offset(1), default), TimeSpan.Zero, out _);
+        leader.Answered(
+            0,
+            First,
+            new FollowerResponse(FollowerResponseStatus.OffsetMismatch, probe.Attempt, new Offset(0), new Offset(1), default),
+            TimeSpan.Zero,
+            out _);
         leader.Plan(0).ShouldNotBeNull().From.ShouldBe(new Offset(1), "what it has taken in need not be sent again");
     }
 
@@ -75,7 +80,12 @@ public sealed class LeaderReplicaTests
         List<TimeSpan> pauses = [];
         for (int round = 0; round < 10; round++)
         {
-            leader.Answered(0, First, new FollowerResponse(FollowerResponseStatus.Unknown, leader.Followers[0].Attempt, Offset.Zero, Offset.Zero, default), now, out _);
+            leader.Answered(
+                0,
+                First,
+                new FollowerResponse(FollowerResponseStatus.Unknown, leader.Followers[0].Attempt, Offset.Zero, Offset.Zero, default),
+                now,
+                out _);
             leader.Followers[0].State.ShouldBe(FollowerState.Paused);
             TimeSpan due = leader.Followers[0].Due.ShouldNotBeNull();
             pauses.Add(due - now);
@@ -111,7 +121,12 @@ public sealed class LeaderReplicaTests
 
         TimeSpan Refuse()
         {
-            leader.Answered(0, First, new FollowerResponse(FollowerResponseStatus.NoRoom, leader.Followers[0].Attempt, Offset.Zero, Offset.Zero, default), now, out _);
+            leader.Answered(
+                0,
+                First,
+                new FollowerResponse(FollowerResponseStatus.NoRoom, leader.Followers[0].Attempt, Offset.Zero, Offset.Zero, default),
+                now,
+                out _);
             TimeSpan due = leader.Followers[0].Due.ShouldNotBeNull();
             (TimeSpan length, now) = (due - now, due);
             return length;
@@ -177,7 +192,8 @@ public sealed class LeaderReplicaTests
         follower.Take(Message(0, 3)).ShouldBe(TakeOutcome.Answer);
         follower.TakeAnswer().Fate.ShouldBe(FollowerResponseStatus.Taken, "it is there already");
         follower.Take(Message(4, 7)).ShouldBe(TakeOutcome.Answer);
-        follower.TakeAnswer().ShouldBe(new FollowerResponse(FollowerResponseStatus.OffsetMismatch, 1, new Offset(5), new Offset(5), default));
+        follower.TakeAnswer()
+            .ShouldBe(new FollowerResponse(FollowerResponseStatus.OffsetMismatch, 1, new Offset(5), new Offset(5), default));
         follower.Take(Message(5, 7)).ShouldBe(TakeOutcome.Append);
         follower.Take(Message(7, 9)).ShouldBe(TakeOutcome.Append);
         follower.HasPendingResponse.ShouldBeFalse();
@@ -189,10 +205,12 @@ public sealed class LeaderReplicaTests
         follower.Take(Message(5, 6) with { Epoch = StepSimulation.Epoch.Next }).ShouldBe(TakeOutcome.Drop);
         follower.Seal(StepSimulation.Epoch.Next);
         follower.Take(Message(5, 6)).ShouldBe(TakeOutcome.Answer);
-        follower.TakeAnswer().ShouldBe(new FollowerResponse(FollowerResponseStatus.Sealed, 1, new Offset(5), new Offset(5), StepSimulation.Epoch.Next));
+        follower.TakeAnswer()
+            .ShouldBe(new FollowerResponse(FollowerResponseStatus.Sealed, 1, new Offset(5), new Offset(5), StepSimulation.Epoch.Next));
     }
 
-    private static LeaderMessage Message(long from, long next) => new(StepSimulation.Leader, StepSimulation.Epoch, 1, new Offset(from), new Offset(next), Offset.Zero);
+    private static LeaderMessage Message(long from, long next) =>
+        new(StepSimulation.Leader, StepSimulation.Epoch, 1, new Offset(from), new Offset(next), Offset.Zero);
 
     private static LeaderReplica New(int replicas) => new(new NodeId(1), Nodes([.. Enumerable.Range(1, replicas)]), Offset.Zero);
 

@@ -3,8 +3,9 @@ using Walrus.Cluster.Replication;
 namespace Walrus.Cluster.Tests.Replication.Steps;
 
 /// <summary>
-/// One segment, its leader's and its followers' step machines, and between them a network that loses, repeats and reorders, across lives too. Entries are numbers that the
-/// leader draws, so that two different ones at one offset are noticed. Everything is checked after every step.
+/// One segment, its leader's and its followers' step machines, and between them a network that loses, repeats and reorders, across lives
+/// too. Entries are numbers that the leader draws, so that two different ones at one offset are noticed. Everything is checked after every
+/// step.
 /// </summary>
 internal sealed class StepSimulation
 {
@@ -222,7 +223,9 @@ internal sealed class StepSimulation
         Acknowledged = _committed - _start;
     }
 
-    /// <summary>Everything works from here on: what was written becomes committed, if enough replicas are not sealed, and the others learn of it.</summary>
+    /// <summary>
+    /// Everything works from here on: what was written becomes committed, if enough replicas are not sealed, and the others learn of it.
+    /// </summary>
     private void Heal()
     {
         bool canCommit = _followers.Count(each => each.PromisedEnd is null) + 1 >= _replicas.AckQuorum;
@@ -266,5 +269,6 @@ internal sealed class StepSimulation
 
     private bool IsEven() =>
         _leader.Committed == _leader.Written
-        && _followers.All(each => each.PromisedEnd is not null || (each.Durable == _leader.Written && each.Machine.Committed == _leader.Written));
+        && _followers.All(each =>
+            each.PromisedEnd is not null || (each.Durable == _leader.Written && each.Machine.Committed == _leader.Written));
 }

@@ -17,7 +17,10 @@ public sealed class ReplicationCodecTests
         byte[] append = new byte[ReplicationCodec.AppendBytes];
         ReplicationCodec.Write(new AppendMessage(Sample, Epoch(4), 5, new Offset(100), new Offset(103), new Offset(90), 258), append);
         byte[] answer = new byte[ReplicationCodec.AnswerBytes];
-        ReplicationCodec.Write(new FollowerResponseMessage(Sample, Epoch(4), new FollowerResponse(FollowerResponseStatus.Sealed, 5, new Offset(98), new Offset(100), Epoch(6))), answer);
+        ReplicationCodec.Write(
+            new FollowerResponseMessage(
+                Sample, Epoch(4), new FollowerResponse(FollowerResponseStatus.Sealed, 5, new Offset(98), new Offset(100), Epoch(6))),
+            answer);
         byte[] promise = new byte[FenceRecord.Bytes];
         new FenceRecord(FenceRecordKind.Promised, Sample, Epoch(6), new Offset(100)).Write(promise);
         byte[] boot = new BootMark(true, "a1").Encode();
@@ -28,17 +31,31 @@ public sealed class ReplicationCodecTests
     public void Append_Written_IsReadAgain() =>
         Prop.ForAll(Numbers.ToArbitrary(), numbers =>
         {
-            AppendMessage message = new(Id(numbers), new SegmentEpoch(numbers[3] + 1), numbers[4], new Offset(numbers[5] % 1_000), new Offset((numbers[5] % 1_000) + 2), new Offset(numbers[6]), 3);
+            AppendMessage message = new(
+                Id(numbers),
+                new SegmentEpoch(numbers[3] + 1),
+                numbers[4],
+                new Offset(numbers[5] % 1_000),
+                new Offset((numbers[5] % 1_000) + 2),
+                new Offset(numbers[6]),
+                3);
             byte[] bytes = new byte[ReplicationCodec.AppendBytes + 3];
             ReplicationCodec.Write(message, bytes);
-            return ReplicationCodec.TryRead(bytes, out AppendMessage read) && read == message && !ReplicationCodec.TryRead(bytes.AsSpan(0, bytes.Length - 1), out AppendMessage _);
+            return ReplicationCodec.TryRead(bytes, out AppendMessage read)
+                && read == message
+                && !ReplicationCodec.TryRead(bytes.AsSpan(0, bytes.Length - 1), out AppendMessage _);
         }).ShouldHold();
 
     [Fact]
     public void Answer_Written_IsReadAgain() =>
         Prop.ForAll(Numbers.ToArbitrary(), numbers =>
         {
-            FollowerResponse answer = new((FollowerResponseStatus)(numbers[0] % 5), numbers[4], new Offset(numbers[5]), new Offset(numbers[6]), new SegmentEpoch(numbers[2]));
+            FollowerResponse answer = new(
+                (FollowerResponseStatus)(numbers[0] % 5),
+                numbers[4],
+                new Offset(numbers[5]),
+                new Offset(numbers[6]),
+                new SegmentEpoch(numbers[2]));
             FollowerResponseMessage message = new(Id(numbers), new SegmentEpoch(numbers[3] + 1), answer);
             byte[] bytes = new byte[ReplicationCodec.AnswerBytes];
             ReplicationCodec.Write(message, bytes);
@@ -47,12 +64,15 @@ public sealed class ReplicationCodecTests
 
     [Fact]
     public void Read_OfAnyBytes_NeverThrowsAndGivesOnlyWhatIsInBounds() =>
-        Prop.ForAll(Gen.Choose(0, 255).Select(number => (byte)number).ArrayOf(ReplicationCodec.AppendBytes).ToArbitrary(), Gen.Choose(0, ReplicationCodec.AppendBytes).ToArbitrary(), (bytes, length) =>
-        {
-            bytes[0] = 1;
-            _ = ReplicationCodec.TryRead(bytes.AsSpan(0, length), out FollowerResponseMessage _);
-            return !ReplicationCodec.TryRead(bytes.AsSpan(0, length), out AppendMessage read) || read.Next >= read.Base;
-        }).ShouldHold();
+        Prop.ForAll(
+            Gen.Choose(0, 255).Select(number => (byte)number).ArrayOf(ReplicationCodec.AppendBytes).ToArbitrary(),
+            Gen.Choose(0, ReplicationCodec.AppendBytes).ToArbitrary(),
+            (bytes, length) =>
+            {
+                bytes[0] = 1;
+                _ = ReplicationCodec.TryRead(bytes.AsSpan(0, length), out FollowerResponseMessage _);
+                return !ReplicationCodec.TryRead(bytes.AsSpan(0, length), out AppendMessage read) || read.Next >= read.Base;
+            }).ShouldHold();
 
     [Theory]
     [InlineData(0, 2)] // another version
@@ -85,7 +105,11 @@ public sealed class ReplicationCodecTests
             (read, replaced).ShouldBe((Sample, copy));
         }
 
-        foreach (string other in new[] { "__seg.promises", "__seg.7.1", "__seg.07.1.3", "__seg.7.1.0", "__seg.0.1.1", "__seg.7.1024.1", "__seg.7.1.3.0", "__seg.7.1.3.01", "__seg.7.1.3.4.1", "orders", "__seg.7.-1.3" })
+        foreach (string other in new[]
+        {
+            "__seg.promises", "__seg.7.1", "__seg.07.1.3", "__seg.7.1.0", "__seg.0.1.1", "__seg.7.1024.1", "__seg.7.1.3.0",
+            "__seg.7.1.3.01", "__seg.7.1.3.4.1", "orders", "__seg.7.-1.3",
+        })
         {
             SegmentNames.TryParse(new TopicName(other), out _, out _).ShouldBeFalse(other);
         }

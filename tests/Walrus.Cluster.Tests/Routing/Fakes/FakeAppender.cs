@@ -8,7 +8,9 @@ internal sealed class FakeAppender(FakeCluster cluster, FakeView view) : IPartit
     /// <summary>What is to happen to an append instead, before anything is done; null lets it go on.</summary>
     public Func<PartitionId, AppendOutcome?> Refuse { get; set; } = _ => null;
 
-    /// <summary>As <see cref="Refuse"/>, of a producer's batch, by its stamp and whether an unknown producer may begin with any number.</summary>
+    /// <summary>
+    /// As <see cref="Refuse"/>, of a producer's batch, by its stamp and whether an unknown producer may begin with any number.
+    /// </summary>
     public Func<ProducerStamp, bool, AppendOutcome?> RefuseBatch { get; set; } = (_, _) => null;
 
     /// <summary>True loses the acknowledgement of an append that was carried out.</summary>
@@ -51,10 +53,14 @@ internal sealed class FakeAppender(FakeCluster cluster, FakeView view) : IPartit
     }
 
     public ValueTask<AppendOutcome> AppendAsync(PartitionId partition, in SequencedEntries entries) =>
-        RefuseBatch(entries.Stamp, false) is { } refusal ? new ValueTask<AppendOutcome>(refusal) : AppendAsync(partition, new ReadOnlySequence<byte>(entries.Values));
+        RefuseBatch(entries.Stamp, false) is { } refusal
+            ? new ValueTask<AppendOutcome>(refusal)
+            : AppendAsync(partition, new ReadOnlySequence<byte>(entries.Values));
 
     public ValueTask<AppendOutcome> AppendAsync(PartitionId partition, in BatchAppend append) =>
-        append.Batch.Producer is { } stamp && RefuseBatch(stamp, append.TakesUnknownProducers) is { } refusal ? new ValueTask<AppendOutcome>(refusal) : AppendAsync(partition, new ReadOnlySequence<byte>(append.Batch.Bytes));
+        append.Batch.Producer is { } stamp && RefuseBatch(stamp, append.TakesUnknownProducers) is { } refusal
+            ? new ValueTask<AppendOutcome>(refusal)
+            : AppendAsync(partition, new ReadOnlySequence<byte>(append.Batch.Bytes));
 
     private AppendOutcome Acknowledge(SegmentId segment, Offset at) =>
         cluster.TryCommit(segment, at) ? new AppendOutcome(AppendStatus.Acknowledged, at) : new AppendOutcome(AppendStatus.Unknown);

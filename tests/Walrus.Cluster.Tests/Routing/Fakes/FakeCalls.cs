@@ -52,7 +52,8 @@ internal sealed class FakeCalls(FakeCluster cluster, NodeIncarnation own) : INod
         }
 
         byte[] bytes = [.. question.Head.Span, .. question.Body.Span];
-        PeerMessage message = new(new PeerIdentity(Scene.Home, own.Node, own.Incarnation, new PeerAddress("127.0.0.1", 6000)), channel.Number, kind, bytes);
+        PeerMessage message =
+            new(new PeerIdentity(Scene.Home, own.Node, own.Incarnation, new PeerAddress("127.0.0.1", 6000)), channel.Number, kind, bytes);
         PeerReply reply;
         if (fault == LinkFault.TurnedAway)
         {
@@ -81,5 +82,6 @@ internal sealed class FakeCalls(FakeCluster cluster, NodeIncarnation own) : INod
             : new NodeResponse(NodeResponseStatus.NotTaken, default, reply.Text);
     }
 
-    public Task ConnectedAsync(NodeId node, PeerLane lane, CancellationToken cancellationToken) => _connected.Task.WaitAsync(cancellationToken);
+    public Task ConnectedAsync(NodeId node, PeerLane lane, CancellationToken cancellationToken) =>
+        _connected.Task.WaitAsync(cancellationToken);
 }

@@ -4,7 +4,8 @@ using static Walrus.Cluster.Tests.Scene;
 namespace Walrus.Cluster.Tests.Routing.Fakes;
 
 /// <summary>
-/// A cluster in memory: real metadata, what each segment holds and how much of it is committed, and nodes that learn of changes when they are told. Leases move by sealing.
+/// A cluster in memory: real metadata, what each segment holds and how much of it is committed, and nodes that learn of changes when they
+/// are told. Leases move by sealing.
 /// </summary>
 internal sealed class FakeCluster : IAsyncDisposable
 {
@@ -31,7 +32,10 @@ internal sealed class FakeCluster : IAsyncDisposable
 
     public FakeNode this[NodeId node] => _nodes[node];
 
-    /// <summary>A cluster with a topic of one partition led by node 1 (topic 1), and the topic of cursors (topic 2), one partition, led by <paramref name="owner"/>.</summary>
+    /// <summary>
+    /// A cluster with a topic of one partition led by node 1 (topic 1), and the topic of cursors (topic 2), one partition, led by
+    /// <paramref name="owner"/>.
+    /// </summary>
     public static FakeCluster WithCursors(int nodes, int owner = 1, int level = 0)
     {
         FakeCluster cluster = new(nodes, level);
@@ -54,7 +58,13 @@ internal sealed class FakeCluster : IAsyncDisposable
 
     public void Create(string name, params int[] leaders)
     {
-        Scene.Does(Scene.Create(name, [.. leaders.Select(leader => On([leader, .. Nodes.Select(node => (int)node.View.Own.Node.Value).Where(node => node != leader)]))]));
+        Scene.Does(
+            Scene.Create(
+                name,
+                [
+                    .. leaders.Select(leader =>
+                        On([leader, .. Nodes.Select(node => (int)node.View.Own.Node.Value).Where(node => node != leader)])),
+                ]));
         TellAll();
     }
 
@@ -68,8 +78,9 @@ internal sealed class FakeCluster : IAsyncDisposable
     }
 
     /// <summary>
-    /// Seals the open segment where it ends; <paramref name="leader"/> leads the next. With <paramref name="cut"/>, or when the leader was started again, by a coordinator that finds
-    /// <paramref name="cut"/> of the entries that are not committed on none of its replicas. Nobody is told yet.
+    /// Seals the open segment where it ends; <paramref name="leader"/> leads the next. With <paramref name="cut"/>, or when the leader was
+    /// started again, by a coordinator that finds <paramref name="cut"/> of the entries that are not committed on none of its replicas.
+    /// Nobody is told yet.
     /// </summary>
     public void Roll(PartitionId partition, int leader, int cut = 0)
     {
@@ -104,7 +115,10 @@ internal sealed class FakeCluster : IAsyncDisposable
         await former.DisposeAsync();
     }
 
-    /// <summary>The last entries of a partition are lost with the only copy that had them, though they were committed: the next segment begins there. Every node learns of it.</summary>
+    /// <summary>
+    /// The last entries of a partition are lost with the only copy that had them, though they were committed: the next segment begins
+    /// there. Every node learns of it.
+    /// </summary>
     public void Lose(PartitionId partition, int entries)
     {
         _committed[new SegmentId(partition, Scene.State.FindPartition(partition)!.Last.Number)] -= entries;

@@ -19,6 +19,8 @@ internal sealed class FakeProposer(FakeCluster cluster) : IMetadataProposer
             await new TaskCompletionSource().Task.WaitAsync(cancellationToken);
         }
 
-        return Fails ? new ProposalOutcome(ProposalStatus.Unknown, null) : new ProposalOutcome(ProposalStatus.Applied, cluster.Scene.Do(command));
+        return Fails
+            ? new ProposalOutcome(ProposalStatus.Unknown, null)
+            : new ProposalOutcome(ProposalStatus.Applied, cluster.Scene.Do(command));
     }
 }

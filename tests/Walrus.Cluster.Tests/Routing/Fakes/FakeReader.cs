@@ -39,7 +39,9 @@ internal sealed class FakeReader(FakeCluster cluster, FakeView view) : IPartitio
         Looks++;
         bool isEmpty = EmptyOnce || Hides;
         EmptyOnce = false;
-        PartitionRead read = isEmpty ? new PartitionRead(PartitionReadStatus.AtEnd, [], default) : await ReadChainAsync(partition, from, bytesMax);
+        PartitionRead read = isEmpty
+            ? new PartitionRead(PartitionReadStatus.AtEnd, [], default)
+            : await ReadChainAsync(partition, from, bytesMax);
         await AfterOf(partition).WaitAsync(cancellationToken);
         return read;
     }
@@ -55,7 +57,12 @@ internal sealed class FakeReader(FakeCluster cluster, FakeView view) : IPartitio
 
         Lent++;
         Entry[] lent = [.. read.Entries.Select(entry => entry with { Value = entry.Value.ToArray() })];
-        return read with { Entries = lent, Lent = new PooledValues(new SpoiledMemory(lent.Select(entry => entry.Value), () => Lent--), lent.Sum(entry => entry.Value.Length)) };
+        return read with
+        {
+            Entries = lent,
+            Lent = new PooledValues(
+                new SpoiledMemory(lent.Select(entry => entry.Value), () => Lent--), lent.Sum(entry => entry.Value.Length)),
+        };
     }
 
     /// <summary>Reads whose memory has not come back.</summary>
@@ -109,7 +116,8 @@ internal sealed class FakeReader(FakeCluster cluster, FakeView view) : IPartitio
         }
     }
 
-    private static ValueTask<PartitionRead> End(PartitionReadStatus fate, Offset start = default) => new(new PartitionRead(fate, [], start));
+    private static ValueTask<PartitionRead> End(PartitionReadStatus fate, Offset start = default) =>
+        new(new PartitionRead(fate, [], start));
 
     private PartitionRead Read(SegmentId segment, SegmentMetadata metadata, Offset from, int bytesMax)
     {

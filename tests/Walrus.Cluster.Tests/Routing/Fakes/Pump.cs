@@ -13,7 +13,9 @@ internal sealed class Pump : SynchronizationContext
 
     private readonly BlockingCollection<(SendOrPostCallback Run, object? State)> _posted = [];
 
-    /// <summary>Runs the test on a thread of its own: what a thread of the pool queues there, others take only when they have nothing else to do.</summary>
+    /// <summary>
+    /// Runs the test on a thread of its own: what a thread of the pool queues there, others take only when they have nothing else to do.
+    /// </summary>
     public static void Run(ManualTime time, Func<Task> test)
     {
         ExceptionDispatchInfo? failure = null;
@@ -59,8 +61,10 @@ internal sealed class Pump : SynchronizationContext
         DateTimeOffset end = time.GetUtcNow() + LongestTest;
         while (!running.IsCompleted)
         {
-            // What the thread pool is about to post comes within a moment, or behind what it had to do before; only when nothing does, everybody waits for the clock.
-            if (_posted.TryTake(out (SendOrPostCallback Run, object? State) next, SilenceBefore(time.UntilNext ?? Step)) || (PassThroughThePool() && _posted.TryTake(out next)))
+            // What the thread pool is about to post comes within a moment, or behind what it had to do before; only when nothing does,
+            // everybody waits for the clock.
+            if (_posted.TryTake(out (SendOrPostCallback Run, object? State) next, SilenceBefore(time.UntilNext ?? Step))
+                || (PassThroughThePool() && _posted.TryTake(out next)))
             {
                 next.Run(next.State);
             }
@@ -76,12 +80,15 @@ internal sealed class Pump : SynchronizationContext
     }
 
     /// <summary>
-    /// Milliseconds in which nobody may come before that much time passes. A thread of the pool that has begun and lost its core looks like one that waits; the farther the clock went meanwhile, the more
-    /// would have ended as too late.
+    /// Milliseconds in which nobody may come before that much time passes. A thread of the pool that has begun and lost its core looks like
+    /// one that waits; the farther the clock went meanwhile, the more would have ended as too late.
     /// </summary>
     private static int SilenceBefore(TimeSpan passing) => (int)Math.Clamp(passing / Step, 1, SilenceMax);
 
-    /// <summary>Comes back, with true, when the pool has begun all that was queued there before, twice: once for what it was given, and once for what that queued.</summary>
+    /// <summary>
+    /// Comes back, with true, when the pool has begun all that was queued there before, twice: once for what it was given, and once for
+    /// what that queued.
+    /// </summary>
     private static bool PassThroughThePool()
     {
         using SemaphoreSlim passed = new(0);

@@ -13,7 +13,8 @@ namespace Walrus.EndToEnd.Tests.Kafka.Recorded;
 /// <summary>A connection that speaks the Kafka protocol by its layouts.</summary>
 internal sealed class KafkaLine : IDisposable
 {
-    private static readonly Dictionary<string, Layout> ByName = LayoutFile.All.Values.ToDictionary(layout => layout.Name, StringComparer.Ordinal);
+    private static readonly Dictionary<string, Layout> ByName =
+        LayoutFile.All.Values.ToDictionary(layout => layout.Name, StringComparer.Ordinal);
 
     private readonly TcpClient _socket = new() { NoDelay = true };
     private readonly Queue<(int Number, Layout Layout, int Version)> _sent = [];
@@ -26,12 +27,17 @@ internal sealed class KafkaLine : IDisposable
         return line;
     }
 
-    /// <summary>Sends a request. The field <c>raw</c> stands for the bytes behind the header; a number for a name that no layout has.</summary>
+    /// <summary>
+    /// Sends a request. The field <c>raw</c> stands for the bytes behind the header; a number for a name that no layout has.
+    /// </summary>
     public async Task SendAsync(string name, int version, JsonObject fields)
     {
-        Layout layout = ByName.GetValueOrDefault(name) ?? new Layout(int.Parse(name, CultureInfo.InvariantCulture), name, int.MaxValue, [], []);
+        Layout layout =
+            ByName.GetValueOrDefault(name) ?? new Layout(int.Parse(name, CultureInfo.InvariantCulture), name, int.MaxValue, [], []);
         bool isFlexible = version >= layout.Flexible;
-        byte[] body = fields["raw"] is { } raw ? Convert.FromHexString(raw.ToString()) : new LayoutCodec(version, isFlexible).Write(layout.Request, fields);
+        byte[] body = fields["raw"] is { } raw
+            ? Convert.FromHexString(raw.ToString())
+            : new LayoutCodec(version, isFlexible).Write(layout.Request, fields);
         const string Client = "conformance";
         byte[] frame = new byte[14 + Client.Length + (isFlexible ? 1 : 0) + body.Length];
         BinaryPrimitives.WriteInt32BigEndian(frame, frame.Length - sizeof(int));

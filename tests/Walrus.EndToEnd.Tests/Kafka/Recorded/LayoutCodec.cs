@@ -6,7 +6,9 @@ using Walrus.Kafka.Tests.Layouts;
 
 namespace Walrus.EndToEnd.Tests.Kafka.Recorded;
 
-/// <summary>Messages by their layout in docs/internals/formats/kafka-messages.txt, from and to JSON. Knows nothing of the product's codec.</summary>
+/// <summary>
+/// Messages by their layout in docs/internals/formats/kafka-messages.txt, from and to JSON. Knows nothing of the product's codec.
+/// </summary>
 internal sealed class LayoutCodec(int version, bool isFlexible)
 {
     /// <summary>The bytes of a message. A field that is left out has its default.</summary>
@@ -143,7 +145,9 @@ internal sealed class LayoutCodec(int version, bool isFlexible)
     {
         if (!field.IsArray)
         {
-            return field.Type is null && field.NullableFrom != int.MaxValue && field.Tag is null && from.Take(1)[0] == 0xFF ? null : ReadOne(field, from);
+            return field.Type is null && field.NullableFrom != int.MaxValue && field.Tag is null && from.Take(1)[0] == 0xFF
+                ? null
+                : ReadOne(field, from);
         }
 
         int count = from.Length(isFlexible, wide: true);
@@ -159,7 +163,10 @@ internal sealed class LayoutCodec(int version, bool isFlexible)
             case "str" or "bytes" or "records":
                 int length = from.Length(isFlexible, wide: field.Type != "str");
                 byte[]? bytes = length < 0 ? null : from.Take(length);
-                return bytes is null ? null : field.Type == "str" ? Encoding.UTF8.GetString(bytes) : field.Type == "bytes" ? Convert.ToHexStringLower(bytes) : RecordedBatches.Read(bytes);
+                return bytes is null ? null
+                    : field.Type == "str" ? Encoding.UTF8.GetString(bytes)
+                    : field.Type == "bytes" ? Convert.ToHexStringLower(bytes)
+                    : RecordedBatches.Read(bytes);
             case "uuid":
                 return Convert.ToHexStringLower(from.Take(16));
             case "bool":

@@ -6,7 +6,10 @@ using System.Text.Json.Nodes;
 
 namespace Walrus.EndToEnd.Tests.Kafka.Recorded;
 
-/// <summary>Record batches as cases write them: <c>{"records": [{"k", "v", "h", "t"}], "codec": "gzip", "producer", "epoch", "sequence" …}</c>. Wrong ones, too.</summary>
+/// <summary>
+/// Record batches as cases write them: <c>{"records": [{"k", "v", "h", "t"}], "codec": "gzip", "producer", "epoch", "sequence" …}</c>.
+/// Wrong ones, too.
+/// </summary>
 internal static class RecordedBatches
 {
     private const int HeadBytes = 21;
@@ -58,13 +61,16 @@ internal static class RecordedBatches
         }
 
         string codec = batch["codec"]?.ToString() ?? "none";
-        byte[] content = codec == "gzip" ? Gzip(body.ToArray()) : batch["body"] is { } given ? Convert.FromHexString(given.ToString()) : body.ToArray();
+        byte[] content = codec == "gzip" ? Gzip(body.ToArray())
+            : batch["body"] is { } given ? Convert.FromHexString(given.ToString())
+            : body.ToArray();
         int attributes = (int)Number(batch, "attributes", 0) | Array.IndexOf(["none", "gzip", "snappy", "lz4", "zstd"], codec);
         byte[] tail = new byte[TailHeadBytes + content.Length];
         BinaryPrimitives.WriteInt16BigEndian(tail, (short)attributes);
         BinaryPrimitives.WriteInt32BigEndian(tail.AsSpan(2), (int)Number(batch, "last", records.Count - 1));
         BinaryPrimitives.WriteInt64BigEndian(tail.AsSpan(6), first);
-        BinaryPrimitives.WriteInt64BigEndian(tail.AsSpan(14), batch.ContainsKey("maxTime") ? RecordedTime.Sent(Number(batch, "maxTime", 0)) : latest);
+        BinaryPrimitives.WriteInt64BigEndian(
+            tail.AsSpan(14), batch.ContainsKey("maxTime") ? RecordedTime.Sent(Number(batch, "maxTime", 0)) : latest);
         BinaryPrimitives.WriteInt64BigEndian(tail.AsSpan(22), Number(batch, "producer", -1));
         BinaryPrimitives.WriteInt16BigEndian(tail.AsSpan(30), (short)Number(batch, "epoch", -1));
         BinaryPrimitives.WriteInt32BigEndian(tail.AsSpan(32), (int)Number(batch, "sequence", -1));
@@ -132,7 +138,10 @@ internal static class RecordedBatches
         ByteReader body = (attributes & 7) == 1 ? new ByteReader(Gunzip(tail.Take(tail.Left))) : tail;
         if ((attributes & 7) < 2)
         {
-            batch["records"] = new JsonArray([.. Enumerable.Range(0, (int)count).Select(_ => ReadRecord(new ByteReader(body.Take((int)body.ZigZag())), first, firstTime))]);
+            batch["records"] = new JsonArray(
+            [
+                .. Enumerable.Range(0, (int)count).Select(_ => ReadRecord(new ByteReader(body.Take((int)body.ZigZag())), first, firstTime)),
+            ]);
         }
 
         return batch;
@@ -196,7 +205,8 @@ internal static class RecordedBatches
 
     private static void ZigZag(long value, MemoryStream into) => LayoutCodec.WriteVarint((value << 1) ^ (value >> 63), into);
 
-    private static long Number(JsonObject values, string name, long absent) => values[name] is { } value ? long.Parse(value.ToString(), CultureInfo.InvariantCulture) : absent;
+    private static long Number(JsonObject values, string name, long absent) =>
+        values[name] is { } value ? long.Parse(value.ToString(), CultureInfo.InvariantCulture) : absent;
 
     private static byte[] Gzip(byte[] plain)
     {

@@ -6,8 +6,9 @@ using Walrus.Testing.Processes;
 namespace Walrus.EndToEnd.Tests.Kafka.Recorded;
 
 /// <summary>
-/// Plays one recorded conversation, and collects where a broker answers otherwise. Steps: <c>make</c> a topic; <c>ask</c> and compare the answer; <c>login</c>; <c>send</c> and <c>answer of</c> for several under way; <c>silent</c> and
-/// <c>closed</c> for what the connection does then; <c>close</c> ours. Names with <c>$</c> are new in each run.
+/// Plays one recorded conversation, and collects where a broker answers otherwise. Steps: <c>make</c> a topic; <c>ask</c> and compare the
+/// answer; <c>login</c>; <c>send</c> and <c>answer of</c> for several under way; <c>silent</c> and <c>closed</c> for what the connection
+/// does then; <c>close</c> ours. Names with <c>$</c> are new in each run.
 /// </summary>
 /// <param name="steps">The conversation.</param>
 /// <param name="broker">The node that is asked.</param>
@@ -17,14 +18,16 @@ internal sealed class RecordedCase(JsonObject steps, IPEndPoint broker, IReadOnl
     // What differs from broker to broker, and errors that say "not yet".
     private static readonly HashSet<string> Free =
     [
-        "throttle", "why", "host", "port", "rack", "cluster", "controller", "clusterRights", "rights", "leaderEpoch", "replicas", "inSync", "offline", "nodes", "leader", "preferredReplica", "interval",
+        "throttle", "why", "host", "port", "rack", "cluster", "controller", "clusterRights", "rights", "leaderEpoch", "replicas", "inSync",
+        "offline", "nodes", "leader", "preferredReplica", "interval",
         "lifetime",
     ];
 
     private static readonly HashSet<long> NotYet = [14, 15, 16];
     private static readonly string[] Own = ["$topic", "$other", "$group", "$txn", "$user"];
 
-    private readonly Dictionary<string, string> _names = Own.ToDictionary(name => name, name => $"{name[1..]}-{Guid.NewGuid():N}"[..20], StringComparer.Ordinal);
+    private readonly Dictionary<string, string> _names =
+        Own.ToDictionary(name => name, name => $"{name[1..]}-{Guid.NewGuid():N}"[..20], StringComparer.Ordinal);
     private readonly Dictionary<string, (string Field, string Value)> _numbers = [];
     private readonly Dictionary<string, KafkaLine> _lines = [];
     private readonly List<string> _differences = [];
@@ -100,7 +103,8 @@ internal sealed class RecordedCase(JsonObject steps, IPEndPoint broker, IReadOnl
         }
     }
 
-    private async Task<KafkaLine> LineAsync(string name, IPEndPoint? to = null) => _lines.TryGetValue(name, out KafkaLine? line) ? line : _lines[name] = await KafkaLine.ConnectAsync(to ?? broker);
+    private async Task<KafkaLine> LineAsync(string name, IPEndPoint? to = null) =>
+        _lines.TryGetValue(name, out KafkaLine? line) ? line : _lines[name] = await KafkaLine.ConnectAsync(to ?? broker);
 
     private void Close(string name)
     {
@@ -134,7 +138,11 @@ internal sealed class RecordedCase(JsonObject steps, IPEndPoint broker, IReadOnl
                 await ListOthersAsync(answer, step);
             }
 
-            bool isThere = !Errors(answer).Any(again.Contains) && (step["until"] as JsonObject ?? []).All(wanted => Places(answer, wanted.Key.Split('.')).Select(place => place?.ToJsonString()).SequenceEqual([Fill(wanted.Value)?.ToJsonString()]));
+            bool isThere = !Errors(answer).Any(again.Contains)
+                && (step["until"] as JsonObject ?? []).All(wanted =>
+                    Places(answer, wanted.Key.Split('.'))
+                        .Select(place => place?.ToJsonString())
+                        .SequenceEqual([Fill(wanted.Value)?.ToJsonString()]));
             if ((isThere && !IsBehind(answer, step)) || TimeProvider.System.GetElapsedTime(began) > Wait.Timeout)
             {
                 return answer;
@@ -148,7 +156,9 @@ internal sealed class RecordedCase(JsonObject steps, IPEndPoint broker, IReadOnl
         }
     }
 
-    /// <summary>A follower gives the batches that it knows to be committed, and learns of the newest a moment after their producer.</summary>
+    /// <summary>
+    /// A follower gives the batches that it knows to be committed, and learns of the newest a moment after their producer.
+    /// </summary>
     private bool IsBehind(JsonObject answer, JsonObject step)
     {
         string[] batches = ["topics", "*", "partitions", "*", "records", "*"];
@@ -178,7 +188,11 @@ internal sealed class RecordedCase(JsonObject steps, IPEndPoint broker, IReadOnl
             ["name"] = Fill(step["make"]),
             ["partitions"] = step["partitions"]?.GetValue<int>() ?? 1,
             ["replicas"] = -1,
-            ["configs"] = new JsonArray([.. (step["configs"] as JsonObject ?? []).Select(config => new JsonObject { ["name"] = config.Key, ["value"] = config.Value!.ToString() })]),
+            ["configs"] = new JsonArray(
+            [
+                .. (step["configs"] as JsonObject ?? [])
+                .Select(config => new JsonObject { ["name"] = config.Key, ["value"] = config.Value!.ToString() }),
+            ]),
         };
         await line.SendAsync("CreateTopics", 5, new JsonObject { ["topics"] = new JsonArray(topic), ["timeout"] = 30_000 });
         Errors(await line.ReceiveAsync()).ShouldAllBe(error => error == 0, "the topic could not be made");
@@ -192,7 +206,11 @@ internal sealed class RecordedCase(JsonObject steps, IPEndPoint broker, IReadOnl
                 ["topics"] = new JsonArray(new JsonObject
                 {
                     ["name"] = Fill(step["make"]),
-                    ["partitions"] = new JsonArray([.. Enumerable.Range(0, topic["partitions"]!.GetValue<int>()).Select(number => new JsonObject { ["index"] = number, ["time"] = -1 })]),
+                    ["partitions"] = new JsonArray(
+                    [
+                        .. Enumerable.Range(0, topic["partitions"]!.GetValue<int>())
+                        .Select(number => new JsonObject { ["index"] = number, ["time"] = -1 }),
+                    ]),
                 }),
             },
         };
@@ -204,7 +222,8 @@ internal sealed class RecordedCase(JsonObject steps, IPEndPoint broker, IReadOnl
         JsonObject fields => new JsonObject(fields.Select(field => KeyValuePair.Create(field.Key, Fill(field.Value)))),
         JsonArray items => new JsonArray([.. items.Select(Fill)]),
         JsonValue text when text.GetValueKind() == System.Text.Json.JsonValueKind.String =>
-            _names.OrderByDescending(name => name.Key.Length).Aggregate(text.ToString(), (filled, name) => filled.Replace(name.Key, name.Value, StringComparison.Ordinal)),
+            _names.OrderByDescending(name => name.Key.Length)
+                .Aggregate(text.ToString(), (filled, name) => filled.Replace(name.Key, name.Value, StringComparison.Ordinal)),
         _ => value?.DeepClone(),
     };
 
@@ -240,7 +259,10 @@ internal sealed class RecordedCase(JsonObject steps, IPEndPoint broker, IReadOnl
         }
 
         Arrange(tidy, step["sort"]?.ToString(), (items, key) => items.OrderBy(item => item![key]!.ToString(), StringComparer.Ordinal));
-        Arrange(tidy, step["only"]?.ToString(), (items, key) => items.Where(item => item![key]!.ToString().Contains('$', StringComparison.Ordinal)));
+        Arrange(
+            tidy,
+            step["only"]?.ToString(),
+            (items, key) => items.Where(item => item![key]!.ToString().Contains('$', StringComparison.Ordinal)));
         Compare(step["answer"], tidy, place);
     }
 
@@ -261,13 +283,18 @@ internal sealed class RecordedCase(JsonObject steps, IPEndPoint broker, IReadOnl
     private JsonNode? Tidy(JsonNode? value, string? field, HashSet<string> kept) => value switch
     {
         JsonObject fields => new JsonObject(fields
-            .Where(item => !Free.Contains(item.Key) || kept.Contains(item.Key) || (item.Key == "leader" && item.Value?.GetValueKind() == System.Text.Json.JsonValueKind.String))
+            .Where(item =>
+                !Free.Contains(item.Key)
+                    || kept.Contains(item.Key)
+                    || (item.Key == "leader" && item.Value?.GetValueKind() == System.Text.Json.JsonValueKind.String))
             .Select(item => KeyValuePair.Create(item.Key, Tidy(item.Value, item.Key, kept)))),
         JsonArray items => new JsonArray([.. items.Select(item => Tidy(item, field, kept))]),
         JsonValue text when text.GetValueKind() == System.Text.Json.JsonValueKind.String =>
             _names.Where(name => name.Value.Length > 0 && !_numbers.ContainsKey(name.Key)).OrderByDescending(name => name.Value.Length)
                 .Aggregate(text.ToString(), (tidy, name) => tidy.Replace(name.Value, name.Key, StringComparison.Ordinal)),
-        JsonValue number when number.GetValueKind() == System.Text.Json.JsonValueKind.Number && _numbers.FirstOrDefault(known => known.Value == (field, number.ToString())).Key is { } name => name,
+        JsonValue number
+            when number.GetValueKind() == System.Text.Json.JsonValueKind.Number
+                && _numbers.FirstOrDefault(known => known.Value == (field, number.ToString())).Key is { } name => name,
         _ => value?.DeepClone(),
     };
 
@@ -320,7 +347,9 @@ internal sealed class RecordedCase(JsonObject steps, IPEndPoint broker, IReadOnl
         return next is null ? [value] : value switch
         {
             JsonArray items when next == "*" => items.SelectMany(item => Places(item, path.Skip(1))),
-            JsonArray items => int.Parse(next, CultureInfo.InvariantCulture) is var at && at < items.Count ? Places(items[at], path.Skip(1)) : [],
+            JsonArray items => int.Parse(next, CultureInfo.InvariantCulture) is var at && at < items.Count
+                ? Places(items[at], path.Skip(1))
+                : [],
             JsonObject fields when fields.ContainsKey(next) => Places(fields[next], path.Skip(1)),
             _ => [],
         };

@@ -4,10 +4,15 @@ using Walrus.Security;
 
 namespace Walrus.EndToEnd.Tests.Kafka.Recorded;
 
-/// <summary>The step <c>login</c> of a recorded conversation: a user logs in, by PLAIN with the password <c>NAME-secret</c> unless the step says otherwise. Version 0 is the oldest way, with bare messages.</summary>
+/// <summary>
+/// The step <c>login</c> of a recorded conversation: a user logs in, by PLAIN with the password <c>NAME-secret</c> unless the step says
+/// otherwise. Version 0 is the oldest way, with bare messages.
+/// </summary>
 internal static class RecordedLogin
 {
-    /// <summary>The answer to the last message. Its token is <c>right proof</c> when the broker has shown that it knows the password.</summary>
+    /// <summary>
+    /// The answer to the last message. Its token is <c>right proof</c> when the broker has shown that it knows the password.
+    /// </summary>
     public static async Task<JsonObject> RunAsync(KafkaLine line, JsonObject step)
     {
         string user = step["login"]!.ToString();

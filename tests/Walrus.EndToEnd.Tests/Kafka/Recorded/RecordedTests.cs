@@ -10,7 +10,8 @@ using Walrus.Testing.Processes;
 namespace Walrus.EndToEnd.Tests.Kafka.Recorded;
 
 /// <summary>
-/// The broker answers what Apache Kafka 4.4.0 answered. Where it differs on purpose (docs/kafka.md says why), the files of Cases have its own answer.
+/// The broker answers what Apache Kafka 4.4.0 answered. Where it differs on purpose (docs/kafka.md says why), the files of Cases have its
+/// own answer.
 /// </summary>
 public sealed class RecordedTests
 {
@@ -28,7 +29,9 @@ public sealed class RecordedTests
         await using TestCluster cluster = await TestCluster.StartAsync(3);
         foreach (int node in cluster.Running)
         {
-            (await PlayAsync(cluster[node].Client, [.. cluster.Running.Where(other => other != node).Select(other => cluster[other].Client)])).ShouldBeEmpty($"node {node}");
+            (await PlayAsync(
+                cluster[node].Client,
+                [.. cluster.Running.Where(other => other != node).Select(other => cluster[other].Client)])).ShouldBeEmpty($"node {node}");
         }
     }
 
@@ -37,8 +40,15 @@ public sealed class RecordedTests
     public async Task NodeThatWantsLogins_AskedWhatKafkaWasAsked_AnswersAlike()
     {
         using TempDirectory folder = new();
-        await using NodeProcess node = await NodeProcess.StartAsync(new NodeSettings(folder.File("data")) { Variables = new Dictionary<string, string> { ["WALRUS_ADMIN_PASSWORD"] = "admin-secret" } });
-        await using WalrusClient admin = new(new WalrusClientOptions { Address = node.Client.ToString(), Security = new ClientSecurity { User = "admin", Password = "admin-secret" } });
+        await using NodeProcess node = await NodeProcess.StartAsync(new NodeSettings(folder.File("data"))
+        {
+            Variables = new Dictionary<string, string> { ["WALRUS_ADMIN_PASSWORD"] = "admin-secret" },
+        });
+        await using WalrusClient admin = new(new WalrusClientOptions
+        {
+            Address = node.Client.ToString(),
+            Security = new ClientSecurity { User = "admin", Password = "admin-secret" },
+        });
         await admin.ChangeAccessAsync(new AccessPatch { Users = [UserOf("alice"), UserOf("bob")] });
         List<string> differences = [];
         foreach (JsonNode? steps in Read(Path.Combine("Cases", "Security", "security.json")))
@@ -55,18 +65,21 @@ public sealed class RecordedTests
         Credentials = [.. ScramMechanisms.All.Select(mechanism =>
         {
             ScramCredential credential = ScramCredential.Of(mechanism, $"{name}-secret", "0123456789abcdef"u8);
-            return new CredentialDocument(mechanism.NameOf(), credential.Iterations, [.. credential.Salt], [.. credential.StoredKey], [.. credential.ServerKey]);
+            return new CredentialDocument(
+                mechanism.NameOf(), credential.Iterations, [.. credential.Salt], [.. credential.StoredKey], [.. credential.ServerKey]);
         })],
     };
 
-    private static JsonArray Read(string file) => (JsonArray)JsonNode.Parse(File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "Kafka", "Recorded", file)))!;
+    private static JsonArray Read(string file) =>
+        (JsonArray)JsonNode.Parse(File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "Kafka", "Recorded", file)))!;
 
     /// <summary>All at once: most of their time is a group's wait for more members.</summary>
     private static async Task<IReadOnlyList<string>> PlayAsync(IPEndPoint broker, IReadOnlyList<IPEndPoint> others)
     {
         RecordedCase[] cases =
         [
-            .. Directory.EnumerateFiles(Path.Combine(AppContext.BaseDirectory, "Kafka", "Recorded", "Cases"), "*.json").Order(StringComparer.Ordinal)
+            .. Directory.EnumerateFiles(Path.Combine(AppContext.BaseDirectory, "Kafka", "Recorded", "Cases"), "*.json")
+            .Order(StringComparer.Ordinal)
                 .SelectMany(Read).Select(steps => new RecordedCase((JsonObject)steps!, broker, others)),
         ];
         cases.Length.ShouldBeGreaterThan(90);

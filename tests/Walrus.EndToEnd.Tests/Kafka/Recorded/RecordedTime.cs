@@ -1,6 +1,8 @@
 namespace Walrus.EndToEnd.Tests.Kafka.Recorded;
 
-/// <summary>Cases speak of November 2023 (1700000000000). On the wire that is an hour ago: records of then would be gone by their age, elsewhere.</summary>
+/// <summary>
+/// Cases speak of November 2023 (1700000000000). On the wire that is an hour ago: records of then would be gone by their age, elsewhere.
+/// </summary>
 internal static class RecordedTime
 {
     private const long Moved = 1_000_000_000_000;

@@ -4,7 +4,9 @@ using Confluent.Kafka;
 
 namespace Walrus.EndToEnd.Tests.Kafka.Traffic;
 
-/// <summary>Traffic by Confluent.Kafka with its defaults, in this process. An entry's key is its number, its value the time when it was due.</summary>
+/// <summary>
+/// Traffic by Confluent.Kafka with its defaults, in this process. An entry's key is its number, its value the time when it was due.
+/// </summary>
 internal sealed class ConfluentTraffic : KafkaTraffic
 {
     private readonly long _began = Stopwatch.GetTimestamp();
@@ -74,11 +76,14 @@ internal sealed class ConfluentTraffic : KafkaTraffic
 
     private void Produce(string servers, string topic)
     {
-        using IProducer<long, long> producer = new ProducerBuilder<long, long>(new ProducerConfig(Config(servers)) { EnableIdempotence = true, Debug = "eos" })
+        using IProducer<long, long> producer = new ProducerBuilder<long, long>(
+            new ProducerConfig(Config(servers)) { EnableIdempotence = true, Debug = "eos" })
             .SetLogHandler((_, line) => NoteOfProducer(line))
             .Build();
         TimeSpan due = Now;
-        for (long number = 0; !_produced.Token.WaitHandle.WaitOne(TimeSpan.FromTicks(Math.Max(0, (due - Now).Ticks))); number++, due += Period)
+        for (long number = 0;
+            !_produced.Token.WaitHandle.WaitOne(TimeSpan.FromTicks(Math.Max(0, (due - Now).Ticks)));
+            number++, due += Period)
         {
             for (int partition = 0; partition < Partitions; partition++)
             {
@@ -103,9 +108,11 @@ internal sealed class ConfluentTraffic : KafkaTraffic
 
     private void Consume(string servers, string topic, int member)
     {
-        using IConsumer<long, long> consumer = new ConsumerBuilder<long, long>(new ConsumerConfig(Config(servers)) { GroupId = topic, AutoOffsetReset = AutoOffsetReset.Earliest })
+        using IConsumer<long, long> consumer = new ConsumerBuilder<long, long>(
+            new ConsumerConfig(Config(servers)) { GroupId = topic, AutoOffsetReset = AutoOffsetReset.Earliest })
             .SetLogHandler((_, line) => Note(line))
-            .SetPartitionsAssignedHandler((own, partitions) => Ledger.Assigned(member, own.MemberId, [.. partitions.Select(static place => place.Partition.Value)]))
+            .SetPartitionsAssignedHandler((own, partitions) =>
+                Ledger.Assigned(member, own.MemberId, [.. partitions.Select(static place => place.Partition.Value)]))
             .SetPartitionsLostHandler((_, _) => Ledger.Fail($"member {member} lost its partitions"))
             .Build();
         consumer.Subscribe(topic);
@@ -116,7 +123,9 @@ internal sealed class ConfluentTraffic : KafkaTraffic
         }
     }
 
-    /// <summary>A new epoch stores twice whatever is in doubt at that moment, which is seldom anything: so the epoch itself is the fault.</summary>
+    /// <summary>
+    /// A new epoch stores twice whatever is in doubt at that moment, which is seldom anything: so the epoch itself is the fault.
+    /// </summary>
     private void NoteOfProducer(LogMessage line)
     {
         Note(line);

@@ -5,7 +5,10 @@ using Walrus.Testing.Programs;
 
 namespace Walrus.EndToEnd.Tests.Kafka.Traffic;
 
-/// <summary>Traffic by kafkajs: Programs/traffic.js, which prints a line for each thing that the ledger is to know, and stops producing when its input ends.</summary>
+/// <summary>
+/// Traffic by kafkajs: Programs/traffic.js, which prints a line for each thing that the ledger is to know, and stops producing when its
+/// input ends.
+/// </summary>
 internal sealed class KafkaJsTraffic : KafkaTraffic
 {
     private readonly Process _process;
@@ -15,7 +18,14 @@ internal sealed class KafkaJsTraffic : KafkaTraffic
 
     public KafkaJsTraffic(string servers, string topic)
     {
-        string[] arguments = [InstalledClients.ProgramOf("traffic.js"), servers, topic, .. new[] { Partitions, Members, Period.TotalMilliseconds }.Select(static number => number.ToString(CultureInfo.InvariantCulture))];
+        string[] arguments =
+        [
+            InstalledClients.ProgramOf("traffic.js"),
+            servers,
+            topic,
+            .. new[] { Partitions, Members, Period.TotalMilliseconds }.Select(static number =>
+                number.ToString(CultureInfo.InvariantCulture)),
+        ];
         ProcessStartInfo start = BuiltProgram.StartInfo("node", arguments, Path.GetTempPath());
         start.Environment["NODE_PATH"] = InstalledClients.NodeModules;
         _process = Process.Start(start) ?? throw new InvalidOperationException("node did not start.");
@@ -43,7 +53,8 @@ internal sealed class KafkaJsTraffic : KafkaTraffic
 
     private static int Number(string text) => int.Parse(text, CultureInfo.InvariantCulture);
 
-    private static TimeSpan Time(string milliseconds) => TimeSpan.FromMilliseconds(double.Parse(milliseconds, CultureInfo.InvariantCulture));
+    private static TimeSpan Time(string milliseconds) =>
+        TimeSpan.FromMilliseconds(double.Parse(milliseconds, CultureInfo.InvariantCulture));
 
     private async Task ListenAsync()
     {

@@ -4,7 +4,8 @@ using Walrus.Testing.Processes;
 namespace Walrus.EndToEnd.Tests.Kafka.Traffic;
 
 /// <summary>
-/// An idempotent producer that writes to each partition of a topic at a steady rate, and a group that reads them, by one client library. The topic must be there and empty. Tests and benchmarks share it.
+/// An idempotent producer that writes to each partition of a topic at a steady rate, and a group that reads them, by one client library.
+/// The topic must be there and empty. Tests and benchmarks share it.
 /// </summary>
 internal abstract class KafkaTraffic : IAsyncDisposable
 {
@@ -28,7 +29,9 @@ internal abstract class KafkaTraffic : IAsyncDisposable
     /// <summary>What the library has logged.</summary>
     public abstract string Log { get; }
 
-    /// <summary>Waits until the group has shared out the partitions and has read <paramref name="entries"/> more of each, or something went wrong.</summary>
+    /// <summary>
+    /// Waits until the group has shared out the partitions and has read <paramref name="entries"/> more of each, or something went wrong.
+    /// </summary>
     public Task FlowAsync(int entries)
     {
         long wanted = Ledger.ReadOfEach + entries;

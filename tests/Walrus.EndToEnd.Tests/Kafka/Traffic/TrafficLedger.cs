@@ -3,8 +3,8 @@ using System.Globalization;
 namespace Walrus.EndToEnd.Tests.Kafka.Traffic;
 
 /// <summary>
-/// Judges what the producer and the group of one topic report. Entries are numbered from 0 in each partition, so an entry whose offset is not its number shows that one was lost or stored twice.
-/// Times are those of the client's clock. Thread-safe.
+/// Judges what the producer and the group of one topic report. Entries are numbered from 0 in each partition, so an entry whose offset is
+/// not its number shows that one was lost or stored twice. Times are those of the client's clock. Thread-safe.
 /// </summary>
 internal sealed class TrafficLedger
 {
@@ -27,16 +27,21 @@ internal sealed class TrafficLedger
     public long ReadOfEach => Locked(() => _read.Min(static partition => partition.Count));
 
     /// <summary>True when the group has read every acknowledged entry.</summary>
-    public bool IsAllRead => Locked(() => _read.Zip(_acknowledged).All(static partition => partition.First.Count >= partition.Second.Count));
+    public bool IsAllRead =>
+        Locked(() => _read.Zip(_acknowledged).All(static partition => partition.First.Count >= partition.Second.Count));
 
     /// <summary>True when every member has a share of the partitions, and the shares add up.</summary>
-    public bool IsSharedOut => Locked(() => _members.Values.Count(static member => member.Partitions > 0) == KafkaTraffic.Members && _members.Values.Sum(static member => member.Partitions) == KafkaTraffic.Partitions);
+    public bool IsSharedOut =>
+        Locked(() =>
+            _members.Values.Count(static member => member.Partitions > 0) == KafkaTraffic.Members
+                && _members.Values.Sum(static member => member.Partitions) == KafkaTraffic.Partitions);
 
     /// <summary>The first things that went wrong.</summary>
     public IReadOnlyList<string> Faults => Locked(_faults.ToArray);
 
     /// <summary>The figures since <see cref="BeginMeasuring"/>.</summary>
-    public TrafficFigures Figures => Locked(() => new TrafficFigures([.. _latencies.Order()], _acknowledgedGap, _readGap, _assignments, _departures, _readAgain));
+    public TrafficFigures Figures =>
+        Locked(() => new TrafficFigures([.. _latencies.Order()], _acknowledgedGap, _readGap, _assignments, _departures, _readAgain));
 
     /// <summary>Drops the figures so far, which are those of processes that start. Faults stay.</summary>
     public void BeginMeasuring()
@@ -75,7 +80,9 @@ internal sealed class TrafficLedger
 
             if (offset > _read[partition].Count || offset != (_position[partition] ?? offset))
             {
-                Fail($"partition {partition}: the group went to offset {offset} in place of {_position[partition] ?? _read[partition].Count}");
+                Fail(
+                    $"partition {partition}: the group went to offset {offset} in place of "
+                        + $"{_position[partition] ?? _read[partition].Count}");
             }
 
             _position[partition] = offset + 1;
@@ -155,13 +162,17 @@ internal sealed class TrafficLedger
 /// <param name="Assignments">How often a member got its partitions anew.</param>
 /// <param name="Departures">How often a member gave up its place.</param>
 /// <param name="ReadAgain">Entries that were read again after a new assignment.</param>
-internal sealed record TrafficFigures(IReadOnlyList<TimeSpan> Latencies, TimeSpan AcknowledgedGap, TimeSpan ReadGap, int Assignments, int Departures, int ReadAgain)
+internal sealed record TrafficFigures(
+    IReadOnlyList<TimeSpan> Latencies, TimeSpan AcknowledgedGap, TimeSpan ReadGap, int Assignments, int Departures, int ReadAgain)
 {
     /// <summary>The latency that this share of all entries did not exceed.</summary>
-    public TimeSpan AtShare(double share) => Latencies.Count == 0 ? TimeSpan.Zero : Latencies[(int)Math.Ceiling(Latencies.Count * share) - 1];
+    public TimeSpan AtShare(double share) =>
+        Latencies.Count == 0 ? TimeSpan.Zero : Latencies[(int)Math.Ceiling(Latencies.Count * share) - 1];
 
     /// <inheritdoc/>
     public override string ToString() => string.Create(
         CultureInfo.InvariantCulture,
-        $"{Latencies.Count} entries, p50 {AtShare(0.5).TotalMilliseconds:F0} ms, p99 {AtShare(0.99).TotalMilliseconds:F0} ms; longest gap {AcknowledgedGap.TotalMilliseconds:F0} ms acknowledged, {ReadGap.TotalMilliseconds:F0} ms read; {Assignments} new assignments, {Departures} members gave up, {ReadAgain} read again");
+        $"{Latencies.Count} entries, p50 {AtShare(0.5).TotalMilliseconds:F0} ms, p99 {AtShare(0.99).TotalMilliseconds:F0} ms; longest gap "
+            + $"{AcknowledgedGap.TotalMilliseconds:F0} ms acknowledged, {ReadGap.TotalMilliseconds:F0} ms read; "
+            + $"{Assignments} new assignments, {Departures} members gave up, {ReadAgain} read again");
 }

@@ -61,7 +61,8 @@ internal sealed record CopyState
         print.Add(Log.Base);
         print.Add((long)Log.Values);
         print.Add((Log.Count * 64L) + Flushed);
-        print.Add((WasLoaded ? 1 : 0) | (IsFenceDurable ? 2 : 0) | (IsDoubted ? 4 : 0) | (Leader is null ? 0 : 8) | (Follower is null ? 0 : 16));
+        print.Add(
+            (WasLoaded ? 1 : 0) | (IsFenceDurable ? 2 : 0) | (IsDoubted ? 4 : 0) | (Leader is null ? 0 : 8) | (Follower is null ? 0 : 16));
         print.Add(Promised);
         print.Add((NoteEpoch * 64) + NoteEnd);
         print.Add((OpenEpoch * 64) + SealedEnd);

@@ -18,7 +18,13 @@ internal sealed class MetadataBook
         code.AddRange(state.Nodes.Values.Select(node => (node.Incarnation.Value * 8) + (int)node.Status));
         foreach (SegmentMetadata segment in state.Partitions().SelectMany(item => item.Partition.Segments))
         {
-            code.AddRange(segment.Number.Value, segment.Epoch.Value, segment.Leader.Node.Value, segment.Leader.Incarnation.Value, (int)segment.Status, segment.Base.Value);
+            code.AddRange(
+                segment.Number.Value,
+                segment.Epoch.Value,
+                segment.Leader.Node.Value,
+                segment.Leader.Incarnation.Value,
+                (int)segment.Status,
+                segment.Base.Value);
             code.AddRange(segment.SealedLength, segment.Coordinator.Node.Value, segment.Coordinator.Incarnation.Value);
         }
 

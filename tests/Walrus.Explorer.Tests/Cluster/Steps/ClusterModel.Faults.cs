@@ -23,7 +23,9 @@ internal sealed partial class ClusterModel
         }
     }
 
-    /// <summary>The node ends, and of what was not flushed so many entries of each copy are left. When none is lost, only the process was killed.</summary>
+    /// <summary>
+    /// The node ends, and of what was not flushed so many entries of each copy are left. When none is lost, only the process was killed.
+    /// </summary>
     private void Crash(Draft draft, int node, int kept, bool isCut)
     {
         CopyState? last = draft[node].Copies.LastOrDefault(copy => copy is not null);
@@ -35,7 +37,9 @@ internal sealed partial class ClusterModel
             }
 
             EntryLog log = copy.Log.Cut(Math.Min(copy.Log.End, copy.Flushed + kept));
-            bool isDoubted = copy.IsDoubted || (!_setting.IsEach && isCut && copy == last && copy.NoteEpoch == 0) || (copy.NoteEpoch > 0 && log.End < copy.NoteEnd);
+            bool isDoubted = copy.IsDoubted
+                || (!_setting.IsEach && isCut && copy == last && copy.NoteEpoch == 0)
+                || (copy.NoteEpoch > 0 && log.End < copy.NoteEnd);
             draft.Set(node, new CopyState
             {
                 Segment = copy.Segment,
@@ -51,7 +55,14 @@ internal sealed partial class ClusterModel
         }
 
         bool goesOn = _setting.Mistake == Mistake.RestartedLeaderGoesOn;
-        draft[node] = draft[node] with { IsUp = false, Incarnation = draft[node].Incarnation + (goesOn ? 0 : 1), Applied = -1, Coordinator = null, LinksEnded = 0 };
+        draft[node] = draft[node] with
+        {
+            IsUp = false,
+            Incarnation = draft[node].Incarnation + (goesOn ? 0 : 1),
+            Applied = -1,
+            Coordinator = null,
+            LinksEnded = 0,
+        };
         draft.Ghost = draft.Ghost with { LossyCuts = draft.Ghost.LossyCuts + (!_setting.IsEach && isCut ? 1 : 0) };
         draft.Drop(message => message is LinkMessage && message.To == node);
         ForLeaders(draft, node, static (step, follower) => step.LinkLost(follower));
@@ -156,7 +167,10 @@ internal sealed partial class ClusterModel
         }
     }
 
-    /// <summary>Messages are lost only with their link. Its leader is told, sooner or later, and asks where the follower is once there is a link again.</summary>
+    /// <summary>
+    /// Messages are lost only with their link. Its leader is told, sooner or later, and asks where the follower is once there is a link
+    /// again.
+    /// </summary>
     private static void LoseLink(Draft draft, LinkMessage message)
     {
         int from = (int)message.From.Node.Value;
@@ -256,10 +270,13 @@ internal sealed partial class ClusterModel
         }
     }
 
-    /// <summary>Messages that can change nothing any more are as good as delivered: fewer states, and none that matters is missing.</summary>
+    /// <summary>
+    /// Messages that can change nothing any more are as good as delivered: fewer states, and none that matters is missing.
+    /// </summary>
     private static void Forget(Draft draft) => draft.Drop(message => message switch
     {
-        AnswerSent answer => draft.Copy(answer.To, answer.Segment) is not { Leader: { IsEnded: false } leader } || leader.Lease.Epoch.Value != answer.Epoch,
+        AnswerSent answer =>
+            draft.Copy(answer.To, answer.Segment) is not { Leader: { IsEnded: false } leader } || leader.Lease.Epoch.Value != answer.Epoch,
         AppendSent append => draft.Copy(append.To, append.Segment) is { SealedEnd: >= 0 } && !IsLed(draft, append),
         SealAnswered or PartAsked or PartStored => Of(draft, (SealCall)message) is null,
         SealCall call => draft.Copy(call.To, call.Segment) is { SealedEnd: >= 0 } && Of(draft, call) is null,
@@ -267,5 +284,6 @@ internal sealed partial class ClusterModel
     });
 
     private static bool IsLed(Draft draft, AppendSent append) =>
-        draft.Copy((int)append.From.Node.Value, append.Segment) is { Leader: { IsEnded: false } leader } && leader.Lease.Epoch.Value == append.Epoch;
+        draft.Copy((int)append.From.Node.Value, append.Segment) is { Leader: { IsEnded: false } leader }
+        && leader.Lease.Epoch.Value == append.Epoch;
 }

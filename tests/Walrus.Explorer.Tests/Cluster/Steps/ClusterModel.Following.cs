@@ -9,7 +9,9 @@ internal sealed partial class ClusterModel
     {
         if (draft.Copy(message.To, message.Segment) is not { Follower: { } follower } copy)
         {
-            FollowerResponseStatus fate = draft.Copy(message.To, message.Segment) is { SealedEnd: >= 0 } ? FollowerResponseStatus.Sealed : FollowerResponseStatus.Unknown;
+            FollowerResponseStatus fate = draft.Copy(message.To, message.Segment) is { SealedEnd: >= 0 }
+                ? FollowerResponseStatus.Sealed
+                : FollowerResponseStatus.Unknown;
             Answer(draft, message, new FollowerResponse(fate, message.Attempt, Offset.Zero, Offset.Zero, new SegmentEpoch(0)));
             return;
         }
@@ -32,7 +34,10 @@ internal sealed partial class ClusterModel
         AnswerAtOnce(draft, message.To, message.Segment);
     }
 
-    /// <summary>PartitionLog.AppendReplicaAsync: takes what begins at the log's end. It is stored when it is flushed, or, by another schedule, at once.</summary>
+    /// <summary>
+    /// PartitionLog.AppendReplicaAsync: takes what begins at the log's end. It is stored when it is flushed, or, by another schedule, at
+    /// once.
+    /// </summary>
     private CopyState Append(CopyState copy, EntryLog entries)
     {
         if (entries.Base != copy.Log.End)
@@ -59,7 +64,8 @@ internal sealed partial class ClusterModel
         CopyState copy = draft.Copy(node, segment)!;
         FollowerResponse answer = default;
         draft.Set(node, copy with { Follower = copy.Follower!.After(step => answer = step.TakeAnswer()) });
-        draft.Send(new AnswerSent(draft[node].Life, (int)copy.Follower.Look.Leader.Node.Value, segment, copy.Follower.Look.Epoch.Value, answer));
+        draft.Send(
+            new AnswerSent(draft[node].Life, (int)copy.Follower.Look.Leader.Node.Value, segment, copy.Follower.Look.Epoch.Value, answer));
     }
 
     private static void Answer(Draft draft, AppendSent message, FollowerResponse answer) =>

@@ -22,7 +22,10 @@ internal sealed partial class ClusterModel
                 Draft draft = DraftOf(state);
                 if (TrySendMessage(draft, node, copy.Segment, follower))
                 {
-                    Add(into, new Happening(ActionNames.TakeMessage, node, copy.Segment, $"to {leader.Step.Look.Followers[follower].Node}"), draft);
+                    Add(
+                        into,
+                        new Happening(ActionNames.TakeMessage, node, copy.Segment, $"to {leader.Step.Look.Followers[follower].Node}"),
+                        draft);
                 }
             }
 
@@ -90,10 +93,25 @@ internal sealed partial class ClusterModel
         int from = (int)plan.From.Value;
         EntryLog entries = plan.IsEmpty ? EntryLog.From(from) : copy.Log.Skip(from);
         bool isSent = false;
-        draft.Set(node, copy with { Leader = leader with { Step = leader.Step.After(step => isSent = step.TrySend(follower, plan, new Offset(entries.End), entries.Count, TimeSpan.Zero)) } });
+        draft.Set(
+            node,
+            copy with
+            {
+                Leader = leader with
+                {
+                    Step = leader.Step.After(step =>
+                        isSent = step.TrySend(follower, plan, new Offset(entries.End), entries.Count, TimeSpan.Zero)),
+                },
+            });
         isSent.ShouldBeTrue();
         draft.Send(new AppendSent(
-            draft[node].Life, (int)leader.Step.Look.Followers[follower].Node.Value, segment, leader.Lease.Epoch.Value, plan.Attempt, entries, (int)plan.Committed.Value));
+            draft[node].Life,
+            (int)leader.Step.Look.Followers[follower].Node.Value,
+            segment,
+            leader.Lease.Epoch.Value,
+            plan.Attempt,
+            entries,
+            (int)plan.Committed.Value));
         return true;
     }
 
@@ -114,7 +132,8 @@ internal sealed partial class ClusterModel
             return;
         }
 
-        if (draft.Copy(message.To, message.Segment) is not { Leader: { IsEnded: false } leader } copy || leader.Lease.Epoch.Value != message.Epoch)
+        if (draft.Copy(message.To, message.Segment) is not { Leader: { IsEnded: false } leader } copy
+            || leader.Lease.Epoch.Value != message.Epoch)
         {
             return;
         }
@@ -128,7 +147,10 @@ internal sealed partial class ClusterModel
 
         draft.Set(message.To, copy with
         {
-            Leader = leader with { Step = leader.Step.After(step => step.Answered(follower, message.From.Incarnation, answer, TimeSpan.Zero, out _)) },
+            Leader = leader with
+            {
+                Step = leader.Step.After(step => step.Answered(follower, message.From.Incarnation, answer, TimeSpan.Zero, out _)),
+            },
         });
         Acknowledge(draft, message.To, message.Segment);
     }
@@ -160,7 +182,9 @@ internal sealed partial class ClusterModel
         draft.Send(new EndProposed(draft[node].Life, segment, leader.Lease.Epoch.Value, leader.ProposedEnd, NextLeader(draft, node)));
     }
 
-    /// <summary>A proposal of a clean rollover was refused: RolloverMonitor opens the segment again, unless another may be under way.</summary>
+    /// <summary>
+    /// A proposal of a clean rollover was refused: RolloverMonitor opens the segment again, unless another may be under way.
+    /// </summary>
     private static void Refused(Draft draft, EndProposed proposal)
     {
         int node = (int)proposal.Proposer.Node.Value;

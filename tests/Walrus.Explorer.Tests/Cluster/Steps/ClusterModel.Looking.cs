@@ -43,7 +43,8 @@ internal sealed partial class ClusterModel
 
         if (seen != ghost.Seen || shown > ghost.Shown[copy.Segment - 1])
         {
-            draft.Ghost = ghost with { Seen = seen, Shown = ghost.Shown.SetItem(copy.Segment - 1, Math.Max(shown, ghost.Shown[copy.Segment - 1])) };
+            draft.Ghost =
+                ghost with { Seen = seen, Shown = ghost.Shown.SetItem(copy.Segment - 1, Math.Max(shown, ghost.Shown[copy.Segment - 1])) };
         }
     }
 
@@ -63,7 +64,9 @@ internal sealed partial class ClusterModel
             {
                 if (old.Copies[segment] is { } was && now.Copies[segment]!.Committed < was.Committed)
                 {
-                    after.Break($"CommittedNeverGoesBack: node {old.Id} showed segment {segment + 1} up to {was.Committed}, and now up to {now.Copies[segment]!.Committed}");
+                    after.Break(
+                        $"CommittedNeverGoesBack: node {old.Id} showed segment {segment + 1} up to {was.Committed}, "
+                            + $"and now up to {now.Copies[segment]!.Committed}");
                 }
             }
         }

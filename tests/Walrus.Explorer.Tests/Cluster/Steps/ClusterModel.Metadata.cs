@@ -64,7 +64,8 @@ internal sealed partial class ClusterModel
         }
     }
 
-    private static bool IsOfLife(ClusterMetadata state, NodeIncarnation life) => state.FindNode(life.Node) is { } known && known.Incarnation >= life.Incarnation;
+    private static bool IsOfLife(ClusterMetadata state, NodeIncarnation life) =>
+        state.FindNode(life.Node) is { } known && known.Incarnation >= life.Incarnation;
 
     private static void ReconcileSegment(Draft draft, int node, SegmentMetadata segment, bool mayFollow)
     {
@@ -117,7 +118,10 @@ internal sealed partial class ClusterModel
     private void Grant(Draft draft, int node, Lease lease)
     {
         bool goesOn = _setting.Mistake == Mistake.RestartedLeaderGoesOn;
-        if (draft.Copy(node, lease.Segment.Value) is not { SealedEnd: < 0 } copy || (copy.WasLoaded && !goesOn) || copy.Leader is not null || copy.Promised > 0)
+        if (draft.Copy(node, lease.Segment.Value) is not { SealedEnd: < 0 } copy
+            || (copy.WasLoaded && !goesOn)
+            || copy.Leader is not null
+            || copy.Promised > 0)
         {
             return;
         }
@@ -136,19 +140,40 @@ internal sealed partial class ClusterModel
             }
         }
 
-        draft.Set(node, copy with { Leader = new LeaderState { Lease = lease, Step = new Machine<LeaderReplica>(step), AcknowledgedEnd = copy.Log.End, UnknownBelow = copy.Log.End } });
+        draft.Set(
+            node,
+            copy with
+            {
+                Leader = new LeaderState
+                {
+                    Lease = lease,
+                    Step = new Machine<LeaderReplica>(step),
+                    AcknowledgedEnd = copy.Log.End,
+                    UnknownBelow = copy.Log.End,
+                },
+            });
     }
 
     /// <summary>The group applies a proposed end: the first that fits wins. Its proposer hears of a refusal.</summary>
     private void Complete(Draft draft, EndProposed proposal)
     {
         SegmentMetadata segment = draft.Agreed.FindPartition(Partition)!.Find(new SegmentNumber(proposal.Segment))!;
-        MetadataTransition done = MetadataRules.Apply(draft.Agreed, new CompleteSeal(Partition, segment.Number, new SegmentEpoch(proposal.Epoch), proposal.Proposer, new Offset(proposal.End), new SegmentAssignment(proposal.NextLeader, Everybody())));
+        MetadataTransition done = MetadataRules.Apply(
+            draft.Agreed,
+            new CompleteSeal(
+                Partition,
+                segment.Number,
+                new SegmentEpoch(proposal.Epoch),
+                proposal.Proposer,
+                new Offset(proposal.End),
+                new SegmentAssignment(proposal.NextLeader, Everybody())));
         if (done.Result.Outcome == MetadataOutcome.Done)
         {
             draft.Agree(done.State);
         }
-        else if (done.Result.Refusal == MetadataError.StaleIncarnation && draft[(int)proposal.Proposer.Node.Value] is { IsUp: true } proposer && proposer.Life == proposal.Proposer)
+        else if (done.Result.Refusal == MetadataError.StaleIncarnation
+            && draft[(int)proposal.Proposer.Node.Value] is { IsUp: true } proposer
+            && proposer.Life == proposal.Proposer)
         {
             NodeIncarnation other = NextLeader(draft, proposer.Id);
             if (other != proposal.NextLeader)

@@ -3,7 +3,8 @@ using Walrus.Explorer.Tests.Invariants;
 namespace Walrus.Explorer.Tests.Cluster;
 
 /// <content>
-/// With faults over: one thing after another, in an order that leaves nobody out. What a timer does in the product happens when nothing else is left to do.
+/// With faults over: one thing after another, in an order that leaves nobody out. What a timer does in the product happens when nothing
+/// else is left to do.
 /// </content>
 internal sealed partial class ClusterModel
 {
@@ -11,7 +12,8 @@ internal sealed partial class ClusterModel
     public ClusterState? Recover(ClusterState state)
     {
         Draft draft = DraftOf(state);
-        if (TryStart(draft) || TryStore(draft) || TryDeliverAny(draft, state) || TrySendAny(draft) || TryRoll(draft) || TryPatience(draft) || TrySealAny(draft))
+        if (TryStart(draft) || TryStore(draft) || TryDeliverAny(draft, state) || TrySendAny(draft) || TryRoll(draft) || TryPatience(draft)
+            || TrySealAny(draft))
         {
             Compare(state, draft);
             Look(draft);
@@ -22,11 +24,14 @@ internal sealed partial class ClusterModel
         ClusterMetadata agreed = AgreedIn(state);
         if (RolloverProgress.IsReached(state, agreed))
         {
-            return ReadProgress.IsReached(state, agreed) ? null : Broken(draft, "ReadProgress: what was acknowledged cannot be read everywhere, and nothing is left to happen");
+            return ReadProgress.IsReached(state, agreed)
+                ? null
+                : Broken(draft, "ReadProgress: what was acknowledged cannot be read everywhere, and nothing is left to happen");
         }
 
         SegmentMetadata last = agreed.FindPartition(Partition)!.Last;
-        if (draft.Copy((int)last.Leader.Node.Value, last.Number.Value) is { Leader: { IsEnded: false } } && TryAppend(draft, (int)last.Leader.Node.Value, last.Number.Value))
+        if (draft.Copy((int)last.Leader.Node.Value, last.Number.Value) is { Leader: { IsEnded: false } }
+            && TryAppend(draft, (int)last.Leader.Node.Value, last.Number.Value))
         {
             return draft.Finish();
         }
@@ -192,8 +197,11 @@ internal sealed partial class ClusterModel
     private bool TrySealAny(Draft draft)
     {
         SegmentMetadata last = draft.Agreed.FindPartition(Partition)!.Last;
-        bool isLed = last.Status == SegmentStatus.Open && draft.Copy((int)last.Leader.Node.Value, last.Number.Value) is { Leader.IsEnded: false };
-        return !isLed && draft.Nodes.All(node => node.Coordinator is null) && draft.Nodes.ToArray().Any(node => TryBeginSeal(draft, node.Id));
+        bool isLed =
+            last.Status == SegmentStatus.Open && draft.Copy((int)last.Leader.Node.Value, last.Number.Value) is { Leader.IsEnded: false };
+        return !isLed
+            && draft.Nodes.All(node => node.Coordinator is null)
+            && draft.Nodes.ToArray().Any(node => TryBeginSeal(draft, node.Id));
     }
 
     private static IEnumerable<(NodeState Node, CopyState Copy)> Led(Draft draft) =>

@@ -38,7 +38,10 @@ internal sealed partial class ClusterModel
         }
     }
 
-    /// <summary>FailoverController and SealOperation.BeginAsync: what the policy names is taken in a new epoch, or, if this life has it already, tried again in the same.</summary>
+    /// <summary>
+    /// FailoverController and SealOperation.BeginAsync: what the policy names is taken in a new epoch, or, if this life has it already,
+    /// tried again in the same.
+    /// </summary>
     private bool TryBeginSeal(Draft draft, int node)
     {
         NodeState own = draft[node];
@@ -63,7 +66,8 @@ internal sealed partial class ClusterModel
 
         ReplicaSet replicas = _setting.Mistake == Mistake.SealedByAMinority ? ReplicaSet.Of(new NodeId(node)) : sealing.Replicas;
         Machine<SealCoordinator> machine = new(new SealCoordinator(replicas, sealing.Epoch, TimeSpan.Zero));
-        CoordinatorState coordinator = new(machine, sealing.Number.Value, sealing.Epoch.Value, TimeSpan.Zero, draft.History.Length * 16 + draft.Budget.Seals);
+        CoordinatorState coordinator =
+            new(machine, sealing.Number.Value, sealing.Epoch.Value, TimeSpan.Zero, draft.History.Length * 16 + draft.Budget.Seals);
         Drive(draft, node, coordinator, static (step, now) => step.Tick(now));
         return true;
     }
@@ -72,9 +76,12 @@ internal sealed partial class ClusterModel
     private static IEnumerable<SegmentToSeal> Policy(Draft draft, int node, SegmentMetadata wanted)
     {
         TimeSpan Silence(NodeId id, bool isLeaderSilent) =>
-            !draft[(int)id.Value].IsUp || (isLeaderSilent && id == wanted.Leader.Node && id.Value != node) ? Limits.LeaderSilenceMax : TimeSpan.Zero;
+            !draft[(int)id.Value].IsUp || (isLeaderSilent && id == wanted.Leader.Node && id.Value != node)
+                ? Limits.LeaderSilenceMax
+                : TimeSpan.Zero;
 
-        return FailoverPolicy.Decide(draft.Known(node), id => Silence(id, isLeaderSilent: true)).Concat(FailoverPolicy.Decide(draft.Known(node), id => Silence(id, isLeaderSilent: false)));
+        return FailoverPolicy.Decide(draft.Known(node), id => Silence(id, isLeaderSilent: true))
+            .Concat(FailoverPolicy.Decide(draft.Known(node), id => Silence(id, isLeaderSilent: false)));
     }
 
     private void Wake(Draft draft, int node, TimeSpan time)
@@ -116,11 +123,13 @@ internal sealed partial class ClusterModel
                     Drive(draft, node, draft[node].Coordinator!, (step, now) => step.Copied(part, pretended, now));
                     break;
                 case CopyPart part:
-                    draft.Send(new PartAsked(life, coordinator.Attempt, coordinator.Segment, coordinator.Epoch, (int)part.Source.Value, part));
+                    draft.Send(
+                        new PartAsked(life, coordinator.Attempt, coordinator.Segment, coordinator.Epoch, (int)part.Source.Value, part));
                     break;
                 case ProposeEnd propose:
                     draft[node] = draft[node] with { Coordinator = null };
-                    draft.Send(new EndProposed(life, coordinator.Segment, coordinator.Epoch, (int)propose.End.Value, NextLeader(draft, node)));
+                    draft.Send(
+                        new EndProposed(life, coordinator.Segment, coordinator.Epoch, (int)propose.End.Value, NextLeader(draft, node)));
                     break;
                 default:
                     draft[node] = draft[node] with { Coordinator = null };
@@ -133,7 +142,9 @@ internal sealed partial class ClusterModel
     private static CoordinatorState? Of(Draft draft, SealCall call)
     {
         NodeState node = draft[(int)call.Coordinator.Node.Value];
-        return node.IsUp && node.Life == call.Coordinator && node.Coordinator is { } coordinator && coordinator.Attempt == call.Attempt ? coordinator : null;
+        return node.IsUp && node.Life == call.Coordinator && node.Coordinator is { } coordinator && coordinator.Attempt == call.Attempt
+            ? coordinator
+            : null;
     }
 
     private void Tell(Draft draft, SealCall call, Action<SealCoordinator, TimeSpan> input)
@@ -144,7 +155,9 @@ internal sealed partial class ClusterModel
         }
     }
 
-    /// <summary>SegmentHost.SealAsync: the promise, and the end of a leader that is here. False while another question is being answered.</summary>
+    /// <summary>
+    /// SegmentHost.SealAsync: the promise, and the end of a leader that is here. False while another question is being answered.
+    /// </summary>
     private bool TryPromise(Draft draft, SealAsked asked)
     {
         if (!draft[asked.To].IsUp)
@@ -166,7 +179,13 @@ internal sealed partial class ClusterModel
 
         if (copy.SealedEnd >= 0 || asked.Epoch <= copy.OpenEpoch || asked.Epoch < copy.Promised)
         {
-            draft.Send(AnswerOf(asked, new SealResponse(asked.Epoch < copy.Promised ? SealStatus.Fenced : SealStatus.NotSealing, new Offset(copy.Log.Base), new SegmentEpoch(copy.Promised))));
+            draft.Send(
+                AnswerOf(
+                    asked,
+                    new SealResponse(
+                        asked.Epoch < copy.Promised ? SealStatus.Fenced : SealStatus.NotSealing,
+                        new Offset(copy.Log.Base),
+                        new SegmentEpoch(copy.Promised))));
             return true;
         }
 
@@ -176,7 +195,9 @@ internal sealed partial class ClusterModel
             Promised = isHigher ? asked.Epoch : copy.Promised,
             IsFenceDurable = !isHigher && copy.IsFenceDurable,
             Leader = copy.Leader is null || _setting.Mistake == Mistake.FenceIgnored ? copy.Leader : End(copy),
-            Follower = _setting.Mistake == Mistake.PromiseIgnored ? copy.Follower : copy.Follower?.After(step => step.Seal(new SegmentEpoch(asked.Epoch))),
+            Follower = _setting.Mistake == Mistake.PromiseIgnored
+                ? copy.Follower
+                : copy.Follower?.After(step => step.Seal(new SegmentEpoch(asked.Epoch))),
         };
         draft.Set(asked.To, copy);
         if (copy.IsFenceDurable || _setting.Mistake == Mistake.PromiseNotDurable)
@@ -195,7 +216,11 @@ internal sealed partial class ClusterModel
     {
         CopyState copy = draft.Copy(node, asked.Segment)!;
         bool vouches = !copy.IsDoubted || _setting.Mistake == Mistake.DoubtfulLengthTold;
-        draft.Send(AnswerOf(asked, new SealResponse(vouches ? SealStatus.Sealed : SealStatus.MaybeTruncated, new Offset(copy.Log.End), new SegmentEpoch(asked.Epoch))));
+        draft.Send(
+            AnswerOf(
+                asked,
+                new SealResponse(
+                    vouches ? SealStatus.Sealed : SealStatus.MaybeTruncated, new Offset(copy.Log.End), new SegmentEpoch(asked.Epoch))));
     }
 
     private static SealAnswered AnswerOf(SealAsked asked, SealResponse answer) =>
@@ -213,7 +238,8 @@ internal sealed partial class ClusterModel
         }
 
         EntryLog entries = copy.Log.Skip(from).Cut((int)asked.Part.Until.Value);
-        draft.Send(new PartSent(asked.Coordinator, asked.Attempt, asked.Segment, asked.Epoch, (int)asked.Part.Target.Value, asked.Part, entries));
+        draft.Send(
+            new PartSent(asked.Coordinator, asked.Attempt, asked.Segment, asked.Epoch, (int)asked.Part.Target.Value, asked.Part, entries));
     }
 
     /// <summary>SegmentHost.CompleteAsync: durable before it answers. False while a promise is being made durable.</summary>
@@ -238,7 +264,13 @@ internal sealed partial class ClusterModel
 
         if (copy.SealedEnd >= 0 || copy.Promised != sent.Epoch || !copy.IsFenceDurable)
         {
-            Stored(draft, sent, new SealResponse(copy.Promised > sent.Epoch ? SealStatus.Fenced : SealStatus.NotSealing, new Offset(copy.Log.Base), new SegmentEpoch(copy.Promised)));
+            Stored(
+                draft,
+                sent,
+                new SealResponse(
+                    copy.Promised > sent.Epoch ? SealStatus.Fenced : SealStatus.NotSealing,
+                    new Offset(copy.Log.Base),
+                    new SegmentEpoch(copy.Promised)));
             return true;
         }
 
@@ -248,7 +280,10 @@ internal sealed partial class ClusterModel
             draft.Set(sent.To, copy with { Log = log, Flushed = log.End });
         }
 
-        Stored(draft, sent, new SealResponse(SealStatus.Sealed, new Offset(draft.Copy(sent.To, sent.Segment)!.Log.End), new SegmentEpoch(sent.Epoch)));
+        Stored(
+            draft,
+            sent,
+            new SealResponse(SealStatus.Sealed, new Offset(draft.Copy(sent.To, sent.Segment)!.Log.End), new SegmentEpoch(sent.Epoch)));
         return true;
     }
 

@@ -43,7 +43,9 @@ internal sealed partial class ClusterModel
         }
     }
 
-    /// <summary>SegmentLeader.AppendAsync: through the fence into the log. A watch tells the step machine at once what is written.</summary>
+    /// <summary>
+    /// SegmentLeader.AppendAsync: through the fence into the log. A watch tells the step machine at once what is written.
+    /// </summary>
     private bool TryAppend(Draft draft, int node, int segment)
     {
         CopyState copy = draft.Copy(node, segment)!;
@@ -107,7 +109,14 @@ internal sealed partial class ClusterModel
 
             if (copy.Leader is { } leader)
             {
-                copy = copy with { Leader = leader with { Inside = 0, Step = leader.Step.After(step => step.Grow(new Offset(copy.Log.End), new Offset(copy.Log.End))) } };
+                copy = copy with
+                {
+                    Leader = leader with
+                    {
+                        Inside = 0,
+                        Step = leader.Step.After(step => step.Grow(new Offset(copy.Log.End), new Offset(copy.Log.End))),
+                    },
+                };
             }
 
             draft.Set(node, copy);
@@ -124,7 +133,10 @@ internal sealed partial class ClusterModel
         }
     }
 
-    /// <summary>SegmentLeader.TakeCommitted and OnLocal: who waits for an offset below the committed end is told so, unless it was told that nobody knows.</summary>
+    /// <summary>
+    /// SegmentLeader.TakeCommitted and OnLocal: who waits for an offset below the committed end is told so, unless it was told that nobody
+    /// knows.
+    /// </summary>
     private void Acknowledge(Draft draft, int node, int segment)
     {
         if (draft.Copy(node, segment) is not { Leader: { } leader } copy)
@@ -133,16 +145,25 @@ internal sealed partial class ClusterModel
         }
 
         int stored = _setting.IsEach ? copy.Flushed : copy.Log.End;
-        int reached = _setting.Mistake == Mistake.AcknowledgedBeforeQuorum ? stored : Math.Min((int)leader.Step.Look.Committed.Value, stored);
+        int reached = _setting.Mistake == Mistake.AcknowledgedBeforeQuorum
+            ? stored
+            : Math.Min((int)leader.Step.Look.Committed.Value, stored);
         for (int offset = Math.Max(leader.AcknowledgedEnd, leader.UnknownBelow); offset < reached; offset++)
         {
             int index = copy.Log[offset] - 1;
-            draft.Ghost = draft.Ghost with { Entries = draft.Ghost.Entries.SetItem(index, draft.Ghost.Entries[index] with { IsAcknowledged = true }) };
+            draft.Ghost = draft.Ghost with
+            {
+                Entries = draft.Ghost.Entries.SetItem(index, draft.Ghost.Entries[index] with { IsAcknowledged = true }),
+            };
         }
 
         draft.Set(node, copy with
         {
-            Leader = leader with { AcknowledgedEnd = Math.Max(leader.AcknowledgedEnd, reached), UnknownBelow = leader.IsEnded ? Math.Max(leader.UnknownBelow, stored) : leader.UnknownBelow },
+            Leader = leader with
+            {
+                AcknowledgedEnd = Math.Max(leader.AcknowledgedEnd, reached),
+                UnknownBelow = leader.IsEnded ? Math.Max(leader.UnknownBelow, stored) : leader.UnknownBelow,
+            },
         });
     }
 
@@ -150,13 +171,17 @@ internal sealed partial class ClusterModel
     private LeaderState End(CopyState copy) => copy.Leader! with
     {
         IsEnded = true,
-        UnknownBelow = copy.Leader.IsEnded ? copy.Leader.UnknownBelow : Math.Max(copy.Leader.UnknownBelow, _setting.IsEach ? copy.Flushed : copy.Log.End),
+        UnknownBelow = copy.Leader.IsEnded
+            ? copy.Leader.UnknownBelow
+            : Math.Max(copy.Leader.UnknownBelow, _setting.IsEach ? copy.Flushed : copy.Log.End),
     };
 
     private bool MayStorePromise(CopyState copy) =>
         copy.Leader is not { } leader || _setting.Mistake == Mistake.FenceIgnored || leader.Fence().EndAsync().IsCompleted;
 
-    /// <summary>SegmentHost.SealAsync, from the flush on: the flush and the note are one durable step, and then the answer leaves.</summary>
+    /// <summary>
+    /// SegmentHost.SealAsync, from the flush on: the flush and the note are one durable step, and then the answer leaves.
+    /// </summary>
     private void StorePromise(Draft draft, int node, int segment)
     {
         Flush(draft, node);

@@ -45,7 +45,9 @@ internal sealed class ClusterClients(ClusterWorld world)
         long began = world.Clock.GetTimestamp();
         for (int number = 0; ; number++)
         {
-            RoutedAppend? end = world.Up.TryGetValue(node, out SimNode? up) ? await AppendAsync(up, partition, $"{1_000 + node}:{number}") : null;
+            RoutedAppend? end = world.Up.TryGetValue(node, out SimNode? up)
+                ? await AppendAsync(up, partition, $"{1_000 + node}:{number}")
+                : null;
             if (end is { Fate: RoutingOutcome.Acknowledged })
             {
                 return;
@@ -53,7 +55,8 @@ internal sealed class ClusterClients(ClusterWorld world)
 
             if (world.Clock.GetElapsedTime(began) > patience)
             {
-                throw new ClusterViolationException("WriteProgress", $"{partition} takes nothing through node {node}: {end}. {world.Describe()}");
+                throw new ClusterViolationException(
+                    "WriteProgress", $"{partition} takes nothing through node {node}: {end}. {world.Describe()}");
             }
 
             await Task.Delay(TimeSpan.FromMilliseconds(5), world.Clock);
@@ -74,7 +77,8 @@ internal sealed class ClusterClients(ClusterWorld world)
 
             if (world.Clock.GetElapsedTime(began) > patience)
             {
-                throw new ClusterViolationException("ReadProgress", $"the shared cursor of {partition} is not done: {read}. {world.Describe()}");
+                throw new ClusterViolationException(
+                    "ReadProgress", $"the shared cursor of {partition} is not done: {read}. {world.Describe()}");
             }
         }
 
@@ -90,14 +94,20 @@ internal sealed class ClusterClients(ClusterWorld world)
         RoutedAppend? end = await node.AskAsync(asked => Put(asked, partition, value), world.Clock, Patience);
         if (world.Trace is not null)
         {
-            world.Note($"PUT {value} to {partition} through node {node.Number}: {(end is { } told ? $"{told.Fate} {told.Offset} {told.Reason}" : "not heard")}");
+            world.Note(
+                $"PUT {value} to {partition} through node {node.Number}: "
+                    + $"{(end is { } told ? $"{told.Fate} {told.Offset} {told.Reason}" : "not heard")}");
         }
 
         if (end is { Fate: RoutingOutcome.Acknowledged } done)
         {
             world.Oracle.Entries.Acknowledge(partition, done.Offset, value);
         }
-        else if (end is { Fate: RoutingOutcome.Failed } && !world.Plan.Disks.AreDisksStruck || end is { Fate: RoutingOutcome.TopicGone or RoutingOutcome.OutOfOrder or RoutingOutcome.Fenced or RoutingOutcome.UnknownProducer })
+        else if (end is { Fate: RoutingOutcome.Failed } && !world.Plan.Disks.AreDisksStruck
+            || end is
+            {
+                Fate: RoutingOutcome.TopicGone or RoutingOutcome.OutOfOrder or RoutingOutcome.Fenced or RoutingOutcome.UnknownProducer,
+            })
         {
             throw new ClusterViolationException("WriteProgress", $"PUT {value} to {partition} through node {node.Number} ends as {end}.");
         }
@@ -134,10 +144,14 @@ internal sealed class ClusterClients(ClusterWorld world)
         }
     }
 
-    /// <summary>As the command's handler: first the topic is looked up, which a node that has just been started may not have heard of (found by seed 3444).</summary>
-    public static ValueTask<RoutedAppend> Put(SimNode node, PartitionId partition, string value) => node.View.State.FindPartition(partition) is null
-        ? new ValueTask<RoutedAppend>(new RoutedAppend(RoutingOutcome.Unavailable, default, "the node has not heard of the topic yet"))
-        : node.Data.Router.AppendAsync(partition, new ReadOnlySequence<byte>(Encoding.UTF8.GetBytes(value)));
+    /// <summary>
+    /// As the command's handler: first the topic is looked up, which a node that has just been started may not have heard of (found by seed
+    /// 3444).
+    /// </summary>
+    public static ValueTask<RoutedAppend> Put(SimNode node, PartitionId partition, string value) =>
+        node.View.State.FindPartition(partition) is null
+            ? new ValueTask<RoutedAppend>(new RoutedAppend(RoutingOutcome.Unavailable, default, "the node has not heard of the topic yet"))
+            : node.Data.Router.AppendAsync(partition, new ReadOnlySequence<byte>(Encoding.UTF8.GetBytes(value)));
 
     private async Task ReadAsync(PartitionId partition)
     {
@@ -151,12 +165,14 @@ internal sealed class ClusterClients(ClusterWorld world)
 
             Offset from = new(world.Loop.Random.Below(world.Oracle.Entries.Acknowledged + 1));
             int bytes = world.Loop.Random.Between(1, 500);
-            PartitionRead? answer = await node.AskAsync(asked => asked.Data.Reader.ReadAsync(partition, from, bytes, CancellationToken.None), world.Clock, Patience);
+            PartitionRead? answer = await node.AskAsync(
+                asked => asked.Data.Reader.ReadAsync(partition, from, bytes, CancellationToken.None), world.Clock, Patience);
             if (answer is { Fate: PartitionReadStatus.Entries } read)
             {
                 foreach (Entry entry in read.Entries)
                 {
-                    world.Oracle.Entries.See(partition, entry.Offset, Encoding.UTF8.GetString(entry.Value.Span), $"a reader at node {node.Number}");
+                    world.Oracle.Entries.See(
+                        partition, entry.Offset, Encoding.UTF8.GetString(entry.Value.Span), $"a reader at node {node.Number}");
                 }
             }
             else if (answer is { Fate: PartitionReadStatus.OutOfRange } none)
@@ -181,10 +197,13 @@ internal sealed class ClusterClients(ClusterWorld world)
     private async Task<CursorRpcResponse?> TakeOnceAsync(SimNode node, PartitionId partition)
     {
         Offset before = world.Oracle.Cursors.Next(partition, Shared);
-        CursorRpcResponse? answer = await node.AskAsync(asked => asked.Data.Cursors.NextAsync(partition, Shared, CancellationToken.None), world.Clock, Patience);
+        CursorRpcResponse? answer =
+            await node.AskAsync(asked => asked.Data.Cursors.NextAsync(partition, Shared, CancellationToken.None), world.Clock, Patience);
         if (world.Trace is not null)
         {
-            world.Note($"GET of {partition} through node {node.Number}: {(answer is { } told ? $"{told.Fate} {told.Entry?.Offset} {told.Reason}" : "not heard")}");
+            world.Note(
+                $"GET of {partition} through node {node.Number}: "
+                    + $"{(answer is { } told ? $"{told.Fate} {told.Entry?.Offset} {told.Reason}" : "not heard")}");
         }
 
         if (answer is { Fate: CursorStatus.Done, Entry: { } entry })

@@ -5,7 +5,8 @@ using Walrus.Cluster;
 namespace Walrus.Simulation.Cluster;
 
 /// <summary>
-/// Consumers of groups, two at each of two groups of a topic: some receive entries, and acknowledge them, give them back, keep them for longer, or die with them; the others take them for good.
+/// Consumers of groups, two at each of two groups of a topic: some receive entries, and acknowledge them, give them back, keep them for
+/// longer, or die with them; the others take them for good.
 /// </summary>
 internal sealed class GroupClients(ClusterWorld world)
 {
@@ -18,7 +19,9 @@ internal sealed class GroupClients(ClusterWorld world)
     private readonly List<Task> _clients = [];
     private bool _isStopped;
 
-    /// <summary>Whether they are in a seed's world. By a number of its own, so that the others have the story that they have without groups.</summary>
+    /// <summary>
+    /// Whether they are in a seed's world. By a number of its own, so that the others have the story that they have without groups.
+    /// </summary>
     public static bool AreIn(int seed) => new SimRandom((ulong)seed * 0xA0761D6478BD642F).Chance(WorldsPerMille);
 
     public void Start()
@@ -38,7 +41,10 @@ internal sealed class GroupClients(ClusterWorld world)
         await Task.WhenAll(_clients);
     }
 
-    /// <summary>Consumes what is left of a partition, and has the groups judged: everything was delivered but for what was given up before, and nothing is done with that was not.</summary>
+    /// <summary>
+    /// Consumes what is left of a partition, and has the groups judged: everything was delivered but for what was given up before, and
+    /// nothing is done with that was not.
+    /// </summary>
     public async Task DrainAsync(PartitionId partition, long start, long end, TimeSpan patience)
     {
         long began = world.Clock.GetTimestamp();
@@ -64,7 +70,10 @@ internal sealed class GroupClients(ClusterWorld world)
         {
             if (world.Clock.GetElapsedTime(began) > patience)
             {
-                throw new ClusterViolationException("GroupProgress", $"the group '{group}' of {partition} does not come to the end, {end}. {world.Oracle.Groups.Describe(partition, start, end)} {world.Describe()}");
+                throw new ClusterViolationException(
+                    "GroupProgress",
+                    $"the group '{group}' of {partition} does not come to the end, {end}. "
+                        + $"{world.Oracle.Groups.Describe(partition, start, end)} {world.Describe()}");
             }
         }
     }
@@ -87,7 +96,11 @@ internal sealed class GroupClients(ClusterWorld world)
         while (!_isStopped)
         {
             await PauseAsync(200);
-            GroupDelivery[] entries = await ReceiveAsync(partition, random.Between(1, 5), TimeSpan.FromMilliseconds(random.Between(20, 800)), TimeSpan.FromMilliseconds(random.Chance(300) ? 100 : 0));
+            GroupDelivery[] entries = await ReceiveAsync(
+                partition,
+                random.Between(1, 5),
+                TimeSpan.FromMilliseconds(random.Between(20, 800)),
+                TimeSpan.FromMilliseconds(random.Chance(300) ? 100 : 0));
             if (entries.Length == 0)
             {
                 continue;
@@ -99,10 +112,17 @@ internal sealed class GroupClients(ClusterWorld world)
                 case 0:
                     break; // It dies with them.
                 case 1:
-                    _ = await SettleAsync("RELEASE", partition, node => node.Data.Groups.ReleaseAsync(partition.Topic, Receiving, Receipts(entries), CancellationToken.None));
+                    _ = await SettleAsync(
+                        "RELEASE",
+                        partition,
+                        node => node.Data.Groups.ReleaseAsync(partition.Topic, Receiving, Receipts(entries), CancellationToken.None));
                     break;
                 case 2:
-                    _ = await SettleAsync("EXTEND", partition, node => node.Data.Groups.ExtendAsync(partition.Topic, Receiving, Receipts(entries), TimeSpan.FromSeconds(1), CancellationToken.None));
+                    _ = await SettleAsync(
+                        "EXTEND",
+                        partition,
+                        node => node.Data.Groups.ExtendAsync(
+                            partition.Topic, Receiving, Receipts(entries), TimeSpan.FromSeconds(1), CancellationToken.None));
                     goto default;
                 default:
                     // Not always all of them, and not always the first ones.
@@ -123,13 +143,18 @@ internal sealed class GroupClients(ClusterWorld world)
 
         long asked = world.Oracle.Groups.Ask();
         GroupRpcResponse? answer = await node.AskAsync(
-            each => each.View.State.FindPartition(partition) is null ? default : each.Data.Groups.ReceiveAsync(partition.Topic, Receiving, max, visibility, wait, CancellationToken.None), world.Clock, Patience);
+            each => each.View.State.FindPartition(partition) is null
+                ? default
+                : each.Data.Groups.ReceiveAsync(partition.Topic, Receiving, max, visibility, wait, CancellationToken.None),
+                world.Clock,
+                Patience);
         using GroupRpcResponse read = answer ?? default;
         GroupDelivery[] entries = read is { Fate: CursorStatus.Done, Deliveries.IsDefault: false } ? [.. read.Deliveries] : [];
         Tell("RECEIVE", partition, node, answer?.Fate, $"{string.Join(' ', entries.Select(entry => entry.Receipt))} {answer?.Reason}");
         foreach (GroupDelivery delivery in entries)
         {
-            world.Oracle.Entries.See(partition, delivery.Entry.Offset, Encoding.UTF8.GetString(delivery.Entry.Value.Span), $"a group at node {node.Number}");
+            world.Oracle.Entries.See(
+                partition, delivery.Entry.Offset, Encoding.UTF8.GetString(delivery.Entry.Value.Span), $"a group at node {node.Number}");
             world.Oracle.Groups.Deliver(partition, delivery.Receipt, asked, IsFormerOwner(delivery.Receipt.Stamp));
         }
 
@@ -137,13 +162,18 @@ internal sealed class GroupClients(ClusterWorld world)
     }
 
     /// <summary>An owner that was replaced, and does not know it, may hand out what was acknowledged since.</summary>
-    private bool IsFormerOwner(DeliveryStamp stamp) => world.Oracle.Metadata.Newest.FindTopic(CursorTopic.Name)!.Partitions[0].Last.Number.Value > stamp.Segment.Value;
+    private bool IsFormerOwner(DeliveryStamp stamp) =>
+        world.Oracle.Metadata.Newest.FindTopic(CursorTopic.Name)!.Partitions[0].Last.Number.Value > stamp.Segment.Value;
 
     private async Task AcknowledgeAsync(PartitionId partition, GroupDelivery[] entries)
     {
         ImmutableArray<DeliveryReceipt> receipts = Receipts(entries);
         world.Oracle.Groups.Settling(partition, receipts);
-        if (await SettleAsync("ACK", partition, node => node.Data.Groups.AcknowledgeAsync(partition.Topic, Receiving, receipts, CancellationToken.None)) is { Fate: CursorStatus.Done } done)
+        if (await SettleAsync(
+            "ACK",
+            partition,
+            node => node.Data.Groups.AcknowledgeAsync(partition.Topic, Receiving, receipts, CancellationToken.None))
+                is { Fate: CursorStatus.Done } done)
         {
             world.Oracle.Groups.Acknowledge(partition, receipts.Except(done.Late));
         }
@@ -156,7 +186,12 @@ internal sealed class GroupClients(ClusterWorld world)
             return null;
         }
 
-        GroupSettlement? answer = await node.AskAsync(each => each.View.State.FindPartition(partition) is null ? new ValueTask<GroupSettlement>(new GroupSettlement(CursorStatus.Unavailable, [])) : settle(each), world.Clock, Patience);
+        GroupSettlement? answer = await node.AskAsync(
+            each => each.View.State.FindPartition(partition) is null
+                ? new ValueTask<GroupSettlement>(new GroupSettlement(CursorStatus.Unavailable, []))
+                : settle(each),
+            world.Clock,
+            Patience);
         Tell(what, partition, node, answer?.Fate, $"late: {string.Join(' ', answer?.Late ?? [])} {answer?.Reason}");
         return answer;
     }
@@ -165,7 +200,10 @@ internal sealed class GroupClients(ClusterWorld world)
     private async Task<Offset?> LookAsync(PartitionId partition)
     {
         if (world.Any() is not { } node
-            || await node.AskAsync(each => each.Data.Groups.DescribeAsync(partition.Topic, Receiving, CancellationToken.None), world.Clock, Patience) is not { Fate: CursorStatus.Done, Places: [var place, ..] })
+            || await node.AskAsync(
+                each => each.Data.Groups.DescribeAsync(partition.Topic, Receiving, CancellationToken.None),
+                world.Clock,
+                Patience) is not { Fate: CursorStatus.Done, Places: [var place, ..] })
         {
             return null;
         }
@@ -195,10 +233,16 @@ internal sealed class GroupClients(ClusterWorld world)
             ? new ValueTask<GroupRpcResponse>(new GroupRpcResponse(CursorStatus.Unavailable))
             : each.Data.Groups.TakeAsync(partition.Topic, Taking, 1, TimeSpan.Zero, CancellationToken.None), world.Clock, Patience);
         using GroupRpcResponse read = answer ?? default;
-        Tell("TAKE", partition, node, answer?.Fate, $"{(answer is { Deliveries: [var taken] } ? taken.Entry.Offset : null)} {answer?.Reason}");
+        Tell(
+            "TAKE",
+            partition,
+            node,
+            answer?.Fate,
+            $"{(answer is { Deliveries: [var taken] } ? taken.Entry.Offset : null)} {answer?.Reason}");
         if (answer is { Fate: CursorStatus.Done, Deliveries: [var delivery] })
         {
-            world.Oracle.Entries.See(partition, delivery.Entry.Offset, Encoding.UTF8.GetString(delivery.Entry.Value.Span), $"a group at node {node.Number}");
+            world.Oracle.Entries.See(
+                partition, delivery.Entry.Offset, Encoding.UTF8.GetString(delivery.Entry.Value.Span), $"a group at node {node.Number}");
             world.Oracle.Cursors.HandedOut(partition, Taking, delivery.Entry.Offset, before);
         }
         else if (answer is null or { Fate: CursorStatus.Unknown })

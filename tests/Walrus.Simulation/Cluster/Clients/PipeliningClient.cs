@@ -2,7 +2,10 @@ using Walrus.Cluster;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>A writer that waits for no answer before it sends the next entry: what is acknowledged of what it sent stands in its order, whatever was refused on the way.</summary>
+/// <summary>
+/// A writer that waits for no answer before it sends the next entry: what is acknowledged of what it sent stands in its order, whatever was
+/// refused on the way.
+/// </summary>
 internal sealed class PipeliningClient(ClusterWorld world, int writer, PartitionId partition)
 {
     private const int WorldsPerMille = 300;
@@ -11,7 +14,9 @@ internal sealed class PipeliningClient(ClusterWorld world, int writer, Partition
 
     private int _number;
 
-    /// <summary>Whether they are in a seed's world. By a number of its own, so that the others have the story that they have without them.</summary>
+    /// <summary>
+    /// Whether they are in a seed's world. By a number of its own, so that the others have the story that they have without them.
+    /// </summary>
     public static bool AreIn(int seed) => new SimRandom((ulong)seed * 0xE7037ED1A0B428DB).Chance(WorldsPerMille);
 
     public async Task RunAsync(Func<bool> isStopped)
@@ -21,7 +26,8 @@ internal sealed class PipeliningClient(ClusterWorld world, int writer, Partition
             await Task.Delay(TimeSpan.FromMilliseconds(world.Loop.Random.Between(1, 120)), world.Clock);
             if (world.Any() is { } node)
             {
-                string[] values = [.. Enumerable.Range(_number, world.Loop.Random.Between(2, EntriesMax)).Select(number => $"{writer}:{number}")];
+                string[] values =
+                    [.. Enumerable.Range(_number, world.Loop.Random.Between(2, EntriesMax)).Select(number => $"{writer}:{number}")];
                 _number += values.Length;
                 _ = await node.AskAsync(asked => PutAllAsync(asked, values), world.Clock, Patience);
             }
@@ -44,7 +50,8 @@ internal sealed class PipeliningClient(ClusterWorld world, int writer, Partition
             RoutedAppend end = await put;
             if (world.Trace is not null)
             {
-                world.Note($"PUT {value} to {partition} through node {node.Number}, one of {values.Length}: {end.Fate} {end.Offset} {end.Reason}");
+                world.Note(
+                    $"PUT {value} to {partition} through node {node.Number}, one of {values.Length}: {end.Fate} {end.Offset} {end.Reason}");
             }
 
             if (end.Fate == RoutingOutcome.Acknowledged)

@@ -4,7 +4,10 @@ using Walrus.Cluster;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>A producer: numbers its batches, and sends each again, through any node, until it is acknowledged. Each is in the log once, in its place.</summary>
+/// <summary>
+/// A producer: numbers its batches, and sends each again, through any node, until it is acknowledged. Each is in the log once, in its
+/// place.
+/// </summary>
 internal sealed class ProducingClient(ClusterWorld world, int writer, PartitionId partition)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
@@ -44,10 +47,13 @@ internal sealed class ProducingClient(ClusterWorld world, int writer, PartitionI
         {
             if (world.Any() is { } node)
             {
-                RoutedAppend? end = await node.AskAsync(asked => Produce(asked, new SequencedEntries(stamp, lengths, bytes)), world.Clock, Patience);
+                RoutedAppend? end =
+                    await node.AskAsync(asked => Produce(asked, new SequencedEntries(stamp, lengths, bytes)), world.Clock, Patience);
                 if (world.Trace is not null)
                 {
-                    world.Note($"PRODUCE {string.Join(',', values)} to {partition} through node {node.Number}: {(end is { } told ? $"{told.Fate} {told.Offset} {told.Reason}" : "not heard")}");
+                    world.Note(
+                        $"PRODUCE {string.Join(',', values)} to {partition} through node {node.Number}: "
+                            + $"{(end is { } told ? $"{told.Fate} {told.Offset} {told.Reason}" : "not heard")}");
                 }
 
                 switch (end?.Fate)
@@ -64,8 +70,11 @@ internal sealed class ProducingClient(ClusterWorld world, int writer, PartitionI
                         break;
                     case RoutingOutcome.Failed when world.Plan.Disks.AreDisksStruck:
                         break; // The leader's disk: whether it is there shows when it is sent again.
-                    case RoutingOutcome.UnknownProducer when world.Oracle.Metadata.Newest.FindPartition(partition)!.First.Base > _acknowledgedAt:
-                        _id = null; // All that it wrote is in trimmed segments, and its state went with them (decision 0010): it goes on under a new id.
+                    case RoutingOutcome.UnknownProducer when world.Oracle.Metadata.Newest.FindPartition(partition)!.First.Base
+                        > _acknowledgedAt:
+                        // All that it wrote is in trimmed segments, and its state went with them (decision 0010): it goes on under a new
+                        // id.
+                        _id = null;
                         _sequenceOfId = _sequence;
                         return;
                     default:
@@ -88,7 +97,10 @@ internal sealed class ProducingClient(ClusterWorld world, int writer, PartitionI
         {
             // A node that has not found its metadata group yet lets its clients wait.
             if (world.Any() is { Members: not null } node
-                && await node.AskAsync(asked => asked.Proposer.ProposeAsync(new ReserveProducers(1), CancellationToken.None), world.Clock, Patience) is { Result: { IsSuccess: true } taken })
+                && await node.AskAsync(
+                    asked => asked.Proposer.ProposeAsync(new ReserveProducers(1), CancellationToken.None),
+                    world.Clock,
+                    Patience) is { Result: { IsSuccess: true } taken })
             {
                 return new ProducerId(taken.Count);
             }

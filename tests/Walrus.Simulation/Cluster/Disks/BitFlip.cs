@@ -6,8 +6,8 @@ using Walrus.Testing.Disks;
 namespace Walrus.Simulation.Cluster;
 
 /// <summary>
-/// Turns a bit of a sealed copy, wherever the engine has it: journal or pack. The node knows of the seal, so there are later records, which say that the entries were durable: the very last thing that a
-/// disk has flushed cannot be told from what it never got whole, by nobody.
+/// Turns a bit of a sealed copy, wherever the engine has it: journal or pack. The node knows of the seal, so there are later records, which
+/// say that the entries were durable: the very last thing that a disk has flushed cannot be told from what it never got whole, by nobody.
 /// </summary>
 internal sealed class BitFlip(Random dice)
 {
@@ -16,8 +16,10 @@ internal sealed class BitFlip(Random dice)
     {
         (SegmentId Id, SegmentMetadata Segment)[] sealedCopies =
         [
-            .. node.View.State.Partitions().SelectMany(item => item.Partition.Segments.Select(segment => (new SegmentId(item.Id, segment.Number), segment)))
-                .Where(item => item.segment.SealedEnd > item.segment.Base && node.Data.Segments.Find(item.Item1)?.End == item.segment.SealedEnd),
+            .. node.View.State.Partitions()
+            .SelectMany(item => item.Partition.Segments.Select(segment => (new SegmentId(item.Id, segment.Number), segment)))
+                .Where(item =>
+                    item.segment.SealedEnd > item.segment.Base && node.Data.Segments.Find(item.Item1)?.End == item.segment.SealedEnd),
         ];
         if (sealedCopies.Length == 0)
         {
@@ -28,8 +30,11 @@ internal sealed class BitFlip(Random dice)
         Offset from = struck.Base + dice.Next((int)(struck.SealedEnd!.Value - struck.Base));
         try
         {
-            using BatchReadResult? read = node.Data.Segments.Read(id, from, struck.SealedEnd.Value, 1); // One batch: on the disk there is something between two.
-            return read is { Batches.Length: > 0 } && Find(node.Disk, "/data", read.Batches.Span) is { } found ? Flip(node.Disk, found, read.Batches.Length, $"{id} at {from}") : null;
+            // One batch: on the disk there is something between two.
+            using BatchReadResult? read = node.Data.Segments.Read(id, from, struck.SealedEnd.Value, 1);
+            return read is { Batches.Length: > 0 } && Find(node.Disk, "/data", read.Batches.Span) is { } found
+                ? Flip(node.Disk, found, read.Batches.Length, $"{id} at {from}")
+                : null;
         }
         catch (StorageException)
         {

@@ -5,8 +5,9 @@ using Walrus.Consensus.Runtime;
 namespace Walrus.Simulation.Cluster;
 
 /// <summary>
-/// Whose disk has lost something, and whether another one may. A cluster survives the loss of one disk of a segment's copies, and of a minority of the metadata group's: so nobody else loses anything
-/// until that node has all of it back. This is the condition under which the promises hold; what happens beyond it proves nothing.
+/// Whose disk has lost something, and whether another one may. A cluster survives the loss of one disk of a segment's copies, and of a
+/// minority of the metadata group's: so nobody else loses anything until that node has all of it back. This is the condition under which
+/// the promises hold; what happens beyond it proves nothing.
 /// </summary>
 internal sealed class Casualties(ClusterWorld world, IReadOnlyDictionary<int, Machine> machines)
 {
@@ -50,8 +51,8 @@ internal sealed class Casualties(ClusterWorld world, IReadOnlyDictionary<int, Ma
             .All(segment => node.Data.Segments.Find(new SegmentId(id, segment.Number))?.End == segment.SealedEnd);
 
     /// <summary>
-    /// Where so many nodes did not answer that a segment was opened on one alone, that one's disk is all there is. So it may be with the end of a segment of two replicas
-    /// that was sealed at the first level, which has no spares, until repair has made a third copy.
+    /// Where so many nodes did not answer that a segment was opened on one alone, that one's disk is all there is. So it may be with the
+    /// end of a segment of two replicas that was sealed at the first level, which has no spares, until repair has made a third copy.
     /// </summary>
     private bool IsHeldByOthers(int node) => world.Oracle.Metadata.Newest.Partitions().All(item =>
         item.Partition.Segments.All(segment => !segment.Replicas.Contains(new NodeId(node))

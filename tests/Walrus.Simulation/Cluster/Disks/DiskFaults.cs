@@ -11,7 +11,10 @@ internal sealed class DiskFaults(ClusterWorld world, IReadOnlyDictionary<int, Ma
     /// <summary>Bits that flip at a time, at most.</summary>
     private const int BitsMax = 3;
 
-    /// <summary>Begins a fault of the disk of <paramref name="node"/>, which runs; <paramref name="later"/> takes what is to be done when it is over.</summary>
+    /// <summary>
+    /// Begins a fault of the disk of <paramref name="node"/>, which runs; <paramref name="later"/> takes what is to be done when it is
+    /// over.
+    /// </summary>
     public void Begin(Fault fault, int node, Action<Action> later)
     {
         Machine machine = machines[node];
@@ -28,7 +31,8 @@ internal sealed class DiskFaults(ClusterWorld world, IReadOnlyDictionary<int, Ma
                 machine.FailOnce(InjectedFault.InputOutput, IoKind.Write, fault.Dice % CallsMax);
                 break;
             case FaultKind.BitFlips:
-                _ = FlipBits(fault, node) || world.Up.Keys.Order().Any(other => FlipBits(fault, other)); // Some have nothing that is sealed.
+                // Some have nothing that is sealed.
+                _ = FlipBits(fault, node) || world.Up.Keys.Order().Any(other => FlipBits(fault, other));
                 break;
             case FaultKind.DiskLost when casualties.MayStrike(node):
                 world.Crash(node, fault.Dice, isPowerCut: true);

@@ -3,7 +3,8 @@ using Walrus.Cluster;
 namespace Walrus.Simulation.Cluster;
 
 /// <summary>
-/// What is planned for a seed's disks and for what they hold: faults, and what topics keep. Drawn from numbers of its own: a seed that gets nothing of it has the same story as before there was such a plan.
+/// What is planned for a seed's disks and for what they hold: faults, and what topics keep. Drawn from numbers of its own: a seed that gets
+/// nothing of it has the same story as before there was such a plan.
 /// </summary>
 internal sealed record DiskPlan
 {
@@ -38,7 +39,9 @@ internal sealed record DiskPlan
     /// <summary>How often it is looked whether something is to be given up.</summary>
     public TimeSpan RetentionInterval => IsAnythingTrimmed ? TimeSpan.FromMilliseconds(150) : Limits.ClusterRetentionInterval;
 
-    /// <summary>Whether something may befall disks; then copies are scrubbed, and the members of the metadata group are cared for.</summary>
+    /// <summary>
+    /// Whether something may befall disks; then copies are scrubbed, and the members of the metadata group are cared for.
+    /// </summary>
     public bool AreDisksStruck => Faults.Count > 0;
 
     /// <summary>Whether anything may ever be given up.</summary>
@@ -61,8 +64,9 @@ internal sealed record DiskPlan
     }
 
     /// <summary>
-    /// A follower loses its disk after it was the only one to acknowledge what the leader wrote, for the other was cut off; the leader dies, and the two are there again before it is. Who then took the
-    /// empty copy for all there was would give up what was acknowledged. Five nodes, so that the metadata group goes on meanwhile.
+    /// A follower loses its disk after it was the only one to acknowledge what the leader wrote, for the other was cut off; the leader
+    /// dies, and the two are there again before it is. Who then took the empty copy for all there was would give up what was acknowledged.
+    /// Five nodes, so that the metadata group goes on meanwhile.
     /// </summary>
     private static Fault[] WorstMoment(SimRandom random)
     {
@@ -77,7 +81,14 @@ internal sealed record DiskPlan
         ];
 
         Fault Fault(FaultKind kind, AimKind aim, int at, int lasts) =>
-            new(0, TimeSpan.FromMilliseconds(at), kind, new Aim(aim, topic), default, TimeSpan.FromMilliseconds(lasts), random.Below(int.MaxValue));
+            new(
+                0,
+                TimeSpan.FromMilliseconds(at),
+                kind,
+                new Aim(aim, topic),
+                default,
+                TimeSpan.FromMilliseconds(lasts),
+                random.Below(int.MaxValue));
     }
 
     private static Fault Strike(SimRandom random, int nodes, TimeSpan lasts)
@@ -86,7 +97,8 @@ internal sealed record DiskPlan
         int end = (int)lasts.TotalMilliseconds;
         return new Fault(
             0,
-            TimeSpan.FromMilliseconds(kind == FaultKind.BitFlips ? random.Between(end / 2, end) : random.Below(end)), // Something must be sealed by then.
+            // Something must be sealed by then.
+            TimeSpan.FromMilliseconds(kind == FaultKind.BitFlips ? random.Between(end / 2, end) : random.Below(end)),
             kind,
             random.Chance(500) ? new Aim(AimKind.PartitionLeader, random.Below(3)) : new Aim(AimKind.Node, random.Between(1, nodes)),
             default,

@@ -2,7 +2,10 @@ using Walrus.Cluster;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>How a node that has lost its disk is let in again under its id (decision 0011): any member proposes it, once the node's former life is known to be over.</summary>
+/// <summary>
+/// How a node that has lost its disk is let in again under its id (decision 0011): any member proposes it, once the node's former life is
+/// known to be over.
+/// </summary>
 internal sealed class StoreReplacement(ClusterWorld world)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);

@@ -3,8 +3,8 @@ using Walrus.Storage;
 namespace Walrus.Simulation.Cluster;
 
 /// <summary>
-/// Whoever looks after the processes, as the health endpoint asks for: ends one whose store has failed, after a while in which it still runs, and starts it again. A node that ends though its disk did
-/// nothing to it is a defect.
+/// Whoever looks after the processes, as the health endpoint asks for: ends one whose store has failed, after a while in which it still
+/// runs, and starts it again. A node that ends though its disk did nothing to it is a defect.
 /// </summary>
 internal sealed class Supervisor(ClusterWorld world, IReadOnlyDictionary<int, Machine> machines)
 {

@@ -8,9 +8,12 @@ internal class AppenderInFront(IPartitionAppender right) : IPartitionAppender
 {
     protected IPartitionAppender Right => right;
 
-    public virtual ValueTask<AppendOutcome> AppendAsync(PartitionId partition, in ReadOnlySequence<byte> value) => right.AppendAsync(partition, value);
+    public virtual ValueTask<AppendOutcome> AppendAsync(PartitionId partition, in ReadOnlySequence<byte> value) =>
+        right.AppendAsync(partition, value);
 
-    public virtual ValueTask<AppendOutcome> AppendAsync(PartitionId partition, in SequencedEntries entries) => right.AppendAsync(partition, entries);
+    public virtual ValueTask<AppendOutcome> AppendAsync(PartitionId partition, in SequencedEntries entries) =>
+        right.AppendAsync(partition, entries);
 
-    public virtual ValueTask<AppendOutcome> AppendAsync(PartitionId partition, in BatchAppend append) => right.AppendAsync(partition, append);
+    public virtual ValueTask<AppendOutcome> AppendAsync(PartitionId partition, in BatchAppend append) =>
+        right.AppendAsync(partition, append);
 }

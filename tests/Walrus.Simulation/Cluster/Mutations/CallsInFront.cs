@@ -18,11 +18,13 @@ internal sealed class SendsLostCursorCallsAgain : Mistake
 /// <summary>Says of what was sent, and never answered, that it was not taken.</summary>
 internal sealed class CallsInFront(INodeRpcClient right) : INodeRpcClient
 {
-    public async ValueTask<NodeResponse> AskAsync(NodeId node, PeerChannel channel, MessageKind kind, PeerPayload question, TimeSpan timeout, CancellationToken cancellationToken)
+    public async ValueTask<NodeResponse> AskAsync(
+        NodeId node, PeerChannel channel, MessageKind kind, PeerPayload question, TimeSpan timeout, CancellationToken cancellationToken)
     {
         NodeResponse answer = await right.AskAsync(node, channel, kind, question, timeout, cancellationToken);
         return answer.Fate == NodeResponseStatus.Lost ? answer with { Fate = NodeResponseStatus.NotTaken } : answer;
     }
 
-    public Task ConnectedAsync(NodeId node, PeerLane lane, CancellationToken cancellationToken) => right.ConnectedAsync(node, lane, cancellationToken);
+    public Task ConnectedAsync(NodeId node, PeerLane lane, CancellationToken cancellationToken) =>
+        right.ConnectedAsync(node, lane, cancellationToken);
 }

@@ -46,10 +46,13 @@ internal sealed class LeavesEntriesOut : Mistake
 
     private sealed class Front(IPartitionReader right) : ReaderInFront(right)
     {
-        public override async ValueTask<PartitionRead> ReadAsync(PartitionId partition, Offset from, int bytesMax, CancellationToken cancellationToken)
+        public override async ValueTask<PartitionRead> ReadAsync(
+            PartitionId partition, Offset from, int bytesMax, CancellationToken cancellationToken)
         {
             PartitionRead read = await base.ReadAsync(partition, from, bytesMax, cancellationToken);
-            return read is { Fate: PartitionReadStatus.Entries, Entries.Count: > 2 } ? read with { Entries = [.. read.Entries.Skip(1)] } : read;
+            return read is { Fate: PartitionReadStatus.Entries, Entries.Count: > 2 }
+                ? read with { Entries = [.. read.Entries.Skip(1)] }
+                : read;
         }
     }
 }
@@ -61,13 +64,15 @@ internal sealed class LoadsTooFewMoves : Mistake
 
     private sealed class Front(IPartitionReader right) : ReaderInFront(right)
     {
-        public override async ValueTask<PartitionRead> ReadSegmentAsync(SegmentId segment, Offset from, int bytesMax, CancellationToken cancellationToken)
+        public override async ValueTask<PartitionRead> ReadSegmentAsync(
+            SegmentId segment, Offset from, int bytesMax, CancellationToken cancellationToken)
         {
             PartitionRead read = await base.ReadSegmentAsync(segment, from, bytesMax, cancellationToken);
             return read is { Fate: PartitionReadStatus.Entries, Entries.Count: > 1 } ? read with { Entries = Blank(read.Entries) } : read;
         }
 
         /// <summary>The last entry again as the one before it, so that its move is not seen.</summary>
-        private static Entry[] Blank(IReadOnlyList<Entry> entries) => [.. entries.Take(entries.Count - 1), entries[^1] with { Value = entries[^2].Value }];
+        private static Entry[] Blank(IReadOnlyList<Entry> entries) =>
+            [.. entries.Take(entries.Count - 1), entries[^1] with { Value = entries[^2].Value }];
     }
 }

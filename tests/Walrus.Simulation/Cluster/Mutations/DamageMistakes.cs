@@ -32,7 +32,8 @@ internal sealed class LeavesDamageAlone : Mistake
 
     private sealed class Front(ISealedReplicas right) : SealedCopiesInFront(right)
     {
-        public override ValueTask<SealedReplacement?> BeginReplacementAsync(SegmentId segment, CancellationToken cancellationToken) => ValueTask.FromResult<SealedReplacement?>(null);
+        public override ValueTask<SealedReplacement?> BeginReplacementAsync(SegmentId segment, CancellationToken cancellationToken) =>
+            ValueTask.FromResult<SealedReplacement?>(null);
     }
 }
 

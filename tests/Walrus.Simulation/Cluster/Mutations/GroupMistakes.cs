@@ -10,7 +10,8 @@ internal sealed class GroupRecordsInFront(IPartitionAppender right, Func<CursorR
     {
         CursorRecord record = CursorRecordCodec.Decode(value.ToArray())!;
         return change(record) is { } changed
-            ? base.AppendAsync(partition, ReferenceEquals(changed, record) ? value : new ReadOnlySequence<byte>(CursorRecordCodec.Encode(changed)))
+            ? base.AppendAsync(
+                partition, ReferenceEquals(changed, record) ? value : new ReadOnlySequence<byte>(CursorRecordCodec.Encode(changed)))
             : ValueTask.FromResult(new AppendOutcome(AppendStatus.Acknowledged));
     }
 }
@@ -18,21 +19,31 @@ internal sealed class GroupRecordsInFront(IPartitionAppender right, Func<CursorR
 /// <summary>What consumers acknowledge is kept in memory only.</summary>
 internal sealed class KeepsAcknowledgementsInMemory : Mistake
 {
-    public override IPartitionAppender CursorAppender(IPartitionAppender right, NodeSetting node) => new GroupRecordsInFront(right, static record => record is GroupAcknowledged ? null : record);
+    public override IPartitionAppender CursorAppender(IPartitionAppender right, NodeSetting node) =>
+        new GroupRecordsInFront(right, static record => record is GroupAcknowledged ? null : record);
 }
 
 /// <summary>An acknowledgement of an entry is written as one of everything before it, too.</summary>
 internal sealed class AcknowledgesAllBefore : Mistake
 {
-    public override IPartitionAppender CursorAppender(IPartitionAppender right, NodeSetting node) => new GroupRecordsInFront(right, static record =>
-        record is GroupAcknowledged some ? some with { Parts = [.. some.Parts.Select(part => part with { Position = part.Ranges[^1].To, Ranges = [] })] } : record);
+    public override IPartitionAppender CursorAppender(IPartitionAppender right, NodeSetting node) =>
+        new GroupRecordsInFront(right, static record =>
+            record is GroupAcknowledged some
+                ? some with { Parts = [.. some.Parts.Select(part => part with { Position = part.Ranges[^1].To, Ranges = [] })] }
+                : record);
 }
 
 /// <summary>A snapshot of the groups leaves out what is done with above a group's position.</summary>
 internal sealed class ForgetsWhatIsDoneAhead : Mistake
 {
-    public override IPartitionAppender CursorAppender(IPartitionAppender right, NodeSetting node) => new GroupRecordsInFront(right, static record =>
-        record is GroupsPiece piece ? piece with { Items = [.. piece.Items.Select(item => item with { Part = item.Part is { } part ? part with { Ranges = [] } : null })] } : record);
+    public override IPartitionAppender CursorAppender(IPartitionAppender right, NodeSetting node) =>
+        new GroupRecordsInFront(right, static record =>
+            record is GroupsPiece piece
+                ? piece with
+                {
+                    Items = [.. piece.Items.Select(item => item with { Part = item.Part is { } part ? part with { Ranges = [] } : null })],
+                }
+                : record);
 }
 
 /// <summary>What a group's owner has read is given back while it is still handed out.</summary>
@@ -42,7 +53,8 @@ internal sealed class LetsGoOfValuesTooEarly : Mistake
 
     private sealed class Front(IPartitionReader right) : ReaderInFront(right)
     {
-        public override async ValueTask<PartitionRead> LendAsync(PartitionId partition, Offset from, int bytesMax, CancellationToken cancellationToken)
+        public override async ValueTask<PartitionRead> LendAsync(
+            PartitionId partition, Offset from, int bytesMax, CancellationToken cancellationToken)
         {
             PartitionRead read = await base.LendAsync(partition, from, bytesMax, cancellationToken);
             read.Lent?.LetGo();

@@ -12,7 +12,8 @@ internal sealed class LetsEntriesOvertake : Mistake
     {
         private long _run = 1L << 40;
 
-        public ValueTask<NodeResponse> AskAsync(NodeId node, PeerChannel channel, MessageKind kind, PeerPayload question, TimeSpan timeout, CancellationToken cancellationToken)
+        public ValueTask<NodeResponse> AskAsync(
+            NodeId node, PeerChannel channel, MessageKind kind, PeerPayload question, TimeSpan timeout, CancellationToken cancellationToken)
         {
             if (kind != AppendService.Kind)
             {
@@ -25,6 +26,7 @@ internal sealed class LetsEntriesOvertake : Mistake
             return right.AskAsync(node, channel, kind, bytes, timeout, cancellationToken);
         }
 
-        public Task ConnectedAsync(NodeId node, PeerLane lane, CancellationToken cancellationToken) => right.ConnectedAsync(node, lane, cancellationToken);
+        public Task ConnectedAsync(NodeId node, PeerLane lane, CancellationToken cancellationToken) =>
+            right.ConnectedAsync(node, lane, cancellationToken);
     }
 }

@@ -11,10 +11,11 @@ internal sealed class GoesOnWhenRemoved : Mistake
 /// <summary>Who drains a node to remove it has it removed at once, with what it holds.</summary>
 internal sealed class RemovesWhatIsInUse : Mistake
 {
-    public override IMetadataProposer Proposer(IMetadataProposer right, NodeSetting node) => new ProposerInFront(right, static command => command)
-    {
-        Then = static command => command is DrainNode { IsDraining: true } drain ? new RemoveNode(drain.Node, IsForced: true) : null,
-    };
+    public override IMetadataProposer Proposer(IMetadataProposer right, NodeSetting node) =>
+        new ProposerInFront(right, static command => command)
+        {
+            Then = static command => command is DrainNode { IsDraining: true } drain ? new RemoveNode(drain.Node, IsForced: true) : null,
+        };
 }
 
 /// <summary>A node says that it has copied a segment, and has not begun.</summary>
@@ -33,5 +34,7 @@ internal sealed class CopiesInWordOnly : Mistake
 internal sealed class MovesOneCopyTooMany : Mistake
 {
     public override IMetadataProposer Proposer(IMetadataProposer right, NodeSetting node) => new ProposerInFront(right, static command =>
-        command is SetReplicas { Replicas.Count: > 1 } set ? set with { Replicas = ReplicaSet.Of([.. set.Replicas.Nodes.Skip(1)]) } : command);
+        command is SetReplicas { Replicas.Count: > 1 } set
+            ? set with { Replicas = ReplicaSet.Of([.. set.Replicas.Nodes.Skip(1)]) }
+            : command);
 }

@@ -15,7 +15,9 @@ internal sealed class ForgetsACommand : Mistake
         private const int Every = 23;
 
         public object? Apply(LogPosition position, ReadOnlyMemory<byte> command) =>
-            position.Index.Value % Every == 0 && position.Index.Value > Every ? new MetadataResult(MetadataOutcome.Done) : right.Apply(position, command);
+            position.Index.Value % Every == 0 && position.Index.Value > Every
+                ? new MetadataResult(MetadataOutcome.Done)
+                : right.Apply(position, command);
 
         public void TakeSnapshot(IBufferWriter<byte> into) => right.TakeSnapshot(into);
 
@@ -44,10 +46,13 @@ internal sealed class IgnoresSnapshots : Mistake
 /// <summary>Retention gives up a sealed segment that nothing said was too old.</summary>
 internal sealed class TrimsWhatIsKept : Mistake
 {
-    public override IMetadataProposer Proposer(IMetadataProposer right, NodeSetting node) => new ProposerInFront(right, static command => command)
-    {
-        Then = static command => command is CompleteSeal { Segment.Value: > 2 } seal && seal.Partition.Topic.Value < 3 ? new TrimSegments(seal.Partition, new SegmentNumber(1)) : null,
-    };
+    public override IMetadataProposer Proposer(IMetadataProposer right, NodeSetting node) =>
+        new ProposerInFront(right, static command => command)
+        {
+            Then = static command => command is CompleteSeal { Segment.Value: > 2 } seal && seal.Partition.Topic.Value < 3
+                ? new TrimSegments(seal.Partition, new SegmentNumber(1))
+                : null,
+        };
 }
 
 /// <summary>A node deletes its copies of sealed segments of which it does not hear in time: what is not mentioned counts as gone.</summary>

@@ -5,7 +5,9 @@ using Walrus.Storage.Files;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>A deliberate mistake: what stands in the place of a right part. This one makes none. Only the simulation can put one in.</summary>
+/// <summary>
+/// A deliberate mistake: what stands in the place of a right part. This one makes none. Only the simulation can put one in.
+/// </summary>
 internal class Mistake
 {
     public static readonly Mistake None = new();

@@ -5,22 +5,31 @@ namespace Walrus.Simulation.Cluster;
 /// <summary>Stands before the ways to others' copies, and passes everything on that a mistake does not change.</summary>
 internal class PeersInFront(ISegmentPeers right) : ISegmentPeers
 {
-    public ValueTask<SegmentChunk?> ReadAsync(NodeId node, ReadRequest request, CancellationToken cancellationToken) => right.ReadAsync(node, request, cancellationToken);
+    public ValueTask<SegmentChunk?> ReadAsync(NodeId node, ReadRequest request, CancellationToken cancellationToken) =>
+        right.ReadAsync(node, request, cancellationToken);
 
-    public ValueTask<ReplicaReadHeader?> WaitAsync(NodeId node, WaitRequest request, CancellationToken cancellationToken) => right.WaitAsync(node, request, cancellationToken);
+    public ValueTask<ReplicaReadHeader?> WaitAsync(NodeId node, WaitRequest request, CancellationToken cancellationToken) =>
+        right.WaitAsync(node, request, cancellationToken);
 
-    public ValueTask<ReplicaAges?> AgesAsync(NodeId node, AgesRequest request, CancellationToken cancellationToken) => right.AgesAsync(node, request, cancellationToken);
+    public ValueTask<ReplicaAges?> AgesAsync(NodeId node, AgesRequest request, CancellationToken cancellationToken) =>
+        right.AgesAsync(node, request, cancellationToken);
 
-    public ValueTask<ReplicaStats?> DescribeAsync(NodeId node, ContentRequest request, CancellationToken cancellationToken) => right.DescribeAsync(node, request, cancellationToken);
+    public ValueTask<ReplicaStats?> DescribeAsync(NodeId node, ContentRequest request, CancellationToken cancellationToken) =>
+        right.DescribeAsync(node, request, cancellationToken);
 
-    public ValueTask<TimeResponse?> FindTimeAsync(NodeId node, TimeRequest request, CancellationToken cancellationToken) => right.FindTimeAsync(node, request, cancellationToken);
+    public ValueTask<TimeResponse?> FindTimeAsync(NodeId node, TimeRequest request, CancellationToken cancellationToken) =>
+        right.FindTimeAsync(node, request, cancellationToken);
 
-    public ValueTask<bool?> ConfirmLeaderAsync(NodeId node, ConfirmLeaderRequest request, CancellationToken cancellationToken) => right.ConfirmLeaderAsync(node, request, cancellationToken);
+    public ValueTask<bool?> ConfirmLeaderAsync(NodeId node, ConfirmLeaderRequest request, CancellationToken cancellationToken) =>
+        right.ConfirmLeaderAsync(node, request, cancellationToken);
 
-    public virtual ValueTask<SealResponse?> SealAsync(NodeId node, SealRequest request, CancellationToken cancellationToken) => right.SealAsync(node, request, cancellationToken);
+    public virtual ValueTask<SealResponse?> SealAsync(NodeId node, SealRequest request, CancellationToken cancellationToken) =>
+        right.SealAsync(node, request, cancellationToken);
 
-    public virtual ValueTask<SealResponse?> CompleteAsync(NodeId node, CompleteHeader header, ReadOnlyMemory<byte> batches, CancellationToken cancellationToken) =>
+    public virtual ValueTask<SealResponse?> CompleteAsync(
+        NodeId node, CompleteHeader header, ReadOnlyMemory<byte> batches, CancellationToken cancellationToken) =>
         right.CompleteAsync(node, header, batches, cancellationToken);
 
-    public virtual ValueTask<CopyResponse?> CopyAsync(NodeId node, CopyRequest request, CancellationToken cancellationToken) => right.CopyAsync(node, request, cancellationToken);
+    public virtual ValueTask<CopyResponse?> CopyAsync(NodeId node, CopyRequest request, CancellationToken cancellationToken) =>
+        right.CopyAsync(node, request, cancellationToken);
 }

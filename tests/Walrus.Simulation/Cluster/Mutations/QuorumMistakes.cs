@@ -12,7 +12,13 @@ internal sealed class AcknowledgesAlone : Mistake
             SegmentMetadata last = partition.Last;
             if (last.Leader == node.Life && !last.IsSealed)
             {
-                right = right.With(id, partition with { Segments = partition.Segments.SetItem(partition.Segments.Count - 1, last with { Replicas = ReplicaSet.Of(node.Life.Node) }) });
+                right = right.With(
+                    id,
+                    partition with
+                    {
+                        Segments = partition.Segments.SetItem(
+                            partition.Segments.Count - 1, last with { Replicas = ReplicaSet.Of(node.Life.Node) }),
+                    });
             }
         }
 

@@ -16,15 +16,20 @@ internal class ReplicasInFront(ISegmentReplicas right) : ISegmentReplicas
 
     public virtual ReplicaExtent? Find(SegmentId segment) => right.Find(segment);
 
-    public virtual BatchReadResult? Read(SegmentId segment, Offset from, Offset end, int bytesMax, bool areStored = false) => right.Read(segment, from, end, bytesMax, areStored);
+    public virtual BatchReadResult? Read(SegmentId segment, Offset from, Offset end, int bytesMax, bool areStored = false) =>
+        right.Read(segment, from, end, bytesMax, areStored);
 
-    public (Offset Offset, EntryTimestamp Time)? FindTime(SegmentId segment, EntryTimestamp time, Offset end) => right.FindTime(segment, time, end);
+    public (Offset Offset, EntryTimestamp Time)? FindTime(SegmentId segment, EntryTimestamp time, Offset end) =>
+        right.FindTime(segment, time, end);
 
-    public ValueTask CommittedBeyondAsync(SegmentId segment, Offset seen, CancellationToken cancellationToken) => right.CommittedBeyondAsync(segment, seen, cancellationToken);
+    public ValueTask CommittedBeyondAsync(SegmentId segment, Offset seen, CancellationToken cancellationToken) =>
+        right.CommittedBeyondAsync(segment, seen, cancellationToken);
 
-    public virtual ValueTask<SealResponse> SealAsync(SegmentId segment, SegmentEpoch epoch, CancellationToken cancellationToken) => right.SealAsync(segment, epoch, cancellationToken);
+    public virtual ValueTask<SealResponse> SealAsync(SegmentId segment, SegmentEpoch epoch, CancellationToken cancellationToken) =>
+        right.SealAsync(segment, epoch, cancellationToken);
 
-    public virtual ValueTask<SealResponse> CompleteAsync(SegmentId segment, SegmentEpoch epoch, Offset expected, ReadOnlyMemory<byte> batches, CancellationToken cancellationToken) =>
+    public virtual ValueTask<SealResponse> CompleteAsync(
+        SegmentId segment, SegmentEpoch epoch, Offset expected, ReadOnlyMemory<byte> batches, CancellationToken cancellationToken) =>
         right.CompleteAsync(segment, epoch, expected, batches, cancellationToken);
 
     public bool AcceptsLeader(SegmentId segment, SegmentEpoch epoch) => right.AcceptsLeader(segment, epoch);

@@ -6,7 +6,10 @@ namespace Walrus.Simulation.Cluster;
 internal sealed class TrimsOneMoreThanItMust : Mistake
 {
     public override IMetadataProposer Proposer(IMetadataProposer right, NodeSetting node) => new ProposerInFront(right, command =>
-        command is TrimSegments trim && node.World.Oracle.Metadata.Newest.FindPartition(trim.Partition)?.Find(trim.Through.Next) is { IsSealed: true } ? trim with { Through = trim.Through.Next } : command);
+        command is TrimSegments trim
+            && node.World.Oracle.Metadata.Newest.FindPartition(trim.Partition)?.Find(trim.Through.Next) is { IsSealed: true }
+            ? trim with { Through = trim.Through.Next }
+            : command);
 }
 
 /// <summary>Where something was given up, a node deletes its copy of the next segment, too, which nobody agreed on.</summary>
@@ -33,7 +36,8 @@ internal sealed class PassesTheGoneForTheEnd : Mistake
 
     private sealed class Front(IPartitionReader right) : ReaderInFront(right)
     {
-        public override async ValueTask<PartitionRead> ReadAsync(PartitionId partition, Offset from, int bytesMax, CancellationToken cancellationToken)
+        public override async ValueTask<PartitionRead> ReadAsync(
+            PartitionId partition, Offset from, int bytesMax, CancellationToken cancellationToken)
         {
             PartitionRead read = await base.ReadAsync(partition, from, bytesMax, cancellationToken);
             return read.Fate == PartitionReadStatus.OutOfRange ? read with { Fate = PartitionReadStatus.AtEnd } : read;

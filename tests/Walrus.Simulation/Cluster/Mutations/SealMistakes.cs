@@ -9,9 +9,10 @@ internal sealed class PromisesAndTakesOn : Mistake
 
     private sealed class Front(ISegmentReplicas right) : ReplicasInFront(right)
     {
-        public override ValueTask<SealResponse> SealAsync(SegmentId segment, SegmentEpoch epoch, CancellationToken cancellationToken) => Right.Find(segment) is { } extent
-            ? ValueTask.FromResult(new SealResponse(SealStatus.Sealed, extent.End, epoch))
-            : base.SealAsync(segment, epoch, cancellationToken);
+        public override ValueTask<SealResponse> SealAsync(SegmentId segment, SegmentEpoch epoch, CancellationToken cancellationToken) =>
+            Right.Find(segment) is { } extent
+                ? ValueTask.FromResult(new SealResponse(SealStatus.Sealed, extent.End, epoch))
+                : base.SealAsync(segment, epoch, cancellationToken);
     }
 }
 
@@ -25,7 +26,9 @@ internal sealed class CountsOneTooFew : Mistake
         public override async ValueTask<SealResponse> SealAsync(SegmentId segment, SegmentEpoch epoch, CancellationToken cancellationToken)
         {
             SealResponse answer = await Right.SealAsync(segment, epoch, cancellationToken);
-            return answer.Fate == SealStatus.Sealed && Right.Find(segment) is { } extent && answer.End > extent.Base ? answer with { End = answer.End + -1 } : answer;
+            return answer.Fate == SealStatus.Sealed && Right.Find(segment) is { } extent && answer.End > extent.Base
+                ? answer with { End = answer.End + -1 }
+                : answer;
         }
     }
 }
@@ -37,8 +40,12 @@ internal sealed class SealsWithoutAsking : Mistake
 
     private sealed class Front(ISegmentPeers right, ClusterWorld world) : PeersInFront(right)
     {
-        public override ValueTask<SealResponse?> SealAsync(NodeId node, SealRequest request, CancellationToken cancellationToken) => ValueTask.FromResult<SealResponse?>(
-            new SealResponse(SealStatus.Sealed, world.Oracle.Metadata.Newest.FindPartition(request.Segment.Partition)?.Find(request.Segment.Number)?.Base ?? default, request.Epoch));
+        public override ValueTask<SealResponse?> SealAsync(NodeId node, SealRequest request, CancellationToken cancellationToken) =>
+            ValueTask.FromResult<SealResponse?>(
+                new SealResponse(
+                    SealStatus.Sealed,
+                    world.Oracle.Metadata.Newest.FindPartition(request.Segment.Partition)?.Find(request.Segment.Number)?.Base ?? default,
+                    request.Epoch));
     }
 }
 
@@ -46,16 +53,22 @@ internal sealed class SealsWithoutAsking : Mistake
 internal sealed class SealsOneTooShort : Mistake
 {
     public override IMetadataProposer Proposer(IMetadataProposer right, NodeSetting node) => new ProposerInFront(right, command =>
-        command is CompleteSeal seal && Segment(node, seal) is { Status: SegmentStatus.Sealing } segment && seal.End > segment.Base ? seal with { End = seal.End + -1 } : command);
+        command is CompleteSeal seal && Segment(node, seal) is { Status: SegmentStatus.Sealing } segment && seal.End > segment.Base
+            ? seal with { End = seal.End + -1 }
+            : command);
 
-    private static SegmentMetadata? Segment(NodeSetting node, CompleteSeal seal) => node.World.Oracle.Metadata.Newest.FindPartition(seal.Partition)?.Find(seal.Segment);
+    private static SegmentMetadata? Segment(NodeSetting node, CompleteSeal seal) =>
+        node.World.Oracle.Metadata.Newest.FindPartition(seal.Partition)?.Find(seal.Segment);
 }
 
 /// <summary>A leader rolls over before it has drained: the last entry is not counted.</summary>
 internal sealed class RollsOverUndrained : Mistake
 {
     public override IMetadataProposer Proposer(IMetadataProposer right, NodeSetting node) => new ProposerInFront(right, command =>
-        command is CompleteSeal seal && Segment(node, seal) is { Status: SegmentStatus.Open } segment && seal.End > segment.Base ? seal with { End = seal.End + -1 } : command);
+        command is CompleteSeal seal && Segment(node, seal) is { Status: SegmentStatus.Open } segment && seal.End > segment.Base
+            ? seal with { End = seal.End + -1 }
+            : command);
 
-    private static SegmentMetadata? Segment(NodeSetting node, CompleteSeal seal) => node.World.Oracle.Metadata.Newest.FindPartition(seal.Partition)?.Find(seal.Segment);
+    private static SegmentMetadata? Segment(NodeSetting node, CompleteSeal seal) =>
+        node.World.Oracle.Metadata.Newest.FindPartition(seal.Partition)?.Find(seal.Segment);
 }

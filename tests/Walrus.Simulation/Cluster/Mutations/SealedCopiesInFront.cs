@@ -3,7 +3,9 @@ using Walrus.Storage;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>Stands between a node's sealed copies and who checks and replaces them, and passes everything on that a mistake does not change.</summary>
+/// <summary>
+/// Stands between a node's sealed copies and who checks and replaces them, and passes everything on that a mistake does not change.
+/// </summary>
 internal class SealedCopiesInFront(ISealedReplicas right) : ISealedReplicas
 {
     public IReadOnlyList<SegmentId> Sealed => right.Sealed;
@@ -12,12 +14,15 @@ internal class SealedCopiesInFront(ISealedReplicas right) : ISealedReplicas
 
     public void MarkDamaged(SegmentId segment, StorageException damage) => right.MarkDamaged(segment, damage);
 
-    public virtual ValueTask<SealedReplacement?> BeginReplacementAsync(SegmentId segment, CancellationToken cancellationToken) => right.BeginReplacementAsync(segment, cancellationToken);
+    public virtual ValueTask<SealedReplacement?> BeginReplacementAsync(SegmentId segment, CancellationToken cancellationToken) =>
+        right.BeginReplacementAsync(segment, cancellationToken);
 
-    public ValueTask<Offset> FillReplacementAsync(SegmentId segment, Offset expected, CopiedBatches batches, CancellationToken cancellationToken) =>
+    public ValueTask<Offset> FillReplacementAsync(
+        SegmentId segment, Offset expected, CopiedBatches batches, CancellationToken cancellationToken) =>
         right.FillReplacementAsync(segment, expected, batches, cancellationToken);
 
-    public ValueTask<bool> ReplaceAsync(SegmentId segment, CancellationToken cancellationToken) => right.ReplaceAsync(segment, cancellationToken);
+    public ValueTask<bool> ReplaceAsync(SegmentId segment, CancellationToken cancellationToken) =>
+        right.ReplaceAsync(segment, cancellationToken);
 
     public bool ServeDamaged(SegmentId segment) => right.ServeDamaged(segment);
 }

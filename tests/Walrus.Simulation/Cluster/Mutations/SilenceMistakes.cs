@@ -4,8 +4,9 @@ using Walrus.Storage;
 namespace Walrus.Simulation.Cluster;
 
 /// <summary>
-/// The coordinator takes a replica that does not answer for an empty one, and then for one that was completed. Either alone shows nothing: who was silent refuses to be completed to less than it has, so
-/// that such an end is never agreed on; and a copy that was not completed is filled later, as long as no disk is lost.
+/// The coordinator takes a replica that does not answer for an empty one, and then for one that was completed. Either alone shows nothing:
+/// who was silent refuses to be completed to less than it has, so that such an end is never agreed on; and a copy that was not completed is
+/// filled later, as long as no disk is lost.
 /// </summary>
 internal sealed class TakesSilenceForConsent : Mistake
 {
@@ -15,12 +16,18 @@ internal sealed class TakesSilenceForConsent : Mistake
     {
         public override async ValueTask<SealResponse?> SealAsync(NodeId node, SealRequest request, CancellationToken cancellationToken) =>
             await base.SealAsync(node, request, cancellationToken)
-            ?? new SealResponse(SealStatus.Sealed, world.Oracle.Metadata.Newest.FindPartition(request.Segment.Partition)?.Find(request.Segment.Number)?.Base ?? default, request.Epoch);
+            ?? new SealResponse(
+                SealStatus.Sealed,
+                world.Oracle.Metadata.Newest.FindPartition(request.Segment.Partition)?.Find(request.Segment.Number)?.Base ?? default,
+                request.Epoch);
 
-        public override async ValueTask<SealResponse?> CompleteAsync(NodeId node, CompleteHeader header, ReadOnlyMemory<byte> batches, CancellationToken cancellationToken)
+        public override async ValueTask<SealResponse?> CompleteAsync(
+            NodeId node, CompleteHeader header, ReadOnlyMemory<byte> batches, CancellationToken cancellationToken)
         {
             SealResponse? answer = await base.CompleteAsync(node, header, batches, cancellationToken);
-            return answer is null && RecordBatches.TryMeasure(batches.Span, out (Offset First, Offset Next) range, out _) ? new SealResponse(SealStatus.Sealed, range.Next, header.Epoch) : answer;
+            return answer is null && RecordBatches.TryMeasure(batches.Span, out (Offset First, Offset Next) range, out _)
+                ? new SealResponse(SealStatus.Sealed, range.Next, header.Epoch)
+                : answer;
         }
     }
 }
@@ -32,6 +39,7 @@ internal sealed class ShowsWhatIsNotCommitted : Mistake
 
     private sealed class Front(ISegmentReplicas right) : ReplicasInFront(right)
     {
-        public override ReplicaExtent? Find(SegmentId segment) => Right.Find(segment) is { } extent ? extent with { Committed = extent.End } : null;
+        public override ReplicaExtent? Find(SegmentId segment) =>
+            Right.Find(segment) is { } extent ? extent with { Committed = extent.End } : null;
     }
 }

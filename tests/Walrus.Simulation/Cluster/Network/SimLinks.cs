@@ -13,7 +13,8 @@ internal sealed class SimLinks(SimNetwork network, int node, SimScheduler schedu
     private PeerNetwork? _network;
 
     /// <inheritdoc/>
-    public BootstrapClient Guest(PeerAddress advertised) => new(Options(new PeerIdentity(ClusterId.None, NodeId.None, default, advertised)), network.Of(node, scheduler), clock);
+    public BootstrapClient Guest(PeerAddress advertised) =>
+        new(Options(new PeerIdentity(ClusterId.None, NodeId.None, default, advertised)), network.Of(node, scheduler), clock);
 
     /// <inheritdoc/>
     public IAsyncDisposable Wait(NodeId node, PeerAddress advertised, IPeerRequestHandler service) =>

@@ -5,7 +5,10 @@ using Walrus.Peers;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>The network between the nodes: connections whose directions may be slow or blocked, and that break. Blocked means silence: nobody hears that anything is wrong.</summary>
+/// <summary>
+/// The network between the nodes: connections whose directions may be slow or blocked, and that break. Blocked means silence: nobody hears
+/// that anything is wrong.
+/// </summary>
 internal sealed class SimNetwork(SimLoop loop, SimScheduler scheduler)
 {
     private static readonly TimeSpan DelayMin = TimeSpan.FromMicroseconds(50);
@@ -19,7 +22,10 @@ internal sealed class SimNetwork(SimLoop loop, SimScheduler scheduler)
 
     public SimLoop Loop => loop;
 
-    /// <summary>Whether what was sent right before a connection was closed still arrives. A refused node has to hear why; worlds in which nobody is refused lose it, which is harder.</summary>
+    /// <summary>
+    /// Whether what was sent right before a connection was closed still arrives. A refused node has to hear why; worlds in which nobody is
+    /// refused lose it, which is harder.
+    /// </summary>
     public bool HearsLastWords { get; init; }
 
     /// <summary>Whose work the carrying of bytes is.</summary>

@@ -4,7 +4,10 @@ using Microsoft.AspNetCore.Connections;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>One direction of a connection: what is flushed into it comes out at the other end, in order, after a while; when the connection breaks, what is under way is lost.</summary>
+/// <summary>
+/// One direction of a connection: what is flushed into it comes out at the other end, in order, after a while; when the connection breaks,
+/// what is under way is lost.
+/// </summary>
 internal sealed class SimWire : PipeWriter
 {
     private readonly SimNetwork _network;
@@ -22,7 +25,12 @@ internal sealed class SimWire : PipeWriter
         From = from;
         To = to;
         _out = new Pipe(new PipeOptions(
-            readerScheduler: reader, writerScheduler: PipeScheduler.Inline, pauseWriterThreshold: 0, resumeWriterThreshold: 0, minimumSegmentSize: 512, useSynchronizationContext: false));
+            readerScheduler: reader,
+            writerScheduler: PipeScheduler.Inline,
+            pauseWriterThreshold: 0,
+            resumeWriterThreshold: 0,
+            minimumSegmentSize: 512,
+            useSynchronizationContext: false));
     }
 
     public int From { get; }

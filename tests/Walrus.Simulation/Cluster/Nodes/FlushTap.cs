@@ -2,7 +2,9 @@ using Walrus.Storage.Files;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>A disk on which something can happen right before a flush of a file: the moment at which everything is written and nothing is safe.</summary>
+/// <summary>
+/// A disk on which something can happen right before a flush of a file: the moment at which everything is written and nothing is safe.
+/// </summary>
 internal sealed class FlushTap(IFileSystem disk) : FilesInFront(disk)
 {
     private int _left = -1;

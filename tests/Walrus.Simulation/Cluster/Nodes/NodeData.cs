@@ -5,7 +5,9 @@ using Walrus.Storage;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>What carries entries on a node, put together as in the real one; a deliberate mistake may stand between any two parts.</summary>
+/// <summary>
+/// What carries entries on a node, put together as in the real one; a deliberate mistake may stand between any two parts.
+/// </summary>
 #pragma warning disable CA1001 // A life ends in the middle, as by a kill: nobody is left who could dispose anything.
 internal sealed class NodeData
 #pragma warning restore CA1001
@@ -40,7 +42,13 @@ internal sealed class NodeData
         _producers = new ProducerHost(node.Engine, Segments, view, node.Proposer, _calls, time, logs);
         IPartitionAppender appender = mistake.Appender(Segments, setting);
         Router = setting.World.Plan.HasPipelining
-            ? new PartitionRouter(view, new BusyNowAndThen(appender, new Random(setting.Draw())), new FullNowAndThen(time).WaitForRoomAsync, mistake.Calls(_calls), time, logs)
+            ? new PartitionRouter(
+                view,
+                new BusyNowAndThen(appender, new Random(setting.Draw())),
+                new FullNowAndThen(time).WaitForRoomAsync,
+                mistake.Calls(_calls),
+                time,
+                logs)
             : new PartitionRouter(view, appender, node.Engine.WaitForRoomAsync, mistake.Calls(_calls), time, logs);
         _peers = new SegmentPeers(view, mistake.SealedReplicas(Segments, setting), time, logs);
         ISegmentPeers others = mistake.Peers(_peers, setting);
@@ -49,12 +57,23 @@ internal sealed class NodeData
         ISealedReplicas copies = mistake.SealedCopies(Segments);
         _gaps = new GapFiller(view, Segments, copies, _peers.Fill, time, logs);
         _repair = new ReplicaRepair(view, node.Proposer, others, leads, time, logs);
-        _retention = new ClusterRetention(view, node.Proposer, others, leads, time, logs) { Interval = setting.World.Plan.Disks.RetentionInterval };
-        _scrubber = setting.World.Plan.Disks.AreDisksStruck ? new Scrubber(node.Life.Node, copies, DiskPlan.Scrubbing, time, new Random(setting.Draw()), logs) : null;
-        _cursorHost = new CursorHost(view, mistake.CursorAppender(Segments, setting), mistake.CursorReader(new SpoilingReader(Reader), setting), node.Proposer, time, logs, new CommittedEnds(view, _peers, time));
+        _retention =
+            new ClusterRetention(view, node.Proposer, others, leads, time, logs) { Interval = setting.World.Plan.Disks.RetentionInterval };
+        _scrubber = setting.World.Plan.Disks.AreDisksStruck
+            ? new Scrubber(node.Life.Node, copies, DiskPlan.Scrubbing, time, new Random(setting.Draw()), logs)
+            : null;
+        _cursorHost = new CursorHost(
+            view,
+            mistake.CursorAppender(Segments, setting),
+            mistake.CursorReader(new SpoilingReader(Reader), setting),
+            node.Proposer,
+            time,
+            logs,
+            new CommittedEnds(view, _peers, time));
         Cursors = new SharedCursors(view, _cursorHost, mistake.CursorCalls(_calls), time, logs);
         Groups = new ConsumerGroups(view, _cursorHost, _calls, time, logs);
-        _rollover = new RolloverMonitor(view, node.Proposer, Segments, setting.World.Plan.MonitorInterval, time, logs.CreateLogger<RolloverMonitor>())
+        _rollover = new RolloverMonitor(
+            view, node.Proposer, Segments, setting.World.Plan.MonitorInterval, time, logs.CreateLogger<RolloverMonitor>())
         {
             Contents = new SegmentContents(view, others, time),
             EntriesMaxHere = setting.World.Plan.SegmentEntries,

@@ -2,7 +2,10 @@ using Walrus.Cluster;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>What a node has to say to its cluster before it takes part in this life; and, where the cluster is new, what there is to begin with. Every step finds itself done when it was done before.</summary>
+/// <summary>
+/// What a node has to say to its cluster before it takes part in this life; and, where the cluster is new, what there is to begin with.
+/// Every step finds itself done when it was done before.
+/// </summary>
 internal sealed class NodeEntrance(SimNode node, NodeSetting setting)
 {
     public static readonly ClusterId Home = new(new Guid("00112233-4455-6677-8899-aabbccddeeff"));

@@ -10,7 +10,9 @@ using Walrus.Testing.Disks;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>One life of a node: everything that a real one is made of but its sockets and its console, put together as the real one is.</summary>
+/// <summary>
+/// One life of a node: everything that a real one is made of but its sockets and its console, put together as the real one is.
+/// </summary>
 #pragma warning disable CA1001 // A life ends in the middle, as by a kill: nobody is left who could dispose anything.
 internal sealed class SimNode
 #pragma warning restore CA1001
@@ -35,7 +37,9 @@ internal sealed class SimNode
         Clock = new SimClock(setting.World.Loop, scheduler);
         Engine = Open(setting, scheduler, Clock, logs);
         _links = new SimLinks(setting.World.Network, Number, scheduler, Clock, logs);
-        Membership = setting.World.Plan.HasMemberChanges ? new ChangingMembership(this, setting, _links) : new FixedMembership(this, setting);
+        Membership = setting.World.Plan.HasMemberChanges
+            ? new ChangingMembership(this, setting, _links)
+            : new FixedMembership(this, setting);
         _setting = setting = setting with { Life = Membership.Life };
         _disks = new FullDisks(Engine, Life.Node, Clock);
         View = new ClusterView(Life, _feed, _liveness, _disks.IsFull)
@@ -94,12 +98,16 @@ internal sealed class SimNode
     /// <summary>Begins a life. It has entered the cluster some time later.</summary>
     public static async Task<SimNode> StartAsync(NodeSetting setting, SimScheduler scheduler, ILoggerFactory logs)
     {
-        SimNode node = await Task.Factory.StartNew(() => new SimNode(setting, scheduler, logs), CancellationToken.None, TaskCreationOptions.DenyChildAttach, scheduler);
+        SimNode node = await Task.Factory.StartNew(
+            () => new SimNode(setting, scheduler, logs), CancellationToken.None, TaskCreationOptions.DenyChildAttach, scheduler);
         _ = scheduler.Run(node.LiveAsync);
         return node;
     }
 
-    /// <summary>Has something done by the node, as a request of a client would: null when the node is gone before it has answered, or <paramref name="patience"/> is over.</summary>
+    /// <summary>
+    /// Has something done by the node, as a request of a client would: null when the node is gone before it has answered, or
+    /// <paramref name="patience"/> is over.
+    /// </summary>
     public async Task<T?> AskAsync<T>(Func<SimNode, ValueTask<T>> question, SimClock clock, TimeSpan patience)
         where T : struct
     {
@@ -149,7 +157,8 @@ internal sealed class SimNode
             Time = clock,
             Logging = logs,
         };
-        return new EngineOpener(options, setting.Files, () => setting.Identity, workers: new SimWorkers(setting.World.Loop, scheduler)).Open();
+        return new EngineOpener(options, setting.Files, () => setting.Identity, workers: new SimWorkers(setting.World.Loop, scheduler))
+            .Open();
     }
 
     private async Task LiveAsync()
@@ -169,7 +178,8 @@ internal sealed class SimNode
         await Membership.AdmitAsync();
         PeerTransport transport = new();
         _network = OpenNetwork(transport);
-        IStateMachine machine = _setting.Mistake.Machine(new MetadataReplica(new MetadataMachine(new Witness(_feed, _setting.World.Oracle.Metadata, Number))));
+        IStateMachine machine =
+            _setting.Mistake.Machine(new MetadataReplica(new MetadataMachine(new Witness(_feed, _setting.World.Oracle.Metadata, Number))));
         _group = await RaftHost.StartAsync(GroupOptions(), Engine, machine, transport, CancellationToken.None);
         transport.Join(_network, _group);
         _raft.Join(_network, _group);
@@ -202,7 +212,10 @@ internal sealed class SimNode
         _data.RegisterWith(services);
         _ = services.Observe(_liveness);
         Membership.RegisterWith(services);
-        return _links.Open(new PeerIdentity(NodeEntrance.Home, Life.Node, Life.Incarnation, SimNetwork.Address(Number)), services, new Random(_setting.Draw()));
+        return _links.Open(
+            new PeerIdentity(NodeEntrance.Home, Life.Node, Life.Incarnation, SimNetwork.Address(Number)),
+            services,
+            new Random(_setting.Draw()));
     }
 
     private RaftHostOptions GroupOptions() => new()

@@ -45,7 +45,9 @@ internal sealed class ClusterOracle
 
             if (Metadata.SealedEnd(id) is { } end && _committed.GetValueOrDefault(id) > end)
             {
-                throw new ClusterViolationException("SealedLengthCoversCommitted", $"{id} is sealed at {end}, and {_committed[id]} was committed; seen at node {node.Number}.");
+                throw new ClusterViolationException(
+                    "SealedLengthCoversCommitted",
+                    $"{id} is sealed at {end}, and {_committed[id]} was committed; seen at node {node.Number}.");
             }
         }
     }

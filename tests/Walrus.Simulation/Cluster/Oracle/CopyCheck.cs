@@ -15,9 +15,12 @@ internal sealed class CopyCheck(ClusterWorld world)
         PartitionMetadata known = world.Oracle.Metadata.Newest.FindPartition(partition)!;
         return known.Segments
                 .Where(segment => segment.SealedEnd > segment.Base)
-                .All(segment => segment.Replicas.Nodes.All(node => Copies(node).Find(new SegmentId(partition, segment.Number))?.End == segment.SealedEnd))
+                .All(segment =>
+                    segment.Replicas.Nodes.All(node =>
+                        Copies(node).Find(new SegmentId(partition, segment.Number))?.End == segment.SealedEnd))
             && Enumerable.Range(1, known.First.Number.Value - 1)
-                .All(gone => world.Up.Values.All(node => node.Data.Segments.Find(new SegmentId(partition, new SegmentNumber(gone))) is null));
+                .All(gone =>
+                    world.Up.Values.All(node => node.Data.Segments.Find(new SegmentId(partition, new SegmentNumber(gone))) is null));
     }
 
     /// <summary>Waits until no copy has anything that cannot be read: what was damaged is replaced by then.</summary>
@@ -64,7 +67,8 @@ internal sealed class CopyCheck(ClusterWorld world)
             {
                 foreach (NodeId node in segment.Replicas.Nodes)
                 {
-                    if (FindDamage(new SegmentId(id, segment.Number), Offset.Max(segment.Base, partition.Start), segment, node) is { } damage)
+                    if (FindDamage(
+                        new SegmentId(id, segment.Number), Offset.Max(segment.Base, partition.Start), segment, node) is { } damage)
                     {
                         return damage;
                     }
@@ -106,9 +110,14 @@ internal sealed class CopyCheck(ClusterWorld world)
         {
             using BatchReadResult? read = Copies(node).Read(id, at, end, 1 << 20);
             string fault = "there is nothing";
-            if (read is null || !RecordBatches.TryRead(read.Batches.Span, at, end, out IReadOnlyList<Entry> entries, out fault) || entries.Count == 0)
+            if (read is null
+                || !RecordBatches.TryRead(read.Batches.Span, at, end, out IReadOnlyList<Entry> entries, out fault)
+                || entries.Count == 0)
             {
-                throw new ClusterViolationException("CopiesEqual", $"{id} from {segment.Base} to {end} cannot be read at {at} at node {node}, which has {Copies(node).Find(id)}: {read?.From} to {read?.Next}, {fault}");
+                throw new ClusterViolationException(
+                    "CopiesEqual",
+                    $"{id} from {segment.Base} to {end} cannot be read at {at} at node {node}, which has {Copies(node).Find(id)}: "
+                        + $"{read?.From} to {read?.Next}, {fault}");
             }
 
             foreach (Entry entry in entries)

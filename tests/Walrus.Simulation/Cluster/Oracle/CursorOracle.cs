@@ -2,7 +2,9 @@ using Walrus.Cluster;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>What a shared cursor handed out: nothing twice, and nothing left out but what may have gone to somebody who did not hear the answer.</summary>
+/// <summary>
+/// What a shared cursor handed out: nothing twice, and nothing left out but what may have gone to somebody who did not hear the answer.
+/// </summary>
 internal sealed class CursorOracle
 {
     private readonly Dictionary<(PartitionId, CursorName), Handed> _cursors = [];
@@ -10,7 +12,9 @@ internal sealed class CursorOracle
     /// <summary>Entries handed out so far.</summary>
     public int Count { get; private set; }
 
-    /// <summary>A caller got an entry. Calls that ended before it began are in <paramref name="before"/>: the offset is beyond all of theirs.</summary>
+    /// <summary>
+    /// A caller got an entry. Calls that ended before it began are in <paramref name="before"/>: the offset is beyond all of theirs.
+    /// </summary>
     public void HandedOut(PartitionId partition, CursorName cursor, Offset offset, Offset before)
     {
         Count++;
@@ -22,7 +26,9 @@ internal sealed class CursorOracle
 
         if (offset < before)
         {
-            throw new ClusterViolationException("CursorNeverGoesBack", $"{cursor} of {partition} handed out {offset} although a call that had ended before had got the one before {before}.");
+            throw new ClusterViolationException(
+                "CursorNeverGoesBack",
+                $"{cursor} of {partition} handed out {offset} although a call that had ended before had got the one before {before}.");
         }
 
         handed.Next = Math.Max(handed.Next, offset.Value + 1);
@@ -41,12 +47,15 @@ internal sealed class CursorOracle
         long missing = end - start - handed.Offsets.Count(offset => offset >= start);
         if (handed.Next > end)
         {
-            throw new ClusterViolationException("CursorBounds", $"{cursor} of {partition} handed out entries up to {handed.Next}, and the end is {end}.");
+            throw new ClusterViolationException(
+                "CursorBounds", $"{cursor} of {partition} handed out entries up to {handed.Next}, and the end is {end}.");
         }
 
         if (missing > handed.Unheard)
         {
-            throw new ClusterViolationException("NothingLeftOut", $"{cursor} of {partition} left out {missing} of {end - start} entries, and {handed.Unheard} answers were not heard.");
+            throw new ClusterViolationException(
+                "NothingLeftOut",
+                $"{cursor} of {partition} left out {missing} of {end - start} entries, and {handed.Unheard} answers were not heard.");
         }
     }
 

@@ -17,16 +17,20 @@ internal sealed class EntryOracle(SimLoop loop)
     public void Sending(string value) => _ = _sent.TryAdd(value, loop.Now);
 
     /// <summary>When the entry there was sent first, in ticks; null for one that nobody was told of.</summary>
-    public long? SentAt(PartitionId partition, long offset) => _seen.TryGetValue((partition, offset), out string? value) ? _sent[value] : null;
+    public long? SentAt(PartitionId partition, long offset) =>
+        _seen.TryGetValue((partition, offset), out string? value) ? _sent[value] : null;
 
     /// <summary>How many entries somebody has seen in a partition from an offset on.</summary>
-    public int CountFrom(PartitionId partition, Offset from) => _seen.Keys.Count(place => place.Item1 == partition && place.Item2 >= from.Value);
+    public int CountFrom(PartitionId partition, Offset from) =>
+        _seen.Keys.Count(place => place.Item1 == partition && place.Item2 >= from.Value);
 
     public void Acknowledge(PartitionId partition, Offset offset, string value)
     {
         if (!_acknowledged.TryAdd((partition, offset.Value), value) && _acknowledged[(partition, offset.Value)] != value)
         {
-            throw new ClusterViolationException("OneEntryPerOffset", $"{partition} offset {offset} was acknowledged for {value} and for {_acknowledged[(partition, offset.Value)]}.");
+            throw new ClusterViolationException(
+                "OneEntryPerOffset",
+                $"{partition} offset {offset} was acknowledged for {value} and for {_acknowledged[(partition, offset.Value)]}.");
         }
 
         _ = _told.Add(value);
@@ -38,12 +42,15 @@ internal sealed class EntryOracle(SimLoop loop)
     {
         if (!_seen.TryAdd((partition, offset.Value), value) && _seen[(partition, offset.Value)] != value)
         {
-            throw new ClusterViolationException("OneEntryPerOffset", $"{partition} offset {offset} is {value} for {reader} and was {_seen[(partition, offset.Value)]} before.");
+            throw new ClusterViolationException(
+                "OneEntryPerOffset",
+                $"{partition} offset {offset} is {value} for {reader} and was {_seen[(partition, offset.Value)]} before.");
         }
 
         if (!_sent.ContainsKey(value))
         {
-            throw new ClusterViolationException("Provenance", $"{partition} offset {offset} is {value} for {reader}, which nobody ever sent.");
+            throw new ClusterViolationException(
+                "Provenance", $"{partition} offset {offset} is {value} for {reader}, which nobody ever sent.");
         }
     }
 
@@ -60,14 +67,18 @@ internal sealed class EntryOracle(SimLoop loop)
             {
                 if (of == partition && offset >= log.Start.Value && log.At(offset) != value)
                 {
-                    throw new ClusterViolationException(rule, $"{partition} offset {offset} was {how} {value}; for {reader} it {(log.At(offset) is { } other ? $"is {other}" : $"does not exist, the end is {log.End}")}.");
+                    throw new ClusterViolationException(
+                        rule,
+                        $"{partition} offset {offset} was {how} {value}; for {reader} it "
+                            + $"{(log.At(offset) is { } other ? $"is {other}" : $"does not exist, the end is {log.End}")}.");
                 }
             }
         }
     }
 
     /// <summary>
-    /// Everything is there once; and what a writer was told to be there stands in the order in which it was told. What it was not told may come late: it may have waited on another node when its own died.
+    /// Everything is there once; and what a writer was told to be there stands in the order in which it was told. What it was not told may
+    /// come late: it may have waited on another node when its own died.
     /// </summary>
     private void CheckOrder(PartitionId partition, IReadOnlyList<string> log, string reader)
     {
@@ -89,7 +100,9 @@ internal sealed class EntryOracle(SimLoop loop)
             long number = long.Parse(words[1], CultureInfo.InvariantCulture);
             if (_told.Contains(value) && number <= last.GetValueOrDefault(words[0], -1))
             {
-                throw new ClusterViolationException("SequentialWriteOrder", $"{partition} at {reader}: {value} is behind a later one of its writer, and was acknowledged before that was sent.");
+                throw new ClusterViolationException(
+                    "SequentialWriteOrder",
+                    $"{partition} at {reader}: {value} is behind a later one of its writer, and was acknowledged before that was sent.");
             }
 
             last[words[0]] = _told.Contains(value) ? number : last.GetValueOrDefault(words[0], -1);

@@ -3,7 +3,8 @@ using Walrus.Cluster;
 namespace Walrus.Simulation.Cluster;
 
 /// <summary>
-/// What a group delivered to those who acknowledge: everything in the end that was not given up; nothing again that was acknowledged before somebody asked; and nothing counts as done with that nobody acknowledged.
+/// What a group delivered to those who acknowledge: everything in the end that was not given up; nothing again that was acknowledged before
+/// somebody asked; and nothing counts as done with that nobody acknowledged.
 /// </summary>
 internal sealed class GroupOracle
 {
@@ -19,18 +20,22 @@ internal sealed class GroupOracle
     /// <param name="partition">Whose.</param>
     /// <param name="receipt">Which.</param>
     /// <param name="asked">When it asked.</param>
-    /// <param name="isByFormerOwner">Whether the owner had been replaced when the answer was heard: that one may not know what was acknowledged since.</param>
+    /// <param name="isByFormerOwner">
+    /// Whether the owner had been replaced when the answer was heard: that one may not know what was acknowledged since.
+    /// </param>
     public void Deliver(PartitionId partition, DeliveryReceipt receipt, long asked, bool isByFormerOwner)
     {
         _ = _delivered.Add((partition, receipt.Offset.Value));
         if (!isByFormerOwner && _acknowledged.TryGetValue((partition, receipt.Offset.Value), out long when) && when < asked)
         {
-            throw new ClusterViolationException("AcknowledgedIsDone", $"{receipt} of {partition} was delivered to somebody who asked after it had been acknowledged.");
+            throw new ClusterViolationException(
+                "AcknowledgedIsDone", $"{receipt} of {partition} was delivered to somebody who asked after it had been acknowledged.");
         }
     }
 
     /// <summary>A consumer is about to say that it is done with these: from here on the group may take them for that.</summary>
-    public void Settling(PartitionId partition, IEnumerable<DeliveryReceipt> receipts) => _settled.UnionWith(receipts.Select(receipt => (partition, receipt.Offset.Value)));
+    public void Settling(PartitionId partition, IEnumerable<DeliveryReceipt> receipts) =>
+        _settled.UnionWith(receipts.Select(receipt => (partition, receipt.Offset.Value)));
 
     /// <summary>A consumer heard that these are done with.</summary>
     public void Acknowledge(PartitionId partition, IEnumerable<DeliveryReceipt> receipts)
@@ -42,14 +47,18 @@ internal sealed class GroupOracle
         }
     }
 
-    /// <summary>The group says that everything before is done with: then somebody has said so of each of them, from where the partition begins.</summary>
+    /// <summary>
+    /// The group says that everything before is done with: then somebody has said so of each of them, from where the partition begins.
+    /// </summary>
     public void SeePosition(PartitionId partition, Offset start, Offset position)
     {
         for (long at = start.Value; at < position.Value; at++)
         {
             if (!_settled.Contains((partition, at)))
             {
-                throw new ClusterViolationException("ProgressNeverAhead", $"a group of {partition} is done with everything before {position}, and nobody ever acknowledged {at}.");
+                throw new ClusterViolationException(
+                    "ProgressNeverAhead",
+                    $"a group of {partition} is done with everything before {position}, and nobody ever acknowledged {at}.");
             }
         }
     }
@@ -69,10 +78,12 @@ internal sealed class GroupOracle
     }
 
     /// <summary>For people.</summary>
-    public string Describe(PartitionId partition, long start, long end) => $"Never delivered: {string.Join(' ', Missing(partition, start, end))}; never acknowledged for certain: "
+    public string Describe(PartitionId partition, long start, long end) =>
+        $"Never delivered: {string.Join(' ', Missing(partition, start, end))}; never acknowledged for certain: "
         + string.Join(' ', Between(start, end).Where(at => !_acknowledged.ContainsKey((partition, at))));
 
-    private long[] Missing(PartitionId partition, long start, long end) => [.. Between(start, end).Where(at => !_delivered.Contains((partition, at)))];
+    private long[] Missing(PartitionId partition, long start, long end) =>
+        [.. Between(start, end).Where(at => !_delivered.Contains((partition, at)))];
 
     private static IEnumerable<long> Between(long start, long end) => Enumerable.Range(0, (int)(end - start)).Select(at => start + at);
 }

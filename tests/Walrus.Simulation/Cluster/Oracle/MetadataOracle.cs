@@ -3,7 +3,10 @@ using Walrus.Cluster;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>Watches the metadata as every node comes to know it: the same everywhere, with its invariants, one leader per segment and epoch, sealed ends for ever.</summary>
+/// <summary>
+/// Watches the metadata as every node comes to know it: the same everywhere, with its invariants, one leader per segment and epoch, sealed
+/// ends for ever.
+/// </summary>
 internal sealed class MetadataOracle(SimLoop loop, RetentionOracle retention, ClusterTrace? trace)
 {
     private readonly Dictionary<SegmentId, (Offset End, long Version)> _sealed = [];
@@ -21,13 +24,16 @@ internal sealed class MetadataOracle(SimLoop loop, RetentionOracle retention, Cl
     /// <summary>The end of a sealed segment as it was first known, also when the metadata has forgotten it.</summary>
     public Offset? SealedEnd(SegmentId segment) => _sealed.TryGetValue(segment, out (Offset End, long Version) known) ? known.End : null;
 
-    /// <summary>A reader was told that <paramref name="offset"/> is given up, and that the partition begins at <paramref name="start"/>.</summary>
+    /// <summary>
+    /// A reader was told that <paramref name="offset"/> is given up, and that the partition begins at <paramref name="start"/>.
+    /// </summary>
     /// <exception cref="ClusterViolationException">Nobody agreed on that.</exception>
     public void CheckGone(PartitionId partition, Offset offset, Offset start, string reader)
     {
         if (Newest.FindPartition(partition) is { } known && (offset >= known.Start || start > known.Start || start <= offset))
         {
-            throw new ClusterViolationException("KeptForEver", $"{partition} has no {offset} for {reader}, and begins at {start}; it begins at {known.Start}.");
+            throw new ClusterViolationException(
+                "KeptForEver", $"{partition} has no {offset} for {reader}, and begins at {start}; it begins at {known.Start}.");
         }
     }
 
@@ -54,7 +60,9 @@ internal sealed class MetadataOracle(SimLoop loop, RetentionOracle retention, Cl
                     {
                         Moves.Enqueue(move);
                     }
-                    else if (item is SegmentSealed { Segment: var done } seal && before.FindPartition(seal.Partition)?.Find(done.Number) is { } open && !open.Replicas.Equals(done.Replicas))
+                    else if (item is SegmentSealed { Segment: var done } seal
+                        && before.FindPartition(seal.Partition)?.Find(done.Number) is { } open
+                        && !open.Replicas.Equals(done.Replicas))
                     {
                         Moves.Enqueue(new ReplicasChanged(seal.Partition, done.Number, open.Replicas, done.Replicas)); // A spare.
                     }
@@ -88,7 +96,9 @@ internal sealed class MetadataOracle(SimLoop loop, RetentionOracle retention, Cl
     {
         if (_leaders.TryGetValue((id, segment.Epoch), out NodeIncarnation leader) && leader != segment.Leader)
         {
-            throw new ClusterViolationException("SingleWriter", $"{id} has leaders {leader} and {segment.Leader} in epoch {segment.Epoch}, by node {node} at {state.Version}.");
+            throw new ClusterViolationException(
+                "SingleWriter",
+                $"{id} has leaders {leader} and {segment.Leader} in epoch {segment.Epoch}, by node {node} at {state.Version}.");
         }
 
         _leaders[(id, segment.Epoch)] = segment.Leader;
@@ -96,7 +106,8 @@ internal sealed class MetadataOracle(SimLoop loop, RetentionOracle retention, Cl
         {
             if (_sealed.TryGetValue(id, out (Offset End, long Version) known) && known.End != end)
             {
-                throw new ClusterViolationException("SealedCountsStable", $"{id} was sealed at {known.End} and is at {end}, by node {node} at {state.Version}.");
+                throw new ClusterViolationException(
+                    "SealedCountsStable", $"{id} was sealed at {known.End} and is at {end}, by node {node} at {state.Version}.");
             }
 
             _sealed[id] = (end, state.Version.Value);

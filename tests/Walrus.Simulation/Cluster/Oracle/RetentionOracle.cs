@@ -2,19 +2,24 @@ using Walrus.Cluster;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>Watches what is given up: only of topics that are to give something up, and no more than their bounds ask for, also when clocks are wrong.</summary>
+/// <summary>
+/// Watches what is given up: only of topics that are to give something up, and no more than their bounds ask for, also when clocks are
+/// wrong.
+/// </summary>
 internal sealed class RetentionOracle(ClusterPlan plan, SimLoop loop, EntryOracle entries)
 {
     /// <summary>More than a copy takes for one of the short entries here, be it in a batch of its own.</summary>
     private const long EntryBytesMax = 400;
 
     /// <summary>More clocks than these are never wrong at a time, and fewer than most of a segment's make no entry old.</summary>
-    private readonly int _clocksWrong = plan.Faults.Count(fault => fault.Kind is FaultKind.ClockAhead or FaultKind.ClockBehind or FaultKind.ClockStops);
+    private readonly int _clocksWrong =
+        plan.Faults.Count(fault => fault.Kind is FaultKind.ClockAhead or FaultKind.ClockBehind or FaultKind.ClockStops);
 
     private readonly Dictionary<PartitionId, Offset> _starts = [];
 
     /// <summary>Somebody asks for the partition to begin there.</summary>
-    public void MayBegin(PartitionId partition, Offset start) => _starts[partition] = Offset.Max(start, _starts.GetValueOrDefault(partition));
+    public void MayBegin(PartitionId partition, Offset start) =>
+        _starts[partition] = Offset.Max(start, _starts.GetValueOrDefault(partition));
 
     /// <summary>Compares a state of the metadata with the one before.</summary>
     /// <exception cref="ClusterViolationException">Something is gone that was to be kept.</exception>
@@ -39,7 +44,8 @@ internal sealed class RetentionOracle(ClusterPlan plan, SimLoop loop, EntryOracl
 
     private void Judge(PartitionId id, RetentionBounds bounds, PartitionMetadata was, PartitionMetadata left)
     {
-        if (was.Segments.LastOrDefault(segment => segment.Number.Value < left.First.Number.Value && segment.SealedLength > 0) is not { } gone)
+        if (was.Segments.LastOrDefault(
+            segment => segment.Number.Value < left.First.Number.Value && segment.SealedLength > 0) is not { } gone)
         {
             return; // Nothing was in them.
         }
@@ -49,12 +55,18 @@ internal sealed class RetentionOracle(ClusterPlan plan, SimLoop loop, EntryOracl
             return;
         }
 
-        long kept = Math.Max(left.Segments.Sum(segment => segment.SealedLength) + gone.SealedLength, entries.CountFrom(id, gone.Base)); // Those of the open segment count, too.
+        // Those of the open segment count, too.
+        long kept = Math.Max(left.Segments.Sum(segment => segment.SealedLength) + gone.SealedLength, entries.CountFrom(id, gone.Base));
         bool isTooLarge = bounds.BytesMax is { } bytes && kept * EntryBytesMax > bytes;
-        bool isTooOld = bounds.AgeMax is { } age && (_clocksWrong > gone.Replicas.Count / 2 || entries.SentAt(id, gone.SealedEnd!.Value.Value - 1) is not { } sent || sent + age.Ticks <= loop.Now);
+        bool isTooOld = bounds.AgeMax is { } age
+            && (_clocksWrong > gone.Replicas.Count / 2
+                || entries.SentAt(id, gone.SealedEnd!.Value.Value - 1) is not { } sent
+                || sent + age.Ticks <= loop.Now);
         if (!isTooLarge && !isTooOld)
         {
-            throw new ClusterViolationException("RetentionKeepsWhatItMust", $"{id} gives up all below {left.Start}, and is to keep {bounds}: {kept} entries were there from {gone.Base} on.");
+            throw new ClusterViolationException(
+                "RetentionKeepsWhatItMust",
+                $"{id} gives up all below {left.Start}, and is to keep {bounds}: {kept} entries were there from {gone.Base} on.");
         }
     }
 }

@@ -3,14 +3,19 @@ using Walrus.Cluster;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>What holds between a state and a later one, whatever happened in between. Also compiled into the tests of the metadata and the explorer.</summary>
+/// <summary>
+/// What holds between a state and a later one, whatever happened in between. Also compiled into the tests of the metadata and the explorer.
+/// </summary>
 internal static class StepInvariants
 {
-    /// <summary>What is broken from <paramref name="before"/> to <paramref name="after"/>, as <see cref="MetadataInvariants.Check"/> says it.</summary>
+    /// <summary>
+    /// What is broken from <paramref name="before"/> to <paramref name="after"/>, as <see cref="MetadataInvariants.Check"/> says it.
+    /// </summary>
     public static ImmutableArray<string> Check(ClusterMetadata before, ClusterMetadata after)
     {
         ImmutableArray<string>.Builder found = ImmutableArray.CreateBuilder<string>();
-        if (after.Version < before.Version || after.NextTopic < before.NextTopic || after.NextNode < before.NextNode || after.NextProducer < before.NextProducer || after.NextSerial < before.NextSerial
+        if (after.Version < before.Version || after.NextTopic < before.NextTopic || after.NextNode < before.NextNode
+            || after.NextProducer < before.NextProducer || after.NextSerial < before.NextSerial
             || after.Level < before.Level || (before.Cluster != ClusterId.None && after.Cluster != before.Cluster))
         {
             found.Add("DomainConsistency: the cluster's counters went back, or it became another");
@@ -18,7 +23,10 @@ internal static class StepInvariants
 
         foreach ((NodeId id, NodeMetadata old) in before.Nodes)
         {
-            if (after.FindNode(id) is not { } node || node.Incarnation < old.Incarnation || (node.Store == old.Store ? node.StoreNumber != old.StoreNumber : node.StoreNumber <= old.StoreNumber) || (old.Status == NodeStatus.Removed && node != old))
+            if (after.FindNode(id) is not { } node
+                || node.Incarnation < old.Incarnation
+                || (node.Store == old.Store ? node.StoreNumber != old.StoreNumber : node.StoreNumber <= old.StoreNumber)
+                || (old.Status == NodeStatus.Removed && node != old))
             {
                 found.Add($"IncarnationsNeverDecrease: node {id}");
             }
@@ -74,11 +82,14 @@ internal static class StepInvariants
     }
 
     /// <summary>
-    /// A segment that never held anything has gone on with a later life of its only node, once or more often: what came of it since is another's.
+    /// A segment that never held anything has gone on with a later life of its only node, once or more often: what came of it since is
+    /// another's.
     /// </summary>
     private static bool HasContinued(SegmentMetadata old, SegmentMetadata now) =>
-        !old.IsSealed && now.LeaderEpoch > old.LeaderEpoch && now.Epoch > old.Epoch && now.Leader.Node == old.Leader.Node && now.Leader.Incarnation > old.Leader.Incarnation
-        && old.Replicas.Count == 1 && now.Base == old.Base && now.Serial == old.Serial && !old.IsSequenced && (now.IsSealed || now.Replicas.Equals(old.Replicas));
+        !old.IsSealed && now.LeaderEpoch > old.LeaderEpoch && now.Epoch > old.Epoch && now.Leader.Node == old.Leader.Node
+        && now.Leader.Incarnation > old.Leader.Incarnation
+        && old.Replicas.Count == 1 && now.Base == old.Base && now.Serial == old.Serial && !old.IsSequenced
+        && (now.IsSealed || now.Replicas.Equals(old.Replicas));
 
     private static void CheckSegment(PartitionId id, SegmentMetadata old, SegmentMetadata now, ImmutableArray<string>.Builder found)
     {
@@ -92,7 +103,9 @@ internal static class StepInvariants
             found.Add($"SingleWriterPerSegment: {id} segment {old.Number} had {old.Leader} and has {now.Leader}");
         }
 
-        if (now.Status < old.Status || now.Base != old.Base || (old.IsSealed && (now.SealedLength != old.SealedLength || now.Holes != old.Holes || now.Facts != old.Facts)))
+        if (now.Status < old.Status
+            || now.Base != old.Base
+            || (old.IsSealed && (now.SealedLength != old.SealedLength || now.Holes != old.Holes || now.Facts != old.Facts)))
         {
             found.Add($"SealedCountsStable: {id} segment {old.Number}");
         }

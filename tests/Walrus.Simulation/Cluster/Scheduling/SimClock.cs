@@ -1,6 +1,9 @@
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>An actor's clocks: the one that passes, which is the simulation's, and the one on its wall, which somebody sets. Its timers are the actor's work.</summary>
+/// <summary>
+/// An actor's clocks: the one that passes, which is the simulation's, and the one on its wall, which somebody sets. Its timers are the
+/// actor's work.
+/// </summary>
 internal sealed class SimClock(SimLoop loop, SimScheduler owner) : TimeProvider
 {
     private static readonly DateTimeOffset Beginning = new(2025, 1, 1, 0, 0, 0, TimeSpan.Zero);

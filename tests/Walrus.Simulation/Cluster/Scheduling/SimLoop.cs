@@ -3,9 +3,10 @@ using System.Runtime.ExceptionServices;
 namespace Walrus.Simulation.Cluster;
 
 /// <summary>
-/// The whole simulation's one thread and its clock: runs one piece of work after another, by seed whose and which, and when there is none lets time jump to the next timer. It is itself a work item
-/// of the thread pool, which must have a single thread (<see cref="SinglePoolThread"/>): so what the framework sends to the pool on its way (a cancelled wait, a pipe, a source that completes) runs
-/// in between, always in the same order, before the next piece of work is chosen.
+/// The whole simulation's one thread and its clock: runs one piece of work after another, by seed whose and which, and when there is none
+/// lets time jump to the next timer. It is itself a work item of the thread pool, which must have a single thread
+/// (<see cref="SinglePoolThread"/>): so what the framework sends to the pool on its way (a cancelled wait, a pipe, a source that completes)
+/// runs in between, always in the same order, before the next piece of work is chosen.
 /// </summary>
 internal sealed class SimLoop : IThreadPoolWorkItem, IDisposable
 {
@@ -89,7 +90,8 @@ internal sealed class SimLoop : IThreadPoolWorkItem, IDisposable
 
     internal void NotReady(SimScheduler scheduler) => _ = _ready.Remove(scheduler);
 
-    internal void Arm(SimTimer timer, TimeSpan delay) => _timers.Enqueue(timer, (timer.Due = Now + Math.Max(0, delay.Ticks), timer.Order = ++_orders));
+    internal void Arm(SimTimer timer, TimeSpan delay) =>
+        _timers.Enqueue(timer, (timer.Due = Now + Math.Max(0, delay.Ticks), timer.Order = ++_orders));
 
     internal void Note(ulong what) => _hash = (_hash ^ what) * 1099511628211;
 

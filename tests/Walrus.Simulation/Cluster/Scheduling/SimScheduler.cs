@@ -1,6 +1,9 @@
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>Where one actor of the simulation runs: a life of a node, the clients, the world. Awaits resume on it, so that everything that an actor does can be told, held up and ended.</summary>
+/// <summary>
+/// Where one actor of the simulation runs: a life of a node, the clients, the world. Awaits resume on it, so that everything that an actor
+/// does can be told, held up and ended.
+/// </summary>
 internal sealed class SimScheduler(SimLoop loop, int number) : TaskScheduler
 {
     /// <summary>One in so many times another than the first piece of work is taken, of the next few.</summary>
@@ -40,13 +43,15 @@ internal sealed class SimScheduler(SimLoop loop, int number) : TaskScheduler
     }
 
     /// <summary>Starts work of this actor.</summary>
-    public Task Run(Func<Task> work) => Task.Factory.StartNew(work, CancellationToken.None, TaskCreationOptions.DenyChildAttach, this).Unwrap();
+    public Task Run(Func<Task> work) =>
+        Task.Factory.StartNew(work, CancellationToken.None, TaskCreationOptions.DenyChildAttach, this).Unwrap();
 
     /// <summary>Queues something that this actor does in one piece.</summary>
     public void Post(Action work) => _ = Task.Factory.StartNew(work, CancellationToken.None, TaskCreationOptions.DenyChildAttach, this);
 
     /// <summary>The same without a closure.</summary>
-    public void Post(Action<object?> work, object? state) => _ = Task.Factory.StartNew(work, state, CancellationToken.None, TaskCreationOptions.DenyChildAttach, this);
+    public void Post(Action<object?> work, object? state) =>
+        _ = Task.Factory.StartNew(work, state, CancellationToken.None, TaskCreationOptions.DenyChildAttach, this);
 
     /// <inheritdoc/>
     protected override void QueueTask(Task task)
@@ -59,7 +64,8 @@ internal sealed class SimScheduler(SimLoop loop, int number) : TaskScheduler
     }
 
     /// <inheritdoc/>
-    protected override bool TryExecuteTaskInline(Task task, bool taskWasPreviouslyQueued) => !taskWasPreviouslyQueued && !IsEnded && Current == this && TryExecuteTask(task);
+    protected override bool TryExecuteTaskInline(Task task, bool taskWasPreviouslyQueued) =>
+        !taskWasPreviouslyQueued && !IsEnded && Current == this && TryExecuteTask(task);
 
     /// <inheritdoc/>
     protected override IEnumerable<Task> GetScheduledTasks() => _queue;

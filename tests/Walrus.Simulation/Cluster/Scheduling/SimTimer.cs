@@ -1,6 +1,9 @@
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>A timer of an actor: when it is due, its callback becomes work of the actor. One that is due again before the callback ran counts once, as with the system's.</summary>
+/// <summary>
+/// A timer of an actor: when it is due, its callback becomes work of the actor. One that is due again before the callback ran counts once,
+/// as with the system's.
+/// </summary>
 internal sealed class SimTimer(SimLoop loop, SimScheduler owner, TimerCallback callback, object? state) : ITimer
 {
     private static readonly Action<object?> Callback = static timer => ((SimTimer)timer!).Run();

@@ -3,8 +3,8 @@ using Walrus.Storage.Workers;
 namespace Walrus.Simulation.Cluster;
 
 /// <summary>
-/// An engine's workers as work of the node's: a round is one piece of work, some time after the worker was woken. Who waits for the journal's writer, which is the first that an engine makes, does its
-/// round himself: the other workers do when they call it.
+/// An engine's workers as work of the node's: a round is one piece of work, some time after the worker was woken. Who waits for the
+/// journal's writer, which is the first that an engine makes, does its round himself: the other workers do when they call it.
 /// </summary>
 internal sealed class SimWorkers(SimLoop loop, SimScheduler owner) : EngineWorkers
 {

@@ -1,6 +1,9 @@
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>The runtime's setting without which nothing here is the same twice: a thread pool of one thread. The program's runtimeconfig.json has it.</summary>
+/// <summary>
+/// The runtime's setting without which nothing here is the same twice: a thread pool of one thread. The program's runtimeconfig.json has
+/// it.
+/// </summary>
 internal static class SinglePoolThread
 {
     /// <summary>Whether this process has it.</summary>
@@ -18,7 +21,8 @@ internal static class SinglePoolThread
     {
         if (!IsSet)
         {
-            throw new InvalidOperationException("The simulation of the cluster runs in a process of its own only, with one thread in the pool.");
+            throw new InvalidOperationException(
+                "The simulation of the cluster runs in a process of its own only, with one thread in the pool.");
         }
     }
 }

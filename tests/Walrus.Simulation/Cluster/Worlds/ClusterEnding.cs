@@ -4,7 +4,10 @@ using Walrus.Storage;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>After everything was healed: every partition takes entries through every node, has all its copies, and is the same for everybody; then it is judged.</summary>
+/// <summary>
+/// After everything was healed: every partition takes entries through every node, has all its copies, and is the same for everybody; then
+/// it is judged.
+/// </summary>
 internal sealed class ClusterEnding(ClusterWorld world, ClusterClients clients, GroupClients? groups)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
@@ -56,13 +59,16 @@ internal sealed class ClusterEnding(ClusterWorld world, ClusterClients clients, 
             first ??= log;
             if (!log.Values.SequenceEqual(first.Values))
             {
-                throw new ClusterViolationException("SameForAll", $"{partition} has {log.Values.Count} entries at node {node.Number} and others, {first.Values.Count}, elsewhere.");
+                throw new ClusterViolationException(
+                    "SameForAll",
+                    $"{partition} has {log.Values.Count} entries at node {node.Number} and others, {first.Values.Count}, elsewhere.");
             }
         }
 
         if (world.Plan.Disks.AreDisksStruck)
         {
-            // A store whose packer met a flipped bit is read until its node is ended, so the node may have come back empty since the copies were whole.
+            // A store whose packer met a flipped bit is read until its node is ended, so the node may have come back empty since the copies
+            // were whole.
             await world.UntilAsync(() => world.AreAllUp && _copies.AreWhole(partition), "all copies to be whole again", Patience);
         }
 
@@ -82,12 +88,14 @@ internal sealed class ClusterEnding(ClusterWorld world, ClusterClients clients, 
 
         while (true)
         {
-            PartitionRead? answer = await node.AskAsync(asked => asked.Data.Reader.ReadAsync(partition, log.End, 1 << 20, CancellationToken.None), world.Clock, Patience);
+            PartitionRead? answer = await node.AskAsync(
+                asked => asked.Data.Reader.ReadAsync(partition, log.End, 1 << 20, CancellationToken.None), world.Clock, Patience);
             if (answer is { } read)
             {
                 if (read.Fate is PartitionReadStatus.OutOfRange or PartitionReadStatus.Gone)
                 {
-                    throw new ClusterViolationException("KeptForEver", $"{partition} has no {log.End} at node {node.Number}: {read.Fate}, it starts at {read.Start}.");
+                    throw new ClusterViolationException(
+                        "KeptForEver", $"{partition} has no {log.End} at node {node.Number}: {read.Fate}, it starts at {read.Start}.");
                 }
 
                 log.Values.AddRange((read.Entries ?? []).Select(entry => Encoding.UTF8.GetString(entry.Value.Span)));
@@ -99,7 +107,10 @@ internal sealed class ClusterEnding(ClusterWorld world, ClusterClients clients, 
 
             if (world.Clock.GetElapsedTime(began) > Patience)
             {
-                throw new ClusterViolationException("ReadProgress", $"{partition} cannot be read through node {node.Number} at {log.End}: {answer?.Fate}, {answer?.Reason}. {world.Describe()}");
+                throw new ClusterViolationException(
+                    "ReadProgress",
+                    $"{partition} cannot be read through node {node.Number} at {log.End}: {answer?.Fate}, {answer?.Reason}. "
+                        + $"{world.Describe()}");
             }
 
             await Task.Delay(TimeSpan.FromMilliseconds(1), world.Clock);
@@ -110,11 +121,18 @@ internal sealed class ClusterEnding(ClusterWorld world, ClusterClients clients, 
     private async Task DemandGoneAsync(SimNode node, PartitionId partition, Offset start)
     {
         // A start that a node moved late, because it had been paused, is news to the others for a moment.
-        await world.UntilAsync(() => node.View.State.FindPartition(partition) is { } known && known.Start >= start, $"node {node.Number} to hear where {partition} begins", Patience);
-        PartitionRead? answer = await node.AskAsync(asked => asked.Data.Reader.ReadAsync(partition, start + -1, 1 << 20, CancellationToken.None), world.Clock, Patience);
+        await world.UntilAsync(
+            () => node.View.State.FindPartition(partition) is { } known && known.Start >= start,
+            $"node {node.Number} to hear where {partition} begins",
+            Patience);
+        PartitionRead? answer = await node.AskAsync(
+            asked => asked.Data.Reader.ReadAsync(partition, start + -1, 1 << 20, CancellationToken.None), world.Clock, Patience);
         if (answer is not { Fate: PartitionReadStatus.OutOfRange } gone || gone.Start != start)
         {
-            throw new ClusterViolationException("GoneIsSaid", $"{partition} begins at {start}; who reads before it at node {node.Number} is told {answer?.Fate}, and {answer?.Start} for the start.");
+            throw new ClusterViolationException(
+                "GoneIsSaid",
+                $"{partition} begins at {start}; who reads before it at node {node.Number} is told {answer?.Fate}, "
+                    + $"and {answer?.Start} for the start.");
         }
     }
 }

@@ -2,15 +2,19 @@ using Walrus.Cluster;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>What a seed's world is like and what will happen in it: all of it a list made before the run, so that a failing one can be made shorter.</summary>
+/// <summary>
+/// What a seed's world is like and what will happen in it: all of it a list made before the run, so that a failing one can be made shorter.
+/// </summary>
 internal sealed record ClusterPlan
 {
     private const int AlonePerMille = 250;
 
     private static readonly (FaultKind Kind, int Weight)[] Kinds =
     [
-        (FaultKind.Kill, 14), (FaultKind.PowerCut, 14), (FaultKind.PowerCutAtFlush, 14), (FaultKind.PowerCutAll, 5), (FaultKind.Pause, 10), (FaultKind.Isolate, 10), (FaultKind.OneWay, 10),
-        (FaultKind.CutPair, 8), (FaultKind.BreakLinks, 6), (FaultKind.SlowLinks, 4), (FaultKind.ClockAhead, 2), (FaultKind.ClockBehind, 2), (FaultKind.ClockStops, 1),
+        (FaultKind.Kill, 14), (FaultKind.PowerCut, 14), (FaultKind.PowerCutAtFlush, 14), (FaultKind.PowerCutAll, 5), (FaultKind.Pause, 10),
+        (FaultKind.Isolate, 10), (FaultKind.OneWay, 10),
+        (FaultKind.CutPair, 8), (FaultKind.BreakLinks, 6), (FaultKind.SlowLinks, 4), (FaultKind.ClockAhead, 2), (FaultKind.ClockBehind, 2),
+        (FaultKind.ClockStops, 1),
     ];
 
     public required int Seed { get; init; }
@@ -45,7 +49,8 @@ internal sealed record ClusterPlan
     public IReadOnlyList<int> Founders => [.. Enumerable.Range(1, NodeCount)];
 
     /// <summary>And all that ever come.</summary>
-    public IEnumerable<int> Everybody => Founders.Concat(Faults.Where(fault => fault.Kind == FaultKind.Join).Select(fault => fault.Aim.Number));
+    public IEnumerable<int> Everybody =>
+        Founders.Concat(Faults.Where(fault => fault.Kind == FaultKind.Join).Select(fault => fault.Aim.Number));
 
     /// <summary>Whether nodes come or go.</summary>
     public required bool HasMemberChanges { get; init; }
@@ -78,15 +83,25 @@ internal sealed record ClusterPlan
 
         bool isKafka = KafkaPlan.Includes(seed);
         DiskPlan disks = isKafka ? DiskPlan.None with { NodeCount = nodes } : DiskPlan.Of(seed, nodes, lasts);
-        List<Fault> changes = isKafka || disks.AreDisksStruck ? [] : MemberPlan.Draw(seed, nodes, lasts); // Lost disks let nodes in again in a way of their own.
+        // Lost disks let nodes in again in a way of their own.
+        List<Fault> changes = isKafka || disks.AreDisksStruck ? [] : MemberPlan.Draw(seed, nodes, lasts);
         List<Fault> witnesses = WitnessPlan.Draw(seed, lasts);
-        bool isAnyAlone = !isKafka && !disks.AreDisksStruck && changes.Count == 0 && witnesses.Count == 0 && new SimRandom((ulong)seed * 0xA24BAED4963EE407).Chance(AlonePerMille);
+        bool isAnyAlone = !isKafka
+            && !disks.AreDisksStruck
+            && changes.Count == 0
+            && witnesses.Count == 0
+            && new SimRandom((ulong)seed * 0xA24BAED4963EE407).Chance(AlonePerMille);
         ClusterPlan plan = new()
         {
             Seed = seed,
             Level = LevelPlan.Of(seed),
             NodeCount = disks.NodeCount,
-            Topics = [.. Enumerable.Range(0, 2).Select(topic => Topic($"topic-{topic}", topic, disks.NodeCount, disks.Retention[topic], isAlone: topic == 1 && isAnyAlone)), CursorsOf(disks.NodeCount)],
+            Topics =
+            [
+                .. Enumerable.Range(0, 2).Select(topic =>
+                    Topic($"topic-{topic}", topic, disks.NodeCount, disks.Retention[topic], isAlone: topic == 1 && isAnyAlone)),
+                CursorsOf(disks.NodeCount),
+            ],
             SegmentEntries = random.Between(4, 25),
             MonitorInterval = TimeSpan.FromMilliseconds(random.Between(40, 400)),
             Lasts = lasts,
@@ -94,7 +109,11 @@ internal sealed record ClusterPlan
             HasGroups = GroupClients.AreIn(seed),
             HasPipelining = PipeliningClient.AreIn(seed),
             HasMemberChanges = changes.Count > 0,
-            Faults = [.. faults.Concat(disks.Faults).Concat(changes).Concat(witnesses).Concat(LevelPlan.Draw(seed, lasts)).OrderBy(fault => fault.At).Select((fault, i) => fault with { Number = i + 1 })],
+            Faults =
+            [
+                .. faults.Concat(disks.Faults).Concat(changes).Concat(witnesses).Concat(LevelPlan.Draw(seed, lasts))
+                .OrderBy(fault => fault.At).Select((fault, i) => fault with { Number = i + 1 }),
+            ],
         };
         return isKafka ? KafkaPlan.From(plan) : plan;
     }
@@ -108,7 +127,11 @@ internal sealed record ClusterPlan
     {
         Name = new TopicName(name),
         Partitions = [isAlone ? On(topic, nodes) with { Replicas = ReplicaSet.Of(On(topic, nodes).Leader.Node) } : On(topic, nodes)],
-        Configuration = TopicConfiguration.Default with { Retention = retention == RetentionBounds.Keep ? null : retention, ReplicationFactor = isAlone ? 1 : null },
+        Configuration = TopicConfiguration.Default with
+        {
+            Retention = retention == RetentionBounds.Keep ? null : retention,
+            ReplicationFactor = isAlone ? 1 : null,
+        },
     };
 
     private static CreateTopic CursorsOf(int nodes) =>

@@ -63,7 +63,8 @@ internal static class ClusterRunner
         return plan;
     }
 
-    private static string? RuleOf(ClusterResult result) => result.Failure is ClusterViolationException violation ? violation.Rule : result.Failure?.GetType().Name;
+    private static string? RuleOf(ClusterResult result) =>
+        result.Failure is ClusterViolationException violation ? violation.Rule : result.Failure?.GetType().Name;
 
     private static ClusterResult Run(ClusterWorld world)
     {
@@ -77,6 +78,7 @@ internal static class ClusterRunner
             failure = fault;
         }
 
-        return new ClusterResult(world.Plan.Seed, failure, world.Loop.Steps, world.Oracle.Entries.Acknowledged, world.Oracle.Cursors.Count, world.Loop.Hash);
+        return new ClusterResult(
+            world.Plan.Seed, failure, world.Loop.Steps, world.Oracle.Entries.Acknowledged, world.Oracle.Cursors.Count, world.Loop.Hash);
     }
 }

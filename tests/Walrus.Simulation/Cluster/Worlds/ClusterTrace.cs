@@ -18,6 +18,7 @@ internal sealed class ClusterTrace(SimLoop loop)
             _ = _lines.Dequeue();
         }
 
-        _lines.Enqueue(string.Create(CultureInfo.InvariantCulture, $"{TimeSpan.FromTicks(loop.Now).TotalMilliseconds,10:F3} {who,-8} {what}"));
+        _lines.Enqueue(
+            string.Create(CultureInfo.InvariantCulture, $"{TimeSpan.FromTicks(loop.Now).TotalMilliseconds,10:F3} {who,-8} {what}"));
     }
 }

@@ -6,7 +6,10 @@ using PartitionId = Walrus.Cluster.PartitionId;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>A cluster, its clients, what befalls them, and who judges: first safety under faults, then everything is healed, and progress is demanded.</summary>
+/// <summary>
+/// A cluster, its clients, what befalls them, and who judges: first safety under faults, then everything is healed, and progress is
+/// demanded.
+/// </summary>
 internal sealed class ClusterWorld : IDisposable
 {
     private const long StepsMax = 500_000;
@@ -104,7 +107,10 @@ internal sealed class ClusterWorld : IDisposable
         }).Value;
     }
 
-    /// <summary>Starts a node that does not run. Where its disk is what keeps it from running, it is tried again, on an empty one if need be; done when it runs.</summary>
+    /// <summary>
+    /// Starts a node that does not run. Where its disk is what keeps it from running, it is tried again, on an empty one if need be; done
+    /// when it runs.
+    /// </summary>
     public async Task StartAsync(int number)
     {
         Machine machine = MachineOf(number);
@@ -142,7 +148,9 @@ internal sealed class ClusterWorld : IDisposable
     private async Task BeginLifeAsync(int number, Machine machine)
     {
         machine.Life = Mistake.RestartsInOldLife && machine.Life > 0 ? machine.Life : machine.Life + 1;
-        StoreIdentity identity = new(new Guid(Plan.Seed, (short)number, (short)(1 + machine.DisksLost), 1, 1, 1, 1, 1, 1, 1, 1), new ChecksumSeed((uint)(Plan.Seed * 31) + (uint)number));
+        StoreIdentity identity = new(
+            new Guid(Plan.Seed, (short)number, (short)(1 + machine.DisksLost), 1, 1, 1, 1, 1, 1, 1, 1),
+            new ChecksumSeed((uint)(Plan.Seed * 31) + (uint)number));
         NodeIncarnation life = new(new NodeId(number), new Incarnation(machine.Life));
         await _replacement.AdmitAsync(machine, NodeEntrance.Registration(life, identity.Id) with { ReplacesStore = true });
         Network.Reset(number);
@@ -157,7 +165,14 @@ internal sealed class ClusterWorld : IDisposable
             Asks = Members.Asks(number),
         };
         Note($"node {number} starts life {machine.Life}");
-        _up.Add(number, await SimNode.StartAsync(setting, scheduler, Trace is null ? Microsoft.Extensions.Logging.Abstractions.NullLoggerFactory.Instance : new TraceLoggers(Trace, $"node {number}")));
+        _up.Add(
+            number,
+            await SimNode.StartAsync(
+                setting,
+                scheduler,
+                Trace is null
+                    ? Microsoft.Extensions.Logging.Abstractions.NullLoggerFactory.Instance
+                    : new TraceLoggers(Trace, $"node {number}")));
     }
 
     /// <summary>Ends a life; the power goes with it, or only the process.</summary>
@@ -186,7 +201,8 @@ internal sealed class ClusterWorld : IDisposable
     }
 
     /// <summary>The power goes with the next but so many flush of its disk, before anything of it is durable.</summary>
-    public void CrashAtFlush(int number, int flushes, int dice) => _machines[number].BeforeFlush(flushes, () => Crash(number, dice, isPowerCut: true));
+    public void CrashAtFlush(int number, int flushes, int dice) =>
+        _machines[number].BeforeFlush(flushes, () => Crash(number, dice, isPowerCut: true));
 
     /// <summary>Whoever does not run starts, and everything is as it should be.</summary>
     public async Task HealAsync()
@@ -229,7 +245,8 @@ internal sealed class ClusterWorld : IDisposable
 
     /// <summary>How things stand, for people.</summary>
     public string Describe() => string.Join(' ', Oracle.Metadata.Newest.Partitions().Select(item =>
-        $"{item.Id}: {item.Partition.Segments.Count} segments, last {item.Partition.Last.Number} {item.Partition.Last.Status} from {item.Partition.Last.Base}, leader {item.Partition.Last.Leader};"));
+        $"{item.Id}: {item.Partition.Segments.Count} segments, last {item.Partition.Last.Number} {item.Partition.Last.Status} from "
+            + $"{item.Partition.Last.Base}, leader {item.Partition.Last.Leader};"));
 
     private async Task LiveAsync()
     {
@@ -251,8 +268,15 @@ internal sealed class ClusterWorld : IDisposable
             await StartAsync(number);
         }
 
-        await UntilAsync(() => Plan.Topics.All(topic => _up.Values.All(node => node.HasEntered && node.View.State.FindTopic(topic.Name) is not null)), "the cluster to begin", TimeSpan.FromSeconds(30));
-        Partitions = [.. Plan.Topics.Where(topic => !topic.Name.IsReserved).Select(topic => Oracle.Metadata.Newest.FindTopic(topic.Name)!.PartitionId(0))];
+        await UntilAsync(
+            () => Plan.Topics.All(topic => _up.Values.All(node => node.HasEntered && node.View.State.FindTopic(topic.Name) is not null)),
+            "the cluster to begin",
+            TimeSpan.FromSeconds(30));
+        Partitions =
+        [
+            .. Plan.Topics.Where(topic => !topic.Name.IsReserved)
+            .Select(topic => Oracle.Metadata.Newest.FindTopic(topic.Name)!.PartitionId(0)),
+        ];
         ClusterClients clients = new(this);
         GroupClients? groups = Plan.HasGroups ? new GroupClients(this) : null;
         FaultPerformer faults = new(this, new DiskFaults(this, _machines, _casualties), _scheduler);

@@ -14,5 +14,6 @@ internal sealed record Fault(int Number, TimeSpan At, FaultKind Kind, Aim Aim, A
 {
     public override string ToString() => string.Create(
         CultureInfo.InvariantCulture,
-        $"#{Number} at {At.TotalMilliseconds:F0} ms: {Kind} of {Aim}{(Kind is FaultKind.OneWay or FaultKind.CutPair ? $" and {Other}" : "")} for {Lasts.TotalMilliseconds:F0} ms");
+        $"#{Number} at {At.TotalMilliseconds:F0} ms: {Kind} of "
+            + $"{Aim}{(Kind is FaultKind.OneWay or FaultKind.CutPair ? $" and {Other}" : "")} for {Lasts.TotalMilliseconds:F0} ms");
 }

@@ -9,7 +9,9 @@ internal enum FaultKind
     /// <summary>Somebody removes the node for good: it is drained first, and goes when nothing is left on it.</summary>
     Remove,
 
-    /// <summary>The leader of a partition dies when only one other has its last entries, and that one is silent as soon as sealing begins.</summary>
+    /// <summary>
+    /// The leader of a partition dies when only one other has its last entries, and that one is silent as soon as sealing begins.
+    /// </summary>
     LastWitness,
 
     /// <summary>The leader of a partition is heard by none of its followers, goes on taking entries and readers, and dies.</summary>

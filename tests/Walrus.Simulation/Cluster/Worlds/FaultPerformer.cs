@@ -90,7 +90,8 @@ internal sealed class FaultPerformer(ClusterWorld world, DiskFaults disks, SimSc
         switch (fault.Kind)
         {
             case FaultKind.Isolate:
-                Block(fault, [.. world.Plan.Everybody.Where(each => each != node).SelectMany(each => new[] { (node, each), (each, node) })]);
+                Block(
+                    fault, [.. world.Plan.Everybody.Where(each => each != node).SelectMany(each => new[] { (node, each), (each, node) })]);
                 break;
             case FaultKind.OneWay when node != other && other != 0:
                 Block(fault, [(node, other)]);
@@ -107,7 +108,8 @@ internal sealed class FaultPerformer(ClusterWorld world, DiskFaults disks, SimSc
                 Later(fault, () => world.Network.Slow(node, isSlow: false));
                 break;
             case FaultKind.ClockAhead or FaultKind.ClockBehind:
-                TimeSpan error = (fault.Dice % 3) switch { 0 => TimeSpan.FromHours(1), 1 => TimeSpan.FromDays(8), _ => TimeSpan.FromDays(365) };
+                TimeSpan error =
+                    (fault.Dice % 3) switch { 0 => TimeSpan.FromHours(1), 1 => TimeSpan.FromDays(8), _ => TimeSpan.FromDays(365) };
                 world.Up[node].Clock.Set(fault.Kind == FaultKind.ClockAhead ? error : -error);
                 break;
             case FaultKind.ClockStops:

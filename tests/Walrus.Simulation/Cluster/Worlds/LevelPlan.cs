@@ -1,6 +1,9 @@
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>At which level a seed's cluster begins, when it rises, and when partitions are to begin later, inside a segment. Drawn from numbers of its own, as <see cref="MemberPlan"/>.</summary>
+/// <summary>
+/// At which level a seed's cluster begins, when it rises, and when partitions are to begin later, inside a segment. Drawn from numbers of
+/// its own, as <see cref="MemberPlan"/>.
+/// </summary>
 internal static class LevelPlan
 {
     private const int OldWorldsPerMille = 350;
@@ -8,7 +11,8 @@ internal static class LevelPlan
     private const int StartsPerMille = 300;
 
     /// <summary>The level that a cluster begins at.</summary>
-    public static FormatLevel Of(int seed) => new SimRandom(Numbers(seed)).Chance(OldWorldsPerMille) ? FormatLevel.First : FormatLevel.Newest;
+    public static FormatLevel Of(int seed) =>
+        new SimRandom(Numbers(seed)).Chance(OldWorldsPerMille) ? FormatLevel.First : FormatLevel.Newest;
 
     /// <summary>What is changed on the way.</summary>
     public static List<Fault> Draw(int seed, TimeSpan lasts)
@@ -28,7 +32,15 @@ internal static class LevelPlan
 
         return changes;
 
-        Fault Change(FaultKind kind, Aim aim) => new(0, TimeSpan.FromMilliseconds(random.Below((int)lasts.TotalMilliseconds)), kind, aim, aim, TimeSpan.Zero, random.Below(int.MaxValue));
+        Fault Change(FaultKind kind, Aim aim) =>
+            new(
+                0,
+                TimeSpan.FromMilliseconds(random.Below((int)lasts.TotalMilliseconds)),
+                kind,
+                aim,
+                aim,
+                TimeSpan.Zero,
+                random.Below(int.MaxValue));
     }
 
     private static ulong Numbers(int seed) => (ulong)seed * 0x8EBC6AF09C88C6E3;

@@ -9,7 +9,11 @@ namespace Walrus.Simulation.Cluster;
 /// <param name="canFail">Whether its disk is one that fails; calls to such a one are counted.</param>
 internal sealed class Machine(int number, bool canFail)
 {
-    private static readonly FaultPlan Full = new(InjectedFault.DiskFull, 1, Persistent: true, static call => call.Kind != IoKind.Write || !call.Path.Contains("/journal/", StringComparison.Ordinal));
+    private static readonly FaultPlan Full = new(
+        InjectedFault.DiskFull,
+        1,
+        Persistent: true,
+        static call => call.Kind != IoKind.Write || !call.Path.Contains("/journal/", StringComparison.Ordinal));
 
     private FlushTap? _tap;
     private FaultFileSystem? _faults;
@@ -57,7 +61,8 @@ internal sealed class Machine(int number, bool canFail)
     public void BeforeFlush(int flushes, Action? then) => _tap?.Before(flushes, then);
 
     /// <summary>One call to the disk fails, after so many others.</summary>
-    public void FailOnce(InjectedFault fault, IoKind kind, int calls) => Fail(new FaultPlan(fault, (_faults?.CallCount ?? 0) + 1 + calls, Persistent: false, call => call.Kind == kind));
+    public void FailOnce(InjectedFault fault, IoKind kind, int calls) =>
+        Fail(new FaultPlan(fault, (_faults?.CallCount ?? 0) + 1 + calls, Persistent: false, call => call.Kind == kind));
 
     public void Fill()
     {

@@ -4,7 +4,10 @@ using Walrus.Consensus.Runtime;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>After nodes have come and gone, and everything was healed: whoever was to go is gone and needed for nothing, whoever came takes part, and nothing has fewer copies than it should.</summary>
+/// <summary>
+/// After nodes have come and gone, and everything was healed: whoever was to go is gone and needed for nothing, whoever came takes part,
+/// and nothing has fewer copies than it should.
+/// </summary>
 internal sealed class MemberEnding(ClusterWorld world)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
@@ -18,10 +21,14 @@ internal sealed class MemberEnding(ClusterWorld world)
 
     /// <summary>Every sealed segment is on as many nodes as it should be, and on none that is gone.</summary>
     public async Task DemandCopiesAsync() =>
-        await world.UntilAsync(() => world.Partitions.All(partition => world.Oracle.Metadata.Newest.FindPartition(partition)!.Segments.All(HasItsCopies)), "sealed segments to have all their copies", Patience);
+        await world.UntilAsync(
+            () => world.Partitions.All(partition => world.Oracle.Metadata.Newest.FindPartition(partition)!.Segments.All(HasItsCopies)),
+            "sealed segments to have all their copies",
+            Patience);
 
     private bool HasItsCopies(SegmentMetadata segment) => !segment.IsSealed || segment.SealedEnd == segment.Base
-        || (segment.Replicas.Count >= Math.Min(Limits.ReplicationFactorDefault, world.Nodes.Count) && segment.Replicas.Nodes.All(node => world.Nodes.Contains((int)node.Value)));
+        || (segment.Replicas.Count >= Math.Min(Limits.ReplicationFactorDefault, world.Nodes.Count)
+            && segment.Replicas.Nodes.All(node => world.Nodes.Contains((int)node.Value)));
 
     private bool IsGroupAsItShouldBe() => world.Up.Values.FirstOrDefault(node => node.LeadsGroup) is { } leader
         && leader.Members is { } members

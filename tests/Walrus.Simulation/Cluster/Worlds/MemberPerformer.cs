@@ -5,7 +5,10 @@ using Walrus.Protocol;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>Who operates the cluster: starts new nodes, removes others by the same command as people, as often as it takes, and sees to it that a removed one ends.</summary>
+/// <summary>
+/// Who operates the cluster: starts new nodes, removes others by the same command as people, as often as it takes, and sees to it that a
+/// removed one ends.
+/// </summary>
 internal sealed class MemberPerformer(ClusterWorld world)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
@@ -78,7 +81,8 @@ internal sealed class MemberPerformer(ClusterWorld world)
             world.Note($"node {number} is removed");
             if (NodeUse.Count(world.Oracle.Metadata.Newest, new NodeId(number)) is > 0 and var left)
             {
-                throw new ClusterViolationException("RemovedIsNotNeeded", $"node {number} was removed, and {left} segments are said to be on it.");
+                throw new ClusterViolationException(
+                    "RemovedIsNotNeeded", $"node {number} was removed, and {left} segments are said to be on it.");
             }
 
             _ = world.Nodes.Remove(number);
@@ -114,8 +118,14 @@ internal sealed class MemberPerformer(ClusterWorld world)
             {
                 bool HasVote(NodeId node) => asked.Members is { } members && GroupMembers.HasVote(members, node);
                 ClusterAdminService admin = new(
-                    asked.View, new MetadataUpdater(asked.Proposer, asked.Clock), HasVote, static _ => null, asked.Logs.CreateLogger("admin"));
-                return (await admin.RemoveAsync(request.Node, request.IsForced)).Error is null && asked.View.State.FindNode(request.Node) is { Status: NodeStatus.Removed } && !HasVote(request.Node);
+                    asked.View,
+                    new MetadataUpdater(asked.Proposer, asked.Clock),
+                    HasVote,
+                    static _ => null,
+                    asked.Logs.CreateLogger("admin"));
+                return (await admin.RemoveAsync(request.Node, request.IsForced)).Error is null
+                    && asked.View.State.FindNode(request.Node) is { Status: NodeStatus.Removed }
+                    && !HasVote(request.Node);
             },
             world.Clock,
             Patience);

@@ -1,6 +1,8 @@
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>Which nodes come and go in a seed. Drawn from numbers of its own, so that a seed without any has the story that it has without all this.</summary>
+/// <summary>
+/// Which nodes come and go in a seed. Drawn from numbers of its own, so that a seed without any has the story that it has without all this.
+/// </summary>
 internal static class MemberPlan
 {
     private const int WorldsPerMille = 200;
@@ -44,6 +46,14 @@ internal static class MemberPlan
 
         Aim Anybody() => new(AimKind.Node, random.Between(1, founders + joining));
 
-        Fault Change(int at, FaultKind kind, Aim aim) => new(0, TimeSpan.FromMilliseconds(at), kind, aim, aim, TimeSpan.FromMilliseconds(random.Between(100, 2_000)), random.Below(int.MaxValue));
+        Fault Change(int at, FaultKind kind, Aim aim) =>
+            new(
+                0,
+                TimeSpan.FromMilliseconds(at),
+                kind,
+                aim,
+                aim,
+                TimeSpan.FromMilliseconds(random.Between(100, 2_000)),
+                random.Below(int.MaxValue));
     }
 }

@@ -2,14 +2,19 @@ using Walrus.Cluster;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>What an operator changes while the cluster is at work. Nobody tries again when no answer comes: it may have been done.</summary>
+/// <summary>
+/// What an operator changes while the cluster is at work. Nobody tries again when no answer comes: it may have been done.
+/// </summary>
 internal sealed class MetadataPerformer(ClusterWorld world)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
     private readonly List<Task> _proposals = [];
 
-    /// <summary>Completes when no proposal is under way. A node repeats one until the metadata has a leader, which may be well after the network has healed.</summary>
+    /// <summary>
+    /// Completes when no proposal is under way. A node repeats one until the metadata has a leader, which may be well after the network has
+    /// healed.
+    /// </summary>
     public Task Ended => Task.WhenAll(_proposals);
 
     public void Begin(Fault change, SimNode node)
@@ -21,7 +26,8 @@ internal sealed class MetadataPerformer(ClusterWorld world)
         }
 
         PartitionId partition = world.Oracle.Metadata.Newest.FindTopic(world.Plan.Topics[change.Aim.Number].Name)!.PartitionId(0);
-        if (node.View.State.FindPartition(partition) is not { } known || node.Data.Segments.Find(new SegmentId(partition, known.Last.Number)) is not { } copy)
+        if (node.View.State.FindPartition(partition) is not { } known
+            || node.Data.Segments.Find(new SegmentId(partition, known.Last.Number)) is not { } copy)
         {
             return;
         }

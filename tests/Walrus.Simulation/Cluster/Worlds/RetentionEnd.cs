@@ -2,13 +2,18 @@ using Walrus.Cluster;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>Ends retention, as an operator does who wants to keep what is left, so that there is one beginning of each partition to be judged.</summary>
+/// <summary>
+/// Ends retention, as an operator does who wants to keep what is left, so that there is one beginning of each partition to be judged.
+/// </summary>
 internal sealed class RetentionEnd(ClusterWorld world)
 {
     /// <summary>Longer than a decision that was made before is under way in a healed network.</summary>
     private static readonly TimeSpan UnderWayMax = TimeSpan.FromMilliseconds(300);
 
-    /// <summary>Whatever clocks have said and still say, the sealed segments of topics with an age go, unless too many of their replicas doubt their clocks, which they do for an hour.</summary>
+    /// <summary>
+    /// Whatever clocks have said and still say, the sealed segments of topics with an age go, unless too many of their replicas doubt their
+    /// clocks, which they do for an hour.
+    /// </summary>
     public Task DemandOldOnesGoneAsync(TimeSpan patience)
     {
         (PartitionId Id, Offset End)[] aging =
@@ -17,11 +22,15 @@ internal sealed class RetentionEnd(ClusterWorld world)
                where !item.Topic.IsInternal && item.Topic.Configuration.Retention?.AgeMax is not null
                select (item.Id, item.Partition.Segments.First(segment => !segment.IsSealed || IsHeldBack(segment)).Base),
         ];
-        return world.UntilAsync(() => aging.All(item => world.Oracle.Metadata.Newest.FindPartition(item.Id)!.Start >= item.End), "old entries to be given up", patience);
+        return world.UntilAsync(
+            () => aging.All(item => world.Oracle.Metadata.Newest.FindPartition(item.Id)!.Start >= item.End),
+            "old entries to be given up",
+            patience);
     }
 
     private bool IsHeldBack(SegmentMetadata segment) =>
-        segment.Replicas.Nodes.Count(node => world.Up.GetValueOrDefault((int)node.Value)?.Engine.DoubtsClock != true) <= segment.Replicas.Count / 2;
+        segment.Replicas.Nodes.Count(node => world.Up.GetValueOrDefault((int)node.Value)?.Engine.DoubtsClock != true)
+        <= segment.Replicas.Count / 2;
 
     public async Task StopAsync(TimeSpan patience)
     {
@@ -36,7 +45,9 @@ internal sealed class RetentionEnd(ClusterWorld world)
             if (world.Any() is { } node && node.View.State.Topics.Values.FirstOrDefault(IsTrimmed) is { } topic)
             {
                 _ = await node.AskAsync(
-                    asked => asked.Proposer.ProposeAsync(new ConfigureTopic(topic.Id, topic.ConfigurationVersion, TopicConfiguration.Default), CancellationToken.None), world.Clock, patience);
+                    asked => asked.Proposer.ProposeAsync(
+                        new ConfigureTopic(topic.Id, topic.ConfigurationVersion, TopicConfiguration.Default),
+                        CancellationToken.None), world.Clock, patience);
             }
 
             await Task.Delay(TimeSpan.FromMilliseconds(5), world.Clock);

@@ -6,8 +6,9 @@ using Walrus.Storage;
 namespace Walrus.Simulation.Cluster;
 
 /// <summary>
-/// Leaders that die with something that few have. With a last witness, one follower does not hear the leader for a while, the other one has all that is acknowledged meanwhile, and is silent for a
-/// moment as soon as somebody begins to seal: who does not wait for it loses that. Alone, the leader is heard by nobody, and takes entries that are never committed: who shows them has shown what is not there.
+/// Leaders that die with something that few have. With a last witness, one follower does not hear the leader for a while, the other one has
+/// all that is acknowledged meanwhile, and is silent for a moment as soon as somebody begins to seal: who does not wait for it loses that.
+/// Alone, the leader is heard by nobody, and takes entries that are never committed: who shows them has shown what is not there.
 /// </summary>
 internal sealed class WitnessPerformer(ClusterWorld world, SimScheduler scheduler)
 {
@@ -27,7 +28,12 @@ internal sealed class WitnessPerformer(ClusterWorld world, SimScheduler schedule
         SegmentMetadata segment = world.Oracle.Metadata.Newest.FindPartition(partition)!.Last;
         SimNode leader = world.Up[(int)segment.Leader.Node.Value];
         bool isAlone = fault.Kind == FaultKind.LoneLeader;
-        int[] deaf = [.. segment.Replicas.Nodes.Where(node => node != segment.Leader.Node).Take(isAlone ? int.MaxValue : 1).Select(node => (int)node.Value)];
+        int[] deaf =
+        [
+            .. segment.Replicas.Nodes.Where(node => node != segment.Leader.Node)
+            .Take(isAlone ? int.MaxValue : 1)
+            .Select(node => (int)node.Value),
+        ];
         world.Note($"{fault}: node {leader.Number}, not heard by {string.Join(", ", deaf)}");
         Block(isBlocked: true, leader.Number, deaf);
         _ = UseAsync(leader, partition, isAlone);
@@ -37,7 +43,12 @@ internal sealed class WitnessPerformer(ClusterWorld world, SimScheduler schedule
             Block(isBlocked: false, leader.Number, deaf);
             _watched = isAlone ? null : partition;
             world.Oracle.Metadata.Learned = Learned;
-            world.Loop.After(Absence, scheduler, () => _ = world.Up.ContainsKey(leader.Number) || !world.Nodes.Contains(leader.Number) ? Task.CompletedTask : world.StartAsync(leader.Number));
+            world.Loop.After(
+                Absence,
+                scheduler,
+                () => _ = world.Up.ContainsKey(leader.Number) || !world.Nodes.Contains(leader.Number)
+                    ? Task.CompletedTask
+                    : world.StartAsync(leader.Number));
         });
     }
 
@@ -59,11 +70,18 @@ internal sealed class WitnessPerformer(ClusterWorld world, SimScheduler schedule
     {
         SegmentId last = new(partition, world.Oracle.Metadata.Newest.FindPartition(partition)!.Last.Number);
         if (leader.Data.Segments.Find(last) is { } extent
-            && await leader.AskAsync(asked => asked.Data.Reader.ReadAsync(partition, extent.Committed, 500, CancellationToken.None), world.Clock, Absence) is { Fate: PartitionReadStatus.Entries } read)
+            && await leader.AskAsync(
+                asked => asked.Data.Reader.ReadAsync(partition, extent.Committed, 500, CancellationToken.None),
+                world.Clock,
+                Absence) is { Fate: PartitionReadStatus.Entries } read)
         {
             foreach (Entry entry in read.Entries)
             {
-                world.Oracle.Entries.See(partition, entry.Offset, Encoding.UTF8.GetString(entry.Value.Span), $"a reader at node {leader.Number}, which nobody hears");
+                world.Oracle.Entries.See(
+                    partition,
+                    entry.Offset,
+                    Encoding.UTF8.GetString(entry.Value.Span),
+                    $"a reader at node {leader.Number}, which nobody hears");
             }
         }
     }
@@ -92,7 +110,9 @@ internal sealed class WitnessPerformer(ClusterWorld world, SimScheduler schedule
         SegmentId id = new(began.Partition, began.Segment);
         SegmentMetadata segment = world.Oracle.Metadata.Newest.FindPartition(id.Partition)!.Last;
         SimNode? witness = segment.Replicas.Nodes.Where(node => node != segment.Leader.Node && node != began.Coordinator.Node)
-            .Select(node => world.Up.GetValueOrDefault((int)node.Value)).OfType<SimNode>().MaxBy(node => node.Data.Segments.Find(id)?.End.Value ?? 0);
+            .Select(node => world.Up.GetValueOrDefault((int)node.Value))
+            .OfType<SimNode>()
+            .MaxBy(node => node.Data.Segments.Find(id)?.End.Value ?? 0);
         if (witness is null)
         {
             return;

@@ -1,6 +1,8 @@
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>In which seeds a leader dies at the worst moment for whoever seals after it. Drawn from numbers of its own, as <see cref="MemberPlan"/>.</summary>
+/// <summary>
+/// In which seeds a leader dies at the worst moment for whoever seals after it. Drawn from numbers of its own, as <see cref="MemberPlan"/>.
+/// </summary>
 internal static class WitnessPlan
 {
     private const int WorldsPerMille = 100;
@@ -11,7 +13,17 @@ internal static class WitnessPlan
         SimRandom random = new((ulong)seed * 0xE7037ED1A0B428DB);
         Aim leader = new(AimKind.PartitionLeader, random.Below(2));
         return random.Chance(WorldsPerMille)
-            ? [new Fault(0, TimeSpan.FromMilliseconds(random.Below((int)lasts.TotalMilliseconds / 2)), random.Chance(600) ? FaultKind.LastWitness : FaultKind.LoneLeader, leader, leader, TimeSpan.FromMilliseconds(random.Between(150, 700)), random.Below(int.MaxValue))]
+            ?
+            [
+                new Fault(
+                    0,
+                    TimeSpan.FromMilliseconds(random.Below((int)lasts.TotalMilliseconds / 2)),
+                    random.Chance(600) ? FaultKind.LastWitness : FaultKind.LoneLeader,
+                    leader,
+                    leader,
+                    TimeSpan.FromMilliseconds(random.Between(150, 700)),
+                    random.Below(int.MaxValue)),
+            ]
             : [];
     }
 }

@@ -3,10 +3,11 @@ using Walrus.Consensus;
 namespace Walrus.Simulation.Raft;
 
 /// <summary>
-/// Clients that put, compare-and-set and read, each one thing at a time, and write down when they asked and what they were told. A client that waits
-/// too long gives up: what became of its operation stays unknown.
+/// Clients that put, compare-and-set and read, each one thing at a time, and write down when they asked and what they were told. A client
+/// that waits too long gives up: what became of its operation stays unknown.
 /// </summary>
-internal sealed class ClientFleet(WorldPlan plan, IReadOnlyList<NodeHost> hosts, Func<NodeHost, bool> isPaused, SimSchedule schedule, SimRandom random, SimTrace? trace)
+internal sealed class ClientFleet(
+    WorldPlan plan, IReadOnlyList<NodeHost> hosts, Func<NodeHost, bool> isPaused, SimSchedule schedule, SimRandom random, SimTrace? trace)
 {
     private const int PatienceMs = 400;
     private const int OperationsPerKeyMax = 120;
@@ -54,7 +55,10 @@ internal sealed class ClientFleet(WorldPlan plan, IReadOnlyList<NodeHost> hosts,
         schedule.After(random.Between(2, plan.ThinkMaxMs), new SimEvent(SimEventKind.Client, client));
     }
 
-    /// <summary>A node applied an entry: whoever proposed it there has its answer, and whoever proposed another one at its place knows that it is lost.</summary>
+    /// <summary>
+    /// A node applied an entry: whoever proposed it there has its answer, and whoever proposed another one at its place knows that it is
+    /// lost.
+    /// </summary>
     public void Applied(NodeHost host, LogEntry entry, int result)
     {
         if (_proposed.Remove((host.Id, entry.Index), out (Term Term, Operation Operation) proposed))

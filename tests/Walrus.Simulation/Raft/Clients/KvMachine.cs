@@ -3,7 +3,10 @@ using Walrus.Consensus;
 
 namespace Walrus.Simulation.Raft;
 
-/// <summary>The replicated machine of the simulation: a few keys, and a digest over everything that was ever applied, so that no two histories look alike.</summary>
+/// <summary>
+/// The replicated machine of the simulation: a few keys, and a digest over everything that was ever applied, so that no two histories look
+/// alike.
+/// </summary>
 internal sealed class KvMachine
 {
     /// <summary>Keys that clients use.</summary>

@@ -10,8 +10,9 @@ internal enum HistoryVerdict
 }
 
 /// <summary>
-/// Looks for one order of a key's operations that respects real time and explains every answer: the search of Wing and Gong (1993) with Lowe's memory
-/// of states that were already tried (2017). An operation without an answer may take effect at any time after it was asked, or never.
+/// Looks for one order of a key's operations that respects real time and explains every answer: the search of Wing and Gong (1993) with
+/// Lowe's memory of states that were already tried (2017). An operation without an answer may take effect at any time after it was asked,
+/// or never.
 /// </summary>
 internal sealed class LinearizabilityCheck
 {
@@ -37,7 +38,11 @@ internal sealed class LinearizabilityCheck
     /// <summary>Checks the operations of one key.</summary>
     public static HistoryVerdict Check(IEnumerable<Operation> operations)
     {
-        List<Operation> relevant = [.. operations.Where(operation => !operation.IsVoid && (operation.IsAnswered || operation.Command.Kind != KvKind.Get)).OrderBy(operation => operation.Invoked)];
+        List<Operation> relevant =
+        [
+            .. operations.Where(operation => !operation.IsVoid && (operation.IsAnswered || operation.Command.Kind != KvKind.Get))
+            .OrderBy(operation => operation.Invoked),
+        ];
         return relevant.Count > OperationsMax ? HistoryVerdict.TooComplex : new LinearizabilityCheck(relevant).Search();
     }
 

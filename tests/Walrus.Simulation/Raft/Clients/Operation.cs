@@ -28,5 +28,6 @@ internal sealed class Operation(int client, KvCommand command, long invoked)
 
     public void Void() => IsVoid = true;
 
-    public override string ToString() => $"client {client}: {command} [{invoked}..{(IsAnswered ? Returned : "?")}] -> {(IsAnswered ? Result : "?")}";
+    public override string ToString() =>
+        $"client {client}: {command} [{invoked}..{(IsAnswered ? Returned : "?")}] -> {(IsAnswered ? Result : "?")}";
 }

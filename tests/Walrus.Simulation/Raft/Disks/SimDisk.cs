@@ -4,8 +4,8 @@ using Walrus.Consensus;
 namespace Walrus.Simulation.Raft;
 
 /// <summary>
-/// A disk that keeps what was flushed, and of the rest, when its node crashes, only a beginning: whole writes, and of one write of entries perhaps some.
-/// It can fill up: then a write of entries may be done in part, and <see cref="DiskFullException"/> says so.
+/// A disk that keeps what was flushed, and of the rest, when its node crashes, only a beginning: whole writes, and of one write of entries
+/// perhaps some. It can fill up: then a write of entries may be done in part, and <see cref="DiskFullException"/> says so.
 /// </summary>
 internal sealed class SimDisk : ILogReader
 {
@@ -40,8 +40,8 @@ internal sealed class SimDisk : ILogReader
     public bool IsFilling => _room != int.MaxValue;
 
     /// <summary>
-    /// Another disk, which holds what can still be read of what was durable on this one: nothing, or the log up to some entry, and perhaps the term and the
-    /// vote. This one stays as it was: it is what the node's promises were made on.
+    /// Another disk, which holds what can still be read of what was durable on this one: nothing, or the log up to some entry, and perhaps
+    /// the term and the vote. This one stays as it was: it is what the node's promises were made on.
     /// </summary>
     public SimDisk Damaged(SimRandom random)
     {
@@ -97,7 +97,9 @@ internal sealed class SimDisk : ILogReader
         return count;
     }
 
-    /// <summary>Writes what <paramref name="ready"/> says; durable after the next <see cref="Flush"/>. Hard state and entries go in either order.</summary>
+    /// <summary>
+    /// Writes what <paramref name="ready"/> says; durable after the next <see cref="Flush"/>. Hard state and entries go in either order.
+    /// </summary>
     /// <exception cref="DiskFullException">A beginning of it is written at most.</exception>
     public void Write(Ready ready, bool hardStateFirst)
     {

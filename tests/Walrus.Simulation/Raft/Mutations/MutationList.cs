@@ -30,7 +30,8 @@ internal static class MutationList
         Of(new WrongRules.ReadsWithoutConfirmation()),
         Of(new WrongRules.ReadsWithAnOldConfirmation()),
         Of(new WrongRules.InstallsOldSnapshots()),
-        .. Enum.GetValues<HostFaults>().Where(fault => fault != HostFaults.None).Select(fault => new Mutation(fault.ToString(), SafetyRules.Standard, fault)),
+        .. Enum.GetValues<HostFaults>().Where(fault => fault != HostFaults.None)
+        .Select(fault => new Mutation(fault.ToString(), SafetyRules.Standard, fault)),
     ];
 
     private static Mutation Of(SafetyRules rules) => new(rules.GetType().Name, rules, HostFaults.None);

@@ -2,7 +2,9 @@ using Walrus.Consensus;
 
 namespace Walrus.Simulation.Raft;
 
-/// <summary>Links that lose, delay, duplicate and reorder, and that can be cut in one or both directions. Everything ends when it is healed.</summary>
+/// <summary>
+/// Links that lose, delay, duplicate and reorder, and that can be cut in one or both directions. Everything ends when it is healed.
+/// </summary>
 internal sealed class SimNetwork(WorldPlan plan, int nodesMax, SimSchedule schedule, SimRandom random)
 {
     private readonly bool[,] _isCut = new bool[nodesMax + 1, nodesMax + 1];
@@ -29,7 +31,9 @@ internal sealed class SimNetwork(WorldPlan plan, int nodesMax, SimSchedule sched
     /// <summary>True while nothing gets from the one to the other.</summary>
     public bool IsCut(NodeId from, NodeId to) => _isCut[from.Value, to.Value];
 
-    /// <summary>Cuts random nodes off from the rest; with <paramref name="oneWay"/> only what they send, or only what they receive.</summary>
+    /// <summary>
+    /// Cuts random nodes off from the rest; with <paramref name="oneWay"/> only what they send, or only what they receive.
+    /// </summary>
     public void Partition(bool oneWay)
     {
         bool cutsSending = random.Chance(500);

@@ -12,7 +12,8 @@ internal sealed record HostSettings(
     SafetyOracle Oracle);
 
 /// <summary>
-/// One node: the real core, a simulated disk and the key/value machine. Performs a Ready in separate steps, so that a crash can come between any two.
+/// One node: the real core, a simulated disk and the key/value machine. Performs a Ready in separate steps, so that a crash can come
+/// between any two.
 /// </summary>
 internal sealed class NodeHost(HostSettings settings, ElectionJitter jitter)
 {
@@ -27,7 +28,10 @@ internal sealed class NodeHost(HostSettings settings, ElectionJitter jitter)
 
     public SimDisk Disk => _otherDisk ?? _firstDisk;
 
-    /// <summary>What the node's promises were made on; what another disk holds, into which this one was damaged or for which it was replaced, counts for nothing.</summary>
+    /// <summary>
+    /// What the node's promises were made on; what another disk holds, into which this one was damaged or for which it was replaced, counts
+    /// for nothing.
+    /// </summary>
     public DiskState Promised => _firstDisk.Durable;
 
     /// <summary>True when the disk is not the one that the node's promises were made on.</summary>
@@ -110,7 +114,10 @@ internal sealed class NodeHost(HostSettings settings, ElectionJitter jitter)
             // The mistake: nobody is told.
         }
 
-        if (settings.Faults.HasFlag(HostFaults.AdvancesBeforeFlush) && _ready.Install is null && _ready.Committed.Count == 0 && _ready.Messages.Count == 0)
+        if (settings.Faults.HasFlag(HostFaults.AdvancesBeforeFlush)
+            && _ready.Install is null
+            && _ready.Committed.Count == 0
+            && _ready.Messages.Count == 0)
         {
             Core.Advance();
             _ready = null;

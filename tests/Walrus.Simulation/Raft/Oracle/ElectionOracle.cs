@@ -28,7 +28,8 @@ internal sealed class ElectionOracle
 
         _terms[core.Id] = core.Term;
 
-        // A lone voter leads at once, and nobody hears of it before its vote for itself is durable; when that fails, there was no such leader.
+        // A lone voter leads at once, and nobody hears of it before its vote for itself is durable; when that fails, there was no such
+        // leader.
         bool isLeader = core.Role == Role.Leader && host.Disk.Durable.HardState.Term >= core.Term;
         if (!isLeader)
         {
@@ -60,7 +61,9 @@ internal sealed class ElectionOracle
             VoteRequest { IsPreVote: false } request => (request.From, request.From),
             _ => null,
         };
-        if (vote is { } given && !_votes.TryAdd((given.Voter, message.Term), given.Candidate) && _votes[(given.Voter, message.Term)] != given.Candidate)
+        if (vote is { } given
+            && !_votes.TryAdd((given.Voter, message.Term), given.Candidate)
+            && _votes[(given.Voter, message.Term)] != given.Candidate)
         {
             throw new SafetyViolationException(
                 "One vote per term",

@@ -33,8 +33,8 @@ internal sealed class LogOracle
     public void Started(NodeHost host) => _known.Remove(host.Id);
 
     /// <summary>
-    /// Log Matching: one entry per index and term, and one entry before it. Entries are known from when they are first sent: what a lone voter wrote
-    /// and lost in a crash, nobody has seen.
+    /// Log Matching: one entry per index and term, and one entry before it. Entries are known from when they are first sent: what a lone
+    /// voter wrote and lost in a crash, nobody has seen.
     /// </summary>
     public void Sending(AppendRequest request)
     {
@@ -81,14 +81,16 @@ internal sealed class LogOracle
 
             if (committedIn < leader.Term && !leader.Log.Holds(position))
             {
-                throw new SafetyViolationException("Leader Completeness", $"node {leader.Id} leads term {leader.Term} without {position} of term {committedIn}");
+                throw new SafetyViolationException(
+                    "Leader Completeness", $"node {leader.Id} leads term {leader.Term} without {position} of term {committedIn}");
             }
         }
     }
 
     /// <summary>
-    /// What a node knows to be committed is what everybody else knows, is durable on a majority, ends with an entry of the term in which it was
-    /// committed, and is never less than before. What a node acknowledged and lost afterwards counts as it would if the node had crashed for good.
+    /// What a node knows to be committed is what everybody else knows, is durable on a majority, ends with an entry of the term in which it
+    /// was committed, and is never less than before. What a node acknowledged and lost afterwards counts as it would if the node had
+    /// crashed for good.
     /// </summary>
     public void Observe(NodeHost host, List<NodeHost> all)
     {
@@ -111,13 +113,15 @@ internal sealed class LogOracle
             }
             else if (_committed[(int)index.Value - 1].Position != position)
             {
-                throw new SafetyViolationException("State Machine Safety", $"node {core.Id} commits {position} where {_committed[(int)index.Value - 1].Position} was");
+                throw new SafetyViolationException(
+                    "State Machine Safety", $"node {core.Id} commits {position} where {_committed[(int)index.Value - 1].Position} was");
             }
         }
 
         if (Committed > known && _committed[^1].Position.Term != core.Term)
         {
-            throw new SafetyViolationException("Commit rule (5.4.2)", $"node {core.Id} commits {_committed[^1].Position} by counting in term {core.Term}");
+            throw new SafetyViolationException(
+                "Commit rule (5.4.2)", $"node {core.Id} commits {_committed[^1].Position} by counting in term {core.Term}");
         }
 
         _known[core.Id] = core.Committed;
@@ -128,7 +132,8 @@ internal sealed class LogOracle
     {
         if (entry.Index > host.Core.Committed || _committed[(int)entry.Index.Value - 1].Position != entry.Position)
         {
-            throw new SafetyViolationException("State Machine Safety", $"node {host.Id} applies {entry} with {host.Core.Committed} committed");
+            throw new SafetyViolationException(
+                "State Machine Safety", $"node {host.Id} applies {entry} with {host.Core.Committed} committed");
         }
 
         if (entry.Index.Value > _digests.Count)
@@ -153,7 +158,8 @@ internal sealed class LogOracle
 
         if (!snapshot.Members.Equals(_committed[(int)index.Value - 1].Members))
         {
-            throw new SafetyViolationException("Snapshots", $"{snapshot} of node {host.Id} should have {_committed[(int)index.Value - 1].Members}");
+            throw new SafetyViolationException(
+                "Snapshots", $"{snapshot} of node {host.Id} should have {_committed[(int)index.Value - 1].Members}");
         }
     }
 

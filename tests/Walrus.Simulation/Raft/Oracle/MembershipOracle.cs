@@ -3,8 +3,8 @@ using Walrus.Consensus;
 namespace Walrus.Simulation.Raft;
 
 /// <summary>
-/// Memberships change by one voter at a time, each only when the one before is committed and its leader has committed in its term (thesis 4.1 and its
-/// erratum); and the one in force is the newest in the log.
+/// Memberships change by one voter at a time, each only when the one before is committed and its leader has committed in its term (thesis
+/// 4.1 and its erratum); and the one in force is the newest in the log.
 /// </summary>
 internal sealed class MembershipOracle(LogOracle log)
 {

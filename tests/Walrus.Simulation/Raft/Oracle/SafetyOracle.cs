@@ -3,8 +3,9 @@ using Walrus.Consensus;
 namespace Walrus.Simulation.Raft;
 
 /// <summary>
-/// Sees everything that happens in one cluster and throws as soon as something must not have happened. The properties are those of figure 3 of the
-/// Raft paper, and what they rest on: durable votes, durable majorities, memberships one step apart, snapshots that say what the log said.
+/// Sees everything that happens in one cluster and throws as soon as something must not have happened. The properties are those of figure 3
+/// of the Raft paper, and what they rest on: durable votes, durable majorities, memberships one step apart, snapshots that say what the log
+/// said.
 /// </summary>
 internal sealed class SafetyOracle
 {
@@ -83,17 +84,23 @@ internal sealed class SafetyOracle
     /// <summary>A node has installed a leader's snapshot.</summary>
     public void Installed(NodeHost host, Snapshot snapshot) => _log.CheckSnapshot(host, snapshot);
 
-    /// <summary>What a follower acknowledges is durable there, and is what its leader has. (Of an earlier term nothing can be said: it may be truncated.)</summary>
+    /// <summary>
+    /// What a follower acknowledges is durable there, and is what its leader has. (Of an earlier term nothing can be said: it may be
+    /// truncated.)
+    /// </summary>
     private void CheckAcknowledgement(NodeHost host, AppendReply reply)
     {
         DiskState disk = host.Disk.Durable;
-        NodeHost? leader = _hosts.Find(other => other.Id == reply.To && other.IsUp && other.Core.Role == Role.Leader && other.Core.Term == reply.Term);
+        NodeHost? leader =
+            _hosts.Find(other => other.Id == reply.To && other.IsUp && other.Core.Role == Role.Leader && other.Core.Term == reply.Term);
         bool isDurable = reply.Index <= disk.Last;
         bool isLeaders = leader is null || reply.Index <= disk.Base.Index || !isDurable
             || reply.Index <= leader.Core.Log.Base.Index || leader.Core.Log.Holds(disk.At(reply.Index).Position);
         if (!isDurable || !isLeaders)
         {
-            throw new SafetyViolationException("Acknowledgements", $"node {host.Id} acknowledges {reply.Index} of {disk.Last}, {(isDurable ? "which its leader has not" : "not durable")}");
+            throw new SafetyViolationException(
+                "Acknowledgements",
+                $"node {host.Id} acknowledges {reply.Index} of {disk.Last}, {(isDurable ? "which its leader has not" : "not durable")}");
         }
     }
 }

@@ -3,7 +3,8 @@ using Walrus.Consensus;
 namespace Walrus.Simulation.Raft;
 
 /// <summary>Fills disks up and takes them away, now and then, in the seeds whose <see cref="DiskPlan"/> says so.</summary>
-internal sealed class DiskNemesis(DriverParts parts, Machines machines, Operator theOperator, DiskPlan plan, SimRandom random, HostFaults faults)
+internal sealed class DiskNemesis(
+    DriverParts parts, Machines machines, Operator theOperator, DiskPlan plan, SimRandom random, HostFaults faults)
 {
     private int _losses;
     private bool _isStopped;
@@ -56,7 +57,8 @@ internal sealed class DiskNemesis(DriverParts parts, Machines machines, Operator
     }
 
     /// <summary>
-    /// The worst moment: another still believes it leads an earlier term, and who voted for the new leader forgets it and is left alone with the old one.
+    /// The worst moment: another still believes it leads an earlier term, and who voted for the new leader forgets it and is left alone
+    /// with the old one.
     /// </summary>
     public void SeeNewLeader(NodeDriver leader)
     {
@@ -66,9 +68,14 @@ internal sealed class DiskNemesis(DriverParts parts, Machines machines, Operator
         }
 
         RaftNode core = leader.Host.Core;
-        NodeDriver? old = machines.Drivers.FirstOrDefault(driver => driver.Host.IsUp && driver.Host.Core.Role == Role.Leader && driver.Host.Core.Term < core.Term);
+        NodeDriver? old = machines.Drivers.FirstOrDefault(driver =>
+            driver.Host.IsUp && driver.Host.Core.Role == Role.Leader && driver.Host.Core.Term < core.Term);
         NodeDriver? voter = machines.Drivers.FirstOrDefault(driver =>
-            driver != old && driver != leader && driver.Host.Disk.Durable.HardState is { } hard && hard.Term == core.Term && hard.Vote == core.Id);
+            driver != old
+                && driver != leader
+                && driver.Host.Disk.Durable.HardState is { } hard
+                && hard.Term == core.Term
+                && hard.Vote == core.Id);
         if (old is not null && voter is not null)
         {
             parts.Trace?.Note($"nodes {old.Host.Id} and {voter.Host.Id} are left alone");

@@ -1,8 +1,8 @@
 namespace Walrus.Simulation.Raft;
 
 /// <summary>
-/// What befalls a seed's disks beside lost writes and failed flushes. Drawn from numbers of its own: a seed that gets nothing of it has the same story as
-/// before there was such a plan.
+/// What befalls a seed's disks beside lost writes and failed flushes. Drawn from numbers of its own: a seed that gets nothing of it has the
+/// same story as before there was such a plan.
 /// </summary>
 /// <param name="ActMs">The mean time between two acts.</param>
 /// <param name="FillsUp">Whether disks fill up.</param>

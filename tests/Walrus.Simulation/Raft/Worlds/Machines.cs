@@ -2,7 +2,10 @@ using Walrus.Consensus;
 
 namespace Walrus.Simulation.Raft;
 
-/// <summary>Every node of a world, by id from 1 on without gaps: those that were there from the beginning, and those that took the places of lost ones.</summary>
+/// <summary>
+/// Every node of a world, by id from 1 on without gaps: those that were there from the beginning, and those that took the places of lost
+/// ones.
+/// </summary>
 internal sealed class Machines
 {
     private readonly WorldPlan _plan;

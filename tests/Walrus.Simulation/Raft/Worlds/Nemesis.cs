@@ -9,7 +9,8 @@ internal sealed class Nemesis(DriverParts parts, Machines machines)
     private bool _isStopped;
 
     /// <summary>Any change of any of <paramref name="nodes"/>, sensible or not.</summary>
-    public static MembershipChange DrawChange(int nodes, SimRandom random) => new(random.Pick(Changes), new NodeId(random.Between(1, nodes)));
+    public static MembershipChange DrawChange(int nodes, SimRandom random) =>
+        new(random.Pick(Changes), new NodeId(random.Between(1, nodes)));
 
     public void Start() => parts.Schedule.After(parts.Random.Below(2 * parts.Plan.NemesisMs), new SimEvent(SimEventKind.Nemesis));
 

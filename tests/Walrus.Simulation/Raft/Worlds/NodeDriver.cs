@@ -13,7 +13,9 @@ internal sealed record DriverParts(
     Survivors Survivors,
     SimTrace? Trace);
 
-/// <summary>Lets one node live in the world: ticks, messages, flushes that take time or fail, crashes between any two steps, pauses.</summary>
+/// <summary>
+/// Lets one node live in the world: ticks, messages, flushes that take time or fail, crashes between any two steps, pauses.
+/// </summary>
 internal sealed class NodeDriver(NodeHost host, DriverParts parts)
 {
     /// <summary>The longest time between a crash and the next start.</summary>
@@ -70,7 +72,9 @@ internal sealed class NodeDriver(NodeHost host, DriverParts parts)
         Stop();
         SimDisk left = host.Disk.Damaged(random);
         HardState hard = left.Written.HardState;
-        Note($"finds its log of {host.Disk.Base.Index}..{host.Disk.Last} damaged: {left.Base.Index}..{left.Last} is left, {(hard == default ? "neither term nor vote" : "term and vote too")}");
+        Note(
+            $"finds its log of {host.Disk.Base.Index}..{host.Disk.Last} damaged: {left.Base.Index}..{left.Last} is left, "
+                + $"{(hard == default ? "neither term nor vote" : "term and vote too")}");
         host.ChangeDisk(left, mayVote);
         StartLater(downMaxMs);
     }
@@ -85,7 +89,8 @@ internal sealed class NodeDriver(NodeHost host, DriverParts parts)
     }
 
     /// <summary>A node that is down starts in a while.</summary>
-    public void StartLater(int downMaxMs = DownMaxMs) => parts.Schedule.After(parts.Random.Between(5, downMaxMs), new SimEvent(SimEventKind.Restart, Target, host.Incarnation));
+    public void StartLater(int downMaxMs = DownMaxMs) =>
+        parts.Schedule.After(parts.Random.Between(5, downMaxMs), new SimEvent(SimEventKind.Restart, Target, host.Incarnation));
 
     /// <summary>The disk has room for so much and no more.</summary>
     public void FillDisk(int room)
@@ -158,8 +163,8 @@ internal sealed class NodeDriver(NodeHost host, DriverParts parts)
     }
 
     /// <summary>
-    /// What the owner does on a full disk: nothing of what could not be written is sent, and it stops with that cause. Later it starts again from what the
-    /// disk holds, if there is room.
+    /// What the owner does on a full disk: nothing of what could not be written is sent, and it stops with that cause. Later it starts
+    /// again from what the disk holds, if there is room.
     /// </summary>
     private void StopFull(DiskFullException full)
     {
@@ -212,7 +217,8 @@ internal sealed class NodeDriver(NodeHost host, DriverParts parts)
 
             if (host.HasReady && host.MustFlush)
             {
-                parts.Schedule.After(parts.Random.Between(0, parts.Plan.FlushMaxMs), new SimEvent(SimEventKind.Flushed, Target, host.Incarnation));
+                parts.Schedule.After(
+                    parts.Random.Between(0, parts.Plan.FlushMaxMs), new SimEvent(SimEventKind.Flushed, Target, host.Incarnation));
                 return;
             }
 

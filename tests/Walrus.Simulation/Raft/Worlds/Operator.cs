@@ -3,9 +3,9 @@ using Walrus.Consensus;
 namespace Walrus.Simulation.Raft;
 
 /// <summary>
-/// Whoever looks after the cluster: puts a new node, under an id that was never used, in the place of each that lost what it promised (decision 0005,
-/// point 6). Looks every now and then at what a leader says is committed, does the next step, and the same step again when it came to nothing: leaders
-/// change in between, and some only believe they lead.
+/// Whoever looks after the cluster: puts a new node, under an id that was never used, in the place of each that lost what it promised
+/// (decision 0005, point 6). Looks every now and then at what a leader says is committed, does the next step, and the same step again when
+/// it came to nothing: leaders change in between, and some only believe they lead.
 /// </summary>
 internal sealed class Operator(DriverParts parts, Machines machines, DiskPlan plan)
 {
@@ -52,8 +52,8 @@ internal sealed class Operator(DriverParts parts, Machines machines, DiskPlan pl
     private void LookLater() => parts.Schedule.After(parts.Random.Between(10, 80), new SimEvent(SimEventKind.Operator));
 
     /// <summary>
-    /// The next step of one replacement; true when there is none. A node that runs on a damaged disk makes room for the new one first: it is the same
-    /// machine.
+    /// The next step of one replacement; true when there is none. A node that runs on a damaged disk makes room for the new one first: it
+    /// is the same machine.
     /// </summary>
     private bool TakesNoStep(NodeDriver leader, Replacement replacement)
     {
@@ -101,7 +101,8 @@ internal sealed class Operator(DriverParts parts, Machines machines, DiskPlan pl
         }
 
         RaftNode core = leader.Host.Core;
-        bool isCaughtUp = core.ProgressOf(node) is { State: ProgressState.Replicate } progress && core.Last.Index - progress.Matched <= LagMax;
+        bool isCaughtUp =
+            core.ProgressOf(node) is { State: ProgressState.Replicate } progress && core.Last.Index - progress.Matched <= LagMax;
         return isCaughtUp && Ask(leader, MembershipChangeKind.Promote, node);
     }
 

@@ -3,14 +3,16 @@ using Walrus.Consensus;
 namespace Walrus.Simulation.Raft;
 
 /// <summary>
-/// One cluster in one seed's world: a schedule of events, a network, disks and clocks that all follow the seed, and nothing that does not. First
-/// faults, in which everything must stay safe; then everything is healed, and the cluster must get on with its work.
+/// One cluster in one seed's world: a schedule of events, a network, disks and clocks that all follow the seed, and nothing that does not.
+/// First faults, in which everything must stay safe; then everything is healed, and the cluster must get on with its work.
 /// </summary>
 internal sealed class RaftWorld
 {
     private const int HealMs = 8_000;
 
-    /// <summary>A new node catches up from nothing, in some worlds one entry and one flush after the other, and the next one only after it.</summary>
+    /// <summary>
+    /// A new node catches up from nothing, in some worlds one entry and one flush after the other, and the next one only after it.
+    /// </summary>
     private const int HealMsPerLoss = 15_000;
 
     private const int ProgressCheckMs = 50;
@@ -97,7 +99,8 @@ internal sealed class RaftWorld
 
         if (!hasProgressed)
         {
-            throw new SafetyViolationException("Progress", $"nothing wrong any more for {healMs} ms, but: {string.Join("; ", _machines.Hosts.Select(Describe))}");
+            throw new SafetyViolationException(
+                "Progress", $"nothing wrong any more for {healMs} ms, but: {string.Join("; ", _machines.Hosts.Select(Describe))}");
         }
 
         UnclearHistories = _clients.CheckHistories();
@@ -106,7 +109,9 @@ internal sealed class RaftWorld
     private bool IsPaused(NodeHost host) => _machines.Drivers[(int)host.Id.Value - 1].IsPaused;
 
     private static string Describe(NodeHost host) =>
-        host.IsUp ? $"{host.Id} {host.Core.Role} t{host.Core.Term} {host.Core.Committed}/{host.Core.Last} {host.Core.Members}" : $"{host.Id} down";
+        host.IsUp
+            ? $"{host.Id} {host.Core.Role} t{host.Core.Term} {host.Core.Committed}/{host.Core.Last} {host.Core.Members}"
+            : $"{host.Id} down";
 
     private void Happen(SimEvent what)
     {
@@ -159,8 +164,8 @@ internal sealed class RaftWorld
     }
 
     /// <summary>
-    /// True when a leader committed something proposed after the faults, every member has applied all that is committed, and who lost its disk has been
-    /// replaced by a new voter.
+    /// True when a leader committed something proposed after the faults, every member has applied all that is committed, and who lost its
+    /// disk has been replaced by a new voter.
     /// </summary>
     private bool HasProgressed()
     {
@@ -171,6 +176,7 @@ internal sealed class RaftWorld
         }
 
         return leader.Core.Last.Index == leader.Core.Committed && _operator.IsDone(leader.Core) && _machines.Hosts.All(host =>
-            !leader.Core.Members.Contains(host.Id) || (host.IsUp && host.Machine.Applied == leader.Machine.Applied && host.Core.Leader == leader.Id));
+            !leader.Core.Members.Contains(host.Id)
+                || (host.IsUp && host.Machine.Applied == leader.Machine.Applied && host.Core.Leader == leader.Id));
     }
 }

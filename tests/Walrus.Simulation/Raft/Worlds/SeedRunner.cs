@@ -8,7 +8,9 @@ namespace Walrus.Simulation.Raft;
 /// <param name="UnclearHistories">Keys whose history was too complex to be judged.</param>
 internal sealed record SeedResult(int Seed, Exception? Failure, int Events, long Commits, int UnclearHistories);
 
-/// <summary>Runs seeds. Every exception is a finding: a violated property, a broken invariant of the core, or a mistake of the simulator.</summary>
+/// <summary>
+/// Runs seeds. Every exception is a finding: a violated property, a broken invariant of the core, or a mistake of the simulator.
+/// </summary>
 internal static class SeedRunner
 {
     public static SeedResult Run(int seed, Mutation mutation)

@@ -2,7 +2,9 @@ using Walrus.Consensus;
 
 namespace Walrus.Simulation.Raft;
 
-/// <summary>Writes down what happens, one line each. Only runs that failed are run again with a trace, so its cost does not matter.</summary>
+/// <summary>
+/// Writes down what happens, one line each. Only runs that failed are run again with a trace, so its cost does not matter.
+/// </summary>
 internal sealed class SimTrace(SimSchedule schedule)
 {
     private readonly Queue<string> _lines = new();

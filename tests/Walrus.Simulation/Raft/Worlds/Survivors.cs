@@ -3,11 +3,11 @@ using Walrus.Consensus;
 namespace Walrus.Simulation.Raft;
 
 /// <summary>
-/// Which nodes still remember what they promised, and whether they are enough. Safety needs no bound: who lost its disk never speaks again, as if it had
-/// crashed for good, and Raft stays safe whoever crashes. Getting on needs one: whatever membership may be in force, most of its voters must still have
-/// their disks. Such a majority shares a node with every majority that ever elected or committed under that membership, so the newest vote and the last
-/// committed entry are remembered by one of them, and they can elect who holds that entry and remove who is lost. With fewer, what is committed may be
-/// gone, and no algorithm gets it back.
+/// Which nodes still remember what they promised, and whether they are enough. Safety needs no bound: who lost its disk never speaks again,
+/// as if it had crashed for good, and Raft stays safe whoever crashes. Getting on needs one: whatever membership may be in force, most of
+/// its voters must still have their disks. Such a majority shares a node with every majority that ever elected or committed under that
+/// membership, so the newest vote and the last committed entry are remembered by one of them, and they can elect who holds that entry and
+/// remove who is lost. With fewer, what is committed may be gone, and no algorithm gets it back.
 /// </summary>
 internal sealed class Survivors(SafetyOracle oracle, MemberSet founders)
 {
@@ -28,12 +28,13 @@ internal sealed class Survivors(SafetyOracle oracle, MemberSet founders)
     }
 
     /// <summary>
-    /// Proposes a change to a leader, unless nobody in his senses would: it would give a part to a lost node, or leave too few who remember. Returns what
-    /// came of it, for the story.
+    /// Proposes a change to a leader, unless nobody in his senses would: it would give a part to a lost node, or leave too few who
+    /// remember. Returns what came of it, for the story.
     /// </summary>
     public string Propose(RaftNode leader, MembershipChange change)
     {
-        bool givesPartToLost = _lost.Contains(change.Node) && change.Kind is (MembershipChangeKind.AddLearner or MembershipChangeKind.Promote);
+        bool givesPartToLost =
+            _lost.Contains(change.Node) && change.Kind is (MembershipChangeKind.AddLearner or MembershipChangeKind.Promote);
         if (givesPartToLost || (change.ApplyTo(leader.Members) is { } after && !AreEnough(after, without: NodeId.None)))
         {
             return "not proposed, for what is lost";
@@ -48,7 +49,10 @@ internal sealed class Survivors(SafetyOracle oracle, MemberSet founders)
         return result.Outcome.ToString();
     }
 
-    /// <summary>The newest committed membership, and all that were proposed behind what is committed, wherever they are now: on disks, in memory or on their way.</summary>
+    /// <summary>
+    /// The newest committed membership, and all that were proposed behind what is committed, wherever they are now: on disks, in memory or
+    /// on their way.
+    /// </summary>
     private IEnumerable<MemberSet> MayBeInForce() =>
         _proposed.Where(item => item.Index > oracle.Committed).Select(item => item.Members).Append(oracle.CommittedMembers ?? founders);
 

@@ -1,6 +1,8 @@
 namespace Walrus.Simulation.Raft;
 
-/// <summary>What one seed does to its cluster: drawn from the seed, so that calm and wild runs, small and large clusters all come up.</summary>
+/// <summary>
+/// What one seed does to its cluster: drawn from the seed, so that calm and wild runs, small and large clusters all come up.
+/// </summary>
 /// <param name="Nodes">Nodes that exist, 3 to 7.</param>
 /// <param name="Voters">Of them, the founding voters; the others wait to be added.</param>
 /// <param name="FaultMs">How long faults go on, in simulated milliseconds.</param>
@@ -10,7 +12,9 @@ namespace Walrus.Simulation.Raft;
 /// <param name="FlushMaxMs">The longest flush.</param>
 /// <param name="FlushFailsPerMille">Flushes that fail, which ends the node's life.</param>
 /// <param name="CrashPerMille">Crashes at a node's every step: between writing, flushing, sending and applying.</param>
-/// <param name="NemesisMs">The mean time between two acts of the nemesis: crashes, partitions, pauses, membership changes, transfers.</param>
+/// <param name="NemesisMs">
+/// The mean time between two acts of the nemesis: crashes, partitions, pauses, membership changes, transfers.
+/// </param>
 /// <param name="SnapshotEvery">Entries between two snapshots; 0 for none.</param>
 /// <param name="ChangesMembership">Whether the membership changes under fire.</param>
 /// <param name="DamagePerMille">Received snapshots whose bytes are damaged.</param>

@@ -58,7 +58,11 @@ public sealed class AppendAndReadTests
             [
                 new(TestLog.Bytes("plain")),
                 new(TestLog.Bytes("keyed")) { Key = TestLog.Bytes("k"), Timestamp = new EntryTimestamp(12) },
-                new(ReadOnlyMemory<byte>.Empty) { Key = ReadOnlyMemory<byte>.Empty, Headers = [new EntryHeader("a", TestLog.Bytes("1")), new EntryHeader("a", null)] },
+                new(ReadOnlyMemory<byte>.Empty)
+                {
+                    Key = ReadOnlyMemory<byte>.Empty,
+                    Headers = [new EntryHeader("a", TestLog.Bytes("1")), new EntryHeader("a", null)],
+                },
             ];
             AppendResult result = await log.AppendAsync(entries).Soon();
             (result.First.Value, result.Count).ShouldBe((0L, 3));
@@ -263,7 +267,8 @@ public sealed class AppendAndReadTests
         }
 
         await Should.ThrowAsync<ArgumentOutOfRangeException>(async () => await engine.CreateTopicAsync(new TopicName("x"), 0));
-        await Should.ThrowAsync<ArgumentOutOfRangeException>(async () => await engine.CreateTopicAsync(new TopicName("x"), Limits.TopicPartitionsMax + 1));
+        await Should.ThrowAsync<ArgumentOutOfRangeException>(async () =>
+            await engine.CreateTopicAsync(new TopicName("x"), Limits.TopicPartitionsMax + 1));
         await Should.ThrowAsync<ArgumentException>(async () => await engine.CreateTopicAsync(default));
     }
 

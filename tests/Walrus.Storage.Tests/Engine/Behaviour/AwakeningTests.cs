@@ -3,7 +3,9 @@ using Walrus.Testing.Disks;
 
 namespace Walrus.Storage.Tests.Engine.Behaviour;
 
-/// <summary>Callers whose appends became durable together go back to their own code together, and none of them can hold up another.</summary>
+/// <summary>
+/// Callers whose appends became durable together go back to their own code together, and none of them can hold up another.
+/// </summary>
 public sealed class AwakeningTests
 {
     private const int Callers = 20;

@@ -8,7 +8,8 @@ public sealed class CheckpointRoomTests
     [Fact]
     public async Task Append_MorePacksThanTheCheckpointCanName_FailsWithTheReasonAndLargerFilesHelp()
     {
-        using TestStore store = new(PlaceKind.Simulated) { FileBytes = Limits.JournalFileBytesMin, FilesMax = 2, Fsync = FsyncSchedule.NoFsync };
+        using TestStore store =
+            new(PlaceKind.Simulated) { FileBytes = Limits.JournalFileBytesMin, FilesMax = 2, Fsync = FsyncSchedule.NoFsync };
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         int count = 0;
         StorageException? refused = null;

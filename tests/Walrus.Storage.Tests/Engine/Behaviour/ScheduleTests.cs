@@ -74,7 +74,8 @@ public sealed class ScheduleTests
                 least = Math.Min(least, GC.GetAllocatedBytesForCurrentThread() - before);
             }
 
-            // Windows in which the index of batches doubles, or in which the committer's own thread takes its turn, allocate; others nothing.
+            // Windows in which the index of batches doubles, or in which the committer's own thread takes its turn, allocate; others
+            // nothing.
             least.ShouldBe(0);
         }
     }

@@ -91,7 +91,9 @@ public sealed class TailTests
         topic.Partitions[0].Statistics.Bytes.ShouldBeInRange(120 * 1000, 120 * 1200);
         topic.Partitions[1].Statistics.ShouldBe(default);
         // What is being packed would change size between two looks.
-        await TendedStore.UntilAsync(() => topic.Partitions.SelectMany(log => log.Index.Layout.Journaled).Select(run => run.File).Distinct().Count() == 1, "the full files are packed");
+        await TendedStore.UntilAsync(
+            () => topic.Partitions.SelectMany(log => log.Index.Layout.Journaled).Select(run => run.File).Distinct().Count() == 1,
+            "the full files are packed");
         LogStatistics open = topic.Statistics;
         open.Entries.ShouldBe(122);
         open.ShouldBe(topic.Partitions[0].Statistics + topic.Partitions[2].Statistics);
@@ -112,7 +114,8 @@ public sealed class TailTests
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await using (engine)
         {
-            (await log.AppendAsync([.. Enumerable.Range(0, 2_000).Select(i => new NewEntry(TestLog.Value(i, 500)))]).Soon()).Count.ShouldBe(2_000);
+            (await log.AppendAsync([.. Enumerable.Range(0, 2_000).Select(i => new NewEntry(TestLog.Value(i, 500)))]).Soon())
+                .Count.ShouldBe(2_000);
             log.Append([.. Enumerable.Range(2_000, 100_000).Select(i => new NewEntry(TestLog.Value(i, 16)))]).First.Value.ShouldBe(2_000);
             using TestStore killed = store.AfterKill();
             (LogEngine again, PartitionLog reopened) = await killed.OpenLogAsync();

@@ -7,7 +7,9 @@ using Walrus.Testing.Disks;
 
 namespace Walrus.Storage.Tests.Engine.Corruption;
 
-/// <summary>Damage to what was acknowledged is refused with a place, or was to bytes that nothing needs. Never wrong data, never less of it.</summary>
+/// <summary>
+/// Damage to what was acknowledged is refused with a place, or was to bytes that nothing needs. Never wrong data, never less of it.
+/// </summary>
 public sealed class CorruptionTests
 {
     [Theory]
@@ -45,10 +47,23 @@ public sealed class CorruptionTests
     public async Task Truncation_AnyLength_IsRefusedOrHarmless(bool isPacked)
     {
         DamagedStore store = await DamagedStore.MakeAsync(isPacked);
-        foreach (string path in store.Files.Where(path => !path.EndsWith(JournalFileName.UnfinishedSuffix, StringComparison.Ordinal))) // The spare file holds nothing.
+        // The spare file holds nothing.
+        foreach (string path in store.Files.Where(path => !path.EndsWith(JournalFileName.UnfinishedSuffix, StringComparison.Ordinal)))
         {
             byte[] bytes = store.Bytes(path);
-            int[] lengths = [0, 1, 31, 4095, 4096, 4097, 4200, 8192, .. Enumerable.Range(1, 12).Select(i => bytes.Length - (i * i * i)), bytes.Length - 4096];
+            int[] lengths =
+            [
+                0,
+                1,
+                31,
+                4095,
+                4096,
+                4097,
+                4200,
+                8192,
+                .. Enumerable.Range(1, 12).Select(i => bytes.Length - (i * i * i)),
+                bytes.Length - 4096,
+            ];
             foreach (int length in lengths.Where(length => length >= 0 && length < bytes.Length))
             {
                 SimFileSystem disk = store.Copy();
@@ -73,7 +88,10 @@ public sealed class CorruptionTests
         }
     }
 
-    /// <summary>A header that reads as zeroes is one of a file that was never used, unless there are records behind it: else a store with one file would begin anew.</summary>
+    /// <summary>
+    /// A header that reads as zeroes is one of a file that was never used, unless there are records behind it: else a store with one file
+    /// would begin anew.
+    /// </summary>
     [Fact]
     public async Task Zeroes_InPlaceOfTheOnlyHeader_AreRefused()
     {
@@ -126,7 +144,8 @@ public sealed class CorruptionTests
         byte[] bytes = new byte[64 * 1024];
         int at = -1;
 
-        // One tick flushes the entries, the committer writes the mark in its turn, and a later tick brings the mark from the stage into the file.
+        // One tick flushes the entries, the committer writes the mark in its turn, and a later tick brings the mark from the stage into the
+        // file.
         await TendedStore.UntilAsync(
             () =>
             {

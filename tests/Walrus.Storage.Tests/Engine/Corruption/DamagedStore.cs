@@ -25,7 +25,9 @@ internal sealed class DamagedStore
     /// <summary>What the disk holds; each damage is done to a copy.</summary>
     public IReadOnlyList<string> Files => [.. List("journal"), .. List("packs")];
 
-    /// <summary>Made by one engine that was killed in the end (all is in the journal), or closed first (all is in packs but for the last few).</summary>
+    /// <summary>
+    /// Made by one engine that was killed in the end (all is in the journal), or closed first (all is in packs but for the last few).
+    /// </summary>
     public static async Task<DamagedStore> MakeAsync(bool isPacked)
     {
         SimFileSystem disk = new();

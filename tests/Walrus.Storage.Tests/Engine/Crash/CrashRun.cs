@@ -41,7 +41,8 @@ internal sealed class CrashRun
         {
             lock (_trace)
             {
-                return (_trace.Count(line => line.StartsWith("punch", StringComparison.Ordinal)), _trace.Count(line => line.StartsWith("delete pack-", StringComparison.Ordinal)));
+                return (_trace.Count(line => line.StartsWith("punch", StringComparison.Ordinal)),
+                    _trace.Count(line => line.StartsWith("delete pack-", StringComparison.Ordinal)));
             }
         }
     }
@@ -60,7 +61,8 @@ internal sealed class CrashRun
         }
         catch (Exception fault)
         {
-            throw new InvalidOperationException($"{fault.Message}\n{string.Join('\n', _trace.TakeLast(TraceShown))}\n{StoreDump.Describe(_disk, Root)}", fault);
+            throw new InvalidOperationException(
+                $"{fault.Message}\n{string.Join('\n', _trace.TakeLast(TraceShown))}\n{StoreDump.Describe(_disk, Root)}", fault);
         }
     }
 
@@ -86,7 +88,8 @@ internal sealed class CrashRun
         again.Recovery.PacksDeleted.ShouldBe(0, "an opened and closed store holds packs that its journal does not name");
     }
 
-    private static EngineOpener Opener(PowerCutFileSystem power, LogOptions options) => new(options, power, EngineOpener.CreateStoreIdentity);
+    private static EngineOpener Opener(PowerCutFileSystem power, LogOptions options) =>
+        new(options, power, EngineOpener.CreateStoreIdentity);
 
     private LogOptions Options() => new()
     {
@@ -106,7 +109,13 @@ internal sealed class CrashRun
             _ => PackCompression.Auto,
         },
         RetentionInterval = Limits.RetentionIntervalMin,
-        Keeping = _random.Next(3) == 0 ? new ArchiveThresholds() : new ArchiveThresholds(StretchBytesMin: _random.Next(1, 4_096), BatchBytesMin: 1) { LateStretchBytesMin = _random.Next(1, 1_024), LivePercentMin = _random.Next(60) },
+        Keeping = _random.Next(3) == 0
+            ? new ArchiveThresholds()
+            : new ArchiveThresholds(StretchBytesMin: _random.Next(1, 4_096), BatchBytesMin: 1)
+            {
+                LateStretchBytesMin = _random.Next(1, 1_024),
+                LivePercentMin = _random.Next(60),
+            },
         UnpacedBytesMax = _random.Next(2) == 0 ? Limits.UnflushedBytesMax : _random.Next(1_024, 65_536),
         Merging = new MergeThresholds(PacksMin: _random.Next(2, 4), HoleBytesMin: _random.Next(1, 8_192)),
         Time = new ManualTime(),

@@ -5,7 +5,10 @@ namespace Walrus.Storage.Tests.Engine.Crash;
 /// <summary>Nothing that was acknowledged is lost, nothing else appears, and no store that only lost power is refused.</summary>
 public sealed class CrashTests
 {
-    /// <summary>Else the seeds would prove nothing of merging and punching. How much of it one seed sees depends on the turns that the engine's threads get.</summary>
+    /// <summary>
+    /// Else the seeds would prove nothing of merging and punching. How much of it one seed sees depends on the turns that the engine's
+    /// threads get.
+    /// </summary>
     [Fact]
     public async Task Seeds_OfTheseTests_MergePacksPunchHolesAndKeepFiles()
     {
@@ -24,5 +27,6 @@ public sealed class CrashTests
     }
 
     [Fact]
-    public Task Reopen_AfterPowerCutsKillsAndCloses_HoldsWhatWasAcknowledged() => Seeds.RunSideBySideAsync(Seeds.Count(150, all: 500), seed => new CrashRun(seed).RunAsync());
+    public Task Reopen_AfterPowerCutsKillsAndCloses_HoldsWhatWasAcknowledged() =>
+        Seeds.RunSideBySideAsync(Seeds.Count(150, all: 500), seed => new CrashRun(seed).RunAsync());
 }

@@ -199,9 +199,16 @@ internal sealed partial class CrashWork(LogEngine engine, StoreModel model, Rand
             1 => new RetentionPolicy { AgeMax = TimeSpan.FromMilliseconds(random.Next(1, 3_000)) },
             2 => new RetentionPolicy { BytesMax = random.Next(1, 60_000) },
             3 => new RetentionPolicy { DropsConsumed = true },
-            _ => new RetentionPolicy { AgeMax = TimeSpan.FromSeconds(2), BytesMax = random.Next(10_000, 200_000), DropsConsumed = random.Next(2) == 0 },
+            _ => new RetentionPolicy
+            {
+                AgeMax = TimeSpan.FromSeconds(2),
+                BytesMax = random.Next(10_000, 200_000),
+                DropsConsumed = random.Next(2) == 0,
+            },
         };
-        RetentionPolicy known = model.Retention.TryGetValue(name, out (RetentionPolicy Known, RetentionPolicy? Asked) before) ? before.Known : RetentionPolicy.Keep;
+        RetentionPolicy known = model.Retention.TryGetValue(name, out (RetentionPolicy Known, RetentionPolicy? Asked) before)
+            ? before.Known
+            : RetentionPolicy.Keep;
         model.Retention[name] = (known, asked);
         foreach (PartitionModel partition in model.Topics[name])
         {
@@ -305,7 +312,8 @@ internal sealed partial class CrashWork(LogEngine engine, StoreModel model, Rand
     private static void CheckRead(Entry? read, PartitionModel partition, long at, PartitionLog log)
     {
         Entry entry = read.ShouldNotBeNull();
-        (entry.Offset.Value == at || (entry.Offset.Value > at && entry.Offset <= log.Start)).ShouldBeTrue($"the cursor stood at {at} and gave {entry.Offset}");
+        (entry.Offset.Value == at || (entry.Offset.Value > at && entry.Offset <= log.Start))
+            .ShouldBeTrue($"the cursor stood at {at} and gave {entry.Offset}");
         partition.WasEver(entry.Offset.Value, entry.Value.Span).ShouldBeTrue();
     }
 
@@ -362,7 +370,8 @@ internal sealed partial class CrashWork(LogEngine engine, StoreModel model, Rand
         read.Outcome.ShouldBe(ReadOutcome.Entries);
         foreach (EntryView entry in read.Entries)
         {
-            entry.Value.SequenceEqual(partition.Values[(int)entry.Offset.Value]).ShouldBeTrue($"entry {entry.Offset} is not what was appended there");
+            entry.Value.SequenceEqual(partition.Values[(int)entry.Offset.Value])
+                .ShouldBeTrue($"entry {entry.Offset} is not what was appended there");
         }
     }
 

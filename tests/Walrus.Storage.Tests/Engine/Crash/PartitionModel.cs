@@ -1,6 +1,8 @@
 namespace Walrus.Storage.Tests.Engine.Crash;
 
-/// <summary>One call that changed the store, as the caller saw it. Stamps count calls and answers in the order in which they happened.</summary>
+/// <summary>
+/// One call that changed the store, as the caller saw it. Stamps count calls and answers in the order in which they happened.
+/// </summary>
 internal sealed class Happening
 {
     public required long Issued { get; init; }
@@ -9,7 +11,9 @@ internal sealed class Happening
     public long? Acknowledged { get; set; }
 }
 
-/// <summary>A call that changed a partition's entries: an append that lands whole or not at all, or (without values) a cut to <paramref name="At"/>.</summary>
+/// <summary>
+/// A call that changed a partition's entries: an append that lands whole or not at all, or (without values) a cut to <paramref name="At"/>.
+/// </summary>
 internal sealed record EntriesCall(int At, IReadOnlyList<byte[]>? Values, Happening Happening)
 {
     /// <summary>What the partition holds after the call.</summary>
@@ -48,7 +52,9 @@ internal sealed class PartitionModel
 {
     private List<byte[]> _opened = [];
 
-    /// <summary>A partition whose first entry gets offset <paramref name="origin"/>; in the lists below, nothing stands at the offsets before.</summary>
+    /// <summary>
+    /// A partition whose first entry gets offset <paramref name="origin"/>; in the lists below, nothing stands at the offsets before.
+    /// </summary>
     public PartitionModel(int origin = 0)
     {
         Origin = origin;
@@ -62,7 +68,9 @@ internal sealed class PartitionModel
     /// <summary>What it holds when all calls have been carried out, by offset. The disk may have lost an end of the calls.</summary>
     public List<byte[]> Values { get; } = [];
 
-    /// <summary>Appends and cuts since the store was opened, in the order in which they were asked for, which is that of the journal.</summary>
+    /// <summary>
+    /// Appends and cuts since the store was opened, in the order in which they were asked for, which is that of the journal.
+    /// </summary>
     public List<EntriesCall> Calls { get; } = [];
 
     /// <summary>How many calls must survive a power cut.</summary>
@@ -105,7 +113,9 @@ internal sealed class PartitionModel
         Durable = isDurable ? Math.Max(Durable, count) : Durable;
     }
 
-    /// <summary>Readers were shown <paramref name="durableEnd"/>: what lies below it is on the disk, and so is all that was asked for before.</summary>
+    /// <summary>
+    /// Readers were shown <paramref name="durableEnd"/>: what lies below it is on the disk, and so is all that was asked for before.
+    /// </summary>
     public void Observe(long durableEnd)
     {
         if (IsBeingCut)
@@ -142,7 +152,8 @@ internal sealed class PartitionModel
         int from = isPowerCut ? Durable : Acknowledged;
         int[] counts = [.. Matching(read, log, from)];
         counts.ShouldNotBeEmpty(
-            $"entries {log.Start} to {log.End} are those of no moment behind call {from} of {Calls.Count}: something acknowledged is gone, in part, or back");
+            $"entries {log.Start} to {log.End} are those of no moment behind call {from} of {Calls.Count}: something acknowledged is gone, "
+                + $"in part, or back");
         for (int i = 0; i < Calls.Count; i++)
         {
             // Between the two nobody can tell.
@@ -279,7 +290,9 @@ internal sealed class PartitionModel
             (isThere || (isPowerCut && !seal.IsDurable)).ShouldBeTrue($"the acknowledged seal of segment {number} is gone");
             if (isThere)
             {
-                long sealedEnd = number >= first ? segments[number - first].SealedEnd!.Value.Value : number == first - 1 ? segments[0].Base.Value : seal.End;
+                long sealedEnd = number >= first ? segments[number - first].SealedEnd!.Value.Value
+                    : number == first - 1 ? segments[0].Base.Value
+                    : seal.End;
                 sealedEnd.ShouldBe(seal.End, $"the count of sealed segment {number} changed");
                 (number >= first || seal.End <= start).ShouldBeTrue($"segment {number} is gone, and not all of it was trimmed");
             }
@@ -290,7 +303,9 @@ internal sealed class PartitionModel
         Seals.Clear();
         foreach (SegmentSpan segment in segments.SkipLast(1))
         {
-            Seals.Add(segment.Number.Value, new SealModel(segment.SealedEnd!.Value.Value, IsDurable: true, new Happening { Issued = 0, Acknowledged = 0 }));
+            Seals.Add(
+                segment.Number.Value,
+                new SealModel(segment.SealedEnd!.Value.Value, IsDurable: true, new Happening { Issued = 0, Acknowledged = 0 }));
         }
 
         OpenSegment = open;

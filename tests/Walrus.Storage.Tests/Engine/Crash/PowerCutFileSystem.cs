@@ -4,8 +4,9 @@ using Walrus.Storage.Files.Backends;
 namespace Walrus.Storage.Tests.Engine.Crash;
 
 /// <summary>
-/// Another file system until the power goes: at a given call from now, counted over all files. That call may still have reached the disk, in
-/// part or whole, but is never answered; every later one fails and reaches nothing. So nothing can be acknowledged that the disk has not.
+/// Another file system until the power goes: at a given call from now, counted over all files. That call may still have reached the disk,
+/// in part or whole, but is never answered; every later one fails and reaches nothing. So nothing can be acknowledged that the disk has
+/// not.
 /// </summary>
 internal sealed class PowerCutFileSystem(IFileSystem inner, Random random, ICollection<string> trace) : IFileSystem
 {

@@ -18,7 +18,8 @@ internal static class StoreDump
                 using IFile file = files.Open(Path.Combine(path, name), FileOpening.ExistingReadOnly);
                 byte[] bytes = new byte[file.Length];
                 _ = file.Read(0, bytes);
-                text.Append(name).Append(": ").Append(bytes.Length).Append(' ').AppendLine(folder == "journal" ? Journal(bytes) : string.Empty);
+                text.Append(name).Append(": ").Append(bytes.Length).Append(' ')
+                    .AppendLine(folder == "journal" ? Journal(bytes) : string.Empty);
             }
         }
 
@@ -36,11 +37,13 @@ internal static class StoreDump
         StringBuilder text = new();
         text.Append($"generation {header.Generation}, previous {header.Previous}, oldest {header.OldestLive}:");
         int at = JournalFileHeader.Bytes;
-        while (RecordFrame.TryRead(bytes.AsSpan(at), header.Generation, header.Store.Salt.At(at), RecordFrame.RecordBytesMax, out FrameHeader frame)
+        while (RecordFrame.TryRead(
+            bytes.AsSpan(at), header.Generation, header.Store.Salt.At(at), RecordFrame.RecordBytesMax, out FrameHeader frame)
             == FrameCheck.Good)
         {
             text.Append($" {at}={frame.Kind}/{frame.Partition.Value}^{frame.FlushedTo}");
-            if (frame.Kind == RecordKind.PackPublished && PackPublishedBody.TryRead(bytes.AsSpan(at + RecordFrame.Bytes, frame.BodyBytes), out PackPublishedBody body))
+            if (frame.Kind == RecordKind.PackPublished
+                && PackPublishedBody.TryRead(bytes.AsSpan(at + RecordFrame.Bytes, frame.BodyBytes), out PackPublishedBody body))
             {
                 text.Append($"({body.Pack} for {body.Generation})");
             }

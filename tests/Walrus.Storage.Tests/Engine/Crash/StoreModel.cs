@@ -87,7 +87,8 @@ internal sealed class StoreModel
     private void VerifyRetention(string name, Topic topic)
     {
         (RetentionPolicy known, RetentionPolicy? asked) = Retention.GetValueOrDefault(name, (RetentionPolicy.Keep, null));
-        (topic.Retention == known || topic.Retention == asked).ShouldBeTrue($"topic {name} keeps {topic.Retention}, not {known} nor {asked}");
+        (topic.Retention == known || topic.Retention == asked)
+            .ShouldBeTrue($"topic {name} keeps {topic.Retention}, not {known} nor {asked}");
         Retention[name] = (topic.Retention, null);
     }
 
@@ -114,5 +115,6 @@ internal sealed class StoreModel
         }
     }
 
-    public static PartitionModel[] NewPartitions(int count, int start = 0) => [.. Enumerable.Range(0, count).Select(_ => new PartitionModel(start))];
+    public static PartitionModel[] NewPartitions(int count, int start = 0) =>
+        [.. Enumerable.Range(0, count).Select(_ => new PartitionModel(start))];
 }

@@ -2,7 +2,9 @@ using Walrus.Storage.Tests.Engine.Places;
 
 namespace Walrus.Storage.Tests.Engine.Cursors;
 
-/// <summary>At least once: few records, a bound on what comes again, and nothing that a single reader was not done with is recorded.</summary>
+/// <summary>
+/// At least once: few records, a bound on what comes again, and nothing that a single reader was not done with is recorded.
+/// </summary>
 public sealed class AtLeastOnceTests
 {
     private static readonly CursorName Name = new("worker");

@@ -89,7 +89,8 @@ public sealed class CursorBatchTests
         engine.CreateTopic(TestStore.Topic).Partitions[0].ShouldBeSameAs(log);
         log.Append("k"u8, "v"u8).Reached.ShouldBe(Durability.Disk);
         (await log.AppendAsync("k2"u8, "v2"u8).Soon()).First.Value.ShouldBe(1);
-        log.Append([new NewEntry(TestLog.Bytes("a")), new NewEntry(TestLog.Bytes("b"))]).ShouldBe(new AppendResult(new Offset(2), 2, Durability.Disk));
+        log.Append([new NewEntry(TestLog.Bytes("a")), new NewEntry(TestLog.Bytes("b"))])
+            .ShouldBe(new AppendResult(new Offset(2), 2, Durability.Disk));
         Should.Throw<ArgumentException>(() => log.Append(ReadOnlySpan<NewEntry>.Empty));
         engine.Flush();
         Cursor cursor = log.GetCursor(Name);

@@ -15,7 +15,8 @@ public sealed class CursorsTogetherTests
     public async Task ReadNext_SeveralCursorsAtDifferentPlaces_ReadEachBatchOnce(int cursors)
     {
         FaultFileSystem files = new(new SimFileSystem());
-        LogOptions options = new() { Directory = "/store", Fsync = FsyncSchedule.NoFsync, JournalFileBytes = 4 * 1024 * 1024, Time = new ManualTime() };
+        LogOptions options =
+            new() { Directory = "/store", Fsync = FsyncSchedule.NoFsync, JournalFileBytes = 4 * 1024 * 1024, Time = new ManualTime() };
         await using (LogEngine filling = new EngineOpener(options, files, TestStore.CreateStoreIdentity).Open())
         {
             await (await filling.CreateTopicAsync(TestStore.Topic).Soon()).Partitions[0].FillAsync(Entries, 500);

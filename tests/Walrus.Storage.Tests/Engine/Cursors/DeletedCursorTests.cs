@@ -14,7 +14,8 @@ public sealed class DeletedCursorTests
     [MemberData(nameof(Modes))]
     public async Task DeleteCursor_ThatHadMoved_IsGoneForGoodAndItsNameBeginsAtTheStart(string mode)
     {
-        using TestStore store = new(PlaceKind.Simulated) { Consistency = mode == "strict" ? ConsistencyMode.AtMostOnce : ConsistencyMode.AtLeastOnce(10) };
+        using TestStore store =
+            new(PlaceKind.Simulated) { Consistency = mode == "strict" ? ConsistencyMode.AtMostOnce : ConsistencyMode.AtLeastOnce(10) };
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await log.FillAsync(20, Length);
         Cursor old = log.GetCursor(Name);
@@ -43,7 +44,9 @@ public sealed class DeletedCursorTests
         again.Topics[0].Partitions[0].GetCursor(Name).Position.ShouldBe(new Offset(3));
     }
 
-    /// <summary>Its move waits in the queue when the deletion is written before it: were it recorded, the next opening would bring the cursor back.</summary>
+    /// <summary>
+    /// Its move waits in the queue when the deletion is written before it: were it recorded, the next opening would bring the cursor back.
+    /// </summary>
     [Fact]
     public async Task Move_QueuedBehindTheDeletion_IsRefusedAndBringsNothingBack()
     {

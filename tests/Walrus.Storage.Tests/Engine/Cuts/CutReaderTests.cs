@@ -41,7 +41,8 @@ public sealed class CutReaderTests
     [InlineData(false)]
     public async Task Cursor_WithMovesUnderWay_IsNeverRecordedBeyondTheEnd(bool isStrict)
     {
-        using TestStore store = new(PlaceKind.Simulated) { Consistency = isStrict ? ConsistencyMode.AtMostOnce : ConsistencyMode.AtLeastOnce(50) };
+        using TestStore store =
+            new(PlaceKind.Simulated) { Consistency = isStrict ? ConsistencyMode.AtMostOnce : ConsistencyMode.AtLeastOnce(50) };
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await log.FillAsync(30, Length);
         Cursor cursor = log.GetCursor(CursorName.Shared);
@@ -67,7 +68,9 @@ public sealed class CutReaderTests
         await engine.DisposeAsync().Soon();
     }
 
-    /// <summary>A move that was allowed before a cut and comes to the journal behind it, whenever exactly: the next open believes every record.</summary>
+    /// <summary>
+    /// A move that was allowed before a cut and comes to the journal behind it, whenever exactly: the next open believes every record.
+    /// </summary>
     [Fact]
     public async Task Cursor_MovedWhileTheLogIsCut_IsNeverRecordedBeyondTheEnd()
     {
@@ -128,7 +131,8 @@ public sealed class CutReaderTests
             _ = await log.CutAsync(new Offset(2)).Soon();
             await CutTests.FillOtherAsync(log, 2, 1);
             (await next.Soon()).ShouldBeTrue();
-            (consumed.Current.Offset, consumed.Current.Value.ToArray().AsSpan().SequenceEqual(CutTests.OtherValue(2))).ShouldBe((new Offset(2), true));
+            (consumed.Current.Offset, consumed.Current.Value.ToArray().AsSpan().SequenceEqual(CutTests.OtherValue(2)))
+                .ShouldBe((new Offset(2), true));
         }
     }
 

@@ -4,7 +4,10 @@ using Walrus.Testing.Disks;
 
 namespace Walrus.Storage.Tests.Engine.Cuts;
 
-/// <summary>A cut is in force before it is durable. The journal file that it empties must not be used again before: a power cut would bring back entries that are nowhere.</summary>
+/// <summary>
+/// A cut is in force before it is durable. The journal file that it empties must not be used again before: a power cut would bring back
+/// entries that are nowhere.
+/// </summary>
 public sealed class CutReclaimTests
 {
     private const int Length = 3_000;
@@ -46,7 +49,13 @@ public sealed class CutReclaimTests
         reopened.Topics[0].Partitions[0].ShouldHold(count, Length);
     }
 
-    private static LogOptions Options() => new() { Directory = "/store", JournalFileBytes = Limits.JournalFileBytesMin, JournalFilesMax = 2, Time = new Walrus.Testing.ManualTime() };
+    private static LogOptions Options() => new()
+    {
+        Directory = "/store",
+        JournalFileBytes = Limits.JournalFileBytesMin,
+        JournalFilesMax = 2,
+        Time = new Walrus.Testing.ManualTime(),
+    };
 
     /// <summary>One is full, and the other so far that the next is wanted. Returns the number of entries.</summary>
     private static async Task<int> FillTwoFilesAsync(PartitionLog log, HeldKeeper keeper)
@@ -104,7 +113,9 @@ public sealed class CutReclaimTests
             });
         }
 
-        /// <summary>Returns when the keeper has called for the committer, which it does when it waits for it, and when the next file is ready.</summary>
+        /// <summary>
+        /// Returns when the keeper has called for the committer, which it does when it waits for it, and when the next file is ready.
+        /// </summary>
         public void WaitForCall() => _called.Task.Wait(TestStore.Patience).ShouldBeTrue("the keeper does not call for the committer");
 
         private sealed class Worker(HeldKeeper all, EngineWorker? thread, bool isCommitter) : EngineWorker

@@ -143,8 +143,10 @@ public sealed class CutTests
             await log.FillAsync(20, Length);
             _ = await log.SealSegmentAsync(SegmentNumber.First).Soon();
             await log.FillAsync(10, Length, first: 20);
-            CutRefusedException refused = await Should.ThrowAsync<CutRefusedException>(async () => await log.CutAsync(new Offset(19)).Soon());
-            (refused.Reason, refused.End, refused.EndMin, refused.Topic).ShouldBe((CutRefusal.SealedSegment, new Offset(19), new Offset(20), log.Topic));
+            CutRefusedException refused =
+                await Should.ThrowAsync<CutRefusedException>(async () => await log.CutAsync(new Offset(19)).Soon());
+            (refused.Reason, refused.End, refused.EndMin, refused.Topic)
+                .ShouldBe((CutRefusal.SealedSegment, new Offset(19), new Offset(20), log.Topic));
             _ = await log.TrimAsync(new Offset(25)).Soon();
             refused = Should.Throw<CutRefusedException>(() => log.Cut(new Offset(24)));
             (refused.Reason, refused.EndMin).ShouldBe((CutRefusal.BelowStart, new Offset(25)));
@@ -217,7 +219,8 @@ public sealed class CutTests
     {
         using TestStore store = new(PlaceKind.Simulated);
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
-        NewEntry[] entries = [.. Enumerable.Range(0, 10).Select(i => new NewEntry(TestLog.Value(i, 20)) { Timestamp = new EntryTimestamp(1_000 + i) })];
+        NewEntry[] entries =
+            [.. Enumerable.Range(0, 10).Select(i => new NewEntry(TestLog.Value(i, 20)) { Timestamp = new EntryTimestamp(1_000 + i) })];
         _ = await log.AppendAsync(entries).Soon();
         _ = await log.CutAsync(new Offset(5)).Soon();
         log.FindTime(new EntryTimestamp(1_004)).ShouldBe(new Offset(4));
@@ -235,7 +238,8 @@ public sealed class CutTests
 
     internal static NewEntry[] Other(int first, int count) => [.. Enumerable.Range(first, count).Select(i => new NewEntry(OtherValue(i)))];
 
-    internal static NewEntry[] Batch(int first, int count) => [.. Enumerable.Range(first, count).Select(i => new NewEntry(TestLog.Value(i, Length)))];
+    internal static NewEntry[] Batch(int first, int count) =>
+        [.. Enumerable.Range(first, count).Select(i => new NewEntry(TestLog.Value(i, Length)))];
 
     internal static async Task FillOtherAsync(PartitionLog log, int first, int count)
     {
@@ -261,7 +265,8 @@ public sealed class CutTests
 
         for (int i = 0; i < end; i += 7)
         {
-            log.ReadEntry(new Offset(i), Visibility.Written)!.Value.ToArray().ShouldBe(i < cut ? TestLog.Value(i, Length) : OtherValue(i), $"entry {i}");
+            log.ReadEntry(new Offset(i), Visibility.Written)!.Value.ToArray()
+                .ShouldBe(i < cut ? TestLog.Value(i, Length) : OtherValue(i), $"entry {i}");
         }
     }
 }

@@ -9,11 +9,17 @@ namespace Walrus.Storage.Tests.Engine.Cuts;
 
 public sealed class PartitionIndexTests
 {
-    /// <summary>The keeper drops runs that lie below the start while the committer adds to the last one: were that one of them, what is added would be in no run.</summary>
+    /// <summary>
+    /// The keeper drops runs that lie below the start while the committer adds to the last one: were that one of them, what is added would
+    /// be in no run.
+    /// </summary>
     [Fact]
     public void CutTo_TheStartInTheMiddleOfARun_LeavesNothingOfTheRun()
     {
-        JournalFile file = new(new PositionedJournalFile(new MemoryFile { Content = new byte[Limits.JournalFileBytesMin] }, Limits.JournalFileBytesMin), Samples.Generation, 0);
+        JournalFile file = new(
+            new PositionedJournalFile(new MemoryFile { Content = new byte[Limits.JournalFileBytesMin] }, Limits.JournalFileBytesMin),
+            Samples.Generation,
+            0);
         PartitionIndex index = new(Samples.One, Offset.Zero, Offset.Zero, PartitionLayout.Empty);
         for (int i = 0; i < 10; i++)
         {

@@ -18,7 +18,8 @@ public sealed class DirectAppendTests
         {
             AppendResult one = await DoneAtOnceAsync(() => log.AppendAsync(TestLog.Value(count++, 50)));
             one.ShouldBe(new AppendResult(new Offset(count - 1), 1, Durability.Kernel));
-            AppendResult batch = await DoneAtOnceAsync(() => log.AppendAsync([new NewEntry(TestLog.Value(count++, 50)), new NewEntry(TestLog.Value(count++, 50))]));
+            AppendResult batch = await DoneAtOnceAsync(() =>
+                log.AppendAsync([new NewEntry(TestLog.Value(count++, 50)), new NewEntry(TestLog.Value(count++, 50))]));
             batch.ShouldBe(new AppendResult(new Offset(count - 2), 2, Durability.Kernel));
             log.ShouldHold(count, 50);
         }
@@ -47,7 +48,10 @@ public sealed class DirectAppendTests
         found.AgesOf(Offset.Zero, found.End).Select(age => (age.From.Value, Math.Round(age.Age.TotalHours))).ShouldBe([(0, 24), (1, 0)]);
     }
 
-    /// <summary>Appends until one is done when its call returns. The committer may be on its way out of a group, or look whether there is one, and an append beside it queues, as it should.</summary>
+    /// <summary>
+    /// Appends until one is done when its call returns. The committer may be on its way out of a group, or look whether there is one, and
+    /// an append beside it queues, as it should.
+    /// </summary>
     private static async Task<AppendResult> DoneAtOnceAsync(Func<ValueTask<AppendResult>> append)
     {
         for (int look = 0; look < 100_000; look++)
@@ -64,7 +68,9 @@ public sealed class DirectAppendTests
         throw new InvalidOperationException("no append was ever done when its call returned");
     }
 
-    /// <summary>While a group is held in its flush, appends queue; what comes after them must not overtake them, whoever is free by then.</summary>
+    /// <summary>
+    /// While a group is held in its flush, appends queue; what comes after them must not overtake them, whoever is free by then.
+    /// </summary>
     [Fact]
     public async Task Append_BesideAndAfterQueuedOnes_KeepsTheCallersOrder()
     {
@@ -117,7 +123,8 @@ public sealed class DirectAppendTests
                 goesOn.Wait(TestStore.Patience).ShouldBeTrue();
             }
         };
-        Task<AppendResult> large = Task.Run(() => log.Append(new byte[Limits.JournalStagedRecordBytesMax])); // It goes to the file by itself, under the role.
+        // It goes to the file by itself, under the role.
+        Task<AppendResult> large = Task.Run(() => log.Append(new byte[Limits.JournalStagedRecordBytesMax]));
         await hangs.Task.Soon();
 
         Task<AppendResult> beside = log.AppendAsync("small"u8).AsTask();
@@ -228,7 +235,10 @@ public sealed class DirectAppendTests
         await Task.WhenAll(readers).Soon();
     }
 
-    /// <summary>Writers that meet at the role: each one's entries are in its own order, none is lost. Two of them block for every other entry, which may sleep on the role.</summary>
+    /// <summary>
+    /// Writers that meet at the role: each one's entries are in its own order, none is lost. Two of them block for every other entry, which
+    /// may sleep on the role.
+    /// </summary>
     [Theory]
     [EveryPlace]
     public async Task Append_ManyThreadsOnOnePartition_KeepsEachOnesOrder(PlaceKind kind)
@@ -275,7 +285,9 @@ public sealed class DirectAppendTests
         await gate.WaitForFlushAsync();
 
         // The bytes of the flush that hangs count, too.
-        SpinWait.SpinUntil(() => Volatile.Read(ref done) >= bound - 1 && writer!.ThreadState.HasFlag(ThreadState.WaitSleepJoin), TestStore.Patience).ShouldBeTrue();
+        SpinWait.SpinUntil(
+            () => Volatile.Read(ref done) >= bound - 1 && writer!.ThreadState.HasFlag(ThreadState.WaitSleepJoin),
+            TestStore.Patience).ShouldBeTrue();
         Volatile.Read(ref done).ShouldBeLessThanOrEqualTo(bound);
         gate.Release();
         await writing.Soon();

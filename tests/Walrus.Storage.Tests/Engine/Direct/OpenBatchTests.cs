@@ -34,7 +34,14 @@ public sealed class OpenBatchTests
     public async Task Append_AtTheFirstLevel_LeavesNoBatchOpen()
     {
         SimFileSystem disk = new();
-        LogOptions options = new() { Directory = "/store", Fsync = FsyncSchedule.NoFsync, JournalFileBytes = FileBytes, Level = FormatLevel.First, Time = new ManualTime() };
+        LogOptions options = new()
+        {
+            Directory = "/store",
+            Fsync = FsyncSchedule.NoFsync,
+            JournalFileBytes = FileBytes,
+            Level = FormatLevel.First,
+            Time = new ManualTime(),
+        };
         await using LogEngine engine = new EngineOpener(options, disk, EngineOpener.CreateStoreIdentity).Open();
         PartitionLog log = engine.CreateTopic(new TopicName("t")).Partitions[0];
         AppendSingles(log, 100);
@@ -66,9 +73,11 @@ public sealed class OpenBatchTests
             await using LogEngine heldRecovered = recovered;
             Enumerable.Range(0, (int)found.End.Value)
                 .Select(at => found.ReadEntry(new Offset(at), Visibility.Written)!)
-                .Select(entry => (entry.Timestamp.UnixMilliseconds, Convert.ToHexString(entry.Key!.Value.Span), Convert.ToHexString(entry.Value.Span)))
+                .Select(entry =>
+                    (entry.Timestamp.UnixMilliseconds, Convert.ToHexString(entry.Key!.Value.Span), Convert.ToHexString(entry.Value.Span)))
                 .SequenceEqual(appended).ShouldBeTrue($"{found.End} of {upTo}");
-            found.FindTime(new EntryTimestamp(appended[^1].Time)).Value.ShouldBe(appended.FindIndex(entry => entry.Time == appended[^1].Time));
+            found.FindTime(new EntryTimestamp(appended[^1].Time)).Value
+                .ShouldBe(appended.FindIndex(entry => entry.Time == appended[^1].Time));
         }
     }
 

@@ -5,7 +5,9 @@ using Walrus.Testing.Faults;
 
 namespace Walrus.Storage.Tests.Engine.Direct;
 
-/// <summary>What the stage is for: a killed process loses nothing that it was told is written, and nothing else comes back from there.</summary>
+/// <summary>
+/// What the stage is for: a killed process loses nothing that it was told is written, and nothing else comes back from there.
+/// </summary>
 public sealed class StageRecoveryTests
 {
     [Theory]
@@ -38,7 +40,9 @@ public sealed class StageRecoveryTests
         }
     }
 
-    /// <summary>The journal file is written by whole pages, so it may hold only the beginning of a record. The stage must keep all of that record.</summary>
+    /// <summary>
+    /// The journal file is written by whole pages, so it may hold only the beginning of a record. The stage must keep all of that record.
+    /// </summary>
     [Theory]
     [InlineData(700)]
     [InlineData(1_000)]
@@ -103,7 +107,10 @@ public sealed class StageRecoveryTests
         recoveredLog.End.ShouldBe(Offset.Zero);
     }
 
-    /// <summary>A stage from an earlier moment of the same generation, as an operating system that crashed may leave it: nothing of it is believed in another place.</summary>
+    /// <summary>
+    /// A stage from an earlier moment of the same generation, as an operating system that crashed may leave it: nothing of it is believed
+    /// in another place.
+    /// </summary>
     [Fact]
     public async Task Reopen_WithAStageOfAnEarlierMoment_TakesNothingFromItThatDoesNotBelong()
     {
@@ -147,7 +154,11 @@ public sealed class StageRecoveryTests
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await log.FillAsync(5, 100);
         bool isStage = file == "stage";
-        files.Fail(new FaultPlan(InjectedFault.InputOutput, files.CallCount + 1, Persistent: true, call => call.Kind == IoKind.Write && call.Path.EndsWith("stage", StringComparison.Ordinal) == isStage));
+        files.Fail(new FaultPlan(
+            InjectedFault.InputOutput,
+            files.CallCount + 1,
+            Persistent: true,
+            call => call.Kind == IoKind.Write && call.Path.EndsWith("stage", StringComparison.Ordinal) == isStage));
         int acknowledged = 5;
         StorageException fault = Should.Throw<StorageException>(() =>
         {
@@ -185,7 +196,8 @@ public sealed class StageRecoveryTests
 
         string journal = Path.Combine(store.Place.Root, "journal");
         string[] files = [.. disk.List(journal).Where(name => name != "stage").Select(name => Path.Combine(journal, name))];
-        SpinWait.SpinUntil(() => files.Any(file => Read(disk, file).AsSpan().IndexOf(TestLog.Value(0, 1000)) >= 0), TestStore.Patience).ShouldBeTrue();
+        SpinWait.SpinUntil(() => files.Any(file => Read(disk, file).AsSpan().IndexOf(TestLog.Value(0, 1000)) >= 0), TestStore.Patience)
+            .ShouldBeTrue();
     }
 
     private static byte[] Read(SimFileSystem disk, string path)

@@ -10,50 +10,55 @@ public sealed class StageTests
 {
     private const int FileBytes = 8 * 1024 * 1024;
 
-    /// <summary>Records of any size, drained by others at any time, read back from file and stage while both change: always the bytes that were written.</summary>
+    /// <summary>
+    /// Records of any size, drained by others at any time, read back from file and stage while both change: always the bytes that were
+    /// written.
+    /// </summary>
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public Task JournalFile_RecordsOfAnySizeDrainedAtAnyTime_ReadsWhatWasWritten(bool isKept) => Seeds.RunAsync(Seeds.Count(4, all: 10), seed =>
-    {
-        var random = new Random(seed);
-        using var stage = new JournalStage(isKept ? new MemoryJournalFile((int)JournalStage.FileBytes) : null);
-        var content = new MemoryJournalFile(FileBytes);
-        var file = new JournalFile(content, new Generation(1), 4096, stage);
-        byte[] expected = new byte[FileBytes];
-        random.NextBytes(expected);
-        stage.Restart(4096);
-        int next = 4096;
-        while (next < FileBytes)
+    public Task JournalFile_RecordsOfAnySizeDrainedAtAnyTime_ReadsWhatWasWritten(bool isKept) =>
+        Seeds.RunAsync(Seeds.Count(4, all: 10), seed =>
         {
-            int bytes = Math.Min(random.Next(1, Limits.JournalStagedRecordBytesMax / 8) * 8, FileBytes - next);
-            if (next + bytes - file.Written > Limits.JournalStageBytes)
+            var random = new Random(seed);
+            using var stage = new JournalStage(isKept ? new MemoryJournalFile((int)JournalStage.FileBytes) : null);
+            var content = new MemoryJournalFile(FileBytes);
+            var file = new JournalFile(content, new Generation(1), 4096, stage);
+            byte[] expected = new byte[FileBytes];
+            random.NextBytes(expected);
+            stage.Restart(4096);
+            int next = 4096;
+            while (next < FileBytes)
             {
-                file.Drain();
-                (file.End, file.Written).ShouldBe((next, next));
+                int bytes = Math.Min(random.Next(1, Limits.JournalStagedRecordBytesMax / 8) * 8, FileBytes - next);
+                if (next + bytes - file.Written > Limits.JournalStageBytes)
+                {
+                    file.Drain();
+                    (file.End, file.Written).ShouldBe((next, next));
+                }
+
+                expected.AsSpan(next, bytes).CopyTo(stage.Place(next, bytes));
+                stage.Keep(next, bytes);
+                next += bytes;
+                file.Publish(next);
+                if (random.Next(8) == 0)
+                {
+                    file.Drain();
+                }
+
+                int from = random.Next(4096, next);
+                byte[] read = new byte[random.Next(next - from)];
+                file.Read(from, read);
+                read.AsSpan().SequenceEqual(expected.AsSpan(from, read.Length))
+                    .ShouldBeTrue($"{read.Length} bytes at {from} of {next}, {file.Written} written");
             }
 
-            expected.AsSpan(next, bytes).CopyTo(stage.Place(next, bytes));
-            stage.Keep(next, bytes);
-            next += bytes;
-            file.Publish(next);
-            if (random.Next(8) == 0)
-            {
-                file.Drain();
-            }
-
-            int from = random.Next(4096, next);
-            byte[] read = new byte[random.Next(next - from)];
-            file.Read(from, read);
-            read.AsSpan().SequenceEqual(expected.AsSpan(from, read.Length)).ShouldBeTrue($"{read.Length} bytes at {from} of {next}, {file.Written} written");
-        }
-
-        file.Drain();
-        byte[] written = new byte[FileBytes - 4096];
-        content.Read(4096, written);
-        written.AsSpan().SequenceEqual(expected.AsSpan(4096)).ShouldBeTrue();
-        return Task.CompletedTask;
-    });
+            file.Drain();
+            byte[] written = new byte[FileBytes - 4096];
+            content.Read(4096, written);
+            written.AsSpan().SequenceEqual(expected.AsSpan(4096)).ShouldBeTrue();
+            return Task.CompletedTask;
+        });
 
     [Fact]
     public async Task JournalFile_ReadersBesideAWriterAndADrainer_NeverSeeOtherBytes()

@@ -29,7 +29,8 @@ public sealed class DiskReserveTests
         essential.ShouldHold(20, Length);
         (await engine.DeleteTopicAsync(TestStore.Topic).Soon()).ShouldBeTrue();
         await UntilTakenAsync(store, (await engine.CreateTopicAsync(new TopicName("next")).Soon()).Partitions[0]);
-        await TendedStore.UntilAsync(() => store.Log.Lines.Contains("Disk space is available again; appends are accepted"), "the log says so");
+        await TendedStore.UntilAsync(
+            () => store.Log.Lines.Contains("Disk space is available again; appends are accepted"), "the log says so");
     }
 
     [Fact]
@@ -67,7 +68,11 @@ public sealed class DiskReserveTests
     public async Task Appends_AfterMostOfAPackWasTrimmedOnAFullDisk_AreTakenAgain()
     {
         const int Count = 100;
-        TendedStore store = new(new SimFileSystem(512, 100 * Limits.JournalFileBytesMin)) { FileBytes = 8 * Limits.JournalFileBytesMin, FilesMax = FilesMax };
+        TendedStore store = new(new SimFileSystem(512, 100 * Limits.JournalFileBytesMin))
+        {
+            FileBytes = 8 * Limits.JournalFileBytesMin,
+            FilesMax = FilesMax,
+        };
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await log.FillAsync(Count, Length);
         await engine.DisposeAsync().Soon();
@@ -87,7 +92,10 @@ public sealed class DiskReserveTests
         await UntilTakenAsync(store, log);
     }
 
-    /// <summary>Each opening takes a journal file more, until what is in the others is packed: the reserve is not for a keeper that never gets a turn.</summary>
+    /// <summary>
+    /// Each opening takes a journal file more, until what is in the others is packed: the reserve is not for a keeper that never gets a
+    /// turn.
+    /// </summary>
     [Fact]
     public async Task Store_ThatEntriesHaveFilled_OpensAgainAndAgain()
     {

@@ -18,7 +18,8 @@ public sealed class FailureTests
     [InlineData(true)]
     public async Task Flush_Fails_IsFinalAndReadsGoOn(bool linksFlush)
     {
-        (SimFileSystem disk, FaultFileSystem files, LogEngine engine, PartitionLog log, ManualTime _) = await OpenAsync(FsyncSchedule.SyncEach, linksFlush: linksFlush);
+        (SimFileSystem disk, FaultFileSystem files, LogEngine engine, PartitionLog log, ManualTime _) =
+            await OpenAsync(FsyncSchedule.SyncEach, linksFlush: linksFlush);
         await log.FillAsync(10, Length);
         files.Fail(new FaultPlan(InjectedFault.FlushFailure, files.CallCount + 1));
         Task[] waits =
@@ -46,13 +47,17 @@ public sealed class FailureTests
         reopened.Topics[0].Partitions[0].ShouldHold(10, Length, Visibility.Durable);
     }
 
-    /// <summary>The write of a linked pair fails half way: nobody is told that it is there, and nothing of it comes back after a power cut as entries.</summary>
+    /// <summary>
+    /// The write of a linked pair fails half way: nobody is told that it is there, and nothing of it comes back after a power cut as
+    /// entries.
+    /// </summary>
     [Theory]
     [InlineData("DiskFull")]
     [InlineData("InputOutput")]
     public async Task LinkedWrite_Fails_FailsTheEngineAndAcknowledgesNothing(string fault)
     {
-        (SimFileSystem disk, FaultFileSystem files, LogEngine engine, PartitionLog log, ManualTime _) = await OpenAsync(FsyncSchedule.SyncEach, linksFlush: true);
+        (SimFileSystem disk, FaultFileSystem files, LogEngine engine, PartitionLog log, ManualTime _) =
+            await OpenAsync(FsyncSchedule.SyncEach, linksFlush: true);
         await log.FillAsync(10, Length);
         files.Fail(new FaultPlan(Enum.Parse<InjectedFault>(fault), files.CallCount + 1, Only: call => call.Kind == IoKind.Write));
 
@@ -67,13 +72,17 @@ public sealed class FailureTests
         reopened.Topics[0].Partitions[0].ShouldHold(10, Length, Visibility.Durable);
     }
 
-    /// <summary>What a failed flush did not write is read as if it were written, and no later flush writes it (found by seed 356 of the cluster's simulator).</summary>
+    /// <summary>
+    /// What a failed flush did not write is read as if it were written, and no later flush writes it (found by seed 356 of the cluster's
+    /// simulator).
+    /// </summary>
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public async Task Open_AfterAFailedFlush_HasWhatItFindsSurviveAPowerCut(bool linksFlush)
     {
-        (SimFileSystem disk, FaultFileSystem files, LogEngine engine, PartitionLog log, ManualTime _) = await OpenAsync(FsyncSchedule.SyncEach, linksFlush: linksFlush);
+        (SimFileSystem disk, FaultFileSystem files, LogEngine engine, PartitionLog log, ManualTime _) =
+            await OpenAsync(FsyncSchedule.SyncEach, linksFlush: linksFlush);
         await log.FillAsync(10, Length);
         files.Fail(new FaultPlan(InjectedFault.FlushFailure, files.CallCount + 1));
         await Should.ThrowAsync<FlushFailedException>(async () => await log.AppendAsync(TestLog.Value(10, Length)).Soon());
@@ -111,13 +120,17 @@ public sealed class FailureTests
     [InlineData("TooManyOpenFiles")]
     public async Task NoRoom_ThenRoomAgain_AppendsWorkWithoutReopening(string fault)
     {
-        (SimFileSystem disk, FaultFileSystem files, LogEngine engine, PartitionLog log, ManualTime time) = await OpenAsync(FsyncSchedule.SyncEach);
+        (SimFileSystem disk, FaultFileSystem files, LogEngine engine, PartitionLog log, ManualTime time) =
+            await OpenAsync(FsyncSchedule.SyncEach);
         int count = 0;
         for (int round = 0; round < 3; round++)
         {
             // Only what takes room: files that are made or grow. The journal's own are preallocated.
             files.Fail(new FaultPlan(
-                Enum.Parse<InjectedFault>(fault), files.CallCount + 1, Persistent: true, call => call.Kind is not IoKind.Write || call.Path.EndsWith(".pack", StringComparison.Ordinal)));
+                Enum.Parse<InjectedFault>(fault),
+                files.CallCount + 1,
+                Persistent: true,
+                call => call.Kind is not IoKind.Write || call.Path.EndsWith(".pack", StringComparison.Ordinal)));
             StorageException? refused = null;
             while (refused is null)
             {
@@ -175,14 +188,19 @@ public sealed class FailureTests
     public async Task NoRoom_CursorMoves_AreAbandonedAndTheirEntriesGivenAgain(int persistEvery)
     {
         ConsistencyMode consistency = persistEvery == 0 ? ConsistencyMode.AtMostOnce : ConsistencyMode.AtLeastOnce(persistEvery);
-        (_, FaultFileSystem files, LogEngine engine, PartitionLog log, ManualTime time) = await OpenAsync(FsyncSchedule.SyncEach, consistency);
+        (_, FaultFileSystem files, LogEngine engine, PartitionLog log, ManualTime time) =
+            await OpenAsync(FsyncSchedule.SyncEach, consistency);
         await using (engine)
         {
             log.UsesDiskReserve = true; // The ring is to be full, too.
             await log.FillAsync(10, Length);
             Cursor cursor = log.GetCursor(CursorName.Shared);
             (await cursor.ReadNextAsync().Soon())!.Offset.Value.ShouldBe(0);
-            files.Fail(new FaultPlan(InjectedFault.DiskFull, files.CallCount + 1, Persistent: true, call => call.Kind is not IoKind.Write || call.Path.EndsWith(".pack", StringComparison.Ordinal)));
+            files.Fail(new FaultPlan(
+                InjectedFault.DiskFull,
+                files.CallCount + 1,
+                Persistent: true,
+                call => call.Kind is not IoKind.Write || call.Path.EndsWith(".pack", StringComparison.Ordinal)));
             await FillUntilRefusedAsync(log);
 
             // What little room was left is taken by smaller records, until those are refused too.
@@ -224,10 +242,12 @@ public sealed class FailureTests
     [Fact]
     public async Task DiskFull_InTheMiddleOfAWrite_EndsTheEngineAndIsNotCalledHarmless()
     {
-        (SimFileSystem disk, FaultFileSystem files, LogEngine engine, PartitionLog log, ManualTime _) = await OpenAsync(FsyncSchedule.SyncEach);
+        (SimFileSystem disk, FaultFileSystem files, LogEngine engine, PartitionLog log, ManualTime _) =
+            await OpenAsync(FsyncSchedule.SyncEach);
         await log.FillAsync(3, Length);
         files.Fail(new FaultPlan(InjectedFault.DiskFull, files.CallCount + 1));
-        EngineFailedException refused = await Should.ThrowAsync<EngineFailedException>(async () => await log.AppendAsync(TestLog.Value(77, 100)).Soon());
+        EngineFailedException refused =
+            await Should.ThrowAsync<EngineFailedException>(async () => await log.AppendAsync(TestLog.Value(77, 100)).Soon());
         refused.InnerException.ShouldBeOfType<DiskFullException>();
         refused.IsTransient.ShouldBeFalse();
         engine.State.ShouldBe(EngineState.Failed);
@@ -239,9 +259,14 @@ public sealed class FailureTests
     [Fact]
     public async Task Close_OnADiskThatIsFull_KeepsEverything()
     {
-        (SimFileSystem disk, FaultFileSystem files, LogEngine engine, PartitionLog log, ManualTime _) = await OpenAsync(FsyncSchedule.NoFsync);
+        (SimFileSystem disk, FaultFileSystem files, LogEngine engine, PartitionLog log, ManualTime _) =
+            await OpenAsync(FsyncSchedule.NoFsync);
         await log.FillAsync(20, Length);
-        files.Fail(new FaultPlan(InjectedFault.DiskFull, files.CallCount + 1, Persistent: true, call => call.Kind is not IoKind.Write || call.Path.EndsWith(".pack", StringComparison.Ordinal)));
+        files.Fail(new FaultPlan(
+            InjectedFault.DiskFull,
+            files.CallCount + 1,
+            Persistent: true,
+            call => call.Kind is not IoKind.Write || call.Path.EndsWith(".pack", StringComparison.Ordinal)));
         await engine.DisposeAsync().Soon();
         disk.OpenFiles.ShouldBe(0);
         await using LogEngine reopened = Opener(disk.CrashLosingUnflushed(), FsyncSchedule.NoFsync).Open();

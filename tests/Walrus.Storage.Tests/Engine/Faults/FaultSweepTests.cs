@@ -89,9 +89,11 @@ public abstract class FaultSweepTests(bool syncsEach, bool linksFlush)
                 {
                     // Two more, taken back again: of what a fault leaves of them, each is what its offset gets anyway.
                     await engine.SetValueAsync(Count, BitConverter.GetBytes(acknowledged)).Soon();
-                    _ = await log.AppendAsync([new NewEntry(TestLog.Value(acknowledged, Length)), new NewEntry(TestLog.Value(acknowledged + 1, Length))]).Soon();
+                    _ = await log.AppendAsync(
+                        [new NewEntry(TestLog.Value(acknowledged, Length)), new NewEntry(TestLog.Value(acknowledged + 1, Length))]).Soon();
                     _ = await log.CutAsync(new Offset(acknowledged)).Soon();
-                    byte[] record = Samples.Record([new NewEntry(TestLog.Value(acknowledged, Length))], new Offset(acknowledged), Samples.One);
+                    byte[] record =
+                        Samples.Record([new NewEntry(TestLog.Value(acknowledged, Length))], new Offset(acknowledged), Samples.One);
                     _ = await log.AppendReplicaAsync(new Offset(acknowledged), record.AsSpan(RecordFrame.Bytes)).Soon();
                     acknowledged++;
                 }
@@ -149,11 +151,13 @@ public abstract class FaultSweepTests(bool syncsEach, bool linksFlush)
         found.ShouldBeGreaterThanOrEqualTo(acknowledged, "acknowledged entries are gone");
         found.ShouldBeLessThanOrEqualTo(acknowledged + 2);
         int counted = reopened.FindValue(Count) is { } count ? BitConverter.ToInt32(count.Span) : 0;
-        counted.ShouldBeInRange(Math.Max(acknowledged - 42, 0), acknowledged, "the value is the last acknowledged, or the one that was being set");
+        counted.ShouldBeInRange(
+            Math.Max(acknowledged - 42, 0), acknowledged, "the value is the last acknowledged, or the one that was being set");
         if (found > 0)
         {
             reopened.Topics[0].Partitions[0].ShouldHold(found, Length);
-            reopened.Topics[0].Partitions[0].Segments.Sum(segment => (segment.SealedEnd - segment.Base) ?? 0).ShouldBeLessThanOrEqualTo(found);
+            reopened.Topics[0].Partitions[0].Segments.Sum(segment => (segment.SealedEnd - segment.Base) ?? 0)
+                .ShouldBeLessThanOrEqualTo(found);
         }
 
         await reopened.DisposeAsync().Soon();

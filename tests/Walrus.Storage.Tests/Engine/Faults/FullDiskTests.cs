@@ -4,7 +4,9 @@ using Walrus.Testing.Faults;
 
 namespace Walrus.Storage.Tests.Engine.Faults;
 
-/// <summary>What frees space works where appends are refused, and then appends go on: on a disk that is really full, not one that heals.</summary>
+/// <summary>
+/// What frees space works where appends are refused, and then appends go on: on a disk that is really full, not one that heals.
+/// </summary>
 public sealed class FullDiskTests
 {
     private const int Length = TendedStore.Length;
@@ -15,7 +17,11 @@ public sealed class FullDiskTests
     public async Task FullDiskAndFullRing_TopicsLetGo_MakeRoomForAppends(string how)
     {
         // Room for the ring and a few packs.
-        TendedStore store = new(new Walrus.Testing.Disks.SimFileSystem(512, 14 * Limits.JournalFileBytesMin)) { Merging = new MergeThresholds(PacksMin: 4, HoleBytesMin: 1) };
+        TendedStore store = new(
+            new Walrus.Testing.Disks.SimFileSystem(512, 14 * Limits.JournalFileBytesMin))
+            {
+                Merging = new MergeThresholds(PacksMin: 4, HoleBytesMin: 1),
+            };
         LogEngine engine = store.Open();
         PartitionLog old = (await engine.CreateTopicAsync(new TopicName("old")).Soon()).Partitions[0];
         PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Soon()).Partitions[0];
@@ -65,7 +71,8 @@ public sealed class FullDiskTests
         await TendedStore.UntilAsync(
             () =>
             {
-                store.Time.Advance(Limits.RoomRetryDelay); // A merge that found no room is tried again after a while, and packing before it.
+                // A merge that found no room is tried again after a while, and packing before it.
+                store.Time.Advance(Limits.RoomRetryDelay);
                 return store.Disk.FreeBytes(TendedStore.Root) > 5 * Limits.JournalFileBytesMin;
             },
             "dead packs go");
@@ -80,7 +87,8 @@ public sealed class FullDiskTests
     [Fact]
     public async Task FullDiskAndFullRing_RetentionByItself_MakesRoom()
     {
-        TendedStore store = new(new Walrus.Testing.Disks.SimFileSystem(512, 14 * Limits.JournalFileBytesMin)) { Merging = new MergeThresholds() };
+        TendedStore store =
+            new(new Walrus.Testing.Disks.SimFileSystem(512, 14 * Limits.JournalFileBytesMin)) { Merging = new MergeThresholds() };
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         int count = await FillUntilRefusedAsync(log);
         await engine.SetRetentionAsync(engine.Topics[0], new RetentionPolicy { BytesMax = 3 * Limits.JournalFileBytesMin }).Soon();
@@ -106,13 +114,18 @@ public sealed class FullDiskTests
         engine.Failure.ShouldBeNull();
     }
 
-    /// <summary>No pack is dead before the last of its partitions is trimmed: were there no room for all those records, the disk would stay full for ever.</summary>
+    /// <summary>
+    /// No pack is dead before the last of its partitions is trimmed: were there no room for all those records, the disk would stay full for
+    /// ever.
+    /// </summary>
     [Fact]
     public async Task FullDiskAndFullRing_RetentionOfManyPartitions_MakesRoom()
     {
         const int FileBytes = 1024 * 1024;
-        const int Partitions = FileBytes / Limits.JournalFreeingShareOfFile / 50; // A trim's record takes 40 bytes, and others need some room, too.
-        TendedStore store = new(new Walrus.Testing.Disks.SimFileSystem(512, 10 * FileBytes)) { Merging = new MergeThresholds(), FileBytes = FileBytes };
+        // A trim's record takes 40 bytes, and others need some room, too.
+        const int Partitions = FileBytes / Limits.JournalFreeingShareOfFile / 50;
+        TendedStore store =
+            new(new Walrus.Testing.Disks.SimFileSystem(512, 10 * FileBytes)) { Merging = new MergeThresholds(), FileBytes = FileBytes };
         LogEngine engine = store.Open();
         Topic old = await engine.CreateTopicAsync(new TopicName("old"), Partitions).Soon();
         foreach (PartitionLog partition in old.Partitions)
@@ -147,7 +160,10 @@ public sealed class FullDiskTests
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await log.FillAsync(2, Length);
         store.Files.Fail(new FaultPlan(
-            InjectedFault.DiskFull, store.Files.CallCount + 1, Persistent: true, call => call.Kind is not IoKind.Write || call.Path.EndsWith(".pack", StringComparison.Ordinal)));
+            InjectedFault.DiskFull,
+            store.Files.CallCount + 1,
+            Persistent: true,
+            call => call.Kind is not IoKind.Write || call.Path.EndsWith(".pack", StringComparison.Ordinal)));
         int count = 2 + await FillUntilRefusedAsync(log, first: 2);
         int trims = 0;
         for (; trims < count; trims++)
@@ -185,7 +201,8 @@ public sealed class FullDiskTests
 
         // A new pack needs a descriptor: the process has none, until one is given back.
         await log.FillAsync(60, Length, first: 150);
-        store.Files.Fail(new FaultPlan(InjectedFault.TooManyOpenFiles, store.Files.CallCount + 1, Persistent: false, call => call.Kind == IoKind.Open));
+        store.Files.Fail(
+            new FaultPlan(InjectedFault.TooManyOpenFiles, store.Files.CallCount + 1, Persistent: false, call => call.Kind == IoKind.Open));
         log.ShouldHold(210, Length);
         store.Files.Heal();
         open.ShouldBePositive();

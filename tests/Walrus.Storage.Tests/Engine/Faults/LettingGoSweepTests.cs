@@ -7,8 +7,8 @@ using Walrus.Testing.Faults;
 namespace Walrus.Storage.Tests.Engine.Faults;
 
 /// <summary>
-/// As <see cref="FaultSweepTests"/>, for a workload that trims, deletes and bounds topics while packs are merged and punched: what was let go
-/// stays gone, what was not is there, and when the disk is well again everything works.
+/// As <see cref="FaultSweepTests"/>, for a workload that trims, deletes and bounds topics while packs are merged and punched: what was let
+/// go stays gone, what was not is there, and when the disk is well again everything works.
 /// </summary>
 public sealed class LettingGoSweepTests
 {
@@ -66,7 +66,9 @@ public sealed class LettingGoSweepTests
         private bool _isDeletionAsked;
         private bool _isDeletionAcknowledged;
 
-        /// <summary>Whether to go on only when packs were merged and punched, which a thread of the engine does when it gets a turn.</summary>
+        /// <summary>
+        /// Whether to go on only when packs were merged and punched, which a thread of the engine does when it gets a turn.
+        /// </summary>
         public bool IsUntilTended { get; init; }
 
         public StorageException? Failure { get; private set; }
@@ -98,7 +100,8 @@ public sealed class LettingGoSweepTests
                 try
                 {
                     await LetGoAsync(engine, time);
-                    await TendedStore.UntilAsync(() => !IsUntilTended || (HolesIn(files) > 0 && PacksGoneIn(files) > 0), "packs are merged and punched");
+                    await TendedStore.UntilAsync(
+                        () => !IsUntilTended || (HolesIn(files) > 0 && PacksGoneIn(files) > 0), "packs are merged and punched");
                 }
                 catch (StorageException e)
                 {
@@ -129,7 +132,8 @@ public sealed class LettingGoSweepTests
 
         private static int HolesIn(FaultFileSystem files) => files.Calls.Count(call => call.Kind == IoKind.PunchHole);
 
-        private static int PacksGoneIn(FaultFileSystem files) => files.Calls.Count(call => call.Kind == IoKind.Delete && call.Path.EndsWith(".pack", StringComparison.Ordinal));
+        private static int PacksGoneIn(FaultFileSystem files) =>
+            files.Calls.Count(call => call.Kind == IoKind.Delete && call.Path.EndsWith(".pack", StringComparison.Ordinal));
 
         private static LogEngine Open(Walrus.Storage.Files.IFileSystem files, ManualTime time) => new EngineOpener(
             new LogOptions

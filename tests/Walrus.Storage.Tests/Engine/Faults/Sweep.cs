@@ -1,6 +1,8 @@
 namespace Walrus.Storage.Tests.Engine.Faults;
 
-/// <summary>Runs that differ in the call that fails. They share nothing and mostly wait for threads to take turns, so several go side by side.</summary>
+/// <summary>
+/// Runs that differ in the call that fails. They share nothing and mostly wait for threads to take turns, so several go side by side.
+/// </summary>
 internal static class Sweep
 {
     private const int SideBySide = 4;

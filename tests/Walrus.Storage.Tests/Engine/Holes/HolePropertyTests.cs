@@ -9,8 +9,8 @@ using Walrus.Testing.Disks;
 namespace Walrus.Storage.Tests.Engine.Holes;
 
 /// <summary>
-/// Random holes, in batches and between them: written, packed, merged, cut, trimmed, recovered after kills, copied to another store and repaired, the log gives just the entries that are there,
-/// in order, by offset, by time and by cursor.
+/// Random holes, in batches and between them: written, packed, merged, cut, trimmed, recovered after kills, copied to another store and
+/// repaired, the log gives just the entries that are there, in order, by offset, by time and by cursor.
 /// </summary>
 public sealed class HolePropertyTests
 {
@@ -21,7 +21,11 @@ public sealed class HolePropertyTests
     {
         Random random = new(seed);
         SortedDictionary<long, string> entries = [];
-        TendedStore store = new() { Merging = new MergeThresholds(PacksMin: 2, HoleBytesMin: 1), Fsync = seed % 3 == 0 ? FsyncSchedule.NoFsync : FsyncSchedule.SyncEach };
+        TendedStore store = new()
+        {
+            Merging = new MergeThresholds(PacksMin: 2, HoleBytesMin: 1),
+            Fsync = seed % 3 == 0 ? FsyncSchedule.NoFsync : FsyncSchedule.SyncEach,
+        };
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         for (int step = 0; step < 120; step++)
         {
@@ -162,19 +166,28 @@ public sealed class HolePropertyTests
         await engine.DisposeAsync().Soon();
     }
 
-    private static async Task RepairAsync(Random random, SimFileSystem disk, SortedDictionary<long, string> entries, Offset start, Offset end)
+    private static async Task RepairAsync(
+        Random random, SimFileSystem disk, SortedDictionary<long, string> entries, Offset start, Offset end)
     {
         foreach (bool isDeep in (bool[])[false, true])
         {
-            StoreInspection found = new StoreInspector(disk, new InspectionOptions { Directory = TendedStore.Root, Verify = isDeep }).Run(isInUse: false, null, default);
+            StoreInspection found = new StoreInspector(disk, new InspectionOptions { Directory = TendedStore.Root, Verify = isDeep })
+                .Run(isInUse: false, null, default);
             found.Damages.ShouldBeEmpty();
             PartitionInspection partition = found.Topics.Single().Partitions.Single();
             (partition.Start, partition.End, partition.Missing.Count).ShouldBe((start, end, 0));
         }
 
-        RepairReport report = new StoreRepair(disk, new RepairOptions { Directory = TendedStore.Root, To = "/new" }, TestStore.CreateStoreIdentity, TimeProvider.System).Run(default);
+        RepairReport report = new StoreRepair(
+            disk,
+            new RepairOptions { Directory = TendedStore.Root, To = "/new" },
+            TestStore.CreateStoreIdentity,
+            TimeProvider.System).Run(default);
         report.EntriesLost.ShouldBe(0);
-        LogEngine engine = new EngineOpener(new LogOptions { Directory = "/new", JournalFileBytes = Limits.JournalFileBytesMin, JournalFilesMax = 3 }, disk, TestStore.CreateStoreIdentity).Open();
+        LogEngine engine = new EngineOpener(
+            new LogOptions { Directory = "/new", JournalFileBytes = Limits.JournalFileBytesMin, JournalFilesMax = 3 },
+            disk,
+            TestStore.CreateStoreIdentity).Open();
         PartitionLog log = engine.Topics.Single().Partitions[0];
         (log.Start, log.End).ShouldBe((start, end));
         await CheckAsync(random, log, entries);

@@ -81,7 +81,8 @@ public sealed class HoleTests
 
         foreach (int end in (int[])[3, 5, 7, 8, 11, 12])
         {
-            (await Should.ThrowAsync<CutRefusedException>(async () => await log.CutAsync(new Offset(end)))).Reason.ShouldBe(CutRefusal.Hole, $"at {end}");
+            (await Should.ThrowAsync<CutRefusedException>(async () => await log.CutAsync(new Offset(end)))).Reason
+                .ShouldBe(CutRefusal.Hole, $"at {end}");
         }
 
         foreach (int end in (int[])[13, 10, 9, 6, 2, 1, 0])
@@ -133,7 +134,11 @@ public sealed class HoleTests
     }
 
     private static byte[] Batch(params long[] offsets) =>
-        HoleBatches.Of([.. offsets.Select(offset => (offset, new NewEntry(TestLog.Value((int)offset, 40)) { Timestamp = new EntryTimestamp(Samples.Time + offset) }))]);
+        HoleBatches.Of(
+        [
+            .. offsets.Select(offset =>
+                (offset, new NewEntry(TestLog.Value((int)offset, 40)) { Timestamp = new EntryTimestamp(Samples.Time + offset) })),
+        ]);
 
     private static List<long> Offsets(PartitionLog log)
     {

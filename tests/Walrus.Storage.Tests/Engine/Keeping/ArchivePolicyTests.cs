@@ -30,7 +30,8 @@ public sealed class ArchivePolicyTests
     [InlineData("entries were taken back", 60, 60, 1, 1, "late cut", false)]
     [InlineData("mostly no entries, or dead ones", 31, 60, 1, 1, "late", false)]
     [InlineData("just enough entries", 32, 60, 1, 1, "", true)]
-    public void Keeps_AFullFile_WhereWritingItAgainGainsLittle(string what, int liveMiB, int batches, int stretches, int partitions, string also, bool isKept)
+    public void Keeps_AFullFile_WhereWritingItAgainGainsLittle(
+        string what, int liveMiB, int batches, int stretches, int partitions, string also, bool isKept)
     {
         JournalFileStats file = new(64L * MiB, (long)liveMiB * MiB, batches, stretches, partitions)
         {
@@ -42,5 +43,6 @@ public sealed class ArchivePolicyTests
     }
 
     [Fact]
-    public void Keeps_AFileWithoutEntries_Never() => ArchivePolicy.Keeps(new JournalFileStats(MiB, 0, 0, 0, 0) { IsLate = true }, Bounds).ShouldBeFalse();
+    public void Keeps_AFileWithoutEntries_Never() =>
+        ArchivePolicy.Keeps(new JournalFileStats(MiB, 0, 0, 0, 0) { IsLate = true }, Bounds).ShouldBeFalse();
 }

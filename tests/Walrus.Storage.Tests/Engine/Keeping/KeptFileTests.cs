@@ -13,7 +13,10 @@ using Walrus.Testing.Disks;
 
 namespace Walrus.Storage.Tests.Engine.Keeping;
 
-/// <summary>Journal files that become history as they are. That nothing is lost at any step of it is what the seeds of <see cref="Crash.CrashTests"/> show.</summary>
+/// <summary>
+/// Journal files that become history as they are. That nothing is lost at any step of it is what the seeds of
+/// <see cref="Crash.CrashTests"/> show.
+/// </summary>
 public sealed class KeptFileTests
 {
     private const int Count = 150;
@@ -28,7 +31,8 @@ public sealed class KeptFileTests
         await TendedStore.UntilAsync(() => Kept(store).Count >= 3, "full files are kept");
         log.ShouldHold(Count, TendedStore.Length);
         log.Statistics.Entries.ShouldBe(Count);
-        Kept(store).Keys.Sum(name => SizeOf(store.Disk, $"packs/{name}")).ShouldBeLessThan(Kept(store).Count * 5_000, "their packs have indexes only");
+        Kept(store).Keys.Sum(name => SizeOf(store.Disk, $"packs/{name}"))
+            .ShouldBeLessThan(Kept(store).Count * 5_000, "their packs have indexes only");
         await engine.DisposeAsync().Soon();
 
         await using LogEngine again = store.Open();
@@ -73,7 +77,8 @@ public sealed class KeptFileTests
         await engine.DisposeAsync().Soon();
         store.Packs.ShouldNotBeEmpty();
         Kept(store).ShouldBeEmpty();
-        store.Disk.List(TendedStore.Root + "/journal").Count(name => name.EndsWith(".wal", StringComparison.Ordinal)).ShouldBeLessThanOrEqualTo(store.FilesMax);
+        store.Disk.List(TendedStore.Root + "/journal").Count(name => name.EndsWith(".wal", StringComparison.Ordinal))
+            .ShouldBeLessThanOrEqualTo(store.FilesMax);
     }
 
     [Theory]
@@ -235,16 +240,22 @@ public sealed class KeptFileTests
         disk = store.Disk.Kill();
         disk.Delete($"{TendedStore.Root}/packs/{pack}");
         Should.Throw<StoreCorruptException>(() => Store(disk).Open());
-        RepairReport report = new StoreRepair(disk, new RepairOptions { Directory = TendedStore.Root, To = "/new" }, TestStore.CreateStoreIdentity, TimeProvider.System).Run(default);
+        RepairReport report = new StoreRepair(
+            disk,
+            new RepairOptions { Directory = TendedStore.Root, To = "/new" },
+            TestStore.CreateStoreIdentity,
+            TimeProvider.System).Run(default);
         report.Entries.ShouldBe(Count, "the journal file has them all");
     }
 
-    private static TendedStore Store(SimFileSystem? disk = null) => new(disk) { Keeping = All, Fsync = FsyncSchedule.NoFsync, Merging = new MergeThresholds(PacksMin: 1_000, HoleBytesMin: 1) };
+    private static TendedStore Store(SimFileSystem? disk = null) =>
+        new(disk) { Keeping = All, Fsync = FsyncSchedule.NoFsync, Merging = new MergeThresholds(PacksMin: 1_000, HoleBytesMin: 1) };
 
     private static StoreInspection RandomInspection(SimFileSystem disk) =>
         new StoreInspector(disk, new InspectionOptions { Directory = TendedStore.Root, Verify = true }).Run(isInUse: false, null, default);
 
-    private static int JournalFiles(SimFileSystem disk) => disk.List(TendedStore.Root + "/journal").Count(name => name.EndsWith(".wal", StringComparison.Ordinal));
+    private static int JournalFiles(SimFileSystem disk) =>
+        disk.List(TendedStore.Root + "/journal").Count(name => name.EndsWith(".wal", StringComparison.Ordinal));
 
     private static long SizeOf(SimFileSystem disk, string name)
     {

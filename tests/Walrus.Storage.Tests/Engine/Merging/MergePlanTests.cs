@@ -35,7 +35,8 @@ public sealed class MergePlanTests
     {
         MergePlan.Next(Alike(Limits.PacksMergedMin, MiB), Bounds).Count.ShouldBe(Limits.PacksMergedMin);
         MergePlan.Next(Alike(Limits.PacksMergedMin - 1, MiB), Bounds).ShouldBeEmpty();
-        MergePlan.Next(Alike(Limits.PacksMergedMax + 5, MiB), new MergeThresholds(Limits.PacksMergedMax)).Count.ShouldBe(Limits.PacksMergedMax);
+        MergePlan.Next(Alike(Limits.PacksMergedMax + 5, MiB), new MergeThresholds(Limits.PacksMergedMax)).Count
+            .ShouldBe(Limits.PacksMergedMax);
         MergePlan.Next(Alike(Limits.PacksMergedMax + 5, MiB), new MergeThresholds(Limits.PacksMergedMax + 1)).ShouldBeEmpty();
     }
 
@@ -45,7 +46,8 @@ public sealed class MergePlanTests
         List<PackStats> packs = [.. Alike(Limits.PacksLeftMax + 1, MiB).Select(pack => pack with { LongRunBytes = MiB })];
         MergePlan.Next(packs, Bounds).Count.ShouldBeGreaterThanOrEqualTo(Limits.PacksMergedMin);
         MergePlan.Next([.. packs.Skip(1)], Bounds).ShouldBeEmpty();
-        MergePlan.Next([.. packs.Skip(1).Select(pack => pack with { LongRunBytes = MiB * 15 / 16 })], Bounds).ShouldNotBeEmpty("a sixteenth lies in short runs");
+        MergePlan.Next([.. packs.Skip(1).Select(pack => pack with { LongRunBytes = MiB * 15 / 16 })], Bounds)
+            .ShouldNotBeEmpty("a sixteenth lies in short runs");
     }
 
     [Fact]
@@ -62,7 +64,8 @@ public sealed class MergePlanTests
         List<PackStats> packs = [new(new PackId(100), 1000 * MiB, 600 * MiB), new(new PackId(101), 100 * MiB, 90 * MiB), .. Alike(8, MiB)];
         MergePlan.Next(packs, Bounds with { RewrittenBytesMax = 400 * MiB }).ShouldBe([new PackId(100)]);
         MergePlan.Next(packs, Bounds with { RewrittenBytesMax = (400 * MiB) - 1 }).ShouldBe([new PackId(101)]);
-        MergePlan.Next(packs, Bounds with { RewrittenBytesMax = 0, MergedBytesMax = 8 * MiB }).ShouldBe(Alike(8, MiB).Select(pack => pack.Id));
+        MergePlan.Next(packs, Bounds with { RewrittenBytesMax = 0, MergedBytesMax = 8 * MiB })
+            .ShouldBe(Alike(8, MiB).Select(pack => pack.Id));
         MergePlan.Next(packs, Bounds with { RewrittenBytesMax = 0, MergedBytesMax = (8 * MiB) - 1 }).ShouldBeEmpty();
     }
 
@@ -101,7 +104,8 @@ public sealed class MergePlanTests
 
             // A stretch of as many as are worth a merge has one above all its others together, or is too large: sizes double along the way.
             int doublings = 21;
-            packs.Count.ShouldBeLessThanOrEqualTo((int)((2 * Limits.PacksMergedMin * (total / Limits.MergedPackBytesMax)) + (Limits.PacksMergedMin * (doublings + 2))));
+            packs.Count.ShouldBeLessThanOrEqualTo(
+                (int)((2 * Limits.PacksMergedMin * (total / Limits.MergedPackBytesMax)) + (Limits.PacksMergedMin * (doublings + 2))));
         }).ShouldHold();
     }
 

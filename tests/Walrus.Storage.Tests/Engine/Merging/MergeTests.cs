@@ -42,7 +42,11 @@ public sealed class MergeTests
     public async Task Replaced_FilesThatCanNotBeDeleted_AreNeverReplacedTwiceAndGoAtTheNextOpen()
     {
         TendedStore store = new();
-        store.Files.Fail(new FaultPlan(InjectedFault.InputOutput, 1, Persistent: true, call => call.Kind == IoKind.Delete && call.Path.EndsWith(".pack", StringComparison.Ordinal)));
+        store.Files.Fail(new FaultPlan(
+            InjectedFault.InputOutput,
+            1,
+            Persistent: true,
+            call => call.Kind == IoKind.Delete && call.Path.EndsWith(".pack", StringComparison.Ordinal)));
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await log.FillAsync(200, TendedStore.Length);
         await TendedStore.UntilAsync(() => store.Files.Failed.Count > 6, "packs are merged");
@@ -96,11 +100,17 @@ public sealed class MergeTests
 
         store.Merging = new MergeThresholds(PacksMin: 2);
         store.Files.Fail(new FaultPlan(
-            InjectedFault.InputOutput, 1, Persistent: true, call => call.Kind == IoKind.Read && call.Path.EndsWith(".pack", StringComparison.Ordinal) && Thread.CurrentThread.Name == "walrus-tend"));
+            InjectedFault.InputOutput,
+            1,
+            Persistent: true,
+            call => call.Kind == IoKind.Read
+                && call.Path.EndsWith(".pack", StringComparison.Ordinal)
+                && Thread.CurrentThread.Name == "walrus-tend"));
         engine = store.Open();
         log = engine.Topics[0].Partitions[0];
         await TendedStore.UntilAsync(() => store.Files.Failed.Count > 0, "a merge reads");
-        await TendedStore.UntilAsync(() => store.Log.Lines.Any(line => line.Contains("input/output", StringComparison.Ordinal)), "it is logged");
+        await TendedStore.UntilAsync(
+            () => store.Log.Lines.Any(line => line.Contains("input/output", StringComparison.Ordinal)), "it is logged");
         store.Files.Heal();
         await log.FillAsync(100, TendedStore.Length, first: 200);
         engine.State.ShouldBe(EngineState.Open);
@@ -116,10 +126,13 @@ public sealed class MergeTests
     {
         TendedStore store = new();
         store.Files.Fail(new FaultPlan(
-            InjectedFault.FlushFailure, 1, Only: call => call.Path.EndsWith(".pack", StringComparison.Ordinal) && Thread.CurrentThread.Name == "walrus-tend"));
+            InjectedFault.FlushFailure,
+            1,
+            Only: call => call.Path.EndsWith(".pack", StringComparison.Ordinal) && Thread.CurrentThread.Name == "walrus-tend"));
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await log.FillAsync(150, TendedStore.Length);
-        await TendedStore.UntilAsync(() => store.Log.Lines.Any(line => line.Contains("Flushing", StringComparison.Ordinal)), "it is logged");
+        await TendedStore.UntilAsync(
+            () => store.Log.Lines.Any(line => line.Contains("Flushing", StringComparison.Ordinal)), "it is logged");
         log.ShouldHold(150, TendedStore.Length);
         (await engine.DeleteTopicAsync(TestStore.Topic).Soon()).ShouldBeTrue();
         await TendedStore.UntilAsync(() => store.Packs.Count == 0, "dead packs go");
@@ -149,7 +162,8 @@ public sealed class MergeTests
         log.ReadAll(from: 90).Count.ShouldBe(10);
         await engine.DisposeAsync().Soon();
         store.Packs.ShouldContain(before[0]);
-        store.Files.Calls.Count(call => call.Kind == IoKind.Create && call.Path.EndsWith(".pack", StringComparison.Ordinal)).ShouldBeLessThan(10);
+        store.Files.Calls.Count(call => call.Kind == IoKind.Create && call.Path.EndsWith(".pack", StringComparison.Ordinal))
+            .ShouldBeLessThan(10);
     }
 
     /// <summary>With a frozen clock a merge beyond one second's worth rests for ever: closing must not wait for it.</summary>
@@ -176,13 +190,22 @@ public sealed class MergeTests
         again.Topics[0].Partitions[0].ShouldHold(200, TendedStore.Length);
     }
 
-    /// <summary>The deletion stands in the journal and is not durable: were anything freed now, a power cut would bring back a topic with holes.</summary>
+    /// <summary>
+    /// The deletion stands in the journal and is not durable: were anything freed now, a power cut would bring back a topic with holes.
+    /// </summary>
     [Fact]
     public async Task Deletion_ThatIsNotDurableYet_FreesNothing()
     {
         Places.GateFileSystem gate = new(new SimFileSystem());
         LogEngine engine = new EngineOpener(
-            new LogOptions { Directory = TendedStore.Root, JournalFileBytes = Limits.JournalFileBytesMin, JournalFilesMax = 3, Merging = new MergeThresholds(2, 1), Time = new Walrus.Testing.ManualTime() },
+            new LogOptions
+            {
+                Directory = TendedStore.Root,
+                JournalFileBytes = Limits.JournalFileBytesMin,
+                JournalFilesMax = 3,
+                Merging = new MergeThresholds(2, 1),
+                Time = new Walrus.Testing.ManualTime(),
+            },
             gate,
             TestStore.CreateStoreIdentity).Open();
         Topic topic = await engine.CreateTopicAsync(TestStore.Topic).Soon();
@@ -200,7 +223,10 @@ public sealed class MergeTests
         engine.Failure.ShouldBeNull();
     }
 
-    /// <summary>A pack's table has a row for every partition in it: were each reader to keep the last one that it read, they would be more memory than all that is alive.</summary>
+    /// <summary>
+    /// A pack's table has a row for every partition in it: were each reader to keep the last one that it read, they would be more memory
+    /// than all that is alive.
+    /// </summary>
     [Fact]
     public async Task Merge_OfAPackThatWasRead_LeavesNothingOfItInMemory()
     {
@@ -232,7 +258,10 @@ public sealed class MergeTests
         return new WeakReference(log.Index.Layout.Packed[0].Pack);
     }
 
-    /// <summary>A store may have tens of thousands of partitions in a few packs: a large buffer for each would be gigabytes of garbage for every merge.</summary>
+    /// <summary>
+    /// A store may have tens of thousands of partitions in a few packs: a large buffer for each would be gigabytes of garbage for every
+    /// merge.
+    /// </summary>
     [Fact]
     public async Task Merge_OfPacksWithManyPartitions_ReadsThemThroughOneBuffer()
     {
@@ -245,12 +274,15 @@ public sealed class MergeTests
             await Task.WhenAll(topic.Partitions.Select(log => log.FillAsync(1, 100, first: round))).Soon();
         }
 
-        // What the thread that merges has allocated when it reads from a pack: the difference is what it took on the way. Others read, too, and do other things between.
+        // What the thread that merges has allocated when it reads from a pack: the difference is what it took on the way. Others read, too,
+        // and do other things between.
         long first = 0;
         long last = 0;
         store.Files.Fail(new FaultPlan(InjectedFault.InputOutput, 1, Persistent: true, call =>
         {
-            if (call.Kind == IoKind.Read && call.Path.EndsWith(".pack", StringComparison.Ordinal) && Thread.CurrentThread.Name == "walrus-tend")
+            if (call.Kind == IoKind.Read
+                && call.Path.EndsWith(".pack", StringComparison.Ordinal)
+                && Thread.CurrentThread.Name == "walrus-tend")
             {
                 last = GC.GetAllocatedBytesForCurrentThread();
                 first = first == 0 ? last : first;

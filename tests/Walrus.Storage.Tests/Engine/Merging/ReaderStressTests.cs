@@ -6,8 +6,8 @@ using Walrus.Testing;
 namespace Walrus.Storage.Tests.Engine.Merging;
 
 /// <summary>
-/// Readers of every kind on threads of their own while packs are merged, rewritten, punched and deleted under them: they get the right bytes,
-/// or that the place or the topic is gone; never damage, never nothing at all.
+/// Readers of every kind on threads of their own while packs are merged, rewritten, punched and deleted under them: they get the right
+/// bytes, or that the place or the topic is gone; never damage, never nothing at all.
 /// </summary>
 public sealed class ReaderStressTests
 {

@@ -72,7 +72,10 @@ internal sealed class TendedStore
         return (engine, (await engine.CreateTopicAsync(TestStore.Topic).Soon()).Partitions[0]);
     }
 
-    /// <summary>Looks until it is so; by the clock, since the engine's threads get their turn when the machine has time, which looking all the time would take from them.</summary>
+    /// <summary>
+    /// Looks until it is so; by the clock, since the engine's threads get their turn when the machine has time, which looking all the time
+    /// would take from them.
+    /// </summary>
     public static async Task UntilAsync(Func<bool> isSo, string what)
     {
         long started = Stopwatch.GetTimestamp();
@@ -98,7 +101,8 @@ internal sealed class TendedStore
 
         public bool IsEnabled(LogLevel logLevel) => true;
 
-        public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
+        public void Log<TState>(
+            LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
             Lines.Enqueue(formatter(state, exception));
 
         public void Dispose()

@@ -35,7 +35,8 @@ public sealed class EventTests
         long[] packed = [.. events.OfType<EngineEvent.PackPublished>().Select(each => each.Generation)];
         packed.Length.ShouldBeGreaterThanOrEqualTo(rolled.Length);
         packed.ShouldBeInOrder();
-        foreach (EngineEvent.JournalFileReclaimed reclaimed in events.OfType<EngineEvent.JournalFileReclaimed>().Where(each => packed.Contains(each.Generation)))
+        foreach (EngineEvent.JournalFileReclaimed reclaimed in
+            events.OfType<EngineEvent.JournalFileReclaimed>().Where(each => packed.Contains(each.Generation)))
         {
             int published = events.FindIndex(each => each is EngineEvent.PackPublished pack && pack.Generation == reclaimed.Generation);
             events.IndexOf(reclaimed).ShouldBeGreaterThan(published, "a file goes once its pack is published");
@@ -57,7 +58,8 @@ public sealed class EventTests
         }
 
         // The last entry's value is damaged, and nothing behind it says that it had been durable.
-        (string path, long position) = disk.List("/store/journal").Select(name => LastByte(disk, $"/store/journal/{name}")).MaxBy(last => last.Position);
+        (string path, long position) =
+            disk.List("/store/journal").Select(name => LastByte(disk, $"/store/journal/{name}")).MaxBy(last => last.Position);
         disk.Corrupt(path, position, 0xFF);
         using LogEngine engine = new EngineOpener(Options(), disk, TestStore.CreateStoreIdentity).Open();
         engine.Recovery.BytesCut.ShouldBeGreaterThan(0);

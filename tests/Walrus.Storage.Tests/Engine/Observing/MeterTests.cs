@@ -88,8 +88,10 @@ public sealed class MeterTests
 
         Activity open = ended.Where(each => each.OperationName == "walrus.storage.open").ShouldHaveSingleItem();
         open.GetTagItem("walrus.recovery.clean").ShouldBe(true);
-        ended.Count(each => each.OperationName == "walrus.storage.flush" && (long)each.GetTagItem("walrus.flush.bytes")! > 0).ShouldBeGreaterThanOrEqualTo(150);
-        ended.Where(each => each.OperationName == "walrus.storage.pack").ShouldAllBe(each => (long)each.GetTagItem("walrus.pack.bytes")! > 0);
+        ended.Count(each => each.OperationName == "walrus.storage.flush" && (long)each.GetTagItem("walrus.flush.bytes")! > 0)
+            .ShouldBeGreaterThanOrEqualTo(150);
+        ended.Where(each => each.OperationName == "walrus.storage.pack")
+            .ShouldAllBe(each => (long)each.GetTagItem("walrus.pack.bytes")! > 0);
         ended.ShouldContain(each => each.OperationName == "walrus.storage.pack");
     }
 }

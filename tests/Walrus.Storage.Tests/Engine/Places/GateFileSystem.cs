@@ -14,7 +14,9 @@ internal sealed class GateFileSystem(IFileSystem inner) : IFileSystem
     /// <summary>Flushes of journal files that were let through or wait.</summary>
     public int Flushes => Volatile.Read(ref _flushes);
 
-    /// <summary>Called before each write to a journal file or the stage, with its path and position; it may block, like a disk that hangs.</summary>
+    /// <summary>
+    /// Called before each write to a journal file or the stage, with its path and position; it may block, like a disk that hangs.
+    /// </summary>
     public Action<string, long>? BeforeWrite { get; set; }
 
     /// <summary>From now on each flush of a journal file waits for <see cref="Release"/>.</summary>

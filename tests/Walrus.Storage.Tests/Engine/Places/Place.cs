@@ -80,7 +80,8 @@ internal abstract class Place : IDisposable
         private Dictionary<string, byte[]> ReadAll()
         {
             Dictionary<string, byte[]> all = [];
-            foreach (string path in Directory.EnumerateFiles(Root, "*", SearchOption.AllDirectories).Where(path => Path.GetFileName(path) != "lock"))
+            foreach (string path in Directory.EnumerateFiles(Root, "*", SearchOption.AllDirectories)
+                .Where(path => Path.GetFileName(path) != "lock"))
             {
                 try
                 {

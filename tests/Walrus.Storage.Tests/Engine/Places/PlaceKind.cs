@@ -19,8 +19,9 @@ public enum PlaceKind
 }
 
 /// <summary>
-/// Runs a theory on the kinds of place that differ in what the engine does: a simulated disk, one whose flushes are linked to writes, and real files. <c>WALRUS_PLACES=all</c>, which <c>make test-all</c>
-/// sets, adds the other ways to write real files; what those do by themselves <c>JournalFileSuite</c> tests on each of them.
+/// Runs a theory on the kinds of place that differ in what the engine does: a simulated disk, one whose flushes are linked to writes, and
+/// real files. <c>WALRUS_PLACES=all</c>, which <c>make test-all</c> sets, adds the other ways to write real files; what those do by
+/// themselves <c>JournalFileSuite</c> tests on each of them.
 /// </summary>
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class EveryPlaceAttribute : DataAttribute

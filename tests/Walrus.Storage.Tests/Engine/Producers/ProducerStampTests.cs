@@ -137,5 +137,6 @@ public sealed class ProducerStampTests
 
     private static NewEntry Entry(string value) => new(Encoding.ASCII.GetBytes(value));
 
-    private static ProducerStamp Stamp(int producer, int first) => new(new ProducerId(producer), new ProducerEpoch(0), new SequenceNumber(first));
+    private static ProducerStamp Stamp(int producer, int first) =>
+        new(new ProducerId(producer), new ProducerEpoch(0), new SequenceNumber(first));
 }

@@ -20,14 +20,21 @@ public sealed class DecisionTests
     [InlineData(5, 100, 5, 101, true, nameof(JournalVerdict.Corrupt))]
     [InlineData(5, 100, 5, 101, false, nameof(JournalVerdict.Corrupt))]
     [InlineData(5, 100, 6, 0, true, nameof(JournalVerdict.Corrupt))]
-    public void Judge_Failure_ByWhatLaterRecordsKnow(int generation, int at, int flushedGeneration, int flushedAt, bool hasTrace, string expected) =>
+    public void Judge_Failure_ByWhatLaterRecordsKnow(
+        int generation, int at, int flushedGeneration, int flushedAt, bool hasTrace, string expected) =>
         TailPolicy.Judge(Position(generation, at), Position(flushedGeneration, flushedAt), hasTrace).ToString().ShouldBe(expected);
 
     [Fact]
     public void Link_NewestNamesItsPrevious_GivesThemInOrderAndLeavesTheOthersOut()
     {
         // Generation 4 was cut off: 5 goes on where 3 ended.
-        ScannedFile[] files = [File(5, 3, previous: Position(3, 700)), File(4, 3, previous: Position(3, 900)), File(3, 2, previous: Position(2, 800)), File(2, 1)];
+        ScannedFile[] files =
+        [
+            File(5, 3, previous: Position(3, 700)),
+            File(4, 3, previous: Position(3, 900)),
+            File(3, 2, previous: Position(2, 800)),
+            File(2, 1),
+        ];
         IReadOnlyList<ChainLink> chain = JournalChain.Link("/d", files);
         chain.Select(link => (link.Scanned.Header.Generation.Value, link.EndMax)).ShouldBe([(3UL, 700), (5UL, 65536)]);
     }
@@ -44,7 +51,8 @@ public sealed class DecisionTests
     public void Link_NothingGood_IsEmpty()
     {
         JournalChain.Link("/d", []).ShouldBeEmpty();
-        JournalChain.Link("/d", [File(0, 0) with { Check = HeaderCheck.Blank }, File(0, 0) with { Check = HeaderCheck.BadCrc }]).ShouldBeEmpty();
+        JournalChain.Link("/d", [File(0, 0) with { Check = HeaderCheck.Blank }, File(0, 0) with { Check = HeaderCheck.BadCrc }])
+            .ShouldBeEmpty();
     }
 
     [Fact]
@@ -94,14 +102,17 @@ public sealed class DecisionTests
         }
     }
 
-    /// <summary>Three openings without power: the second began another file than the first, and the third wrote over what the first had left.</summary>
+    /// <summary>
+    /// Three openings without power: the second began another file than the first, and the third wrote over what the first had left.
+    /// </summary>
     [Fact]
     public void CheckSuspects_ATraceBehindGenerationsWithoutOne_IsPassedOver()
     {
         MemoryJournalFile older = new(64 * 1024);
         older.PutMark(4096, 8, Position(8, 4096), Store.Salt);
         MemoryJournalFile begun = new(3 * Limits.RecoveryWindowBytes);
-        begun.PutMark(begun.PutMark(Limits.RecoveryWindowBytes, 11, Position(8, 100), Store.Salt), 10, Position(8, 100), new ChecksumSeed(8));
+        begun.PutMark(
+            begun.PutMark(Limits.RecoveryWindowBytes, 11, Position(8, 100), Store.Salt), 10, Position(8, 100), new ChecksumSeed(8));
         begun.Write(8192, BitConverter.GetBytes(77UL)); // A number in an entry.
         Next(older).ShouldBe(9);
         Next(older, begun).ShouldBe(12);
@@ -128,7 +139,9 @@ public sealed class DecisionTests
         SuspectFile.WasInUse(Suspect(later)).ShouldBeTrue("a second generation is never a store's beginning");
     }
 
-    /// <summary>Seed 21201 of the crash tests: the power went in the first write of the first checkpoint, and the header was torn, too.</summary>
+    /// <summary>
+    /// Seed 21201 of the crash tests: the power went in the first write of the first checkpoint, and the header was torn, too.
+    /// </summary>
     [Theory]
     [InlineData(4)]
     [InlineData(RecordFrame.GenerationAt)]
@@ -187,7 +200,8 @@ public sealed class DecisionTests
         store.Apply(new PartitionId(1), new SegmentSealedBody(new SegmentNumber(2), new Offset(0))).ShouldNotBeNull();
         store.Apply(new PartitionId(1), new SegmentSealedBody(new SegmentNumber(1), new Offset(1))).ShouldNotBeNull();
         store.Apply(new PartitionId(9), new SegmentSealedBody(new SegmentNumber(1), new Offset(0))).ShouldNotBeNull();
-        store.Restore([new CheckpointItem.Partition(new PartitionId(9), Offset.Zero, Offset.Zero, SegmentNumber.First, Offset.Zero)]).ShouldNotBeNull();
+        store.Restore([new CheckpointItem.Partition(new PartitionId(9), Offset.Zero, Offset.Zero, SegmentNumber.First, Offset.Zero)])
+            .ShouldNotBeNull();
     }
 
     [Fact]
@@ -246,7 +260,8 @@ public sealed class DecisionTests
 
     private static ScannedFile Suspect(MemoryJournalFile file) => new(file, HeaderCheck.BadCrc, default);
 
-    private static ScannedFile File(int generation, int oldest, JournalPosition previous = default, StoreIdentity? store = null, int length = 65536) => new(
+    private static ScannedFile File(
+        int generation, int oldest, JournalPosition previous = default, StoreIdentity? store = null, int length = 65536) => new(
         new MemoryJournalFile(length),
         HeaderCheck.Good,
         new JournalFileHeader(store ?? Store, new Generation((ulong)generation), 65536, new Generation((ulong)oldest), previous, default));
@@ -264,7 +279,8 @@ internal sealed class MemoryJournalFile(int length) : IJournalFile
     /// <summary>Puts a flush mark and returns the place after it.</summary>
     public int PutMark(int at, ulong generation, JournalPosition flushedTo, ChecksumSeed salt)
     {
-        RecordFrame.Write(_bytes.AsSpan(at, RecordFrame.Bytes), RecordKind.FlushMark, default, new Generation(generation), flushedTo, salt.At(at));
+        RecordFrame.Write(
+            _bytes.AsSpan(at, RecordFrame.Bytes), RecordKind.FlushMark, default, new Generation(generation), flushedTo, salt.At(at));
         return at + RecordFrame.Bytes;
     }
 

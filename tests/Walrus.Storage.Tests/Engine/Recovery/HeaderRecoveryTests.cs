@@ -63,8 +63,9 @@ public sealed class HeaderRecoveryTests
     }
 
     /// <summary>
-    /// The first of several unflushed files is torn, and the later ones are cut off with their headers whole. Whichever of those is used first, a crash then must not leave the newest without the one before
-    /// it: that would look like a journal of which a file is missing (seed 210 of the crash tests, on a busy machine).
+    /// The first of several unflushed files is torn, and the later ones are cut off with their headers whole. Whichever of those is used
+    /// first, a crash then must not leave the newest without the one before it: that would look like a journal of which a file is missing
+    /// (seed 210 of the crash tests, on a busy machine).
     /// </summary>
     [Fact]
     public async Task Open_InterruptedWhileFilesAreCutOff_OpensTheNextTime()
@@ -115,11 +116,15 @@ public sealed class HeaderRecoveryTests
         TestStore.CreateStoreIdentity);
 
     /// <summary>No pack can be made, so nothing but the entries stands in the journal, and nothing flushes it.</summary>
-    private static async Task<(LogEngine Engine, PartitionLog Log, ManualTime Time)> OpenWithoutPackingAsync(SimFileSystem disk, int filesMax)
+    private static async Task<(LogEngine Engine, PartitionLog Log, ManualTime Time)> OpenWithoutPackingAsync(
+        SimFileSystem disk, int filesMax)
     {
         FaultFileSystem files = new(disk);
         files.Fail(new FaultPlan(
-            InjectedFault.DiskFull, 1, Persistent: true, call => call.Kind == IoKind.Create && call.Path.EndsWith(".pack", StringComparison.Ordinal)));
+            InjectedFault.DiskFull,
+            1,
+            Persistent: true,
+            call => call.Kind == IoKind.Create && call.Path.EndsWith(".pack", StringComparison.Ordinal)));
         ManualTime time = new();
         LogEngine engine = Opener(files, filesMax, time).Open();
         Topic topic = await engine.CreateTopicAsync(TestStore.Topic).Soon();
@@ -128,7 +133,8 @@ public sealed class HeaderRecoveryTests
     }
 
     /// <summary>Appends until a file of that generation is in use; returns the next number.</summary>
-    private static async Task<int> FillUntilGenerationAsync(SimFileSystem disk, PartitionLog log, ManualTime time, ulong generation, int first = 0)
+    private static async Task<int> FillUntilGenerationAsync(
+        SimFileSystem disk, PartitionLog log, ManualTime time, ulong generation, int first = 0)
     {
         for (int i = first; i < 1000; i++)
         {
@@ -169,7 +175,9 @@ public sealed class HeaderRecoveryTests
     private static string? FindPath(SimFileSystem disk, ulong generation) => disk.List(Root + "/journal")
         .Where(name => name.EndsWith(".wal", StringComparison.Ordinal))
         .Select(name => $"{Root}/journal/{name}")
-        .FirstOrDefault(path => JournalFileHeader.TryRead(Read(disk, path), out JournalFileHeader header) == HeaderCheck.Good && header.Generation.Value == generation);
+        .FirstOrDefault(path =>
+            JournalFileHeader.TryRead(Read(disk, path), out JournalFileHeader header) == HeaderCheck.Good
+                && header.Generation.Value == generation);
 
     private static byte[] Read(SimFileSystem disk, string path)
     {

@@ -4,7 +4,9 @@ using Walrus.Testing.Faults;
 
 namespace Walrus.Storage.Tests.Engine.Recovery;
 
-/// <summary>A process that is killed leaves names that only a flush of their directory makes durable. Whoever goes on with them has to see to that.</summary>
+/// <summary>
+/// A process that is killed leaves names that only a flush of their directory makes durable. Whoever goes on with them has to see to that.
+/// </summary>
 public sealed class UnflushedNameTests
 {
     [Fact]

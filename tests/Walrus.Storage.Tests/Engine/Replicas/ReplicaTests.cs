@@ -51,7 +51,8 @@ public sealed class ReplicaTests
             _ = await log.AppendAsync(Samples.GoldenEntries.ToArray()).Soon();
             byte[] golden = [.. At(Samples.GoldenBatch(), 0), .. At(Samples.GoldenBatch(), 3)];
             using BatchReadResult read = log.ReadBatches(Offset.Zero, 1 << 20, Visibility.Durable);
-            (read.Outcome, read.From, read.Next, read.Start, read.End).ShouldBe((ReadOutcome.Entries, Offset.Zero, new Offset(6), Offset.Zero, new Offset(6)));
+            (read.Outcome, read.From, read.Next, read.Start, read.End)
+                .ShouldBe((ReadOutcome.Entries, Offset.Zero, new Offset(6), Offset.Zero, new Offset(6)));
             read.Batches.ToArray().ShouldBe(golden);
             using BatchReadResult second = log.ReadBatches(new Offset(3), 1, Visibility.Durable);
             second.Batches.ToArray().ShouldBe(golden[(golden.Length / 2)..]);
@@ -92,7 +93,8 @@ public sealed class ReplicaTests
                 {
                     Entry here = log.ReadEntry(new Offset(i), Visibility.Durable)!;
                     Entry there = replica.ReadEntry(new Offset(i), Visibility.Durable)!;
-                    (there.Offset, there.Timestamp, there.Key?.Length, there.Headers.Count).ShouldBe((here.Offset, here.Timestamp, here.Key?.Length, here.Headers.Count));
+                    (there.Offset, there.Timestamp, there.Key?.Length, there.Headers.Count)
+                        .ShouldBe((here.Offset, here.Timestamp, here.Key?.Length, here.Headers.Count));
                     there.Value.ToArray().ShouldBe(here.Value.ToArray());
                 }
             }
@@ -135,7 +137,8 @@ public sealed class ReplicaTests
         await using (engine)
         {
             byte[] first = At(Samples.GoldenBatch(), 0);
-            (await log.AppendReplicaAsync(Offset.Zero, first).Soon()).ShouldBe(new ReplicaAppendResult(ReplicaAppendOutcome.Appended, new Offset(3), Durability.Disk));
+            (await log.AppendReplicaAsync(Offset.Zero, first).Soon())
+                .ShouldBe(new ReplicaAppendResult(ReplicaAppendOutcome.Appended, new Offset(3), Durability.Disk));
             ReplicaAppendResult again = await log.AppendReplicaAsync(Offset.Zero, first).Soon();
             (again.Outcome, again.End).ShouldBe((ReplicaAppendOutcome.WrongOffset, new Offset(3)));
             ReplicaAppendResult gap = await log.AppendReplicaAsync(new Offset(5), At(first, 5)).Soon();
@@ -193,7 +196,8 @@ public sealed class ReplicaTests
 
                 try
                 {
-                    (await log.AppendReplicaAsync(Offset.Zero, bad).Soon()).Outcome.ShouldBe(ReplicaAppendOutcome.WrongOffset, $"bit {bit}");
+                    (await log.AppendReplicaAsync(Offset.Zero, bad).Soon()).Outcome
+                        .ShouldBe(ReplicaAppendOutcome.WrongOffset, $"bit {bit}");
                 }
                 catch (BatchRefusedException refused)
                 {

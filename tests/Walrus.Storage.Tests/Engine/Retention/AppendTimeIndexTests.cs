@@ -7,7 +7,10 @@ public sealed class AppendTimeIndexTests
 {
     private static readonly long Step = (long)Limits.StoredTimeStep.TotalMilliseconds;
 
-    /// <summary>Entries that come as they like over months: none is ever taken for older than it is, nor for much younger, and what is kept of it is little.</summary>
+    /// <summary>
+    /// Entries that come as they like over months: none is ever taken for older than it is, nor for much younger, and what is kept of it is
+    /// little.
+    /// </summary>
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
@@ -55,7 +58,8 @@ public sealed class AppendTimeIndexTests
         AppendTimeIndex times = AppendTimeIndex.None.With(new Offset(5), 10_000).With(new Offset(9), 20_000).With(new Offset(12), 30_000);
         times.From(new Offset(10)).Spans.Select(span => span.From.Value).ShouldBe([9, 12]);
         times.From(new Offset(99)).Spans.ShouldHaveSingleItem().From.ShouldBe(new Offset(12));
-        times.Within(2).Spans.ShouldBe([new AppendTimeRange(new Offset(5), 10_000, 20_000), new AppendTimeRange(new Offset(12), 30_000, 30_000)]);
+        times.Within(2).Spans.ShouldBe(
+            [new AppendTimeRange(new Offset(5), 10_000, 20_000), new AppendTimeRange(new Offset(12), 30_000, 30_000)]);
         times.NotAfter(15_000).Spans.ShouldAllBe(span => span.Last <= 15_000);
         times.CutTo(new Offset(9)).Spans.ShouldHaveSingleItem();
         times.FirstAfter(40_000).ShouldBeNull();

@@ -92,7 +92,9 @@ public sealed class ClockTests
         await engine.DisposeAsync().Soon();
     }
 
-    /// <summary>Days of traffic with a start each day: what is a week old goes, through checkpoints, packs and merges, and what is younger does not.</summary>
+    /// <summary>
+    /// Days of traffic with a start each day: what is a week old goes, through checkpoints, packs and merges, and what is younger does not.
+    /// </summary>
     [Fact]
     public async Task Age_OverManyStarts_IsKept()
     {

@@ -13,7 +13,8 @@ public sealed class RetentionInputsTests
     [InlineData(10, 50, 5L, 0L, 9L, 10)]
     [InlineData(10, 50, 60L, null, null, 50)]
     [InlineData(10, 5, 20L, null, null, 10)]
-    public void NewStart_OfBounds_IsTheFurthestThatIsDurableAndNeverBack(long start, long durable, long? young, long? within, long? consumed, long expected) =>
+    public void NewStart_OfBounds_IsTheFurthestThatIsDurableAndNeverBack(
+        long start, long durable, long? young, long? within, long? consumed, long expected) =>
         new RetentionInputs(new Offset(start), new Offset(durable))
         {
             FirstYoung = At(young),

@@ -50,7 +50,8 @@ public sealed class RetentionTests
         await TendedStore.UntilAsync(() => log.Start.Value > 150, "what is above the bound goes");
         long kept = (300 - log.Start.Value) * Length;
         kept.ShouldBeInRange(BytesMax - (2 * Length), BytesMax + (2 * Limits.PackIndexStrideBytes));
-        await TendedStore.UntilAsync(() => store.Packs.Sum(pack => Size(store, pack)) < 2 * BytesMax + (2 * Limits.JournalFileBytesMin), "the space is freed");
+        await TendedStore.UntilAsync(
+            () => store.Packs.Sum(pack => Size(store, pack)) < 2 * BytesMax + (2 * Limits.JournalFileBytesMin), "the space is freed");
         log.ReadAll(from: log.Start.Value).Count.ShouldBe((int)(300 - log.Start.Value));
         await engine.DisposeAsync().Soon();
         engine.Failure.ShouldBeNull();
@@ -143,7 +144,8 @@ public sealed class RetentionTests
     {
         try
         {
-            using Walrus.Storage.Files.IFile file = store.Disk.Open($"{TendedStore.Root}/packs/{pack}", Walrus.Storage.Files.FileOpening.ExistingReadOnly);
+            using Walrus.Storage.Files.IFile file =
+                store.Disk.Open($"{TendedStore.Root}/packs/{pack}", Walrus.Storage.Files.FileOpening.ExistingReadOnly);
             return file.Length;
         }
         catch (FileAccessException)

@@ -78,17 +78,31 @@ public sealed class StoredBytesTests
             {
                 MemoryFile file = new();
                 PackSummary summary = PackSamples.Write(
-                    file, [.. Enumerable.Range(0, packed).Select(i => (Samples.One, Samples.Batch(new Offset(i), Samples.Time, new byte[2_000])))]);
+                    file,
+                    [
+                        .. Enumerable.Range(0, packed)
+                        .Select(i => (Samples.One, Samples.Batch(new Offset(i), Samples.Time, new byte[2_000]))),
+                    ]);
                 Pack = PackSamples.Open(file, summary);
             }
 
-            JournalRun run = new(new JournalFile(new PositionedJournalFile(new MemoryFile { Content = new byte[Limits.JournalFileBytesMin] }, Limits.JournalFileBytesMin), Samples.Generation, 0), new Offset(packed));
+            JournalRun run = new(
+                new JournalFile(
+                    new PositionedJournalFile(
+                        new MemoryFile { Content = new byte[Limits.JournalFileBytesMin] }, Limits.JournalFileBytesMin),
+                    Samples.Generation,
+                    0),
+                new Offset(packed));
             for (int i = 0; i < journaled; i++)
             {
                 run.Add(new BatchSlot(new Offset(packed + i), 1, i * Each, Each - 3, new EntryTimestamp(Samples.Time)));
             }
 
-            Index = new PartitionIndex(Samples.One, Offset.Zero, new Offset(packed + journaled), new PartitionLayout(Pack is null ? [] : [new PackedRun(Pack, 0)], [run]));
+            Index = new PartitionIndex(
+                Samples.One,
+                Offset.Zero,
+                new Offset(packed + journaled),
+                new PartitionLayout(Pack is null ? [] : [new PackedRun(Pack, 0)], [run]));
         }
 
         public PartitionIndex Index { get; }

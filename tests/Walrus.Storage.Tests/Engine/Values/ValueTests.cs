@@ -91,7 +91,8 @@ public sealed class ValueTests
     {
         using TestStore store = new(PlaceKind.Simulated) { FileBytes = 16 * 1024 * 1024, FilesMax = 2 };
         await using LogEngine engine = store.Open();
-        await Should.ThrowAsync<ArgumentOutOfRangeException>(async () => await engine.SetValueAsync(State, new byte[Limits.ValueBytesMax + 1]));
+        await Should.ThrowAsync<ArgumentOutOfRangeException>(async () =>
+            await engine.SetValueAsync(State, new byte[Limits.ValueBytesMax + 1]));
         await Should.ThrowAsync<ArgumentException>(async () => await engine.SetValueAsync(default, new byte[1]));
         await Should.ThrowAsync<ArgumentOutOfRangeException>(async () => await engine.SetValueAsync(State, new byte[1], (Durability)7));
         for (int i = 0; i < Limits.ValuesMax; i++)

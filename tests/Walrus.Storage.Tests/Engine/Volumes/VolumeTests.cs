@@ -6,7 +6,9 @@ using Walrus.Testing;
 
 namespace Walrus.Storage.Tests.Engine.Volumes;
 
-/// <summary>File systems that write what is overwritten to another place, sectors that cannot be read, and directories that somebody takes away.</summary>
+/// <summary>
+/// File systems that write what is overwritten to another place, sectors that cannot be read, and directories that somebody takes away.
+/// </summary>
 public sealed class VolumeTests
 {
     private const long VolumeBytes = 320L * 1024 * 1024;
@@ -114,8 +116,10 @@ public sealed class VolumeTests
         }
         else
         {
-            // Deleting takes several steps, and a file that the engine makes between them would fail it. The spare is the last one that it makes.
-            await TendedStore.UntilAsync(() => Directory.GetFiles(Path.Combine(data, "journal"), "*" + JournalFileName.UnfinishedSuffix).Length > 0, "a spare file");
+            // Deleting takes several steps, and a file that the engine makes between them would fail it. The spare is the last one that it
+            // makes.
+            await TendedStore.UntilAsync(
+                () => Directory.GetFiles(Path.Combine(data, "journal"), "*" + JournalFileName.UnfinishedSuffix).Length > 0, "a spare file");
             Directory.Delete(data, recursive: true);
         }
 
@@ -144,7 +148,8 @@ public sealed class VolumeTests
         engine.Failure.ShouldBeOfType<StoreGoneException>().Path.ShouldBe(data);
     }
 
-    private static LogOptions Options(string directory) => new() { Directory = directory, JournalFileBytes = 1024 * 1024, JournalFilesMax = 4 };
+    private static LogOptions Options(string directory) =>
+        new() { Directory = directory, JournalFileBytes = 1024 * 1024, JournalFilesMax = 4 };
 
     private static async Task PutAsync(PartitionLog log, List<byte[]> accepted, int count)
     {

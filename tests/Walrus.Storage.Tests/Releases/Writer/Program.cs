@@ -65,6 +65,12 @@ Process.GetCurrentProcess().Kill();
 NewEntry Entry(long number) => new(Encoding.UTF8.GetBytes(number % 9 == 0 ? $"order {number} {new string('x', 9_000)}" : $"order {number}"))
 {
     Key = number % 3 == 0 ? Encoding.UTF8.GetBytes($"customer-{number % 5}") : null,
-    Headers = number % 5 == 0 ? [new EntryHeader("trace", Encoding.UTF8.GetBytes(number.ToString("x8", CultureInfo.InvariantCulture))), new EntryHeader("empty", null)] : null,
+    Headers = number % 5 == 0
+        ?
+        [
+            new EntryHeader("trace", Encoding.UTF8.GetBytes(number.ToString("x8", CultureInfo.InvariantCulture))),
+            new EntryHeader("empty", null),
+        ]
+        : null,
     Timestamp = new EntryTimestamp((noon + TimeSpan.FromSeconds(number)).ToUnixTimeMilliseconds()),
 };

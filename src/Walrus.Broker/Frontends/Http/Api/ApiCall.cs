@@ -25,13 +25,15 @@ internal sealed record ApiCall
     public CancellationToken Left { get; init; }
 
     /// <summary>Returns a query parameter, or null if it is missing or empty.</summary>
-    public string? Parameter(string name) => Query.TryGetValue(name, out StringValues values) && values.ToString() is { Length: > 0 } word ? word : null;
+    public string? Parameter(string name) =>
+        Query.TryGetValue(name, out StringValues values) && values.ToString() is { Length: > 0 } word ? word : null;
 
     /// <summary>Returns an integer query parameter clamped to the range, or <paramref name="fallback"/> if it is missing.</summary>
     /// <exception cref="ApiException">The value is not an integer.</exception>
     public int Number(string name, int fallback, int min, int max) =>
         Parameter(name) is not { } word ? fallback
-        : long.TryParse(word, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long number) ? (int)Math.Clamp(number, min, max)
+        : long.TryParse(word, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long number)
+            ? (int)Math.Clamp(number, min, max)
         : throw new ApiException(400, $"{name}: '{word}' is not a whole number");
 
     /// <summary>Deserializes the JSON body.</summary>
@@ -57,7 +59,8 @@ internal readonly record struct ApiResponse(int Status, ReadOnlyMemory<byte> Bod
 
     public static ApiResponse Of<T>(T document, JsonTypeInfo<T> type) => new(200, JsonSerializer.SerializeToUtf8Bytes(document, type));
 
-    public static ApiResponse Error(int status, string text) => new(status, JsonSerializer.SerializeToUtf8Bytes(new ErrorDocument(text), ApiJson.Plain.ErrorDocument));
+    public static ApiResponse Error(int status, string text) =>
+        new(status, JsonSerializer.SerializeToUtf8Bytes(new ErrorDocument(text), ApiJson.Plain.ErrorDocument));
 
     /// <summary>Encodes an error with its HTTP status, and null as success.</summary>
     public static ApiResponse Of(BrokerError? error) => error is null ? Done : Error(StatusOf(error), error.Message);

@@ -10,7 +10,8 @@ internal sealed record ErrorDocument(string Error);
 /// <summary>
 /// The response to <c>GET session</c>: the responding node and the client's login state. <c>MayChange</c> is false for a read-only console.
 /// </summary>
-internal sealed record SessionDocument(long Node, string Name, string Cluster, string Version, string? User, bool NeedsLogin, bool MayChange);
+internal sealed record SessionDocument(
+    long Node, string Name, string Cluster, string Version, string? User, bool NeedsLogin, bool MayChange);
 
 internal sealed record LoginDocument(string User, string Password);
 
@@ -86,7 +87,13 @@ internal sealed record ApiEntry(long Offset, long Time, int Segment, ApiBytes? K
 internal sealed record ApiHeader(string Name, ApiBytes? Value);
 
 /// <summary>A record to produce. A text field takes precedence over its base64 variant.</summary>
-internal sealed record NewEntry(string? Value = null, string? ValueBase64 = null, string? Key = null, string? KeyBase64 = null, IReadOnlyList<NewHeader>? Headers = null, int? Partition = null);
+internal sealed record NewEntry(
+    string? Value = null,
+    string? ValueBase64 = null,
+    string? Key = null,
+    string? KeyBase64 = null,
+    IReadOnlyList<NewHeader>? Headers = null,
+    int? Partition = null);
 
 internal sealed record NewHeader(string Name, string? Value = null, string? ValueBase64 = null);
 
@@ -113,7 +120,15 @@ internal sealed record ApiGroups(IReadOnlyList<ApiGroup> Groups, int Total, IRea
 /// estimates the lag in milliseconds (null above one hour). <c>History</c> holds earlier lag samples, with null for gaps.
 /// </summary>
 internal sealed record ApiGroup(
-    string Topic, string Group, bool Kafka, int? Members, long Lag, long? Behind, int InFlight, IReadOnlyList<long?> History, IReadOnlyList<GroupPartitionDocument> Partitions);
+    string Topic,
+    string Group,
+    bool Kafka,
+    int? Members,
+    long Lag,
+    long? Behind,
+    int InFlight,
+    IReadOnlyList<long?> History,
+    IReadOnlyList<GroupPartitionDocument> Partitions);
 
 /// <summary>The response to <c>GET events</c>, newest event first.</summary>
 internal sealed record ApiEvents(IReadOnlyList<ApiEvent> Events);

@@ -12,7 +12,8 @@ namespace Walrus.Broker.Frontends.Http.Api;
 /// <summary>
 /// Routes the requests under <c>/api/v1/</c>. Overviews use this node's metadata, so they remain available during an outage.
 /// </summary>
-internal sealed class ApiHandler(ClusterNode runtime, SecurityContext security, BrokerServices services, ClusterMonitor monitor, NodeOptions options, TimeProvider time)
+internal sealed class ApiHandler(
+    ClusterNode runtime, SecurityContext security, BrokerServices services, ClusterMonitor monitor, NodeOptions options, TimeProvider time)
 {
     private readonly EntryReader _entries = new(services.Log.Fetch, monitor, time);
     private readonly ApiMutations _mutations = new(services, runtime.View, security.Authorizer, time);
@@ -24,8 +25,10 @@ internal sealed class ApiHandler(ClusterNode runtime, SecurityContext security, 
         try
         {
             bool isQuery = call.Method is "GET" or "HEAD";
-            return !isQuery && options.Console == ConsoleMode.ReadOnly ? ApiResponse.Error(403, "this console is read-only: the node runs with --console read-only")
-                : await (isQuery ? RespondAsync(call) : _mutations.HandleAsync(call)) ?? ApiResponse.Error(404, "unknown API route: see the HTTP API reference");
+            return !isQuery && options.Console == ConsoleMode.ReadOnly
+                ? ApiResponse.Error(403, "this console is read-only: the node runs with --console read-only")
+                : await (isQuery ? RespondAsync(call) : _mutations.HandleAsync(call))
+                    ?? ApiResponse.Error(404, "unknown API route: see the HTTP API reference");
         }
         catch (ApiException refused)
         {
@@ -52,15 +55,26 @@ internal sealed class ApiHandler(ClusterNode runtime, SecurityContext security, 
                 ILookup<TopicId, GroupSample> groups = Visible(call, sample).ToLookup(static group => group.Key.Topic);
                 int partitions = call.Number("partitions", Limits.PagePartitionsMax, 0, Limits.PagePartitionsMax);
                 ApiTopics page = TopicFormatter.Page(
-                    runtime.View.State, sample, topic => security.Authorizer.Shows(call.Session, topic), call.Parameter("find"), call.Parameter("after"),
+                    runtime.View.State,
+                    sample,
+                    topic => security.Authorizer.Shows(call.Session, topic),
+                    call.Parameter("find"),
+                    call.Parameter("after"),
                     limit, partitions, topic => groups[topic].Count());
                 return ApiResponse.Of(page with { Complete = runtime.View.HasMajority }, ApiJson.Plain.ApiTopics);
             case ["topics", var name]:
                 TopicMetadata one = await FindAsync(call, name, RequestKind.Describe);
                 ClusterSample now = await monitor.GetSampleAsync();
-                return ApiResponse.Of(TopicFormatter.One(runtime.View.State, now, runtime.View.State.FindTopic(one.Id) ?? one, Visible(call, now).Count(group => group.Key.Topic == one.Id)), ApiJson.Plain.ApiTopic);
+                return ApiResponse.Of(
+                    TopicFormatter.One(
+                        runtime.View.State,
+                        now,
+                        runtime.View.State.FindTopic(one.Id) ?? one,
+                        Visible(call, now).Count(group => group.Key.Topic == one.Id)),
+                    ApiJson.Plain.ApiTopic);
             case ["topics", var name, "entries"]:
-                return ApiResponse.Of(await _entries.ReadAsync(call, await FindAsync(call, name, RequestKind.Fetch)), ApiJson.Plain.ApiEntries);
+                return ApiResponse.Of(
+                    await _entries.ReadAsync(call, await FindAsync(call, name, RequestKind.Fetch)), ApiJson.Plain.ApiEntries);
             case ["groups"]:
                 Check(call, RequestKind.Topics); // Needs only a login: the list is filtered.
                 return ApiResponse.Of(ListGroups(call, await monitor.GetSampleAsync()), ApiJson.Plain.ApiGroups);
@@ -75,7 +89,13 @@ internal sealed class ApiHandler(ClusterNode runtime, SecurityContext security, 
         bool needsLogin = security.Authorizer.NeedsLogin(session);
         NodeId own = runtime.View.Own.Node;
         return new SessionDocument(
-            own.Value, needsLogin ? "" : state.FindNode(own)?.Name ?? $"node-{own}", needsLogin ? "" : state.Cluster.ToString(), needsLogin ? "" : NodeVersion.Text, session.User, needsLogin, options.Console != ConsoleMode.ReadOnly);
+            own.Value,
+            needsLogin ? "" : state.FindNode(own)?.Name ?? $"node-{own}",
+            needsLogin ? "" : state.Cluster.ToString(),
+            needsLogin ? "" : NodeVersion.Text,
+            session.User,
+            needsLogin,
+            options.Console != ConsoleMode.ReadOnly);
     }
 
     private async Task<ApiCluster> DescribeClusterAsync()
@@ -84,7 +104,15 @@ internal sealed class ApiHandler(ClusterNode runtime, SecurityContext security, 
         double[] rates = [.. sample.State.Topics.Keys.Select(sample.RateOf).OfType<double>()];
         return new ApiCluster(
             await monitor.DescribeAsync(sample),
-            [.. sample.Nodes.OrderBy(static node => node.Key).Select(static node => new NodeStatsDocument(node.Key.Value, Rounded(node.Value.DiskFree), node.Value.DiskSize, node.Value.Uptime / 60_000 * 60_000, node.Value.Version))],
+            [
+                .. sample.Nodes.OrderBy(static node => node.Key).Select(static node =>
+                    new NodeStatsDocument(
+                        node.Key.Value,
+                        Rounded(node.Value.DiskFree),
+                        node.Value.DiskSize,
+                        node.Value.Uptime / 60_000 * 60_000,
+                        node.Value.Version)),
+            ],
             rates.Length == 0 ? null : Math.Round(rates.Sum(), 1),
             runtime.Isolation);
     }
@@ -100,7 +128,9 @@ internal sealed class ApiHandler(ClusterNode runtime, SecurityContext security, 
         GroupSample[] all =
         [
             .. Visible(call, sample).Where(group => (topic is null || NameOf(group) == topic)
-                && (find is null || group.Key.Name.Contains(find, StringComparison.OrdinalIgnoreCase) || NameOf(group).Contains(find, StringComparison.OrdinalIgnoreCase))),
+                && (find is null
+                    || group.Key.Name.Contains(find, StringComparison.OrdinalIgnoreCase)
+                    || NameOf(group).Contains(find, StringComparison.OrdinalIgnoreCase))),
         ];
         return monitor.ReadHistory(history => new ApiGroups(
             [.. all.Take(call.Number("limit", Limits.PageItemsDefault, 1, Limits.PageItemsMax)).Select(group => new ApiGroup(
@@ -112,7 +142,10 @@ internal sealed class ApiHandler(ClusterNode runtime, SecurityContext security, 
                 history.BehindOf(group, sample) is { } behind ? (long)behind.TotalMilliseconds : null,
                 group.Partitions.Sum(static partition => partition.InFlight),
                 points == 0 ? [] : history.Of(group.Key, points),
-                [.. group.Partitions.Select(static at => new GroupPartitionDocument(at.Partition, at.Position, at.End, at.Lag, at.InFlight, at.End - at.Position - at.Lag))]))],
+                [
+                    .. group.Partitions.Select(static at =>
+                        new GroupPartitionDocument(at.Partition, at.Position, at.End, at.Lag, at.InFlight, at.End - at.Position - at.Lag)),
+                ]))],
             all.Length,
             points == 0 ? [] : history.Times(points),
             sample.HasAllGroups));
@@ -121,7 +154,8 @@ internal sealed class ApiHandler(ClusterNode runtime, SecurityContext security, 
     }
 
     private IEnumerable<GroupSample> Visible(ApiCall call, ClusterSample sample) => sample.Groups.Where(group =>
-        security.Authorizer.Shows(call.Session, sample.State.FindTopic(group.Key.Topic)!.Name) && security.Authorizer.ShowsGroup(call.Session, group.Key.Name));
+        security.Authorizer.Shows(call.Session, sample.State.FindTopic(group.Key.Topic)!.Name)
+            && security.Authorizer.ShowsGroup(call.Session, group.Key.Name));
 
     private void Check(ApiCall call, RequestKind kind, TopicName topic = default)
     {
@@ -131,13 +165,16 @@ internal sealed class ApiHandler(ClusterNode runtime, SecurityContext security, 
         }
     }
 
-    private static TopicName Named(string name) => TopicName.TryParse(name, out TopicName topic) ? topic : throw new ApiException(400, $"'{name}' is not a valid topic name");
+    private static TopicName Named(string name) =>
+        TopicName.TryParse(name, out TopicName topic) ? topic : throw new ApiException(400, $"'{name}' is not a valid topic name");
 
     private async Task<TopicMetadata> FindAsync(ApiCall call, string name, RequestKind kind)
     {
         TopicName topic = Named(name);
         Check(call, kind, topic);
         TopicSearch search = await services.Log.Lookup.FindAsync(topic, TopicId.None, call.Number("partition", 0, 0, int.MaxValue));
-        return search.Topic is { IsInternal: false } found ? found : throw new ApiException(ApiResponse.StatusOf(search.Error), search.Error.Message);
+        return search.Topic is { IsInternal: false } found
+            ? found
+            : throw new ApiException(ApiResponse.StatusOf(search.Error), search.Error.Message);
     }
 }

@@ -33,7 +33,8 @@ internal sealed class ApiMutations(BrokerServices services, IClusterView view, A
         TopicName name = ParseTopic(topic.Name);
         return topic.Partitions is < 1 or > Limits.TopicPartitionsMax
             ? BrokerError.Invalid(ErrorTexts.InvalidPartitionCount)
-            : authorizer.Authorize(call.Session, RequestKind.Register, name) ?? await services.Log.Topics.EnsureAsync(name, topic.Partitions);
+            : authorizer.Authorize(call.Session, RequestKind.Register, name)
+                ?? await services.Log.Topics.EnsureAsync(name, topic.Partitions);
     }
 
     private async ValueTask<BrokerError?> ConfigureTopicAsync(ApiCall call, TopicName topic) =>
@@ -79,7 +80,8 @@ internal sealed class ApiMutations(BrokerServices services, IClusterView view, A
         {
             Timestamp = EntryTimestamp.From(time.GetUtcNow()),
             Key = Bytes(entry.Key, entry.KeyBase64),
-            Headers = entry.Headers?.Select(static header => KeyValuePair.Create(header.Name, Bytes(header.Value, header.ValueBase64))).ToArray(),
+            Headers = entry.Headers?.Select(static header => KeyValuePair.Create(header.Name, Bytes(header.Value, header.ValueBase64)))
+                .ToArray(),
         };
         bool isValueOnly = view.State.Level == FormatLevel.First;
         if (isValueOnly && entry is not { Key: null, KeyBase64: null, Headers: null or [] })
@@ -104,7 +106,10 @@ internal sealed class ApiMutations(BrokerServices services, IClusterView view, A
     }
 
     private async ValueTask<ApiResponse> AppendValueAsync(TopicMetadata topic, ReadOnlyMemory<byte> value) =>
-        Encode(topic, await services.Log.Produce.AppendValueAsync(topic, new ReadOnlySequence<byte>(value)), new RecordPositionDocument(-1, -1));
+        Encode(
+            topic,
+            await services.Log.Produce.AppendValueAsync(topic, new ReadOnlySequence<byte>(value)),
+            new RecordPositionDocument(-1, -1));
 
     private async ValueTask<ApiResponse> AppendBatchAsync(TopicMetadata topic, int partition, ReadOnlyMemory<byte> bytes)
     {
@@ -121,9 +126,10 @@ internal sealed class ApiMutations(BrokerServices services, IClusterView view, A
     private BrokerError? Authorize(ApiCall call, RequestKind kind, TopicName topic, CursorName group) =>
         authorizer.Authorize(call.Session, kind, topic, group) ?? GroupAdminService.CheckName(group, view.State.Level);
 
-    private static ApiResponse Encode(TopicMetadata topic, in RoutedAppend result, RecordPositionDocument position) => result.Fate == RoutingOutcome.Acknowledged
-        ? ApiResponse.Of(position, ApiJson.Plain.RecordPositionDocument)
-        : ApiResponse.Of(ProduceService.ErrorOf(topic.Name, result));
+    private static ApiResponse Encode(TopicMetadata topic, in RoutedAppend result, RecordPositionDocument position) =>
+        result.Fate == RoutingOutcome.Acknowledged
+            ? ApiResponse.Of(position, ApiJson.Plain.RecordPositionDocument)
+            : ApiResponse.Of(ProduceService.ErrorOf(topic.Name, result));
 
     private static TopicName ParseTopic(string name) =>
         TopicName.TryParse(name, out TopicName topic) && !topic.IsReserved && !name.Any(char.IsWhiteSpace)
@@ -131,12 +137,16 @@ internal sealed class ApiMutations(BrokerServices services, IClusterView view, A
             : throw new ApiException(400, ErrorTexts.InvalidTopicName(Encoding.UTF8.GetBytes(name)));
 
     private static CursorName ParseGroup(string name) =>
-        CursorName.TryParse(name, out CursorName group) && !name.StartsWith("__walrus_", StringComparison.Ordinal) && !name.Any(char.IsWhiteSpace)
+        CursorName.TryParse(name, out CursorName group)
+            && !name.StartsWith("__walrus_", StringComparison.Ordinal)
+            && !name.Any(char.IsWhiteSpace)
             ? group
             : throw new ApiException(400, GroupErrors.InvalidGroupName(name));
 
     private static long? ParseNumber(string text) =>
-        long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long number) && number <= Limits.MetadataNumberMax ? number : null;
+        long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long number) && number <= Limits.MetadataNumberMax
+            ? number
+            : null;
 
     private static ReadOnlyMemory<byte>? Bytes(string? text, string? base64)
     {

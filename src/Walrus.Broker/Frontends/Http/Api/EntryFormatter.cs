@@ -23,7 +23,9 @@ internal static class EntryFormatter
     {
         ReadOnlySpan<byte> shown = bytes.Length <= bytesMax ? bytes : bytes[..bytesMax];
         ReadOnlySpan<byte> whole = shown.Length == bytes.Length ? shown : WithoutHalfRune(shown);
-        return Utf8.IsValid(whole) ? new ApiBytes(Encoding.UTF8.GetString(whole), null, bytes.Length) : new ApiBytes(null, Convert.ToBase64String(shown), bytes.Length);
+        return Utf8.IsValid(whole)
+            ? new ApiBytes(Encoding.UTF8.GetString(whole), null, bytes.Length)
+            : new ApiBytes(null, Convert.ToBase64String(shown), bytes.Length);
     }
 
     /// <summary>Whether the record's value, key or headers contain the byte sequence.</summary>
@@ -36,7 +38,8 @@ internal static class EntryFormatter
 
         foreach (EntryHeader header in entry.Headers)
         {
-            if (Encoding.UTF8.GetBytes(header.Name).AsSpan().IndexOf(sought) >= 0 || (header.Value is { } value && value.Span.IndexOf(sought) >= 0))
+            if (Encoding.UTF8.GetBytes(header.Name).AsSpan().IndexOf(sought) >= 0
+                || (header.Value is { } value && value.Span.IndexOf(sought) >= 0))
             {
                 return true;
             }

@@ -35,7 +35,10 @@ internal sealed class EntryReader(FetchService fetch, ClusterMonitor monitor, Ti
         long read = 0;
         long shownBytes = 0;
         bool atEnd = false;
-        while (!atEnd && found.Count < limit && shownBytes < Limits.PageValueBytesMax && (read == 0 || time.GetElapsedTime(began) < Limits.SearchTimeMax))
+        while (!atEnd
+            && found.Count < limit
+            && shownBytes < Limits.PageValueBytesMax
+            && (read == 0 || time.GetElapsedTime(began) < Limits.SearchTimeMax))
         {
             PartitionRead piece = await fetch.ReadAsync(id, at, ReadBytes, call.Left);
             if (piece.Fate == PartitionReadStatus.OutOfRange && at < piece.Start)
@@ -47,7 +50,8 @@ internal sealed class EntryReader(FetchService fetch, ClusterMonitor monitor, Ti
             atEnd = piece.Fate is PartitionReadStatus.AtEnd or PartitionReadStatus.OutOfRange;
             if (!atEnd && piece.Fate != PartitionReadStatus.Entries)
             {
-                throw new ApiException(piece.Fate == PartitionReadStatus.Gone ? 404 : 503, piece.Reason ?? $"topic {topic.Name} was deleted");
+                throw new ApiException(
+                    piece.Fate == PartitionReadStatus.Gone ? 404 : 503, piece.Reason ?? $"topic {topic.Name} was deleted");
             }
 
             foreach (Entry entry in piece.Entries)
@@ -79,14 +83,17 @@ internal sealed class EntryReader(FetchService fetch, ClusterMonitor monitor, Ti
     {
         if (call.Parameter("time") is { } moment)
         {
-            return !long.TryParse(moment, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long milliseconds) ? throw new ApiException(400, $"time: '{moment}' is not a Unix timestamp in milliseconds")
+            return !long.TryParse(moment, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long milliseconds)
+                ? throw new ApiException(400, $"time: '{moment}' is not a Unix timestamp in milliseconds")
                 : await FindTimeAsync(partition, new EntryTimestamp(milliseconds), call.Left);
         }
 
         string from = call.Parameter("from") ?? "start";
         return from == "start" ? Offset.Zero
             : from == "end" ? await EndAsync(partition, call.Left)
-            : !long.TryParse(from, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long number) || number is > Limits.MetadataNumberMax or < -Limits.MetadataNumberMax ? throw new ApiException(400, $"from: '{from}' is not start, end, an offset, or a distance from the end such as -50")
+            : !long.TryParse(from, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long number)
+                || number is > Limits.MetadataNumberMax or < -Limits.MetadataNumberMax
+                    ? throw new ApiException(400, $"from: '{from}' is not start, end, an offset, or a distance from the end such as -50")
             : number >= 0 ? new Offset(number)
             : new Offset(Math.Max(0, (await EndAsync(partition, call.Left)).Value + number));
     }

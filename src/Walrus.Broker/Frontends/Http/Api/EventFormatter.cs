@@ -8,17 +8,20 @@ namespace Walrus.Broker.Frontends.Http.Api;
 internal static class EventFormatter
 {
     /// <summary>Returns the events newest first.</summary>
-    public static ApiEvents Of(IReadOnlyList<TimelineEvent> events, ClusterMetadata state) => new([.. events.Reverse().Select(one => new ApiEvent(
-        one.At.ToUnixTimeMilliseconds(),
-        JsonNamingPolicy.SnakeCaseLower.ConvertName(one.Kind.ToString()),
-        TextOf(one, node => state.FindNode(node)?.Name ?? $"node {node}"),
-        one.Node.IsNone ? null : one.Node.Value,
-        one.Topic,
-        one.Count))]);
+    public static ApiEvents Of(IReadOnlyList<TimelineEvent> events, ClusterMetadata state) =>
+        new([.. events.Reverse().Select(one => new ApiEvent(
+            one.At.ToUnixTimeMilliseconds(),
+            JsonNamingPolicy.SnakeCaseLower.ConvertName(one.Kind.ToString()),
+            TextOf(one, node => state.FindNode(node)?.Name ?? $"node {node}"),
+            one.Node.IsNone ? null : one.Node.Value,
+            one.Topic,
+            one.Count))]);
 
     private static string TextOf(TimelineEvent one, Func<NodeId, string> nameOf)
     {
-        string segments = one.Topic is { } topic ? (one.Count == 1 ? $"a segment of {topic}" : $"{one.Count} segments of {topic}") : $"{one.Count} segments";
+        string segments = one.Topic is { } topic
+            ? (one.Count == 1 ? $"a segment of {topic}" : $"{one.Count} segments of {topic}")
+            : $"{one.Count} segments";
         string topics = one.Topic ?? $"{one.Count} topics";
         return one.Kind switch
         {
@@ -32,7 +35,9 @@ internal static class EventFormatter
             TimelineKind.TopicCreated => $"{topics} created",
             TimelineKind.TopicDeleted => $"{topics} deleted",
             TimelineKind.TopicConfigured => $"{topics} configured",
-            TimelineKind.RolledOver => one.Node == one.Other ? $"{nameOf(one.Node)} sealed {segments} and remains the leader" : $"{nameOf(one.Node)} sealed {segments}, {nameOf(one.Other)} is the new leader",
+            TimelineKind.RolledOver => one.Node == one.Other
+                ? $"{nameOf(one.Node)} sealed {segments} and remains the leader"
+                : $"{nameOf(one.Node)} sealed {segments}, {nameOf(one.Other)} is the new leader",
             TimelineKind.TookOver when one.Node == one.Other => $"{nameOf(one.Node)} recovered {segments} after a restart",
             TimelineKind.TookOver => $"{nameOf(one.Other)} took over {segments} from {nameOf(one.Node)}",
             TimelineKind.Copied => $"replicas of {segments} moved to other nodes",

@@ -16,7 +16,11 @@ internal sealed class LiveStream(ApiHandler api, Func<bool> hasLoginEnded, TimeP
     public async Task WriteAsync(HttpContext context, ApiCall call, CancellationToken stopping)
     {
         string[] asked = [.. call.Query.GetValueOrDefault("of").OfType<string>().Take(Limits.LiveDocumentsMax)];
-        ApiCall[] calls = [.. asked.Select(document => ApiPaths.Parse(document) is var (path, query) ? call with { Path = path, Query = QueryHelpers.ParseQuery(query) } : call)];
+        ApiCall[] calls =
+        [
+            .. asked.Select(document =>
+                ApiPaths.Parse(document) is var (path, query) ? call with { Path = path, Query = QueryHelpers.ParseQuery(query) } : call),
+        ];
         ReadOnlyMemory<byte>[] told = new ReadOnlyMemory<byte>[calls.Length];
         bool[] isRefused = new bool[calls.Length]; // Denied documents are not polled again, which would flood the audit log.
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, stopping);

@@ -23,7 +23,9 @@ internal sealed class ClusterMonitor(ClusterNodeHandle cluster, Lazy<BrokerServi
     {
         lock (_gate)
         {
-            if (_looking is null || (_looking.IsCompleted && (!_looking.IsCompletedSuccessfully || time.GetElapsedTime(_lookedAt) >= Limits.ConsoleLookInterval)))
+            if (_looking is null
+                || (_looking.IsCompleted
+                    && (!_looking.IsCompletedSuccessfully || time.GetElapsedTime(_lookedAt) >= Limits.ConsoleLookInterval)))
             {
                 _lookedAt = time.GetTimestamp();
                 _looking = SampleAsync(cluster.Part!);
@@ -81,9 +83,14 @@ internal sealed class ClusterMonitor(ClusterNodeHandle cluster, Lazy<BrokerServi
     {
         await Task.Yield(); // Leaves the caller's lock.
         ClusterMetadata state = runtime.View.State;
-        NodeId[] live = [.. state.Nodes.Values.Where(node => node.Status != NodeStatus.Removed && runtime.View.IsLive(node.Id)).Select(static node => node.Id)];
+        NodeId[] live =
+        [
+            .. state.Nodes.Values.Where(node => node.Status != NodeStatus.Removed && runtime.View.IsLive(node.Id))
+            .Select(static node => node.Id),
+        ];
         NodeStats?[] told = await Task.WhenAll(live.Select(runtime.Figures.AskAsync));
-        Dictionary<NodeId, NodeStats> nodes = live.Zip(told).Where(static node => node.Second is not null).ToDictionary(static node => node.First, static node => node.Second!);
+        Dictionary<NodeId, NodeStats> nodes = live.Zip(told).Where(static node => node.Second is not null)
+            .ToDictionary(static node => node.First, static node => node.Second!);
         return _last = ClusterSample.Of(time.GetUtcNow(), runtime.View.State, nodes, _last);
     }
 }

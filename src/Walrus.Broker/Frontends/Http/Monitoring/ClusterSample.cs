@@ -33,23 +33,39 @@ internal sealed class ClusterSample
     private readonly FrozenDictionary<TopicId, double> _rates;
     private readonly FrozenDictionary<TopicId, long> _sums;
 
-    private ClusterSample(DateTimeOffset at, ClusterMetadata state, IReadOnlyDictionary<NodeId, NodeStats> nodes, Dictionary<PartitionId, Offset> ends, ClusterSample? before)
+    private ClusterSample(
+        DateTimeOffset at,
+        ClusterMetadata state,
+        IReadOnlyDictionary<NodeId, NodeStats> nodes,
+        Dictionary<PartitionId, Offset> ends,
+        ClusterSample? before)
     {
         At = at;
         State = state;
         Nodes = nodes;
         _ends = ends.ToFrozenDictionary();
-        _sums = ends.GroupBy(static end => end.Key.Topic).ToFrozenDictionary(static topic => topic.Key, static topic => topic.Sum(static end => end.Value.Value));
+        _sums = ends.GroupBy(static end => end.Key.Topic)
+            .ToFrozenDictionary(static topic => topic.Key, static topic => topic.Sum(static end => end.Value.Value));
         double seconds = before is null ? 0 : (at - before.At).TotalSeconds;
         _rates = seconds <= 0 ? FrozenDictionary<TopicId, double>.Empty : _sums
             .Where(topic => before!._sums.ContainsKey(topic.Key))
             .ToFrozenDictionary(static topic => topic.Key, topic =>
             {
                 double now = Math.Max(0, topic.Value - before!._sums[topic.Key]) / seconds;
-                double rate = before._rates.TryGetValue(topic.Key, out double old) && seconds < 2 * Limits.ConsoleLookInterval.TotalSeconds ? old + (RateShare * (now - old)) : now;
+                double rate = before._rates.TryGetValue(topic.Key, out double old) && seconds < 2 * Limits.ConsoleLookInterval.TotalSeconds
+                    ? old + (RateShare * (now - old))
+                    : now;
                 return rate < 0.05 ? 0 : rate;
             });
-        Groups = [.. nodes.Values.SelectMany(static node => node.Groups).Select(Place).OfType<GroupSample>().DistinctBy(static group => group.Key).OrderByDescending(static group => group.Lag).ThenBy(static group => group.Key.Name, StringComparer.Ordinal)];
+        Groups =
+        [
+            .. nodes.Values.SelectMany(static node => node.Groups)
+            .Select(Place)
+            .OfType<GroupSample>()
+            .DistinctBy(static group => group.Key)
+            .OrderByDescending(static group => group.Lag)
+            .ThenBy(static group => group.Key.Name, StringComparer.Ordinal),
+        ];
     }
 
     public DateTimeOffset At { get; }
@@ -70,7 +86,8 @@ internal sealed class ClusterSample
     /// <summary>
     /// Merges the nodes' statistics. A partition whose leader did not respond keeps its offset from <paramref name="before"/>.
     /// </summary>
-    public static ClusterSample Of(DateTimeOffset at, ClusterMetadata state, IReadOnlyDictionary<NodeId, NodeStats> nodes, ClusterSample? before)
+    public static ClusterSample Of(
+        DateTimeOffset at, ClusterMetadata state, IReadOnlyDictionary<NodeId, NodeStats> nodes, ClusterSample? before)
     {
         Dictionary<PartitionId, Offset> told = [];
         foreach (IReadOnlyList<long> ends in nodes.Values.Select(static node => node.Ends))
@@ -120,7 +137,9 @@ internal sealed class ClusterSample
         }
 
         // A native group reads every partition. For a Kafka group, only partitions with a committed offset count.
-        IEnumerable<int> partitions = group.IsKafka ? places.Keys.Where(number => number >= 0 && number < topic.Partitions.Length).Order() : Enumerable.Range(0, topic.Partitions.Length);
+        IEnumerable<int> partitions = group.IsKafka
+            ? places.Keys.Where(number => number >= 0 && number < topic.Partitions.Length).Order()
+            : Enumerable.Range(0, topic.Partitions.Length);
         return new GroupSample(new GroupKey(topic.Id, group.Name, group.IsKafka), group.Members, [.. partitions.Select(number =>
         {
             (long position, long doneAbove, int inFlight) = places.GetValueOrDefault(number);

@@ -31,7 +31,10 @@ internal sealed class LagHistory
 
     /// <summary>Returns a group's lag at each of <see cref="Times"/>, with null for gaps.</summary>
     public IReadOnlyList<long?> Of(GroupKey group, int pointsMax) =>
-        [.. Numbers(pointsMax).Select(number => _lags.TryGetValue(group, out Series? series) && series.At(number) is var lag and not Nothing ? lag : (long?)null)];
+        [
+            .. Numbers(pointsMax).Select(number =>
+                _lags.TryGetValue(group, out Series? series) && series.At(number) is var lag and not Nothing ? lag : (long?)null),
+        ];
 
     /// <summary>
     /// Estimates a group's time lag: how long ago the topic ended at the group's current position. Null if that predates the history.

@@ -37,13 +37,16 @@ internal static class ConsoleRules
     {
         if (request is { IsFree: true, IsLocal: false } && !servesAll)
         {
-            return (403, "While authentication is off, the console is served to this machine only. Create users and run `walrus-cli access required`, or start the node with --console on");
+            return (403,
+                "While authentication is off, the console is served to this machine only. "
+                    + "Create users and run `walrus-cli access required`, or start the node with --console on");
         }
 
         // Blocks DNS rebinding. IP addresses cannot be rebound, and a browser does not send the login cookie to a foreign host name.
         if (request.IsFree && !IsOwn(request.Host, names))
         {
-            return (421, $"Unknown host name '{request.Host}': use an IP address, or start the node with --client-advertise-host {request.Host}");
+            return (421,
+                $"Unknown host name '{request.Host}': use an IP address, or start the node with --client-advertise-host {request.Host}");
         }
 
         if (request.IsApi && request.FetchSite is not ("" or "same-origin" or "none"))
@@ -51,11 +54,14 @@ internal static class ConsoleRules
             return (403, "Cross-site requests to this console are not allowed");
         }
 
-        return request.IsChange && request.ContentType?.Split(';')[0].Trim().Equals("application/json", StringComparison.OrdinalIgnoreCase) != true
+        return request.IsChange
+            && request.ContentType?.Split(';')[0].Trim().Equals("application/json", StringComparison.OrdinalIgnoreCase) != true
             ? (415, "Requests that change state need Content-Type: application/json")
             : null;
     }
 
     private static bool IsOwn(string host, IReadOnlySet<string> names) =>
-        host.Equals("localhost", StringComparison.OrdinalIgnoreCase) || IPAddress.TryParse(host.Trim('[', ']'), out _) || names.Contains(host);
+        host.Equals("localhost", StringComparison.OrdinalIgnoreCase)
+        || IPAddress.TryParse(host.Trim('[', ']'), out _)
+        || names.Contains(host);
 }

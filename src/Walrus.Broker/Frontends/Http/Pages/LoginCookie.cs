@@ -16,14 +16,18 @@ internal static class LoginCookie
 
     public static string Write(string user, DateTimeOffset until, ImmutableArray<byte> key)
     {
-        string claim = $"{Base64Url.EncodeToString(Encoding.UTF8.GetBytes(user))}.{until.ToUnixTimeSeconds().ToString(CultureInfo.InvariantCulture)}";
+        string claim =
+            $"{Base64Url.EncodeToString(Encoding.UTF8.GetBytes(user))}.{until.ToUnixTimeSeconds().ToString(CultureInfo.InvariantCulture)}";
         return $"{claim}.{Sign(claim, key)}";
     }
 
     /// <summary>Verifies a cookie. Returns null if it is malformed, has expired or was not signed with the user's current key.</summary>
     public static (string User, DateTimeOffset Expires)? Read(string? cookie, DateTimeOffset now, Func<string, ImmutableArray<byte>?> keyOf)
     {
-        if (cookie?.Split('.') is not [var name, var end, var signature] || !Base64Url.IsValid(name) || !long.TryParse(end, NumberStyles.None, CultureInfo.InvariantCulture, out long seconds) || seconds <= now.ToUnixTimeSeconds())
+        if (cookie?.Split('.') is not [var name, var end, var signature]
+            || !Base64Url.IsValid(name)
+            || !long.TryParse(end, NumberStyles.None, CultureInfo.InvariantCulture, out long seconds)
+            || seconds <= now.ToUnixTimeSeconds())
         {
             return null;
         }
@@ -36,5 +40,6 @@ internal static class LoginCookie
             : null;
     }
 
-    private static string Sign(string claim, ImmutableArray<byte> key) => Base64Url.EncodeToString(HMACSHA256.HashData(HMACSHA256.HashData(key.AsSpan(), Purpose), Encoding.ASCII.GetBytes(claim)));
+    private static string Sign(string claim, ImmutableArray<byte> key) =>
+        Base64Url.EncodeToString(HMACSHA256.HashData(HMACSHA256.HashData(key.AsSpan(), Purpose), Encoding.ASCII.GetBytes(claim)));
 }

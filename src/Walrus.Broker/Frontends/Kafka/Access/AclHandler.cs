@@ -13,7 +13,8 @@ internal sealed class AclHandler(KafkaContext context, AccessService updater, Au
 {
     private const string UserKind = "User:";
 
-    public static bool Takes(object request) => request is DescribeAclsRequest or CreateAclsRequest or DeleteAclsRequest or DescribeScramUsersRequest or AlterScramUsersRequest;
+    public static bool Takes(object request) =>
+        request is DescribeAclsRequest or CreateAclsRequest or DeleteAclsRequest or DescribeScramUsersRequest or AlterScramUsersRequest;
 
     /// <summary>Executes an authorized request.</summary>
     public async ValueTask<KafkaReply> HandleAsync(KafkaCall call) => new(call.Fields switch
@@ -21,7 +22,8 @@ internal sealed class AclHandler(KafkaContext context, AccessService updater, Au
         DescribeAclsRequest when !await context.Topics.TryCatchUpAsync() => new DescribeAclsResponse(KafkaError.RequestTimedOut, []),
         DescribeScramUsersRequest when !await context.Topics.TryCatchUpAsync() =>
             new DescribeScramUsersResponse(KafkaError.RequestTimedOut, []),
-        DescribeAclsRequest describe => new DescribeAclsResponse(KafkaError.None, [.. context.View.State.Access.Grants.Where(grant => Means(describe.Filter, grant)).Select(EntryOf)]),
+        DescribeAclsRequest describe => new DescribeAclsResponse(
+            KafkaError.None, [.. context.View.State.Access.Grants.Where(grant => Means(describe.Filter, grant)).Select(EntryOf)]),
         CreateAclsRequest create => await CreateAsync(call, create),
         DeleteAclsRequest delete => await DeleteAsync(call, delete),
         DescribeScramUsersRequest describe => Describe(describe),
@@ -45,7 +47,8 @@ internal sealed class AclHandler(KafkaContext context, AccessService updater, Au
             found = [.. request.Filters.Select(filter => table.Grants.Where(grant => Means(filter, grant)).ToArray())];
             return [.. found.SelectMany(static grants => grants).Distinct().Select(static grant => new DropGrant(grant))];
         });
-        return new DeleteAclsResponse([.. found.Select(grants => (error, (IReadOnlyList<AclEntry>)(error == KafkaError.None ? [.. grants.Select(EntryOf)] : [])))]);
+        return new DeleteAclsResponse(
+            [.. found.Select(grants => (error, (IReadOnlyList<AclEntry>)(error == KafkaError.None ? [.. grants.Select(EntryOf)] : [])))]);
     }
 
     private DescribeScramUsersResponse Describe(DescribeScramUsersRequest request)
@@ -93,7 +96,13 @@ internal sealed class AclHandler(KafkaContext context, AccessService updater, Au
     }
 
     private static AclEntry EntryOf(Grant grant) => new(
-        (sbyte)grant.Resource, grant.Name, (sbyte)grant.Pattern, UserKind + grant.User, grant.Host, (sbyte)grant.Operation, grant.IsDenied ? AclEntry.Deny : AclEntry.Allow);
+        (sbyte)grant.Resource,
+        grant.Name,
+        (sbyte)grant.Pattern,
+        UserKind + grant.User,
+        grant.Host,
+        (sbyte)grant.Operation,
+        grant.IsDenied ? AclEntry.Deny : AclEntry.Allow);
 
     private static Grant? GrantOf(AclEntry entry)
     {
@@ -103,7 +112,13 @@ internal sealed class AclHandler(KafkaContext context, AccessService updater, Au
         }
 
         Grant grant = new(
-            entry.Principal[UserKind.Length..], entry.Host, (ResourceKind)entry.Resource, entry.Name, (NamePattern)entry.Pattern, (Operation)entry.Operation, entry.Permission == AclEntry.Deny);
+            entry.Principal[UserKind.Length..],
+            entry.Host,
+            (ResourceKind)entry.Resource,
+            entry.Name,
+            (NamePattern)entry.Pattern,
+            (Operation)entry.Operation,
+            entry.Permission == AclEntry.Deny);
         return grant.IsValid ? grant : null;
     }
 
@@ -118,7 +133,10 @@ internal sealed class AclHandler(KafkaContext context, AccessService updater, Au
             && filter.Pattern switch
             {
                 AclFilter.Any => filter.Name is null || filter.Name == entry.Name,
-                AclFilter.Match => filter.Name is not { } name || entry.Name == name || entry.Name == Grant.Any || (grant.Pattern == NamePattern.Prefix && name.StartsWith(entry.Name, StringComparison.Ordinal)),
+                AclFilter.Match => filter.Name is not { } name
+                    || entry.Name == name
+                    || entry.Name == Grant.Any
+                    || (grant.Pattern == NamePattern.Prefix && name.StartsWith(entry.Name, StringComparison.Ordinal)),
                 _ => filter.Pattern == entry.Pattern && (filter.Name is null || filter.Name == entry.Name),
             };
     }

@@ -14,7 +14,8 @@ internal sealed class KafkaAuthorizer(KafkaDispatcher requests, KafkaContext con
     /// <summary>The APIs that are handled here.</summary>
     public static IReadOnlyList<ApiKey> Keys { get; } =
     [
-        ApiKey.SaslHandshake, ApiKey.SaslAuthenticate, ApiKey.DescribeAcls, ApiKey.CreateAcls, ApiKey.DeleteAcls, ApiKey.DescribeUserScramCredentials, ApiKey.AlterUserScramCredentials,
+        ApiKey.SaslHandshake, ApiKey.SaslAuthenticate, ApiKey.DescribeAcls, ApiKey.CreateAcls, ApiKey.DeleteAcls,
+        ApiKey.DescribeUserScramCredentials, ApiKey.AlterUserScramCredentials,
     ];
 
     private readonly KafkaLogin _login = new(security.Authenticator);
@@ -72,7 +73,8 @@ internal sealed class KafkaAuthorizer(KafkaDispatcher requests, KafkaContext con
         }
 
         KafkaReply reply = await _filtered.HandleAsync(call, allowed, may);
-        return reply.Answer is { } response ? reply with { Answer = KafkaRequestFilter.Show(add?.Invoke(response) ?? response, call.Fields, may) }
+        return reply.Answer is { } response
+            ? reply with { Answer = KafkaRequestFilter.Show(add?.Invoke(response) ?? response, call.Fields, may) }
             : reply with { EndsConnection = reply.EndsConnection || add is not null }; // The only way to report an error for acks=0.
     }
 
@@ -80,26 +82,41 @@ internal sealed class KafkaAuthorizer(KafkaDispatcher requests, KafkaContext con
     internal static IKafkaResponse? RefusedWhole(object request, short version, KafkaRights may) => request switch
     {
         JoinGroupRequest join when !may.Group(Operation.Read, join.Group) => new JoinGroupResponse(KafkaError.GroupAuthorizationFailed),
-        SyncGroupRequest sync when !may.Group(Operation.Read, sync.Group) => new SyncGroupResponse(KafkaError.GroupAuthorizationFailed, null, null, default),
-        HeartbeatRequest heartbeat when !may.Group(Operation.Read, heartbeat.Group) => new HeartbeatResponse(KafkaError.GroupAuthorizationFailed),
-        LeaveGroupRequest leave when !may.Group(Operation.Read, leave.Group) => new LeaveGroupResponse(KafkaError.GroupAuthorizationFailed, []),
+        SyncGroupRequest sync when !may.Group(Operation.Read, sync.Group) =>
+            new SyncGroupResponse(KafkaError.GroupAuthorizationFailed, null, null, default),
+        HeartbeatRequest heartbeat when !may.Group(Operation.Read, heartbeat.Group) =>
+            new HeartbeatResponse(KafkaError.GroupAuthorizationFailed),
+        LeaveGroupRequest leave when !may.Group(Operation.Read, leave.Group) =>
+            new LeaveGroupResponse(KafkaError.GroupAuthorizationFailed, []),
         OffsetCommitRequest commit when !may.Group(Operation.Read, commit.Group) => new OffsetCommitResponse(
-            KafkaRequestFilter.Errors(commit.Topics, static item => new PartitionError(item.Partition, KafkaError.GroupAuthorizationFailed))),
+            KafkaRequestFilter.Errors(
+                commit.Topics, static item => new PartitionError(item.Partition, KafkaError.GroupAuthorizationFailed))),
         OffsetDeleteRequest delete when !may.Group(Operation.Delete, delete.Group) =>
             new OffsetDeleteResponse(KafkaError.GroupAuthorizationFailed, []),
 
         // Before version 2, only the partitions can carry the group's error.
-        OffsetFetchRequest { Groups: [var query] } when version < 2 && !may.Group(Operation.Describe, query.Group) => new OffsetFetchResponse(
-            [new(query.Group, KafkaError.GroupAuthorizationFailed, KafkaRequestFilter.NoOffsets(query.Topics ?? [], KafkaError.None))]),
-        InitProducerIdRequest { TransactionalId: null } when !may.AnyTopic(Operation.Write) && !may.Cluster(Operation.IdempotentWrite) => new InitProducerIdResponse(KafkaError.ClusterAuthorizationFailed),
-        DescribeLogDirsRequest when !may.Cluster(Operation.Describe) => new DescribeLogDirsResponse(KafkaError.ClusterAuthorizationFailed, "", [], -1, -1),
+        OffsetFetchRequest { Groups: [var query] } when version < 2 && !may.Group(Operation.Describe, query.Group) =>
+            new OffsetFetchResponse(
+                [new(query.Group, KafkaError.GroupAuthorizationFailed, KafkaRequestFilter.NoOffsets(query.Topics ?? [], KafkaError.None))]),
+        InitProducerIdRequest { TransactionalId: null } when !may.AnyTopic(Operation.Write) && !may.Cluster(Operation.IdempotentWrite) =>
+            new InitProducerIdResponse(KafkaError.ClusterAuthorizationFailed),
+        DescribeLogDirsRequest when !may.Cluster(Operation.Describe) =>
+            new DescribeLogDirsResponse(KafkaError.ClusterAuthorizationFailed, "", [], -1, -1),
         DescribeAclsRequest when !may.Cluster(Operation.Describe) => new DescribeAclsResponse(KafkaError.ClusterAuthorizationFailed, []),
-        CreateAclsRequest create when !may.Cluster(Operation.Alter) => new CreateAclsResponse([.. create.Entries.Select(static _ => (KafkaError.ClusterAuthorizationFailed, (string?)null))]),
+        CreateAclsRequest create when !may.Cluster(Operation.Alter) =>
+            new CreateAclsResponse([.. create.Entries.Select(static _ => (KafkaError.ClusterAuthorizationFailed, (string?)null))]),
         DeleteAclsRequest delete when !may.Cluster(Operation.Alter) =>
-            new DeleteAclsResponse([.. delete.Filters.Select(static _ => (KafkaError.ClusterAuthorizationFailed, (IReadOnlyList<AclEntry>)[]))]),
-        DescribeScramUsersRequest when !may.Cluster(Operation.Describe) => new DescribeScramUsersResponse(KafkaError.ClusterAuthorizationFailed, []),
+            new DeleteAclsResponse(
+                [.. delete.Filters.Select(static _ => (KafkaError.ClusterAuthorizationFailed, (IReadOnlyList<AclEntry>)[]))]),
+        DescribeScramUsersRequest when !may.Cluster(Operation.Describe) =>
+            new DescribeScramUsersResponse(KafkaError.ClusterAuthorizationFailed, []),
         AlterScramUsersRequest alter when !may.Cluster(Operation.Alter) => new AlterScramUsersResponse(
-            [.. alter.Deletions.Select(static item => item.User).Concat(alter.Upsertions.Select(static item => item.User)).Distinct(StringComparer.Ordinal).Select(static user => (user, KafkaError.ClusterAuthorizationFailed, (string?)null))]),
+            [
+                .. alter.Deletions.Select(static item => item.User)
+                .Concat(alter.Upsertions.Select(static item => item.User))
+                .Distinct(StringComparer.Ordinal)
+                .Select(static user => (user, KafkaError.ClusterAuthorizationFailed, (string?)null)),
+            ]),
         _ => null,
     };
 }

@@ -33,7 +33,9 @@ internal sealed class KafkaLogin(Authenticator authenticator)
         LoginStep step = await authenticator.NextAsync(session, token.ToArray());
         session.SendsBareTokens = session.SendsBareTokens && step.State == LoginState.GoesOn;
         return step.State == LoginState.Failed
-            ? new KafkaReply(new SaslAuthenticateResponse(KafkaError.SaslAuthenticationFailed, default, AccessErrors.WrongNameOrPassword)) { EndsConnection = true }
+            ? new KafkaReply(
+                new SaslAuthenticateResponse(
+                    KafkaError.SaslAuthenticationFailed, default, AccessErrors.WrongNameOrPassword)) { EndsConnection = true }
             : new KafkaReply(new SaslAuthenticateResponse(KafkaError.None, step.Token) { Lasts = session.Rest ?? default });
     }
 }

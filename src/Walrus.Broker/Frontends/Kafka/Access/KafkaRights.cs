@@ -7,10 +7,17 @@ namespace Walrus.Broker.Frontends.Kafka.Access;
 internal readonly record struct KafkaRights(ClientSession Session, AccessTable Table)
 {
     /// <summary>The operations that Kafka reports in a topic's authorized operations.</summary>
-    private static readonly Operation[] OfTopics = [Operation.Read, Operation.Write, Operation.Create, Operation.Delete, Operation.Alter, Operation.Describe, Operation.DescribeConfigs, Operation.AlterConfigs];
+    private static readonly Operation[] OfTopics =
+    [
+        Operation.Read, Operation.Write, Operation.Create, Operation.Delete, Operation.Alter, Operation.Describe,
+        Operation.DescribeConfigs, Operation.AlterConfigs,
+    ];
 
     private static readonly Operation[] OfCluster =
-        [Operation.Create, Operation.Alter, Operation.Describe, Operation.ClusterAction, Operation.DescribeConfigs, Operation.AlterConfigs, Operation.IdempotentWrite];
+        [
+            Operation.Create, Operation.Alter, Operation.Describe, Operation.ClusterAction, Operation.DescribeConfigs,
+            Operation.AlterConfigs, Operation.IdempotentWrite,
+        ];
 
     private static readonly Operation[] OfGroups = [Operation.Read, Operation.Delete, Operation.Describe];
 

@@ -23,12 +23,14 @@ internal static class BrokerConfigs
         yield return Of("log.retention.ms", Text((long?)defaults.Retention.AgeMax?.TotalMilliseconds ?? -1), ConfigType.Long);
         yield return Of("log.segment.bytes", Text(defaults.SegmentBytesMax), ConfigType.Int);
         yield return Of("message.max.bytes", Text(options.BatchBytesMax), ConfigType.Int);
-        yield return Of("min.insync.replicas", Text(defaults.Acks == AckPolicy.Quorum ? (defaults.ReplicationFactor / 2) + 1 : 1), ConfigType.Int);
+        yield return Of(
+            "min.insync.replicas", Text(defaults.Acks == AckPolicy.Quorum ? (defaults.ReplicationFactor / 2) + 1 : 1), ConfigType.Int);
         yield return Of("num.partitions", Text(options.Partitions), ConfigType.Int);
         yield return Of("offsets.retention.minutes", Text((long)KafkaLimits.PositionsKept.TotalMinutes), ConfigType.Int);
     }
 
-    private static DescribedConfig Of(string name, string value, ConfigType type) => new(name, value, ConfigSource.Static, type, IsReadOnly: true);
+    private static DescribedConfig Of(string name, string value, ConfigType type) =>
+        new(name, value, ConfigSource.Static, type, IsReadOnly: true);
 
     private static string Text(long number) => number.ToString(CultureInfo.InvariantCulture);
 }

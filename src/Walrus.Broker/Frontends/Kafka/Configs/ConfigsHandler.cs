@@ -43,11 +43,16 @@ internal sealed class ConfigsHandler(KafkaContext context) : IKafkaHandler
             (TopicMetadata? topic, KafkaError error, string? reason) = await FindAsync(query.Name);
             return topic is null
                 ? new DescribedResource(error, query.Type, query.Name, [], reason)
-                : new DescribedResource(KafkaError.None, query.Type, query.Name, Wanted(query, context.Configs.Describe(topic.Configuration)));
+                : new DescribedResource(
+                    KafkaError.None, query.Type, query.Name, Wanted(query, context.Configs.Describe(topic.Configuration)));
         }
 
         return IsOwn(query)
-            ? new DescribedResource(KafkaError.None, query.Type, query.Name, Wanted(query, BrokerConfigs.Describe(context.View.State.Configuration.TopicDefaults, context.Options)))
+            ? new DescribedResource(
+                KafkaError.None,
+                query.Type,
+                query.Name,
+                Wanted(query, BrokerConfigs.Describe(context.View.State.Configuration.TopicDefaults, context.Options)))
             : new DescribedResource(KafkaError.InvalidRequest, query.Type, query.Name, [], NotMine(query.Type, query.Name));
     }
 
@@ -86,9 +91,12 @@ internal sealed class ConfigsHandler(KafkaContext context) : IKafkaHandler
 
     /// <summary>Whether the query targets this broker. An empty name means the cluster-wide broker defaults.</summary>
     private bool IsOwn(ConfigQuery query) =>
-        query.Type == ConfigResource.Broker && (query.Name.Length == 0 || query.Name == context.View.Own.Node.Value.ToString(CultureInfo.InvariantCulture));
+        query.Type == ConfigResource.Broker
+        && (query.Name.Length == 0 || query.Name == context.View.Own.Node.Value.ToString(CultureInfo.InvariantCulture));
 
-    private static string NotMine(ConfigResource type, string name) => type == ConfigResource.Broker ? $"this is not broker '{name}'; send the request to that broker" : $"unsupported config resource type {(sbyte)type}";
+    private static string NotMine(ConfigResource type, string name) => type == ConfigResource.Broker
+        ? $"this is not broker '{name}'; send the request to that broker"
+        : $"unsupported config resource type {(sbyte)type}";
 
     private static DescribedConfig[] Wanted(ConfigQuery query, IEnumerable<DescribedConfig> all) =>
         query.Keys is { Count: > 0 } keys ? [.. all.Where(config => keys.Contains(config.Name, StringComparer.Ordinal))] : [.. all];

@@ -86,7 +86,9 @@ internal sealed record TopicConfig(string Name, ConfigType Type, string Default,
         return Type switch
         {
             ConfigType.Boolean => bool.TryParse(value, out _) ? value.ToLowerInvariant() : null,
-            ConfigType.List => Split(value) is var items && items.All(IsItem) ? string.Join(',', items.Distinct(StringComparer.Ordinal)) : null,
+            ConfigType.List => Split(value) is var items && items.All(IsItem)
+                ? string.Join(',', items.Distinct(StringComparer.Ordinal))
+                : null,
             _ when Choices is not null => IsItem(value) ? value : null,
             ConfigType.Double => double.TryParse(value, NumberStyles.Float, CultureInfo.InvariantCulture, out double ratio)
                 && ratio >= Min && ratio <= Max ? value : null,

@@ -29,7 +29,13 @@ internal sealed class TopicConfigs(TopicSettings defaults, int messageBytesMax)
         }
 
         TopicConfiguration after = replacesAll
-            ? own with { Retention = null, InheritedRetention = RetentionLimits.None, SegmentBytesMax = null, Kept = ExtraTopicSettings.None }
+            ? own with
+            {
+                Retention = null,
+                InheritedRetention = RetentionLimits.None,
+                SegmentBytesMax = null,
+                Kept = ExtraTopicSettings.None,
+            }
             : own;
         foreach (ConfigChange change in changes)
         {
@@ -43,7 +49,8 @@ internal sealed class TopicConfigs(TopicSettings defaults, int messageBytesMax)
         }
 
         return Parse(after.Kept.Find(TopicConfig.MinCompactionLag)) > Parse(after.Kept.Find(TopicConfig.MaxCompactionLag))
-            ? ConfigOutcome.Refuse(KafkaError.InvalidConfig, $"{TopicConfig.MinCompactionLag} must not exceed {TopicConfig.MaxCompactionLag}")
+            ? ConfigOutcome.Refuse(
+                KafkaError.InvalidConfig, $"{TopicConfig.MinCompactionLag} must not exceed {TopicConfig.MaxCompactionLag}")
             : new ConfigOutcome(after, KafkaError.None);
     }
 
@@ -73,7 +80,11 @@ internal sealed class TopicConfigs(TopicSettings defaults, int messageBytesMax)
 
             string[] present = TopicConfig.Split(Describe(config, own).Value!);
             string[] named = TopicConfig.Split(value);
-            value = string.Join(',', change.Operation == ConfigOperation.Append ? present.Union(named, StringComparer.Ordinal) : present.Except(named, StringComparer.Ordinal));
+            value = string.Join(
+                ',',
+                change.Operation == ConfigOperation.Append
+                    ? present.Union(named, StringComparer.Ordinal)
+                    : present.Except(named, StringComparer.Ordinal));
         }
 
         return change.Operation > ConfigOperation.Subtract || change.Operation < ConfigOperation.Set
@@ -100,7 +111,8 @@ internal sealed class TopicConfigs(TopicSettings defaults, int messageBytesMax)
 
         return own.Kept.With(config.Name, value) is { } kept
             ? new ConfigOutcome(own with { Kept = kept }, KafkaError.None)
-            : ConfigOutcome.Refuse(KafkaError.InvalidConfig, $"The settings exceed {Limits.KeptSettingsCharsMax} characters: shorten {config.Name}");
+            : ConfigOutcome.Refuse(
+                KafkaError.InvalidConfig, $"The settings exceed {Limits.KeptSettingsCharsMax} characters: shorten {config.Name}");
     }
 
     private static RetentionLimits LimitOf(TopicConfig config) => config.Name switch
@@ -134,7 +146,9 @@ internal sealed class TopicConfigs(TopicSettings defaults, int messageBytesMax)
             TopicConfig.SegmentBytes => (Text(own.SegmentBytesMax ?? defaults.SegmentBytesMax), own.SegmentBytesMax is not null),
             _ when own.Kept.Find(config.Name) is { } kept => (kept, true),
             TopicConfig.MaxMessageBytes => (Text(messageBytesMax), false),
-            TopicConfig.MinInSync => (Text((own.Acks ?? defaults.Acks) == AckPolicy.Quorum ? ((own.ReplicationFactor ?? defaults.ReplicationFactor) / 2) + 1 : 1), false),
+            TopicConfig.MinInSync => (Text(
+                (own.Acks ?? defaults.Acks) == AckPolicy.Quorum ? ((own.ReplicationFactor ?? defaults.ReplicationFactor) / 2) + 1 : 1),
+                false),
             _ => (config.Default, false),
         };
         return new DescribedConfig(config.Name, value, isOwn ? ConfigSource.Topic : ConfigSource.Default, config.Type);

@@ -20,7 +20,8 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
     /// </summary>
     private const int InFlightMax = 64;
 
-    private readonly Channel<Pending> _pending = Channel.CreateBounded<Pending>(new BoundedChannelOptions(InFlightMax) { SingleReader = true, SingleWriter = true });
+    private readonly Channel<Pending> _pending =
+        Channel.CreateBounded<Pending>(new BoundedChannelOptions(InFlightMax) { SingleReader = true, SingleWriter = true });
     private readonly ResponseBuffer _responses = new();
     private readonly InFlightBatches _inFlightBatches = new();
     private readonly EpochRequestGuard _epochGuard = new();
@@ -37,7 +38,13 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
     private bool _isProducing;
 
     /// <summary>The caller keeps ownership of the streams. <paramref name="aborted"/> is cancelled when the connection is lost.</summary>
-    public KafkaConnection(Stream input, Stream output, KafkaConnectionServices services, ClientOrigin client, ClientSession session, CancellationToken aborted)
+    public KafkaConnection(
+        Stream input,
+        Stream output,
+        KafkaConnectionServices services,
+        ClientOrigin client,
+        ClientSession session,
+        CancellationToken aborted)
     {
         _requests = new KafkaRequestReader(input, services.Time, services.Probe)
         {
@@ -54,9 +61,10 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
     }
 
     /// <summary>While requests wait for memory, a client that does not read its response also counts as stalled.</summary>
-    public long MidFrameSince => Volatile.Read(ref _sendingSince) is not IFrameIdleTarget.NotInFrame and var since && _services.Flow.Memory.IsExhausted
-        ? since
-        : _requests.MidFrameSince;
+    public long MidFrameSince =>
+        Volatile.Read(ref _sendingSince) is not IFrameIdleTarget.NotInFrame and var since && _services.Flow.Memory.IsExhausted
+            ? since
+            : _requests.MidFrameSince;
 
     /// <summary>Stops reading requests. In-flight requests still get their responses. Thread-safe.</summary>
     public void Stop() => _hurry.Cancel();
@@ -191,7 +199,11 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
         fields = null;
         if (!RequestHeader.TryRead(body, out header, out KafkaReader from))
         {
-            LogNotOffered(_services.Log, _client.HostText, body.Length > 1 ? BinaryPrimitives.ReadInt16BigEndian(body.Span) : (short)-1, body.Length > 3 ? BinaryPrimitives.ReadInt16BigEndian(body.Span[2..]) : (short)-1);
+            LogNotOffered(
+                _services.Log,
+                _client.HostText,
+                body.Length > 1 ? BinaryPrimitives.ReadInt16BigEndian(body.Span) : (short)-1,
+                body.Length > 3 ? BinaryPrimitives.ReadInt16BigEndian(body.Span[2..]) : (short)-1);
             return false;
         }
 
@@ -258,7 +270,11 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
                     Add(pending.Header, response);
                 }
 
-                if (reply.EndsConnection || _responses.Borrows || _responses.Length > _services.CoalescedBytesMax || !_pending.Reader.TryPeek(out Pending? next) || !next.Reply.IsCompleted)
+                if (reply.EndsConnection
+                    || _responses.Borrows
+                    || _responses.Length > _services.CoalescedBytesMax
+                    || !_pending.Reader.TryPeek(out Pending? next)
+                    || !next.Reply.IsCompleted)
                 {
                     await SendAsync(); // Otherwise the response is coalesced with the next one.
                 }
@@ -300,7 +316,9 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
     private async ValueTask SendAsync()
     {
         _services.Probe.BytesSent(_responses.Length);
-        using MemoryLease? encoded = _responses.OwnBytes > ClientMemory.UncountedBytes ? _services.Flow.Memory.Responses.Charge(_responses.OwnBytes) : null;
+        using MemoryLease? encoded = _responses.OwnBytes > ClientMemory.UncountedBytes
+            ? _services.Flow.Memory.Responses.Charge(_responses.OwnBytes)
+            : null;
         Volatile.Write(ref _sendingSince, _services.Time.GetTimestamp());
         foreach (ReadOnlyMemory<byte> piece in _responses.Pieces())
         {
@@ -311,13 +329,21 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
         _responses.Clear();
     }
 
-    [LoggerMessage(1600, LogLevel.Warning, "A Kafka client at {Client} sent a request with the invalid or excessive length {Length}; the connection is closed")]
+    [LoggerMessage(
+        1600,
+        LogLevel.Warning,
+        "A Kafka client at {Client} sent a request with the invalid or excessive length {Length}; the connection is closed")]
     private static partial void LogBadLength(ILogger logger, string client, int length);
 
-    [LoggerMessage(1601, LogLevel.Warning, "A Kafka client at {Client} sent unsupported API {Key} version {Version}; the connection is closed. Configure clients that skip ApiVersions for Kafka 2.8 or older")]
+    [LoggerMessage(
+        1601,
+        LogLevel.Warning,
+        "A Kafka client at {Client} sent unsupported API {Key} version {Version}; the connection is closed. "
+            + "Configure clients that skip ApiVersions for Kafka 2.8 or older")]
     private static partial void LogNotOffered(ILogger logger, string client, short key, short version);
 
-    [LoggerMessage(1602, LogLevel.Warning, "A Kafka client at {Client} sent a malformed {Key} v{Version} request; the connection is closed")]
+    [LoggerMessage(
+        1602, LogLevel.Warning, "A Kafka client at {Client} sent a malformed {Key} v{Version} request; the connection is closed")]
     private static partial void LogUnreadable(ILogger logger, string client, ApiKey key, short version);
 
     [LoggerMessage(1603, LogLevel.Error, "A Kafka {Key} v{Version} request failed with an unexpected exception; the connection is closed")]

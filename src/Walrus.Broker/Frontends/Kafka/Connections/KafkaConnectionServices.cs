@@ -6,7 +6,13 @@ using Walrus.Broker.Telemetry;
 namespace Walrus.Broker.Frontends.Kafka.Connections;
 
 /// <summary>The dependencies that all Kafka connections share. <c>WaitForCapacity</c> applies the storage engine's back pressure.</summary>
-internal sealed record KafkaConnectionServices(KafkaAuthorizer Requests, ControlledShutdown ControlledShutdown, ConnectionProbe Probe, TimeProvider Time, Func<ValueTask> WaitForCapacity, ILogger Log)
+internal sealed record KafkaConnectionServices(
+    KafkaAuthorizer Requests,
+    ControlledShutdown ControlledShutdown,
+    ConnectionProbe Probe,
+    TimeProvider Time,
+    Func<ValueTask> WaitForCapacity,
+    ILogger Log)
 {
     public FlowControl Flow => Requests.Flow;
 

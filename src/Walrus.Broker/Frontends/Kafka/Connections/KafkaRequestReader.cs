@@ -135,7 +135,8 @@ internal sealed class KafkaRequestReader(Stream input, TimeProvider time, Connec
                 Memory.Grow((int)Math.Min(filled * 2L, length));
             }
 
-            int received = await ReceiveAsync(Memory.Bytes.AsMemory(filled, Math.Min(Memory.Bytes.Length, length) - filled), isBegun: true, cancellationToken);
+            int received = await ReceiveAsync(
+                Memory.Bytes.AsMemory(filled, Math.Min(Memory.Bytes.Length, length) - filled), isBegun: true, cancellationToken);
             if (received == 0)
             {
                 return false;

@@ -36,10 +36,12 @@ internal sealed class FindCoordinatorHandler(KafkaContext context, Brokers broke
     {
         FindCoordinatorRequest.Group when CoordinatorOf(key) is { } id && context.View.State.FindNode(id) is { } node =>
             new FoundCoordinator(key, KafkaError.None, brokers.Of(node, client)),
-        FindCoordinatorRequest.Group => new FoundCoordinator(key, KafkaError.CoordinatorNotAvailable, null, "the group's coordinator is changing"),
+        FindCoordinatorRequest.Group =>
+            new FoundCoordinator(key, KafkaError.CoordinatorNotAvailable, null, "the group's coordinator is changing"),
 
         // Returns this node, whose InitProducerId then rejects the transactional ID.
-        FindCoordinatorRequest.Transaction => new FoundCoordinator(key, KafkaError.None, brokers.Of(context.View.State.FindNode(context.View.Own.Node)!, client)),
+        FindCoordinatorRequest.Transaction =>
+            new FoundCoordinator(key, KafkaError.None, brokers.Of(context.View.State.FindNode(context.View.Own.Node)!, client)),
         _ => new FoundCoordinator(key, KafkaError.InvalidRequest, null, "unsupported coordinator key type"),
     };
 }

@@ -15,7 +15,8 @@ internal sealed class GroupOffsetsHandler(KafkaContext context, GroupHost groups
     public async ValueTask<KafkaReply> HandleAsync(KafkaCall call) => new(call.Fields switch
     {
         OffsetCommitRequest commit => await CommitAsync(commit, call.StopWaiting),
-        OffsetFetchRequest fetch => new OffsetFetchResponse(await Task.WhenAll(fetch.Groups.Select(query => FetchAsync(query, call.StopWaiting)))),
+        OffsetFetchRequest fetch =>
+            new OffsetFetchResponse(await Task.WhenAll(fetch.Groups.Select(query => FetchAsync(query, call.StopWaiting)))),
         OffsetDeleteRequest delete => await DeleteAsync(delete, call.StopWaiting),
         _ => throw new InvalidOperationException($"{call.Fields} is not a group offset request."),
     });
@@ -32,9 +33,12 @@ internal sealed class GroupOffsetsHandler(KafkaContext context, GroupHost groups
         foreach (TopicItems<CommittedPosition> topic in request.Topics)
         {
             TopicMetadata? known = Find(topic.Topic);
-            validated.Add(new TopicItems<PartitionError>(topic.Topic, [.. topic.Partitions.Select(position => new PartitionError(position.Partition, Validate(known, position)))]));
+            validated.Add(new TopicItems<PartitionError>(
+                topic.Topic, [.. topic.Partitions.Select(position => new PartitionError(position.Partition, Validate(known, position)))]));
             positions.AddRange(topic.Partitions.Where(position => Validate(known, position) == KafkaError.None).Select(position =>
-                KeyValuePair.Create(new PositionKey(known!.Id, position.Partition), new GroupPosition(position.Offset, position.LeaderEpoch, position.Metadata ?? ""))));
+                KeyValuePair.Create(
+                    new PositionKey(known!.Id, position.Partition),
+                    new GroupPosition(position.Offset, position.LeaderEpoch, position.Metadata ?? ""))));
         }
 
         return await groups.AskAsync(
@@ -46,7 +50,11 @@ internal sealed class GroupOffsetsHandler(KafkaContext context, GroupHost groups
         OffsetCommitResponse Answer(KafkaError error) => new(error == KafkaError.None ? validated :
         [
             .. validated.Select(topic => new TopicItems<PartitionError>(
-                topic.Topic, [.. topic.Partitions.Select(partition => partition.Error == KafkaError.None ? partition with { Error = error } : partition)])),
+                topic.Topic,
+                [
+                    .. topic.Partitions.Select(partition =>
+                        partition.Error == KafkaError.None ? partition with { Error = error } : partition),
+                ])),
         ]);
     }
 
@@ -60,20 +68,26 @@ internal sealed class GroupOffsetsHandler(KafkaContext context, GroupHost groups
         ClusterMetadata state = context.View.State;
         IKafkaResponse response = await groups.AskAsync(
             query.Group,
-            (table, _, _, _) => new OffsetFetchResponse([new GroupPositions(query.Group, KafkaError.None, Positions(query, table.PositionsOf(query.Group), state))]),
+            (table, _, _, _) => new OffsetFetchResponse(
+                [new GroupPositions(query.Group, KafkaError.None, Positions(query, table.PositionsOf(query.Group), state))]),
             _ => new OffsetFetchResponse([CoordinatorErrors.Unavailable(query)]),
             stopWaiting);
         return ((OffsetFetchResponse)response).Groups[0];
     }
 
-    private static TopicItems<CommittedPosition>[] Positions(GroupPositionsQuery query, IReadOnlyDictionary<PositionKey, GroupPosition> known, ClusterMetadata state)
+    private static TopicItems<CommittedPosition>[] Positions(
+        GroupPositionsQuery query, IReadOnlyDictionary<PositionKey, GroupPosition> known, ClusterMetadata state)
     {
         if (query.Topics is null)
         {
             return
             [
-                .. known.GroupBy(item => item.Key.Topic).Select(topic => (Metadata: state.FindTopic(topic.Key), Items: topic)).Where(topic => topic.Metadata is not null)
-                    .Select(topic => new TopicItems<CommittedPosition>(topic.Metadata!.Name.Value, [.. topic.Items.Select(item => Of(item.Key.Partition, item.Value))])),
+                .. known.GroupBy(item => item.Key.Topic)
+                .Select(topic => (Metadata: state.FindTopic(topic.Key), Items: topic))
+                .Where(topic => topic.Metadata is not null)
+                    .Select(topic =>
+                        new TopicItems<CommittedPosition>(
+                            topic.Metadata!.Name.Value, [.. topic.Items.Select(item => Of(item.Key.Partition, item.Value))])),
             ];
         }
 
@@ -81,14 +95,19 @@ internal sealed class GroupOffsetsHandler(KafkaContext context, GroupHost groups
         [
             .. query.Topics.Select(topic =>
             {
-                TopicId id = TopicName.TryParse(topic.Topic, out TopicName name) && state.FindTopic(name) is { } metadata ? metadata.Id : TopicId.None;
+                TopicId id = TopicName.TryParse(topic.Topic, out TopicName name) && state.FindTopic(name) is { } metadata
+                    ? metadata.Id
+                    : TopicId.None;
                 return new TopicItems<CommittedPosition>(topic.Topic, [.. topic.Partitions.Select(partition =>
-                    known.TryGetValue(new PositionKey(id, partition), out GroupPosition position) ? Of(partition, position) : new CommittedPosition(partition, -1, -1, ""))]);
+                    known.TryGetValue(new PositionKey(id, partition), out GroupPosition position)
+                        ? Of(partition, position)
+                        : new CommittedPosition(partition, -1, -1, ""))]);
             }),
         ];
     }
 
-    private static CommittedPosition Of(int partition, in GroupPosition position) => new(partition, position.Offset, position.LeaderEpoch, position.Metadata);
+    private static CommittedPosition Of(int partition, in GroupPosition position) =>
+        new(partition, position.Offset, position.LeaderEpoch, position.Metadata);
 
     private async Task<IKafkaResponse> DeleteAsync(OffsetDeleteRequest request, CancellationToken stopWaiting)
     {
@@ -112,8 +131,11 @@ internal sealed class GroupOffsetsHandler(KafkaContext context, GroupHost groups
                 IReadOnlyList<KafkaError> ends = table.DeletePositions(request.Group, positions, effects, out KafkaError error);
                 return new OffsetDeleteResponse(error, error != KafkaError.None ? [] :
                 [
-                    .. positions.Zip(ends).GroupBy(static item => item.First.Topic, StringComparer.Ordinal).Select(static topic => new TopicItems<PartitionError>(topic.Key, [.. topic.Select(static item =>
-                        new PartitionError(item.First.Key.Partition, item.First.Key.Topic == TopicId.None ? KafkaError.UnknownTopicOrPartition : item.Second))])),
+                    .. positions.Zip(ends).GroupBy(static item => item.First.Topic, StringComparer.Ordinal)
+                    .Select(static topic => new TopicItems<PartitionError>(topic.Key, [.. topic.Select(static item =>
+                        new PartitionError(
+                            item.First.Key.Partition,
+                            item.First.Key.Topic == TopicId.None ? KafkaError.UnknownTopicOrPartition : item.Second))])),
                 ]);
             },
             static error => new OffsetDeleteResponse(error, []),

@@ -16,23 +16,28 @@ internal sealed class GroupsHandler(GroupHost groups) : IKafkaHandler
     public async ValueTask<KafkaReply> HandleAsync(KafkaCall call) => new(call.Fields switch
     {
         DescribeGroupsRequest describe => new DescribeGroupsResponse(
-            await Task.WhenAll(describe.Groups.Select(group => DescribeAsync(group, describe.WantsRights ? AllRights : MetadataResponse.RightsNotRequested, call.StopWaiting)))),
+            await Task.WhenAll(
+                describe.Groups.Select(group =>
+                    DescribeAsync(group, describe.WantsRights ? AllRights : MetadataResponse.RightsNotRequested, call.StopWaiting)))),
         ListGroupsRequest list => await ListAsync(list, call.StopWaiting),
-        DeleteGroupsRequest delete => new DeleteGroupsResponse(await Task.WhenAll(delete.Groups.Select(group => DeleteAsync(group, call.StopWaiting)))),
+        DeleteGroupsRequest delete =>
+            new DeleteGroupsResponse(await Task.WhenAll(delete.Groups.Select(group => DeleteAsync(group, call.StopWaiting)))),
         _ => throw new InvalidOperationException($"{call.Fields} is not a group admin request."),
     });
 
-    private async Task<DescribedGroup> DescribeAsync(string group, int rights, CancellationToken stopWaiting) => ((DescribeGroupsResponse)await groups.AskAsync(
-        group,
-        (table, _, _, _) => new DescribeGroupsResponse([table.Describe(group, rights)]),
-        error => new DescribeGroupsResponse([new DescribedGroup(error, group, "", "", "", [], rights)]),
-        stopWaiting)).Groups[0];
+    private async Task<DescribedGroup> DescribeAsync(string group, int rights, CancellationToken stopWaiting) =>
+        ((DescribeGroupsResponse)await groups.AskAsync(
+            group,
+            (table, _, _, _) => new DescribeGroupsResponse([table.Describe(group, rights)]),
+            error => new DescribeGroupsResponse([new DescribedGroup(error, group, "", "", "", [], rights)]),
+            stopWaiting)).Groups[0];
 
-    private async Task<DeletedGroup> DeleteAsync(string group, CancellationToken stopWaiting) => ((DeleteGroupsResponse)await groups.AskAsync(
-        group,
-        (table, _, effects, _) => new DeleteGroupsResponse([new DeletedGroup(group, table.Delete(group, effects))]),
-        error => new DeleteGroupsResponse([new DeletedGroup(group, error)]),
-        stopWaiting)).Groups[0];
+    private async Task<DeletedGroup> DeleteAsync(string group, CancellationToken stopWaiting) =>
+        ((DeleteGroupsResponse)await groups.AskAsync(
+            group,
+            (table, _, effects, _) => new DeleteGroupsResponse([new DeletedGroup(group, table.Delete(group, effects))]),
+            error => new DeleteGroupsResponse([new DeletedGroup(group, error)]),
+            stopWaiting)).Groups[0];
 
     private async Task<ListGroupsResponse> ListAsync(ListGroupsRequest request, CancellationToken stopWaiting)
     {

@@ -17,7 +17,8 @@ internal sealed class MembersHandler(GroupHost groups) : IKafkaHandler
             join.Group,
             (table, now, effects, asker) =>
             {
-                table.Join(join, call.Header.Version, new GroupClient(call.Header.ClientId ?? "", call.Client.HostText), asker, now, effects);
+                table.Join(
+                    join, call.Header.Version, new GroupClient(call.Header.ClientId ?? "", call.Client.HostText), asker, now, effects);
                 return null;
             },
             error => new JoinGroupResponse(error) { MemberId = join.MemberId },
@@ -32,9 +33,15 @@ internal sealed class MembersHandler(GroupHost groups) : IKafkaHandler
             SyncGroupResponse.Failed,
             call.StopWaiting),
         HeartbeatRequest heartbeat => groups.AskAsync(
-            heartbeat.Group, (table, now, _, _) => new HeartbeatResponse(table.Heartbeat(heartbeat, now)), static error => new HeartbeatResponse(error), call.StopWaiting),
+            heartbeat.Group,
+            (table, now, _, _) => new HeartbeatResponse(table.Heartbeat(heartbeat, now)),
+            static error => new HeartbeatResponse(error),
+            call.StopWaiting),
         LeaveGroupRequest leave => groups.AskAsync(
-            leave.Group, (table, now, effects, _) => table.Leave(leave, now, effects), static error => new LeaveGroupResponse(error, []), call.StopWaiting),
+            leave.Group,
+            (table, now, effects, _) => table.Leave(leave, now, effects),
+            static error => new LeaveGroupResponse(error, []),
+            call.StopWaiting),
         _ => throw new InvalidOperationException($"{call.Fields} is not a group membership request."),
     }));
 }

@@ -22,7 +22,10 @@ internal sealed class RelayTarget(KafkaDispatcher dispatcher, TimeProvider time)
         for (long began = time.GetTimestamp(); time.GetElapsedTime(began) < Limits.RouteWaitMax;)
         {
             KafkaReader from = new(await ExecuteAsync(ApiKey.OffsetCommit, request.Write), CommitVersion, isFlexible: false);
-            error = OffsetCommitResponse.Read(ref from).Topics.SelectMany(static topic => topic.Partitions).Select(static partition => partition.Error).FirstOrDefault(static error => error != KafkaError.None);
+            error = OffsetCommitResponse.Read(ref from)
+                .Topics.SelectMany(static topic => topic.Partitions)
+                .Select(static partition => partition.Error)
+                .FirstOrDefault(static error => error != KafkaError.None);
             if (error is not (KafkaError.NotCoordinator or KafkaError.CoordinatorLoading or KafkaError.CoordinatorNotAvailable))
             {
                 return error == KafkaError.None ? null : BrokerError.Invalid($"cannot commit the offsets of group {group}: {error}");
@@ -51,7 +54,11 @@ internal sealed class RelayTarget(KafkaDispatcher dispatcher, TimeProvider time)
         }
 
         ClientOrigin client = new(null, null) { HostText = Encoding.UTF8.GetString(bytes, 1, hostBytes - 1) };
-        KafkaReply reply = await dispatcher.HandleAsync(new KafkaCall(header, fields, client, cancellationToken, cancellationToken) { IsRelayed = true, Session = new ClientSession(client.HostText, isSecure: false) });
+        KafkaReply reply = await dispatcher.HandleAsync(new KafkaCall(header, fields, client, cancellationToken, cancellationToken)
+        {
+            IsRelayed = true,
+            Session = new ClientSession(client.HostText, isSecure: false),
+        });
         ArrayBufferWriter<byte> response = new();
         reply.Answer!.Write(new KafkaWriter(response, header.Version, header.Range.IsFlexible(header.Version)));
         return PeerReply.Answer(new PeerPayload(response.WrittenMemory));
@@ -66,11 +73,12 @@ internal sealed class RelayTarget(KafkaDispatcher dispatcher, TimeProvider time)
         write(new KafkaWriter(frame, header.Version, isFlexible: false));
         _ = RequestHeader.TryRead(frame.WrittenMemory, out _, out KafkaReader from);
         ClientOrigin client = new(null, null);
-        KafkaReply reply = await dispatcher.HandleAsync(new KafkaCall(header, RequestReading.Read(key, ref from)!, client, CancellationToken.None, CancellationToken.None)
-        {
-            Frame = frame.WrittenMemory,
-            Session = new ClientSession(client.HostText, isSecure: false),
-        });
+        KafkaReply reply = await dispatcher.HandleAsync(
+            new KafkaCall(header, RequestReading.Read(key, ref from)!, client, CancellationToken.None, CancellationToken.None)
+            {
+                Frame = frame.WrittenMemory,
+                Session = new ClientSession(client.HostText, isSecure: false),
+            });
         ArrayBufferWriter<byte> response = new();
         reply.Answer!.Write(new KafkaWriter(response, header.Version, isFlexible: false));
         return response.WrittenSpan.ToArray();

@@ -80,7 +80,8 @@ internal sealed class RelayingHandler(IKafkaHandler here, KafkaContext context, 
     }
 
     /// <summary>Routes one coordinator's part of a split request, encoded with the client's header.</summary>
-    private async ValueTask<TAnswer> RoutePartAsync<TAnswer>(NodeId coordinator, KafkaCall call, IKafkaRequest request, ReadItem<TAnswer> read)
+    private async ValueTask<TAnswer> RoutePartAsync<TAnswer>(
+        NodeId coordinator, KafkaCall call, IKafkaRequest request, ReadItem<TAnswer> read)
     {
         RequestHeader header = call.Header;
         ArrayBufferWriter<byte> frame = new();
@@ -102,17 +103,37 @@ internal sealed class RelayingHandler(IKafkaHandler here, KafkaContext context, 
     private async ValueTask<KafkaReply> SplitAsync(KafkaCall call) => new(call.Fields switch
     {
         DescribeGroupsRequest describe => new DescribeGroupsResponse(await ScatterAsync(
-            call, describe.Groups, static group => group, groups => describe with { Groups = groups }, DescribeGroupsResponse.Read, static answer => answer.Groups)),
+            call,
+            describe.Groups,
+            static group => group,
+            groups => describe with { Groups = groups },
+            DescribeGroupsResponse.Read,
+            static answer => answer.Groups)),
         DeleteGroupsRequest delete => new DeleteGroupsResponse(await ScatterAsync(
-            call, delete.Groups, static group => group, static groups => new DeleteGroupsRequest(groups), DeleteGroupsResponse.Read, static answer => answer.Groups)),
+            call,
+            delete.Groups,
+            static group => group,
+            static groups => new DeleteGroupsRequest(groups),
+            DeleteGroupsResponse.Read,
+            static answer => answer.Groups)),
         OffsetFetchRequest fetch => new OffsetFetchResponse(await ScatterAsync(
-            call, fetch.Groups, static query => query.Group, static queries => new OffsetFetchRequest(queries), OffsetFetchResponse.Read, static answer => answer.Groups)),
+            call,
+            fetch.Groups,
+            static query => query.Group,
+            static queries => new OffsetFetchRequest(queries),
+            OffsetFetchResponse.Read,
+            static answer => answer.Groups)),
         _ => throw new InvalidOperationException($"{call.Fields} names only one group and cannot be split."),
     });
 
     /// <summary>Sends each coordinator its items, and returns the results in the original order.</summary>
     private async Task<TResult[]> ScatterAsync<TItem, TAnswer, TResult>(
-        KafkaCall call, IReadOnlyList<TItem> items, Func<TItem, string> groupOf, Func<TItem[], IKafkaRequest> requestOf, ReadItem<TAnswer> read, Func<TAnswer, IReadOnlyList<TResult>> partsOf)
+        KafkaCall call,
+        IReadOnlyList<TItem> items,
+        Func<TItem, string> groupOf,
+        Func<TItem[], IKafkaRequest> requestOf,
+        ReadItem<TAnswer> read,
+        Func<TAnswer, IReadOnlyList<TResult>> partsOf)
         where TAnswer : class
     {
         TResult[] results = new TResult[items.Count];
@@ -148,7 +169,8 @@ internal sealed class RelayingHandler(IKafkaHandler here, KafkaContext context, 
     {
         public ValueTask<KafkaReply> RunLocallyAsync(TimeSpan timeout) => handler.ConfirmAndHandleAsync(call, mayRelay);
 
-        public ValueTask<NodeResponse> ForwardAsync(NodeId coordinator, TimeSpan timeout) => relay.ForwardAsync(coordinator, call.Client.HostText, call.Frame, timeout, call.StopWaiting);
+        public ValueTask<NodeResponse> ForwardAsync(NodeId coordinator, TimeSpan timeout) =>
+            relay.ForwardAsync(coordinator, call.Client.HostText, call.Frame, timeout, call.StopWaiting);
 
         public KafkaReply Decode(NodeId coordinator, ReadOnlySpan<byte> payload) => new(new RelayedResponse(payload.ToArray()));
     }

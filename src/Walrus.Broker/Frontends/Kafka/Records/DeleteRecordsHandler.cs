@@ -45,7 +45,8 @@ internal sealed class DeleteRecordsHandler(KafkaContext context) : IKafkaHandler
             return new NewStart(asked.Partition, -1, KafkaError.PolicyViolation);
         }
 
-        if (await context.Services.Fetch.ConfirmAsync(topic.PartitionId(asked.Partition), cancellationToken) is not { HighWatermark: var end })
+        if (await context.Services.Fetch.ConfirmAsync(topic.PartitionId(asked.Partition), cancellationToken)
+            is not { HighWatermark: var end })
         {
             return new NewStart(asked.Partition, -1, KafkaError.NotLeader);
         }
@@ -59,7 +60,9 @@ internal sealed class DeleteRecordsHandler(KafkaContext context) : IKafkaHandler
     {
         ImmutableArray<PartitionStart> advances =
         [
-            .. starts.Where(static start => start.Error == KafkaError.None).GroupBy(static start => start.Partition).OrderBy(static same => same.Key)
+            .. starts.Where(static start => start.Error == KafkaError.None)
+            .GroupBy(static start => start.Partition)
+            .OrderBy(static same => same.Key)
                 .Select(same => new PartitionStart(topic.PartitionId(same.Key), new Offset(same.Max(static start => start.Start)))),
         ];
         KafkaError error = AdminErrors.Of(await context.Services.Topics.DeleteRecordsAsync(advances));
@@ -67,7 +70,10 @@ internal sealed class DeleteRecordsHandler(KafkaContext context) : IKafkaHandler
         [
             .. starts.Select(start => start.Error != KafkaError.None ? start
                 : error != KafkaError.None ? new NewStart(start.Partition, -1, error)
-                : start with { Start = (context.View.State.FindPartition(topic.PartitionId(start.Partition))?.Start ?? new Offset(start.Start)).Value }),
+                : start with
+                {
+                    Start = (context.View.State.FindPartition(topic.PartitionId(start.Partition))?.Start ?? new Offset(start.Start)).Value,
+                }),
         ];
     }
 }

@@ -44,5 +44,6 @@ internal static class Epochs
     /// <summary>
     /// Rejects a client's leader epoch only if it is in the future. A stale epoch is accepted, because any node can serve the request.
     /// </summary>
-    public static KafkaError Check(PartitionMetadata partition, int known) => known > NumberOf(partition.Last) ? KafkaError.UnknownLeaderEpoch : KafkaError.None;
+    public static KafkaError Check(PartitionMetadata partition, int known) =>
+        known > NumberOf(partition.Last) ? KafkaError.UnknownLeaderEpoch : KafkaError.None;
 }

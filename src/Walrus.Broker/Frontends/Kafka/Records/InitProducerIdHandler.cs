@@ -15,7 +15,8 @@ internal sealed class InitProducerIdHandler(ProduceService produce) : IKafkaHand
     {
         if (((InitProducerIdRequest)call.Fields).TransactionalId is { } transactional)
         {
-            return new KafkaReply(new InitProducerIdResponse(transactional.Length == 0 ? KafkaError.InvalidRequest : KafkaError.TransactionalIdAuthorizationFailed));
+            return new KafkaReply(new InitProducerIdResponse(
+                transactional.Length == 0 ? KafkaError.InvalidRequest : KafkaError.TransactionalIdAuthorizationFailed));
         }
 
         Result<ProducerId> id = await produce.AllocateProducerIdAsync();

@@ -57,7 +57,8 @@ internal sealed class ListOffsetsHandler(KafkaContext context) : IKafkaHandler
             }
 
             PartitionId id = topic.PartitionId(partition);
-            return await context.Services.Fetch.ConfirmAsync(id, cancellationToken) is not { } confirmed ? reject(partition, KafkaError.NotLeader)
+            return await context.Services.Fetch.ConfirmAsync(id, cancellationToken) is not { } confirmed
+                ? reject(partition, KafkaError.NotLeader)
                 : Epochs.Check(confirmed.Chain, epoch) is var error and not KafkaError.None ? reject(partition, error)
                 : await find(query, id, confirmed);
         }

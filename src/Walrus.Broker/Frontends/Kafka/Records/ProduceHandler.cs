@@ -46,7 +46,10 @@ internal sealed class ProduceHandler(KafkaContext context, ProduceService produc
 
         return request.Acks != AcksNone
             ? new KafkaReply(new ProduceResponse(topics))
-            : new KafkaReply(null) { EndsConnection = topics.Any(static topic => topic.Partitions.Any(static partition => partition.Error != KafkaError.None)) };
+            : new KafkaReply(null)
+            {
+                EndsConnection = topics.Any(static topic => topic.Partitions.Any(static partition => partition.Error != KafkaError.None)),
+            };
     }
 
     private Task<ProducedPartition> Store(KafkaCall call, ProduceRequest request, string topicName, ProducePartition partition)
@@ -67,7 +70,9 @@ internal sealed class ProduceHandler(KafkaContext context, ProduceService produc
             return Refuse(partition, KafkaError.InvalidTopic);
         }
 
-        if (call.Header.Version < ZstdFrom && partition.Records is { Length: > CompressionAt } packed && (packed.Span[CompressionAt] & CompressionBits) == Zstd)
+        if (call.Header.Version < ZstdFrom
+            && partition.Records is { Length: > CompressionAt } packed
+            && (packed.Span[CompressionAt] & CompressionBits) == Zstd)
         {
             return Refuse(partition, KafkaError.UnsupportedCompression, "zstd requires Produce version 7 or later");
         }
@@ -92,8 +97,10 @@ internal sealed class ProduceHandler(KafkaContext context, ProduceService produc
             });
         }
 
-        BatchAppend append = new(validation.Batch with { Memory = call.Memory }, request.Acks == AcksAll ? AckPolicy.Quorum : AckPolicy.Leader);
-        return AppendAsync(topic.PartitionId(partition.Partition), append, call.InFlightBatches, chain, validation.AppendTime?.UnixMilliseconds ?? -1);
+        BatchAppend append =
+            new(validation.Batch with { Memory = call.Memory }, request.Acks == AcksAll ? AckPolicy.Quorum : AckPolicy.Leader);
+        return AppendAsync(
+            topic.PartitionId(partition.Partition), append, call.InFlightBatches, chain, validation.AppendTime?.UnixMilliseconds ?? -1);
     }
 
     private async Task<ProducedPartition> AppendAsync(
@@ -105,7 +112,8 @@ internal sealed class ProduceHandler(KafkaContext context, ProduceService produc
         // A cut-off leader could still acknowledge acks=1, but the majority would discard those records.
         RoutedAppend end = context.View.IsCutOffFrom(chain)
             ? new RoutedAppend(RoutingOutcome.Unavailable, default, Reachability.CutOffReason)
-            : await produce.AppendUnlessCutOffAsync(partition, append with { TakesUnknownProducers = !followsInFlight, IsFromKafka = true });
+            : await produce.AppendUnlessCutOffAsync(
+                partition, append with { TakesUnknownProducers = !followsInFlight, IsFromKafka = true });
         if (end.Fate == RoutingOutcome.OutOfOrder && followsInFlight)
         {
             end = new RoutedAppend(RoutingOutcome.Unavailable, default, "the producer's previous batch is not stored yet");
@@ -115,7 +123,8 @@ internal sealed class ProduceHandler(KafkaContext context, ProduceService produc
         {
             // NOT_LEADER_OR_FOLLOWER makes clients refresh their metadata. librdkafka also takes it to mean "not stored".
             bool redirects = end.Fate == RoutingOutcome.Unavailable && produce.IsCutOffFrom(partition);
-            return new ProducedPartition(partition.Number.Value, redirects ? KafkaError.NotLeader : ErrorOf(end.Fate)) { Reason = end.Reason };
+            return new ProducedPartition(
+                partition.Number.Value, redirects ? KafkaError.NotLeader : ErrorOf(end.Fate)) { Reason = end.Reason };
         }
 
         if (stamp is not null)
@@ -145,7 +154,8 @@ internal sealed class ProduceHandler(KafkaContext context, ProduceService produc
         RoutingOutcome.OutOfOrder => KafkaError.OutOfOrderSequence,
         RoutingOutcome.Fenced => KafkaError.InvalidProducerEpoch,
         RoutingOutcome.TooManyProducers => KafkaError.NotEnoughReplicas,
-        RoutingOutcome.UnknownProducer => KafkaError.NotEnoughReplicas, // The producer's previous batch is still in flight to another leader.
+        // The producer's previous batch is still in flight to another leader.
+        RoutingOutcome.UnknownProducer => KafkaError.NotEnoughReplicas,
         _ => KafkaError.StorageError,
     };
 

@@ -16,9 +16,12 @@ internal sealed class DescribeLogDirsHandler(KafkaContext context) : IKafkaHandl
         List<TopicItems<PartitionSize>> topics = [];
         foreach (TopicMetadata topic in context.View.State.Topics.Values.Where(static topic => !topic.IsInternal))
         {
-            HashSet<int>? wanted = asked?.Where(item => item.Topic == topic.Name.Value).SelectMany(static item => item.Partitions).ToHashSet();
+            HashSet<int>? wanted =
+                asked?.Where(item => item.Topic == topic.Name.Value).SelectMany(static item => item.Partitions).ToHashSet();
             PartitionSize[] sizes = [.. topic.Partitions.Select((chain, number) => (chain, number))
-                .Where(item => wanted?.Contains(item.number) != false && item.chain.Segments.Any(segment => segment.Replicas.Contains(context.View.Own.Node)))
+                .Where(item =>
+                    wanted?.Contains(item.number) != false
+                        && item.chain.Segments.Any(segment => segment.Replicas.Contains(context.View.Own.Node)))
                 .Select(item => new PartitionSize(item.number, SizeOf(topic.PartitionId(item.number), item.chain)))];
             if (sizes.Length > 0)
             {
@@ -27,9 +30,11 @@ internal sealed class DescribeLogDirsHandler(KafkaContext context) : IKafkaHandl
         }
 
         DriveInfo volume = new(context.Options.Directory);
-        return new ValueTask<KafkaReply>(new KafkaReply(new DescribeLogDirsResponse(KafkaError.None, context.Options.Directory, topics, volume.TotalSize, volume.AvailableFreeSpace)));
+        return new ValueTask<KafkaReply>(new KafkaReply(
+            new DescribeLogDirsResponse(KafkaError.None, context.Options.Directory, topics, volume.TotalSize, volume.AvailableFreeSpace)));
     }
 
     private long SizeOf(PartitionId partition, PartitionMetadata chain) =>
-        chain.Segments.Where(segment => segment.Replicas.Contains(context.View.Own.Node)).Sum(segment => context.Data.Segments.BytesOf(new SegmentId(partition, segment.Number)));
+        chain.Segments.Where(segment => segment.Replicas.Contains(context.View.Own.Node))
+            .Sum(segment => context.Data.Segments.BytesOf(new SegmentId(partition, segment.Number)));
 }

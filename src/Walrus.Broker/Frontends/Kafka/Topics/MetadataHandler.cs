@@ -39,7 +39,8 @@ internal sealed class MetadataHandler(KafkaContext context, Brokers brokers, Top
     {
         if (request.Topics is { } asked && asked.Any(topic => topic.Id != Guid.Empty) && call.Header.Version < IdsFrom)
         {
-            return new KafkaReply(new MetadataResponse([], null, -1, [.. asked.Select(topic => Unknown(KafkaError.InvalidRequest, topic))], MetadataResponse.RightsNotRequested));
+            return new KafkaReply(new MetadataResponse(
+                [], null, -1, [.. asked.Select(topic => Unknown(KafkaError.InvalidRequest, topic))], MetadataResponse.RightsNotRequested));
         }
 
         int rights = request.WantsTopicRights ? AllTopicRights : MetadataResponse.RightsNotRequested;
@@ -60,7 +61,11 @@ internal sealed class MetadataHandler(KafkaContext context, Brokers brokers, Top
 
         IReadOnlyList<KafkaBroker> all = brokers.All(call.Client);
         return new KafkaReply(new MetadataResponse(
-            all, context.View.State.Cluster.ToString(), Controller, topics, request.WantsClusterRights ? AllClusterRights : MetadataResponse.RightsNotRequested));
+            all,
+            context.View.State.Cluster.ToString(),
+            Controller,
+            topics,
+            request.WantsClusterRights ? AllClusterRights : MetadataResponse.RightsNotRequested));
     }
 
     private async ValueTask<MetadataTopic> FindAsync(TopicReference reference, bool mayCreate, int rights)
@@ -88,7 +93,8 @@ internal sealed class MetadataHandler(KafkaContext context, Brokers brokers, Top
         return Unknown(error == KafkaError.None ? KafkaError.UnknownTopicOrPartition : error, reference);
     }
 
-    private static MetadataTopic Unknown(KafkaError error, TopicReference topic) => new(error, topic.Name, topic.Id, IsInternal: false, [], MetadataResponse.RightsNotRequested);
+    private static MetadataTopic Unknown(KafkaError error, TopicReference topic) =>
+        new(error, topic.Name, topic.Id, IsInternal: false, [], MetadataResponse.RightsNotRequested);
 
     private MetadataTopic Describe(TopicMetadata topic, int rights) => new(
         KafkaError.None, topic.Name.Value, topic.Uuid.Value, topic.IsInternal, [.. topic.Partitions.Select(Describe)], rights);
@@ -99,6 +105,7 @@ internal sealed class MetadataHandler(KafkaContext context, Brokers brokers, Top
         int[] replicas = [.. open.Replicas.Nodes.Select(Brokers.IdOf)];
         int[] live = [.. open.Replicas.Nodes.Where(context.View.IsLive).Select(Brokers.IdOf)];
         NodeId leader = ClientRouting.LeaderOf(context.View, partition, context.Time.GetUtcNow());
-        return new MetadataPartition(KafkaError.None, number, Brokers.IdOf(leader), Epochs.NumberOf(open), replicas, live, [.. replicas.Except(live)]);
+        return new MetadataPartition(
+            KafkaError.None, number, Brokers.IdOf(leader), Epochs.NumberOf(open), replicas, live, [.. replicas.Except(live)]);
     }
 }

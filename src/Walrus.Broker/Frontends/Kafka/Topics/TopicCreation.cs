@@ -37,7 +37,10 @@ internal sealed class TopicCreation(KafkaContext context)
 
         if (context.View.State.Topics.Values.FirstOrDefault(other => KafkaNames.Collide(other.Name.Value, topic.Name)) is { } twin)
         {
-            return Refuse(topic, KafkaError.InvalidTopic, $"the name collides with topic '{twin.Name}', because metric names do not distinguish '.' from '_'");
+            return Refuse(
+                topic,
+                KafkaError.InvalidTopic,
+                $"the name collides with topic '{twin.Name}', because metric names do not distinguish '.' from '_'");
         }
 
         if (topic.Configs.FirstOrDefault(static config => config.Value is null).Name is { } empty)
@@ -45,7 +48,10 @@ internal sealed class TopicCreation(KafkaContext context)
             return Refuse(topic, KafkaError.InvalidConfig, $"'{empty}' has no value");
         }
 
-        ConfigOutcome outcome = context.Configs.Change(TopicConfiguration.Default, [.. topic.Configs.Select(static config => new ConfigChange(config.Name, ConfigOperation.Set, config.Value))], replacesAll: false);
+        ConfigOutcome outcome = context.Configs.Change(
+            TopicConfiguration.Default,
+            [.. topic.Configs.Select(static config => new ConfigChange(config.Name, ConfigOperation.Set, config.Value))],
+            replacesAll: false);
         return outcome.Configuration is not { } configuration ? Refuse(topic, outcome.Error, outcome.Reason!)
             : topic.Assignments.Count > 0 ? await CreateAssignedAsync(name, topic, configuration, validateOnly)
             : await CreatePlacedAsync(name, topic, configuration, validateOnly);
@@ -63,13 +69,19 @@ internal sealed class TopicCreation(KafkaContext context)
         int more = growing.Count - present;
         if (more <= 0 || growing.Count > Limits.TopicPartitionsMax)
         {
-            return new TopicOutcome(growing.Name, KafkaError.InvalidPartitions, $"the topic has {present} partitions; the new count must be higher, and at most {Limits.TopicPartitionsMax}");
+            return new TopicOutcome(
+                growing.Name,
+                KafkaError.InvalidPartitions,
+                $"the topic has {present} partitions; the new count must be higher, and at most {Limits.TopicPartitionsMax}");
         }
 
         ImmutableArray<SegmentAssignment>? assigned = null;
         if (growing.Assignments is { } wanted && (wanted.Count != more || (assigned = Assign([.. wanted])) is null))
         {
-            return new TopicOutcome(growing.Name, KafkaError.InvalidReplicaAssignment, "assign the same number of distinct, active brokers to each new partition");
+            return new TopicOutcome(
+                growing.Name,
+                KafkaError.InvalidReplicaAssignment,
+                "assign the same number of distinct, active brokers to each new partition");
         }
 
         if (validateOnly)
@@ -81,16 +93,22 @@ internal sealed class TopicCreation(KafkaContext context)
         return new TopicOutcome(growing.Name, AdminErrors.Of(failure), failure?.Message);
     }
 
-    private async ValueTask<CreatedTopic> CreateAssignedAsync(TopicName name, NewTopic topic, TopicConfiguration configuration, bool validateOnly)
+    private async ValueTask<CreatedTopic> CreateAssignedAsync(
+        TopicName name, NewTopic topic, TopicConfiguration configuration, bool validateOnly)
     {
         if (topic.Partitions != Unspecified || topic.Replicas != Unspecified)
         {
-            return Refuse(topic, KafkaError.InvalidRequest, "with a replica assignment, the partition count and the replication factor must be -1");
+            return Refuse(
+                topic, KafkaError.InvalidRequest, "with a replica assignment, the partition count and the replication factor must be -1");
         }
 
         ReplicaAssignment[] ordered = [.. topic.Assignments.OrderBy(static assignment => assignment.Partition)];
-        return !ordered.Select(static assignment => assignment.Partition).SequenceEqual(Enumerable.Range(0, ordered.Length)) || Assign([.. ordered.Select(static assignment => assignment.Nodes)]) is not { } places
-            ? Refuse(topic, KafkaError.InvalidReplicaAssignment, "number the partitions consecutively from 0, and assign the same number of distinct, active brokers to each")
+        return !ordered.Select(static assignment => assignment.Partition).SequenceEqual(Enumerable.Range(0, ordered.Length))
+            || Assign([.. ordered.Select(static assignment => assignment.Nodes)]) is not { } places
+            ? Refuse(
+                topic,
+                KafkaError.InvalidReplicaAssignment,
+                "number the partitions consecutively from 0, and assign the same number of distinct, active brokers to each")
             : await SubmitAsync(topic, new TopicDefinition(name, places.Length)
             {
                 Configuration = configuration with { ReplicationFactor = places[0].Replicas.Count },
@@ -99,7 +117,8 @@ internal sealed class TopicCreation(KafkaContext context)
             });
     }
 
-    private async ValueTask<CreatedTopic> CreatePlacedAsync(TopicName name, NewTopic topic, TopicConfiguration configuration, bool validateOnly)
+    private async ValueTask<CreatedTopic> CreatePlacedAsync(
+        TopicName name, NewTopic topic, TopicConfiguration configuration, bool validateOnly)
     {
         int partitions = topic.Partitions == Unspecified ? context.Options.Partitions : topic.Partitions;
         if (partitions is < 1 or > Limits.TopicPartitionsMax)
@@ -110,7 +129,10 @@ internal sealed class TopicCreation(KafkaContext context)
         int nodes = context.View.State.Nodes.Values.Count(static node => node.Status == NodeStatus.Alive);
         if (topic.Replicas != Unspecified && (topic.Replicas < 1 || topic.Replicas > Math.Min(nodes, Limits.ReplicationFactorMax)))
         {
-            return Refuse(topic, KafkaError.InvalidReplicationFactor, $"replication factor {topic.Replicas} is invalid for a cluster of {nodes} active brokers");
+            return Refuse(
+                topic,
+                KafkaError.InvalidReplicationFactor,
+                $"replication factor {topic.Replicas} is invalid for a cluster of {nodes} active brokers");
         }
 
         configuration = configuration with { ReplicationFactor = topic.Replicas == Unspecified ? null : topic.Replicas };
@@ -148,7 +170,9 @@ internal sealed class TopicCreation(KafkaContext context)
         ImmutableArray<SegmentAssignment>.Builder places = ImmutableArray.CreateBuilder<SegmentAssignment>(nodes.Count);
         foreach (IReadOnlyList<int> wanted in nodes)
         {
-            bool isValid = wanted.Count == nodes[0].Count && wanted.Count is > 0 and <= Limits.ReplicationFactorMax && wanted.Distinct().Count() == wanted.Count
+            bool isValid = wanted.Count == nodes[0].Count
+                && wanted.Count is > 0 and <= Limits.ReplicationFactorMax
+                && wanted.Distinct().Count() == wanted.Count
                 && wanted.All(node => context.View.State.FindNode(new NodeId(node)) is { Status: NodeStatus.Alive });
             if (!isValid || ReplicaSet.TryCreate(wanted.Select(static node => new NodeId(node))) is not { } replicas)
             {

@@ -25,14 +25,21 @@ internal sealed class TopicsHandler(KafkaContext context, TopicCreation creation
     private async ValueTask<CreateTopicsResponse> CreateAsync(CreateTopicsRequest request)
     {
         HashSet<string> twice = Twice(request.Topics.Select(static topic => topic.Name));
-        bool isTooMuch = request.Topics.Sum(static topic => (long)Math.Max(topic.Partitions, topic.Assignments.Count)) >= PartitionsAtOnceMax;
+        bool isTooMuch =
+            request.Topics.Sum(static topic => (long)Math.Max(topic.Partitions, topic.Assignments.Count)) >= PartitionsAtOnceMax;
         List<CreatedTopic> created = [];
         foreach (NewTopic topic in request.Topics.DistinctBy(static topic => topic.Name, StringComparer.Ordinal))
         {
-            created.Add(twice.Contains(topic.Name) ? new CreatedTopic(topic.Name, KafkaError.InvalidRequest) { Reason = "the request names this topic more than once" }
-                : isTooMuch ? new CreatedTopic(topic.Name, KafkaError.PolicyViolation) { Reason = $"one request must create fewer than {PartitionsAtOnceMax} partitions" }
-                : request.Timeout == TimeSpan.Zero && !request.ValidateOnly ? new CreatedTopic(topic.Name, KafkaError.RequestTimedOut)
-                : await creation.CreateAsync(topic, request.ValidateOnly));
+            created.Add(
+                twice.Contains(topic.Name)
+                    ? new CreatedTopic(topic.Name, KafkaError.InvalidRequest) { Reason = "the request names this topic more than once" }
+                    : isTooMuch
+                        ? new CreatedTopic(topic.Name, KafkaError.PolicyViolation)
+                        {
+                            Reason = $"one request must create fewer than {PartitionsAtOnceMax} partitions",
+                        }
+                    : request.Timeout == TimeSpan.Zero && !request.ValidateOnly ? new CreatedTopic(topic.Name, KafkaError.RequestTimedOut)
+                    : await creation.CreateAsync(topic, request.ValidateOnly));
         }
 
         return new CreateTopicsResponse(created);
@@ -43,9 +50,11 @@ internal sealed class TopicsHandler(KafkaContext context, TopicCreation creation
         List<DeletedTopic> deleted = [];
         foreach (IGrouping<TopicReference, TopicReference> named in request.Topics.GroupBy(static topic => topic))
         {
-            deleted.Add(named.Count() > 1 || named.Key.Name is null == (named.Key.Id == Guid.Empty) ? new DeletedTopic(named.Key, KafkaError.InvalidRequest, "specify each topic once, either by name or by ID")
-                : request.Timeout == TimeSpan.Zero ? new DeletedTopic(named.Key, KafkaError.RequestTimedOut)
-                : await DeleteAsync(named.Key));
+            deleted.Add(
+                named.Count() > 1 || named.Key.Name is null == (named.Key.Id == Guid.Empty)
+                    ? new DeletedTopic(named.Key, KafkaError.InvalidRequest, "specify each topic once, either by name or by ID")
+                    : request.Timeout == TimeSpan.Zero ? new DeletedTopic(named.Key, KafkaError.RequestTimedOut)
+                    : await DeleteAsync(named.Key));
         }
 
         return new DeleteTopicsResponse(deleted);
@@ -69,14 +78,19 @@ internal sealed class TopicsHandler(KafkaContext context, TopicCreation creation
         List<TopicOutcome> outcomes = [];
         foreach (GrowingTopic topic in request.Topics.DistinctBy(static topic => topic.Name, StringComparer.Ordinal))
         {
-            outcomes.Add(twice.Contains(topic.Name) ? new TopicOutcome(topic.Name, KafkaError.InvalidRequest, "the request names this topic more than once")
-                : request.Timeout == TimeSpan.Zero && !request.ValidateOnly ? new TopicOutcome(topic.Name, KafkaError.RequestTimedOut)
-                : await creation.GrowAsync(topic, request.ValidateOnly));
+            outcomes.Add(
+                twice.Contains(topic.Name)
+                    ? new TopicOutcome(topic.Name, KafkaError.InvalidRequest, "the request names this topic more than once")
+                    : request.Timeout == TimeSpan.Zero && !request.ValidateOnly ? new TopicOutcome(topic.Name, KafkaError.RequestTimedOut)
+                    : await creation.GrowAsync(topic, request.ValidateOnly));
         }
 
         return new CreatePartitionsResponse(outcomes);
     }
 
     private static HashSet<string> Twice(IEnumerable<string> names) =>
-        names.GroupBy(static name => name, StringComparer.Ordinal).Where(static same => same.Count() > 1).Select(static same => same.Key).ToHashSet(StringComparer.Ordinal);
+        names.GroupBy(static name => name, StringComparer.Ordinal)
+            .Where(static same => same.Count() > 1)
+            .Select(static same => same.Key)
+            .ToHashSet(StringComparer.Ordinal);
 }

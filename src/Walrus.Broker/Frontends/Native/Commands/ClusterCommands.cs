@@ -36,7 +36,8 @@ internal sealed class ClusterCommands(BrokerServices services, ClusterNode node)
         _ => throw new UnreachableException(),
     };
 
-    private async ValueTask<Reply> DescribeAsync() => Reply.Json(await services.Status.DescribeAsync(), ProtocolJson.Default.ClusterDocument);
+    private async ValueTask<Reply> DescribeAsync() =>
+        Reply.Json(await services.Status.DescribeAsync(), ProtocolJson.Default.ClusterDocument);
 
     private ValueTask<Reply> SetDefaultsAsync(SettingsPatch patch) => Reply.OfAsync(
         services.Admin.SetDefaultsAsync(patch),

@@ -36,7 +36,8 @@ internal sealed class CommandDispatcher
             return new ValueTask<Reply>(Reply.Error(request.Error ?? ErrorTexts.UnknownCommand));
         }
 
-        if (request.Kind is RequestKind.Append or RequestKind.Read or RequestKind.Save or RequestKind.Restore && _level() == FormatLevel.First)
+        if (request.Kind is RequestKind.Append or RequestKind.Read or RequestKind.Save or RequestKind.Restore
+            && _level() == FormatLevel.First)
         {
             return new ValueTask<Reply>(Reply.Error(ErrorTexts.UnknownCommand)); // Level 0 nodes cannot accept forwarded record batches.
         }

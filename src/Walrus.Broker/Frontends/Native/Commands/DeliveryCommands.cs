@@ -30,7 +30,8 @@ internal sealed class DeliveryCommands(DeliveryService deliveries) : ICommandHan
         await deliveries.ReadAsync(kind, name, group, left) switch
         {
             { Error: { } error } => Reply.Of(error),
-            { Value: (var topic, { Fate: CursorStatus.Done } read) } => Reply.Delivered(Entries(topic, read.Deliveries, kind == RequestKind.Take), read),
+            { Value: (var topic, { Fate: CursorStatus.Done } read) } =>
+                Reply.Delivered(Entries(topic, read.Deliveries, kind == RequestKind.Take), read),
             _ => Reply.Empty,
         };
 
@@ -57,7 +58,12 @@ internal sealed class DeliveryCommands(DeliveryService deliveries) : ICommandHan
         for (int i = 0; i < entries.Length; i++)
         {
             (DeliveryReceipt receipt, int count, Entry entry) = deliveries[i];
-            entries[i] = new DeliveredEntry(receipt.Partition.Value, receipt.Offset.Value, count, isAcknowledged ? DeliveredEntry.NoReceipt : receipt.ToText(topic), entry.Value);
+            entries[i] = new DeliveredEntry(
+                receipt.Partition.Value,
+                receipt.Offset.Value,
+                count,
+                isAcknowledged ? DeliveredEntry.NoReceipt : receipt.ToText(topic),
+                entry.Value);
         }
 
         return entries;

@@ -22,7 +22,8 @@ internal sealed class ProduceCommands(ProduceService produce) : ICommandHandler
         RequestKind.Put or RequestKind.Produce or RequestKind.Append =>
             produce.TryResolveInOrder(request.Topic) is { } topic ? AppendAsync(topic, request) : ResolveAndAppendAsync(request),
         RequestKind.Producer =>
-            Reply.OfAsync(produce.AllocateProducerIdAsync(), static id => Reply.Entry(new ProducerGrant(id, new ProducerEpoch(0)).ToBytes())),
+            Reply.OfAsync(
+                produce.AllocateProducerIdAsync(), static id => Reply.Entry(new ProducerGrant(id, new ProducerEpoch(0)).ToBytes())),
         _ => throw new UnreachableException(),
     };
 
@@ -55,7 +56,8 @@ internal sealed class ProduceCommands(ProduceService produce) : ICommandHandler
         Result<(PartitionId Partition, BatchAppend Append)> batch = produce.Prepare(topic, request.Partition, bytes);
         return batch.Error is { } error
             ? new(Reply.Of(error))
-            : EncodeAsync(topic.Name, batch.Value.Partition.Number.Value, produce.AppendBatchAsync(batch.Value.Partition, batch.Value.Append));
+            : EncodeAsync(
+                topic.Name, batch.Value.Partition.Number.Value, produce.AppendBatchAsync(batch.Value.Partition, batch.Value.Append));
     }
 
     private static Reply EncodePut(RoutedAppend result, TopicName topic) =>

@@ -25,7 +25,8 @@ internal static class RaftMetrics
             LastApplied = new LogPositionDocument(status.Applied.Value),
             MembershipConfig = new MembershipConfigDocument(new MembershipDocument(
                 [[.. GroupMembers.NodesOf(members.Voters).Order()]],
-                GroupMembers.NodesOf(members.Voters.AddRange(members.Learners)).Distinct().ToDictionary(node => node, _ => new MemberDocument()))),
+                GroupMembers.NodesOf(members.Voters.AddRange(members.Learners)).Distinct()
+                    .ToDictionary(node => node, _ => new MemberDocument()))),
             Replication = status.IsLeader ? Matched(status) : null,
         };
 

@@ -60,7 +60,8 @@ internal readonly struct Reply
     public static Reply Fetched(long next, ReadOnlyMemory<byte> payload) => new(Form.Fetched, payload, number: next);
 
     /// <summary>The READ response, <c>OK base batches</c>. The pooled buffer is released after writing.</summary>
-    public static Reply Batches(Offset segmentBase, ReadOnlyMemory<byte> batches, PooledValues? lent) => new(Form.Fetched, batches, lent, segmentBase.Value);
+    public static Reply Batches(Offset segmentBase, ReadOnlyMemory<byte> batches, PooledValues? lent) =>
+        new(Form.Fetched, batches, lent, segmentBase.Value);
 
     /// <summary>The TAKE or RECEIVE response. <paramref name="lender"/> owns the payloads and is disposed after writing.</summary>
     public static Reply Delivered(IReadOnlyList<DeliveredEntry> entries, IDisposable lender) =>

@@ -43,9 +43,12 @@ internal sealed class TopicCommands(TopicService topics, IClusterView view, Auth
     /// <summary>Explains a trim that had no effect. On a full disk, a plain OK would suggest that space was freed.</summary>
     private static Reply NothingFreed(TopicName name, PartitionMetadata partition, int number)
     {
-        string later = partition.Last.Base > partition.Start ? $"TRIM {name} {partition.Last.Number} {number} frees all sealed segments; " : "";
+        string later = partition.Last.Base > partition.Start
+            ? $"TRIM {name} {partition.Last.Number} {number} frees all sealed segments; "
+            : "";
         return Reply.Entry(Encoding.UTF8.GetBytes(
-            $"nothing was freed: nothing lies before that segment. {later}CONFIGURE {name} {{\"retention_bytes\":1073741824}} frees what is beyond so many bytes, also of the open segment, and DELETE {name} all of it"));
+            $"nothing was freed: nothing lies before that segment. {later}CONFIGURE {name} {{\"retention_bytes\":1073741824}} frees what "
+                + $"is beyond so many bytes, also of the open segment, and DELETE {name} all of it"));
     }
 
     private static Reply EncodeState(TopicMetadata topic, Offset?[] endOffsets)
@@ -78,7 +81,8 @@ internal sealed class TopicCommands(TopicService topics, IClusterView view, Auth
             StartOffset = chain.Start.Value,
             EndOffset = end?.Value,
             SealedSegments = new SortedDictionary<int, long>(
-                chain.Segments.Where(segment => segment.SealedEnd > chain.Start || segment.SealedLength == 0 && segment.IsSealed).ToDictionary(segment => segment.Number.Value, segment => segment.SealedLength)),
+                chain.Segments.Where(segment => segment.SealedEnd > chain.Start || segment.SealedLength == 0 && segment.IsSealed)
+                    .ToDictionary(segment => segment.Number.Value, segment => segment.SealedLength)),
         };
     }
 

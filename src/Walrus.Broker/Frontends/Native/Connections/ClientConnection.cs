@@ -15,7 +15,8 @@ internal sealed class ClientConnection : IFrameIdleTarget
     /// The caller completes the pipes. <paramref name="left"/> is cancelled when the client disconnects. <paramref name="onHalfFrame"/> is
     /// called before each wait for the rest of a frame.
     /// </summary>
-    public ClientConnection(IDuplexPipe transport, ConnectionServices services, ClientSession session, CancellationToken left, Action? onHalfFrame = null)
+    public ClientConnection(
+        IDuplexPipe transport, ConnectionServices services, ClientSession session, CancellationToken left, Action? onHalfFrame = null)
     {
         _services = services;
         RequestWindow window = new(services.Window);

@@ -11,7 +11,12 @@ namespace Walrus.Broker.Frontends.Native.Connections;
 /// The dependencies that all native connections share. <c>WaitForCapacity</c> applies the storage engine's back pressure.
 /// </summary>
 internal sealed record ConnectionServices(
-    AuthorizingDispatcher Commands, WindowLimits Window, int FrameBytesMax, ConnectionProbe Probe, TimeProvider Time, Func<ValueTask> WaitForCapacity)
+    AuthorizingDispatcher Commands,
+    WindowLimits Window,
+    int FrameBytesMax,
+    ConnectionProbe Probe,
+    TimeProvider Time,
+    Func<ValueTask> WaitForCapacity)
 {
     private const int NamePlaces = 16_384;
 

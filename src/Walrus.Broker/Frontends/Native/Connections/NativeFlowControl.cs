@@ -55,7 +55,8 @@ internal sealed class NativeFlowControl(FlowControl flow, ClientSession session,
 
     public async ValueTask<Reply> ReleaseIfIdleAsync(ValueTask<Reply> longPoll, MemoryLease lease)
     {
-        using ITimer timer = time.CreateTimer(static state => ((MemoryLease)state!).Dispose(), lease, LongPollGrace, Timeout.InfiniteTimeSpan);
+        using ITimer timer =
+            time.CreateTimer(static state => ((MemoryLease)state!).Dispose(), lease, LongPollGrace, Timeout.InfiniteTimeSpan);
         return await longPoll;
     }
 

@@ -62,7 +62,9 @@ internal sealed class ReplyWriter(PipeWriter output, RequestWindow window, Conne
                     Break(defect);
                 }
 
-                using MemoryLease? unsent = output.UnflushedBytes >= FlushBytes ? services.Flow.Memory.Responses.Charge(output.UnflushedBytes) : null;
+                using MemoryLease? unsent = output.UnflushedBytes >= FlushBytes
+                    ? services.Flow.Memory.Responses.Charge(output.UnflushedBytes)
+                    : null;
                 pending.Lease?.Dispose();
                 window.Retire(pending, replyBytes);
                 if (unsent is not null)

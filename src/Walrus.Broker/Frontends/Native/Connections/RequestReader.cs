@@ -13,7 +13,13 @@ namespace Walrus.Broker.Frontends.Native.Connections;
 /// The read loop of a native connection. It parses frames, admits them to the window in order and dispatches them. It stops reading while
 /// the window is full, which applies back pressure to a client that does not read its responses.
 /// </summary>
-internal sealed class RequestReader(PipeReader input, RequestWindow window, ConnectionServices services, ClientSession session, Action? onHalfFrame, CancellationToken left) : IFrameIdleTarget
+internal sealed class RequestReader(
+    PipeReader input,
+    RequestWindow window,
+    ConnectionServices services,
+    ClientSession session,
+    Action? onHalfFrame,
+    CancellationToken left) : IFrameIdleTarget
 {
     private readonly FrameReader _frames = new(Limits.DroppedFrameBytesMax);
     private readonly NativeFlowControl _flow = new(services.Flow, session, window, services.Time);
@@ -96,7 +102,8 @@ internal sealed class RequestReader(PipeReader input, RequestWindow window, Conn
     {
         bool keepsReading = true;
         FrameReadStatus status;
-        while ((status = _frames.TryRead(ref buffer, LimitOfNextFrame(buffer), out ReadOnlySequence<byte> body)) != FrameReadStatus.NeedMore && keepsReading)
+        while ((status = _frames.TryRead(ref buffer, LimitOfNextFrame(buffer), out ReadOnlySequence<byte> body)) != FrameReadStatus.NeedMore
+            && keepsReading)
         {
             keepsReading = status != FrameReadStatus.Fatal;
             Request request = Parse(status, body);
@@ -147,7 +154,8 @@ internal sealed class RequestReader(PipeReader input, RequestWindow window, Conn
         // After a rejected frame the buffer starts with bytes that are still to be dropped, not with a length.
         bool isSmall = _frames.RefusedLength == 0
             && BinaryPrimitives.TryReadUInt32LittleEndian(buffer.FirstSpan, out uint length) && length <= services.FrameBytesMax;
-        return services.Commands.RequestBytesMax(session, isSmall || buffer.IsEmpty ? services.FrameBytesMax : services.MessageSizes.OfAnyTopic());
+        return services.Commands.RequestBytesMax(
+            session, isSmall || buffer.IsEmpty ? services.FrameBytesMax : services.MessageSizes.OfAnyTopic());
     }
 
     private Request Parse(FrameReadStatus status, in ReadOnlySequence<byte> body)

@@ -101,8 +101,9 @@ internal sealed partial class ActiveGroup
         List<(PartitionNumber Partition, Offset At)> unseen = [];
         lock (_gate)
         {
-            unseen.AddRange(receipts.Where(receipt => Judge(receipt) == ReceiptVerdict.Good && receipt.Offset >= _deliveries.Of(receipt.Partition).Next)
-                .Select(receipt => (receipt.Partition, receipt.Offset)));
+            unseen.AddRange(
+                receipts.Where(receipt => Judge(receipt) == ReceiptVerdict.Good && receipt.Offset >= _deliveries.Of(receipt.Partition).Next)
+                    .Select(receipt => (receipt.Partition, receipt.Offset)));
         }
 
         foreach (IGrouping<PartitionNumber, (PartitionNumber Partition, Offset At)> part in unseen.GroupBy(item => item.Partition))
@@ -159,7 +160,8 @@ internal sealed partial class ActiveGroup
     /// (<see cref="Renew"/>).
     /// </summary>
     private async Task<bool> IsUnknownAsync(PartitionNumber partition, Offset position) =>
-        position > Offset.Zero && (await _entries.LookAsync(partition, new Offset(position.Value - 1), _owner.Over)).Fate == PartitionReadStatus.AtEnd;
+        position > Offset.Zero
+        && (await _entries.LookAsync(partition, new Offset(position.Value - 1), _owner.Over)).Fate == PartitionReadStatus.AtEnd;
 
     /// <summary>Executes a request that delivers no records. Requires the lock.</summary>
     private void Change(QueuedGroupRequest turn, HashSet<(PartitionNumber, Offset)> missing)
@@ -177,7 +179,8 @@ internal sealed partial class ActiveGroup
                 turn.Complete(GroupRpcResponse.Refused(tooMany));
                 break;
             case GroupVerb.Place:
-                SegmentNumber newest = _owner.Parts.View.State.FindPartition(new PartitionId(_key.Topic, request.Partition))?.Last.Number ?? default;
+                SegmentNumber newest =
+                    _owner.Parts.View.State.FindPartition(new PartitionId(_key.Topic, request.Partition))?.Last.Number ?? default;
                 Place(request.Partition, request.Position, newest, turn);
                 break;
             case GroupVerb.Drop when _deliveries.IsCreated:
@@ -186,7 +189,11 @@ internal sealed partial class ActiveGroup
                 break;
             case GroupVerb.Describe:
                 _deliveries.Expire(Now);
-                _moves.Answer(turn, _deliveries.IsCreated ? GroupRpcResponse.Done with { Places = [.. _deliveries.Known.Select(PlaceOf)] } : GroupRpcResponse.Empty);
+                _moves.Answer(
+                    turn,
+                    _deliveries.IsCreated
+                        ? GroupRpcResponse.Done with { Places = [.. _deliveries.Known.Select(PlaceOf)] }
+                        : GroupRpcResponse.Empty);
                 break;
             default:
                 _moves.Answer(turn, GroupRpcResponse.Done);

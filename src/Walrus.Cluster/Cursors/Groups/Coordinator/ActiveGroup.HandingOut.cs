@@ -21,8 +21,12 @@ internal sealed partial class ActiveGroup
         {
             waiting = _waiting.Count;
             version = _deliveries.Version;
-            room = isAutoAck ? head.Question.EntriesMax : Math.Min(head.Question.EntriesMax, Limits.GroupInFlightMax - _deliveries.InFlight);
-            freshRoom = isAutoAck ? room : Math.Min(room, Math.Min(Limits.GroupInFlightMax - _deliveries.Tracked, _owner.Parts.Groups.Room));
+            room = isAutoAck
+                ? head.Question.EntriesMax
+                : Math.Min(head.Question.EntriesMax, Limits.GroupInFlightMax - _deliveries.InFlight);
+            freshRoom = isAutoAck
+                ? room
+                : Math.Min(room, Math.Min(Limits.GroupInFlightMax - _deliveries.Tracked, _owner.Parts.Groups.Room));
         }
 
         using GroupSearch search = new(_owner.Parts.View.State, room, freshRoom);
@@ -49,7 +53,8 @@ internal sealed partial class ActiveGroup
 
             ClusterMetadata now = _owner.Parts.View.State;
             int lost = search.Found.RemoveAll(item =>
-                !_deliveries.Of(item.Partition).IsAvailable(item.Entry.Offset) || search.IsLost(new PartitionId(_key.Topic, item.Partition), item.Entry.Offset, now));
+                !_deliveries.Of(item.Partition).IsAvailable(item.Entry.Offset)
+                    || search.IsLost(new PartitionId(_key.Topic, item.Partition), item.Entry.Offset, now));
             if (search.Found.Count > 0)
             {
                 HandOut(head, search);
@@ -273,9 +278,14 @@ internal sealed partial class ActiveGroup
     }
 
     /// <summary>Builds the response, which takes ownership of the value buffers.</summary>
-    private static GroupRpcResponse Answer(GroupSearch search, DeliveryStamp stamp, Func<(PartitionNumber Partition, Entry Entry), int> handOut) => new(CursorStatus.Done)
+    private static GroupRpcResponse Answer(
+        GroupSearch search, DeliveryStamp stamp, Func<(PartitionNumber Partition, Entry Entry), int> handOut) => new(CursorStatus.Done)
     {
-        Deliveries = [.. search.Found.Select(item => new GroupDelivery(new DeliveryReceipt(item.Partition, item.Entry.Offset, stamp), handOut(item), item.Entry))],
+        Deliveries =
+        [
+            .. search.Found.Select(item =>
+                new GroupDelivery(new DeliveryReceipt(item.Partition, item.Entry.Offset, stamp), handOut(item), item.Entry)),
+        ],
         Holds = search.PassOn(),
     };
 
@@ -290,7 +300,8 @@ internal sealed partial class ActiveGroup
         {
             _waiting.Remove(turn);
             GroupRpcResponse response = search.Problem is { } problem ? GroupRpcResponse.Unmoved(problem)
-                : isFull && turn.Question.Verb == GroupVerb.Receive ? GroupRpcResponse.Refused("too many entries are in flight; acknowledge or release some")
+                : isFull && turn.Question.Verb == GroupVerb.Receive
+                    ? GroupRpcResponse.Refused("too many entries are in flight; acknowledge or release some")
                 : GroupRpcResponse.Empty;
             _ = turn.TryBegin();
             _moves.Answer(turn, response);

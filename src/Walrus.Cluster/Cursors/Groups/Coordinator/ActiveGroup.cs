@@ -116,7 +116,8 @@ internal sealed partial class ActiveGroup
 
             _entries.Clear();
             _deliveries.Expire(Now);
-            bool isOver = _owner.Parts.View.State.FindTopic(_key.Topic) is null || (idle >= Limits.GroupIdleMax && _deliveries.InFlight == 0);
+            bool isOver =
+                _owner.Parts.View.State.FindTopic(_key.Topic) is null || (idle >= Limits.GroupIdleMax && _deliveries.InFlight == 0);
             if (!isOver || !_moves.HasSettled)
             {
                 return false;
@@ -167,7 +168,9 @@ internal sealed partial class ActiveGroup
                 successor.Of(receipt.Partition).Withdraw(receipt.Offset, receipt.Stamp);
             }
 
-            foreach (DeliveryReceipt receipt in request.Verb == GroupVerb.Acknowledge ? request.Receipts.Where((_, place) => response.Late.BinarySearch(place) < 0) : [])
+            foreach (DeliveryReceipt receipt in request.Verb == GroupVerb.Acknowledge
+                ? request.Receipts.Where((_, place) => response.Late.BinarySearch(place) < 0)
+                : [])
             {
                 successor.Of(receipt.Partition).Resume(receipt.Offset, receipt.Stamp, Now + Limits.RouteWaitMax, count: 1);
             }
@@ -255,17 +258,25 @@ internal sealed partial class ActiveGroup
 
             due = _waiting.Min(turn => turn.Deadline);
             due = (_deliveries.NextEnd is { } end && end < due ? end : due) - Now;
-            if (!wasAnnounced && _deliveries.Tracked < Limits.GroupInFlightMax && _owner.Parts.View.State.FindTopic(_key.Topic) is { } topic)
+            if (!wasAnnounced
+                && _deliveries.Tracked < Limits.GroupInFlightMax
+                && _owner.Parts.View.State.FindTopic(_key.Topic) is { } topic)
             {
-                places.AddRange(topic.Partitions.Select((_, number) => (topic.PartitionId(number), _deliveries.Of(new PartitionNumber(number)).FreshFrom(Offset.Zero))));
+                places.AddRange(
+                    topic.Partitions.Select((_, number) =>
+                        (topic.PartitionId(number), _deliveries.Of(new PartitionNumber(number)).FreshFrom(Offset.Zero))));
             }
         }
 
         // After a signal that yielded no records, poll with a delay to avoid spinning.
         due = wasAnnounced && due > Limits.GroupWatchPause ? Limits.GroupWatchPause : due;
         using CancellationTokenSource over = CancellationTokenSource.CreateLinkedTokenSource(_owner.Over);
-        Task timer = Task.Delay(due > TimeSpan.Zero ? TimeSpan.FromMilliseconds(Math.Ceiling(due.TotalMilliseconds)) : TimeSpan.Zero, _owner.Parts.Time, over.Token);
-        List<Task> waits = [woken, timer, .. places.Select(place => _owner.Parts.Reader.WaitAsync(place.Partition, place.From, over.Token).AsTask())];
+        Task timer = Task.Delay(
+            due > TimeSpan.Zero ? TimeSpan.FromMilliseconds(Math.Ceiling(due.TotalMilliseconds)) : TimeSpan.Zero,
+            _owner.Parts.Time,
+            over.Token);
+        List<Task> waits =
+            [woken, timer, .. places.Select(place => _owner.Parts.Reader.WaitAsync(place.Partition, place.From, over.Token).AsTask())];
         Task first = await Task.WhenAny(waits);
         await over.CancelAsync();
         foreach (Task wait in waits.Skip(1))

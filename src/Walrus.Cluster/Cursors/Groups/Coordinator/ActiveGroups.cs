@@ -41,7 +41,8 @@ internal sealed class ActiveGroups(CursorCoordinator owner)
     }
 
     /// <summary>Returns the in-flight record count per active group and partition.</summary>
-    public Dictionary<GroupKey, Dictionary<PartitionNumber, int>> InFlight() => All().ToDictionary(static group => group.Key, static group => group.Value.InFlight);
+    public Dictionary<GroupKey, Dictionary<PartitionNumber, int>> InFlight() =>
+        All().ToDictionary(static group => group.Key, static group => group.Value.InFlight);
 
     /// <summary>Evicts idle groups.</summary>
     public void Sweep()
@@ -102,7 +103,9 @@ internal sealed class ActiveGroups(CursorCoordinator owner)
 
     private async Task ListAsync(QueuedGroupRequest turn)
     {
-        GroupRpcResponse list = owner.IsOver ? GroupRpcResponse.Changing : GroupRpcResponse.Done with { Names = [.. owner.GroupsOf(turn.Question.Topic)] };
+        GroupRpcResponse list = owner.IsOver
+            ? GroupRpcResponse.Changing
+            : GroupRpcResponse.Done with { Names = [.. owner.GroupsOf(turn.Question.Topic)] };
         turn.Complete(await owner.IsStillOwnerAsync() ? list : GroupRpcResponse.Unconfirmed);
     }
 

@@ -20,7 +20,8 @@ internal sealed class GroupEntries(CursorCoordinator owner, TopicId topic)
     /// <summary>
     /// Returns the record at <paramref name="at"/>, reading if necessary, and retains its buffer in <paramref name="holds"/>.
     /// </summary>
-    public async ValueTask<FoundEntry> FindAsync(PartitionNumber partition, Offset at, ValueHolds holds, CancellationToken cancellationToken)
+    public async ValueTask<FoundEntry> FindAsync(
+        PartitionNumber partition, Offset at, ValueHolds holds, CancellationToken cancellationToken)
     {
         if (TryTake(partition, at, holds, out Entry? known))
         {
@@ -40,7 +41,8 @@ internal sealed class GroupEntries(CursorCoordinator owner, TopicId topic)
         if (!read.IsInOrderFrom(at))
         {
             read.Lent?.LetGo();
-            return new FoundEntry(PartitionReadStatus.Unavailable, null, read.Start, $"a read of partition {partition} at {at} returned other entries");
+            return new FoundEntry(
+                PartitionReadStatus.Unavailable, null, read.Start, $"a read of partition {partition} at {at} returned other entries");
         }
 
         if (read.Entries.Count > 0)
@@ -51,7 +53,8 @@ internal sealed class GroupEntries(CursorCoordinator owner, TopicId topic)
 
         return TryTake(partition, at, holds, out Entry? entry)
             ? new FoundEntry(PartitionReadStatus.Entries, entry, read.Start, null)
-            : new FoundEntry(PartitionReadStatus.Unavailable, null, read.Start, $"a read of partition {partition} at {at} returned no usable entry");
+            : new FoundEntry(
+                PartitionReadStatus.Unavailable, null, read.Start, $"a read of partition {partition} at {at} returned no usable entry");
     }
 
     /// <summary>
@@ -60,14 +63,17 @@ internal sealed class GroupEntries(CursorCoordinator owner, TopicId topic)
     public bool TryTake(PartitionNumber partition, Offset at, ValueHolds holds, [NotNullWhen(true)] out Entry? entry)
     {
         entry = null;
-        if (!_read.TryGetValue(partition, out (Offset From, PartitionRead Read) kept) || at < kept.From || at > kept.Read.Entries[^1].Offset)
+        if (!_read.TryGetValue(partition, out (Offset From, PartitionRead Read) kept)
+            || at < kept.From
+            || at > kept.Read.Entries[^1].Offset)
         {
             return false;
         }
 
         PartitionRead read = kept.Read;
         Entry found = read.Entries[EntryOrder.Find(read.Entries, at)];
-        if (owner.Parts.View.State.FindPartition(new PartitionId(topic, partition))?.FindTruncation(found.Offset.Next, read.Newest) is not null)
+        if (owner.Parts.View.State.FindPartition(
+            new PartitionId(topic, partition))?.FindTruncation(found.Offset.Next, read.Newest) is not null)
         {
             Forget(partition); // The record was truncated after it was cached.
             return false;
@@ -102,7 +108,8 @@ internal sealed class GroupEntries(CursorCoordinator owner, TopicId topic)
     }
 
     /// <summary>Estimates a read's memory usage.</summary>
-    private static long Size(in PartitionRead read) => (read.Entries.Count * EntryBytes) + (read.Lent?.Bytes ?? read.Entries.Sum(entry => (long)entry.Value.Length));
+    private static long Size(in PartitionRead read) =>
+        (read.Entries.Count * EntryBytes) + (read.Lent?.Bytes ?? read.Entries.Sum(entry => (long)entry.Value.Length));
 
     public void Forget(PartitionNumber partition)
     {

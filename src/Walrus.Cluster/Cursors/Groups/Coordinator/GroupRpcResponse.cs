@@ -6,7 +6,8 @@ namespace Walrus.Cluster;
 /// The response to a group request. The status is Empty if there are no records or the group does not exist. Dispose a response with
 /// records to release their pooled buffers.
 /// </summary>
-public readonly record struct GroupRpcResponse(CursorStatus Fate, string? Reason = null) : INativeCoordinatorResponse<GroupRpcResponse>, IDisposable
+public readonly record struct GroupRpcResponse(CursorStatus Fate, string? Reason = null)
+    : INativeCoordinatorResponse<GroupRpcResponse>, IDisposable
 {
     /// <summary>The delivered records, ordered per partition. Their values are valid until <see cref="Dispose"/>.</summary>
     public ImmutableArray<GroupDelivery> Deliveries { get; init; } = [];

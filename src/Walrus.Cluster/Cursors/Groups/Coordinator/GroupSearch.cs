@@ -36,7 +36,9 @@ internal sealed class GroupSearch(ClusterMetadata began, int room, int freshRoom
 
     /// <summary>True if the record was truncated since the search started.</summary>
     public bool IsLost(PartitionId partition, Offset at, ClusterMetadata now) =>
-        !ReferenceEquals(now, began) && began.FindPartition(partition) is { } then && now.FindPartition(partition)?.FindTruncation(at.Next, then.Last.Number) is not null;
+        !ReferenceEquals(now, began)
+        && began.FindPartition(partition) is { } then
+        && now.FindPartition(partition)?.FindTruncation(at.Next, then.Last.Number) is not null;
 
     public void Add(PartitionNumber partition, Entry entry)
     {

@@ -38,7 +38,11 @@ internal sealed class GroupWriteQueue(CursorCoordinator owner, GroupKey key)
     {
         lock (_gate)
         {
-            return [.. _untold.Concat(_waiting).Where(static move => move.Turn is not null).Select(static move => (move.Turn!.Question, move.Answer))];
+            return
+            [
+                .. _untold.Concat(_waiting).Where(static move => move.Turn is not null)
+                .Select(static move => (move.Turn!.Question, move.Answer)),
+            ];
         }
     }
 
@@ -143,7 +147,8 @@ internal sealed class GroupWriteQueue(CursorCoordinator owner, GroupKey key)
         bool holds = !_hasUnwritten;
         bool isConfirmed = !holds || !NeedsConfirmation(move) || await owner.IsStillOwnerAsync();
         await before;
-        move.Turn?.Complete(!holds || owner.IsBroken ? GroupRpcResponse.Changing : isConfirmed ? move.Answer : GroupRpcResponse.Unconfirmed);
+        move.Turn?.Complete(
+            !holds || owner.IsBroken ? GroupRpcResponse.Changing : isConfirmed ? move.Answer : GroupRpcResponse.Unconfirmed);
     }
 
     /// <summary>

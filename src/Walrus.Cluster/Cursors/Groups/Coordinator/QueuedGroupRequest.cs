@@ -1,7 +1,8 @@
 namespace Walrus.Cluster;
 
 /// <summary>A group request queued at its coordinator.</summary>
-internal sealed class QueuedGroupRequest(GroupRpcRequest request, NodeId from, CancellationToken cancellation) : QueuedCoordinatorRequest<GroupRpcRequest, GroupRpcResponse>(request, cancellation)
+internal sealed class QueuedGroupRequest(GroupRpcRequest request, NodeId from, CancellationToken cancellation)
+    : QueuedCoordinatorRequest<GroupRpcRequest, GroupRpcResponse>(request, cancellation)
 {
     /// <summary>The node that the client is connected to.</summary>
     public NodeId From => from;

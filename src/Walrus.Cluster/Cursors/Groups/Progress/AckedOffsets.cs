@@ -82,5 +82,6 @@ internal sealed class AckedOffsets(Offset start)
     }
 
     /// <summary>The index of the first range whose end is beyond <paramref name="at"/>.</summary>
-    private int FirstEndingBeyond(Offset at) => Sorted.Find<OffsetRange, Offset>(CollectionsMarshal.AsSpan(_above), at, static (in range, at) => range.To <= at);
+    private int FirstEndingBeyond(Offset at) =>
+        Sorted.Find<OffsetRange, Offset>(CollectionsMarshal.AsSpan(_above), at, static (in range, at) => range.To <= at);
 }

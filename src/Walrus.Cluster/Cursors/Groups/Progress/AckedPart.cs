@@ -8,7 +8,8 @@ namespace Walrus.Cluster;
 /// <paramref name="Newest"/> is the partition's last segment at that time, or 0, for truncation detection
 /// (<see cref="PartitionMetadata.FindTruncation"/>).
 /// </summary>
-internal readonly record struct AckedPart(PartitionNumber Partition, Offset Position, ImmutableArray<OffsetRange> Ranges, SegmentNumber Newest = default)
+internal readonly record struct AckedPart(
+    PartitionNumber Partition, Offset Position, ImmutableArray<OffsetRange> Ranges, SegmentNumber Newest = default)
 {
     public void AddTo(GroupProgress progress)
     {

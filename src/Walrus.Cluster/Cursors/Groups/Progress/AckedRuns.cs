@@ -28,6 +28,7 @@ internal sealed class AckedRuns
     [
         .. _runs.GroupBy(static run => run.Partition, static run => run.Range)
             .Select(part => (Runs: part, Known: of(part.Key)))
-            .Select(static part => AckedPart.Of(part.Runs.Key, part.Known.Acked.Position, part.Runs.OrderBy(static range => range.From), part.Known.Newest)),
+            .Select(static part =>
+                AckedPart.Of(part.Runs.Key, part.Known.Acked.Position, part.Runs.OrderBy(static range => range.From), part.Known.Newest)),
     ];
 }

@@ -253,7 +253,8 @@ internal sealed class Deliveries(GroupProgress progress)
 
     private bool IsTracked(Offset at) => _flying.ContainsKey(at) || _returned.ContainsKey(at);
 
-    private bool IsFlying(Offset at, DeliveryStamp stamp, out Flight flight) => _flying.TryGetValue(at, out flight) && flight.Stamp == stamp;
+    private bool IsFlying(Offset at, DeliveryStamp stamp, out Flight flight) =>
+        _flying.TryGetValue(at, out flight) && flight.Stamp == stamp;
 
     private void Return(Offset at)
     {

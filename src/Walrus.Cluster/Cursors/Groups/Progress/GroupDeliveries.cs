@@ -20,7 +20,8 @@ internal sealed class GroupDeliveries(GroupState? logged)
     /// <summary>The number of records leased to consumers.</summary>
     public int InFlight => _parts.Values.Sum(part => part.InFlight);
 
-    public Dictionary<PartitionNumber, int> InFlightByPartition => _parts.ToDictionary(static part => part.Key, static part => part.Value.InFlight);
+    public Dictionary<PartitionNumber, int> InFlightByPartition =>
+        _parts.ToDictionary(static part => part.Key, static part => part.Value.InFlight);
 
     /// <summary>The number of records in flight or awaiting redelivery.</summary>
     public int Tracked => _parts.Values.Sum(part => part.InFlight + part.Returned);
@@ -29,14 +30,16 @@ internal sealed class GroupDeliveries(GroupState? logged)
     public TimeSpan? NextEnd => _parts.Values.Min(part => part.NextEnd);
 
     /// <summary>The partitions that have committed or in-memory state.</summary>
-    public IEnumerable<PartitionNumber> Known => _parts.Keys.Concat(_state?.Partitions.Keys ?? Enumerable.Empty<PartitionNumber>()).Distinct().Order();
+    public IEnumerable<PartitionNumber> Known =>
+        _parts.Keys.Concat(_state?.Partitions.Keys ?? Enumerable.Empty<PartitionNumber>()).Distinct().Order();
 
     /// <summary>Gets or creates a partition's delivery state.</summary>
     public Deliveries Of(PartitionNumber partition)
     {
         if (!_parts.TryGetValue(partition, out Deliveries? part))
         {
-            _parts.Add(partition, part = new Deliveries(_state?.Of(partition) ?? new GroupProgress(default, new AckedOffsets(Offset.Zero))));
+            _parts.Add(
+                partition, part = new Deliveries(_state?.Of(partition) ?? new GroupProgress(default, new AckedOffsets(Offset.Zero))));
         }
 
         return part;

@@ -3,7 +3,9 @@ using Walrus.Storage;
 
 namespace Walrus.Cluster;
 
-/// <summary>Encodes the fields of group records (docs/internals/formats/cursors.md). <see cref="CursorRecordCodec"/> encodes the header.</summary>
+/// <summary>
+/// Encodes the fields of group records (docs/internals/formats/cursors.md). <see cref="CursorRecordCodec"/> encodes the header.
+/// </summary>
 internal static class GroupRecordCodec
 {
     public static MetadataWriter Write(this MetadataWriter writer, GroupKey key) => writer.Number(key.Topic.Value).Name(key.Name.Value);
@@ -14,7 +16,8 @@ internal static class GroupRecordCodec
         return new GroupKey(reader.Checked(topic, topic >= TopicId.First), CursorRecordCodec.ReadName(ref reader));
     }
 
-    public static MetadataWriter Write(this MetadataWriter writer, DeliveryStamp stamp) => writer.Number(stamp.Segment.Value).Number(stamp.Number);
+    public static MetadataWriter Write(this MetadataWriter writer, DeliveryStamp stamp) =>
+        writer.Number(stamp.Segment.Value).Number(stamp.Number);
 
     public static DeliveryStamp ReadStamp(ref MetadataReader reader) => new(reader.ReadSegmentNumber(), reader.Number());
 

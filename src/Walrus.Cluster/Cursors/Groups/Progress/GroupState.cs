@@ -7,10 +7,17 @@ internal sealed record GroupState(DeliveryStamp Created)
     public Dictionary<PartitionNumber, GroupProgress> Partitions { get; private init; } = [];
 
     public GroupProgress Of(PartitionNumber partition) =>
-        Partitions.TryGetValue(partition, out GroupProgress? progress) ? progress : new GroupProgress(Created, new AckedOffsets(Offset.Zero));
+        Partitions.TryGetValue(partition, out GroupProgress? progress)
+            ? progress
+            : new GroupProgress(Created, new AckedOffsets(Offset.Zero));
 
     /// <summary>Returns a deep copy.</summary>
-    public GroupState Copy() => this with { Partitions = Partitions.ToDictionary(static part => part.Key, static part => part.Value with { Acked = part.Value.Acked.Copy() }) };
+    public GroupState Copy() =>
+        this with
+        {
+            Partitions =
+                Partitions.ToDictionary(static part => part.Key, static part => part.Value with { Acked = part.Value.Acked.Copy() }),
+        };
 }
 
 /// <summary>

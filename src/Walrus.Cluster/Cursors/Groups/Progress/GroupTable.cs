@@ -44,7 +44,8 @@ internal sealed class GroupTable
 
                 break;
             case GroupPlaced placed:
-                Make(placed.Key, placed.Stamp).Partitions[placed.Partition] = new GroupProgress(placed.Stamp, new AckedOffsets(placed.Position)) { Newest = placed.Newest };
+                Make(placed.Key, placed.Stamp).Partitions[placed.Partition] =
+                    new GroupProgress(placed.Stamp, new AckedOffsets(placed.Position)) { Newest = placed.Newest };
                 break;
             case GroupDropped dropped:
                 Drop(dropped.Key);
@@ -103,7 +104,8 @@ internal sealed record GroupCreated(SegmentNumber Segment, GroupKey Key, Deliver
 internal sealed record GroupAcknowledged(SegmentNumber Segment, GroupKey Key, ImmutableArray<AckedPart> Parts) : CursorRecord(Segment);
 
 /// <summary>A seek of the group in one partition. Creates the group if it does not exist.</summary>
-internal sealed record GroupPlaced(SegmentNumber Segment, GroupKey Key, PartitionNumber Partition, DeliveryStamp Stamp, Offset Position, SegmentNumber Newest)
+internal sealed record GroupPlaced(
+    SegmentNumber Segment, GroupKey Key, PartitionNumber Partition, DeliveryStamp Stamp, Offset Position, SegmentNumber Newest)
     : CursorRecord(Segment);
 
 /// <summary>Deletes a group.</summary>

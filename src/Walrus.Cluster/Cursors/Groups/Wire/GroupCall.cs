@@ -24,7 +24,8 @@ internal sealed class GroupCall(CoordinatorRoute route, GroupLongPolls waits, Gr
         return base.TryAsync(timeout + Question.Wait);
     }
 
-    public override void GiveUp(string reason) => Complete(_lost is null ? GroupRpcResponse.Unmoved(reason) : GroupRpcResponse.Unknown($"{_lost}; then {reason}"));
+    public override void GiveUp(string reason) =>
+        Complete(_lost is null ? GroupRpcResponse.Unmoved(reason) : GroupRpcResponse.Unknown($"{_lost}; then {reason}"));
 
     protected override bool Repeats(GroupRpcResponse response)
     {
@@ -48,7 +49,8 @@ internal sealed class GroupCall(CoordinatorRoute route, GroupLongPolls waits, Gr
     }
 
     protected override Task<GroupRpcResponse> SubmitLocalAsync(TimeSpan timeout, CancellationToken cancellationToken) =>
-        WaitAsync(Route.Host.Take(new QueuedGroupRequest(Question, Route.View.Own.Node, cancellationToken)), timeout, "it may have taken effect");
+        WaitAsync(
+            Route.Host.Take(new QueuedGroupRequest(Question, Route.View.Own.Node, cancellationToken)), timeout, "it may have taken effect");
 
     protected override ValueTask<NodeResponse> SendRemoteAsync(NodeId owner, TimeSpan timeout, CancellationToken cancellationToken) =>
         waits.ForwardAsync(owner, Question, timeout, cancellationToken);

@@ -57,7 +57,8 @@ internal static class GroupRequestCodec
         }
 
         GroupRpcRequest request = verb == GroupVerb.List
-            ? new GroupRpcRequest(verb, new GroupKey(new TopicId(reader.Number()), default)) { Share = GroupRecordCodec.ReadPartition(ref reader) }
+            ? new GroupRpcRequest(
+                verb, new GroupKey(new TopicId(reader.Number()), default)) { Share = GroupRecordCodec.ReadPartition(ref reader) }
             : ReadFields(ref reader, new GroupRpcRequest(verb, GroupRecordCodec.ReadKey(ref reader)));
         return reader.IsAtEnd ? request : null;
     }
@@ -92,5 +93,6 @@ internal static class GroupRequestCodec
             : request;
     }
 
-    private static TimeSpan ReadTime(ref MetadataReader reader, TimeSpan max) => TimeSpan.FromMilliseconds(reader.Number((int)max.TotalMilliseconds));
+    private static TimeSpan ReadTime(ref MetadataReader reader, TimeSpan max) =>
+        TimeSpan.FromMilliseconds(reader.Number((int)max.TotalMilliseconds));
 }

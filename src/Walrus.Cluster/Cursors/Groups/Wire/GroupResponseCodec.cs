@@ -43,15 +43,19 @@ internal static class GroupResponseCodec
         return reader.IsAtEnd ? response : null;
     }
 
-    private static MetadataWriter WriteDelivery(MetadataWriter writer, GroupDelivery delivery) => GroupRequestCodec.WriteReceipt(writer, delivery.Receipt)
-        .Number(delivery.Count)
-        .Number(Math.Clamp(delivery.Entry.Timestamp.UnixMilliseconds, 0, Limits.MetadataNumberMax))
-        .Blob(delivery.Entry.Value.Span);
+    private static MetadataWriter WriteDelivery(MetadataWriter writer, GroupDelivery delivery) =>
+        GroupRequestCodec.WriteReceipt(writer, delivery.Receipt)
+            .Number(delivery.Count)
+            .Number(Math.Clamp(delivery.Entry.Timestamp.UnixMilliseconds, 0, Limits.MetadataNumberMax))
+            .Blob(delivery.Entry.Value.Span);
 
     private static GroupDelivery ReadDelivery(ref MetadataReader reader)
     {
         DeliveryReceipt receipt = GroupRequestCodec.ReadReceipt(ref reader);
-        return new GroupDelivery(receipt, reader.Number(int.MaxValue), new Entry(receipt.Offset, new EntryTimestamp(reader.Number()), reader.Blob(int.MaxValue).ToArray()));
+        return new GroupDelivery(
+            receipt,
+            reader.Number(int.MaxValue),
+            new Entry(receipt.Offset, new EntryTimestamp(reader.Number()), reader.Blob(int.MaxValue).ToArray()));
     }
 
     private static MetadataWriter WritePlace(MetadataWriter writer, GroupPartitionProgress place) =>

@@ -13,8 +13,9 @@ using Walrus.Peers;
 namespace Walrus.Simulation.Cluster;
 
 /// <summary>
-/// Nodes come and go: everything that the real one does about it, put together as there. A node remembers in its store who it is and where the others are, is taken in by the word of a member,
-/// follows the metadata with its links, keeps the metadata group's members when it leads, and notices that it was removed. Only the founding is the simulation's own: several found at once.
+/// Nodes come and go: everything that the real one does about it, put together as there. A node remembers in its store who it is and where
+/// the others are, is taken in by the word of a member, follows the metadata with its links, keeps the metadata group's members when it
+/// leads, and notices that it was removed. Only the founding is the simulation's own: several found at once.
 /// </summary>
 #pragma warning disable CA1001 // A life ends in the middle, as by a kill: nobody is left who could dispose anything.
 internal sealed class ChangingMembership : NodeMembership
@@ -48,9 +49,12 @@ internal sealed class ChangingMembership : NodeMembership
 
     public override RaftStart RaftStart => _plan!.RaftStart;
 
-    public override MemberSet Founders => Plan.Record.Phase == NodePhase.Founding ? MemberSet.OfVoters([.. _setting.World.Plan.Founders.Select(founder => new NodeId(founder))]) : MemberSet.Empty;
+    public override MemberSet Founders => Plan.Record.Phase == NodePhase.Founding
+        ? MemberSet.OfVoters([.. _setting.World.Plan.Founders.Select(founder => new NodeId(founder))])
+        : MemberSet.Empty;
 
-    public override Exception? Dismissed => _dismissal.Evicted is { IsCompletedSuccessfully: true } told && !_setting.Mistake.StaysWhenRemoved ? told.Result : null;
+    public override Exception? Dismissed =>
+        _dismissal.Evicted is { IsCompletedSuccessfully: true } told && !_setting.Mistake.StaysWhenRemoved ? told.Result : null;
 
     public override bool IsIn => _group is not null;
 
@@ -118,7 +122,12 @@ internal sealed class ChangingMembership : NodeMembership
         }
         else
         {
-            await new NodeRegistration(_parts, _node.View, _node.Proposer, _node.Data.Segments.Settled, _node.Logs.CreateLogger<NodeRegistration>()).EnterAsync(Plan.Record, _keeper!.BecomeMemberAsync, CancellationToken.None);
+            await new NodeRegistration(
+                _parts,
+                _node.View,
+                _node.Proposer,
+                _node.Data.Segments.Settled,
+                _node.Logs.CreateLogger<NodeRegistration>()).EnterAsync(Plan.Record, _keeper!.BecomeMemberAsync, CancellationToken.None);
         }
     }
 
@@ -128,7 +137,11 @@ internal sealed class ChangingMembership : NodeMembership
         Cluster = NodeEntrance.Home.Value,
         Phase = NodePhase.Founding,
         Starts = 1,
-        Peers = [.. _setting.World.Plan.Founders.Where(other => other != _node.Number).Select(other => new PeerRecord(other, SimNetwork.Address(other).Host, SimNetwork.Address(other).Port))],
+        Peers =
+        [
+            .. _setting.World.Plan.Founders.Where(other => other != _node.Number)
+            .Select(other => new PeerRecord(other, SimNetwork.Address(other).Host, SimNetwork.Address(other).Port)),
+        ],
     };
 
     /// <summary>Ends by itself when there is a leader, which is no defect.</summary>

@@ -7,7 +7,10 @@ using Walrus.Peers;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>The nodes are those that there were at first, where they were, for ever, each with one disk or another: cheap, and enough for most worlds.</summary>
+/// <summary>
+/// The nodes are those that there were at first, where they were, for ever, each with one disk or another: cheap, and enough for most
+/// worlds.
+/// </summary>
 internal sealed class FixedMembership(SimNode node, NodeSetting setting) : NodeMembership
 {
     private MembershipReconciler? _members;
@@ -18,13 +21,16 @@ internal sealed class FixedMembership(SimNode node, NodeSetting setting) : NodeM
 
     public override RaftStart RaftStart => Store == 0 ? RaftStart.Found : RaftStart.Join;
 
-    public override MemberSet Founders => Store == 0 ? MemberSet.OfVoters([.. setting.World.Plan.Founders.Select(founder => new NodeId(founder))]) : MemberSet.Empty;
+    public override MemberSet Founders =>
+        Store == 0 ? MemberSet.OfVoters([.. setting.World.Plan.Founders.Select(founder => new NodeId(founder))]) : MemberSet.Empty;
 
     private long Store => setting.Mistake.KeepsMembership ? 0 : setting.StoreNumber;
 
     public override void Join(PeerNetwork network, RaftHost group)
     {
-        _members = setting.World.Plan.Disks.AreDisksStruck ? new MembershipReconciler(group, node.View, node.Logs.CreateLogger<MembershipReconciler>()) : null;
+        _members = setting.World.Plan.Disks.AreDisksStruck
+            ? new MembershipReconciler(group, node.View, node.Logs.CreateLogger<MembershipReconciler>())
+            : null;
         foreach (int other in setting.World.Plan.Founders.Where(other => other != node.Number))
         {
             _ = network.SetPeer(new NodeId(other), SimNetwork.Address(other));
