@@ -9,19 +9,15 @@ using Walrus.Benchmarks.Workloads;
 
 namespace Walrus.Benchmarks;
 
-/// <summary>
-/// <c>make bench
-/// ARGS="[append|sustained|sustained-PART|flush|read|stores|backends|raft|peers|cluster|cluster-PART|broker|broker-PART|kafka|kafka-PART|all]
-/// [--seconds N] [--dir DIR] [--bytes N] [--store-gb N] [--kills N] [--outage-max-ms N] [--segments N] [--runs N] [--minutes N] [--rdkafka
-/// PATH] [--older PATH]"</c>: measures the engine beside the floors of this machine, in one run and one directory, and prints a table. Each
-/// line names the durability that its figure was got with.
-/// </summary>
+/// <summary>The command line of <c>make bench</c>. See bench/README.md.</summary>
 internal static class BenchCommand
 {
     private const string Usage = "PART of sustained-PART: one, four, idle, durable, reads\nPART of cluster-PART: metadata, quarter, "
         + "forwarding, replication, topics, outages, ready, idle\nPART of broker-PART: put, get, cluster, latency, idle, scale, steady, "
         + "grants, older, older-topics, older-produce, older-engine\nPART of kafka-PART: rollovers, kills, restarts\nusage: bench "
-        + "[append|sustained|sustained-PART|flush|read|stores|backends|raft|peers|cluster|cluster-PART|broker|broker-PART|kafka|kafka-PART|all] [--seconds N] [--dir DIR] [--bytes N] [--store-gb N] [--kills N] [--outage-max-ms N] [--segments N] [--runs N] [--minutes N] [--rdkafka PATH] [--older PATH]";
+        + "[append|sustained|sustained-PART|flush|read|stores|backends|raft|peers|cluster|cluster-PART|"
+        + "broker|broker-PART|kafka|kafka-PART|all] [--seconds N] [--dir DIR] [--bytes N] [--store-gb N] [--kills N] "
+        + "[--outage-max-ms N] [--segments N] [--runs N] [--minutes N] [--rdkafka PATH] [--older PATH]";
 
     public static async Task<int> RunAsync(string[] args)
     {

@@ -71,7 +71,10 @@ public sealed class MirrorTests
         {
             entries.Add(
                 $"{read.Offset} {message.Timestamp.UnixTimestampMs} "
-                    + $"{SomeEntry.Of(Of(message.Value), Of(message.Key), message.Headers.Select(static header => KeyValuePair.Create(header.Key, Of(header.GetValueBytes()))))}");
+                    + SomeEntry.Of(
+                        Of(message.Value),
+                        Of(message.Key),
+                        message.Headers.Select(static header => KeyValuePair.Create(header.Key, Of(header.GetValueBytes())))));
         }
 
         return entries;

@@ -28,7 +28,8 @@ internal static class FailureText
         RequestTimeoutException { InnerException: ServerErrorException error } timeout =>
             (timeout.IsOutcomeUnknown ? ExitCode.NoConnection : ExitCode.Refused,
                 $"ERR {error.Message}, and retries "
-                    + $"failed{(timeout.IsOutcomeUnknown ? "; it may still take effect: check with `state` or `tail` before you retry" : string.Empty)}"),
+                    + "failed"
+                    + (timeout.IsOutcomeUnknown ? "; it may still take effect: check with `state` or `tail` before you retry" : "")),
         RequestTimeoutException
         {
             IsOutcomeUnknown: true,

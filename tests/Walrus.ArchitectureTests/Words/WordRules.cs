@@ -15,6 +15,13 @@ internal static partial class WordRules
         where Leftover().IsMatch(line.Item)
         select $"{file.Path}:{line.Index + 1}: {line.Item.Trim()}";
 
+    /// <summary>Lines with a word that has a standard replacement. Released identifiers in code tags are exempt.</summary>
+    public static IEnumerable<string> CheckVocabulary(IEnumerable<(string Path, string Text)> files) =>
+        from file in files
+        from line in file.Text.Split('\n').Index()
+        where NonstandardWord().IsMatch(line.Item)
+        select $"{file.Path}:{line.Index + 1}: {line.Item.Trim()}";
+
     /// <summary>Types whose name ends in a word that fits everything.</summary>
     public static IEnumerable<string> CheckTypeNames(IEnumerable<SourceFile> files) =>
         from file in files
@@ -60,6 +67,9 @@ internal static partial class WordRules
         RegexOptions.ExplicitCapture,
         1000)]
     private static partial Regex Leftover();
+
+    [GeneratedRegex(@"(?<!<c>|`)\b(patience|vouch(es|ed)?|anew|desk|door)\b", RegexOptions.ExplicitCapture | RegexOptions.IgnoreCase, 1000)]
+    private static partial Regex NonstandardWord();
 
     [GeneratedRegex(@"#pragma warning disable +[A-Za-z]+[0-9]+", RegexOptions.ExplicitCapture, 1000)]
     private static partial Regex PragmaWithRule();

@@ -9,6 +9,17 @@ public sealed class WordTests
         WordRules.CheckLeftovers(TextFiles()).ShouldBeNone("Finish it, or open an issue and say in the text what holds today:");
 
     [Fact]
+    public void SourceAndDocs_Everywhere_UseStandardTerms() =>
+        WordRules.CheckVocabulary(TextFiles().Where(file => file.Path.Split('/')[0] is "src" or "docs" or "samples"))
+            .ShouldBeNone("Use the standard term (timeout, guarantee, again, authenticator, listener):");
+
+    [Theory]
+    [InlineData("Its patience ends.", true)]
+    [InlineData("Limits.TenderPatience is a timeout.", false)]
+    public void CheckVocabulary_OfALine_FindsWholeWordsOnly(string line, bool found) =>
+        WordRules.CheckVocabulary([("src/A.cs", line)]).Any().ShouldBe(found);
+
+    [Fact]
     public void Types_Everywhere_HaveNamesThatSaySomething() =>
         WordRules.CheckTypeNames(Repository.Sources("src", "tests", "bench", "samples")).ShouldBeNone("Name what it does:");
 

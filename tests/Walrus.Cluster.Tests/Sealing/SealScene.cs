@@ -116,7 +116,10 @@ internal sealed class SealScene
                 end.Value.ShouldBeGreaterThanOrEqualTo(
                     Acknowledged,
                     $"an acknowledged entry lies beyond the sealed end; replicas "
-                        + $"{string.Join(", ", _replicas.Values.Select(replica => $"{replica.End}{(replica.IsLost ? " lost" : "")}, promised {replica.Promised}"))}");
+                        + string.Join(
+                            ", ",
+                            _replicas.Values.Select(replica =>
+                                $"{replica.End}{(replica.IsLost ? " lost" : "")}, promised {replica.Promised}")));
             }
         }
     }

@@ -399,5 +399,12 @@ internal sealed class World : IAsyncDisposable
     private string Describe(PartitionId partition) =>
         string.Join("; ", Metadata.State.FindPartition(partition)!.Segments.TakeLast(3).Select(segment =>
             $"{segment.Number} {segment.Status} epoch {segment.Epoch} leader {segment.Leader} base {segment.Base} end {segment.SealedEnd} "
-                + $"at {string.Join(',', segment.Replicas.Nodes.Select(node => $"{node}:{(Up.Contains((int)node.Value) ? this[(int)node.Value].Segments.Find(new SegmentId(partition, segment.Number))?.ToString() : "down")}"))}"));
+                + "at "
+                + string.Join(
+                    ',',
+                    segment.Replicas.Nodes.Select(
+                        node => $"{node}:"
+                            + (Up.Contains((int)node.Value)
+                                ? this[(int)node.Value].Segments.Find(new SegmentId(partition, segment.Number))?.ToString()
+                                : "down")))));
 }

@@ -55,7 +55,7 @@ internal static class HistoryWords
             $"group {operation.Group} asked, outcome {(operation.Outcome == OperationOutcome.NotDone ? "not done" : "unknown")}",
         (OperationKind.Settle, _) => $"group {operation.Group} {(operation.IsAcknowledgement ? "acknowledged" : "gave back")} "
             + $"{Of(operation.Given[0])}, "
-            + $"{operation.Outcome switch { OperationOutcome.Done => "done", OperationOutcome.NotDone => "too late", _ => "outcome unknown" }}",
+            + operation.Outcome switch { OperationOutcome.Done => "done", OperationOutcome.NotDone => "too late", _ => "outcome unknown" },
         (_, OperationOutcome.Done) => $"GET gave {Value(operation.Values[0])}",
         (_, OperationOutcome.Empty) => "GET said EMPTY",
         (_, OperationOutcome.NotDone) => "GET, told that it was not done",

@@ -3,7 +3,7 @@ using Walrus.Storage.Topics.Cursors;
 namespace Walrus.Storage;
 
 /// <content>Entry delivery: after persisting the position (at most once) or before (at least once).</content>
-#pragma warning disable CA1001 // A semaphore whose wait handle is never requested has nothing to dispose of, and cursors live as long as their engine.
+#pragma warning disable CA1001 // The semaphore's wait handle is never used, so it needs no disposal.
 public sealed partial class Cursor
 #pragma warning restore CA1001
 {

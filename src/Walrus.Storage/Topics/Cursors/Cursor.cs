@@ -127,7 +127,7 @@ public sealed partial class Cursor
         {
             cancellationToken.ThrowIfCancellationRequested();
             long cuts = _log.Index.Layout.Cuts.Count;
-#pragma warning disable CA2016, MA0040 // Cancelled between claim and return, an entry would be lost to its reader; a move takes no longer than a flush.
+#pragma warning disable CA2016, MA0040 // Cancelling here would lose the claimed entry. The wait is one flush at most.
             Entry? next = await ReadNextAsync(checkpoint: true, CancellationToken.None);
 #pragma warning restore CA2016, MA0040
             if (next is not null)

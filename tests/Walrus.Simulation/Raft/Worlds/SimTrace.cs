@@ -43,7 +43,8 @@ internal sealed class SimTrace(SimSchedule schedule)
     {
         0 => "nothing",
         1 => $"{entries[0].Position}{Kind(entries[0])}",
-        _ => $"{entries[0].Position}..{entries[^1].Position}{(entries.Any(entry => entry.Kind == EntryKind.Membership) ? " with membership" : "")}",
+        _ => $"{entries[0].Position}..{entries[^1].Position}"
+            + (entries.Any(entry => entry.Kind == EntryKind.Membership) ? " with membership" : ""),
     };
 
     private static string Kind(LogEntry entry) => entry.Kind == EntryKind.Command ? "" : $" {entry.Kind}";

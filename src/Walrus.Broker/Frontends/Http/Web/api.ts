@@ -1,36 +1,138 @@
 // The HTTP API's response types and client functions.
 
-export interface Session { node: number; name: string; cluster: string; version: string; user: string | null; needs_login: boolean; may_change: boolean }
-export interface Node { id: number; name: string; status: string; client_address: string; is_live: boolean; segments_led: number; replicas: number; lacking: number | null; damaged: number | null; raft_role: string }
-export interface Repair { waiting: number; under_way: number; done: number; bytes_copied: number }
+export interface Session {
+    node: number;
+    name: string;
+    cluster: string;
+    version: string;
+    user: string | null;
+    needs_login: boolean;
+    may_change: boolean;
+}
+export interface Node {
+    id: number;
+    name: string;
+    status: string;
+    client_address: string;
+    is_live: boolean;
+    segments_led: number;
+    replicas: number;
+    lacking: number | null;
+    damaged: number | null;
+    raft_role: string;
+}
+export interface Repair {
+    waiting: number;
+    under_way: number;
+    done: number;
+    bytes_copied: number;
+}
 export interface Cluster {
-    cluster: { answered_by: number; raft: { leader: number | null }; nodes: Node[]; topics: number; segments: number; under_replicated_segments: number; repair: Repair | null };
+    cluster: {
+        answered_by: number;
+        raft: { leader: number | null };
+        nodes: Node[];
+        topics: number;
+        segments: number;
+        under_replicated_segments: number;
+        repair: Repair | null;
+    };
     figures: { node: number; disk_free: number | null; disk_size: number | null; uptime: number; version: string | null }[];
     rate: number | null;
     isolation: string | null;
 }
-export interface Segment { segment: number; status: string; base: number; entries: number; leader: number; replicas: number[] }
-export interface Partition { partition: number; start: number; end: number; earlier: number; segments: Segment[] }
+export interface Segment {
+    segment: number;
+    status: string;
+    base: number;
+    entries: number;
+    leader: number;
+    replicas: number[];
+}
+export interface Partition {
+    partition: number;
+    start: number;
+    end: number;
+    earlier: number;
+    segments: Segment[];
+}
 export type Settings = Record<string, number | string | null>;
 export interface Topic {
-    name: string; id: number; partition_count: number; entries: number; sealed_bytes: number; rate: number | null; groups: number; partitions: Partition[];
-    settings: Settings | null; own_settings: Settings | null;
+    name: string;
+    id: number;
+    partition_count: number;
+    entries: number;
+    sealed_bytes: number;
+    rate: number | null;
+    groups: number;
+    partitions: Partition[];
+    settings: Settings | null;
+    own_settings: Settings | null;
 }
-export interface Topics { topics: Topic[]; total: number; next: string | null; complete: boolean }
-export interface Bytes { text: string | null; base64: string | null; bytes: number }
-export interface Entry { offset: number; time: number; segment: number; key: Bytes | null; value: Bytes; headers: { name: string; value: Bytes | null }[] }
-export interface Entries { partition: number; start: number; entries: Entry[]; next: number; read: number; at_end: boolean }
-export interface GroupPartition { partition: number; position: number; end: number; lag: number; in_flight: number }
+export interface Topics {
+    topics: Topic[];
+    total: number;
+    next: string | null;
+    complete: boolean;
+}
+export interface Bytes {
+    text: string | null;
+    base64: string | null;
+    bytes: number;
+}
+export interface Entry {
+    offset: number;
+    time: number;
+    segment: number;
+    key: Bytes | null;
+    value: Bytes;
+    headers: { name: string; value: Bytes | null }[];
+}
+export interface Entries {
+    partition: number;
+    start: number;
+    entries: Entry[];
+    next: number;
+    read: number;
+    at_end: boolean;
+}
+export interface GroupPartition {
+    partition: number;
+    position: number;
+    end: number;
+    lag: number;
+    in_flight: number;
+}
 export interface Group {
-    topic: string; group: string; kafka: boolean; members: number | null; lag: number; behind: number | null; in_flight: number; history: (number | null)[]; partitions: GroupPartition[];
+    topic: string;
+    group: string;
+    kafka: boolean;
+    members: number | null;
+    lag: number;
+    behind: number | null;
+    in_flight: number;
+    history: (number | null)[];
+    partitions: GroupPartition[];
 }
-export interface Groups { groups: Group[]; total: number; times: number[]; complete: boolean }
-export interface Events { events: { at: number; kind: string; text: string; node: number | null; topic: string | null; count: number }[] }
-export interface Failure { error: string }
+export interface Groups {
+    groups: Group[];
+    total: number;
+    times: number[];
+    complete: boolean;
+}
+export interface Events {
+    events: { at: number; kind: string; text: string; node: number | null; topic: string | null; count: number }[];
+}
+export interface Failure {
+    error: string;
+}
 
 /** A failed API request. The status is 0 if the node is unreachable. */
 export class Refusal extends Error {
-    constructor(readonly status: number, message: string) {
+    constructor(
+        readonly status: number,
+        message: string,
+    ) {
         super(message);
     }
 }
@@ -55,7 +157,7 @@ export async function ask<T>(what: string, options: { method?: string; body?: un
         throw options.signal?.aborted ? problem : new Refusal(0, "This node is unreachable.");
     }
 
-    const answer = await response.json() as T | Failure;
+    const answer = (await response.json()) as T | Failure;
     if (!response.ok) {
         throw new Refusal(response.status, (answer as Failure).error);
     }
@@ -71,7 +173,11 @@ export class Live {
     #source: EventSource | null = null;
     #again = 0;
 
-    constructor(private readonly documents: string[], private readonly told: (index: number, document: unknown) => void, private readonly answers: (does: boolean) => void) {
+    constructor(
+        private readonly documents: string[],
+        private readonly told: (index: number, document: unknown) => void,
+        private readonly answers: (does: boolean) => void,
+    ) {
         document.addEventListener("visibilitychange", this.#look);
         this.#look();
     }
@@ -99,10 +205,12 @@ export class Live {
         this.#end();
         const source = new EventSource(`/api/v1/live?${this.documents.map(one => `of=${encodeURIComponent(one)}`).join("&")}`);
         this.#source = source;
-        this.documents.forEach((_, index) => source.addEventListener(String(index), event => {
-            this.answers(true);
-            this.told(index, JSON.parse((event as MessageEvent<string>).data));
-        }));
+        this.documents.forEach((_, index) =>
+            source.addEventListener(String(index), event => {
+                this.answers(true);
+                this.told(index, JSON.parse((event as MessageEvent<string>).data));
+            }),
+        );
         source.onerror = () => {
             this.answers(false);
             this.#end(); // EventSource does not retry after an HTTP error, so reconnect manually.

@@ -6,7 +6,12 @@ import { MessagesPage } from "./messages.js";
 import { field, link, type Frame, type Page } from "./page.js";
 import { TopicPage, TopicsPage } from "./topics.js";
 
-const pages: [string, string][] = [["/", "Cluster"], ["/topics", "Topics"], ["/messages", "Messages"], ["/groups", "Groups"]];
+const pages: [string, string][] = [
+    ["/", "Cluster"],
+    ["/topics", "Topics"],
+    ["/messages", "Messages"],
+    ["/groups", "Groups"],
+];
 
 let session: Session | null = null;
 let page: Page | null = null;
@@ -31,10 +36,13 @@ const frame: Frame = {
     tell: (text, isBad = false) => {
         told = { text, isBad };
         clearTimeout(silence);
-        silence = window.setTimeout(() => {
-            told = null;
-            draw();
-        }, isBad ? 8000 : 3000);
+        silence = window.setTimeout(
+            () => {
+                told = null;
+                draw();
+            },
+            isBad ? 8000 : 3000,
+        );
         draw();
     },
     ask: content => {
@@ -74,34 +82,69 @@ function view(): Child[] {
     const here = location.pathname;
     return [
         h("a", { href: "#main", class: "skip" }, "Skip to content"),
-        h("header", { key: "header" },
+        h(
+            "header",
+            { key: "header" },
             link("/", { class: "brand" }, h("img", { src: "/icon.svg", alt: "", width: 26, height: 26 }), "Walrus"),
-            h("nav", { "aria-label": "Pages" }, pages.map(([to, name]) => link(to, { "aria-current": to === here ? "page" : null }, name))),
-            session && h("div", { class: "who" },
-                h("span", { title: `Cluster ${session.cluster}, version ${session.version}` }, session.name),
-                session.user !== null && h("button", { class: "quiet", onclick: leave, title: `Logged in as ${session.user}` }, "Log out"))),
+            h(
+                "nav",
+                { "aria-label": "Pages" },
+                pages.map(([to, name]) => link(to, { "aria-current": to === here ? "page" : null }, name)),
+            ),
+            session &&
+                h(
+                    "div",
+                    { class: "who" },
+                    h("span", { title: `Cluster ${session.cluster}, version ${session.version}` }, session.name),
+                    session.user !== null &&
+                        h("button", { class: "quiet", onclick: leave, title: `Logged in as ${session.user}` }, "Log out"),
+                ),
+        ),
         !answers && h("p", { class: "banner", role: "status", key: "banner" }, "This node is unreachable. Reconnecting automatically."),
-        h("main", { id: "main", tabindex: "-1", key: "main" }, page && session && h("div", { class: "page", key: opened }, page.view(documents))),
+        h(
+            "main",
+            { id: "main", tabindex: "-1", key: "main" },
+            page && session && h("div", { class: "page", key: opened }, page.view(documents)),
+        ),
         h("dialog", { key: "dialog", onclose: () => frame.ask(null) }, dialog),
         h("p", { key: "told", class: `told${told?.isBad ? " bad" : ""}${told ? "" : " gone"}`, role: "status" }, told?.text ?? ""),
     ];
 }
 
 function login(): Piece {
-    return h("main", { class: "login", key: "login" },
-        h("form", {
-            onsubmit: (event: SubmitEvent) => {
-                event.preventDefault();
-                const values = new FormData(event.target as HTMLFormElement);
-                ask("login", { method: "POST", body: { user: values.get("user"), password: values.get("password") } }).then(begin, (problem: Error) => frame.tell(problem.message, true));
+    return h(
+        "main",
+        { class: "login", key: "login" },
+        h(
+            "form",
+            {
+                onsubmit: (event: SubmitEvent) => {
+                    event.preventDefault();
+                    const values = new FormData(event.target as HTMLFormElement);
+                    ask("login", { method: "POST", body: { user: values.get("user"), password: values.get("password") } }).then(
+                        begin,
+                        (problem: Error) => frame.tell(problem.message, true),
+                    );
+                },
             },
-        },
             h("img", { src: "/icon.svg", alt: "", width: 48, height: 48 }),
             h("h1", null, "Walrus"),
-            field("User", h("input", { name: "user", autocomplete: "username", required: true, autofocus: true, autocapitalize: "none", spellcheck: "false" })),
+            field(
+                "User",
+                h("input", {
+                    name: "user",
+                    autocomplete: "username",
+                    required: true,
+                    autofocus: true,
+                    autocapitalize: "none",
+                    spellcheck: "false",
+                }),
+            ),
             field("Password", h("input", { name: "password", type: "password", autocomplete: "current-password", required: true })),
             h("button", { type: "submit", class: "primary" }, "Log in"),
-            h("p", { class: `problem${told?.isBad ? "" : " gone"}`, role: "alert" }, told?.text ?? "")));
+            h("p", { class: `problem${told?.isBad ? "" : " gone"}`, role: "alert" }, told?.text ?? ""),
+        ),
+    );
 }
 
 function leave(): void {
@@ -112,10 +155,16 @@ function leave(): void {
 function open(isNew: boolean): void {
     page?.leave?.();
     const query = new URLSearchParams(location.search);
-    page = location.pathname === "/messages" ? new MessagesPage(frame, query)
-        : location.pathname === "/groups" ? new GroupsPage(frame, query)
-        : location.pathname === "/topics" ? (query.has("name") ? new TopicPage(frame, query.get("name")!) : new TopicsPage(frame, query))
-        : new ClusterPage(frame);
+    page =
+        location.pathname === "/messages"
+            ? new MessagesPage(frame, query)
+            : location.pathname === "/groups"
+              ? new GroupsPage(frame, query)
+              : location.pathname === "/topics"
+                ? query.has("name")
+                    ? new TopicPage(frame, query.get("name")!)
+                    : new TopicsPage(frame, query)
+                : new ClusterPage(frame);
     followed = "";
     opened++;
     frame.refresh();
@@ -135,24 +184,34 @@ function follow(): void {
     documents = followed === "" ? [] : documents;
     followed = key;
     live?.close();
-    live = wanted.length === 0 ? null : new Live(wanted, (index, document) => {
-        documents[index] = document;
-        if ("error" in (document as object)) {
-            // Events carry no HTTP status, so check whether the login has ended. The stream itself reports a lost connection.
-            ask<Session>("session").then(now => now.needs_login ? begin() : undefined, () => undefined);
-        }
+    live =
+        wanted.length === 0
+            ? null
+            : new Live(
+                  wanted,
+                  (index, document) => {
+                      documents[index] = document;
+                      if ("error" in (document as object)) {
+                          // Events carry no HTTP status, so check whether the login has ended. The stream itself reports a lost connection.
+                          ask<Session>("session").then(
+                              now => (now.needs_login ? begin() : undefined),
+                              () => undefined,
+                          );
+                      }
 
-        draw();
-    }, does => {
-        if (does !== answers) {
-            answers = does;
-            if (does) {
-                void begin(); // The node may have been upgraded, or may now require a login.
-            }
+                      draw();
+                  },
+                  does => {
+                      if (does !== answers) {
+                          answers = does;
+                          if (does) {
+                              void begin(); // The node may have been upgraded, or may now require a login.
+                          }
 
-            draw();
-        }
-    });
+                          draw();
+                      }
+                  },
+              );
 }
 
 async function begin(): Promise<void> {
@@ -183,7 +242,15 @@ async function begin(): Promise<void> {
 
 document.addEventListener("click", event => {
     const anchor = (event.target as Element).closest("a");
-    if (anchor?.origin === location.origin && !anchor.hasAttribute("download") && !anchor.hash && !event.ctrlKey && !event.metaKey && !event.shiftKey && event.button === 0) {
+    if (
+        anchor?.origin === location.origin &&
+        !anchor.hasAttribute("download") &&
+        !anchor.hash &&
+        !event.ctrlKey &&
+        !event.metaKey &&
+        !event.shiftKey &&
+        event.button === 0
+    ) {
         event.preventDefault();
         frame.go(anchor.pathname + anchor.search);
     }

@@ -1,7 +1,10 @@
 import { h, type Piece } from "./dom.js";
 import { number } from "./format.js";
 
-export interface Line { name: string; values: (number | null)[] }
+export interface Line {
+    name: string;
+    values: (number | null)[];
+}
 
 const height = 250;
 const left = 58;
@@ -25,29 +28,53 @@ export function chart(label: string, times: number[], lines: Line[]): Piece {
         columns.push(at);
     }
 
-    return h("svg", { class: "chart", viewBox: `0 0 ${width} ${height}`, role: "img", "aria-label": label },
+    return h(
+        "svg",
+        { class: "chart", viewBox: `0 0 ${width} ${height}`, role: "img", "aria-label": label },
         rows.map(value => [
             h("line", { class: "grid", x1: left, x2: width - 8, y1: y(value), y2: y(value) }),
             h("text", { x: left - 10, y: y(value) + 4, "text-anchor": "end" }, number(value)),
         ]),
-        columns.filter(at => x(at) < width - 24).map(at => h("text", { x: x(at), y: height - 6, "text-anchor": "middle" }, new Date(at).toTimeString().slice(0, 5))),
+        columns
+            .filter(at => x(at) < width - 24)
+            .map(at => h("text", { x: x(at), y: height - 6, "text-anchor": "middle" }, new Date(at).toTimeString().slice(0, 5))),
         lines.map((line, index) => [
             h("path", { key: line.name, class: `line line-${index}`, d: route(times, line.values, x, y) }),
             end(times, line.values, x, y, index),
-        ]));
+        ]),
+    );
 }
 
 /** A sparkline: a chart without labels, one text line high. */
 export function spark(values: (number | null)[]): Piece {
     const most = Math.max(1, ...values.map(value => value ?? 0));
     const times = values.map((_, index) => index);
-    return h("svg", { class: "spark", viewBox: "0 0 100 24", preserveAspectRatio: "none", "aria-hidden": "true" },
-        h("path", { class: "line", d: route(times, values, at => 1 + 98 * at / Math.max(1, values.length - 1), value => 22 - 20 * value / most) }));
+    return h(
+        "svg",
+        { class: "spark", viewBox: "0 0 100 24", preserveAspectRatio: "none", "aria-hidden": "true" },
+        h("path", {
+            class: "line",
+            d: route(
+                times,
+                values,
+                at => 1 + (98 * at) / Math.max(1, values.length - 1),
+                value => 22 - (20 * value) / most,
+            ),
+        }),
+    );
 }
 
-function end(times: number[], values: (number | null)[], x: (at: number) => number, y: (value: number) => number, index: number): Piece | null {
+function end(
+    times: number[],
+    values: (number | null)[],
+    x: (at: number) => number,
+    y: (value: number) => number,
+    index: number,
+): Piece | null {
     const value = values.at(-1);
-    return value === null || value === undefined ? null : h("circle", { class: `dot line-${index}`, cx: x(times.at(-1)!), cy: y(value), r: 4 });
+    return value === null || value === undefined
+        ? null
+        : h("circle", { class: `dot line-${index}`, cx: x(times.at(-1)!), cy: y(value), r: 4 });
 }
 
 /** Builds an SVG path, with gaps for missing values. */

@@ -2,7 +2,11 @@
 
 export type Child = Piece | string | number | null | undefined | false | readonly Child[];
 export type Props = Record<string, unknown>;
-export interface Piece { tag: string; props: Props; children: (Piece | string)[] }
+export interface Piece {
+    tag: string;
+    props: Props;
+    children: (Piece | string)[];
+}
 
 const svg = "http://www.w3.org/2000/svg";
 const shown = new WeakMap<Node, Piece>();
@@ -26,7 +30,7 @@ function flat(children: readonly Child[]): (Piece | string)[] {
         if (Array.isArray(child)) {
             all.push(...flat(child as readonly Child[]));
         } else if (child !== null && child !== undefined && child !== false) {
-            all.push(typeof child === "object" ? child as Piece : String(child));
+            all.push(typeof child === "object" ? (child as Piece) : String(child));
         }
     }
 
@@ -74,7 +78,9 @@ function fitting(child: Piece | string, keyed: Map<unknown, Node>, others: Node[
         return node !== undefined && shown.get(node)?.tag === child.tag ? node : undefined;
     }
 
-    const index = others.findIndex(node => typeof child === "string" ? node.nodeType === Node.TEXT_NODE : shown.get(node)?.tag === child.tag);
+    const index = others.findIndex(node =>
+        typeof child === "string" ? node.nodeType === Node.TEXT_NODE : shown.get(node)?.tag === child.tag,
+    );
     return index < 0 ? undefined : others.splice(index, 1)[0];
 }
 
@@ -83,7 +89,9 @@ function create(child: Piece | string, parent: Element): Node {
         return document.createTextNode(child);
     }
 
-    return child.tag === "svg" || parent.namespaceURI === svg ? document.createElementNS(svg, child.tag) : document.createElement(child.tag);
+    return child.tag === "svg" || parent.namespaceURI === svg
+        ? document.createElementNS(svg, child.tag)
+        : document.createElement(child.tag);
 }
 
 function change(element: Element, piece: Piece): void {

@@ -26,7 +26,12 @@ export function bytes(value: number): string {
 /** Such as "3 min", rounded so that it does not flicker. */
 export function duration(milliseconds: number): string {
     const seconds = Math.round(milliseconds / 1000);
-    const steps: [number, string][] = [[86_400, "d"], [3_600, "h"], [60, "min"], [1, "s"]];
+    const steps: [number, string][] = [
+        [86_400, "d"],
+        [3_600, "h"],
+        [60, "min"],
+        [1, "s"],
+    ];
     const [size, unit] = steps.find(([size]) => seconds >= size) ?? [1, "s"];
     return `${Math.floor(seconds / size)} ${unit}`;
 }
@@ -36,10 +41,13 @@ export function time(milliseconds: number): string {
     return Number.isNaN(at.getTime()) ? String(milliseconds) : (at.toDateString() === new Date().toDateString() ? clock : day).format(at);
 }
 
-export interface Token { kind: string; text: string }
+export interface Token {
+    kind: string;
+    text: string;
+}
 
 /**
- * JSON with line breaks, in pieces to be coloured; null when it is none. Works on the text: a number is never read, so it stays as it was sent, however long it is.
+ * Indents JSON and splits it into tokens for highlighting. Returns null for other text. Numbers keep all their digits.
  */
 export function json(text: string): Token[] | null {
     try {
@@ -78,7 +86,7 @@ export function json(text: string): Token[] | null {
         } else if (word === ":") {
             tokens.push({ kind: "", text: ": " });
         } else {
-            tokens.push({ kind: word.startsWith("\"") ? (next === ":" ? "name" : "string") : "number", text: word });
+            tokens.push({ kind: word.startsWith('"') ? (next === ":" ? "name" : "string") : "number", text: word });
         }
     });
     return tokens;
@@ -89,8 +97,14 @@ export function hex(data: Uint8Array): string {
     const lines: string[] = [];
     for (let at = 0; at < data.length; at += 16) {
         const part = [...data.subarray(at, at + 16)];
-        const numbers = part.map(byte => byte.toString(16).padStart(2, "0")).join(" ").padEnd(47);
-        lines.push(`${at.toString(16).padStart(6, "0")}  ${numbers}  ${part.map(byte => byte >= 32 && byte < 127 ? String.fromCharCode(byte) : "·").join("")}`);
+        const numbers = part
+            .map(byte => byte.toString(16).padStart(2, "0"))
+            .join(" ")
+            .padEnd(47);
+        lines.push(
+            `${at.toString(16).padStart(6, "0")}  ${numbers}  ` +
+                `${part.map(byte => (byte >= 32 && byte < 127 ? String.fromCharCode(byte) : "·")).join("")}`,
+        );
     }
 
     return lines.join("\n");

@@ -31,7 +31,10 @@ export class MessagesPage implements Page {
     #problem = "";
     #typing = 0;
 
-    constructor(private readonly frame: Frame, query: URLSearchParams) {
+    constructor(
+        private readonly frame: Frame,
+        query: URLSearchParams,
+    ) {
         this.#topic = query.get("topic") ?? "";
         this.#partition = Number(query.get("partition") ?? 0);
         this.#from = query.get("from") ?? "-50";
@@ -43,7 +46,7 @@ export class MessagesPage implements Page {
     }
 
     documents(): string[] {
-        return [path(["topics"], { limit: 500, partitions: 0 }), ...this.#topic === "" ? [] : [path(["topics", this.#topic])]];
+        return [path(["topics"], { limit: 500, partitions: 0 }), ...(this.#topic === "" ? [] : [path(["topics", this.#topic])])];
     }
 
     leave(): void {
@@ -62,118 +65,271 @@ export class MessagesPage implements Page {
         return [
             h("h1", { class: "hidden" }, "Messages"),
             this.#controls(all, known),
-            h("div", { class: `reader${this.#chosen === null ? "" : " chosen"}` },
+            h(
+                "div",
+                { class: `reader${this.#chosen === null ? "" : " chosen"}` },
                 h("section", { class: "card found", "aria-label": "Messages" }, this.#status(known), this.#list(), this.#more()),
-                this.#chosen && this.#detail(this.#chosen)),
+                this.#chosen && this.#detail(this.#chosen),
+            ),
         ];
     }
 
     #controls(topics: Topic[], known: Topic | null): Piece {
-        const places = [["-50", "the newest"], ["start", "the oldest"], ["offset", "an offset"], ["time", "a time"]];
+        const places = [
+            ["-50", "the newest"],
+            ["start", "the oldest"],
+            ["offset", "an offset"],
+            ["time", "a time"],
+        ];
         const place = /^\d+$/u.test(this.#from) ? "offset" : this.#from.startsWith("t") ? "time" : this.#from === "start" ? "start" : "-50";
-        return h("form", { class: "controls", role: "search", onsubmit: (event: Event) => { event.preventDefault(); this.#ask(); } },
-            field("Topic", h("input", {
-                list: "topics", value: this.#topic, spellcheck: "false", autocomplete: "off", class: "topic",
-                onchange: (event: Event) => {
-                    this.#topic = (event.target as HTMLInputElement).value.trim();
-                    this.#partition = 0;
+        return h(
+            "form",
+            {
+                class: "controls",
+                role: "search",
+                onsubmit: (event: Event) => {
+                    event.preventDefault();
                     this.#ask();
                 },
-            })),
-            h("datalist", { id: "topics" }, topics.map(topic => h("option", { key: topic.id, value: topic.name }))),
-            field("Partition", h("select", {
-                value: String(this.#partition),
-                onchange: (event: Event) => {
-                    this.#partition = Number((event.target as HTMLSelectElement).value);
-                    this.#ask();
-                },
-            }, Array.from({ length: Math.max(known?.partition_count ?? 1, this.#partition + 1) }, (_, index) => h("option", { value: String(index) }, index)))),
-            field("From", h("select", {
-                value: place,
-                onchange: (event: Event) => {
-                    const chosen = (event.target as HTMLSelectElement).value;
-                    this.#from = chosen === "offset" ? String(this.#entries[0]?.offset ?? this.#start) : chosen === "time" ? `t${Date.now() - 3_600_000}` : chosen;
-                    this.#ask();
-                },
-            }, places.map(([value, text]) => h("option", { value }, text)))),
-            place === "offset" && field("Offset", h("input", {
-                key: "offset", inputmode: "numeric", class: "short", value: this.#from,
-                onchange: (event: Event) => this.#ask(/^\d+$/u.test((event.target as HTMLInputElement).value) ? (event.target as HTMLInputElement).value : "0"),
-            })),
-            place === "time" && field("Time", h("input", {
-                key: "time", type: "datetime-local", step: "1", value: new Date(Number(this.#from.slice(1)) - new Date().getTimezoneOffset() * 60_000).toISOString().slice(0, 19),
-                onchange: (event: Event) => this.#ask(`t${new Date((event.target as HTMLInputElement).value).getTime() || 0}`),
-            })),
-            h("label", { class: "field search" }, h("span", null, "Contains"), h("input", {
-                type: "search", value: this.#contains, placeholder: "in value, key and headers", spellcheck: "false",
-                oninput: (event: Event) => {
-                    this.#contains = (event.target as HTMLInputElement).value;
-                    clearTimeout(this.#typing);
-                    this.#typing = window.setTimeout(() => this.#ask(this.#contains !== "" && this.#from === "-50" ? "start" : this.#from), 400);
-                },
-            })),
+            },
+            field(
+                "Topic",
+                h("input", {
+                    list: "topics",
+                    value: this.#topic,
+                    spellcheck: "false",
+                    autocomplete: "off",
+                    class: "topic",
+                    onchange: (event: Event) => {
+                        this.#topic = (event.target as HTMLInputElement).value.trim();
+                        this.#partition = 0;
+                        this.#ask();
+                    },
+                }),
+            ),
+            h(
+                "datalist",
+                { id: "topics" },
+                topics.map(topic => h("option", { key: topic.id, value: topic.name })),
+            ),
+            field(
+                "Partition",
+                h(
+                    "select",
+                    {
+                        value: String(this.#partition),
+                        onchange: (event: Event) => {
+                            this.#partition = Number((event.target as HTMLSelectElement).value);
+                            this.#ask();
+                        },
+                    },
+                    Array.from({ length: Math.max(known?.partition_count ?? 1, this.#partition + 1) }, (_, index) =>
+                        h("option", { value: String(index) }, index),
+                    ),
+                ),
+            ),
+            field(
+                "From",
+                h(
+                    "select",
+                    {
+                        value: place,
+                        onchange: (event: Event) => {
+                            const chosen = (event.target as HTMLSelectElement).value;
+                            this.#from =
+                                chosen === "offset"
+                                    ? String(this.#entries[0]?.offset ?? this.#start)
+                                    : chosen === "time"
+                                      ? `t${Date.now() - 3_600_000}`
+                                      : chosen;
+                            this.#ask();
+                        },
+                    },
+                    places.map(([value, text]) => h("option", { value }, text)),
+                ),
+            ),
+            place === "offset" &&
+                field(
+                    "Offset",
+                    h("input", {
+                        key: "offset",
+                        inputmode: "numeric",
+                        class: "short",
+                        value: this.#from,
+                        onchange: (event: Event) =>
+                            this.#ask(
+                                /^\d+$/u.test((event.target as HTMLInputElement).value) ? (event.target as HTMLInputElement).value : "0",
+                            ),
+                    }),
+                ),
+            place === "time" &&
+                field(
+                    "Time",
+                    h("input", {
+                        key: "time",
+                        type: "datetime-local",
+                        step: "1",
+                        value: new Date(Number(this.#from.slice(1)) - new Date().getTimezoneOffset() * 60_000).toISOString().slice(0, 19),
+                        onchange: (event: Event) => this.#ask(`t${new Date((event.target as HTMLInputElement).value).getTime() || 0}`),
+                    }),
+                ),
+            h(
+                "label",
+                { class: "field search" },
+                h("span", null, "Contains"),
+                h("input", {
+                    type: "search",
+                    value: this.#contains,
+                    placeholder: "in value, key and headers",
+                    spellcheck: "false",
+                    oninput: (event: Event) => {
+                        this.#contains = (event.target as HTMLInputElement).value;
+                        clearTimeout(this.#typing);
+                        this.#typing = window.setTimeout(
+                            () => this.#ask(this.#contains !== "" && this.#from === "-50" ? "start" : this.#from),
+                            400,
+                        );
+                    },
+                }),
+            ),
             h("button", { type: "button", "aria-pressed": String(this.#isLive), class: "live", onclick: () => this.#follow() }, "Live"),
-            this.frame.session.may_change && h("button", { type: "button", onclick: () => this.frame.ask(this.#send(null)) }, "New message"));
+            this.frame.session.may_change &&
+                h("button", { type: "button", onclick: () => this.frame.ask(this.#send(null)) }, "New message"),
+        );
     }
 
     #status(known: Topic | null): Piece {
         const end = known?.partitions[this.#partition]?.end;
         const isBusy = this.#work !== null && !this.#isLive;
-        const text = this.#problem || (this.#contains !== "" ? `${number(this.#read)} read, ${number(this.#entries.length)} found`
-            : this.#entries.length === 0 ? (isBusy ? "Reading…" : "No messages here")
-            : `${number(this.#entries[0]!.offset)} to ${number(this.#entries.at(-1)!.offset)}${end === undefined ? "" : ` of ${number(end)}`}`);
-        return h("div", { class: "status" },
+        const text =
+            this.#problem ||
+            (this.#contains !== ""
+                ? `${number(this.#read)} read, ${number(this.#entries.length)} found`
+                : this.#entries.length === 0
+                  ? isBusy
+                      ? "Reading…"
+                      : "No messages here"
+                  : `${number(this.#entries[0]!.offset)} to ${number(this.#entries.at(-1)!.offset)}` +
+                    `${end === undefined ? "" : ` of ${number(end)}`}`);
+        return h(
+            "div",
+            { class: "status" },
             h("span", { role: "status", class: this.#problem ? "bad" : "" }, text),
             isBusy && this.#contains !== "" && h("button", { class: "quiet", onclick: () => this.#stop() }, "Stop"),
-            !isBusy && this.#entries.length > 0 && h("button", { class: "quiet", onclick: () => void this.#save() }, "Save"));
+            !isBusy && this.#entries.length > 0 && h("button", { class: "quiet", onclick: () => void this.#save() }, "Save"),
+        );
     }
 
     #list(): Piece {
         const first = this.#entries[0];
-        return h("ol", { class: "entries", onkeydown: (event: KeyboardEvent) => this.#walk(event) },
-            first !== undefined && first.offset > this.#start && this.#contains === "" && h("li", { key: "older" }, h("button", { class: "more", onclick: () => void this.#older(first.offset) }, "Older")),
-            this.#entries.map(entry => h("li", { key: entry.offset }, h("button", {
-                class: "entry",
-                "aria-current": entry.offset === this.#chosen?.offset ? "true" : null,
-                onclick: () => void this.#choose(entry.offset),
-            },
-                h("span", { class: "offset" }, number(entry.offset)),
-                entry.key && h("span", { class: "key" }, preview(entry.key)),
-                h("span", { class: "value" }, preview(entry.value)),
-                h("time", null, time(entry.time))))));
+        return h(
+            "ol",
+            { class: "entries", onkeydown: (event: KeyboardEvent) => this.#walk(event) },
+            first !== undefined &&
+                first.offset > this.#start &&
+                this.#contains === "" &&
+                h("li", { key: "older" }, h("button", { class: "more", onclick: () => void this.#older(first.offset) }, "Older")),
+            this.#entries.map(entry =>
+                h(
+                    "li",
+                    { key: entry.offset },
+                    h(
+                        "button",
+                        {
+                            class: "entry",
+                            "aria-current": entry.offset === this.#chosen?.offset ? "true" : null,
+                            onclick: () => void this.#choose(entry.offset),
+                        },
+                        h("span", { class: "offset" }, number(entry.offset)),
+                        entry.key && h("span", { class: "key" }, preview(entry.key)),
+                        h("span", { class: "value" }, preview(entry.value)),
+                        h("time", null, time(entry.time)),
+                    ),
+                ),
+            ),
+        );
     }
 
     #more(): Child {
         return this.#next !== null && !this.#atEnd && this.#work === null && this.#entries.length > 0
-            ? h("button", { class: "more", onclick: () => void this.#load(this.#next!) }, this.#contains === "" ? "Newer" : "Continue search") : null;
+            ? h(
+                  "button",
+                  { class: "more", onclick: () => void this.#load(this.#next!) },
+                  this.#contains === "" ? "Newer" : "Continue search",
+              )
+            : null;
     }
 
     #detail(entry: Entry): Piece {
         const forms: Form[] = ["json", "text", "hex"];
-        const pieces = this.#form === "json" && entry.value.text !== null && entry.value.text.length <= colouredChars ? json(entry.value.text) : null;
+        const pieces =
+            this.#form === "json" && entry.value.text !== null && entry.value.text.length <= colouredChars ? json(entry.value.text) : null;
         const isCut = entry.value.bytes > shownBytes;
-        return h("article", { class: "card detail", "aria-label": `Message ${entry.offset}` },
-            h("header", null,
+        return h(
+            "article",
+            { class: "card detail", "aria-label": `Message ${entry.offset}` },
+            h(
+                "header",
+                null,
                 h("button", { class: "quiet back", onclick: () => this.#close() }, "‹ Messages"),
                 h("h2", null, `offset ${number(entry.offset)}`),
                 h("span", { class: "facts" }, `segment ${entry.segment}, ${count(entry.value.bytes, "byte")}`),
-                h("div", { class: "choice", role: "group", "aria-label": "Shown as" }, forms.map(one => h("button", {
-                    "aria-pressed": String(this.#form === one),
-                    onclick: () => {
-                        this.#form = one;
-                        this.frame.refresh();
-                    },
-                }, one)))),
-            h("dl", null,
-                h("div", null, h("dt", null, "time"), h("dd", null, Number.isNaN(new Date(entry.time).getTime()) ? entry.time : new Date(entry.time).toISOString())),
+                h(
+                    "div",
+                    { class: "choice", role: "group", "aria-label": "Shown as" },
+                    forms.map(one =>
+                        h(
+                            "button",
+                            {
+                                "aria-pressed": String(this.#form === one),
+                                onclick: () => {
+                                    this.#form = one;
+                                    this.frame.refresh();
+                                },
+                            },
+                            one,
+                        ),
+                    ),
+                ),
+            ),
+            h(
+                "dl",
+                null,
+                h(
+                    "div",
+                    null,
+                    h("dt", null, "time"),
+                    h("dd", null, Number.isNaN(new Date(entry.time).getTime()) ? entry.time : new Date(entry.time).toISOString()),
+                ),
                 entry.key && h("div", null, h("dt", null, "key"), h("dd", null, said(entry.key, this.#form))),
-                entry.headers.map((header, index) => h("div", { key: `header ${index}` }, h("dt", null, header.name), h("dd", null, header.value === null ? "null" : said(header.value, this.#form))))),
-            h("pre", { tabindex: "0", "aria-label": "Value" }, pieces?.map(piece => piece.kind === "" ? piece.text : h("span", { class: piece.kind }, piece.text)) ?? said(entry.value, this.#form)),
+                entry.headers.map((header, index) =>
+                    h(
+                        "div",
+                        { key: `header ${index}` },
+                        h("dt", null, header.name),
+                        h("dd", null, header.value === null ? "null" : said(header.value, this.#form)),
+                    ),
+                ),
+            ),
+            h(
+                "pre",
+                { tabindex: "0", "aria-label": "Value" },
+                pieces?.map(piece => (piece.kind === "" ? piece.text : h("span", { class: piece.kind }, piece.text))) ??
+                    said(entry.value, this.#form),
+            ),
             isCut && h("p", { class: "wait" }, `The first ${number(shownBytes)} bytes are shown.`),
-            h("footer", null,
+            h(
+                "footer",
+                null,
                 h("button", { onclick: () => void this.#copy(entry.value.text ?? entry.value.base64 ?? "", "The value") }, "Copy"),
-                h("button", { onclick: () => void this.#copy(`${location.origin}${this.#address(entry.offset)}`, "A link to this message") }, "Copy link"),
-                this.frame.session.may_change && !isCut && h("button", { onclick: () => this.frame.ask(this.#send(entry)) }, "Send again…")));
+                h(
+                    "button",
+                    { onclick: () => void this.#copy(`${location.origin}${this.#address(entry.offset)}`, "A link to this message") },
+                    "Copy link",
+                ),
+                this.frame.session.may_change && !isCut && h("button", { onclick: () => this.frame.ask(this.#send(entry)) }, "Send again…"),
+            ),
+        );
     }
 
     /** Reloads the list with the current filters. */
@@ -188,18 +344,30 @@ export class MessagesPage implements Page {
 
     #address(offset: number | null): string {
         const from = offset === null ? this.#from : String(Math.max(0, offset - 10));
-        return `/messages?${new URLSearchParams({ topic: this.#topic, partition: String(this.#partition), from, ...this.#contains && offset === null ? { contains: this.#contains } : {}, ...offset === null ? {} : { offset: String(offset) } }).toString()}`;
+        const query = new URLSearchParams({
+            topic: this.#topic,
+            partition: String(this.#partition),
+            from,
+            ...(this.#contains && offset === null ? { contains: this.#contains } : {}),
+            ...(offset === null ? {} : { offset: String(offset) }),
+        });
+        return `/messages?${query.toString()}`;
     }
 
     #question(from: string | number, more: Record<string, string | number>): string {
         const place = String(from);
-        return path(["topics", this.#topic, "entries"], { partition: this.#partition, contains: this.#contains, ...place.startsWith("t") ? { time: place.slice(1) } : { from: place }, ...more });
+        return path(["topics", this.#topic, "entries"], {
+            partition: this.#partition,
+            contains: this.#contains,
+            ...(place.startsWith("t") ? { time: place.slice(1) } : { from: place }),
+            ...more,
+        });
     }
 
     /** Loads one page. A search may take several requests, and shows its progress between them. */
     async #load(next: number | null = null): Promise<void> {
         this.#work?.abort();
-        const work = this.#work = new AbortController();
+        const work = (this.#work = new AbortController());
         this.#problem = "";
         if (next === null) {
             this.#entries = [];
@@ -212,7 +380,9 @@ export class MessagesPage implements Page {
         this.frame.refresh();
         try {
             do {
-                const answer: Entries = await ask<Entries>(this.#question(place, { limit: pageSize - found, value_bytes: previewBytes }), { signal: work.signal });
+                const answer: Entries = await ask<Entries>(this.#question(place, { limit: pageSize - found, value_bytes: previewBytes }), {
+                    signal: work.signal,
+                });
                 this.#take(answer);
                 found += answer.entries.length;
                 place = answer.next;
@@ -258,7 +428,7 @@ export class MessagesPage implements Page {
         this.#work?.abort();
         this.#work = null;
         if (this.#isLive) {
-            const work = this.#work = new AbortController();
+            const work = (this.#work = new AbortController());
             void this.#poll(work);
         }
 
@@ -273,7 +443,9 @@ export class MessagesPage implements Page {
 
         while (!work.signal.aborted) {
             try {
-                const answer: Entries = await ask<Entries>(this.#question(place, { limit: pageSize, value_bytes: previewBytes }), { signal: work.signal });
+                const answer: Entries = await ask<Entries>(this.#question(place, { limit: pageSize, value_bytes: previewBytes }), {
+                    signal: work.signal,
+                });
                 place = answer.next;
                 this.#problem = "";
                 this.#take(answer);
@@ -300,7 +472,9 @@ export class MessagesPage implements Page {
     async #choose(offset: number): Promise<void> {
         this.#chosenOffset = offset;
         try {
-            const answer = await ask<Entries>(path(["topics", this.#topic, "entries"], { partition: this.#partition, from: offset, limit: 1, value_bytes: shownBytes }));
+            const answer = await ask<Entries>(
+                path(["topics", this.#topic, "entries"], { partition: this.#partition, from: offset, limit: 1, value_bytes: shownBytes }),
+            );
             if (this.#chosenOffset === offset) {
                 this.#chosen = answer.entries[0] ?? null;
             }
@@ -373,33 +547,57 @@ export class MessagesPage implements Page {
     #send(entry: Entry | null): Piece {
         const isText = entry === null || entry.value.text !== null;
         const headers = entry?.headers.map(header => `${header.name}: ${header.value?.text ?? ""}`).join("\n") ?? "";
-        return form(entry === null ? "New message" : "Send again", [
-            field("Topic", h("input", { name: "topic", list: "topics", required: true, value: this.#topic, spellcheck: "false" })),
-            field("Key", h("input", { name: "key", value: entry?.key?.text ?? "", spellcheck: "false", autocomplete: "off" }), "messages of one key stay in order"),
-            isText ? field("Value", h("textarea", { name: "value", rows: 10, spellcheck: "false", value: entry?.value.text ?? "" })) : h("p", null, `The binary value is sent unchanged: ${count(entry.value.bytes, "byte")}.`),
-            field("Headers", h("textarea", { name: "headers", rows: 2, spellcheck: "false", value: headers }), "one per line, as name: value"),
-        ], "Send", async values => {
-            const key = String(values.get("key"));
-            const place = await ask<{ partition: number; offset: number }>(path(["topics", String(values.get("topic"))]) + "/entries", {
-                method: "POST",
-                body: {
-                    ...isText ? { value: String(values.get("value")) } : { value_base64: entry.value.base64 },
-                    ...key === "" ? {} : { key },
-                    headers: String(values.get("headers")).split("\n").filter(line => line.includes(":")).map(line => ({ name: line.slice(0, line.indexOf(":")).trim(), value: line.slice(line.indexOf(":") + 1).trim() })),
-                },
-            });
-            this.frame.tell(place.offset < 0 ? "Sent" : `Sent: partition ${place.partition}, offset ${number(place.offset)}`);
-            if (!this.#isLive && values.get("topic") === this.#topic) {
-                void this.#load();
-            }
-        }, this.frame);
+        return form(
+            entry === null ? "New message" : "Send again",
+            [
+                field("Topic", h("input", { name: "topic", list: "topics", required: true, value: this.#topic, spellcheck: "false" })),
+                field(
+                    "Key",
+                    h("input", { name: "key", value: entry?.key?.text ?? "", spellcheck: "false", autocomplete: "off" }),
+                    "messages of one key stay in order",
+                ),
+                isText
+                    ? field("Value", h("textarea", { name: "value", rows: 10, spellcheck: "false", value: entry?.value.text ?? "" }))
+                    : h("p", null, `The binary value is sent unchanged: ${count(entry.value.bytes, "byte")}.`),
+                field(
+                    "Headers",
+                    h("textarea", { name: "headers", rows: 2, spellcheck: "false", value: headers }),
+                    "one per line, as name: value",
+                ),
+            ],
+            "Send",
+            async values => {
+                const key = String(values.get("key"));
+                const place = await ask<{ partition: number; offset: number }>(path(["topics", String(values.get("topic"))]) + "/entries", {
+                    method: "POST",
+                    body: {
+                        ...(isText ? { value: String(values.get("value")) } : { value_base64: entry.value.base64 }),
+                        ...(key === "" ? {} : { key }),
+                        headers: String(values.get("headers"))
+                            .split("\n")
+                            .filter(line => line.includes(":"))
+                            .map(line => ({
+                                name: line.slice(0, line.indexOf(":")).trim(),
+                                value: line.slice(line.indexOf(":") + 1).trim(),
+                            })),
+                    },
+                });
+                this.frame.tell(place.offset < 0 ? "Sent" : `Sent: partition ${place.partition}, offset ${number(place.offset)}`);
+                if (!this.#isLive && values.get("topic") === this.#topic) {
+                    void this.#load();
+                }
+            },
+            this.frame,
+        );
     }
 }
 
 const preview = (value: Bytes): string => value.text ?? `${count(value.bytes, "byte")} of binary data`;
 
 function data(value: Bytes): Uint8Array {
-    return value.text !== null ? new TextEncoder().encode(value.text) : Uint8Array.from(atob(value.base64 ?? ""), char => char.charCodeAt(0));
+    return value.text !== null
+        ? new TextEncoder().encode(value.text)
+        : Uint8Array.from(atob(value.base64 ?? ""), char => char.charCodeAt(0));
 }
 
-const said = (value: Bytes, as: Form): string => as === "hex" || value.text === null ? hex(data(value)) : value.text;
+const said = (value: Bytes, as: Form): string => (as === "hex" || value.text === null ? hex(data(value)) : value.text);

@@ -25,7 +25,8 @@ export interface Page {
 }
 
 /** A link within the console. */
-export const link = (to: string, props: Record<string, unknown> | null, ...content: Child[]): Piece => h("a", { href: to, ...props }, ...content);
+export const link = (to: string, props: Record<string, unknown> | null, ...content: Child[]): Piece =>
+    h("a", { href: to, ...props }, ...content);
 
 export const topicLink = (topic: string): string => `/topics?name=${encodeURIComponent(topic)}`;
 
@@ -43,23 +44,41 @@ export function ribbon(topic: string, partition: Partition, nodes: Node[], chose
     const segments = partition.segments.filter(segment => segment.status !== "sealed" || segment.entries > 0);
     const all = segments.reduce((sum, segment) => sum + segment.entries, 0);
     const open = segments.at(-1);
-    const label = `Partition ${partition.partition}: ${count(partition.end - partition.start, "entry", "entries")} in ${count(segments.length + partition.earlier, "segment")}, led by ${open ? name(open.leader) : "no node"}`;
-    return h("div", { class: "ribbon", key: partition.partition },
+    const label =
+        `Partition ${partition.partition}: ${count(partition.end - partition.start, "entry", "entries")} ` +
+        `in ${count(segments.length + partition.earlier, "segment")}, led by ${open ? name(open.leader) : "no node"}`;
+    return h(
+        "div",
+        { class: "ribbon", key: partition.partition },
         h("span", { class: "ribbon-number", "aria-hidden": "true" }, partition.partition),
-        h("div", { class: "ribbon-segments", role: "img", "aria-label": label },
-            partition.earlier > 0 && h("span", { class: "earlier", title: `${count(partition.earlier, "earlier segment")}` }, `+${number(partition.earlier)}`),
-            segments.map(segment => part(segment))));
+        h(
+            "div",
+            { class: "ribbon-segments", role: "img", "aria-label": label },
+            partition.earlier > 0 &&
+                h("span", { class: "earlier", title: `${count(partition.earlier, "earlier segment")}` }, `+${number(partition.earlier)}`),
+            segments.map(segment => part(segment)),
+        ),
+    );
 
     function part(segment: Segment): Piece {
         const isDim = chosen !== null && segment.leader !== chosen && !segment.replicas.includes(chosen);
         const isHeld = chosen !== null && segment.leader !== chosen && !isDim;
-        return h("span", {
-            key: segment.segment,
-            class: `segment ${colour(segment.leader)} ${segment.status}${all === 0 ? " empty" : ""}${isDim ? " dim" : isHeld ? " held" : ""}`,
-            style: { "flex-grow": String(Math.max(segment.entries, all / 60, 1)) },
-            title: `Segment ${segment.segment}, ${segment.status}: ${count(segment.entries, "entry", "entries")} from offset ${number(segment.base)}\nled by ${name(segment.leader)}, replicas on ${segment.replicas.map(name).join(", ")}`,
-            onclick: () => go(messagesLink(topic, partition.partition, segment.base)),
-        }, segment.leader);
+        return h(
+            "span",
+            {
+                key: segment.segment,
+                class:
+                    `segment ${colour(segment.leader)} ${segment.status}` +
+                    `${all === 0 ? " empty" : ""}${isDim ? " dim" : isHeld ? " held" : ""}`,
+                style: { "flex-grow": String(Math.max(segment.entries, all / 60, 1)) },
+                title:
+                    `Segment ${segment.segment}, ${segment.status}: ${count(segment.entries, "entry", "entries")} ` +
+                    `from offset ${number(segment.base)}\n` +
+                    `led by ${name(segment.leader)}, replicas on ${segment.replicas.map(name).join(", ")}`,
+                onclick: () => go(messagesLink(topic, partition.partition, segment.base)),
+            },
+            segment.leader,
+        );
     }
 }
 
@@ -68,21 +87,38 @@ export const incomplete = (items: string): Piece =>
     h("p", { class: "fair", role: "status" }, `Some nodes are unreachable, so the list of ${items} may be incomplete.`);
 
 /** A labelled form field. */
-export const field = (name: string, input: Piece, hint?: string): Piece => h("label", { class: "field" }, h("span", null, name), input, hint ? h("small", null, hint) : null);
+export const field = (name: string, input: Piece, hint?: string): Piece =>
+    h("label", { class: "field" }, h("span", null, name), input, hint ? h("small", null, hint) : null);
 
 /** A form dialog with Cancel and submit buttons. */
-export function form(title: string, content: Child, action: string, submit: (values: FormData) => Promise<void>, frame: Frame, isDangerous = false): Piece {
-    return h("form", {
-        method: "dialog",
-        onsubmit: (event: SubmitEvent) => {
-            event.preventDefault();
-            const target = event.target as HTMLFormElement;
-            submit(new FormData(target)).then(() => frame.ask(null), (problem: Error) => frame.tell(problem.message, true));
+export function form(
+    title: string,
+    content: Child,
+    action: string,
+    submit: (values: FormData) => Promise<void>,
+    frame: Frame,
+    isDangerous = false,
+): Piece {
+    return h(
+        "form",
+        {
+            method: "dialog",
+            onsubmit: (event: SubmitEvent) => {
+                event.preventDefault();
+                const target = event.target as HTMLFormElement;
+                submit(new FormData(target)).then(
+                    () => frame.ask(null),
+                    (problem: Error) => frame.tell(problem.message, true),
+                );
+            },
         },
-    },
         h("h2", null, title),
         content,
-        h("div", { class: "actions" },
+        h(
+            "div",
+            { class: "actions" },
             h("button", { type: "button", onclick: () => frame.ask(null) }, "Cancel"),
-            h("button", { type: "submit", class: isDangerous ? "danger" : "primary" }, action)));
+            h("button", { type: "submit", class: isDangerous ? "danger" : "primary" }, action),
+        ),
+    );
 }
