@@ -138,41 +138,34 @@ internal static class BenchCommand
                     or ChangingLeaders.Kills or ChangingLeaders.Restarts:
                     options = options with { What = args[i] };
                     break;
-                case "--seconds" when hasValue
-                    && double.TryParse(args[++i], CultureInfo.InvariantCulture, out double seconds)
+                case "--seconds" when hasValue && double.TryParse(args[++i], CultureInfo.InvariantCulture, out double seconds)
                     && seconds > 0:
                     options = options with { Time = TimeSpan.FromSeconds(seconds) };
                     break;
-                case "--bytes" when hasValue
-                    && int.TryParse(args[++i], CultureInfo.InvariantCulture, out int bytes)
+                case "--bytes" when hasValue && int.TryParse(args[++i], CultureInfo.InvariantCulture, out int bytes)
                     && bytes is > 0 and <= Limits.FrameBytesMax:
                     options = options with { EntryBytes = bytes };
                     break;
-                case "--store-gb" when hasValue
-                    && double.TryParse(args[++i], CultureInfo.InvariantCulture, out double gigabytes)
+                case "--store-gb" when hasValue && double.TryParse(args[++i], CultureInfo.InvariantCulture, out double gigabytes)
                     && gigabytes is > 0 and < 10_000:
                     options = options with { StoreBytes = (long)(gigabytes * 1e9) };
                     break;
-                case "--kills" when hasValue
-                    && int.TryParse(args[++i], CultureInfo.InvariantCulture, out int kills)
+                case "--kills" when hasValue && int.TryParse(args[++i], CultureInfo.InvariantCulture, out int kills)
                     && kills is > 0 and < 100_000:
                     options = options with { Kills = kills };
                     break;
                 case "--outage-max-ms" when hasValue && int.TryParse(args[++i], CultureInfo.InvariantCulture, out int outage) && outage > 0:
                     options = options with { OutageMax = TimeSpan.FromMilliseconds(outage) };
                     break;
-                case "--segments" when hasValue
-                    && long.TryParse(args[++i], CultureInfo.InvariantCulture, out long segments)
+                case "--segments" when hasValue && long.TryParse(args[++i], CultureInfo.InvariantCulture, out long segments)
                     && segments is > 0 and < 10_000_000:
                     options = options with { SealedSegments = segments };
                     break;
-                case "--runs" when hasValue
-                    && int.TryParse(args[++i], CultureInfo.InvariantCulture, out int runs)
+                case "--runs" when hasValue && int.TryParse(args[++i], CultureInfo.InvariantCulture, out int runs)
                     && runs is > 0 and < 1_000:
                     options = options with { Runs = runs };
                     break;
-                case "--minutes" when hasValue
-                    && double.TryParse(args[++i], CultureInfo.InvariantCulture, out double minutes)
+                case "--minutes" when hasValue && double.TryParse(args[++i], CultureInfo.InvariantCulture, out double minutes)
                     && minutes is > 0 and < 10_000:
                     options = options with { Steady = TimeSpan.FromMinutes(minutes) };
                     break;

@@ -15,7 +15,7 @@ if (topics.Length == 0)
     return 2;
 }
 
-TimeSpan patience = TimeSpan.FromSeconds(30);
+TimeSpan timeout = TimeSpan.FromSeconds(30);
 ClientConfig from = Settings(args[0]);
 ClientConfig to = Settings(args[1]);
 using IAdminClient source = new AdminClientBuilder(from).Build();
@@ -27,7 +27,7 @@ using IProducer<byte[], byte[]> producer = new ProducerBuilder<byte[], byte[]>(
 foreach (string topic in topics)
 {
     TopicPartition[] partitions =
-        [.. source.GetMetadata(topic, patience).Topics[0].Partitions.Select(partition => new TopicPartition(topic, partition.PartitionId))];
+        [.. source.GetMetadata(topic, timeout).Topics[0].Partitions.Select(partition => new TopicPartition(topic, partition.PartitionId))];
     await MakeRoomAsync(topic, partitions.Length);
 
     // Offsets are read first. Records that are committed during the copy are then redelivered, not skipped.
@@ -35,7 +35,7 @@ foreach (string topic in topics)
     foreach (string group in groups)
     {
         using IConsumer<Ignore, Ignore> member = new ConsumerBuilder<Ignore, Ignore>(new ConsumerConfig(from) { GroupId = group }).Build();
-        foreach (TopicPartitionOffset position in member.Committed(partitions, patience).Where(position => position.Offset >= 0))
+        foreach (TopicPartitionOffset position in member.Committed(partitions, timeout).Where(position => position.Offset >= 0))
         {
             places[position.TopicPartition].Add(new Place(group, position.Offset));
         }
@@ -69,14 +69,14 @@ static ClientConfig Settings(string where) => File.Exists(where)
 // Accepts an existing empty topic, because the user may lack the grant to create one.
 async Task MakeRoomAsync(string topic, int partitions)
 {
-    if (target.GetMetadata(patience).Topics.All(known => known.Topic != topic))
+    if (target.GetMetadata(timeout).Topics.All(known => known.Topic != topic))
     {
         await target.CreateTopicsAsync([new TopicSpecification { Name = topic, NumPartitions = partitions }]);
     }
 
     using IConsumer<Ignore, Ignore> look = new ConsumerBuilder<Ignore, Ignore>(new ConsumerConfig(to) { GroupId = "mirror" }).Build();
     if (Enumerable.Range(0, partitions)
-        .Any(partition => look.QueryWatermarkOffsets(new TopicPartition(topic, partition), patience).High > 0))
+        .Any(partition => look.QueryWatermarkOffsets(new TopicPartition(topic, partition), timeout).High > 0))
     {
         throw new InvalidOperationException($"Topic {topic} has entries there already: delete it first.");
     }

@@ -86,12 +86,8 @@ internal sealed class ConsumerProbe
             {
                 ImmutableDictionary<PartitionNumber, GroupPartitionProgress> places =
                     group.Places.ToImmutableDictionary(static place => place.Partition);
-                await AddAsync(
-                    group.Name.Value,
-                    topic,
-                    topic.Partitions.Select((_, number) =>
-                        places.GetValueOrDefault(
-                            new PartitionNumber(number), new GroupPartitionProgress(new PartitionNumber(number), Offset.Zero, 0, 0))));
+                await AddAsync(group.Name.Value, topic, topic.Partitions.Select(static (_, index) => new PartitionNumber(index))
+                    .Select(number => places.GetValueOrDefault(number, new GroupPartitionProgress(number, Offset.Zero, 0, 0))));
             }
         }
 
@@ -112,18 +108,7 @@ internal sealed class ConsumerProbe
             }
         }
 
-        _lags =
-        [
-            .. found.GroupBy(static group => (group.Group, group.Topic), static group => group.Lag)
-                .Select(static group => (group.Key, Lag: group.Sum()))
-                .OrderByDescending(static group => group.Lag)
-                .Take(Limits.NamesInMetricsMax)
-                .Select(static group =>
-                    new Measurement<long>(
-                        group.Lag,
-                        KeyValuePair.Create<string, object?>("group", group.Key.Group),
-                        KeyValuePair.Create<string, object?>("topic", group.Key.Topic))),
-        ];
+        _lags = [.. LargestLags(found)];
         _refreshedAt = _time.GetTimestamp();
 
         async Task AddAsync(string group, TopicMetadata topic, IEnumerable<GroupPartitionProgress> places)
@@ -153,4 +138,14 @@ internal sealed class ConsumerProbe
             found.Add((group, topic.Name.Value, lag));
         }
     }
+
+    private static IEnumerable<Measurement<long>> LargestLags(List<(string Group, string Topic, long Lag)> lags) =>
+        lags.GroupBy(static group => (group.Group, group.Topic), static group => group.Lag)
+            .Select(static group => (group.Key, Lag: group.Sum()))
+            .OrderByDescending(static group => group.Lag)
+            .Take(Limits.NamesInMetricsMax)
+            .Select(static group => new Measurement<long>(
+                group.Lag,
+                KeyValuePair.Create<string, object?>("group", group.Key.Group),
+                KeyValuePair.Create<string, object?>("topic", group.Key.Topic)));
 }

@@ -63,30 +63,6 @@ internal static class UsersCommand
                 cancellationToken);
         });
 
-        var limited = Name();
-        var sent = Arguments.Number(
-            "--send",
-            "Bytes per second that the user may send to each node; 0 is unlimited (default: unchanged)",
-            "BYTES",
-            0,
-            Limits.MetadataNumberMax);
-        var received = Arguments.Number(
-            "--receive",
-            "Bytes per second that the user may receive from each node; 0 is unlimited (default: unchanged)",
-            "BYTES",
-            0,
-            Limits.MetadataNumberMax);
-        var limit = new Command("limit", "Set a user's byte rate quotas") { limited, sent, received };
-        runner.BindConnected(limit, (session, result, cancellationToken) => ChangeAsync(
-            session,
-            new UserPatch(result.GetRequiredValue(limited))
-            {
-                IsNew = false,
-                SentBytesMax = result.GetValue(sent),
-                ReceivedBytesMax = result.GetValue(received),
-            },
-            cancellationToken));
-
         var deleted = Name();
         var delete = new Command("delete", "Delete a user and its allow grants, and end its access") { deleted };
         runner.BindConnected(delete, async (session, result, cancellationToken) =>
@@ -98,7 +74,7 @@ internal static class UsersCommand
 
         var list = new Command("list", "List the users");
         runner.BindConnected(list, ListAsync);
-        return new Command("users", "Manage users") { create, list, password, limit, delete };
+        return new Command("users", "Manage users") { create, list, password, CreateLimit(runner), delete };
     }
 
     public static async Task<ExitCode> ListAsync(CommandSession session, ParseResult result, CancellationToken cancellationToken)
@@ -180,4 +156,32 @@ internal static class UsersCommand
     };
 
     private static Option<bool> Generate() => new("--generate") { Description = "Generate a random password and print it" };
+
+    private static Command CreateLimit(CommandRunner runner)
+    {
+        var limited = Name();
+        var sent = Arguments.Number(
+            "--send",
+            "Bytes per second that the user may send to each node; 0 is unlimited (default: unchanged)",
+            "BYTES",
+            0,
+            Limits.MetadataNumberMax);
+        var received = Arguments.Number(
+            "--receive",
+            "Bytes per second that the user may receive from each node; 0 is unlimited (default: unchanged)",
+            "BYTES",
+            0,
+            Limits.MetadataNumberMax);
+        var limit = new Command("limit", "Set a user's byte rate quotas") { limited, sent, received };
+        runner.BindConnected(limit, (session, result, cancellationToken) => ChangeAsync(
+            session,
+            new UserPatch(result.GetRequiredValue(limited))
+            {
+                IsNew = false,
+                SentBytesMax = result.GetValue(sent),
+                ReceivedBytesMax = result.GetValue(received),
+            },
+            cancellationToken));
+        return limit;
+    }
 }

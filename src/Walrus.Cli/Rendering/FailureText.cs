@@ -27,8 +27,7 @@ internal static class FailureText
                 + $"check with `state` or `tail` before you retry"),
         RequestTimeoutException { InnerException: ServerErrorException error } timeout =>
             (timeout.IsOutcomeUnknown ? ExitCode.NoConnection : ExitCode.Refused,
-                $"ERR {error.Message}, and retries "
-                    + "failed"
+                $"ERR {error.Message}, and retries failed"
                     + (timeout.IsOutcomeUnknown ? "; it may still take effect: check with `state` or `tail` before you retry" : "")),
         RequestTimeoutException
         {

@@ -81,11 +81,7 @@ internal sealed class EntryReader
                 map = await MapAsync(cancellationToken).ConfigureAwait(false);
                 if (IsRemoved(map) || (unknown is not null && map.OffsetOf(_at) < map.StartOffset))
                 {
-                    long offset = before.OffsetOf(_at)
-                        ?? throw unknown ?? new ServerErrorException(ErrorTexts.UnknownSegment(_topic, new SegmentNumber(_at.Segment)));
-                    // Continue if the deleted segment was fully read; otherwise Resolve throws. The offset exceeds the log start if entries
-                    // that were already read were truncated.
-                    MoveTo(map.Resolve(ReadFrom.Offset(_isReached ? Math.Min(offset, map.StartOffset) : offset)));
+                    MovePastDeletedSegment(before, map, unknown);
                     continue;
                 }
 
@@ -265,5 +261,14 @@ internal sealed class EntryReader
         }
 
         return true;
+    }
+
+    private void MovePastDeletedSegment(SegmentMap before, SegmentMap map, ServerErrorException? unknown)
+    {
+        long offset = before.OffsetOf(_at)
+            ?? throw unknown ?? new ServerErrorException(ErrorTexts.UnknownSegment(_topic, new SegmentNumber(_at.Segment)));
+        // Continue if the deleted segment was fully read; otherwise Resolve throws. The offset exceeds the log start if entries
+        // that were already read were truncated.
+        MoveTo(map.Resolve(ReadFrom.Offset(_isReached ? Math.Min(offset, map.StartOffset) : offset)));
     }
 }

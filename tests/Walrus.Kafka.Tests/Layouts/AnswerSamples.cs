@@ -69,6 +69,11 @@ internal static class AnswerSamples
         ]),
         ApiKey.ListGroups => new ListGroupsResponse(KafkaError.None, [new ListedGroup("billing", "consumer", "Stable")]),
         ApiKey.ApiVersions => new ApiVersionsResponse(KafkaError.None, ApiVersionTable.All),
+        _ => OfAdminApi(key),
+    };
+
+    private static IKafkaResponse OfAdminApi(ApiKey key) => key switch
+    {
         ApiKey.CreateTopics =>
             new CreateTopicsResponse([new CreatedTopic("orders", KafkaError.None) { Configs = [Config], Reason = "none" }]),
         ApiKey.DeleteTopics => new DeleteTopicsResponse([new DeletedTopic(Topic, KafkaError.None, "none")]),

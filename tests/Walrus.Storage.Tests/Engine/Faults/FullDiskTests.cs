@@ -17,11 +17,8 @@ public sealed class FullDiskTests
     public async Task FullDiskAndFullRing_TopicsLetGo_MakeRoomForAppends(string how)
     {
         // Room for the ring and a few packs.
-        TendedStore store = new(
-            new Walrus.Testing.Disks.SimFileSystem(512, 14 * Limits.JournalFileBytesMin))
-            {
-                Merging = new MergeThresholds(PacksMin: 4, HoleBytesMin: 1),
-            };
+        Walrus.Testing.Disks.SimFileSystem small = new(512, 14 * Limits.JournalFileBytesMin);
+        TendedStore store = new(small) { Merging = new MergeThresholds(PacksMin: 4, HoleBytesMin: 1) };
         LogEngine engine = store.Open();
         PartitionLog old = (await engine.CreateTopicAsync(new TopicName("old")).Soon()).Partitions[0];
         PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Soon()).Partitions[0];
