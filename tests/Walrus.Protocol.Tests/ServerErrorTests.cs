@@ -33,6 +33,13 @@ public sealed class ServerErrorTests
     public void Classify_WireError_ReturnsItsCode(string message, ServerErrorCode code) => ServerErrors.Classify(message).ShouldBe(code);
 
     [Theory]
+    [InlineData("read topic orders", true)]
+    [InlineData("describe topic orders", false)]
+    [InlineData("read topic orders2", false)]
+    public void IsReadDenied_OfADenial_MatchesOnlyReadsOfThatTopic(string denied, bool expected) =>
+        ServerErrors.IsReadDenied(AccessErrors.MayNot("shop", denied), new TopicName("orders")).ShouldBe(expected);
+
+    [Theory]
     [InlineData("shop")]
     [InlineData("unavailable")]
     [InlineData("invalid")]

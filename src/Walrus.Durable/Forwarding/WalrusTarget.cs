@@ -149,7 +149,7 @@ internal sealed class WalrusTarget : IDurableTarget
                 ? await LookAsync(place, last with { From = gone.Start }, cancellationToken).ConfigureAwait(false)
                 : throw new TargetException(gone.Message, needsRescan: true, gone);
         }
-        catch (ServerErrorException refusal) when (refusal.Code == ServerErrorCode.AccessDenied)
+        catch (ServerErrorException error) when (ServerErrors.IsReadDenied(error.Message, place.Topic))
         {
             // Without a read grant, duplicates are possible. Consumers can detect them by the entry header.
         }

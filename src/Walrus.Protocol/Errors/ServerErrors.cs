@@ -23,6 +23,10 @@ public static class ServerErrors
         };
     }
 
+    /// <summary>True if the error denies reading this topic. False if it denies another operation, such as describing it.</summary>
+    public static bool IsReadDenied(string message, TopicName topic) =>
+        Classify(message) == ServerErrorCode.AccessDenied && message.EndsWith($" may not read topic {topic}", StringComparison.Ordinal);
+
     private static ServerErrorCode? ClassifyFixedText(string message) => message switch
     {
         ErrorTexts.UnknownCommand => ServerErrorCode.UnknownCommand,
