@@ -48,7 +48,7 @@ public sealed class ClusterSeedTests
         (report.HandedOut / count).ShouldBeGreaterThan(20);
     }
 
-    /// <summary>Seeds beyond the first ones that have found a fault; the README of the simulation has their stories.</summary>
+    /// <summary>Seeds beyond the first ones that have found a fault.</summary>
     [Theory]
     [InlineData(16_090)]
     [InlineData(30_119)]
