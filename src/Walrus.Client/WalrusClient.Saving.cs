@@ -19,7 +19,8 @@ public sealed partial class WalrusClient
     {
         TopicState state = await StateAsync(topic, cancellationToken).ConfigureAwait(false);
         return state.Partitions.All(static partition => partition.EndOffset is not null) ? state
-            : throw new RequestTimeoutException($"The end of topic {topic} is not known at the moment.", isOutcomeUnknown: false);
+            : throw new RequestTimeoutException(
+                $"The end offsets of topic {topic} are temporarily unavailable. Retry later.", isOutcomeUnknown: false);
     }
 
     /// <summary>Restores a topic definition or consumer offsets.</summary>

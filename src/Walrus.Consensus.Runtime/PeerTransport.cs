@@ -78,7 +78,10 @@ public sealed class PeerTransport : IRaftTransport, IPeerMessageHandler, IPeerOb
             else
             {
                 host.ReportUnreadable(
-                    message.From.Node, outcome == MessageReadOutcome.Read ? "it names another node as its sender" : outcome.ToString());
+                    message.From.Node,
+                    outcome == MessageReadOutcome.Read
+                        ? "the message's sender ID does not match the node that sent it"
+                        : outcome.ToString());
             }
         }
 

@@ -109,7 +109,7 @@ public sealed partial class RaftNode
     {
         if (_isInside)
         {
-            throw new BrokenInvariantException("This node has stopped: an earlier call failed, or is still running.");
+            throw new BrokenInvariantException("This Raft node cannot be used: an earlier call failed, or is still running.");
         }
 
         _isInside = true;

@@ -51,7 +51,8 @@ internal sealed class KafkaTarget : IDurableTarget
             }
             catch (ObjectDisposedException replaced)
             {
-                throw new TargetException($"{topic}: the producer had to be replaced.", innerException: replaced);
+                throw new TargetException(
+                    $"{topic}: the request was interrupted because the Kafka producer was recreated.", innerException: replaced);
             }
         },
         cancellationToken);
@@ -98,7 +99,8 @@ internal sealed class KafkaTarget : IDurableTarget
             if (await Task.WhenAny(all, life.Ended).WaitAsync(_timeouts.SilenceMax, _time, cancellationToken).ConfigureAwait(false)
                 == life.Ended)
             {
-                throw new TargetException($"{place}: the producer had to be replaced.", needsRescan: true);
+                throw new TargetException(
+                    $"{place}: the request was interrupted because the Kafka producer was recreated.", needsRescan: true);
             }
 
             await all.ConfigureAwait(false);

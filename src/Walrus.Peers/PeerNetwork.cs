@@ -268,7 +268,7 @@ public sealed partial class PeerNetwork : IAsyncDisposable
         }
     }
 
-    [LoggerMessage(3400, LogLevel.Warning, "Links were closed with data in flight; {Count} had not drained")]
+    [LoggerMessage(3400, LogLevel.Warning, "Peer connections were closed with data in flight; {Count} had not drained")]
     private static partial void LogDrainCut(ILogger logger, int count);
 
     [LoggerMessage(3401, LogLevel.Error, "Handlers are still running {Time} after their connections ended; the node stops without them")]

@@ -40,6 +40,6 @@ public static partial class Limits
     public static readonly TimeSpan RateWaitMax = TimeSpan.FromSeconds(1);
 
     /// <summary>No longer used.</summary>
-    [Obsolete("A password change applies to the next HTTP request.")]
+    [Obsolete("This limit has no effect: a password change applies to the next HTTP request.")]
     public static readonly TimeSpan HttpLoginKept = TimeSpan.FromMinutes(1);
 }

@@ -52,11 +52,11 @@ public static partial class Limits
     public const int PeerRequestBytesHandledMax = 64 * 1024 * 1024;
 
     /// <summary>Has no effect. Kept so that programs written for the first release still compile.</summary>
-    [Obsolete("The peer protocol has no streams.")]
+    [Obsolete("This limit has no effect: the peer protocol does not use streams.")]
     public const int PeerStreamsMax = 16;
 
     /// <inheritdoc cref="PeerStreamsMax"/>
-    [Obsolete("The peer protocol has no streams.")]
+    [Obsolete("This limit has no effect: the peer protocol does not use streams.")]
     public const int PeerStreamWindowBytes = 1024 * 1024;
 
     /// <summary>Maximum inbound peer connections. Each peer uses three.</summary>

@@ -79,7 +79,7 @@ public sealed class TaskMap<TFrom, TWith, TTo>(Func<TFrom, TWith, TTo> map, int 
             {
                 result = task.IsCompleted
                     ? _owner.Make(task.Result, with)
-                    : throw new InvalidOperationException("Called before the task was done.");
+                    : throw new InvalidOperationException("Internal error: the task's result was read before the task completed.");
             }
             catch (Exception e)
             {

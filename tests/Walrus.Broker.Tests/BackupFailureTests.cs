@@ -48,7 +48,7 @@ public sealed class BackupFailureTests : IAsyncLifetime, IDisposable
 
         await File.WriteAllBytesAsync(file, good[..(good.Length / 2)]);
         (await FailAsync("backup", "verify", Target))
-            .ShouldBe($"{file} is corrupt: it has {good.Length / 2} bytes instead of {good.Length}{where}");
+            .ShouldBe($"{file} is corrupt: the file has {good.Length / 2} bytes instead of {good.Length}{where}");
 
         File.Delete(file);
         (await FailAsync("backup", "verify", Target)).ShouldBe($"{file} is corrupt: it is missing{where}");

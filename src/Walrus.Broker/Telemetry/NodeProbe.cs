@@ -58,7 +58,7 @@ internal sealed class NodeProbe
             () => lifecycle.CertificateExpires()?.ToUnixTimeSeconds() ?? double.PositiveInfinity,
             "s",
             "Earliest expiry of the node's TLS certificates, in Unix seconds; +Inf without TLS.");
-        Recovery("clean", null, "1 when the store had been closed properly.", recovery => recovery.WasClean ? 1 : 0);
+        Recovery("clean", null, "1 if the store was closed cleanly before this start, otherwise 0.", recovery => recovery.WasClean ? 1 : 0);
         Recovery("duration", "s", "How long opening the store took.", recovery => recovery.Duration.TotalSeconds);
         Recovery("scanned", "By", "Bytes of journal records that recovery read.", recovery => recovery.BytesScanned);
         Recovery("records", "{records}", "Valid journal records that recovery found.", recovery => recovery.RecordsValid);

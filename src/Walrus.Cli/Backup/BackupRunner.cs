@@ -172,7 +172,8 @@ internal sealed class BackupRunner(RetryingClient retrying, BackupFolder folder,
         return start > place.First || segments.Any(next => next.Segment > place.Segment.Number && next.Base <= place.First)
             ? new Step(Run: null, start)
             : throw new RequestTimeoutException(
-                $"Partition {place.Partition} of topic {place.Topic.Name} gives no entry at offset {place.First}, though it has one.",
+                $"Partition {place.Partition} of topic {place.Topic.Name} returned no entry at offset {place.First}, "
+                    + $"which is before its end offset. Run the backup again.",
                 isOutcomeUnknown: false);
     }
 

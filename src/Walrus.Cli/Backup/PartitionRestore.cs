@@ -70,7 +70,8 @@ internal sealed class PartitionRestore(BackupFolder folder, BackupTopic topic, B
         where run.End > offset
         let path = folder.PathOf(topic, partition, run)
         from batch in SegmentFile.Read(path, run.Of(topic.Saved.Uuid, partition.Partition), run)
-        select (batch, RecordBatchReader.TryRead(batch) ?? throw new BackupException($"{path} has a batch that cannot be read"));
+        select (batch,
+            RecordBatchReader.TryRead(batch) ?? throw new BackupException($"the backup file {path} has a batch that cannot be read"));
 
     /// <summary>Sends one window of batches. Unacknowledged batches stay in the queue, so a retry sends them again.</summary>
     private async Task AppendAsync(

@@ -175,7 +175,7 @@ internal sealed class RestoreRunner(RetryingClient retrying, BackupFolder folder
         {
             note(
                 $"{whose} was at offset {position} of partition {partition} of topic '{topic.Saved.Name}', which ends at {end}: "
-                    + $"it is at the end now");
+                    + $"its offset was reset to the end");
         }
 
         return Math.Min(position, end);

@@ -29,12 +29,12 @@ internal static class SegmentFile
         using var file = Open(path);
         if (RandomAccess.GetLength(file) is var length && length != run.Bytes)
         {
-            throw Damaged(path, $"it has {length} bytes instead of {run.Bytes}");
+            throw Damaged(path, $"the file has {length} bytes instead of {run.Bytes}");
         }
 
         if (Look(file) is not var (segment, trailer) || segment != expected || trailer.End.Value != run.End)
         {
-            throw Damaged(path, "its header or trailer is invalid");
+            throw Damaged(path, "the file's header or trailer is invalid");
         }
 
         var builder = new PortableSegmentBuilder(segment);
@@ -46,7 +46,7 @@ internal static class SegmentFile
             var head = bytes.AsSpan(0, PortableBatch.HeaderBytes);
             if (RandomAccess.Read(file, head, at) < head.Length || !PortableBatch.TryMeasure(head, out var batch) || at + batch.Bytes > end)
             {
-                throw Damaged(path, $"there is no batch at byte {at}");
+                throw Damaged(path, $"the file has no valid record batch at byte {at}");
             }
 
             if (bytes.Length < batch.Bytes)
@@ -68,7 +68,7 @@ internal static class SegmentFile
         ReadFully(file, tail, end, path);
         if (!tail.AsSpan().SequenceEqual(builder.Complete()))
         {
-            throw Damaged(path, "its checksums do not match");
+            throw Damaged(path, "the file's checksums do not match");
         }
     }
 

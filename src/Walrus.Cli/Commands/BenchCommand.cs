@@ -52,7 +52,7 @@ internal static class BenchCommand
         using var runner = new BenchRunner(session, plan, output.IsQuiet);
         if (await runner.RunAsync(cancellationToken) is not { } report)
         {
-            session.Note("ended before anything was measured");
+            session.Note("the benchmark ended before anything was measured");
             return ExitCode.Interrupted;
         }
 

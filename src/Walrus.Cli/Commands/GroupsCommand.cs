@@ -163,7 +163,7 @@ internal static class GroupsCommand
         var text = result.Tokens[0].Value;
         if (PlaceOf(text) is not { } place)
         {
-            result.AddError($"'{text}' is not a valid position: start, end, or an offset from 0 on");
+            result.AddError($"'{text}' is not a valid position: use 'start', 'end' or a non-negative offset");
             return default;
         }
 

@@ -62,7 +62,7 @@ internal static class NodeCommand
         catch (OperationCanceledException) when (lastLeft is not null)
         {
             session.Note(lastLeft == 0
-                ? $"nothing is left on node {node}, and it may be removed already: let it run, and remove it again to see when it is gone"
+                ? $"node {node} is drained, but its removal is not confirmed: keep the node running and repeat `node remove` to check"
                 : $"node {node} is still draining: run `node remove {node}` again to finish, or `node undrain {node}` to keep it");
             throw;
         }

@@ -96,14 +96,17 @@ internal static class PutCommand
         {
             [] => default(ReadOnlyMemory<byte>?),
             [var key] => Encoding.UTF8.GetBytes(key),
-            _ => throw new CliException(ExitCode.Usage, "--key: an entry has only one key"),
+            _ => throw new CliException(ExitCode.Usage, "--key: an entry has only one key; pass the option once"),
         };
 
     private static void Check(string? payload, bool isNull, string[] headers, Action<string> addError)
     {
         if (payload is null != isNull)
         {
-            addError(isNull ? "'PAYLOAD' and --null exclude each other" : "'PAYLOAD' is missing: the entry, or - for standard input");
+            addError(
+                isNull
+                    ? "'PAYLOAD' and --null exclude each other"
+                    : "'PAYLOAD' is missing: pass the entry's value, or - for standard input");
         }
 
         if (headers.FirstOrDefault(static header => !header.Contains('=')) is { } wrong)

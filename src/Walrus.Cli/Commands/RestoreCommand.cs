@@ -123,7 +123,7 @@ internal static class RestoreCommand
         return folder.Load(note).LastOrDefault(backup => backup.Time <= last)
             ?? throw new CliException(
                 ExitCode.Refused,
-                at is null ? $"{folder.Path} holds no backup that can be read" : $"{folder.Path} holds no backup of {at} or before");
+                at is null ? $"{folder.Path} holds no backup that can be read" : $"{folder.Path} holds no backup taken at or before {at}");
     }
 
     private sealed record Request(

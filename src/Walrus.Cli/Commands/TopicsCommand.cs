@@ -83,8 +83,8 @@ internal static class TopicsCommand
         if (before is not null && before == await FindStartAsync(session, topic, partition, cancellationToken))
         {
             session.Note(
-                $"walrus-cli: no data precedes segment {firstSegment}, so nothing was freed. To free later segments, "
-                    + $"run 'topics configure {topic} retention_bytes=1GiB' or 'topics delete {topic}'");
+                $"walrus-cli: no data precedes segment {firstSegment}, so nothing was freed. To free space, set a size limit, "
+                    + $"such as 'topics configure {topic} retention_bytes=1GiB', or delete the whole topic with 'topics delete {topic}'");
         }
 
         return ExitCode.Done;

@@ -63,12 +63,12 @@ internal readonly record struct ImportPlan(ImportStart Start, ImportState? State
     {
         if (!string.Equals(state.Topic, topic, StringComparison.Ordinal))
         {
-            return $"it belongs to an import into topic '{state.Topic}', not '{topic}'";
+            return $"the state file belongs to an import into topic '{state.Topic}', not '{topic}'";
         }
 
         if (state.Lines == 0 && !string.Equals(state.Address, address, StringComparison.Ordinal))
         {
-            return $"it belongs to an import to {state.Address}, not {address}, and has no line yet that identifies the topic";
+            return $"the state file belongs to an import to {state.Address}, not {address}, and has no line yet that identifies the topic";
         }
 
         if (source.Size < state.Bytes)
@@ -79,6 +79,6 @@ internal readonly record struct ImportPlan(ImportStart Start, ImportState? State
         // Older versions hashed more than the imported bytes.
         return state.Source.HeadBytes > state.Bytes || source.BeginsAs(state.Source)
             ? null
-            : "the source file has changed where it was imported already (other content at its start)";
+            : "the source file has changed since the last import: its first bytes differ";
     }
 }

@@ -306,7 +306,7 @@ internal sealed class ImportRunner(CommandSession session, ImportRequest request
             : string.Empty;
         if (wasInterrupted && exception is OperationCanceledException)
         {
-            var more = _state is null ? ", and lines sent last may have been stored" : string.Empty;
+            var more = _state is null ? ", and the lines sent last may have been stored" : string.Empty;
             return new CliException(ExitCode.Interrupted, $"interrupted: {imported}{more}{hint}", exception);
         }
 

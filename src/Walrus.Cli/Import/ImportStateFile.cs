@@ -21,7 +21,7 @@ internal sealed class ImportStateFile(string path)
             using var stream = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.Read);
             if (stream.Length > Limits.ImportStateBytesMax)
             {
-                throw Unusable("it is far too long");
+                throw Unusable("the file is too long to be an import state file");
             }
 
             bytes = new byte[stream.Length];

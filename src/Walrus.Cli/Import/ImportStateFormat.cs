@@ -19,7 +19,7 @@ internal static class ImportStateFormat
         }
         catch (JsonException)
         {
-            reason = "it is not the JSON that an import writes";
+            reason = "the file is not valid import state JSON";
             return false;
         }
 
@@ -27,7 +27,7 @@ internal static class ImportStateFormat
         {
             null => "it is empty",
             { Version: not ImportState.CurrentVersion } => $"its version {state.Version} is not {ImportState.CurrentVersion}",
-            _ when !IsConsistent(state) => "its numbers contradict each other",
+            _ when !IsConsistent(state) => "the counters in the state file contradict each other",
             _ => string.Empty,
         };
         return reason.Length == 0;

@@ -29,7 +29,7 @@ internal sealed class GlobalOptions
                 case "json":
                     return OutputFormat.Json;
                 default:
-                    result.AddError($"--output: '{result.Tokens[0].Value}' is neither text nor json");
+                    result.AddError($"--output: '{result.Tokens[0].Value}' must be 'text' or 'json'");
                     return OutputFormat.Text;
             }
         },

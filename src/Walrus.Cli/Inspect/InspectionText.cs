@@ -45,7 +45,7 @@ internal sealed class InspectionText(SpectreText render)
                 render.Markup(
                     found.IsVerified
                         ? "[green]intact[/]: every batch was read"
-                        : "[green]intact[/] as far as was looked: --verify reads every batch"));
+                        : "[green]intact[/] in the parts checked: --verify reads every batch"));
         }
         else
         {
@@ -97,7 +97,7 @@ internal sealed class InspectionText(SpectreText render)
 
         var how = report.WasClean ? "closed properly" : "not closed properly";
         var cut = report.CutAt is { } place
-            ? $"{Quantity.Count(report.BytesCut)} bytes of a torn, never confirmed end would be cut at byte {place.Position} of "
+            ? $"{Quantity.Count(report.BytesCut)} bytes of an unacknowledged torn write would be truncated at byte {place.Position} of "
                 + $"{place.Path}"
             : "nothing would be cut";
         return $"opening would succeed: {how}, {report.JournalFilesScanned} journal files and {Quantity.Bytes(report.BytesScanned)} "

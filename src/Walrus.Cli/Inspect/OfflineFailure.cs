@@ -9,7 +9,7 @@ internal static class OfflineFailure
     /// <summary>Returns null for an unexpected exception, which indicates a bug and must propagate.</summary>
     public static (ExitCode Code, string Message)? Describe(Exception exception) => exception switch
     {
-        NotAStoreException => (ExitCode.Usage, $"{exception.Message}: name the folder that the broker has as --data-dir"),
+        NotAStoreException => (ExitCode.Usage, $"{exception.Message}: specify the directory that the broker uses as --data-dir"),
         ArgumentException => (ExitCode.Usage, exception.Message),
         DirectoryInUseException => (ExitCode.Refused, exception.Message),
         StorageException => (ExitCode.Refused, exception.Message.ReplaceLineEndings(" ")),

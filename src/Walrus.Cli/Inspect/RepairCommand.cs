@@ -30,7 +30,7 @@ internal static class RepairCommand
                     case "newest":
                         return RepairKeep.Newest;
                     default:
-                        result.AddError($"--keep: '{result.Tokens[0].Value}' is neither oldest nor newest");
+                        result.AddError($"--keep: '{result.Tokens[0].Value}' must be 'oldest' or 'newest'");
                         return RepairKeep.Oldest;
                 }
             },

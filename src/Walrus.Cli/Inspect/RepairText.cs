@@ -20,7 +20,7 @@ internal sealed class RepairText(SpectreText render)
 
         foreach (var topic in report.Topics.Where(topic => topic.IsNameLost))
         {
-            _ = text.AppendLine($"'{topic.Name}' has entries of a topic whose name is lost");
+            _ = text.AppendLine($"'{topic.Name}' holds the salvaged entries of a topic whose original name is lost");
         }
 
         foreach (var topic in report.Topics)
@@ -43,7 +43,7 @@ internal sealed class RepairText(SpectreText render)
             var count => $"{Quantity.Count(count)} entries are lost",
         };
         return text.AppendLine(
-            $"{report.To} holds {Quantity.Count(report.Entries)} entries ({Quantity.Bytes(report.Bytes)}) and was read back; {lost}")
+            $"{report.To} holds {Quantity.Count(report.Entries)} entries ({Quantity.Bytes(report.Bytes)}) and was verified; {lost}")
                 .ToString();
     }
 

@@ -10,7 +10,7 @@ internal static class ClusterFaults
     public static IReadOnlyList<string> Of(ClusterDocument cluster) =>
     [
         .. cluster.Raft.Leader is null
-            ? ["no leader is known: topics and settings cannot be changed, and nothing that fails is replaced"]
+            ? ["no leader is known: topics and settings cannot be changed, and partitions cannot fail over"]
             : Array.Empty<string>(),
         .. cluster.Nodes.Where(IsSilent).Select(static node =>
             Line($"node {node.Id} ({node.Name}) does not respond: restart it, or remove it with `node remove {node.Id}`")),

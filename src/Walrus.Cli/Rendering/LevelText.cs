@@ -9,12 +9,12 @@ internal static class LevelText
     /// <summary>One line in <paramref name="format"/>.</summary>
     public static string Of(ClusterDocument cluster, OutputFormat format) => format == OutputFormat.Json
         ? $"{{\"level\":{cluster.Level ?? 0},\"possible\":{Possible(cluster)}}}"
-        : Reminder(cluster) ?? $"level {cluster.Level ?? 0}, the newest that all nodes know";
+        : Reminder(cluster) ?? $"level {cluster.Level ?? 0}, the newest format level that all nodes support";
 
     /// <summary>Returns a reminder if the format level can be raised, or null.</summary>
     public static string? Reminder(ClusterDocument cluster) => Possible(cluster) is var possible && possible > (cluster.Level ?? 0)
-        ? $"level {cluster.Level}, and every node knows {possible}: `walrus-cli cluster level {possible}` enables the new formats; "
-            + $"until then you can downgrade"
+        ? $"level {cluster.Level}, and every node supports format level {possible}: "
+            + $"`walrus-cli cluster level {possible}` enables the new formats; until then you can downgrade"
         : null;
 
     /// <summary>The highest level that all members support, or the active level if a member is unreachable.</summary>

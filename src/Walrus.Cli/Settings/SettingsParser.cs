@@ -51,7 +51,7 @@ internal static class SettingsParser
             AckMode mode = default;
             if (value != DefaultWord && !SettingNames.TryParse(value, out mode))
             {
-                return $"acks: '{value}' is neither none, leader, quorum nor default";
+                return $"acks: '{value}' must be 'none', 'leader', 'quorum' or 'default'";
             }
 
             patch = patch with { Acks = new SettingChange<AckMode>(value == DefaultWord ? null : mode) };
@@ -102,9 +102,9 @@ internal static class SettingsParser
 
     private static string Expected(string name, string value) => name switch
     {
-        SettingNames.RetentionAge => $"{name}: '{value}' is not a time, such as 90s, 12h or 7d, nor none or default",
-        SettingNames.RetentionBytes => $"{name}: '{value}' is not a size, such as 512MiB or 10GiB, nor none or default",
-        SettingNames.SegmentBytes => $"{name}: '{value}' is not a size, such as 512MiB or 1GiB, nor default",
-        _ => $"{name}: '{value}' is not a whole number, nor default",
+        SettingNames.RetentionAge => $"{name}: '{value}' is not a time: use a duration such as 90s, 12h or 7d, or 'none' or 'default'",
+        SettingNames.RetentionBytes => $"{name}: '{value}' is not a size: use a value such as 512MiB or 10GiB, or 'none' or 'default'",
+        SettingNames.SegmentBytes => $"{name}: '{value}' is not a size: use a value such as 512MiB or 1GiB, or 'default'",
+        _ => $"{name}: '{value}' is not a whole number: use an integer or 'default'",
     };
 }

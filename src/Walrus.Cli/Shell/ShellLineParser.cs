@@ -116,7 +116,7 @@ internal static partial class ShellLineParser
         rest = rest.TrimStart();
         return TryNumber(TakeWord(ref rest), 1, int.MaxValue, out var first)
             ? InPartition(info, new ShellCommand(info.Verb, name, Segment: (int)first), rest.Trim())
-            : Invalid($"TRIM requires the first segment that stays (from 1): {info.Usage}");
+            : Invalid($"TRIM requires the first segment to keep (from 1): {info.Usage}");
     }
 
     private static ShellLine InPartition(ShellVerbInfo info, ShellCommand command, ReadOnlySpan<char> partition)

@@ -16,7 +16,7 @@ internal static class PasswordFile
             {
                 null or "" => throw new CliException(ExitCode.Usage, $"{path} has no password in its first line"),
                 var garbled when garbled.AsSpan().ContainsAny('\0', '\uFFFD') =>
-                    throw new CliException(ExitCode.Usage, $"{path} is not UTF-8: save it as that"),
+                    throw new CliException(ExitCode.Usage, $"{path} is not UTF-8: save the file with that encoding"),
                 var password => password,
             };
         }

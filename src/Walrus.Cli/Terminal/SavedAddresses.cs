@@ -70,7 +70,7 @@ internal sealed class SavedAddresses(string? path, string? fromEnvironment)
     {
         if (path is null)
         {
-            throw new IOException("there is no home directory to save it in (HOME)");
+            throw new IOException("cannot save the address: there is no home directory; set HOME");
         }
 
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);

@@ -57,7 +57,7 @@ internal static class ConnectionStringParser
                     files[parts[0]] = value;
                     break;
                 default:
-                    error = $"'{setting}' is not a valid setting: there are tls=true, ca=FILE, cert=FILE and key=FILE.";
+                    error = $"'{setting}' is not a valid setting: use tls=true, ca=FILE, cert=FILE or key=FILE.";
                     return false;
             }
         }

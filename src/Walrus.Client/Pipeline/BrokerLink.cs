@@ -357,7 +357,8 @@ internal sealed class BrokerLink : IAsyncDisposable
         $"{request.Description}: the connection to {address} ended before the response arrived ({cause.Message}). "
         + request.Kind switch
         {
-            Protocol.RequestKind.Get or Protocol.RequestKind.Take => "The cursor may have moved past an entry.",
+            Protocol.RequestKind.Get or Protocol.RequestKind.Take =>
+                "The topic's shared cursor may have moved past an entry that was not delivered.",
             Protocol.RequestKind.Delete => "The topic may have been deleted.",
             Protocol.RequestKind.Seek => "The group's offsets may have been reset.",
             Protocol.RequestKind.Forget => "The group may have been deleted.",

@@ -57,7 +57,7 @@ internal sealed class Connection : IDisposable
         }
         catch (AuthenticationException untrusted)
         {
-            throw new LoginFailedException(address, $"its certificate is not trusted ({untrusted.Message})", untrusted);
+            throw new LoginFailedException(address, $"the broker's certificate is not trusted ({untrusted.Message})", untrusted);
         }
         catch
         {

@@ -100,7 +100,7 @@ internal sealed class RequestPipeline : IAsyncDisposable
         long? silent = _queue.SilentAt;
         if (silent <= now)
         {
-            _link.Abort(new IOException($"nothing came from the broker for {_timeout * 2}"));
+            _link.Abort(new IOException($"no data was received from the broker for {_timeout * 2}"));
         }
         else if (silent is { } then)
         {

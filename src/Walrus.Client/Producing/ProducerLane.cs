@@ -211,7 +211,8 @@ internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int par
         {
             end = new SendAttemptResult(
                 SendAttemptOutcome.Unknown,
-                new OutcomeUnknownException($"PRODUCE {topic}: an earlier batch failed, and this one may have been sent."));
+                new OutcomeUnknownException(
+                    $"PRODUCE {topic}: an earlier batch failed. This batch may have been sent, so its outcome is unknown."));
         }
 
         batch.MayBeStored |= end.Fate == SendAttemptOutcome.Unknown;

@@ -48,7 +48,8 @@ internal sealed class BlockReader(IReadRequests client, TopicName topic, int par
             long next = records[^1].Offset - segmentBase + 1;
             if (next <= at.Index)
             {
-                throw new ProtocolViolationException($"The broker gave entries up to index {next - 1}, and {at.Index} was asked for.");
+                throw new ProtocolViolationException(
+                    $"Invalid read response: the broker returned entries up to index {next - 1}, but index {at.Index} was requested.");
             }
 
             _bytes = Math.Min(_bytes * 2, Limits.ClientReadBlockBytesMax);

@@ -204,7 +204,8 @@ internal sealed class EntryReader
         bool isGap = entry.Next != _at.Index + 1;
         if (entry.Next <= _at.Index)
         {
-            throw new ProtocolViolationException($"The broker named {entry.Next} as the index after {_at.Index}.");
+            throw new ProtocolViolationException(
+                $"Invalid read response: the broker returned next index {entry.Next} for a read at index {_at.Index}.");
         }
 
         _poll.Reset();
@@ -256,7 +257,8 @@ internal sealed class EntryReader
             emptyAt = _at;
             return isRepeated
                 ? throw new ProtocolViolationException(
-                    $"The broker has nothing at index {_at.Index} of segment {_at.Segment}, which it says has {count} entries.")
+                    $"The broker returned no entry at index {_at.Index} of segment {_at.Segment}, "
+                        + $"although it reports {count} entries in that segment.")
                 : false;
         }
 

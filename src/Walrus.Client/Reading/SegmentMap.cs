@@ -47,7 +47,7 @@ internal sealed class SegmentMap
 
         return partition == 0
             ? new SegmentMap(state.CurrentSegment, state.LastSealedEntryOffset, state.SealedSegments, null, null)
-            : throw new NotSupportedException("This broker's STATE reports partition 0 only, so no other one can be read.");
+            : throw new NotSupportedException("This broker's STATE response reports partition 0 only, so other partitions cannot be read.");
     }
 
     /// <summary>Entries of a sealed segment; null for one that is open or unknown.</summary>
@@ -62,7 +62,7 @@ internal sealed class SegmentMap
         ReadFromKind.SegmentIndex => new SegmentPosition(from.Segment.Value, from.Number),
         ReadFromKind.Offset => AtOffset(from.Number),
         ReadFromKind.End => AtOffset(_endOffset ?? throw (_startOffset is null
-            ? new NotSupportedException("This broker's STATE does not report the end offset, so reading cannot begin there.")
+            ? new NotSupportedException("This broker's STATE response does not report the end offset, so reading cannot start at the end.")
             : new ServerErrorException(ErrorTexts.EndUnavailable))),
         _ => _startOffset is { } start ? AtOffset(start) : First().Position,
     };

@@ -27,7 +27,7 @@ internal sealed partial class CoordinationLog(ILogger logger, NodeId node)
     [LoggerMessage(
         EventId = 2320,
         Level = LogLevel.Debug,
-        Message = "Node {Node} coordinates partition {Partition} in segment {Segment}; its state was {How}")]
+        Message = "Node {Node} coordinates partition {Partition} in segment {Segment}; the coordinator state was {How}")]
     private static partial void LogOwns(ILogger logger, NodeId node, PartitionId partition, SegmentNumber segment, string how);
 
     [LoggerMessage(

@@ -43,12 +43,12 @@ public sealed class CoordinatorStateReader(IPartitionReader reader, IClusterView
             PartitionRead read = await reader.ReadAsync(partition, from, Limits.CursorLoadReadBytes, cancellationToken);
             if (read.Fate == PartitionReadStatus.AtEnd)
             {
-                return state.IsWhole ? null : "no complete snapshot is left";
+                return state.IsWhole ? null : "the coordinator state cannot be loaded: no complete snapshot is left in its log";
             }
 
             if (read.Fate != PartitionReadStatus.Entries)
             {
-                return $"partition {partition} cannot be read at {from}: {read.Reason ?? read.Fate.ToString()}";
+                return $"partition {partition} cannot be read at offset {from}: {read.Reason ?? read.Fate.ToString()}";
             }
 
             foreach (Entry entry in read.Entries)
@@ -56,7 +56,7 @@ public sealed class CoordinatorStateReader(IPartitionReader reader, IClusterView
                 if (view.State.FindPartition(partition)?.At(entry.Offset) is not { } segment
                     || !state.TryApply(segment.Number, entry.Value))
                 {
-                    return $"partition {partition} has no valid record at {entry.Offset}";
+                    return $"partition {partition} has no valid coordinator state record at offset {entry.Offset}";
                 }
 
                 from = entry.Offset.Next;

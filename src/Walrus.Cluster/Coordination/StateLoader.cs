@@ -44,11 +44,13 @@ internal sealed class StateLoader<TState>(IPartitionReader reader, IClusterView 
             if (reached < acknowledged)
             {
                 throw new IOException(
-                    $"segment {segment.Number} was acknowledged up to {acknowledged}, but could only be read up to {reached}");
+                    $"segment {segment.Number} was acknowledged up to offset {acknowledged}, but could only be read up to {reached}");
             }
         }
 
-        return state.IsWhole ? state : throw new IOException("no complete snapshot is left");
+        return state.IsWhole
+            ? state
+            : throw new IOException("the coordinator state cannot be loaded: no complete snapshot is left in its log");
     }
 
     /// <summary>Writes a snapshot, without deleted topics, and waits for its acknowledgement.</summary>
@@ -87,7 +89,7 @@ internal sealed class StateLoader<TState>(IPartitionReader reader, IClusterView 
         if (!segment.TryAcknowledge(outcome))
         {
             throw new IOException(outcome.Fate == AppendStatus.Acknowledged
-                ? "the snapshot went to another segment"
+                ? "the segment rolled over while the coordinator's state snapshot was being written"
                 : $"the snapshot was not acknowledged: {outcome.Failure?.Message ?? outcome.Fate.ToString()}");
         }
     }
@@ -98,7 +100,7 @@ internal sealed class StateLoader<TState>(IPartitionReader reader, IClusterView 
         Offset reached = await ReplayAsync(state, new SegmentId(partition, segment.Number), segment.Base, end, cancellationToken);
         if (reached != end)
         {
-            throw new IOException($"segment {segment.Number} ends at {end}, but could only be read up to {reached}");
+            throw new IOException($"segment {segment.Number} ends at offset {end}, but could only be read up to {reached}");
         }
     }
 
@@ -109,14 +111,14 @@ internal sealed class StateLoader<TState>(IPartitionReader reader, IClusterView 
         {
             if (read.Fate != PartitionReadStatus.Entries)
             {
-                throw new IOException($"segment {segment.Number} cannot be read at {from}: {read.Reason ?? read.Fate.ToString()}");
+                throw new IOException($"segment {segment.Number} cannot be read at offset {from}: {read.Reason ?? read.Fate.ToString()}");
             }
 
             foreach (Entry entry in read.Entries)
             {
                 if (entry.Offset != from || !state.TryApply(segment.Number, entry.Value))
                 {
-                    throw new IOException($"segment {segment.Number} has no valid record at {from}");
+                    throw new IOException($"segment {segment.Number} has no valid coordinator state record at offset {from}");
                 }
 
                 from = from.Next;

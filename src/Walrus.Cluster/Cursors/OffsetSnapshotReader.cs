@@ -28,7 +28,7 @@ public sealed class OffsetSnapshotReader(CoordinatorStateReader survey, ICluster
     {
         if (view.State.FindTopic(CursorTopic.Name) is not { } topic)
         {
-            return ([], [], "the cursor topic has not been created yet");
+            return ([], [], "the internal topic for consumer offsets has not been created yet");
         }
 
         (CursorTable? table, string? problem) =

@@ -11,11 +11,14 @@ internal sealed partial class FailoverLog(ILogger log, Meter meter)
     public const string MeterName = "Walrus.Cluster.Failover";
 
     private readonly Counter<long> _sealsBegun =
-        meter.CreateCounter<long>("walrus.failover.seals.begun", "{segment}", "Seals that this node began as the controller, by reason.");
+        meter.CreateCounter<long>(
+            "walrus.failover.seals.begun", "{segment}", "Segment seal operations that this node started as the controller, by reason.");
     private readonly Counter<long> _sealsEnded =
-        meter.CreateCounter<long>("walrus.failover.seals.ended", "{segment}", "Seals that this node ended as the controller, by outcome.");
+        meter.CreateCounter<long>(
+            "walrus.failover.seals.ended", "{segment}", "Segment seal operations that this node finished as the controller, by outcome.");
     private readonly Histogram<double> _sealDuration =
-        meter.CreateHistogram<double>("walrus.failover.seal.duration", "s", "From the beginning of a seal to the next open segment.");
+        meter.CreateHistogram<double>(
+            "walrus.failover.seal.duration", "s", "Time from the start of sealing a segment until the next segment is open.");
 
     /// <summary>
     /// Segments whose seal is blocked by a full disk, to suppress repeated warnings. The value is true if the current attempt is blocked
@@ -171,7 +174,8 @@ internal sealed partial class FailoverLog(ILogger log, Meter meter)
         NodeIncarnation leader,
         string replicas);
 
-    [LoggerMessage(2213, LogLevel.Debug, "The metadata rejected the end of segment {Segment} in epoch {Epoch}: {Reason}")]
+    [LoggerMessage(
+        2213, LogLevel.Debug, "The metadata quorum rejected the end offset proposed for segment {Segment} in epoch {Epoch}: {Reason}")]
     private static partial void LogNotCompleted(ILogger logger, SegmentId segment, SegmentEpoch epoch, string reason);
 
     [LoggerMessage(
@@ -183,7 +187,7 @@ internal sealed partial class FailoverLog(ILogger log, Meter meter)
     [LoggerMessage(2215, LogLevel.Debug, "Aborted sealing segment {Segment} in epoch {Epoch}: {Reason}")]
     public partial void GivenUp(SegmentId segment, SegmentEpoch epoch, string reason);
 
-    [LoggerMessage(2216, LogLevel.Debug, "Copied segment {Segment} from {From} to {Next}, node {Source} to node {Target}")]
+    [LoggerMessage(2216, LogLevel.Debug, "Copied segment {Segment} (offsets {From} to {Next}) from node {Source} to node {Target}")]
     private static partial void LogCopied(ILogger logger, SegmentId segment, Offset from, Offset next, NodeId source, NodeId target);
 
     [LoggerMessage(2217, LogLevel.Information, "This node now leads the cluster and runs failovers")]
@@ -228,9 +232,13 @@ internal sealed partial class FailoverLog(ILogger log, Meter meter)
     private static partial void LogAnswers(ILogger logger, NodeId node);
 
     [LoggerMessage(
-        2223, LogLevel.Debug, "Segment {Segment} has never had an entry and stays open under its restarted node ({Reason}), after {Took}")]
+        2223,
+        LogLevel.Debug,
+        "Failover kept segment {Segment} open: the segment is empty, so its restarted leader can continue (trigger: {Reason}, duration: "
+            + "{Took})")]
     private static partial void LogContinued(ILogger logger, SegmentId segment, SealReason reason, TimeSpan took);
 
-    [LoggerMessage(2219, LogLevel.Critical, "The failover controller ended; no segment is sealed while this node leads")]
+    [LoggerMessage(
+        2219, LogLevel.Critical, "The failover controller stopped; partitions cannot fail over while this node is the metadata leader")]
     public partial void Died(Exception exception);
 }

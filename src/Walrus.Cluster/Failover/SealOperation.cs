@@ -143,7 +143,8 @@ internal sealed class SealOperation(
             {
                 FenceReplica ask => await AskAsync(ask.Replica, new SealRequest(segment, epoch), cancellationToken),
                 CopyPart part => await CopyAsync(part, segment, epoch, cancellationToken),
-                _ => throw new InvalidOperationException($"{effect.GetType().Name} is not an effect that can be performed."),
+                _ => throw new InvalidOperationException(
+                    $"Internal error: the seal operation does not support the step {effect.GetType().Name}."),
             };
             responses.TryWrite(response);
         }

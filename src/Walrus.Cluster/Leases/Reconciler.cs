@@ -42,6 +42,6 @@ public sealed partial class Reconciler(
         }
     }
 
-    [LoggerMessage(2510, LogLevel.Critical, "This node has stopped applying the metadata")]
+    [LoggerMessage(2510, LogLevel.Critical, "This node has stopped applying the metadata log to its local replicas")]
     private partial void LogFailed(Exception defect);
 }

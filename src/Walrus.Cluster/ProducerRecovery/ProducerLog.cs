@@ -18,7 +18,8 @@ internal sealed partial class ProducerLog(ILogger logger, NodeId node)
     [LoggerMessage(
         2600,
         LogLevel.Debug,
-        "Node {Node}: segment {Segment} accepts idempotent writes; {Producers} producers are known since segment {From}")]
+        "Node {Node}: segment {Segment} accepts idempotent writes; the state of {Producers} producers was recovered starting at segment "
+            + "{From}")]
     private static partial void LogOpened(ILogger logger, NodeId node, SegmentId segment, int producers, SegmentNumber from);
 
     [LoggerMessage(2601, LogLevel.Information, "Node {Node}: segment {Segment} waits for the producer state of segment {From}")]

@@ -182,7 +182,7 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
             new(new SegmentId(partition, segment.Number), place.From, segment.SealedEnd, place.BytesMax) { AreStored = place.AreStored };
         bool isLed = _leadership.IsLed(segment);
         string? problem = null;
-        string reason = segment.IsSealed ? "no replica is reachable" : "it is being sealed, or its leader is unreachable";
+        string reason = segment.IsSealed ? "no replica is reachable" : "the segment is being sealed, or its leader is unreachable";
         foreach (NodeId node in Sources(segment, view.Own.Node))
         {
             using SegmentChunk? piece = await peers.ReadAsync(node, request, cancellationToken);
@@ -199,7 +199,7 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
                     return Ended(PartitionReadStatus.AtEnd, chain.Start);
                 }
 
-                problem = $"its leader, node {node}, cannot confirm that it still leads";
+                problem = $"the segment's leader, node {node}, cannot confirm that it still leads";
                 continue;
             }
 

@@ -76,7 +76,7 @@ internal sealed class ReassignmentOperation(
         {
             if (Present(move) is null)
             {
-                return "the segment has changed meanwhile";
+                return "the segment's metadata changed during the reassignment";
             }
 
             // With no other source, the node only verifies its own replica.
@@ -94,7 +94,7 @@ internal sealed class ReassignmentOperation(
                     turn++;
                     break;
                 default:
-                    return $"node {node} cannot copy it now";
+                    return $"node {node} cannot copy the segment now";
             }
         }
         while (failures < sources.Length);

@@ -64,7 +64,9 @@ internal sealed partial class RepairLog(ILogger log, NodeId node, string instrum
         _segments.Add(segments, new KeyValuePair<string, object?>("outcome", isDone ? "completed" : "failed"));
 
     [LoggerMessage(
-        2230, LogLevel.Information, "Completed the local replica of segment {Segment}, {From} to {End}, from node {Source}, in {Took}")]
+        2230,
+        LogLevel.Information,
+        "Completed the local replica of segment {Segment}, offsets {From} to {End}, from node {Source}, in {Took}")]
     private static partial void LogGapFilled(ILogger logger, SegmentId segment, Offset from, Offset end, NodeId source, TimeSpan took);
 
     [LoggerMessage(2231, LogLevel.Warning, "The local replica of segment {Segment} is still missing offsets {From} to {End}: {Reason}")]

@@ -51,7 +51,9 @@ internal sealed partial class ReplicationLog(ILogger logger)
     }
 
     [LoggerMessage(
-        2000, LogLevel.Information, "Loaded replicas of {Copies} segments; {Promised} are fenced by a seal, {Doubted} may be truncated")]
+        2000,
+        LogLevel.Information,
+        "Loaded replicas of {Copies} segments; {Promised} are fenced because they are being sealed, {Doubted} may be truncated")]
     public partial void Started(int copies, int promised, int doubted);
 
     [LoggerMessage(

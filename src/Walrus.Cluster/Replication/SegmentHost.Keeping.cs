@@ -84,7 +84,7 @@ public sealed partial class SegmentHost
     {
         if (!IsKept(copy) && FindSegment(copy.Id) is { IsSealed: true } known && !known.Replicas.Contains(_own.Node))
         {
-            running.Copies.Delete(copy, "it is an unused or leftover copy, and the metadata does not name this node as a replica");
+            running.Copies.Delete(copy, "the replica is unused or left over, and the metadata does not assign it to this node");
         }
     }
 }

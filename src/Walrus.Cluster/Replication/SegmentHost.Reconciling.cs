@@ -186,7 +186,9 @@ public sealed partial class SegmentHost
             _ = _lacking.TryRemove(id, out _);
             if (copy is not null && (isEmpty || !IsKept(copy)))
             {
-                running.Copies.Delete(copy, isEmpty ? "it is sealed without an entry" : "it is sealed, and other nodes hold it");
+                running.Copies.Delete(
+                    copy,
+                    isEmpty ? "the segment is sealed and empty" : "the segment is sealed, and its replicas are assigned to other nodes");
             }
         }
         else if (copy is null || copy.End < end)

@@ -145,7 +145,7 @@ internal sealed partial class RolloverMonitor(
         RolloverReason.LeaderDrains => "is transferring its leaderships",
         RolloverReason.LeaderFull => "has a full disk",
         RolloverReason.FollowerFull => "has followers with full disks",
-        RolloverReason.Balance => "leads more than its share",
+        RolloverReason.Balance => "leads too many partitions compared with other nodes",
         _ => "leads segments that need other replicas",
     };
 

@@ -48,9 +48,10 @@ internal sealed class LeaderRequests(INodeRpcClient calls, RoutingLog log, Cance
     private static string? FindRefusal(NodeId leader, SegmentNumber segment, in ForwardedAppendResponse answer) => answer.Fate switch
     {
         AppendStatus.NotLeader =>
-            $"node {leader} does not lead segment {segment}; it knows of segment {answer.Segment} in epoch {answer.Epoch}",
+            $"node {leader} does not lead segment {segment}; its metadata shows segment {answer.Segment} in epoch {answer.Epoch}",
         AppendStatus.RollingOver => $"node {leader} is rolling segment {segment} over",
-        AppendStatus.Busy => $"too few followers of node {leader} are reachable and have disk space, or their backlog is too large",
+        AppendStatus.Busy =>
+            $"too few followers of node {leader} can accept writes; check for nodes that are down, out of disk space or lagging",
         AppendStatus.Unprepared => $"node {leader} is recovering producer state",
         _ => null,
     };

@@ -163,9 +163,10 @@ internal sealed class PartitionRouter : IAsyncDisposable
     private static RetryReason Here(ClusterMetadata state, AppendStatus fate) => new(state, fate switch
     {
         AppendStatus.RollingOver => "this node is rolling the segment over",
-        AppendStatus.Busy => "too few followers of this node are reachable and have disk space, or their backlog is too large",
+        AppendStatus.Busy =>
+            "too few followers of this node can accept writes; check for nodes that are down, out of disk space or lagging",
         AppendStatus.Unprepared => "this node is recovering producer state",
-        _ => "this node has not started leading the segment yet, or led it before a restart",
+        _ => "this node is not ready to lead the segment after a leader change or restart",
     });
 
     private static ValueTask<RoutedAppend> Submit(RetryQueues<PartitionId> gates, PendingCall append)
@@ -188,7 +189,7 @@ internal sealed class PartitionRouter : IAsyncDisposable
     }
 
     private static RetryReason Behind(ClusterMetadata state, AppendRun? run) =>
-        new(state, "earlier entries have not reached a leader yet") { Before = run?.Over };
+        new(state, "earlier entries for this partition are still waiting for a leader") { Before = run?.Over };
 
     /// <summary>
     /// True if an earlier append has re-entered the retry queue since this append was released. Call after checking the runs.

@@ -112,7 +112,7 @@ internal sealed partial class RetryQueues<TKey>(
 
             end ??= _isStopped ? Stops
                 : gate?.Count >= Limits.RouteWaitersMax || _bytes + call.Bytes > Limits.RouteWaitingBytesMax
-                    ? "too many requests are already waiting"
+                    ? "too many requests are already waiting for a partition leader"
                 : null;
             if (end is null)
             {
@@ -164,6 +164,6 @@ internal sealed partial class RetryQueues<TKey>(
         }
 
         return call.TimeLeft(time) > TimeSpan.Zero ? null
-            : $"no leader accepted it within {Limits.RouteWaitMax.TotalSeconds:0} s" + (last is null ? "" : $": {last.Reason}");
+            : $"no leader accepted the request within {Limits.RouteWaitMax.TotalSeconds:0} s" + (last is null ? "" : $": {last.Reason}");
     }
 }

@@ -49,7 +49,8 @@ public readonly record struct RoutedAppend(RoutingOutcome Fate, Offset Offset = 
         AppendStatus.Unknown => new RoutedAppend(
             RoutingOutcome.Unknown,
             default,
-            outcome.Failure?.Message ?? "too few replicas responded, or the segment was sealed while the entry waited; it may be stored"),
+            outcome.Failure?.Message
+                ?? "the write was not acknowledged: too few replicas responded, or the segment was sealed first; it may be stored"),
         AppendStatus.OutOfOrder => new RoutedAppend(RoutingOutcome.OutOfOrder) { Number = outcome.Number },
         AppendStatus.Fenced => new RoutedAppend(RoutingOutcome.Fenced) { Number = outcome.Number },
         AppendStatus.TooManyProducers => new RoutedAppend(RoutingOutcome.TooManyProducers),

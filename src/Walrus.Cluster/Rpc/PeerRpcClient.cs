@@ -16,7 +16,7 @@ internal sealed class PeerRpcClient : INodeRpcClient
     {
         if (Volatile.Read(ref _network)?.Find(node) is not { } link)
         {
-            return new NodeResponse(NodeResponseStatus.Unlinked, default, "no link to the node is known");
+            return new NodeResponse(NodeResponseStatus.Unlinked, default, "no connection to the target node is configured");
         }
 
         PeerResponse response = await link.RequestAsync(channel, kind, request, timeout, cancellationToken);

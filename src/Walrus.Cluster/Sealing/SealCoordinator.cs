@@ -66,7 +66,8 @@ internal sealed class SealCoordinator(ReplicaSet set, SegmentEpoch epoch, TimeSp
     {
         if (!WantsSpare || set.Contains(node))
         {
-            throw new InvalidOperationException($"Node {node} is a replica of the segment, or no spare is wanted.");
+            throw new InvalidOperationException(
+                $"Cannot add node {node} as a replacement replica: it is already a replica, or the segment needs no replacement.");
         }
 
         _spare = new SealReplica(node);

@@ -113,7 +113,8 @@ internal sealed partial class SealService(IClusterView view, ISegmentReplicas re
     [LoggerMessage(
         2200,
         LogLevel.Error,
-        "The local replica of segment {Segment} may be truncated; the other replicas decide the seal in epoch {Epoch}")]
+        "The local replica of segment {Segment} may be truncated; the other replicas determine the segment's final end offset in epoch "
+            + "{Epoch}")]
     private static partial void LogMaybeTruncated(ILogger logger, SegmentId segment, SegmentEpoch epoch);
 
     [LoggerMessage(2201, LogLevel.Error, "Sealing segment {Segment} in epoch {Epoch} failed on this node: {Reason}")]

@@ -79,7 +79,7 @@ internal sealed class SegmentFill(
             return true;
         }
 
-        log.Nonsense(source, segment, isWhole ? "the batches begin before the requested offset" : fault);
+        log.Nonsense(source, segment, isWhole ? "the batches from the source replica begin before the requested offset" : fault);
         return false;
     }
 }

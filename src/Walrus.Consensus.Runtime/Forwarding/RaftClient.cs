@@ -149,7 +149,7 @@ public sealed class RaftClient(PeerChannel channel, IResultCodec codec, TimeProv
             return response with { Answer = decoded };
         }
 
-        _host!.ReportUnreadable(from, "an invalid response to a forwarded request");
+        _host!.ReportUnreadable(from, "the response to a forwarded Raft request is invalid");
         return new RaftResult(RaftOutcome.Unknown);
     }
 

@@ -68,7 +68,7 @@ internal sealed class Snapshotter(HostContext parts, RaftNode core)
         ReadOnlyMemory<byte> bytes = parts.Machine.TakeSnapshot();
         if (bytes.Length > Limits.SnapshotBytesMax)
         {
-            Failed($"its {bytes.Length} bytes exceed the limit of {Limits.SnapshotBytesMax}");
+            Failed($"the snapshot's {bytes.Length} bytes exceed the limit of {Limits.SnapshotBytesMax}");
             return;
         }
 

@@ -106,7 +106,7 @@ internal sealed class LogTopic(PartitionLog partition, int batchBytesMax)
         if (view.Offset.Value != index.Value || !EntryKey.TryRead(view.Key, index, out Term term, out EntryKind kind))
         {
             throw new RestoredStateException(
-                $"The record at offset {view.Offset} of {partition.Topic} is not entry {index} of a Raft log.");
+                $"The record at offset {view.Offset} of {partition.Topic} is not entry {index} of a Raft log. The log is corrupt.");
         }
 
         return new LogEntry(index, term, kind, view.Value.ToArray());

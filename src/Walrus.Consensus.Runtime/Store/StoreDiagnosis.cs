@@ -37,9 +37,9 @@ internal readonly record struct StoreDiagnosis(StoreVerdict Verdict, string? Los
         return (facts.HasState, hasEntries, start) switch
         {
             (true, _, RaftStart.Join) or (false, true, RaftStart.Join) => new StoreDiagnosis(StoreVerdict.TakeOver),
-            (true, _, _) => Lost("Its term and vote cannot be read."),
-            (false, true, _) => Lost("Its store holds a Raft log, but neither term nor vote."),
-            (false, false, RaftStart.Resume) => Lost("Its store holds no Raft state, and this is not its first start."),
+            (true, _, _) => Lost("The node's stored Raft term and vote cannot be read."),
+            (false, true, _) => Lost("The node's store holds a Raft log, but neither term nor vote."),
+            (false, false, RaftStart.Resume) => Lost("The node has run before, but its store holds no Raft state, so that state was lost."),
             _ => new StoreDiagnosis(StoreVerdict.Begin),
         };
     }
@@ -53,7 +53,7 @@ internal readonly record struct StoreDiagnosis(StoreVerdict Verdict, string? Los
 
         if (state.Store != facts.Store)
         {
-            return Lost("Its store was rebuilt by a repair, so entries may be missing.");
+            return Lost("The node's store was rebuilt by a repair, so entries may be missing.");
         }
 
         return LossOfLog(facts, state) ?? LossOfSnapshot(facts, state) ?? new StoreDiagnosis(StoreVerdict.Resume);
@@ -69,11 +69,11 @@ internal readonly record struct StoreDiagnosis(StoreVerdict Verdict, string? Los
         long first = state.Base.Index.Value + 1;
         if (found.Start.Value > first || found.End.Value < first)
         {
-            return Lost($"Its Raft log should begin at {first}, but holds {found.Start} to {found.End}.");
+            return Lost($"The node's Raft log should begin at {first}, but holds {found.Start} to {found.End}.");
         }
 
         return state.HardState.Committed.Value >= Math.Max(found.End.Value, (state.Snapshot?.Snapshot.Position.Index.Value ?? 0) + 1)
-            ? Lost($"Its Raft log ends before {found.End}, but entries through {state.HardState.Committed} were committed.")
+            ? Lost($"The node's Raft log ends before {found.End}, but entries through {state.HardState.Committed} were committed.")
             : null;
     }
 
@@ -83,7 +83,7 @@ internal readonly record struct StoreDiagnosis(StoreVerdict Verdict, string? Los
         {
             return state.Base == LogPosition.Zero
                 ? null
-                : Lost($"Its Raft log begins after {state.Base}, but the snapshot before it is missing.");
+                : Lost($"The node's Raft log begins after {state.Base}, but the snapshot before it is missing.");
         }
 
         return Find(facts, StoreTopicKind.Snapshot, snapshot.Number) is null

@@ -36,10 +36,10 @@ internal sealed class RuntimeMeter : IDisposable
             _meter.CreateHistogram<double>("walrus.raft.persist.duration", "s", "How long it took to make term, vote and entries durable.");
         _ = _meter.CreateObservableGauge("walrus.raft.term", () => status().Term.Value, "{term}", "The newest term seen.");
         _ = _meter.CreateObservableGauge(
-            "walrus.raft.committed", () => status().Committed.Value, "{entry}", "The last entry known to be committed.");
+            "walrus.raft.committed", () => status().Committed.Value, "{entry}", "Index of the last Raft entry known to be committed.");
         _ = _meter.CreateObservableGauge("walrus.raft.applied", () => status().Applied.Value, "{entry}", "The last entry applied.");
         _ = _meter.CreateObservableGauge(
-            "walrus.raft.leader", () => status().IsLeader ? 1 : 0, "{node}", "1 on the node that leads, else 0.");
+            "walrus.raft.leader", () => status().IsLeader ? 1 : 0, "{node}", "1 on the Raft leader, otherwise 0.");
     }
 
     public void Stepped(StepOutcome outcome) =>

@@ -11,8 +11,8 @@ internal static class LogRecovery
     public static RaftLog Open(ILogReader reader, RestoredState restored)
     {
         LogIndex start = reader.Snapshot?.Position.Index ?? LogIndex.Zero;
-        Check(start >= reader.Base.Index, "the log begins after the snapshot");
-        Check(start <= reader.Last, "the log ends before the snapshot");
+        Check(start >= reader.Base.Index, "entries are missing between the Raft snapshot and the start of the log");
+        Check(start <= reader.Last, "the Raft log ends before the snapshot's last index");
         MembershipHistory memberships = new(start, reader.Snapshot?.Members ?? restored.InitialMembers);
         TermRuns terms = ReadEntries(reader, memberships);
         Check(
@@ -33,7 +33,9 @@ internal static class LogRecovery
             Check(piece.Count > 0, "entries are missing");
             foreach (LogEntry entry in piece)
             {
-                Check(entry.Index == terms.Last.Index.Next && entry.Term >= terms.Last.Term, "indexes or terms are out of order");
+                Check(
+                    entry.Index == terms.Last.Index.Next && entry.Term >= terms.Last.Term,
+                    "the Raft log's indexes or terms are out of order");
                 terms.Add(entry.Position);
                 if (entry.Kind == EntryKind.Membership && entry.Index > memberships.CurrentIndex)
                 {

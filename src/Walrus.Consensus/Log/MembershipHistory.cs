@@ -24,7 +24,7 @@ internal sealed class MembershipHistory
 
     public void Add(LogIndex index, MemberSet members)
     {
-        Invariant.Holds(index > CurrentIndex, "memberships are appended in order");
+        Invariant.Holds(index > CurrentIndex, "Raft membership changes must be appended in index order");
         _known.Add((index, members));
     }
 

@@ -48,7 +48,7 @@ internal sealed class RaftLog(ILogReader reader, TermRuns terms, MembershipHisto
         if (entry.Kind == EntryKind.Membership)
         {
             bool isSound = MembershipCodec.TryDecode(entry.Data.Span, out MemberSet? members);
-            Invariant.Holds(isSound, "memberships are checked before they are appended");
+            Invariant.Holds(isSound, "Raft membership changes must be validated before they are appended");
             Memberships.Add(entry.Index, members!);
         }
     }
@@ -56,7 +56,7 @@ internal sealed class RaftLog(ILogReader reader, TermRuns terms, MembershipHisto
     /// <summary>Drops the entries from <paramref name="first"/> on. None of them is committed.</summary>
     public void Truncate(LogIndex first, bool rollsBackMembership)
     {
-        Invariant.Holds(first > Committed, "a committed entry is never truncated");
+        Invariant.Holds(first > Committed, "a committed entry must never be truncated");
         terms.Truncate(first);
         _tail.Truncate(first);
         if (rollsBackMembership)
@@ -68,14 +68,14 @@ internal sealed class RaftLog(ILogReader reader, TermRuns terms, MembershipHisto
     /// <summary>Advances the commit index. A lower value is ignored.</summary>
     public void Commit(LogIndex index)
     {
-        Invariant.Holds(index <= Last.Index, "only entries of the log are committed");
+        Invariant.Holds(index <= Last.Index, "the commit index must not exceed the end of the Raft log");
         Committed = LogIndex.Max(Committed, index);
     }
 
     /// <summary>Records that the entries up to <paramref name="index"/> were delivered for applying.</summary>
     public void HandOver(LogIndex index)
     {
-        Invariant.Holds(index > Applied && index <= Last.Index, "entries are applied once and in order");
+        Invariant.Holds(index > Applied && index <= Last.Index, "Raft entries must be applied once and in order");
         Applied = index;
     }
 
@@ -103,7 +103,7 @@ internal sealed class RaftLog(ILogReader reader, TermRuns terms, MembershipHisto
     /// <summary>Reads an inclusive range up to <paramref name="bytesMax"/>, and at least one entry if the range is not empty.</summary>
     public void Read(LogIndex from, LogIndex through, long bytesMax, List<LogEntry> into)
     {
-        Invariant.Holds(from > Base.Index, "compacted entries are not read");
+        Invariant.Holds(from > Base.Index, "compacted Raft entries must not be read");
         int before = into.Count;
         LogIndex stable = LogIndex.Min(through, _tail.Stable);
         if (from <= stable)
@@ -111,7 +111,7 @@ internal sealed class RaftLog(ILogReader reader, TermRuns terms, MembershipHisto
             reader.Read(from, stable, bytesMax, into);
             for (int i = before; i < into.Count; i++)
             {
-                Invariant.Holds(into[i].Index == from, "the log reader returns the entries that were asked for");
+                Invariant.Holds(into[i].Index == from, "the Raft log reader must return the requested entries");
                 bytesMax -= into[i].Bytes;
                 from = from.Next;
             }

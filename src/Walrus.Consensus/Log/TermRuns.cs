@@ -29,8 +29,8 @@ internal sealed class TermRuns
 
     public void Add(LogPosition entry)
     {
-        Invariant.Holds(entry.Index == _last.Next, "entries are appended without gaps");
-        Invariant.Holds(entry.Term >= _runs[^1].Term, "terms in a log never go back");
+        Invariant.Holds(entry.Index == _last.Next, "Raft entries must be appended without gaps");
+        Invariant.Holds(entry.Term >= _runs[^1].Term, "terms in the Raft log must never decrease");
         if (entry.Term != _runs[^1].Term)
         {
             _runs.Add(entry);
@@ -50,7 +50,7 @@ internal sealed class TermRuns
     /// <summary>Removes the terms at or after <paramref name="first"/>, which must be greater than <see cref="Base"/>.</summary>
     public void Truncate(LogIndex first)
     {
-        Invariant.Holds(first > Base.Index, "compacted entries are never truncated");
+        Invariant.Holds(first > Base.Index, "compacted Raft entries must never be truncated");
         _runs.RemoveAll(run => run.Index >= first);
         _last = first.Previous;
     }

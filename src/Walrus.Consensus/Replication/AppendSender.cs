@@ -74,7 +74,7 @@ internal sealed class AppendSender(NodeContext parts)
             to.SendSnapshot(parts.Log.Snapshot);
             transfer = to.Transfer!;
             data = parts.Log.ReadSnapshot(transfer.Snapshot, 0, parts.Options.SnapshotChunkBytes);
-            Invariant.Holds(data is not null, "the newest snapshot is there");
+            Invariant.Holds(data is not null, "the latest Raft snapshot must be available");
         }
 
         parts.Outbox.Add(new SnapshotChunk(parts.Id, to.Id, parts.TermAndRole.Term, transfer.Snapshot, transfer.Next, data));

@@ -66,7 +66,7 @@ internal sealed class SnapshotReceiver(NodeContext parts)
     /// <summary>Records the install result. After a checksum failure, requests the snapshot again.</summary>
     public void Report(Snapshot snapshot, bool isInstalled)
     {
-        Invariant.Holds(_isHandedOver && Installing == snapshot, "only the snapshot that is being installed is reported");
+        Invariant.Holds(_isHandedOver && Installing == snapshot, "an installation result must refer to the Raft snapshot being installed");
         Installing = null;
         _isHandedOver = false;
         _receiving = null;

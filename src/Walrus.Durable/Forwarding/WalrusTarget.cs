@@ -99,7 +99,11 @@ internal sealed class WalrusTarget : IDurableTarget
             int there = unchecked(expected - state.Producer.First.Value) & int.MaxValue;
             return there is > 0 and < int.MaxValue / 2
                 ? After(state, entries, Math.Min(there, entries.Count))
-                : throw new TargetException($"{place}: the cluster has lost entries, or forgotten this log.", needsRescan: true, refusal);
+                : throw new TargetException(
+                    $"{place}: the broker expects an earlier sequence number, so it lost entries or producer state. "
+                        + $"The partition will be rescanned.",
+                    needsRescan: true,
+                    refusal);
         }
         catch (WalrusException failure)
         {
@@ -123,7 +127,8 @@ internal sealed class WalrusTarget : IDurableTarget
     {
         TopicState topic = await _client.StateAsync(place.Topic.Value, cancellationToken).ConfigureAwait(false);
         return place.Partition < topic.Partitions.Count
-            ? topic.Partitions[place.Partition].EndOffset ?? throw new TargetException($"{place}: its end is not known at the moment.")
+            ? topic.Partitions[place.Partition].EndOffset
+                ?? throw new TargetException($"{place}: the partition's end offset is temporarily unavailable.")
             : throw new TargetException($"There is no {place}.");
     }
 

@@ -33,7 +33,7 @@ internal readonly record struct LaneState(long Next, long From)
             .Select(static word => long.Parse(word, NumberStyles.None, CultureInfo.InvariantCulture)),
         ];
         return numbers.Length != Words
-            ? throw new InvalidDataException("The stored partition state is malformed.")
+            ? throw new InvalidDataException("The durable producer's stored partition state is malformed.")
             : new LaneState(numbers[0], numbers[1])
             {
                 Producer = new ProducerStamp(

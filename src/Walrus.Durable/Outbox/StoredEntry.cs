@@ -48,7 +48,7 @@ internal sealed record StoredEntry(long Number, TopicName Topic, int? Partition,
         if (entry.Headers is not [.., { Name: Place, Value: { Length: > TopicAt } place }]
             || !TopicName.TryParse(Encoding.UTF8.GetString(place.Span[TopicAt..]), out TopicName topic))
         {
-            throw new InvalidDataException($"The entry at {entry.Offset} was not written by a durable producer.");
+            throw new InvalidDataException($"The entry at offset {entry.Offset} of the local log was not written by a durable producer.");
         }
 
         EntryData data = new()

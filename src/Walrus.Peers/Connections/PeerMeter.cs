@@ -12,7 +12,9 @@ internal sealed class PeerMeter(Meter meter) : IDisposable
     private static readonly string[] Outcomes = [.. Enum.GetNames<PeerOutcome>().Select(Words)];
 
     private readonly UpDownCounter<long> _active = meter.CreateUpDownCounter<long>(
-        "walrus.peers.connections", "{connection}", "Connections between nodes that passed the handshake, by direction and lane.");
+        "walrus.peers.connections",
+        "{connection}",
+        "Connections between nodes that passed the handshake, by direction and traffic class (the 'lane' label).");
     private readonly Counter<long> _ended =
         meter.CreateCounter<long>("walrus.peers.connections.ended", "{connection}", "Connections between nodes that ended, by reason.");
     private readonly Counter<long> _refused = meter.CreateCounter<long>(

@@ -51,7 +51,7 @@ public sealed class PeerResponse : IDisposable
             PeerOutcome.TimedOut => "the request timed out",
             PeerOutcome.LinkLost => "the connection was lost before the response arrived",
             PeerOutcome.LinkDown => "there is no connection to the node",
-            _ => "the queue to the node is full",
+            _ => "the send queue for the target node is full",
         },
     };
 }

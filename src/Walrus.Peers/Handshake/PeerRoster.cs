@@ -101,7 +101,7 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
         if (welcome.Identity.Cluster == own.Cluster && welcome.Identity.Node != expected)
         {
             return welcome.Identity.Node == own.Node
-                ? Verdict.Refuse(HandshakeError.SameNode, $"the address of node {expected} leads back to node {own.Node}")
+                ? Verdict.Refuse(HandshakeError.SameNode, $"the address of node {expected} points to this node itself, node {own.Node}")
                 : Verdict.Refuse(HandshakeError.WrongNode, $"the address of node {expected} leads to node {welcome.Identity.Node}");
         }
 

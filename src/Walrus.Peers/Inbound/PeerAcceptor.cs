@@ -145,6 +145,6 @@ internal sealed partial class PeerAcceptor(PeerContext context, Action<PeerIdent
     [LoggerMessage(3204, LogLevel.Error, "Connection {Connection} was closed by an unexpected exception")]
     private static partial void LogFailed(ILogger logger, string connection, Exception exception);
 
-    [LoggerMessage(3205, LogLevel.Error, "The connection of node {Peer}, {Lane}, was closed by an unexpected exception")]
+    [LoggerMessage(3205, LogLevel.Error, "The connection of node {Peer}, traffic class {Lane}, was closed by an unexpected exception")]
     private static partial void LogConnectionFailed(ILogger logger, long peer, PeerLane lane, Exception exception);
 }

@@ -65,17 +65,18 @@ internal sealed partial class LinkEvents(NodeId peer, PeerLane lane, PeerContext
         }
     }
 
-    [LoggerMessage(3000, LogLevel.Information, "Connected to node {Peer}, incarnation {Incarnation}, at {Address}: {Lane}")]
+    [LoggerMessage(3000, LogLevel.Information, "Connected to node {Peer}, incarnation {Incarnation}, at {Address}, traffic class {Lane}")]
     private static partial void LogConnected(ILogger logger, long peer, long incarnation, PeerAddress address, PeerLane lane);
 
-    [LoggerMessage(3001, LogLevel.Information, "Connection to node {Peer}, {Lane}, ended: {Reason}; {Lost} messages were queued")]
+    [LoggerMessage(
+        3001, LogLevel.Information, "Connection to node {Peer}, traffic class {Lane}, ended: {Reason}; {Lost} messages were queued")]
     private static partial void LogDisconnected(ILogger logger, long peer, PeerLane lane, LinkEndReason reason, int lost);
 
-    [LoggerMessage(EventId = 3002, Message = "No connection to node {Peer}, {Lane}: {Refusal} by {Side}: {Text}")]
+    [LoggerMessage(EventId = 3002, Message = "No connection to node {Peer}, traffic class {Lane}: {Refusal} by {Side}: {Text}")]
     private static partial void LogRefused(
         ILogger logger, LogLevel level, long peer, PeerLane lane, HandshakeError refusal, string side, string text);
 
-    [LoggerMessage(3003, LogLevel.Error, "Unexpected exception on the link to node {Peer}, {Lane}")]
+    [LoggerMessage(3003, LogLevel.Error, "Unexpected exception on the link to node {Peer}, traffic class {Lane}")]
     private static partial void LogDefect(ILogger logger, long peer, PeerLane lane, Exception exception);
 
     [LoggerMessage(3004, LogLevel.Error, "The observer {Observer} failed")]

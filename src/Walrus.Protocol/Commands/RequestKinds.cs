@@ -32,6 +32,6 @@ public static class RequestKinds
         RequestKind.Append => "APPEND",
         RequestKind.Read => "READ",
         _ => GroupKinds.WordOf(kind)
-            ?? throw new ArgumentOutOfRangeException(nameof(kind), kind, "This kind of request has no command word."),
+            ?? throw new ArgumentOutOfRangeException(nameof(kind), kind, "This request kind has no command name in the native protocol."),
     };
 }

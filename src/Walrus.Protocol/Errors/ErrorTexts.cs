@@ -97,7 +97,8 @@ public static class ErrorTexts
     public static string TooManyArguments(RequestKind kind) => kind switch
     {
         RequestKind.Put or RequestKind.Configure or RequestKind.SetDefaults or RequestKind.Produce or RequestKind.Append =>
-            throw new ArgumentOutOfRangeException(nameof(kind), kind, "This command has no last argument."),
+            throw new ArgumentOutOfRangeException(
+                nameof(kind), kind, "This command ends with a free-form payload, so it cannot have too many arguments."),
         _ => $"{RequestKinds.WordOf(kind)} takes no further arguments",
     };
 

@@ -34,7 +34,7 @@ public sealed class FrameBuffer : IBufferWriter<byte>, IDisposable
     {
         if (_frameStart != NoFrame)
         {
-            throw new InvalidOperationException("The frame begun before this one was not ended.");
+            throw new InvalidOperationException("The previous frame is still open. Call EndFrame before starting another.");
         }
 
         int start = WrittenBytes;
@@ -50,7 +50,7 @@ public sealed class FrameBuffer : IBufferWriter<byte>, IDisposable
         int bodyBytes = WrittenBytes - _frameStart - FrameWriter.HeaderBytes;
         if (_frameStart == NoFrame || bodyBytes < 1)
         {
-            throw new InvalidOperationException("A frame is begun first and has at least one byte.");
+            throw new InvalidOperationException("EndFrame requires an open frame with at least one byte in its body.");
         }
 
         FrameWriter.WriteHeader(_bytes.AsSpan(_frameStart), bodyBytes);

@@ -33,7 +33,7 @@ public static partial class RequestWriter
             case RequestKind.Group or RequestKind.Groups or RequestKind.Forget:
                 break;
             default:
-                throw new ArgumentOutOfRangeException(nameof(kind), kind, "This command is not about a group.");
+                throw new ArgumentOutOfRangeException(nameof(kind), kind, "The request kind is not a consumer group command.");
         }
 
         Write(output, Encoding.ASCII.GetBytes(RequestKinds.WordOf(kind)), topic, Encoding.UTF8.GetBytes(string.Join(' ', words)));

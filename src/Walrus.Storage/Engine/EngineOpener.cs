@@ -252,7 +252,7 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
         FlushParentDirectory();
         files.FlushDirectory(_folders.Root);
         files.FlushDirectory(_folders.Journal);
-        Invariant.Holds(context.Ring.TryPrepare(beyondMax: true), "an extra journal file can be created at open");
+        Invariant.Holds(context.Ring.TryPrepare(beyondMax: true), "creating an extra journal file must succeed when the store opens");
         // Recovery flushed everything that it read. Record that position for the next recovery.
         context.Writer.FlushedTo = outcome.End;
         Generation oldest = walked.Count > 0 ? walked[0].Generation : outcome.Next;

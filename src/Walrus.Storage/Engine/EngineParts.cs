@@ -149,7 +149,8 @@ internal sealed class EngineParts : IDisposable
         if (written is { } pack)
         {
             var publication = new PublishPackCommand(pack.Body, Context.Catalog, flushes: false);
-            Invariant.Holds(publication.TryWrite(Context.Writer), "the journal reserve fits a PackPublished record for every file");
+            Invariant.Holds(
+                publication.TryWrite(Context.Writer), "the reserved journal space must fit one PackPublished record per journal file");
             Context.Writer.WriteOut();
             Context.Flusher.Flush();
         }

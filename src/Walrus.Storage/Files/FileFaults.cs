@@ -135,7 +135,7 @@ internal static class FileFaults
         FileFaultKind.NameTooLong => "the path is too long",
         FileFaultKind.TooLarge => "the file is larger than the file system or the limit (ulimit -f) allows",
         FileFaultKind.NoMemory => "out of memory",
-        FileFaultKind.NotSupported => "the file system does not support it",
+        FileFaultKind.NotSupported => "the file system does not support this operation",
         _ => inner?.Message ?? $"error {fault.Code}",
     };
 }

@@ -109,7 +109,8 @@ internal sealed class JournalScanner(
         walk.Verdict = isWhole ? JournalVerdict.Clean : TailPolicy.Judge(stop, flushed, walk.HasTrace || !isLast);
         walk.Evidence = walk.Verdict switch
         {
-            JournalVerdict.Corrupt => $"a later record shows that the journal was flushed up to {flushed}",
+            JournalVerdict.Corrupt =>
+                $"the data is corrupt, not a torn write: a later record shows that the journal was flushed up to {flushed}",
             JournalVerdict.Torn => "no later record shows that this data was flushed: it is a torn write that was never confirmed",
             _ => null,
         };

@@ -208,12 +208,18 @@ internal sealed class PackScanner(
         Offset limit = fold.LimitOf(frame.Partition, frame.Generation);
         if (!fold.PiecesOf(frame.Partition).Add(path, Rank, batch, scan.Position, frame, limit, from, isKept))
         {
-            damages.Add(new FoundCorruption(path, scan.Position, "a batch is out of order", frame.Partition, batch.BaseOffset));
+            damages.Add(
+                new FoundCorruption(path, scan.Position, "a batch is out of order in the pack file", frame.Partition, batch.BaseOffset));
         }
         else if (!scan.IsPaddingZero)
         {
             NoteIfPublished(
-                new FoundCorruption(path, scan.Position, "the padding after a batch is not zero", frame.Partition, batch.BaseOffset));
+                new FoundCorruption(
+                    path,
+                    scan.Position,
+                    "the pack file has corrupt padding: the padding after a batch is not zero",
+                    frame.Partition,
+                    batch.BaseOffset));
         }
 
         if (pack.Published is not null && batch.BaseOffset < limit)

@@ -57,7 +57,7 @@ internal sealed class StoreScanner(IFileSystem files, StoreFolders folders, Canc
 
         if (!files.DirectoryExists(folders.Journal) && !files.DirectoryExists(folders.Packs))
         {
-            throw new NotAStoreException(folders.Root, "it has neither a journal nor packs");
+            throw new NotAStoreException(folders.Root, "the directory has neither journal files nor pack files");
         }
 
         var survey = new StoreScanner(files, folders, cancellation);
@@ -243,7 +243,8 @@ internal sealed class StoreScanner(IFileSystem files, StoreFolders folders, Canc
             pack.Check == HeaderCheck.Good && Identity is { } identity && pack.Header.Store.Salt != identity.Salt))
         {
             pack.IsForeign = true;
-            _damages.Add(new FoundCorruption(pack.Path, 0, $"the pack belongs to store {pack.Header.Store.Id}, not to {Identity?.Id}"));
+            _damages.Add(
+                new FoundCorruption(pack.Path, 0, $"the pack file belongs to store {pack.Header.Store.Id}, not to {Identity?.Id}"));
         }
     }
 

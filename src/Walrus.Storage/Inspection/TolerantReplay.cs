@@ -135,7 +135,9 @@ internal sealed class TolerantReplay
     {
         if (_checkpoint.Add(body) != CheckpointState.Complete)
         {
-            return _checkpoint.State == CheckpointState.Malformed ? "a part of the checkpoint is missing or can not be read" : null;
+            return _checkpoint.State == CheckpointState.Malformed
+                ? "a part of the journal's metadata checkpoint is missing or corrupt"
+                : null;
         }
 
         var restored = new RecoveredStore();

@@ -73,7 +73,7 @@ internal sealed partial class Committer
         bool needsFlush = false;
         foreach (StagedWork work in _urgentTaken)
         {
-            Invariant.Holds(work.TryWrite(_writer), "the journal reserve fits every urgent record");
+            Invariant.Holds(work.TryWrite(_writer), "the reserved journal space must fit every record that is allowed to use it");
             _group.Add(work);
             needsFlush |= work.NeedsFlush;
         }
@@ -193,7 +193,7 @@ internal sealed partial class Committer
         _urgentTaken.Clear();
         _pending.Clear();
         _isStarved = false;
-        Debug.Assert(_health.Failure is not null, "a failed group leaves the engine failed");
+        Debug.Assert(_health.Failure is not null, "a failed group commit must put the engine in the failed state");
         return cause;
     }
 }

@@ -69,7 +69,8 @@ internal sealed class JournalRing(
     /// </summary>
     public void Release(JournalFile file)
     {
-        Invariant.Holds(_full.TryDequeue(out JournalFile? oldest) && ReferenceEquals(oldest, file), "journal files are released in order");
+        Invariant.Holds(
+            _full.TryDequeue(out JournalFile? oldest) && ReferenceEquals(oldest, file), "journal files must be released in order");
         if (_all.Count <= filesMax)
         {
             AddFree(file.File);
@@ -83,7 +84,7 @@ internal sealed class JournalRing(
     /// <summary>Removes the oldest full file from rotation, to retain it as long-term storage.</summary>
     public void Keep(JournalFile file)
     {
-        Invariant.Holds(_full.TryDequeue(out JournalFile? oldest) && ReferenceEquals(oldest, file), "journal files are kept in order");
+        Invariant.Holds(_full.TryDequeue(out JournalFile? oldest) && ReferenceEquals(oldest, file), "journal files must be kept in order");
         Close(file.File);
     }
 

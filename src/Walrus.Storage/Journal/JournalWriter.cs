@@ -33,7 +33,7 @@ internal sealed class JournalWriter(
 
     /// <summary>The active journal file.</summary>
     public JournalFile Current =>
-        _current ?? throw new InvalidOperationException("The journal has no current file before the first generation.");
+        _current ?? throw new InvalidOperationException("The journal cannot be used before its first file is started.");
 
     /// <summary>The end (exclusive) of the records written to the OS, flushed or not.</summary>
     public JournalPosition End => Volatile.Read(ref _current)?.EndPosition ?? default;
@@ -109,7 +109,7 @@ internal sealed class JournalWriter(
     public bool TryReserve(int recordBytes, JournalReserve reserve = JournalReserve.None)
     {
         bool hasRoom = Fits(recordBytes, reserve) || TryBeginNextFile(Level);
-        Invariant.Holds(!hasRoom || Fits(recordBytes, reserve), "a record fits into an empty journal file");
+        Invariant.Holds(!hasRoom || Fits(recordBytes, reserve), "a record must fit into an empty journal file");
         return hasRoom;
     }
 

@@ -49,7 +49,7 @@ internal sealed class ArchiveWriter(
         foreach ((PartitionLog log, _) in pack.Runs)
         {
             int row = pack.Reader.FindRow(log.Id)
-                ?? throw new InvalidOperationException("The new pack is missing a partition that was just written to it.");
+                ?? throw new InvalidOperationException("The new pack file is missing a partition that was just written to it.");
             log.Index.Repack(pack.Body.Generation, new PackedRun(pack.Reader, row));
         }
 

@@ -62,7 +62,8 @@ internal sealed class PackReader : IDisposable
 
         PackHeader header = ReadHeader(file, identity, id);
         IReadOnlyFile? kept = header.KeptFile is not { } number ? null
-            : openKept?.Invoke(number) ?? throw file.Corrupt(0, $"the pack's batches are in journal file {number}, which is not available");
+            : openKept?.Invoke(number)
+                ?? throw file.Corrupt(0, $"the pack file's batches are in journal file {number}, which is not available");
         try
         {
             if (kept is not null)
@@ -262,9 +263,9 @@ internal sealed class PackReader : IDisposable
         HeaderCheck check = PackHeader.TryRead(block, out PackHeader header);
         string? reason = check switch
         {
-            not HeaderCheck.Good => $"the pack's header block is corrupt ({check})",
-            _ when header.Store != identity => $"the pack belongs to store {header.Store.Id}, not to {identity.Id}",
-            _ when header.Id != id => $"the pack header has id {header.Id}; expected {id}",
+            not HeaderCheck.Good => $"the pack file's header block is corrupt ({check})",
+            _ when header.Store != identity => $"the pack file belongs to store {header.Store.Id}, not to {identity.Id}",
+            _ when header.Id != id => $"the pack file's header has id {header.Id}; expected {id}",
             _ => null,
         };
         return reason is null ? header : throw file.Corrupt(0, reason);
@@ -281,7 +282,7 @@ internal sealed class PackReader : IDisposable
             || trailer.FooterBytes < PackFooter.HeadBytes
             || trailer.FooterPosition != trailerPosition - trailer.FooterBytes)
         {
-            throw file.Corrupt(trailerPosition, "the pack's trailer is corrupt or does not match the journal");
+            throw file.Corrupt(trailerPosition, "the pack file's trailer is corrupt or does not match the journal");
         }
 
         // The allocation is limited by the file size, which was checked against the journal.
@@ -289,7 +290,7 @@ internal sealed class PackReader : IDisposable
         file.ReadExactly(trailer.FooterPosition, footer);
         if (Crc32C.Compute(footer) != trailer.FooterCrc)
         {
-            throw file.Corrupt(trailer.FooterPosition, "the checksum of the pack's footer does not match");
+            throw file.Corrupt(trailer.FooterPosition, "the checksum of the pack file's footer does not match");
         }
 
         return PackFooter.TryDecode(footer, trailer.FooterPosition, keptBytes)
@@ -313,12 +314,13 @@ internal sealed class PackReader : IDisposable
     private PackRunIndex IndexOf(in PackRun run) => PackRunIndex.Read(_file, run, IsKept);
 
     private int RowOf(in PackRun run) =>
-        FindRow(run.Partition) ?? throw new InvalidOperationException("The partition run belongs to a different pack.");
+        FindRow(run.Partition) ?? throw new InvalidOperationException("The requested partition data belongs to a different pack file.");
 
     private long CheckFound(in PackRun run, long found) =>
         found >= run.Position && found < run.End && found % RecordFrame.Alignment == 0
             ? found
-            : throw _file.Corrupt(run.IndexPosition, $"partition {run.Partition}'s index points outside its data range");
+            : throw _file.Corrupt(
+                run.IndexPosition, $"the pack file is corrupt: partition {run.Partition}'s index points outside its data range");
 
     private Offset CheckFound(in PackRun run, Offset found) =>
         found >= run.First && found < run.Next

@@ -44,7 +44,7 @@ internal struct PackRunWalk(string path, PackHeader pack, PackRun run, long star
 
         if (from[frame.Length..frame.PaddedBytes].ContainsAnyExcept((byte)0))
         {
-            throw Corrupt("the padding after a batch is not zero");
+            throw Corrupt("the pack file has corrupt padding: the padding after a batch is not zero");
         }
 
         bool isLast = _position + frame.PaddedBytes == run.End;

@@ -103,7 +103,7 @@ internal sealed class PackWriter : IDisposable
     private StoreCorruptException Refused(PartitionId partition, BatchFault fault, in BatchHeader header) => new(
         _output.Path,
         _output.Position,
-        $"a batch of partition {partition} from journal generation {_header.Source} cannot be packed ({fault})",
+        $"a batch of partition {partition} from journal generation {_header.Source} cannot be archived to a pack file ({fault})",
         topic: null,
         fault is BatchFault.Truncated or BatchFault.BadMagic ? null : header.BaseOffset);
 

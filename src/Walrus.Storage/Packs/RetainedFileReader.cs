@@ -23,9 +23,9 @@ internal sealed class RetainedFileReader(IReadOnlyFile pack, IReadOnlyFile kept,
         if (check != HeaderCheck.Good || header.Store != pack.Store || header.Generation != pack.Source || header.FileBytes > kept.Length)
         {
             throw kept.Corrupt(0, check == HeaderCheck.Good
-                ? $"the retained journal file has generation {header.Generation} and {header.FileBytes} bytes; "
+                ? $"the journal file that this pack file refers to has generation {header.Generation} and {header.FileBytes} bytes; "
                     + $"expected generation {pack.Source}"
-                : $"the retained journal file's header is corrupt ({check})");
+                : $"the journal file that this pack file refers to has a corrupt header ({check})");
         }
     }
 
@@ -142,7 +142,9 @@ internal sealed class RetainedFileReader(IReadOnlyFile pack, IReadOnlyFile kept,
                 isFull = position < end;
                 if (isFull && stepped < read.Length && position + (read.Length - stepped) == end)
                 {
-                    throw kept.Corrupt(position, $"a batch of partition {run.Partition} extends past its indexed range");
+                    throw kept.Corrupt(
+                        position,
+                        $"a batch of partition {run.Partition} is corrupt: it extends past the byte range in the pack file's index");
                 }
 
                 if (!isFull)
@@ -196,7 +198,8 @@ internal sealed class RetainedFileReader(IReadOnlyFile pack, IReadOnlyFile kept,
         int found = Sorted.Find<PackIndexItem, long>(stretches, position, static (in stretch, at) => stretch.End <= at);
         return found < stretches.Length && stretches[found].Position <= position
             ? found
-            : throw pack.Corrupt(0, $"the pack index has no batch at byte {position} of the retained journal file");
+            : throw pack.Corrupt(
+                0, $"the pack file's index is corrupt: it lists no batch at byte {position} of the journal file that holds the data");
     }
 
     /// <summary>Loads the run's index and caches it with a weak reference.</summary>
@@ -214,7 +217,8 @@ internal sealed class RetainedFileReader(IReadOnlyFile pack, IReadOnlyFile kept,
         {
             if (item.Position < end || item.Bytes == 0 || item.End > run.End || (count == 0 && item.Position != run.Position))
             {
-                throw pack.Corrupt(run.IndexPosition, $"partition {run.Partition}'s index points outside its data range");
+                throw pack.Corrupt(
+                    run.IndexPosition, $"the pack file is corrupt: partition {run.Partition}'s index points outside its data range");
             }
 
             stretches[count++] = item;

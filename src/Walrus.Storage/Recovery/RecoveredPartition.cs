@@ -78,7 +78,7 @@ internal sealed class RecoveredPartition(PartitionId id, TopicName topic, int nu
     {
         if (trimmed.Start < Start || trimmed.Start > End)
         {
-            return $"partition {Id.Value} is trimmed to {trimmed.Start}, outside of {Start} to {End}";
+            return $"a journal record trims partition {Id.Value} to offset {trimmed.Start}, outside of {Start} to {End}";
         }
 
         Start = trimmed.Start;
@@ -98,7 +98,7 @@ internal sealed class RecoveredPartition(PartitionId id, TopicName topic, int nu
         Offset lowest = Offset.Max(Start, SealedEnds.Count > 0 ? SealedEnds[^1] : FirstBase);
         if (cut.End < lowest || cut.End > End)
         {
-            return $"partition {Id.Value} is truncated to {cut.End}, outside of {lowest} to {End}";
+            return $"a journal record truncates partition {Id.Value} to offset {cut.End}, outside of {lowest} to {End}";
         }
 
         CutTo(cut.End);
@@ -120,7 +120,7 @@ internal sealed class RecoveredPartition(PartitionId id, TopicName topic, int nu
     {
         if (moved.Position > End)
         {
-            return $"cursor {moved.Name} moves to {moved.Position}, beyond the end {End}";
+            return $"a journal record moves cursor {moved.Name} to offset {moved.Position}, beyond the end {End}";
         }
 
         Cursors[moved.Name] = moved.Position;

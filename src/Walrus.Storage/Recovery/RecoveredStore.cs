@@ -92,7 +92,7 @@ internal sealed class RecoveredStore
     };
 
     /// <summary>The error description for an unparsable record.</summary>
-    public static string Unreadable(RecordKind kind) => $"a record of kind {kind} can not be read";
+    public static string Unreadable(RecordKind kind) => $"a journal record of kind {kind} cannot be decoded";
 
     public string? Apply(in TopicCreatedBody created)
     {
@@ -183,7 +183,7 @@ internal sealed class RecoveredStore
         {
             if (_packs.RemoveAll(pack => pack.Pack == id) == 0)
             {
-                return $"a merge record refers to unpublished pack {id}";
+                return $"a merge record refers to pack file {id}, which the journal never registered";
             }
         }
 

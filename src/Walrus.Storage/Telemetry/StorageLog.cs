@@ -39,7 +39,7 @@ internal sealed partial class StorageLog(ILogger logger)
     [LoggerMessage(
         9,
         LogLevel.Error,
-        "{Codec} produced a batch that does not decompress to its input; packs are written uncompressed until the next open. "
+        "{Codec} produced a batch that does not decompress to its input; pack files are written uncompressed until the next open. "
             + "Nothing is lost.")]
     public partial void CodecDistrusted(CompressionCode codec);
 

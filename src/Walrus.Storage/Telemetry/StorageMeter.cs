@@ -50,8 +50,10 @@ internal sealed class StorageMeter : IDisposable
             "walrus.storage.pack.plain.bytes", "By", "Uncompressed size of the entries written to pack files.");
         _cutBytes =
             _meter.CreateCounter<long>("walrus.storage.recovery.cut.bytes", "By", "Bytes of torn writes truncated during recovery.");
-        _mergedPacks = _meter.CreateCounter<long>("walrus.storage.merge.packs", "{pack}", "Packs that were merged, rewritten or deleted.");
-        _mergedBytes = _meter.CreateCounter<long>("walrus.storage.merge.bytes", "By", "Bytes written by pack merges and rewrites.");
+        _mergedPacks =
+            _meter.CreateCounter<long>("walrus.storage.merge.packs", "{pack}", "Pack files that were merged, rewritten or deleted.");
+        _mergedBytes =
+            _meter.CreateCounter<long>("walrus.storage.merge.bytes", "By", "Bytes written when merging and rewriting pack files.");
     }
 
     /// <summary>Records a merge: the number of input packs and the output size.</summary>

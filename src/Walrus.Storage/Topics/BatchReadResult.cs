@@ -74,7 +74,7 @@ public sealed class BatchReadResult : IDisposable
             }
 
             byte[]? slice = BatchSlicer.TrySlice(batch, from, next);
-            Invariant.Holds(slice is not null, "a stored batch holds the entries that its header counts");
+            Invariant.Holds(slice is not null, "a stored batch must contain as many entries as its header declares");
             slice.CopyTo(records[gathered..]);
             gathered += slice!.Length;
         }

@@ -235,7 +235,7 @@ internal sealed partial class PartitionReader(
                     continue;
                 }
 
-                Invariant.Holds(read.Batches > 0, "a pack contains the offsets listed in its footer");
+                Invariant.Holds(read.Batches > 0, "a pack file must contain the offsets listed in its footer");
                 if (PackDecompression.IsNeeded(read, from, Offset.Min(packed.Next, end), mayBeCompressed))
                 {
                     PlainRecords plain = PackDecompression.Decompress(

@@ -61,7 +61,7 @@ public sealed class ReadResult : IDisposable
         EntryViews.Enumerator views = Entries.GetEnumerator();
         for (int i = 0; i < entries.Length; i++)
         {
-            Invariant.Holds(views.MoveNext(), "a checked batch holds the entries that its header counts");
+            Invariant.Holds(views.MoveNext(), "a validated batch must contain as many entries as its header declares");
             entries[i] = views.Current.ToEntry();
         }
 

@@ -14,7 +14,7 @@ internal sealed class SegmentChain(SegmentNumber first, Offset firstBase)
     public void Seal(Offset end)
     {
         SegmentSpan open = Open;
-        Invariant.Holds(end >= open.Base, "a segment is sealed at or past its base");
+        Invariant.Holds(end >= open.Base, "a sealed segment's end offset must not be before its base offset");
         _segments = [.. _segments.SkipLast(1), open with { SealedEnd = end }, new SegmentSpan(open.Number.Next, end, null)];
     }
 

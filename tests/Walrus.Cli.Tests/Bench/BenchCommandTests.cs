@@ -21,7 +21,7 @@ public sealed class BenchCommandTests
     [InlineData("produce --duration 13h", "at most 12 hours")]
     [InlineData("produce --warm-up soon", "--warm-up")]
     [InlineData("produce --name my\u0001topic", "--name: 'my\u0001topic'")]
-    [InlineData("mixed --connections 1", "mixed needs at least 2")]
+    [InlineData("mixed --connections 1", "'mixed' workload needs at least 2")]
     [InlineData("produce --connections 1000 --depth 1000", "--connections times --depth")]
     [InlineData("produce --size 1000000 --batch 2", "--size times --batch")]
     public async Task Options_ThatMakeNoSense_AreRefusedByName(string words, string said)

@@ -111,7 +111,8 @@ public sealed class OperatorCommandTests
             "topics":5,"segments":60,"under_replicated_segments":0,"repair":null}
             """;
         const string Reminder =
-            "level 0, and every node knows 1: `walrus-cli cluster level 1` enables the new formats; until then you can downgrade";
+            "level 0, and every node supports format level 1: `walrus-cli cluster level 1` enables the new formats; "
+                + "until then you can downgrade";
         await using var broker = new FakeBroker
         {
             Answers = request => request == "CLUSTER" ? Upgraded : request == "LEVEL 1" ? "OK" : "ERR node 2 does not answer",
@@ -289,7 +290,7 @@ public sealed class OperatorCommandTests
 
     [Theory]
     [InlineData(5, "node 3 is still draining: run `node remove 3` again to finish, or `node undrain 3` to keep it\n")]
-    [InlineData(0, "nothing is left on node 3, and it may be removed already: let it run, and remove it again to see when it is gone\n")]
+    [InlineData(0, "node 3 is drained, but its removal is not confirmed: keep the node running and repeat `node remove` to check\n")]
     public async Task NodeRemove_Interrupted_SaysWhatBecomesOfTheNode(int left, string expected)
     {
         using var harness = new CliHarness();

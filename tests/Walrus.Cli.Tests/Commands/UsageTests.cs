@@ -27,7 +27,7 @@ public sealed class UsageTests
     [InlineData("topics --addr nowhere", "--addr")]
     [InlineData("topics --addr 127.0.0.1:0", "--addr")]
     [InlineData("topics --addr", "--addr")]
-    [InlineData("topics --output yaml", "neither text nor json")]
+    [InlineData("topics --output yaml", "must be 'text' or 'json'")]
     [InlineData("topics --timeout 0s", "--timeout")]
     [InlineData("topics --timeout soon", "--timeout")]
     [InlineData("topics extra", "extra")]

@@ -247,7 +247,7 @@ public sealed class ImportTests
         var result = await OneShotTests.Run(broker, "import", file, "--topic", "logs", "--resume");
 
         result.Code.ShouldBe(1);
-        result.Error.ShouldContain("cannot be used: it is not the JSON that an import writes");
+        result.Error.ShouldContain("cannot be used: the file is not valid import state JSON");
     }
 
     [Fact]

@@ -33,7 +33,7 @@ public class FileFaultsTests
     [InlineData(36, "the path is too long", false)]
     [InlineData(27, "the file is larger than the file system or the limit (ulimit -f) allows", false)]
     [InlineData(12, "out of memory", true)]
-    [InlineData(95, "the file system does not support it", false)]
+    [InlineData(95, "the file system does not support this operation", false)]
     [InlineData(9999, "error 9999", false)]
     public void FromErrno_Refusal_IsNamedInPlainWords(int errno, string reason, bool transient)
     {

@@ -50,7 +50,7 @@ internal sealed class EvictionMonitor(NodeIncarnation own) : IPeerObserver
         {
             Evict(
                 $"Node {own.Node} is registered as incarnation {known.Incarnation} at {known.PeerAddress}, with store {known.Store}; "
-                    + $"this is incarnation {own.Incarnation}.");
+                    + $"this process is incarnation {own.Incarnation}.");
         }
     }
 

@@ -76,6 +76,7 @@ internal sealed partial class SecretDistributor
         }
     }
 
-    [LoggerMessage(1331, LogLevel.Information, "The peer port is protected: every peer connection must prove the cluster secret")]
+    [LoggerMessage(
+        1331, LogLevel.Information, "The peer port is protected: every peer connection must authenticate with the cluster secret")]
     private static partial void LogRequired(ILogger logger);
 }

@@ -36,7 +36,8 @@ internal sealed class JoinAuthorizer(byte[] key)
         {
             return new JoinAuthorization(sender.HasCertificateOf(new NodeId(registration.Node))
                 ? null
-                : $"its certificate lacks the DNS name walrus-node-{registration.Node}; start the node with its own certificate");
+                : $"the joining node's certificate lacks the DNS name walrus-node-{registration.Node}; "
+                    + $"start the node with its own certificate");
         }
 
         return access.Mode == AccessMode.Open ? new JoinAuthorization(null)

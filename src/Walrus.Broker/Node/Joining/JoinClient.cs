@@ -127,7 +127,7 @@ internal sealed partial class JoinClient(
                 if (response is { Founds: true })
                 {
                     throw new NodeStartException(
-                        $"--initial-peer: the node at {member} is the first in its list, too, and there would be two clusters. "
+                        $"--initial-peer: the node at {member} also lists itself first, which would create two clusters. "
                             + $"Give all initial peers the same list in the same order.");
                 }
 
@@ -278,6 +278,6 @@ internal sealed partial class JoinClient(
     [LoggerMessage(1301, LogLevel.Warning, "The join or discovery request to {Member} failed: {Problem}")]
     private partial void LogProblem(PeerAddress member, string problem);
 
-    [LoggerMessage(1305, LogLevel.Information, "The node at {Member} is also waiting for a cluster")]
+    [LoggerMessage(1305, LogLevel.Information, "The node at {Member} is also waiting for a cluster to be bootstrapped")]
     private partial void LogWaits(PeerAddress member);
 }

@@ -124,7 +124,7 @@ internal sealed partial class JoinService(
         {
             return Refuse(
                 response,
-                $"its data directory belongs to cluster {asked.Cluster} already, this node to cluster {view.State.Cluster}; "
+                $"the joining node's data directory belongs to cluster {asked.Cluster} already, this node to cluster {view.State.Cluster}; "
                     + $"start it with an empty directory to join this one");
         }
 
@@ -132,13 +132,14 @@ internal sealed partial class JoinService(
             || !NodeAddress.TryCreate(asked.PeerHost, asked.PeerPort, out NodeAddress peer)
             || !NodeMetadata.IsName(asked.Name) || asked.Node <= 0)
         {
-            return Refuse(response, "its name, id or addresses are out of range");
+            return Refuse(response, "the joining node's name, id or addresses are out of range");
         }
 
         if (await ResolveAsync(peer.Host, cancellationToken) is { } unresolved)
         {
             return Refuse(
-                response, $"it advertises {peer}, which node {view.Own.Node} cannot resolve ({unresolved}); set --raft-advertise-host");
+                response,
+                $"the joining node advertises {peer}, which node {view.Own.Node} cannot resolve ({unresolved}); set --raft-advertise-host");
         }
 
         if (asked.Replaces && IsOfAnotherStore(asked) && view.IsLive(new NodeId(asked.Node)))

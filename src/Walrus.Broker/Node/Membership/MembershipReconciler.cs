@@ -94,6 +94,8 @@ internal sealed partial class MembershipReconciler(RaftHost raft, IClusterView v
     }
 
     [LoggerMessage(
-        1310, LogLevel.Information, "Metadata group: {Kind} node {Node} with its store number {Store}; voters are nodes {Voters}")]
+        1310,
+        LogLevel.Information,
+        "Metadata quorum change: {Kind} node {Node} (data directory number {Store}); voters are nodes {Voters}")]
     private partial void LogChanged(MembershipChangeKind kind, NodeId node, long store, string voters);
 }

@@ -8,7 +8,8 @@ namespace Walrus.Broker.Services;
 /// <summary>Reads committed records by offset or timestamp. Reads never change a consumer's position.</summary>
 internal sealed class FetchService(IClusterView view, ITopicResolver resolver, PartitionReader reader, CommittedEnds ends)
 {
-    private static readonly BrokerError Unconfirmed = BrokerError.Unavailable("the partition's leader did not confirm its high watermark");
+    private static readonly BrokerError Unconfirmed =
+        BrokerError.Unavailable("the partition's leader did not confirm its high watermark; retry later");
 
     private readonly EntryLookup _entries = new(reader);
 

@@ -13,5 +13,5 @@ internal readonly record struct TopicSearch(TopicName Name, TopicMetadata? Topic
     public BrokerError Error => IsCertain
         ? BrokerError.UnknownTopic(Name)
         : BrokerError.Unavailable(
-            $"topic {Name.Value} is not known here in its current state, and the metadata has no leader; retry later");
+            $"topic {Name.Value} is not known here or may be out of date, and the metadata has no leader; retry later");
 }

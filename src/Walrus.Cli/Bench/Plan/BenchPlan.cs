@@ -78,8 +78,8 @@ internal sealed record BenchPlan
     {
         if (!Walrus.TopicName.TryParse(TopicName(Topics - 1), out _))
         {
-            return $"--name: '{Name}' with a number is not a topic name: "
-                + $"1 to {Limits.NameCharsMax} bytes without white space and control characters";
+            return $"--name: '{Name}' plus a numeric suffix is not a topic name: "
+                + $"use 1 to {Limits.NameCharsMax} bytes without white space and control characters";
         }
 
         if ((long)Connections * Depth > Limits.BenchLanesMax)
@@ -89,16 +89,16 @@ internal sealed record BenchPlan
 
         if (Workload == BenchWorkload.Mixed && Connections < 2)
         {
-            return "mixed needs at least 2 --connections: half produce and half consume";
+            return "the 'mixed' workload needs at least 2 --connections: half produce and half consume";
         }
 
         if ((long)EntryBytes * Batch > Limits.BenchEntryBytesMax)
         {
-            return $"--size times --batch is at most {Limits.BenchEntryBytesMax} bytes: an operation is one request";
+            return $"--size times --batch must be at most {Limits.BenchEntryBytesMax} bytes, because each batch is sent as one request";
         }
 
         return Duration > Limits.BenchDurationMax || WarmUp > Limits.BenchDurationMax
-            ? $"--duration and --warm-up are at most {Limits.BenchDurationMax.TotalHours} hours"
+            ? $"--duration and --warm-up must be at most {Limits.BenchDurationMax.TotalHours} hours"
             : null;
     }
 }

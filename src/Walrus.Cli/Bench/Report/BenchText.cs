@@ -26,14 +26,14 @@ internal static class BenchText
         {
             text.Append(
                 CultureInfo.InvariantCulture,
-                $"the timer here was late by p50 {Time(report.Lateness.P50)}, p99 {Time(report.Lateness.P99)}; "
+                $"the load generator's timer was late by p50 {Time(report.Lateness.P50)}, p99 {Time(report.Lateness.P99)}; "
                     + $"that is part of the latencies\n");
             if (report.Unsent > 0)
             {
                 text.Append(
                     CultureInfo.InvariantCulture,
                     $"NOT SENT: {Quantity.Count(report.Unsent)} operations were due and no connection was free: "
-                        + $"the rate is above what is possible\n");
+                        + $"lower --rate or add --connections\n");
             }
         }
 

@@ -100,7 +100,7 @@ internal sealed class BenchRunner(CommandSession session, BenchPlan plan, bool i
         };
         var early = wasStopped ? BenchReport.Interrupted
             : plan.Workload == BenchWorkload.Consume && window.Length < plan.Duration
-                ? "nothing was left to consume; more --entries make it longer"
+                ? "nothing was left to consume; raise --entries for a longer run"
             : null;
         return new BenchReport(
             plan,

@@ -123,7 +123,7 @@ internal sealed class ActiveCursor(CursorCoordinator owner, CursorPosition start
             {
                 Complete(
                     _turns.TakeNext(waiting),
-                    CursorRpcResponse.Unmoved("the cursor must move back because entries were lost, and the move was rejected"));
+                    CursorRpcResponse.Unmoved("the partition lost entries, and rewinding the consumer cursor to the new end was rejected"));
             }
 
             return false;
@@ -159,7 +159,7 @@ internal sealed class ActiveCursor(CursorCoordinator owner, CursorPosition start
             read.Fate == PartitionReadStatus.Gone && _key.Partition.Topic < state.NextTopic && state.FindPartition(_key.Partition) is null;
         return isGone
             ? CursorRpcResponse.Gone
-            : CursorRpcResponse.Unmoved(read.Reason ?? $"partition {_key.Partition} could not be read at {at}");
+            : CursorRpcResponse.Unmoved(read.Reason ?? $"partition {_key.Partition} could not be read at offset {at}");
     }
 
     /// <summary>Serves a position query or a seek. A seek is raised to the log start, and rejected beyond the committed end.</summary>

@@ -91,7 +91,7 @@ internal sealed class TopicReads(CursorCoordinator owner, TopicId topic, bool ar
     }
 
     private static PartitionRead IsLate(PartitionNumber partition) =>
-        new(PartitionReadStatus.Unavailable, [], default, $"partition {partition} has not responded yet");
+        new(PartitionReadStatus.Unavailable, [], default, $"the read of partition {partition} has not completed yet");
 
     private static async Task LetGoAsync(Task<PartitionRead> read)
     {

@@ -133,7 +133,7 @@ internal sealed class ConsumerGroups : IAsyncDisposable
         int shares = _route.View.State.FindTopic(CursorTopic.Name)?.Partitions.Length ?? 0;
         if (shares == 0)
         {
-            return GroupRpcResponse.Unmoved("the cursor topic has not been created yet");
+            return GroupRpcResponse.Unmoved("the internal topic for consumer offsets has not been created yet");
         }
 
         GroupRpcResponse[] responses = await Task.WhenAll(Enumerable.Range(0, shares).Select(share => CallAsync(

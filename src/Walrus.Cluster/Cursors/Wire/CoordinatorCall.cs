@@ -48,14 +48,14 @@ internal abstract class CoordinatorCall<TRequest, TResponse>(CoordinatorRoute ro
 
         if (state.FindTopic(CursorTopic.Name) is not { } topic)
         {
-            return new RetryReason(state, "the cursor topic has not been created yet");
+            return new RetryReason(state, "the internal topic for consumer offsets has not been created yet");
         }
 
         PartitionNumber number = Question.ShareOf(topic.Partitions.Length);
         PartitionMetadata partition = topic.Partitions[number.Value];
         if (CoordinatorRouter.Find(partition) is not { Node: var owner })
         {
-            return new RetryReason(state, $"segment {partition.Last.Number} of cursor partition {number} is being sealed");
+            return new RetryReason(state, $"segment {partition.Last.Number} of consumer offsets partition {number} is being sealed");
         }
 
         TResponse answer;

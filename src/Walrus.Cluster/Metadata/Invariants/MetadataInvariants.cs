@@ -73,14 +73,14 @@ public static class MetadataInvariants
 
             if (topic.Uuid == TopicUuid.None != (state.Level == FormatLevel.First))
             {
-                found.Add($"LevelKept: topic {id} has the id {topic.Uuid} at level {state.Level}");
+                found.Add($"LevelKept: the UUID of topic {id}, {topic.Uuid}, is invalid at format level {state.Level}");
             }
         }
 
         long segments = state.Partitions().Sum(item => (long)item.Partition.Segments.Count);
         if (state.TopicIds.Count != state.Topics.Count || state.SegmentCount != segments)
         {
-            found.Add("DomainConsistency: names or segments are miscounted");
+            found.Add("DomainConsistency: the metadata's count of topic names or segments is inconsistent");
         }
     }
 
@@ -91,13 +91,13 @@ public static class MetadataInvariants
             || partition.Tidied().First.Number != partition.First.Number)
         {
             found.Add(
-                $"NothingBelowStart: {id} begins at {partition.Start}, "
-                    + $"and still has segment {partition.First.Number} from {partition.First.Base} to {partition.First.SealedEnd}");
+                $"NothingBelowStart: partition {id} starts at offset {partition.Start}, "
+                    + $"but still has segment {partition.First.Number} from {partition.First.Base} to {partition.First.SealedEnd}");
         }
 
         if (state.Level == FormatLevel.First && partition.Trimmed > 0)
         {
-            found.Add($"LevelKept: {id} begins inside a segment at level {state.Level}");
+            found.Add($"LevelKept: partition {id} starts inside a segment, which format level {state.Level} does not allow");
         }
 
         SegmentMetadata? before = null;
@@ -127,7 +127,9 @@ public static class MetadataInvariants
             if (segment.Number != before.Number.Next
                 || (segment.Base != before.SealedEnd && !(before.SealedEnd < segment.Base && segment.Base <= partition.Start)))
             {
-                found.Add($"SequentialChain: {id} segment {segment.Number} from {segment.Base} does not follow on {before.Number}");
+                found.Add(
+                    $"SequentialChain: {id} segment {segment.Number} with base offset {segment.Base} is not contiguous with segment "
+                        + $"{before.Number}");
             }
 
             if (segment.Epoch <= before.Epoch)

@@ -98,7 +98,9 @@ internal sealed class AppendWaiter : IValueTaskSource<AppendOutcome>, IAwakened
         StorageException? failure = null;
         try
         {
-            result = local.IsCompleted ? local.Result : throw new InvalidOperationException("Called before the append was done.");
+            result = local.IsCompleted
+                ? local.Result
+                : throw new InvalidOperationException("Internal error: the append's result was read before the append completed.");
         }
         catch (StorageException fault)
         {

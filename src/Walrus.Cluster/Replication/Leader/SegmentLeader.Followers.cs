@@ -223,7 +223,7 @@ internal sealed partial class SegmentLeader
                 return read;
             }
 
-            reason = $"there is nothing to read ({read.Outcome})";
+            reason = $"the leader's local replica returned no entries ({read.Outcome})";
         }
         catch (StorageException fault)
         {

@@ -178,6 +178,6 @@ internal sealed unsafe class UringRing : IDisposable
     private nint Map(nuint bytes, long offset)
     {
         nint at = UringCalls.Map(0, bytes, UringCalls.ReadWrite, UringCalls.SharedPopulated, _ring, offset);
-        return at != -1 ? at : throw new IOException($"mapping the rings failed with error {Marshal.GetLastPInvokeError()}");
+        return at != -1 ? at : throw new IOException($"mapping the io_uring queues failed with error {Marshal.GetLastPInvokeError()}");
     }
 }

@@ -32,7 +32,9 @@ internal static class ReplicaCheck
             ReadOnlySpan<byte> rest = batches[position..];
             if (!BatchHeader.TryRead(rest, out BatchHeader header) || header.TotalBytes > rest.Length)
             {
-                return rest.Length < BatchHeader.Bytes ? "its header is truncated" : "its header is invalid, or the batch is truncated";
+                return rest.Length < BatchHeader.Bytes
+                    ? "its header is truncated"
+                    : "the batch header is invalid, or the batch is truncated";
             }
 
             ReadOnlySpan<byte> batch = rest[..header.TotalBytes];
@@ -41,7 +43,7 @@ internal static class ReplicaCheck
             {
                 if (decompressor?.Inflates(batch, header) == false)
                 {
-                    return "its compressed entries cannot be read";
+                    return "the batch's compressed entries cannot be read";
                 }
 
                 fault = BatchFault.None;
@@ -50,18 +52,18 @@ internal static class ReplicaCheck
             if (fault != BatchFault.None)
             {
                 return fault == BatchFault.Compressed
-                    ? $"it is compressed, which requires store level {StoreLevels.Compression}: raise the store's level"
+                    ? $"the batch is compressed, which requires store level {StoreLevels.Compression}: raise the store's level"
                     : $"it is corrupt ({fault})";
             }
 
             if (next is { } wanted && (header.BaseOffset < wanted || (header.BaseOffset > wanted && !rules.MayLeaveOut)))
             {
-                return $"it begins at offset {header.BaseOffset}, and the one before ends at {wanted}";
+                return $"the batch begins at offset {header.BaseOffset}, but the previous batch ends at {wanted}";
             }
 
             if (!rules.MayHaveHoles && (header.HasHoles || header.BaseOffset > next))
             {
-                return $"it has offsets without an entry, which requires store level {StoreLevels.Holes}: raise the store's level";
+                return $"the batch has offsets without an entry, which requires store level {StoreLevels.Holes}: raise the store's level";
             }
 
             next = header.NextOffset;

@@ -86,7 +86,7 @@ internal sealed class ApiMutations(BrokerServices services, IClusterView view, A
         bool isValueOnly = view.State.Level == FormatLevel.First;
         if (isValueOnly && entry is not { Key: null, KeyBase64: null, Headers: null or [] })
         {
-            return ApiResponse.Error(400, "keys and headers need a cluster at level 1: walrus-cli cluster level 1");
+            return ApiResponse.Error(400, "keys and headers need a cluster at format level 1: run `walrus-cli cluster level 1`");
         }
 
         if (authorizer.Authorize(call.Session, RequestKind.Append, name) is { } denied)

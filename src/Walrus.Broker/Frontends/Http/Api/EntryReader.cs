@@ -93,7 +93,8 @@ internal sealed class EntryReader(FetchService fetch, ClusterMonitor monitor, Ti
             : from == "end" ? await EndAsync(partition, call.Left)
             : !long.TryParse(from, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long number)
                 || number is > Limits.MetadataNumberMax or < -Limits.MetadataNumberMax
-                    ? throw new ApiException(400, $"from: '{from}' is not start, end, an offset, or a distance from the end such as -50")
+                    ? throw new ApiException(
+                        400, $"from: '{from}' is not 'start', 'end', an offset, or a distance from the end such as -50")
             : number >= 0 ? new Offset(number)
             : new Offset(Math.Max(0, (await EndAsync(partition, call.Left)).Value + number));
     }

@@ -72,7 +72,9 @@ internal sealed class AclHandler(KafkaContext context, AccessService updater, Au
             results = [.. users.Select(user => user.ApplyTo(table))];
             return [.. results.Select(static result => result.User).OfType<User>().Select(static user => new SetUser(user))];
         });
-        string? reason = error == KafkaError.PolicyViolation ? "No administrator password would remain, or too many users." : null;
+        string? reason = error == KafkaError.PolicyViolation
+            ? "The change was rejected: it would leave no administrator with a password, or exceed the user limit."
+            : null;
         return new AlterScramUsersResponse([.. users.Zip(results, (user, result) =>
             result.Error == KafkaError.None ? (user.Name, error, reason) : (user.Name, result.Error, null))]);
     }

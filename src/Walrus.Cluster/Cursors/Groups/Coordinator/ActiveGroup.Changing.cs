@@ -118,7 +118,7 @@ internal sealed partial class ActiveGroup
 
                 if (read.Fate == PartitionReadStatus.Unavailable)
                 {
-                    return read.Reason ?? $"partition {partition} could not be read at {at}";
+                    return read.Reason ?? $"partition {partition} could not be read at offset {at}";
                 }
 
                 missing.Add((partition, at));

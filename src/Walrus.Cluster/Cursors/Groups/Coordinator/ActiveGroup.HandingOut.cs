@@ -177,7 +177,7 @@ internal sealed partial class ActiveGroup
                     search.IsGone = true;
                     return false;
                 default:
-                    search.Problem = found.Reason ?? $"partition {partition} could not be read at {at}";
+                    search.Problem = found.Reason ?? $"partition {partition} could not be read at offset {at}";
                     return false;
             }
         }

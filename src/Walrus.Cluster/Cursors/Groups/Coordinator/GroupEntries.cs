@@ -42,7 +42,10 @@ internal sealed class GroupEntries(CursorCoordinator owner, TopicId topic)
         {
             read.Lent?.LetGo();
             return new FoundEntry(
-                PartitionReadStatus.Unavailable, null, read.Start, $"a read of partition {partition} at {at} returned other entries");
+                PartitionReadStatus.Unavailable,
+                null,
+                read.Start,
+                $"a read of partition {partition} at offset {at} returned entries with unexpected offsets");
         }
 
         if (read.Entries.Count > 0)
@@ -54,7 +57,10 @@ internal sealed class GroupEntries(CursorCoordinator owner, TopicId topic)
         return TryTake(partition, at, holds, out Entry? entry)
             ? new FoundEntry(PartitionReadStatus.Entries, entry, read.Start, null)
             : new FoundEntry(
-                PartitionReadStatus.Unavailable, null, read.Start, $"a read of partition {partition} at {at} returned no usable entry");
+                PartitionReadStatus.Unavailable,
+                null,
+                read.Start,
+                $"a read of partition {partition} at offset {at} returned no usable entry");
     }
 
     /// <summary>

@@ -50,7 +50,9 @@ internal sealed class GroupCall(CoordinatorRoute route, GroupLongPolls waits, Gr
 
     protected override Task<GroupRpcResponse> SubmitLocalAsync(TimeSpan timeout, CancellationToken cancellationToken) =>
         WaitAsync(
-            Route.Host.Take(new QueuedGroupRequest(Question, Route.View.Own.Node, cancellationToken)), timeout, "it may have taken effect");
+            Route.Host.Take(new QueuedGroupRequest(Question, Route.View.Own.Node, cancellationToken)),
+            timeout,
+            "the request may have taken effect");
 
     protected override ValueTask<NodeResponse> SendRemoteAsync(NodeId owner, TimeSpan timeout, CancellationToken cancellationToken) =>
         waits.ForwardAsync(owner, Question, timeout, cancellationToken);
