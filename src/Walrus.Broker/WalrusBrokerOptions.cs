@@ -6,7 +6,10 @@ namespace Walrus.Broker;
 /// <summary>Configures an embedded <see cref="WalrusBroker"/>.</summary>
 public sealed record WalrusBrokerOptions
 {
-    /// <summary>The smallest journal file that holds the largest batch: a record may fill half of a file.</summary>
+    /// <summary>
+    /// The smallest journal (write-ahead log) file size that fits the largest batch, given that one journal record may fill at most half of
+    /// a file.
+    /// </summary>
     private const long SmallJournalFileBytes = 2L * (Limits.BatchBytesMax + 4096);
 
     /// <summary>The persistent data directory. Null uses a temporary directory that is deleted on disposal.</summary>

@@ -133,7 +133,7 @@ internal static class RootCommands
         }
         catch (BrokenOutputException)
         {
-            // `walrus-cli --help | head -1` has seen enough.
+            // The reader closed the pipe, as in `walrus-cli --help | head -1`.
         }
     }
 }

@@ -11,7 +11,7 @@ internal sealed record NodeOptions
 {
     public NodeId NodeId { get; init; } = new(1);
 
-    /// <summary>The store's directory, before the instance key is applied.</summary>
+    /// <summary>The data directory. If <see cref="InstanceKey"/> is set, the node stores its data in a subdirectory of it.</summary>
     public string DataDirectory { get; init; } = "./data";
 
     /// <summary>Selects a subdirectory of <see cref="DataDirectory"/> for the store. Null uses the data directory itself.</summary>
@@ -138,7 +138,7 @@ internal sealed record NodeOptions
     /// <summary>The size of one journal file, in bytes.</summary>
     public long JournalFileBytes { get; init; } = Limits.JournalFileBytesDefault;
 
-    /// <summary>The number of files in the journal ring.</summary>
+    /// <summary>The number of files that the journal (the write-ahead log) reuses in rotation.</summary>
     public int JournalFiles { get; init; } = Limits.JournalFilesDefault;
 
     /// <summary>The journal's I/O backend. Null selects the best backend for <see cref="Fsync"/> on this system.</summary>

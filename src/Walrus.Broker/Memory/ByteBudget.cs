@@ -3,7 +3,9 @@ namespace Walrus.Broker.Memory;
 /// <summary>A semaphore that counts bytes and serves waiters in order. It allocates nothing itself. Thread-safe.</summary>
 internal sealed class ByteBudget(long capacity)
 {
-    /// <summary>A flexible request gets at most this fraction of the free bytes, so grants shrink as the budget fills.</summary>
+    /// <summary>
+    /// A request for a range of sizes gets at most the free bytes divided by this number, so reservations shrink as the budget fills.
+    /// </summary>
     private const int FreeShare = 4;
 
     private readonly Lock _gate = new();
@@ -17,7 +19,10 @@ internal sealed class ByteBudget(long capacity)
     public ValueTask<MemoryLease> AcquireAsync(long bytes, CancellationToken cancellationToken) =>
         AcquireAsync(bytes, bytes, cancellationToken);
 
-    /// <summary>Waits for <paramref name="min"/> to <paramref name="max"/> bytes. A request above the capacity runs alone.</summary>
+    /// <summary>
+    /// Waits until it can reserve between <paramref name="min"/> and <paramref name="max"/> bytes. A request that exceeds the whole budget
+    /// is granted when nothing else is reserved.
+    /// </summary>
     public ValueTask<MemoryLease> AcquireAsync(long min, long max, CancellationToken cancellationToken)
     {
         LinkedListNode<Waiter> node;
@@ -100,7 +105,7 @@ internal sealed class MemoryLease(ByteBudget budget, long bytes) : IDisposable
     /// <summary>True while this lease holds bytes that another request waits for.</summary>
     public bool IsContended => Bytes > 0 && budget.HasWaiters;
 
-    /// <summary>Replaces the estimate with the real size. Never waits.</summary>
+    /// <summary>Changes the reservation from the estimated size to the actual size. Never waits.</summary>
     public void Resize(long actual) => budget.Add(actual - Interlocked.Exchange(ref _bytes, actual));
 
     public void Dispose() => Resize(0);

@@ -14,12 +14,12 @@ internal sealed class ClientMemory(long bytes)
 
     public ByteBudget Responses { get; } = new(bytes / 2);
 
-    /// <summary>True while a request of an admitted client waits for memory.</summary>
+    /// <summary>True while a request or response waits for memory. Clients that still have to log in are not considered.</summary>
     public bool IsExhausted => _requests.HasWaiters || Responses.HasWaiters;
 
     /// <summary>
-    /// An eighth of the heap limit, which the runtime derives from the container's limit. The real use can be several times the budget:
-    /// array pools round up and retain buffers, and replication copies records.
+    /// The default budget: an eighth of the heap limit, which the runtime derives from the container's limit. The real use can be several
+    /// times the budget: array pools round up and retain buffers, and replication copies records.
     /// </summary>
     public static long DefaultBytes => GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 8;
 

@@ -26,7 +26,10 @@ internal sealed class FileDescriptors(int max)
     /// <summary>The number of descriptors that client connections must not use.</summary>
     public int Kept { get; } = Math.Min(Limits.DescriptorsKept, max / 8);
 
-    /// <summary>Whether the connection's descriptor is outside the reserve. Always true for a connection without a socket.</summary>
+    /// <summary>
+    /// Whether the connection can be served without using the file descriptors reserved for storage and the runtime. Always true for a
+    /// connection without a socket.
+    /// </summary>
     public bool HasRoomFor(ConnectionContext connection) => !IsAbove(connection, max - Kept);
 
     /// <summary>Whether descriptors are so scarce that the connection must be closed without an error response.</summary>

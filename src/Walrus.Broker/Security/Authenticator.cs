@@ -141,7 +141,10 @@ internal sealed class Authenticator(Func<ClusterMetadata> state, JwtValidator? t
         return ValueTask.FromResult(true);
     }
 
-    /// <summary>Counts <paramref name="elapsed"/> towards the delay, which hides how long the user's credential takes to check.</summary>
+    /// <summary>
+    /// Rejects a login after a delay. The time already spent, <paramref name="elapsed"/>, counts towards the delay, so that timing does not
+    /// reveal how long the credential check took.
+    /// </summary>
     private async ValueTask<bool> RejectAsync(
         ClientSession session, string mechanism, string reason = AccessErrors.WrongNameOrPassword, TimeSpan elapsed = default)
     {

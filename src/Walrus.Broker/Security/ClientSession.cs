@@ -41,7 +41,7 @@ internal sealed class ClientSession(string host, bool isSecure, bool isLocal = f
     /// <summary>The user of the last login, even if that has ended; null for an anonymous client. See <see cref="NeedsLogin"/>.</summary>
     public string? User => _identity?.User;
 
-    /// <summary>The terms of the last login.</summary>
+    /// <summary>The conditions under which the last login stays valid, such as its expiry time.</summary>
     public LoginTerms Terms => _identity?.Terms ?? default;
 
     /// <summary>The time until the login expires; null when it does not.</summary>

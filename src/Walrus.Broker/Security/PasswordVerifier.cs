@@ -16,7 +16,9 @@ internal sealed class PasswordVerifier(Func<ScramCredential, string, bool> match
     private readonly FairQueue<(string Host, ScramCredential? Credential), TaskCompletionSource> _waiting = new();
     private readonly byte[] _digestKey = RandomNumberGenerator.GetBytes(SHA256.HashSizeInBytes);
 
-    /// <summary>A keyed digest of each credential's password. A changed credential is another object, so no entry can be stale.</summary>
+    /// <summary>
+    /// Caches a keyed hash of each verified password. A password change creates a new credential object, so no entry can be stale.
+    /// </summary>
     private readonly ConditionalWeakTable<ScramCredential, byte[]> _verified = [];
 
     /// <summary>Stands in for an unknown user, whose check must cost as much as a wrong password.</summary>

@@ -12,7 +12,7 @@ internal enum QuotaKind
     Fetch,
 }
 
-/// <summary>Tracks each user's byte rates over all its connections to this node. The two kinds are independent.</summary>
+/// <summary>Tracks each user's byte rates over all its connections to this node. Produce and fetch rates are tracked separately.</summary>
 internal sealed class QuotaTracker(Func<AccessTable> access, TimeProvider time)
 {
     private readonly ConcurrentDictionary<(string User, QuotaKind Kind), ByteRateQuota> _rates = new();

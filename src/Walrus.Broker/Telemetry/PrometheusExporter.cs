@@ -11,7 +11,7 @@ internal sealed class PrometheusExporter : BaseExporter<Metric>, IPullMetricExpo
     private readonly SemaphoreSlim _oneScrape = new(1, 1);
     private string _text = string.Empty;
 
-    /// <summary>Set by the reader that this exporter is given to; returns false when collecting failed.</summary>
+    /// <summary>Triggers a metrics collection, and returns false if it failed. Set by the OpenTelemetry metric reader.</summary>
     public Func<int, bool>? Collect { get; set; }
 
     /// <summary>The counters to export as 0 until their first increment.</summary>

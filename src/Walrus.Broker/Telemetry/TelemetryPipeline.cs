@@ -20,7 +20,7 @@ internal sealed class TelemetryPipeline : IDisposable
 
     public const string ScrubMeter = "Walrus.Cluster.Scrubbing";
 
-    /// <summary>The meter of the metadata group. Only <see cref="RaftPersists"/> is taken from it.</summary>
+    /// <summary>The name of the Raft meter. Of its instruments, only <see cref="RaftPersists"/> is exported.</summary>
     private const string RaftMeter = "Walrus.Consensus";
 
     private const string RaftPersists = "walrus.raft.persist.duration";

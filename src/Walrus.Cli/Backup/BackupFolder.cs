@@ -145,7 +145,7 @@ internal sealed class BackupFolder : IDisposable
         }
     }
 
-    /// <summary>The file with a run of entries.</summary>
+    /// <summary>Returns the path of the backup file that holds one offset range of a partition.</summary>
     public string PathOf(BackupTopic topic, BackupPartition partition, BackupRun run) =>
         PathOf(run.Of(topic.Saved.Uuid, partition.Partition), run.End);
 

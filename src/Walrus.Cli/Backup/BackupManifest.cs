@@ -15,7 +15,7 @@ internal sealed record BackupManifest(
     /// <summary>The version that this build writes.</summary>
     public const int CurrentVersion = 1;
 
-    /// <summary>Entries in all topics.</summary>
+    /// <summary>The approximate number of records in all topics of the backup.</summary>
     [JsonIgnore]
     public long Entries => Topics.Sum(topic => topic.Entries);
 
@@ -35,7 +35,7 @@ internal sealed record BackupTopic(SavedTopicDocument Saved, IReadOnlyList<Backu
     [JsonIgnore]
     public long Entries => Partitions.Sum(partition => partition.End - partition.Start);
 
-    /// <summary>Bytes of its files.</summary>
+    /// <summary>The total size of the topic's backup files, in bytes.</summary>
     [JsonIgnore]
     public long Bytes => Partitions.Sum(partition => partition.Runs.Sum(run => run.Bytes));
 }
@@ -60,7 +60,9 @@ internal sealed record BackupRun(int Segment, long Epoch, long First, long End, 
         new(topic, new PartitionNumber(partition), new SegmentNumber(Segment), new SegmentEpoch(Epoch), new Offset(First));
 }
 
-/// <summary>Generated so that the program needs no reflection. Unknown fields are skipped: a later build may have written them.</summary>
+/// <summary>
+/// The source-generated JSON serializer for backup manifests. Unknown fields are skipped, because a later version may have written them.
+/// </summary>
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,
     RespectNullableAnnotations = true,

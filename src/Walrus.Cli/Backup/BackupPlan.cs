@@ -13,7 +13,10 @@ internal readonly record struct MissingRun(WantedSegment Segment, long First);
 /// <param name="Missing">The ranges to copy, newest first, so that concurrent retention cannot create a gap.</param>
 internal sealed record BackupPlan(IReadOnlyList<BackupRun> Kept, IReadOnlyList<MissingRun> Missing)
 {
-    /// <summary>A smaller trailing file is rewritten together with the new entries, to avoid many small files.</summary>
+    /// <summary>
+    /// If a segment's last backup file is smaller than this, the next backup rewrites it together with the new records, to avoid many small
+    /// files.
+    /// </summary>
     public const long SmallBytes = 4 * 1024 * 1024;
 
     /// <summary>Plans the backup of ordered segments, given the partition's existing files.</summary>

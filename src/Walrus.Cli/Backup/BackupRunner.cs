@@ -14,7 +14,7 @@ internal sealed class BackupRunner(RetryingClient retrying, BackupFolder folder,
     /// </summary>
     private const int PartitionsAtOnce = 4;
 
-    /// <summary>A longer run of entries goes to several files, so that an interrupted copy loses little.</summary>
+    /// <summary>The size at which a backup starts a new file, so that an interrupted backup loses little work.</summary>
     private const long FileBytesMax = 256 * 1024 * 1024;
 
     /// <summary>Creates a backup with the timestamp <paramref name="time"/>.</summary>
@@ -244,13 +244,13 @@ internal sealed class BackupRunner(RetryingClient retrying, BackupFolder folder,
     /// <summary>The copied file, or the current log start offset if nothing was copied.</summary>
     private sealed record Step(BackupRun? Run, long Start);
 
-    /// <summary>A topic before it is copied.</summary>
+    /// <summary>A topic to back up, with the offset range and copy plan of each partition.</summary>
     private sealed record Extent(SavedTopicDocument Saved, IReadOnlyList<PartitionExtent> Partitions)
     {
         public long Missing => Partitions.Sum(partition => partition.Plan.Missing.Sum(run => run.Segment.End - run.First));
     }
 
-    /// <summary>A partition before it is copied.</summary>
+    /// <summary>A partition to back up: its offset range, its segments and the plan of what to copy.</summary>
     private sealed record PartitionExtent(
         int Number, long Start, long End, IReadOnlyList<DescribedSegmentDocument> Segments, BackupPlan Plan)
     {

@@ -4,12 +4,14 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Walrus.Cli.Backup;
 
-/// <summary>Makes the names in a directory durable. .NET cannot open a directory, so the C library does.</summary>
+/// <summary>
+/// Calls fsync on a directory, so that file creations and renames survive a power loss. Uses libc, because .NET cannot open a directory.
+/// </summary>
 internal static class DirectoryFlush
 {
     private const int ReadOnly = 0;
 
-    /// <summary>Does nothing on Windows, where NTFS logs renames in order.</summary>
+    /// <summary>Flushes the directory to disk. Does nothing on Windows, where NTFS logs renames in order.</summary>
     /// <exception cref="BackupException">The write failed.</exception>
     public static void Run(string directory)
     {

@@ -6,6 +6,6 @@ internal interface ICopyProgress
     /// <summary>Sets the total number of entries.</summary>
     void Expect(long entries);
 
-    /// <summary>Adds completed work.</summary>
+    /// <summary>Adds copied records and bytes to the progress.</summary>
     void Add(long entries, long bytes);
 }

@@ -73,7 +73,10 @@ internal sealed class PartitionRestore(BackupFolder folder, BackupTopic topic, B
         select (batch,
             RecordBatchReader.TryRead(batch) ?? throw new BackupException($"the backup file {path} has a batch that cannot be read"));
 
-    /// <summary>Sends one window of batches. Unacknowledged batches stay in the queue, so a retry sends them again.</summary>
+    /// <summary>
+    /// Sends as many queued batches as a producer may have in flight. Unacknowledged batches stay in the queue, so a retry sends them
+    /// again.
+    /// </summary>
     private async Task AppendAsync(
         WalrusClient client, Queue<RegroupedBatch> queue, ICopyProgress progress, CancellationToken cancellationToken)
     {

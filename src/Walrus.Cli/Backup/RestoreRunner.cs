@@ -80,8 +80,8 @@ internal sealed class RestoreRunner(RetryingClient retrying, BackupFolder folder
     }
 
     /// <summary>
-    /// The topic gets its own settings only after its entries: retention would delete some that <c>cleanup.policy=compact</c> has kept, and
-    /// Kafka's settings may refuse older entries or give them new times.
+    /// Restores one topic: first its records, then its settings. If the settings came first, retention would delete old records that
+    /// <c>cleanup.policy=compact</c> has kept, and Kafka settings could reject old records or replace their timestamps.
     /// </summary>
     private async Task RestoreAsync(BackupTopic topic, string name, Present present, CancellationToken cancellationToken)
     {
@@ -164,7 +164,7 @@ internal sealed class RestoreRunner(RetryingClient retrying, BackupFolder folder
         Task PutAsync(PositionsDocument some) => SendAsync(new RestorePatch { Positions = some }, cancellationToken);
     }
 
-    /// <summary>Sends a patch that is safe to repeat.</summary>
+    /// <summary>Sends a RESTORE request with retries. The requested change must be idempotent.</summary>
     private Task SendAsync(RestorePatch patch, CancellationToken cancellationToken) =>
         retrying.RetryAsync(client => client.RestoreAsync(patch, cancellationToken), cancellationToken);
 

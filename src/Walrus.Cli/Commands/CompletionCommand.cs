@@ -21,7 +21,7 @@ internal static class CompletionCommand
 
         """;
 
-    /// <summary>The commands; <paramref name="parse"/> reads a command line.</summary>
+    /// <summary>Creates the shell completion commands. <paramref name="parse"/> parses the command line that is being completed.</summary>
     public static Command Create(CommandRunner runner, Func<string, ParseResult> parse)
     {
         var shell = new Argument<string>("SHELL") { Description = "bash, zsh or fish" }.AcceptOnlyFromAmong("bash", "zsh", "fish");

@@ -5,7 +5,7 @@ using Walrus.Cli.Rendering;
 
 namespace Walrus.Cli.Commands;
 
-/// <summary><c>metrics</c></summary>
+/// <summary>The <c>metrics</c> command, which shows the Raft state of the connected node.</summary>
 internal static class MetricsCommand
 {
     public static Command Create(CommandRunner runner)

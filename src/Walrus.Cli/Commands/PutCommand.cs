@@ -10,7 +10,7 @@ namespace Walrus.Cli.Commands;
 /// <summary><c>put TOPIC PAYLOAD</c></summary>
 internal static class PutCommand
 {
-    /// <summary>The payload that stands for standard input.</summary>
+    /// <summary>The PAYLOAD argument that makes the command read the value from standard input.</summary>
     private const string FromInput = "-";
 
     public static Command Create(CommandRunner runner)

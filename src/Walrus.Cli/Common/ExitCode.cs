@@ -17,6 +17,6 @@ internal enum ExitCode
     /// <summary><c>cluster status</c> found a health problem.</summary>
     Unwell = 4,
 
-    /// <summary>Ctrl-C or SIGTERM, as shells number it.</summary>
+    /// <summary>The command was interrupted by Ctrl-C or SIGTERM. Shells use the same code for Ctrl-C.</summary>
     Interrupted = 130,
 }

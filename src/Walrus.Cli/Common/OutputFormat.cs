@@ -5,6 +5,6 @@ internal enum OutputFormat
     /// <summary>Human-readable text. Entries are written as raw bytes.</summary>
     Text,
 
-    /// <summary>One JSON object per line, stable.</summary>
+    /// <summary>One JSON object per line. Field names and types stay the same across releases.</summary>
     Json,
 }

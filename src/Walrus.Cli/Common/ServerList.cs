@@ -8,6 +8,6 @@ internal sealed record ServerList(IReadOnlyList<ServerAddress> Servers)
     /// <summary>The security settings from a connection string.</summary>
     public ClientSecurity Security { get; init; } = ClientSecurity.None;
 
-    /// <summary>The addresses as they are typed.</summary>
+    /// <summary>Formats the addresses as a comma-separated list, as <c>--addr</c> accepts them.</summary>
     public override string ToString() => string.Join(',', Servers);
 }

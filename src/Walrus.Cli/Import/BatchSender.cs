@@ -17,10 +17,13 @@ internal sealed class BatchSender(
     /// <summary>The number of leading lines of the batch that are in the topic.</summary>
     public int Present { get; private set; }
 
-    /// <summary>Lines found in the topic when comparing, instead of being sent again.</summary>
+    /// <summary>The number of lines that were not resent, because they were already stored in the topic.</summary>
     public long Found { get; private set; }
 
-    /// <summary>True if the whole batch was already stored, so the next batch must also be compared.</summary>
+    /// <summary>
+    /// True if every line of the batch was already in the topic, so the next batch must also be checked against the topic before it is
+    /// sent.
+    /// </summary>
     public bool WasAllFound { get; private set; }
 
     /// <summary>Stores all lines of the batch. After a failure, <see cref="Present"/> counts the confirmed lines.</summary>

@@ -3,10 +3,10 @@ namespace Walrus.Cli.Import;
 /// <summary>How an import begins.</summary>
 internal enum ImportStart
 {
-    /// <summary>From the first line; the topic's end is looked up first.</summary>
+    /// <summary>Start a new import at the first line, after looking up the topic's end offset.</summary>
     Fresh,
 
-    /// <summary>From the last acknowledged line, comparing with the topic before anything is sent.</summary>
+    /// <summary>Resume at the last acknowledged line, and check which lines are already in the topic before sending any.</summary>
     Continue,
 
     /// <summary>An earlier run completed the import.</summary>
@@ -21,13 +21,19 @@ internal readonly record struct ImportPlan(ImportStart Start, ImportState? State
 {
     private ImportState? Before => Start == ImportStart.Continue ? State : null;
 
-    /// <summary>Where reading begins: at the last acknowledged line, so that it can be compared with the topic.</summary>
+    /// <summary>
+    /// The byte position in the source at which reading starts. A resumed import rereads its last acknowledged line, to compare it with the
+    /// topic.
+    /// </summary>
     public long ReadFrom => Before?.LastLineStart ?? 0;
 
     /// <summary>Lines that come before <see cref="ReadFrom"/>.</summary>
     public long LinesBefore => Math.Max(0, LinesAcknowledged - 1);
 
-    /// <summary>Lines from <see cref="ReadFrom"/> on that were acknowledged already: the last one, read again to be compared.</summary>
+    /// <summary>
+    /// The number of already acknowledged lines that are read again to compare them with the topic: 1 when resuming after a line, otherwise
+    /// 0.
+    /// </summary>
     public long LinesOverlapping => LinesAcknowledged - LinesBefore;
 
     /// <summary>Lines that must already be in the topic, as the broker acknowledged them.</summary>

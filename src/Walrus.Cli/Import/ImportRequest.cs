@@ -11,7 +11,8 @@ internal sealed record ImportRequest(
     bool Quiet)
 {
     /// <summary>
-    /// The longest line that fits into a frame of that limit: <c>PUT topic line</c>. Zero or less when not even an empty one does.
+    /// The longest line, in bytes, for which the request <c>PUT topic line</c> fits within <see cref="FrameBytesMax"/>. Zero or negative if
+    /// there is no room for a payload.
     /// </summary>
     public int LineBytesMax => FrameBytesMax - "PUT ".Length - Topic.Length - " ".Length;
 }

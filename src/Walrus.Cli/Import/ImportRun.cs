@@ -5,7 +5,7 @@ internal sealed class ImportRun(TimeProvider time, long started, ImportPlan plan
 {
     public ImportPlan Plan => plan;
 
-    /// <summary>Lines of the source that are in the topic, from its first, without a gap.</summary>
+    /// <summary>The number of consecutive lines, from the start of the source, that are stored in the topic.</summary>
     public long Lines { get; set; } = plan.LinesAcknowledged;
 
     /// <summary>The source bytes of the imported lines.</summary>

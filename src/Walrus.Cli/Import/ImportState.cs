@@ -23,6 +23,6 @@ internal sealed record ImportState(
     long Bytes,
     bool Complete)
 {
-    /// <summary>The layout that this program writes and reads.</summary>
+    /// <summary>The version of the state file format that this program reads and writes.</summary>
     public const int CurrentVersion = 1;
 }

@@ -9,7 +9,7 @@ internal sealed class ImportStateFile(string path)
 
     public string Path => path;
 
-    /// <summary>The state file beside a source.</summary>
+    /// <summary>Returns the default path of the import state file: the source file's path plus a suffix.</summary>
     public static string PathBeside(string source) => source + Suffix;
 
     /// <summary>Loads the state, or returns null if the file does not exist.</summary>

@@ -42,7 +42,7 @@ internal static class ImportStateFormat
         && (!state.Complete || state.Bytes == state.Source.Size);
 }
 
-/// <summary>Generated so that the program needs no reflection; every field must be there and no other may.</summary>
+/// <summary>The source-generated JSON serializer for the import state file. It rejects missing and unknown fields.</summary>
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,
     WriteIndented = true,

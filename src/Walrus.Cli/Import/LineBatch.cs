@@ -3,8 +3,8 @@ using System.Collections;
 namespace Walrus.Cli.Import;
 
 /// <summary>
-/// The window of an import: consecutive lines of the source, kept until the broker has acknowledged them, so that they can be compared
-/// with the topic, or sent again, after a broken connection. Bounded in lines and bytes; one line always fits.
+/// Consecutive lines of an import's source, kept until the broker has acknowledged them, so that they can be compared with the topic, or
+/// sent again, after a broken connection. Bounded in lines and bytes; one line always fits.
 /// </summary>
 internal sealed class LineBatch : IReadOnlyList<ReadOnlyMemory<byte>>
 {
@@ -14,10 +14,10 @@ internal sealed class LineBatch : IReadOnlyList<ReadOnlyMemory<byte>>
 
     public int Count => _ends.Count;
 
-    /// <summary>How many lines of the source come before the first one held.</summary>
+    /// <summary>The zero-based line number, in the source, of this batch's first line.</summary>
     public long FirstLine { get; private set; }
 
-    /// <summary>Where in the source the first line held begins, in bytes.</summary>
+    /// <summary>The byte position, in the source, of this batch's first line.</summary>
     public long SourceStart { get; private set; }
 
     /// <summary>The line at <paramref name="index"/>, without its newline. Valid until <see cref="Clear"/>.</summary>

@@ -5,16 +5,16 @@ namespace Walrus.Cli.Import;
 /// <summary>The reason why a batch ended.</summary>
 internal enum BatchEnd
 {
-    /// <summary>It is full; more lines follow.</summary>
+    /// <summary>The batch is full, and more lines follow.</summary>
     Full,
 
     /// <summary>The source has ended.</summary>
     SourceEnded,
 
-    /// <summary>The line after it is longer than an entry may be.</summary>
+    /// <summary>The next line exceeds the maximum record size.</summary>
     LineTooLong,
 
-    /// <summary>The line after it is not UTF-8, which the protocol demands.</summary>
+    /// <summary>The next line is not valid UTF-8, which the protocol requires.</summary>
     LineNotUtf8,
 }
 
@@ -36,10 +36,12 @@ internal sealed class LineBatchReader(
     private long _lines = linesBefore;
     private long _taken;
 
-    /// <summary>After the source has ended: whether a last line was left out.</summary>
+    /// <summary>Whether the source's last line was skipped because it has no trailing newline. Valid after the source has ended.</summary>
     public bool HasOpenLine => _splitter.HasOpenLine;
 
-    /// <summary>The encoding detected from the first line. The default when resuming after that line.</summary>
+    /// <summary>
+    /// The text encoding and line ending detected in the source's first line. Has the default value if the import resumes after that line.
+    /// </summary>
     public SourceForm Form { get; private set; }
 
     /// <summary>Empties <paramref name="batch"/> and fills it with the next lines.</summary>

@@ -2,7 +2,7 @@ using System.Collections;
 
 namespace Walrus.Cli.Import;
 
-/// <summary>The lines of a batch from an index on, without a copy.</summary>
+/// <summary>A view of a batch's lines, starting at index <paramref name="first"/>. The lines are not copied.</summary>
 internal sealed class LineBatchRest(LineBatch batch, int first) : IReadOnlyList<ReadOnlyMemory<byte>>
 {
     /// <inheritdoc/>

@@ -5,8 +5,8 @@ using Walrus.Protocol;
 namespace Walrus.Cli.Import;
 
 /// <summary>
-/// Sends lines with an idempotent producer, so that the stored lines remain a prefix across a failover. Falls back to PUT, which can leave
-/// gaps, for older brokers and for lines too long for a batch.
+/// Sends lines with an idempotent producer, so that a failover leaves no gap in the stored lines. Falls back to PUT, which can leave gaps,
+/// for older brokers and for lines too long for a batch.
 /// </summary>
 internal sealed class LineProducer(CommandSession session, ImportRequest request) : IAsyncDisposable
 {

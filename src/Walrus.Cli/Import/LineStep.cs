@@ -6,12 +6,12 @@ internal enum LineStep
     /// <summary>A whole line, without its newline.</summary>
     Line,
 
-    /// <summary>No whole line is buffered: read more, or say that the source has ended.</summary>
+    /// <summary>No complete line is buffered. The caller must supply more bytes or signal the end of the input.</summary>
     NeedInput,
 
     /// <summary>All lines were returned.</summary>
     End,
 
-    /// <summary>The next line is longer than an entry may be. The splitter stays here.</summary>
+    /// <summary>The next line exceeds the maximum record size. The splitter does not advance past it.</summary>
     TooLong,
 }

@@ -9,14 +9,16 @@ internal sealed class ProgressMeter
     private readonly Queue<(TimeSpan At, long Lines, long Bytes)> _samples = new();
     private readonly long? _bytesTotal;
 
-    /// <summary>Work from an earlier run counts toward progress but not toward the rate.</summary>
+    /// <summary>
+    /// Creates a meter. When an import is resumed, the lines and bytes imported earlier count toward progress but not toward the rate.
+    /// </summary>
     public ProgressMeter(long? bytesTotal, long linesBefore, long bytesBefore)
     {
         _bytesTotal = bytesTotal;
         _samples.Enqueue((TimeSpan.Zero, linesBefore, bytesBefore));
     }
 
-    /// <summary>The state at <paramref name="elapsed"/> since the start.</summary>
+    /// <summary>Returns the import's progress, rate and remaining time, <paramref name="elapsed"/> after its start.</summary>
     public ProgressSnapshot At(TimeSpan elapsed, long lines, long bytes)
     {
         while (_samples.Count > 1 && elapsed - _samples.Peek().At > Window)

@@ -2,7 +2,7 @@ using Walrus.Cli.Rendering;
 
 namespace Walrus.Cli.Import;
 
-/// <summary>A progress line: with a bar for a terminal, without for a log. Pure.</summary>
+/// <summary>Formats an import's progress line: with a progress bar for a terminal, or without one for a log.</summary>
 internal static class ProgressText
 {
     private const int BarCellsMax = 30;
@@ -10,7 +10,9 @@ internal static class ProgressText
     /// <summary>Formats progress without a bar.</summary>
     public static string Plain(ProgressSnapshot progress) => $"imported {Details(progress)}";
 
-    /// <summary>For a terminal of <paramref name="width"/> columns; never wider than that less one, so that it does not wrap.</summary>
+    /// <summary>
+    /// Formats progress with a bar. The line is shorter than the terminal's <paramref name="width"/>, so that it does not wrap.
+    /// </summary>
     public static string Bar(ProgressSnapshot progress, int width)
     {
         var details = Details(progress);

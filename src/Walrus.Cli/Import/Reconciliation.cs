@@ -41,7 +41,7 @@ internal sealed class Reconciliation
     /// <summary>True when no further entry can change the outcome.</summary>
     public bool IsDecided => _other || Present == _batch.Count;
 
-    /// <summary>Takes the next entry of the topic.</summary>
+    /// <summary>Compares the topic's next record with the next expected line of the batch.</summary>
     public void Observe(ReadOnlySpan<byte> entry)
     {
         if (IsDecided)
@@ -59,7 +59,7 @@ internal sealed class Reconciliation
         }
     }
 
-    /// <summary>The outcome when the topic holds no further entry, or <see cref="IsDecided"/>.</summary>
+    /// <summary>The result of the comparison. Valid once the topic has been read to its end, or <see cref="IsDecided"/> is true.</summary>
     public ReconcileOutcome Outcome
     {
         get

@@ -33,7 +33,7 @@ internal readonly record struct SourceForm(bool IsUtf16, bool HasMark, bool Ends
         }
     }
 
-    /// <summary>Looks at the first line, without its newline.</summary>
+    /// <summary>Detects the encoding and line ending from the source's first line, which is passed without its line feed.</summary>
     public static SourceForm Of(ReadOnlySpan<byte> line) => new(
         IsUtf16: line is [0xFF, 0xFE, ..] or [0xFE, 0xFF, ..] or [not 0, 0, not 0, 0, ..] or [0, not 0, 0, not 0, ..],
         HasMark: line is [0xEF, 0xBB, 0xBF, ..],

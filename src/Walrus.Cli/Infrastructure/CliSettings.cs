@@ -9,8 +9,8 @@ internal sealed record CliSettings(ServerList Address, OutputFormat Format, Time
     public ClientSecurity Security { get; init; } = ClientSecurity.None;
 
     /// <summary>
-    /// Caps the request timeout at a third of the retry period: detecting a dead connection takes two timeouts, which leaves one for a
-    /// retry. Periods below one second do not shorten the timeout.
+    /// Returns the request timeout to use with retries. It is capped at a third of the retry period, because detecting a dead connection
+    /// takes two timeouts and the retry needs one more. Retry periods below one second do not shorten the timeout.
     /// </summary>
     public TimeSpan TimeoutWhenRetried(TimeSpan retryFor) =>
         retryFor < TimeSpan.FromSeconds(1) || Timeout < retryFor / 3 ? Timeout : retryFor / 3;

@@ -29,7 +29,7 @@ internal sealed class CommandSession : IAsyncDisposable
     /// <summary>The client; <see cref="ReconnectAsync"/> replaces it.</summary>
     public WalrusClient Client => _client;
 
-    /// <summary>Results for standard output.</summary>
+    /// <summary>Writes command results to standard output, in the selected format.</summary>
     public IResults Results { get; }
 
     /// <summary>The renderer for standard output.</summary>
@@ -47,7 +47,7 @@ internal sealed class CommandSession : IAsyncDisposable
         ? new JsonResults(output)
         : new TextResults(output, Note, OutputText);
 
-    /// <summary>A message on standard error.</summary>
+    /// <summary>Prints a message to standard error.</summary>
     public void Note(string message) => Context.Console.Error.WriteLine(message);
 
     /// <summary>Replaces the client, so that its queued requests are never sent.</summary>

@@ -7,7 +7,7 @@ namespace Walrus.Cli.Infrastructure;
 /// <summary>The options that every command takes.</summary>
 internal sealed class GlobalOptions
 {
-    /// <summary>Allows for a slow flush on a busy disk.</summary>
+    /// <summary>The default request timeout, which is long enough for a slow flush on a busy disk.</summary>
     private static readonly TimeSpan TimeoutDefault = TimeSpan.FromSeconds(30);
 
     private readonly SavedAddresses _addresses;

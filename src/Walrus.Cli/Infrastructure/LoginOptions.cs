@@ -79,7 +79,10 @@ internal sealed class LoginOptions
         }
     }
 
-    /// <summary><c>put</c> has a <c>--key</c> of its own, which hides the global option and so receives the TLS key too.</summary>
+    /// <summary>
+    /// Finds the TLS key path among a subcommand's <c>--key</c> values. <c>put</c> uses <c>--key</c> for the record key, which hides the
+    /// global TLS option of the same name.
+    /// </summary>
     private string? ShadowedKey(ParseResult result) => result.CommandResult.Children.OfType<OptionResult>()
         .Where(given => given.Option != _key && given.Option.Name == _key.Name)
         .SelectMany(static given => given.Tokens)

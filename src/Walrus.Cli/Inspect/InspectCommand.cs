@@ -59,7 +59,7 @@ internal static class InspectCommand
         return found.IsIntact ? ExitCode.Done : ExitCode.Refused;
     }
 
-    /// <summary>One line a batch, written out as they are found: there may be millions.</summary>
+    /// <summary>Prints one line for each stored batch. The lines are streamed, because there may be millions.</summary>
     private static async Task ListAsync(CommandSession session, InspectionOptions options, bool json, CancellationToken cancellationToken)
     {
         if (!json)

@@ -9,7 +9,9 @@ namespace Walrus.Cli.Inspect;
 /// <summary>Formats an inspection as text.</summary>
 internal sealed class InspectionText(SpectreText render)
 {
-    /// <summary>Formats the report. <paramref name="inDetail"/> adds runs and segments.</summary>
+    /// <summary>
+    /// Formats the inspection report of a data directory. <paramref name="inDetail"/> adds the stored offset ranges and the segments.
+    /// </summary>
     public string Of(StoreInspection found, bool inDetail)
     {
         var text = new StringBuilder();
@@ -272,7 +274,7 @@ internal sealed class InspectionText(SpectreText render)
 
     private static string Cell(long? number) => number?.ToString(CultureInfo.InvariantCulture) ?? "-";
 
-    /// <summary><c>HeaderLost</c> as <c>header lost</c>.</summary>
+    /// <summary>Converts an enum name to lower-case words: <c>HeaderLost</c> becomes <c>header lost</c>.</summary>
     private static string Word<T>(T value)
         where T : struct, Enum =>
         string.Concat(

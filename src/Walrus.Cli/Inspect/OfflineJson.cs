@@ -14,7 +14,7 @@ internal static class OfflineJson
     public static string Of(RepairReport report) => JsonSerializer.Serialize(report, OfflineJsonContext.Default.RepairReport);
 }
 
-/// <summary>Generated, so that the program needs no reflection.</summary>
+/// <summary>The source-generated JSON serializer for the output of <c>inspect</c> and <c>repair</c>.</summary>
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,
     DictionaryKeyPolicy = JsonKnownNamingPolicy.SnakeCaseLower,

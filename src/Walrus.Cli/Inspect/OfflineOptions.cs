@@ -12,7 +12,7 @@ internal static class OfflineOptions
     /// <summary><c>--json</c>, an alias for <c>--output json</c>.</summary>
     public static Option<bool> Json() => new("--json") { Description = "Print JSON. Same as --output json" };
 
-    /// <summary>Whether either option selects JSON.</summary>
+    /// <summary>Whether <c>--json</c> or <c>--output json</c> was given.</summary>
     public static bool IsJson(CommandSession session, bool json) => json || session.Settings.Format == OutputFormat.Json;
 
     /// <summary>Runs blocking file I/O on the thread pool, and maps its failures to exit codes.</summary>

@@ -11,7 +11,10 @@ internal static class SingleNodeCheck
 {
     private static readonly ValueName Record = new("__node");
 
-    /// <summary>True if the node record shows a member without peers. False for a malformed record.</summary>
+    /// <summary>
+    /// Whether the data directory belongs to a single-node cluster: its stored node identity shows a member without peers. False if that
+    /// identity is malformed.
+    /// </summary>
     public static bool Owns(IReadOnlyDictionary<ValueName, ReadOnlyMemory<byte>> values)
     {
         if (!values.TryGetValue(Record, out var bytes))

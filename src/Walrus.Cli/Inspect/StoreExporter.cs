@@ -10,7 +10,7 @@ internal sealed class StoreExporter(CommandSession session, string topic, string
 {
     private readonly Dictionary<int, Offset> _next = [];
 
-    /// <summary>True when entries were missing among those written.</summary>
+    /// <summary>True if the export has gaps, because some offsets were missing from the data directory.</summary>
     public bool HasHoles { get; private set; }
 
     /// <summary>Writes and flushes the entries, and returns their count.</summary>

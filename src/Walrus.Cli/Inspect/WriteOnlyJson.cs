@@ -31,7 +31,7 @@ internal sealed class ValueNameJson : WriteOnlyJson<ValueName>
         writer.WriteStringValue(value.Value);
 }
 
-/// <summary>Milliseconds since 1970-01-01 UTC.</summary>
+/// <summary>Serializes a record timestamp as Unix milliseconds.</summary>
 internal sealed class EntryTimestampJson : WriteOnlyJson<EntryTimestamp>
 {
     /// <inheritdoc/>
@@ -53,6 +53,6 @@ internal sealed class CursorNameJson : WriteOnlyJson<CursorName>
         writer.WriteStringValue(value.Value);
 }
 
-/// <summary><c>HeaderLost</c> as <c>"header_lost"</c>.</summary>
+/// <summary>Serializes enum values in snake case: <c>HeaderLost</c> becomes <c>"header_lost"</c>.</summary>
 internal sealed class SnakeCaseEnumJson<T>() : JsonStringEnumConverter<T>(JsonNamingPolicy.SnakeCaseLower)
     where T : struct, Enum;

@@ -6,7 +6,7 @@ namespace Walrus.Cli.Rendering;
 /// <summary>Derives health problems from a CLUSTER response.</summary>
 internal static class ClusterFaults
 {
-    /// <summary>One line for each cause; none when all is well.</summary>
+    /// <summary>Returns one message for each health problem, or an empty list for a healthy cluster.</summary>
     public static IReadOnlyList<string> Of(ClusterDocument cluster) =>
     [
         .. cluster.Raft.Leader is null
@@ -26,7 +26,10 @@ internal static class ClusterFaults
     /// <summary>Whether an active member is unreachable.</summary>
     public static bool IsSilent(ClusterNodeDocument node) => !node.IsLive && node.Status is ("alive" or "draining");
 
-    /// <summary>A new or wiped node is a learner at first. Once all voter seats are taken, further nodes stay learners by design.</summary>
+    /// <summary>
+    /// Whether a node should be a Raft voter but is not yet. A new or wiped node starts as a learner. Once the cluster has the maximum
+    /// number of voters, further nodes stay learners by design.
+    /// </summary>
     private static bool LacksVote(ClusterDocument cluster, ClusterNodeDocument node) =>
         node is { RaftRole: not "voter", Status: "joining" or "alive" } && !IsSilent(node)
         && cluster.Nodes.Count(static other => other is { RaftRole: "voter", Status: not "removed" }) < Limits.ClusterVotersMax;

@@ -7,7 +7,7 @@ namespace Walrus.Cli.Rendering;
 /// <summary>Formats STATE and METRICS responses as tables.</summary>
 internal static class ClusterTables
 {
-    /// <summary>A topic's segments.</summary>
+    /// <summary>Formats a topic's segments as a table.</summary>
     public static string Of(TopicState state, SpectreText render)
     {
         var table = render.Table("partition", "segment", "leader", "state", "entries");
@@ -33,7 +33,7 @@ internal static class ClusterTables
         return render.Render(table);
     }
 
-    /// <summary>A node's view of the cluster.</summary>
+    /// <summary>Formats a node's Raft state as a table.</summary>
     public static string Of(ClusterMetrics metrics, SpectreText render)
     {
         var table = render.Table("what", "value");

@@ -7,7 +7,7 @@ namespace Walrus.Cli.Rendering;
 /// <summary>Formats a GROUP response as a table.</summary>
 internal static class GroupTables
 {
-    /// <summary>A group: a line, then a row for each partition.</summary>
+    /// <summary>Formats a consumer group as a summary line and a table with one row per partition.</summary>
     public static string Of(GroupDocument group, SpectreText render)
     {
         var table = render.Table("partition", "position", "end", "lag", "in flight", "done above");

@@ -27,7 +27,7 @@ internal interface IResults
     /// <summary>Writes one entry of a sequential read. This is the hot path.</summary>
     void Entry(LogEntry entry);
 
-    /// <summary>An entry that was read from a store's folder.</summary>
+    /// <summary>Writes a record that was read directly from a data directory, without a broker.</summary>
     void Stored(int partition, long offset, ReadOnlyMemory<byte> payload);
 
     /// <summary>Writes a consumer group delivery.</summary>

@@ -135,7 +135,7 @@ internal sealed class JsonResults : IResults
         }
     }
 
-    /// <summary>One object with the fields that <paramref name="fields"/> writes.</summary>
+    /// <summary>Writes one JSON object on its own line. <paramref name="fields"/> writes the object's properties.</summary>
     public void WriteObject(Action<Utf8JsonWriter> fields)
     {
         _json.WriteStartObject();

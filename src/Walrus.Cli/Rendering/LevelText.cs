@@ -6,7 +6,9 @@ namespace Walrus.Cli.Rendering;
 /// <summary>Formats the active and the highest available format level.</summary>
 internal static class LevelText
 {
-    /// <summary>One line in <paramref name="format"/>.</summary>
+    /// <summary>
+    /// Formats the cluster's active format level, and the highest one that its nodes support, as one line of text or JSON.
+    /// </summary>
     public static string Of(ClusterDocument cluster, OutputFormat format) => format == OutputFormat.Json
         ? $"{{\"level\":{cluster.Level ?? 0},\"possible\":{Possible(cluster)}}}"
         : Reminder(cluster) ?? $"level {cluster.Level ?? 0}, the newest format level that all nodes support";

@@ -7,7 +7,7 @@ namespace Walrus.Cli.Rendering;
 /// <summary>Formats CLUSTER and DESCRIBE responses as tables.</summary>
 internal static class OperatorTables
 {
-    /// <summary>The cluster: a few lines, then a row for each node that is a member.</summary>
+    /// <summary>Formats the cluster status as a summary and a table with one row per member node.</summary>
     public static string Of(ClusterDocument cluster, SpectreText render)
     {
         var raft = cluster.Raft;
@@ -47,7 +47,7 @@ internal static class OperatorTables
         return string.Concat(lines.Select(line => render.Markup(line) + "\n")) + render.Render(table) + last;
     }
 
-    /// <summary>A topic: its settings, then a row for each segment.</summary>
+    /// <summary>Formats a topic's settings, followed by a table with one row per segment.</summary>
     public static string Of(DescriptionDocument topic, SpectreText render)
     {
         var table = render.Table("partition", "segment", "state", "base", "entries", "leader", "replicas", "epoch");

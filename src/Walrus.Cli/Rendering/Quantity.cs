@@ -5,10 +5,10 @@ namespace Walrus.Cli.Rendering;
 /// <summary>Formats counts, sizes and durations.</summary>
 internal static class Quantity
 {
-    /// <summary><c>1,234,567</c>.</summary>
+    /// <summary>Formats a number with thousands separators, such as <c>1,234,567</c>.</summary>
     public static string Count(long count) => count.ToString("N0", CultureInfo.InvariantCulture);
 
-    /// <summary><c>512 B</c>, <c>1.5 MiB</c>.</summary>
+    /// <summary>Formats a size with a binary unit, such as <c>512 B</c> or <c>1.5 MiB</c>.</summary>
     public static string Bytes(double bytes)
     {
         string[] units = ["B", "KiB", "MiB", "GiB", "TiB"];
@@ -22,7 +22,7 @@ internal static class Quantity
         return bytes.ToString(unit == 0 ? "0" : "0.0", CultureInfo.InvariantCulture) + " " + units[unit];
     }
 
-    /// <summary><c>7s</c>, <c>2m05s</c>, <c>1h02m</c>.</summary>
+    /// <summary>Formats a duration, such as <c>7s</c>, <c>2m05s</c> or <c>1h02m</c>.</summary>
     public static string Duration(TimeSpan duration)
     {
         var seconds = (long)Math.Round(duration.TotalSeconds, MidpointRounding.AwayFromZero);
@@ -34,6 +34,6 @@ internal static class Quantity
         };
     }
 
-    /// <summary><c>1 line</c>, <c>2 lines</c>.</summary>
+    /// <summary>Formats a line count, such as <c>1 line</c> or <c>2 lines</c>.</summary>
     public static string Lines(long lines) => lines == 1 ? "1 line" : Count(lines) + " lines";
 }

@@ -27,7 +27,7 @@ internal static class SettingsTable
         return render.Render(table);
     }
 
-    /// <summary>The cluster's defaults.</summary>
+    /// <summary>Formats the cluster's default topic settings as a table.</summary>
     public static string Of(SettingsDocument defaults, SpectreText render)
     {
         var table = render.Table("setting", "value");

@@ -12,7 +12,7 @@ internal sealed class SpectreText
     private readonly bool _colours;
     private readonly int _width;
 
-    /// <summary>Text for one of the standard streams.</summary>
+    /// <summary>Creates a renderer for standard output or standard error.</summary>
     /// <param name="colours">True for escape sequences.</param>
     /// <param name="terminalWidth">Columns; null for a pipe or a file.</param>
     public SpectreText(bool colours, int? terminalWidth)
@@ -35,7 +35,7 @@ internal sealed class SpectreText
         return table;
     }
 
-    /// <summary>Markup as text, without a newline.</summary>
+    /// <summary>Renders Spectre.Console markup to a string, without a trailing newline.</summary>
     public string Markup(string markup)
     {
         if (!_colours)

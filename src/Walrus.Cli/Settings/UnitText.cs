@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Walrus.Cli.Settings;
 
 /// <summary>
-/// Whole numbers with a unit, as settings are typed and shown: <c>7d</c>, <c>512MiB</c>. What is shown can be typed again. Pure.
+/// Parses and formats integers with a unit, such as <c>7d</c> or <c>512MiB</c>. Every formatted value can be parsed again.
 /// </summary>
 internal static class UnitText
 {
@@ -13,10 +13,10 @@ internal static class UnitText
     private static readonly (string Unit, long Factor)[] Sizes =
         [("TiB", 1L << 40), ("GiB", 1L << 30), ("MiB", 1L << 20), ("KiB", 1L << 10), ("", 1)];
 
-    /// <summary>Milliseconds in the largest unit that divides them.</summary>
+    /// <summary>Formats a duration in the largest unit that represents it exactly, such as <c>7d</c>.</summary>
     public static string Time(long milliseconds) => Of(milliseconds, Times);
 
-    /// <summary>Bytes in the largest unit that divides them; a bare number is bytes.</summary>
+    /// <summary>Formats a size in the largest unit that represents it exactly, such as <c>512MiB</c>. Bytes have no suffix.</summary>
     public static string Size(long bytes) => Of(bytes, Sizes);
 
     /// <summary>Parses an integer with a time unit. Returns false if malformed or on overflow.</summary>

@@ -70,7 +70,7 @@ internal sealed class RadLineSource : ILineSource
     /// <summary>Ctrl-D: leaves on an empty line, deletes the character under the cursor elsewhere, as shells do.</summary>
     private sealed class EndOfInputCommand : LineEditorCommand
     {
-        /// <summary>No key types this character.</summary>
+        /// <summary>The sentinel line that signals the end of input. A user cannot enter this character as text.</summary>
         public const string Line = "\u0004";
 
         public override void Execute(LineEditorContext context)

@@ -111,7 +111,7 @@ internal sealed class ShellSession(CommandSession session, Func<string, CommandS
         }
     }
 
-    /// <summary>Tries a line that is not a shell command as a command-line command.</summary>
+    /// <summary>Runs input that is not a built-in shell command as if it were the arguments of <c>walrus-cli</c>.</summary>
     private async Task RunOneShotAsync(string line, string mistake, CancellationToken cancellationToken)
     {
         if (oneShot(line, session) is not { } run)

@@ -12,7 +12,7 @@ internal sealed class InterruptSignal : IDisposable
     /// <summary>Sets the Ctrl-C handler. Null restores the default.</summary>
     public void SendTo(Action? taker) => Volatile.Write(ref _taker, taker);
 
-    /// <summary>Ctrl-C was pressed.</summary>
+    /// <summary>Handles Ctrl-C: calls the registered handler, or cancels the <see cref="Program"/> token if there is none.</summary>
     public void Raise()
     {
         if (Volatile.Read(ref _taker) is { } taker)
@@ -25,7 +25,7 @@ internal sealed class InterruptSignal : IDisposable
         }
     }
 
-    /// <summary>Cancels the program regardless of the handler, for SIGTERM.</summary>
+    /// <summary>Handles SIGTERM: cancels the <see cref="Program"/> token, even if a Ctrl-C handler is registered.</summary>
     public void End() => _program.Cancel();
 
     /// <inheritdoc/>

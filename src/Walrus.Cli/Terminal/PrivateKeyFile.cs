@@ -1,6 +1,6 @@
 namespace Walrus.Cli.Terminal;
 
-/// <summary>Distinguishes the path of a TLS key from a record key.</summary>
+/// <summary>Decides whether a <c>--key</c> argument is the path of a TLS private key or the key of a record.</summary>
 internal static class PrivateKeyFile
 {
     private const int BytesMax = 1024 * 1024;

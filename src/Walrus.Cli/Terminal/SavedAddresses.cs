@@ -11,7 +11,9 @@ internal sealed class SavedAddresses(string? path, string? fromEnvironment)
 {
     public const string Default = "default";
 
-    /// <summary>Where the file is; null when the environment names no home.</summary>
+    /// <summary>
+    /// Returns the path of the saved addresses file, or null if neither a configuration directory nor a home directory is set.
+    /// </summary>
     public static string? PathFrom(string? configurationHome, string? home) =>
         !string.IsNullOrEmpty(configurationHome) ? Path.Combine(configurationHome, "walrus", "addresses")
         : !string.IsNullOrEmpty(home) ? Path.Combine(home, ".config", "walrus", "addresses")

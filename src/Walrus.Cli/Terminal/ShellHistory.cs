@@ -8,7 +8,7 @@ namespace Walrus.Cli.Terminal;
 /// </summary>
 internal sealed class ShellHistory
 {
-    /// <summary>A larger file is ignored and left unmodified.</summary>
+    /// <summary>The maximum size of the history file. A larger file is ignored and left unmodified.</summary>
     private const long FileBytesMax = 4L * Limits.ShellHistoryLines * Limits.ShellHistoryLineCharsMax;
 
     private readonly string? _path;
@@ -20,7 +20,7 @@ internal sealed class ShellHistory
         _lines = lines;
     }
 
-    /// <summary>Oldest first.</summary>
+    /// <summary>The command history, oldest line first.</summary>
     public IReadOnlyList<string> Lines => _lines;
 
     /// <summary>

@@ -8,7 +8,7 @@ internal sealed record TerminalCapabilities(
     bool ColoursAllowed,
     int Width)
 {
-    /// <summary>Nothing is a terminal: pipes and files.</summary>
+    /// <summary>The capabilities when all standard streams are redirected to pipes or files.</summary>
     public static TerminalCapabilities None { get; } =
         new(InputIsTerminal: false, OutputIsTerminal: false, ErrorIsTerminal: false, ColoursAllowed: false, Width: 80);
 }

@@ -5,7 +5,7 @@ namespace Walrus.Cli.Topics;
 
 internal static class DefaultsChange
 {
-    /// <summary>Changes the cluster's defaults, after reporting each topic whose retention that shortens.</summary>
+    /// <summary>Changes the cluster's default topic settings. First reports each topic whose retention the change will shorten.</summary>
     public static async Task ApplyAsync(
         WalrusClient client, SettingsPatch change, Action<string> report, CancellationToken cancellationToken)
     {

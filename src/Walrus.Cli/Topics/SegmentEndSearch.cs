@@ -25,7 +25,7 @@ internal sealed class SegmentEndSearch
     /// <summary>The index after the last entry.</summary>
     public long End => _low;
 
-    /// <summary>Whether the entry at <see cref="Probe"/> exists.</summary>
+    /// <summary>Narrows the search, given whether a record exists at index <see cref="Probe"/>.</summary>
     public void Found(bool exists)
     {
         var probe = Probe;

@@ -65,7 +65,7 @@ internal sealed class ListenerFlags
         return Validate(options with { Listeners = [.. listeners.Values] });
     }
 
-    /// <summary>The broker identifies a connection's listener by its local port.</summary>
+    /// <summary>Rejects listeners that share a port, because the broker identifies a connection's listener by its local port.</summary>
     private static OptionsOutcome Validate(NodeOptions options)
     {
         HashSet<int> ports = [options.Client.Port, options.KafkaPort ?? 0];
@@ -82,7 +82,7 @@ internal sealed class ListenerFlags
     private static IEnumerable<string> Values(ParseResult parsed, Option<string[]> flag) =>
         (parsed.GetValue(flag) ?? []).SelectMany(static value => value.Split(',', StringSplitOptions.TrimEntries));
 
-    /// <summary>As in Kafka, names ignore case and an empty host means all interfaces.</summary>
+    /// <summary>Parses <c>NAME://HOST:PORT</c>. As in Kafka, names ignore case and an empty host means all interfaces.</summary>
     private static (string Name, ListenAddress Address)? Parse(string text)
     {
         if (text.Split("://") is not [var scheme, var address] || address.LastIndexOf(':') is not (>= 0 and var colon))

@@ -62,6 +62,9 @@ internal sealed record KafkaOptions
     /// <summary>The data directory that DescribeLogDirs reports.</summary>
     public string Directory { get; init; } = "";
 
-    /// <summary>This node's listeners. Null advertises each node's default client address.</summary>
+    /// <summary>
+    /// The addresses that this node advertises to clients, for each of its listeners. If null, responses list every broker with its default
+    /// client address.
+    /// </summary>
     public Advertisement? Advertised { get; init; }
 }

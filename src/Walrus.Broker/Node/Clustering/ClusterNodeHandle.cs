@@ -32,7 +32,7 @@ internal sealed class ClusterNodeHandle
         }
     }
 
-    /// <summary>Keeps completing consumers' long polls until cancelled.</summary>
+    /// <summary>Makes consumers' long polls return early, repeatedly, until the token is cancelled.</summary>
     public Task EndWaitsAsync(CancellationToken cancellationToken) =>
         _part?.Data.Groups.EndWaitsAsync(cancellationToken) ?? Task.CompletedTask;
 

@@ -64,7 +64,7 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
     /// <summary>Queries the statistics of segments that are about to be sealed.</summary>
     public SegmentContents Contents { get; }
 
-    /// <summary>Routes shared cursor requests to their coordinator.</summary>
+    /// <summary>Routes requests for a topic's shared cursor (the read position of GET) to the node that coordinates it.</summary>
     public SharedCursors Cursors { get; }
 
     /// <summary>Queries a node's missing replicas and repair progress. Returns null on timeout.</summary>

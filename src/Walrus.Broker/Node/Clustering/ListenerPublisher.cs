@@ -8,7 +8,10 @@ namespace Walrus.Broker.Node.Clustering;
 internal sealed partial class ListenerPublisher(
     IClusterView view, IMetadataProposer proposer, AdvertisedListeners listeners, ILogger<ListenerPublisher> log)
 {
-    /// <summary>Completes when the metadata has the listeners. Waits for this start's registration and for level 2.</summary>
+    /// <summary>
+    /// Completes when the cluster metadata contains this node's listeners. Publishing waits until the node has registered and the cluster
+    /// is at format level 2.
+    /// </summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         bool hasWarned = false;

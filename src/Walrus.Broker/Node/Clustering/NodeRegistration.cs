@@ -45,7 +45,8 @@ internal sealed partial class NodeRegistration(
 
         if (record.StoreNumber > 0)
         {
-            await settled.WaitAsync(cancellationToken); // A replacement store must learn which replicas it lost before it gets new ones.
+            // A node with a replaced disk must learn which replicas it lost before it gets new ones.
+            await settled.WaitAsync(cancellationToken);
         }
 
         if (record.Phase == NodePhase.Joining)

@@ -17,16 +17,21 @@ internal sealed record NodeRecord
     /// <summary>The incarnation number, which increases at every start.</summary>
     public required long Starts { get; init; }
 
-    /// <summary>How many earlier stores this node ID has had. Assigned when the node joins.</summary>
+    /// <summary>How many times this node's data directory has been replaced by an empty one. Assigned when the node joins.</summary>
     public long StoreNumber { get; init; }
 
-    /// <summary>True if a member has allowed this store to replace the node's lost store. Relevant only while joining.</summary>
+    /// <summary>
+    /// True if a cluster member has allowed this data directory to replace the one that the node lost. Relevant only while joining.
+    /// </summary>
     public bool Replaces { get; init; }
 
     /// <summary>The last known peer addresses, which a starting node needs before it has loaded the metadata.</summary>
     public ImmutableArray<PeerRecord> Peers { get; init; } = [];
 
-    /// <summary>The cluster secret. A starting node must prove and require it before it has loaded the metadata.</summary>
+    /// <summary>
+    /// The shared secret with which nodes authenticate each other. Stored here because a starting node needs it before it has loaded the
+    /// cluster metadata.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public SecretRecord? Secret { get; init; }
 }

@@ -15,8 +15,9 @@ internal enum SecretStep
 }
 
 /// <summary>
-/// Gives a cluster its secret when it is raised to level 2: one node's proposal wins, each node stores and confirms it, and then all
-/// require it. A new cluster has a secret from its first start, and a joining node receives it in the join response.
+/// Distributes the shared secret for peer authentication when a cluster is upgraded to format level 2. One node's proposed secret is
+/// committed, each node stores and confirms it, and then all nodes require it. A new cluster has a secret from its first start, and a
+/// joining node receives it in the join response.
 /// </summary>
 internal sealed partial class SecretDistributor
 {
@@ -39,7 +40,10 @@ internal sealed partial class SecretDistributor
         }
     }
 
-    /// <summary>A starting node replays old metadata, so a state that knows less than <paramref name="stored"/> never weakens it.</summary>
+    /// <summary>
+    /// Chooses this node's next step in distributing the cluster secret. A starting node replays old metadata, which must never weaken the
+    /// authentication settings in <paramref name="stored"/>.
+    /// </summary>
     public static SecretStep Next(ClusterMetadata state, NodeId own, PeerAuthentication? stored) => state.PeerAuthentication switch
     {
         null => stored is null && state.Level >= FormatLevel.Two ? SecretStep.Create : SecretStep.Wait,

@@ -31,7 +31,7 @@ internal sealed record JoinRegistration(
     public Guid Cluster { get; init; }
 
     /// <summary>
-    /// True if this store replaces the node's lost store, as a member has permitted with <see cref="JoinResponse.ComeAs"/>.
+    /// True if the node rejoins with a new data directory after losing its old one, as permitted by <see cref="JoinResponse.ComeAs"/>.
     /// </summary>
     public bool Replaces { get; init; }
 }

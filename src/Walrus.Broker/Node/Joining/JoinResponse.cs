@@ -20,13 +20,16 @@ internal sealed record JoinResponse
     /// <summary>True if the rejection is retriable.</summary>
     public bool MayPass { get; init; }
 
-    /// <summary>Set if the node ID belongs to a lost store. The node may replace that store by retrying with this incarnation.</summary>
+    /// <summary>
+    /// Set if the node ID is registered with a data directory that was lost. The node may take over the ID by retrying with this
+    /// incarnation number (its start counter).
+    /// </summary>
     public long? ComeAs { get; init; }
 
     /// <summary>True if a node with this ID still appears alive. Retry briefly.</summary>
     public bool IsIdInUse { get; init; }
 
-    /// <summary>How many earlier stores the registered node ID has had.</summary>
+    /// <summary>How many times the registered node's data directory has been replaced by an empty one.</summary>
     public long StoreNumber { get; init; }
 
     /// <summary>True if the registration was rejected because it lacks a complete, valid login.</summary>
@@ -35,7 +38,7 @@ internal sealed record JoinResponse
     /// <summary>The server's SCRAM challenge in response to <see cref="JoinRequest.Login"/>.</summary>
     public byte[]? LoginToken { get; init; }
 
-    /// <summary>The cluster secret, only for a node that was registered. Null below level 2.</summary>
+    /// <summary>The shared secret for peer authentication, sent only after a successful registration. Null below format level 2.</summary>
     public SecretRecord? Secret { get; init; }
 
     /// <summary>The cluster's members, voters first.</summary>

@@ -193,7 +193,9 @@ internal sealed class GroupCoordinator : ICoordinator<GroupLog>
         }
     }
 
-    /// <summary>Must run under the lock, so that records are appended in the order of the state changes.</summary>
+    /// <summary>
+    /// Carries out the effects of a group state change. Must run under the lock, so that records are appended in the order of the changes.
+    /// </summary>
     private void Perform(GroupEffects effects)
     {
         foreach (GroupRecord record in effects.Records)

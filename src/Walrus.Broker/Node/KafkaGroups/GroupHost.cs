@@ -46,7 +46,10 @@ internal sealed class GroupHost : IAsyncDisposable
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => _owners.DisposeAsync();
 
-    /// <summary>Whether this node has loaded the group and knows of no successor. Sufficient only for requests that write.</summary>
+    /// <summary>
+    /// Whether this node has loaded the group and knows of no newer coordinator. The result can be stale, so it suffices only for requests
+    /// that write to the group log, where the acknowledgement confirms the coordinator.
+    /// </summary>
     public bool IsServing(string group) => Find(group) is { IsBroken: false, Segment.IsLast: true };
 
     /// <summary>
@@ -68,8 +71,8 @@ internal sealed class GroupHost : IAsyncDisposable
     }
 
     /// <summary>
-    /// This node's coordinators, confirmed. Null if one is unavailable, or if a partition has no leader: clients merge the lists of all
-    /// nodes, and would not notice that its groups are missing.
+    /// Returns this node's group coordinators after confirming that none has been replaced. Returns null if one is unavailable, or if a
+    /// partition of the group topic has no leader: clients merge the group lists of all nodes, and would not notice missing groups.
     /// </summary>
     public async Task<GroupCoordinator[]?> ConfirmAllAsync(CancellationToken stopWaiting)
     {
@@ -117,7 +120,10 @@ internal sealed class GroupHost : IAsyncDisposable
     private static NodeIncarnation? LeaderOf(IClusterView view, PartitionId partition) =>
         CoordinatorRouter.Find(view.State.FindPartition(partition)) is { } leader && view.IsLive(leader.Node) ? leader : null;
 
-    /// <summary>Waits through a rollover or a load, which take milliseconds: kafkajs leaves its group when it gets an error.</summary>
+    /// <summary>
+    /// Confirms that this node coordinates a partition of the group topic. Waits for a segment rollover or a state load, which take
+    /// milliseconds, because kafkajs leaves its group when it gets an error.
+    /// </summary>
     private async Task<KafkaError> ConfirmAsync(PartitionId partition, CancellationToken stopWaiting)
     {
         long began = _time.GetTimestamp();

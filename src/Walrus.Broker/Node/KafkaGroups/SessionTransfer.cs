@@ -28,7 +28,9 @@ internal sealed class SessionTransfer(IClusterView view, INodeRpcClient calls, A
         _published[segment.Partition] =
             (new ConfirmLeaderRequest(new SegmentId(segment.Partition, segment.Number), segment.Epoch), sessions);
 
-    /// <summary>The sessions of the last coordinator before <paramref name="next"/>, as far as they are available.</summary>
+    /// <summary>
+    /// Fetches the group members' sessions from the coordinator that preceded segment <paramref name="next"/>, if they are available.
+    /// </summary>
     public async Task<MemberSession[]> FetchAsync(OwnedSegment next)
     {
         // A segment can roll over again before its coordinator has loaded.
@@ -65,7 +67,10 @@ internal sealed class SessionTransfer(IClusterView view, INodeRpcClient calls, A
         return response.Fate != NodeResponseStatus.Answered ? [] : response.Payload.IsEmpty ? null : Decode(response.Payload);
     }
 
-    /// <summary>Null if no coordinator published sessions for the segment here. Empty after a failover.</summary>
+    /// <summary>
+    /// Returns the member sessions that a local coordinator saved for the requested segment. Null if it saved none, and empty after a
+    /// failover.
+    /// </summary>
     private MemberSession[]? Find(ConfirmLeaderRequest request) =>
         !_published.TryGetValue(request.Segment.Partition, out var published) || published.Source.Segment != request.Segment ? null
         : published.Source == request ? published.Sessions

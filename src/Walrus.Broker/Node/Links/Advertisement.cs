@@ -15,10 +15,14 @@ internal sealed record Advertisement(PeerAddress Peer, string ClientHost, int Cl
     /// <summary>The named listeners, by the local port that each is bound to.</summary>
     private ImmutableDictionary<int, AdvertisedListener> Named { get; init; } = ImmutableDictionary<int, AdvertisedListener>.Empty;
 
-    /// <summary>No flag sets the advertised client address, so this node names the port that the client connected to.</summary>
+    /// <summary>
+    /// True if no advertised client address is configured. This node then advertises the port that the client connected to.
+    /// </summary>
     private bool UsesLocalPort { get; init; }
 
-    /// <summary>No flag gives a host name either, so this node names the IP address that the client connected to.</summary>
+    /// <summary>
+    /// True if no host name is configured for clients. This node then advertises the IP address that the client connected to.
+    /// </summary>
     private bool UsesLocalHost { get; init; }
 
     public AdvertisedListeners Listeners => new([.. Named.Values.OrderBy(static listener => listener.Name, StringComparer.Ordinal)]);
@@ -47,7 +51,10 @@ internal sealed record Advertisement(PeerAddress Peer, string ClientHost, int Cl
         ? listener.Address
         : new NodeAddress(UsesLocalHost ? local.Address.ToString() : ClientHost, UsesLocalPort ? local.Port : ClientPort);
 
-    /// <summary>The address of another node for that client. A node that lacks the client's listener has its default address.</summary>
+    /// <summary>
+    /// The address of another node for a client that is connected to <paramref name="local"/>. Falls back to the node's default address if
+    /// it has no listener of the same name.
+    /// </summary>
     public NodeAddress AddressOf(NodeMetadata node, IPEndPoint local) =>
         (Named.TryGetValue(local.Port, out AdvertisedListener listener) ? node.Listeners.Find(listener.Name) : null) ?? node.ClientAddress;
 

@@ -5,16 +5,19 @@ using Walrus.Consensus.Runtime;
 
 namespace Walrus.Broker.Node.Membership;
 
-/// <summary>Maps between nodes and Raft members. A Raft member ID combines a node ID and a store number.</summary>
+/// <summary>
+/// Maps between nodes and Raft members. A Raft member ID combines a node ID and a store number, which increases when the node's data
+/// directory is replaced.
+/// </summary>
 internal static class GroupMembers
 {
-    /// <summary>Returns the Raft member ID for a node's current store.</summary>
+    /// <summary>Returns a node's current Raft member ID. The ID changes when the node's data directory is replaced.</summary>
     public static NodeId MemberOf(NodeMetadata node) => RaftMember.Of(node.Id, node.StoreNumber);
 
-    /// <summary>Whether any of the node's stores is a Raft voter.</summary>
+    /// <summary>Whether the node is a Raft voter, under its current member ID or one from before a disk replacement.</summary>
     public static bool HasVote(MemberSet members, NodeId node) => members.Voters.Any(voter => RaftMember.NodeOf(voter) == node);
 
-    /// <summary>Whether any of the node's stores is a Raft voter or learner.</summary>
+    /// <summary>Whether the node is a Raft voter or learner, under its current member ID or one from before a disk replacement.</summary>
     public static bool Contain(MemberSet members, NodeId node) =>
         HasVote(members, node) || members.Learners.Any(learner => RaftMember.NodeOf(learner) == node);
 

@@ -6,9 +6,9 @@ using Walrus.Consensus.Runtime;
 namespace Walrus.Broker.Node.Membership;
 
 /// <summary>
-/// Derives Raft membership changes from the node metadata, one at a time. Every node is a member with its current store, and at most
-/// <see cref="Limits.ClusterVotersMax"/> vote. A lost store is removed before its replacement is added. A removed node votes until the
-/// quorum no longer needs it, then stays a learner until it exits.
+/// Derives Raft membership changes from the node metadata, one at a time. Every node is a member, and at most
+/// <see cref="Limits.ClusterVotersMax"/> vote. After a disk replacement, the node's old member ID is removed before its new one is added. A
+/// removed node votes until the quorum no longer needs it, then stays a learner until it exits.
 /// </summary>
 internal static class MembershipPolicy
 {

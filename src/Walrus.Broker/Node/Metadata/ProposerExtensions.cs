@@ -5,8 +5,8 @@ namespace Walrus.Broker.Node.Metadata;
 internal static class ProposerExtensions
 {
     /// <summary>
-    /// One step of a loop that derives <paramref name="command"/> from the metadata <paramref name="seen"/>. Returns when the loop should
-    /// decide again: at once if the outcome is unknown, otherwise when the metadata has changed.
+    /// Proposes a command that the caller derived from the metadata <paramref name="seen"/>, then waits for the metadata to change. Returns
+    /// at once if the proposal's outcome is unknown, so that the caller can retry.
     /// </summary>
     public static async Task ProposeOrWaitAsync(
         this IMetadataProposer proposer,

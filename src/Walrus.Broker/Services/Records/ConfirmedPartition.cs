@@ -2,7 +2,9 @@ using Walrus.Cluster;
 
 namespace Walrus.Broker.Services;
 
-/// <summary>A partition as confirmed by its leader. It includes everything that a client can have seen on any node before.</summary>
+/// <summary>
+/// A partition's segments and offsets, as confirmed by its leader. They are at least as recent as any earlier response from any node.
+/// </summary>
 /// <param name="Chain">The segments.</param>
 /// <param name="HighWatermark">The end of the committed records.</param>
 /// <param name="LogEnd">The end of the leader's log, including records acknowledged with <c>acks=1</c> but not yet committed.</param>

@@ -5,12 +5,17 @@ namespace Walrus.Broker.Services;
 /// <summary>Lets a native or HTTP append exceed <c>--max-frame-bytes</c> if its topic sets a larger <c>max.message.bytes</c>.</summary>
 internal sealed class MessageSizeLimits(Func<ClusterMetadata> metadata, int frameBytes)
 {
-    /// <summary>Allows for the command, the topic name and the numbers in front of the payload.</summary>
+    /// <summary>
+    /// The extra bytes that a frame may use for the command, the topic name and the numeric arguments before the payload.
+    /// </summary>
     private const int CommandBytesMax = 1024;
 
     private volatile Largest _largest = new(Topics: null, frameBytes);
 
-    /// <summary>The limit while the topic is still unknown. Scans all topics after each change, so call it only for large frames.</summary>
+    /// <summary>
+    /// Returns the largest request size that any topic allows, for a frame whose topic has not been parsed yet. Scans all topics after each
+    /// metadata change, so call it only for large frames.
+    /// </summary>
     public int OfAnyTopic()
     {
         ClusterMetadata state = metadata();

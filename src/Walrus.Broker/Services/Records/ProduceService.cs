@@ -6,7 +6,10 @@ using Walrus.Storage;
 
 namespace Walrus.Broker.Services;
 
-/// <summary>Appends records. Every append method reaches the router before it first yields, so call order is log order.</summary>
+/// <summary>
+/// Appends records. Every append method submits its records to the partition router before its first await, so records are stored in call
+/// order.
+/// </summary>
 internal sealed class ProduceService(
     IClusterView view, TopicLookup topics, ITopicResolver resolver, PartitionRouter router, MetadataUpdater metadata, TimeProvider time)
 {
@@ -82,7 +85,8 @@ internal sealed class ProduceService(
     public ValueTask<RoutedAppend> AppendBatchAsync(PartitionId partition, in BatchAppend append) => router.AppendAsync(partition, append);
 
     /// <summary>
-    /// Appends a batch, but returns an unknown outcome as soon as this node is cut off, so that the client can fail over.
+    /// Appends a batch. If this node becomes isolated from the cluster meanwhile, returns an unknown outcome at once, so that the client
+    /// can switch to another node.
     /// </summary>
     public async ValueTask<RoutedAppend> AppendUnlessCutOffAsync(PartitionId partition, BatchAppend append)
     {

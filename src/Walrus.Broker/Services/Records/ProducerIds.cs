@@ -41,7 +41,7 @@ internal sealed class ProducerIds(MetadataUpdater metadata)
     /// <summary>Reserves one block on behalf of all waiting callers. Returns null on success.</summary>
     private async Task<BrokerError?> ReserveAsync()
     {
-        await Task.Yield(); // Leaves the caller's lock.
+        await Task.Yield(); // Yields so that the rest runs outside the caller's lock.
         Result<MetadataResult> reserved = await metadata.ProposeAsync(new ReserveProducers(Limits.ProducerIdBlock));
         if (reserved.Error is null)
         {

@@ -24,11 +24,14 @@ internal static class SettingsMapper
         own.Sets(RetentionLimits.Age) ? (long)(own.Retention!.AgeMax?.TotalMilliseconds ?? 0) : null,
         own.Sets(RetentionLimits.Bytes) ? own.Retention!.BytesMax ?? 0 : null);
 
-    /// <summary>A topic's own settings in the released form of DESCRIBE, which reports both retention limits or neither.</summary>
+    /// <summary>
+    /// Converts a topic's setting overrides for the DESCRIBE response. For compatibility with released clients, it reports both retention
+    /// limits (age and size) or neither.
+    /// </summary>
     public static OwnSettingsDocument Described(TopicConfiguration own, TopicSettings defaults) =>
         Of(own.Retention is null ? own : own with { Retention = own.RetentionOver(defaults.Retention), InheritedRetention = default });
 
-    /// <summary>The cluster's defaults, in the form of a topic that sets everything.</summary>
+    /// <summary>Converts the cluster's default topic settings to an overrides document in which every setting is present.</summary>
     public static OwnSettingsDocument OwnOf(TopicSettings settings) => Of(AllSet(settings));
 
     /// <summary>A topic's configuration after a change.</summary>

@@ -44,7 +44,7 @@ internal sealed class TopicLookup(IClusterView view, Func<CancellationToken, Val
         return index.Ids.TryGetValue(uuid, out TopicId id) ? state.FindTopic(id) : null;
     }
 
-    /// <summary>Finds a topic, catching up first if it is unknown locally.</summary>
+    /// <summary>Finds a topic. If it is unknown locally, first brings this node's metadata up to date with the metadata leader.</summary>
     public ValueTask<TopicSearch> FindAsync(TopicName name) =>
         Find(name) is { } known ? new ValueTask<TopicSearch>(new TopicSearch(name, known, IsCertain: true)) : CatchUpAndFindAsync(name);
 
@@ -62,8 +62,8 @@ internal sealed class TopicLookup(IClusterView view, Func<CancellationToken, Val
     }
 
     /// <summary>
-    /// Finds the topic for a request that names a partition and optionally a segment. If this node does not know those yet, it catches up
-    /// first. If that fails, the result is uncertain and has no topic.
+    /// Finds the topic for a request that names a partition and optionally a segment. If either is unknown locally, first brings this
+    /// node's metadata up to date. If that fails, the result has no topic and is marked as uncertain.
     /// </summary>
     public async ValueTask<TopicSearch> FindAsync(TopicName name, TopicId id, int partition, SegmentNumber segment = default)
     {
@@ -77,7 +77,10 @@ internal sealed class TopicLookup(IClusterView view, Func<CancellationToken, Val
         return await TryCatchUpAsync() ? await FindAsync(name, id) : new TopicSearch(name, null, IsCertain: false);
     }
 
-    /// <summary>Catches up even when this node knows the topic, which may have just been deleted on another node.</summary>
+    /// <summary>
+    /// Brings this node's metadata up to date, then finds the topic. Even a locally known topic may just have been deleted through another
+    /// node.
+    /// </summary>
     public async ValueTask<TopicSearch> CatchUpAndFindAsync(TopicName name)
     {
         bool isCertain = await TryCatchUpAsync();
@@ -134,7 +137,10 @@ internal sealed class TopicLookup(IClusterView view, Func<CancellationToken, Val
         public ConcurrentDictionary<TopicName, TopicMetadata> ByName { get; } = new();
     }
 
-    /// <summary>Topics get their UUID when they are created, or when the format level is raised.</summary>
+    /// <summary>
+    /// Maps Kafka topic UUIDs to internal topic IDs. It is rebuilt when a topic is created or the format level is raised, because UUIDs are
+    /// assigned at those times.
+    /// </summary>
     private sealed class UuidIndex(ClusterMetadata state)
     {
         private readonly (TopicId, FormatLevel) _version = (state.NextTopic, state.Level);

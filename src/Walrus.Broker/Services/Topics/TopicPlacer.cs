@@ -35,7 +35,7 @@ internal sealed class TopicPlacer(IClusterView view, TimeProvider time)
         }
     }
 
-    /// <summary>Releases a placement after its proposal has succeeded or failed.</summary>
+    /// <summary>Stops counting a pending replica assignment, after the proposal to create its partitions has succeeded or failed.</summary>
     public void End(ImmutableArray<SegmentAssignment> places)
     {
         lock (_gate)

@@ -8,10 +8,15 @@ namespace Walrus.Cli.Bench.Latency;
 /// </summary>
 internal sealed class LatencyHistogram
 {
-    /// <summary>For percentiles: less than 0.8 % too high; 30 KB.</summary>
+    /// <summary>
+    /// The histogram precision for reported percentiles. Values are overestimated by less than 0.8 %, and a histogram takes 30 KB.
+    /// </summary>
     public const int PreciseBits = 7;
 
-    /// <summary>For the intervals of a plot: less than 7 % too high; 4 KB.</summary>
+    /// <summary>
+    /// The histogram precision for each time interval of a latency plot. Values are overestimated by less than 7 %, and a histogram takes 4
+    /// KB.
+    /// </summary>
     public const int CoarseBits = 4;
 
     private readonly int _bits;

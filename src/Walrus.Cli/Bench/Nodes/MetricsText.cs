@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Walrus.Cli.Bench.Nodes;
 
-/// <summary>Finds numbers in Prometheus's text format. Pure.</summary>
+/// <summary>Extracts metric values from the Prometheus text format.</summary>
 internal static class MetricsText
 {
     /// <summary>The sum over all labels of the metric <paramref name="name"/>; null when it is not there.</summary>

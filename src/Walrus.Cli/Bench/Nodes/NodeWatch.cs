@@ -5,13 +5,13 @@ namespace Walrus.Cli.Bench.Nodes;
 /// <summary>Samples one node's Prometheus metrics. Not thread-safe.</summary>
 internal sealed class NodeWatch(ServerAddress address, HttpClient http)
 {
-    /// <summary>Processor time, of all modes.</summary>
+    /// <summary>The name of the metric for a node's CPU time, in user and system mode.</summary>
     public const string ProcessorMetric = "dotnet_process_cpu_time_seconds_total";
 
-    /// <summary>Anonymous memory.</summary>
+    /// <summary>The name of the metric for a node's anonymous memory, which excludes memory-mapped files.</summary>
     public const string AnonymousMetric = "walrus_node_memory_anonymous_bytes";
 
-    /// <summary>Resident memory.</summary>
+    /// <summary>The name of the metric for a node's resident memory (its working set).</summary>
     public const string ResidentMetric = "dotnet_process_memory_working_set_bytes";
 
     private readonly Uri _uri = new($"http://{address}/metrics");

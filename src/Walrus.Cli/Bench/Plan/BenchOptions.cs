@@ -6,7 +6,7 @@ using Walrus.Protocol;
 
 namespace Walrus.Cli.Bench.Plan;
 
-/// <summary>The options of <c>bench</c>: each checked as it is read.</summary>
+/// <summary>The command-line options of <c>bench</c>. Each is validated when it is parsed.</summary>
 internal sealed class BenchOptions
 {
     private readonly Option<ServerAddress[]> _nodes =

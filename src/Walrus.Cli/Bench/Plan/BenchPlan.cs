@@ -19,7 +19,7 @@ internal sealed record BenchPlan
     /// <summary>Requests in flight per connection.</summary>
     public int Depth { get; init; } = 1;
 
-    /// <summary>Bytes of an entry.</summary>
+    /// <summary>The size of each record, in bytes.</summary>
     public int EntryBytes { get; init; } = 100;
 
     public int Topics { get; init; } = 1;
@@ -30,13 +30,16 @@ internal sealed record BenchPlan
     /// <summary>The acknowledgement mode, or null for the cluster default.</summary>
     public AckMode? Acks { get; init; }
 
-    /// <summary>Entries of one operation.</summary>
+    /// <summary>The number of records per produce or consume operation.</summary>
     public int Batch { get; init; } = 1;
 
-    /// <summary>Operations per second of an open loop; null for a closed one.</summary>
+    /// <summary>
+    /// The target rate in operations per second (open loop). If null, each worker starts its next operation when the previous one completes
+    /// (closed loop).
+    /// </summary>
     public int? Rate { get; init; }
 
-    /// <summary>Entries that are put before consuming is measured.</summary>
+    /// <summary>The number of records that are written in advance for the consume benchmark.</summary>
     public int Entries { get; init; } = 200_000;
 
     public TimeSpan Duration { get; init; } = TimeSpan.FromSeconds(10);
@@ -70,7 +73,7 @@ internal sealed record BenchPlan
         _ => Connections / 2,
     };
 
-    /// <summary>The name of topic <paramref name="number"/>, from 0 on.</summary>
+    /// <summary>Returns the name of the benchmark topic with this zero-based index.</summary>
     public string TopicName(int number) => $"{Name}-{number + 1}";
 
     /// <summary>Returns an error message if the options conflict, or null.</summary>

@@ -6,8 +6,8 @@ using Walrus.Cli.Bench.Run;
 namespace Walrus.Cli.Bench.Report;
 
 /// <summary>
-/// The results of a benchmark. In an open loop, <paramref name="Lateness"/> is the local timer's delay and <paramref name="Unsent"/> counts
-/// operations that never started.
+/// The results of a benchmark. With a fixed request rate, <paramref name="Lateness"/> is how late the load generator's timer fired, and
+/// <paramref name="Unsent"/> counts scheduled operations that never started.
 /// </summary>
 internal sealed record BenchReport(
     BenchPlan Plan,
@@ -19,7 +19,7 @@ internal sealed record BenchReport(
     long Unsent,
     string? EndedEarly)
 {
-    /// <summary>What <see cref="EndedEarly"/> says after Ctrl-C.</summary>
+    /// <summary>The value of <see cref="EndedEarly"/> when the user stopped the benchmark with Ctrl-C.</summary>
     public const string Interrupted = "interrupted";
 
     /// <summary>Entries or bytes per second of the measured time.</summary>

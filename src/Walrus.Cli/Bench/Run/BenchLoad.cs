@@ -3,7 +3,9 @@ using Walrus.Client;
 
 namespace Walrus.Cli.Bench.Run;
 
-/// <summary>Generates load with connections × depth workers. Each worker has one operation in flight.</summary>
+/// <summary>
+/// Generates the benchmark load. Each connection has as many workers as the pipelining depth, and each worker has one operation in flight.
+/// </summary>
 internal sealed class BenchLoad
 {
     /// <summary>The consumer group for batch reads.</summary>

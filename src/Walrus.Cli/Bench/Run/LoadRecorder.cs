@@ -30,7 +30,7 @@ internal sealed class LoadRecorder
 
     public LatencyHistogram Latencies => _latencies;
 
-    /// <summary>Entries and bytes so far, those of the warm-up and after the end included.</summary>
+    /// <summary>The total records and bytes transferred so far, including those during the warm-up and after the measurement.</summary>
     public (long Entries, long Bytes) Ever => (Volatile.Read(ref _entriesEver), Volatile.Read(ref _bytesEver));
 
     /// <summary>Operations that failed.</summary>

@@ -16,6 +16,9 @@ internal sealed record LoadResult(
     long Failures,
     string? FirstFailure)
 {
-    /// <summary>Quantiles from 0 to 99.9999 %, with ten steps per nine.</summary>
+    /// <summary>
+    /// The quantiles at which the latency curve is sampled: 0 to 99.9999 % on a logarithmic scale, with ten steps from 90 % to 99 %, and so
+    /// on.
+    /// </summary>
     public static IReadOnlyList<double> Shares { get; } = [.. Enumerable.Range(0, 61).Select(step => 1 - Math.Pow(10, -step / 10.0))];
 }

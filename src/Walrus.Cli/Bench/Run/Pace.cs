@@ -13,7 +13,9 @@ internal sealed class Pace
     private readonly OpenLoopSchedule? _schedule;
     private long _next;
 
-    /// <summary>A null rate selects a closed loop.</summary>
+    /// <summary>
+    /// Schedules <paramref name="perSecond"/> operations per second. If it is null, operations start as soon as a worker is free.
+    /// </summary>
     public Pace(TimeProvider time, BenchWindow window, int? perSecond)
     {
         _time = time;

@@ -11,7 +11,7 @@ internal sealed class StampedEntry
     private static readonly StandardFormat Form = new('D', Digits);
     private readonly byte[] _bytes;
 
-    /// <summary>The size must be at least <see cref="Limits.BenchEntryBytesMin"/>.</summary>
+    /// <summary>Creates a payload of the given size, which must be at least <see cref="Limits.BenchEntryBytesMin"/> bytes.</summary>
     public StampedEntry(int bytes)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(bytes, Limits.BenchEntryBytesMin);

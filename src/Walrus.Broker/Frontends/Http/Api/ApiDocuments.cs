@@ -153,7 +153,9 @@ internal sealed record ApiEvent(long At, string Kind, string Text, long? Node, s
 [JsonSerializable(typeof(ApiEvents))]
 internal sealed partial class ApiJson : JsonSerializerContext
 {
-    /// <summary>Does not escape non-ASCII characters. This is safe because responses are served as JSON with <c>nosniff</c>.</summary>
+    /// <summary>
+    /// A JSON context that does not escape non-ASCII characters. This is safe because responses are served as JSON with <c>nosniff</c>.
+    /// </summary>
     public static ApiJson Plain { get; } = new(new JsonSerializerOptions
     {
         PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower,

@@ -117,7 +117,9 @@ internal sealed class ApiHandler(
             runtime.Isolation);
     }
 
-    /// <summary>Rounds down to 16 MiB, so that small changes do not trigger live updates.</summary>
+    /// <summary>
+    /// Rounds a byte count down to a multiple of 16 MiB, so that small changes do not trigger live updates of the web console.
+    /// </summary>
     private static long? Rounded(long? bytes) => bytes >> 24 << 24;
 
     private ApiGroups ListGroups(ApiCall call, ClusterSample sample)

@@ -81,7 +81,7 @@ internal sealed class ClusterMonitor(ClusterNodeHandle cluster, Lazy<BrokerServi
 
     private async Task<ClusterSample> SampleAsync(ClusterNode runtime)
     {
-        await Task.Yield(); // Leaves the caller's lock.
+        await Task.Yield(); // Yields so that the rest runs outside the caller's lock.
         ClusterMetadata state = runtime.View.State;
         NodeId[] live =
         [

@@ -63,7 +63,7 @@ internal sealed class LagHistory
         return null;
     }
 
-    /// <summary>Downsamples the sample numbers, always including the newest.</summary>
+    /// <summary>Returns evenly spaced sample indexes, so that a chart gets fewer points. The newest sample is always included.</summary>
     private IEnumerable<long> Numbers(int pointsMax)
     {
         long first = Math.Max(0, _count - _times.Length);

@@ -267,7 +267,7 @@ const tone = (kind: string): string =>
             ? "good"
             : "";
 
-/** The health headline and the repair progress. */
+/** Renders the summary of the cluster's health and the progress of replica repair. */
 function verdict({ cluster, rate: entries, isolation }: Cluster, nodes: Node[]): Piece {
     const lacking = cluster.under_replicated_segments;
     const silent = nodes.filter(node => !node.is_live);

@@ -23,7 +23,7 @@ export function bytes(value: number): string {
     return `${unit === 0 || value >= 100 ? Math.round(value) : value.toFixed(1)} ${units[unit]}`;
 }
 
-/** Such as "3 min", rounded so that it does not flicker. */
+/** Formats a duration such as "3 min". It is rounded so that the text does not change at every refresh. */
 export function duration(milliseconds: number): string {
     const seconds = Math.round(milliseconds / 1000);
     const steps: [number, string][] = [

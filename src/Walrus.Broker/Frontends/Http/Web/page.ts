@@ -17,9 +17,9 @@ export interface Frame {
 
 export interface Page {
     title: string;
-    /** The API documents to subscribe to. */
+    /** The API paths whose responses the page shows and receives live updates for. */
     documents(): string[];
-    /** Renders the page. A document that has not loaded yet is undefined. */
+    /** Renders the page from the API responses for `documents()`. A response that has not arrived yet is undefined. */
     view(documents: unknown[]): Child;
     leave?(): void;
 }
@@ -33,7 +33,7 @@ export const topicLink = (topic: string): string => `/topics?name=${encodeURICom
 export const messagesLink = (topic: string, partition = 0, from: string | number = ""): string =>
     `/messages?topic=${encodeURIComponent(topic)}&partition=${partition}${from === "" ? "" : `&from=${from}`}`;
 
-/** A node's colour class. For accessibility, always show the node's number too. */
+/** Returns the CSS class for a node's colour. For accessibility, always show the node's number too. */
 export const colour = (node: number): string => `node-${(node - 1) % 8}`;
 
 export const badge = (node: number): Piece => h("span", { class: `badge ${colour(node)}`, "aria-hidden": "true" }, node);

@@ -3,10 +3,14 @@ using Walrus.Kafka;
 
 namespace Walrus.Broker.Frontends.Kafka.Access;
 
-/// <summary>Executes the allowed part of a request, and returns a response that can be extended and filtered.</summary>
+/// <summary>
+/// Executes the authorized items of a Kafka request. The caller can then add errors for the denied items to the response.
+/// </summary>
 internal sealed class FilteredDispatch(KafkaDispatcher requests, bool createsTopics)
 {
-    /// <summary>The first version that <see cref="OffsetFetchRequest.Write"/> supports. It can express all earlier ones.</summary>
+    /// <summary>
+    /// The lowest OffsetFetch version that <see cref="OffsetFetchRequest.Write"/> encodes. It can express requests of all earlier versions.
+    /// </summary>
     private const short OffsetFetchVersion = 8;
 
     /// <summary>Executes <paramref name="allowed"/> in place of the call's own request.</summary>
@@ -57,7 +61,9 @@ internal sealed class FilteredDispatch(KafkaDispatcher requests, bool createsTop
             : reply with { Answer = response };
     }
 
-    /// <summary>Metadata with automatic creation, when the client may not create all of the topics.</summary>
+    /// <summary>
+    /// Handles a Metadata request with automatic topic creation, when the client is not authorized to create all of the topics.
+    /// </summary>
     private async ValueTask<KafkaReply> CreateAsync(KafkaCall call, MetadataRequest request, KafkaRights may)
     {
         ILookup<bool, TopicReference> creatable = request.Topics!.ToLookup(topic => topic.Name is { } name && may.CreateTopic(name));

@@ -132,7 +132,10 @@ internal static class KafkaRequestFilter
                 new([.. response.Found, .. denied.Select(key => new FoundCoordinator(key, error, null))]))
             : null;
 
-    /// <summary>A forbidden topic is omitted, unless the request names it. Its errors are then built from the request alone.</summary>
+    /// <summary>
+    /// Removes unauthorized topics from an OffsetFetch response. If the request names such a topic, the response gets errors for it, built
+    /// from the request alone.
+    /// </summary>
     private static OffsetFetchResponse ShowOffsets(OffsetFetchResponse response, OffsetFetchRequest request, KafkaRights may)
     {
         Dictionary<string, IReadOnlyList<TopicPartitions>?> named = request.Groups
@@ -170,7 +173,7 @@ internal static class KafkaRequestFilter
         IReadOnlyList<TopicItems<T>> topics, KafkaRights may, Operation operation) =>
         Divide(topics, topic => may.Topic(operation, topic.Topic));
 
-    /// <summary>Null when all items are allowed.</summary>
+    /// <summary>Splits the items into allowed and denied ones. Returns null when all items are allowed.</summary>
     private static (T[] Allowed, T[] Denied)? Divide<T>(IReadOnlyList<T> items, Func<T, bool> isAllowed)
     {
         if (items.All(isAllowed))

@@ -20,7 +20,7 @@ internal sealed record ScramAlteration(string Name, ScramMechanism[] Deletions, 
             .Select(name => new ScramAlteration(name, [.. deletions[name]], [.. upsertions[name]]))];
     }
 
-    /// <summary>The changed user, or the error that rejects all its changes.</summary>
+    /// <summary>Returns the user with all credential changes applied, or the error that rejects them all.</summary>
     public (User? User, KafkaError Error) ApplyTo(AccessTable table)
     {
         ScramMechanism[] mechanisms = [.. Deletions, .. Upsertions.Select(static credential => credential.Mechanism)];

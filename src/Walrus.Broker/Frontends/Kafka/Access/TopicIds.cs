@@ -38,7 +38,9 @@ internal readonly record struct TopicIds(IReadOnlyDictionary<Guid, string>? Name
         return new TopicIds(names, isCurrent == false ? whenUncertain : KafkaError.UnknownTopicId);
     }
 
-    /// <summary>False for a forbidden topic and for an unresolved ID.</summary>
+    /// <summary>
+    /// Whether the client may perform the operation on the topic. False if the topic's ID could not be resolved to a name.
+    /// </summary>
     public bool Allows(KafkaRights may, Operation operation, TopicReference topic) =>
         NameOf(topic) is { } name && may.Topic(operation, name);
 

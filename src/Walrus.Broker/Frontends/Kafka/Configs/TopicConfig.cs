@@ -97,7 +97,10 @@ internal sealed record TopicConfig(string Name, ConfigType Type, string Default,
         };
     }
 
-    /// <summary>The only lists without choices are those of throttled replicas.</summary>
+    /// <summary>
+    /// Whether an item of a list setting is valid. A setting without fixed choices is a throttled-replicas list, whose items are <c>*</c>
+    /// or <c>PARTITION:BROKER</c>.
+    /// </summary>
     private bool IsItem(string item) => Choices?.Contains(item, StringComparer.Ordinal)
         ?? (item == "*" || (item.Split(':') is [[_, ..] partition, [_, ..] broker] && (partition + broker).All(char.IsAsciiDigit)));
 }

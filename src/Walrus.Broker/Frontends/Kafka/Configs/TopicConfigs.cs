@@ -122,14 +122,20 @@ internal sealed class TopicConfigs(TopicSettings defaults, int messageBytesMax)
         _ => RetentionLimits.None,
     };
 
-    /// <summary>Reads a value as both limits. A negative value, or one beyond the stored range, means unlimited.</summary>
+    /// <summary>
+    /// Parses one number as both a retention time and a retention size; the caller picks the one that it needs. A negative number, or one
+    /// too large to store, means unlimited.
+    /// </summary>
     private static RetentionBounds? BoundsOf(string? value) => Parse(value) is not { } number ? null : new(
         number < 0 || number > Limits.RetentionAgeMax.TotalMilliseconds ? null : TimeSpan.FromMilliseconds(Math.Max(number, 1L)),
         number is < 0 or > Limits.MetadataNumberMax ? null : Math.Max(number, 1));
 
     private static long? Parse(string? value) => long.TryParse(value, CultureInfo.InvariantCulture, out long number) ? number : null;
 
-    /// <summary>Prefers the stored text, unless a native request has changed the limit since.</summary>
+    /// <summary>
+    /// Returns the value of a retention setting and whether the topic overrides the default. The value is the text that a Kafka client set,
+    /// unless the limit has since been changed through the native protocol.
+    /// </summary>
     private (string Value, bool IsOwn) DescribeRetention(TopicConfig config, TopicConfiguration own)
     {
         RetentionLimits limit = LimitOf(config);

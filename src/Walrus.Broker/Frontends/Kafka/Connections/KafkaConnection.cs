@@ -60,7 +60,10 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
         _hurry = CancellationTokenSource.CreateLinkedTokenSource(_left.Token);
     }
 
-    /// <summary>While requests wait for memory, a client that does not read its response also counts as stalled.</summary>
+    /// <summary>
+    /// The timestamp since which the client has stalled in the middle of a request. While the node's memory budget is exhausted, a client
+    /// that does not read its response also counts as stalled.
+    /// </summary>
     public long MidFrameSince =>
         Volatile.Read(ref _sendingSince) is not IFrameIdleTarget.NotInFrame and var since && _services.Flow.Memory.IsExhausted
             ? since

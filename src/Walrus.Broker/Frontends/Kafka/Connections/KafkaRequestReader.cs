@@ -27,13 +27,18 @@ internal sealed class KafkaRequestReader(Stream input, TimeProvider time, Connec
     /// <summary>Returns the size limit. Called when a request's length arrives.</summary>
     public Func<int> RequestBytesMax { get; init; } = static () => KafkaLimits.RequestBytesMax;
 
-    /// <summary>Awaited with a request's API and length before its body is received.</summary>
+    /// <summary>
+    /// The admission control callback. It is awaited with a request's API key and length before the body is read, and may reserve memory.
+    /// </summary>
     public Func<ApiKey, int, ValueTask<MemoryLease?>> AdmitAsync { get; init; } = static (_, _) => default;
 
     /// <summary>The reference-counted buffer of the current request. Null for a small request.</summary>
     public RequestMemory? Memory { get; private set; }
 
-    /// <summary>See <see cref="IFrameIdleTarget.MidFrameSince"/>. A trickle is no progress while others wait for the memory.</summary>
+    /// <summary>
+    /// The timestamp since which the reader has waited for the rest of a request. If other requests are waiting for this request's memory,
+    /// the time counts from its admission, so that a slow sender cannot hold the memory indefinitely.
+    /// </summary>
     public long MidFrameSince => _lease is { IsContended: true } ? Volatile.Read(ref _admittedAt) : Volatile.Read(ref _midFrameSince);
 
     /// <summary>The invalid request length, if that is why <see cref="NextAsync"/> returned null.</summary>
@@ -84,7 +89,7 @@ internal sealed class KafkaRequestReader(Stream input, TimeProvider time, Connec
         return _kept.AsMemory(_from - length, length);
     }
 
-    /// <summary>Transfers the last request's share of the memory budget to the caller.</summary>
+    /// <summary>Returns the memory reservation of the request that was read last. The caller must dispose it.</summary>
     public MemoryLease? TakeLease() => Interlocked.Exchange(ref _lease, null);
 
     /// <summary>Releases the buffer and the memory lease of the last request.</summary>

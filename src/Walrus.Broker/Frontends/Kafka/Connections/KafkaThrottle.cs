@@ -5,11 +5,15 @@ using Walrus.Kafka;
 namespace Walrus.Broker.Frontends.Kafka.Connections;
 
 /// <summary>
-/// Applies byte quotas to Produce and Fetch. As in KIP-219, a response is not delayed and reports the next request's wait.
+/// Applies byte quotas to Produce and Fetch. As in KIP-219, the response is sent without delay and tells the client how long its next
+/// request will be throttled.
 /// </summary>
 internal sealed class KafkaThrottle(KafkaAuthorizer requests, QuotaTracker quotas, TimeProvider time)
 {
-    /// <summary>Keeps a client that ignores the throttle time, and has a short <c>fetch.max.wait.ms</c>, from spinning.</summary>
+    /// <summary>
+    /// The minimum wait of a throttled Fetch. It prevents a busy loop in a client that ignores the throttle time and has a short
+    /// <c>fetch.max.wait.ms</c>.
+    /// </summary>
     private static readonly TimeSpan FetchWaitMin = TimeSpan.FromMilliseconds(100);
 
     /// <inheritdoc cref="IKafkaHandler.HandleAsync"/>
@@ -27,7 +31,10 @@ internal sealed class KafkaThrottle(KafkaAuthorizer requests, QuotaTracker quota
         return reply.Answer is ProduceResponse response ? reply with { Answer = response with { HeldBack = throttle } } : reply;
     }
 
-    /// <summary>A throttled Fetch occupies its connection no longer than an idle long poll, so requests behind it stay prompt.</summary>
+    /// <summary>
+    /// Handles a Fetch from a user with a quota. Throttling delays it no longer than an idle long poll would, so that later requests on the
+    /// connection are not held up.
+    /// </summary>
     private async ValueTask<KafkaReply> FetchAsync(KafkaCall call, FetchRequest fetch, long quota)
     {
         long began = time.GetTimestamp();

@@ -27,7 +27,10 @@ internal sealed class FindCoordinatorHandler(KafkaContext context, Brokers broke
         return new KafkaReply(new FindCoordinatorResponse([.. request.Keys.Select(key => Find(request.Kind, key, call.Client))]));
     }
 
-    /// <summary>A node without a majority names a node on the other side, which relays to the real coordinator.</summary>
+    /// <summary>
+    /// Returns the node to report as a group's coordinator. If this node cannot reach a majority, it reports a node on the other side of
+    /// the network partition, which forwards requests to the real coordinator.
+    /// </summary>
     private NodeId? CoordinatorOf(string group) => context.View.HasMajority
         ? GroupHost.LeaderOf(context.View, group)?.Node
         : ClientRouting.FindUnreachable(context.View, context.Time.GetUtcNow());

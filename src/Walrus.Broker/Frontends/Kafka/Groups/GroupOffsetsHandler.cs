@@ -142,7 +142,10 @@ internal sealed class GroupOffsetsHandler(KafkaContext context, GroupHost groups
             stopWaiting);
     }
 
-    /// <summary>Catches up with the metadata, once, if a partition is unknown here. False if its existence stays uncertain.</summary>
+    /// <summary>
+    /// Refreshes this node's metadata, once, if the request names an unknown partition. Returns false if it remains uncertain whether the
+    /// partition exists.
+    /// </summary>
     private async ValueTask<bool> ResolveAsync<T>(IReadOnlyList<TopicItems<T>> topics, Func<T, int> partitionOf) =>
         topics.All(topic => Find(topic.Topic) is { } known && topic.Partitions.All(item => partitionOf(item) < known.Partitions.Length))
         || await context.Topics.TryCatchUpAsync();

@@ -33,7 +33,7 @@ internal sealed class RelayingHandler(IKafkaHandler here, KafkaContext context, 
         {
             [_, _, ..] => SplitAsync(call),
 
-            // The acknowledgement of a commit's record confirms the coordinator.
+            // No leadership check is needed: only the current coordinator can get the commit's record acknowledged.
             _ when call.Fields is OffsetCommitRequest commit && (coordinators is [] || coordinators[0] == Own)
                 && Groups.IsServing(commit.Group) => here.HandleAsync(call),
             [] => ConfirmAndHandleAsync(call, mayRelay: false),
@@ -57,7 +57,10 @@ internal sealed class RelayingHandler(IKafkaHandler here, KafkaContext context, 
             : Reject(call, error);
     }
 
-    /// <summary>Clients retry OffsetFetch on the same connection, so a cut-off node closes it to make them find the coordinator.</summary>
+    /// <summary>
+    /// Builds an error response. A node that is isolated from the cluster also closes the connection after OffsetFetch, because clients
+    /// would otherwise retry on it instead of looking up the coordinator again.
+    /// </summary>
     private KafkaReply Reject(KafkaCall call, KafkaError error) => new(CoordinatorErrors.Reject(call.Fields, error))
     {
         EndsConnection = call.Fields is OffsetFetchRequest && !context.View.HasMajority,
@@ -69,7 +72,10 @@ internal sealed class RelayingHandler(IKafkaHandler here, KafkaContext context, 
         return TimeSpan.FromTicks(Math.Clamp(timeout.Ticks, 0, TimeSpan.TicksPerHour)) + Margin;
     }
 
-    /// <summary>If the coordinator does not respond, this node may have replaced it, so the request is tried locally.</summary>
+    /// <summary>
+    /// Routes a request to its group coordinator. If the coordinator does not respond, this node may have replaced it, so the request is
+    /// tried locally.
+    /// </summary>
     private async ValueTask<KafkaReply> RouteAsync(NodeId coordinator, KafkaCall call, TimeSpan timeout, bool mayRelay)
     {
         RoutedRequest request = new(this, context.Data.KafkaRelay, call, mayRelay);

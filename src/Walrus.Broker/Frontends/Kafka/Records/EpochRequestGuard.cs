@@ -9,7 +9,10 @@ namespace Walrus.Broker.Frontends.Kafka.Records;
 /// </summary>
 internal sealed class EpochRequestGuard
 {
-    /// <summary>Bounds the state left by consumers that retried on another connection.</summary>
+    /// <summary>
+    /// The maximum number of partitions for which a rejection is remembered. Entries are left over when a consumer retries on another
+    /// connection.
+    /// </summary>
     private const int PartitionsMax = 10_000;
 
     /// <summary>The OffsetForLeaderEpoch version that librdkafka sends. Java and franz-go negotiate a newer one.</summary>
@@ -27,7 +30,10 @@ internal sealed class EpochRequestGuard
             || name.Contains("rdkafka", StringComparison.Ordinal)
             || name.StartsWith("confluent-kafka-", StringComparison.Ordinal));
 
-    /// <summary>True for a first request. The retry is accepted, unless it names an epoch that began after the rejection.</summary>
+    /// <summary>
+    /// Whether to reject an OffsetForLeaderEpoch request, which makes librdkafka retry. The first request for a partition is rejected. The
+    /// retry is accepted, unless it names an epoch that began after the rejection.
+    /// </summary>
     public bool Refuse(PartitionId partition, int epoch, int newest)
     {
         lock (_gate)

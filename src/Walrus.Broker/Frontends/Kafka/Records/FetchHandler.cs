@@ -84,7 +84,7 @@ internal sealed class FetchRun(KafkaContext context, FetchRequest request, bool 
 
     public FetchResponse Answer => new(KafkaError.None, _topics, request.IsReadCommitted);
 
-    /// <summary>Offsets that have no committed record yet.</summary>
+    /// <summary>The partitions that have no committed record at the requested offset yet. A long poll waits for them.</summary>
     public IReadOnlyList<(PartitionId Partition, Offset From)> Waiting => _waiting;
 
     /// <summary>Whether a partition has no reachable leader or replica.</summary>

@@ -29,7 +29,10 @@ internal sealed class ListOffsetsHandler(KafkaContext context) : IKafkaHandler
             static (partition, error) => new EpochEnd(partition, error),
             call.Left)));
 
-    /// <summary>Confirms each partition with its leader first, because a stale result would make a consumer reset its position.</summary>
+    /// <summary>
+    /// Runs a lookup for each requested partition. The partition's offsets are first confirmed with its leader, because a stale result
+    /// would make a consumer reset its position.
+    /// </summary>
     private async Task<TopicItems<TResult>[]> EachAsync<TQuery, TResult>(
         IReadOnlyList<TopicItems<TQuery>> topics,
         Func<TQuery, (int Partition, int Epoch)> targetOf,

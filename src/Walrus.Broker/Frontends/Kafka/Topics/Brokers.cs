@@ -8,7 +8,10 @@ internal sealed class Brokers(KafkaContext context)
 {
     private readonly RecentNodes _recent = new(context.Time);
 
-    /// <summary>Recently reachable nodes, this one first. Without a majority all are listed, so that clients can find it.</summary>
+    /// <summary>
+    /// Lists the recently reachable brokers, starting with this node. If this node cannot reach a majority, it lists all brokers, so that
+    /// clients can find the working ones.
+    /// </summary>
     public IReadOnlyList<KafkaBroker> All(ClientOrigin client)
     {
         NodeId own = context.View.Own.Node;

@@ -5,7 +5,10 @@ namespace Walrus.Broker.Frontends.Kafka.Topics;
 /// <summary>Chooses the nodes that metadata responses send clients to. Any node can forward a request to the real leader.</summary>
 internal static class ClientRouting
 {
-    /// <summary>How long a cut-off node names the same peer. It cannot tell a dead peer from an unreachable one, so it rotates.</summary>
+    /// <summary>
+    /// How long an isolated node redirects clients to one peer before it tries the next. It cannot tell a dead peer from one that only
+    /// clients can reach.
+    /// </summary>
     private const int RotationSeconds = 3;
 
     /// <summary>The node to report as a partition's leader.</summary>
@@ -28,8 +31,8 @@ internal static class ClientRouting
         view.HasMajority ? view.Own.Node : FindUnreachable(view, now);
 
     /// <summary>
-    /// A node that may be part of the majority. Reporting "no leader" would not do: clients keep requesting metadata on the connection
-    /// that they already have.
+    /// Chooses a peer to which an isolated node redirects its clients, because that peer may be part of the majority. Reporting "no leader"
+    /// would not help: clients keep requesting metadata on the connection that they already have.
     /// </summary>
     public static NodeId FindUnreachable(IClusterView view, DateTimeOffset now)
     {

@@ -8,7 +8,7 @@ using Walrus.Storage;
 
 namespace Walrus.Broker.Frontends.Native.Commands;
 
-/// <summary>The commands that consume records and settle their deliveries.</summary>
+/// <summary>The commands that consume records, and acknowledge, release or extend their deliveries.</summary>
 internal sealed class DeliveryCommands(DeliveryService deliveries) : ICommandHandler
 {
     public IEnumerable<RequestKind> Kinds =>

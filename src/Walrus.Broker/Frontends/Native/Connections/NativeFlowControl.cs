@@ -9,17 +9,23 @@ namespace Walrus.Broker.Frontends.Native.Connections;
 internal sealed class NativeFlowControl(FlowControl flow, ClientSession session, RequestWindow window, TimeProvider time)
 #pragma warning restore CA1001
 {
-    /// <summary>A smaller frame fits into one buffer of the connection's pipe.</summary>
+    /// <summary>
+    /// Frames up to this size are received without a memory reservation, because they fit into one buffer of the connection's pipe.
+    /// </summary>
     private const int UncountedFrameBytes = 64 * 1024;
 
-    /// <summary>A long poll that takes longer is waiting for records, and does not need its memory yet.</summary>
+    /// <summary>
+    /// After this time, a pending long poll is assumed to be waiting for new records, so it does not need its reserved response memory yet.
+    /// </summary>
     private static readonly TimeSpan LongPollGrace = TimeSpan.FromMilliseconds(250);
 
     private readonly CancellationTokenSource _stopping = new();
     private volatile MemoryLease? _frame;
     private long _frameAdmittedAt;
 
-    /// <summary>Since when an incomplete frame holds memory that others wait for. Null if it does not.</summary>
+    /// <summary>
+    /// The timestamp at which a partly received frame reserved its memory, if other requests are now waiting for memory. Otherwise null.
+    /// </summary>
     public long? ContendedSince => _frame is { IsContended: true } ? Volatile.Read(ref _frameAdmittedAt) : null;
 
     /// <summary>Ends all waits, so that a stopping node drains its connections. Thread-safe.</summary>
@@ -36,7 +42,7 @@ internal sealed class NativeFlowControl(FlowControl flow, ClientSession session,
         }
     }
 
-    /// <summary>Transfers the reservation of the frame that has just arrived to the caller.</summary>
+    /// <summary>Returns the memory reservation of the frame that has just arrived, if any. The caller must dispose it.</summary>
     public MemoryLease? TakeFrame() => _frame is null ? null : Interlocked.Exchange(ref _frame, null);
 
     /// <summary>Waits until a request may start. Returns the memory that it holds until its response is written.</summary>

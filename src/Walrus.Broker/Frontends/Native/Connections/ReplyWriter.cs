@@ -36,7 +36,7 @@ internal sealed class ReplyWriter(PipeWriter output, RequestWindow window, Conne
     /// <summary>Stops waiting for a client that does not read, and drops the unsent responses. Thread-safe.</summary>
     public void Abandon() => output.CancelPendingFlush();
 
-    /// <summary>Writes until the window is drained.</summary>
+    /// <summary>Writes responses until the read loop has ended and no in-flight request remains.</summary>
     public async Task RunAsync()
     {
         // The awaits are inline because a separate async method would allocate for each response.

@@ -34,7 +34,8 @@ internal sealed class RequestReader(
     public long MidFrameSince => _flow.ContendedSince ?? Volatile.Read(ref _midFrameSince);
 
     /// <summary>
-    /// Reads until the client disconnects, framing is lost, or <see cref="Stop"/> is called. Always completes the window.
+    /// Reads requests until the client disconnects, a framing error is fatal, or <see cref="Stop"/> is called. On exit, always tells the
+    /// write loop that no more requests will follow.
     /// </summary>
     public async Task RunAsync()
     {

@@ -23,7 +23,7 @@ internal sealed class RequestWindow(WindowLimits limits)
     private bool _isComplete;
 
     /// <summary>
-    /// Wakes the read loop after a request is retired. The loop resumes on another thread, so the write loop can flush first.
+    /// Wakes the read loop when a finished request frees capacity. The loop resumes on another thread, so the write loop can flush first.
     /// </summary>
     public WakeSignal Progress { get; } = new(runsWaiterInline: false);
 
@@ -33,7 +33,7 @@ internal sealed class RequestWindow(WindowLimits limits)
     /// <summary>The expected size of the next response with records, estimated from the last ones.</summary>
     public int RecordBytesExpected => Volatile.Read(ref _entryBytesExpected);
 
-    /// <summary>Requests admitted and not yet retired.</summary>
+    /// <summary>The number of admitted requests whose responses have not been written or dropped yet.</summary>
     public int InFlight
     {
         get
@@ -131,7 +131,7 @@ internal sealed class RequestWindow(WindowLimits limits)
         Added.Raise();
     }
 
-    /// <summary>True when the window is completed and its queue is empty.</summary>
+    /// <summary>True when no more requests will be added and the queue is empty.</summary>
     public bool IsDrained
     {
         get

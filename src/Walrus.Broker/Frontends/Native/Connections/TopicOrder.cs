@@ -12,7 +12,7 @@ internal sealed class TopicOrder
     private int _pending;
     private int _exclusive;
 
-    /// <summary>True when <paramref name="cost"/> may start now.</summary>
+    /// <summary>Whether a request may start now, because it conflicts with none of the connection's in-flight requests.</summary>
     public bool MayStart(in RequestCost cost)
     {
         if (_exclusive > 0)
