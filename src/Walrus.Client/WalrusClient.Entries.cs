@@ -51,7 +51,7 @@ public sealed partial class WalrusClient
         return null;
     }
 
-    /// <summary>Sends the frame of an APPEND, in the order of the calls.</summary>
+    /// <summary>Sends a serialized APPEND request. Requests are sent in call order.</summary>
     /// <exception cref="WalrusException">The request failed; when the connection breaks the outcome is unknown, as with PUT.</exception>
     internal async Task<ProducedEntry> AppendAsync(TopicName topic, ReadOnlyMemory<byte> frame, CancellationToken cancellationToken)
     {
@@ -104,7 +104,10 @@ public sealed partial class WalrusClient
         return Submit(_pipeline.Rent().AsPut(topic, payload), cancellationToken).AsTask();
     }
 
-    /// <summary>A separate method, so that the closure is allocated only when telemetry is enabled.</summary>
+    /// <summary>
+    /// Puts an entry and records its span and metrics. This is a separate method, so that the closure is allocated only when telemetry is
+    /// enabled.
+    /// </summary>
     private async ValueTask MeasureAsync(TopicName topic, ReadOnlyMemory<byte> payload, CancellationToken cancellationToken) =>
         _ = await ClientTelemetry.SendAsync(topic.Value, _time, async () =>
         {

@@ -16,7 +16,9 @@ public sealed partial class WalrusClient
             : throw new ProtocolViolationException("The broker's response to PRODUCER is malformed.");
     }
 
-    /// <summary>Sends the frame of a PRODUCE or an APPEND, in the order of the calls; completes with the first entry's offset.</summary>
+    /// <summary>
+    /// Sends a serialized PRODUCE or APPEND request, and returns the offset of its first entry. Requests are sent in call order.
+    /// </summary>
     /// <exception cref="WalrusException">The request failed; when the connection breaks the outcome is unknown, as with PUT.</exception>
     internal async Task<long> ProduceAsync(
         RequestKind kind, TopicName topic, ReadOnlyMemory<byte> frame, CancellationToken cancellationToken)

@@ -13,7 +13,7 @@ public sealed partial class WalrusClient
     internal async Task<PositionsDocument> SavePositionsAsync(int share, CancellationToken cancellationToken) =>
         ParseDocument(await SaveAsync(share, cancellationToken).ConfigureAwait(false), ProtocolJson.Default.PositionsDocument);
 
-    /// <summary>The state of a topic with the ends of all its partitions.</summary>
+    /// <summary>Returns a topic's state, and fails unless it includes the end offset of every partition.</summary>
     /// <exception cref="RequestTimeoutException">An end is not known at the moment; a retry is safe.</exception>
     internal async Task<TopicState> KnownStateAsync(string topic, CancellationToken cancellationToken)
     {

@@ -4,8 +4,8 @@ using Walrus.Peers;
 namespace Walrus.Consensus.Runtime;
 
 /// <summary>
-/// Sends Raft messages as one-way peer messages (docs/internals/formats/raft-messages.md). Snapshot chunks use the bulk lane so that they
-/// do not delay heartbeats. Losses are reported to the host, which retransmits.
+/// Sends Raft messages as one-way peer messages (docs/internals/formats/raft-messages.md). Snapshot chunks use the separate connection for
+/// bulk data, so that they do not delay heartbeats. Losses are reported to the host, which retransmits.
 /// </summary>
 /// <remarks>
 /// Startup order: <see cref="RegisterWith"/>, create the network, start the host, <see cref="Join"/>, start the network. Earlier messages

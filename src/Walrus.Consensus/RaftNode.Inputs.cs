@@ -147,7 +147,10 @@ public sealed partial class RaftNode
         return isBehind ? ProposalOutcome.NotCaughtUp : ProposalOutcome.Appended;
     }
 
-    /// <summary>A learner with no acknowledged entry always counts as lagging, because it may be barred from voting.</summary>
+    /// <summary>
+    /// Whether a learner lags too far to be promoted to voter. A learner with no acknowledged entry always does, because data loss may have
+    /// barred it from voting.
+    /// </summary>
     private bool IsBehind(LogIndex matched) => matched == LogIndex.Zero || Last.Index - matched > Limits.PromotionLagEntriesMax;
 
     private ProposalResult Append(EntryKind kind, ReadOnlyMemory<byte> data)

@@ -70,7 +70,10 @@ public sealed partial class RaftNode
         _ready.MustFlush = !IsTermDurable || log.Unstable.Count > 0;
     }
 
-    /// <summary>Once its term and vote are durable, a leader may replicate in parallel with its own disk write (thesis 10.2.1).</summary>
+    /// <summary>
+    /// Divides outgoing messages into those that may be sent before the disk flush and those that must wait. Once its term and vote are
+    /// durable, a leader may replicate in parallel with its own disk write (thesis 10.2.1).
+    /// </summary>
     private void FillMessages()
     {
         bool mayBeEarly = _leadership is not null && IsTermDurable;

@@ -70,7 +70,7 @@ public sealed partial class RaftNode
     /// <summary>This node's vote in <see cref="Term"/>.</summary>
     internal NodeId Vote => _parts.TermAndRole.Vote;
 
-    /// <summary>Exposed for tests and the simulator's checks.</summary>
+    /// <summary>The Raft log, exposed for tests and the simulator's checks.</summary>
     internal RaftLog Log => _parts.Log;
 
     /// <summary>
@@ -115,6 +115,9 @@ public sealed partial class RaftNode
         _isInside = true;
     }
 
-    /// <summary>Deliberately not in a finally block: an exception leaves the node permanently stopped.</summary>
+    /// <summary>
+    /// Marks the current call into the node as finished. Callers deliberately do not use a finally block, so that after an exception the
+    /// node rejects all further calls.
+    /// </summary>
     private void Leave() => _isInside = false;
 }

@@ -129,12 +129,12 @@ internal sealed class KafkaTarget : IDurableTarget
         await Task.Run(() => life?.End()).ConfigureAwait(false);
     }
 
-    /// <summary>Confluent.Kafka's copy constructors share the original's dictionary.</summary>
+    /// <summary>Copies a client configuration. Confluent.Kafka's own copy constructors would share the original's dictionary.</summary>
     private static ClientConfig Copy(ClientConfig config) => new(config.ToDictionary(StringComparer.Ordinal));
 
     /// <summary>
-    /// Confluent.Kafka requires a group id, and librdkafka looks up that group's coordinator. This consumer neither joins nor commits, so
-    /// it needs no grant on the group.
+    /// Reads the next record, ignoring group authorization errors. Confluent.Kafka requires a group ID and librdkafka looks up its
+    /// coordinator, but this consumer neither joins nor commits, so it needs no permission on the group.
     /// </summary>
     private static ConsumeResult<Ignore, Ignore> Consume(IConsumer<Ignore, Ignore> consumer, CancellationToken cancellationToken)
     {

@@ -7,6 +7,9 @@ namespace Walrus.Durable.Kafka;
 /// <param name="SilenceMax">How long librdkafka may retry a batch. Must be shorter than the broker's producer id expiration.</param>
 internal readonly record struct KafkaTimeouts(TimeSpan LateMax, TimeSpan SilenceMax)
 {
-    /// <summary>Kafka remembers a producer for a day, Walrus for <see cref="Limits.ProducerIdleMin"/>.</summary>
+    /// <summary>
+    /// The default timeouts, chosen to stay below the producer ID expiration: one day in Kafka, and <see cref="Limits.ProducerIdleMin"/> in
+    /// Walrus.
+    /// </summary>
     public static KafkaTimeouts Default => new(TimeSpan.FromMinutes(1), Limits.ProducerIdleMin / 3);
 }

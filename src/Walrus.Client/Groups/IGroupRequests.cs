@@ -2,7 +2,7 @@ using Walrus.Protocol;
 
 namespace Walrus.Client;
 
-/// <summary>The single requests from which a group consumer is built.</summary>
+/// <summary>The individual broker requests that a group consumer needs from the client.</summary>
 internal interface IGroupRequests : IReadRequests, IAsyncDisposable
 {
     /// <summary>Creates a client with the same options and its own connection. The caller disposes it.</summary>

@@ -134,7 +134,10 @@ internal sealed partial class HostedConsumer<THandler>(
         }
     }
 
-    /// <summary>Sends a request about a delivery and logs any failure. The entry is then redelivered.</summary>
+    /// <summary>
+    /// Runs a request that acknowledges, releases or extends a delivery. A failure is only logged, because the broker will redeliver the
+    /// entry.
+    /// </summary>
     private async Task SayAsync(Func<Task> say)
     {
         try

@@ -23,13 +23,13 @@ public sealed record ClusterMetrics
     /// <summary>The last Raft log index that the node has applied.</summary>
     public required long LastAppliedIndex { get; init; }
 
-    /// <summary>Lists of voters: one, or two during a joint change.</summary>
+    /// <summary>The node IDs of the Raft voters: one list normally, and two during a joint-consensus membership change.</summary>
     public required IReadOnlyList<IReadOnlyList<long>> VoterConfigs { get; init; }
 
-    /// <summary>Every member, learners too, ascending.</summary>
+    /// <summary>The IDs of all Raft members, including learners, in ascending order.</summary>
     public required IReadOnlyList<long> Nodes { get; init; }
 
-    /// <summary>Node to matched index, on the leader; null elsewhere.</summary>
+    /// <summary>The highest Raft log index replicated to each node, by node ID. Null unless the responding node is the leader.</summary>
     public required IReadOnlyDictionary<long, long>? Replication { get; init; }
 
     internal static ClusterMetrics From(MetricsDocument document) => new()

@@ -17,7 +17,7 @@ public readonly record struct PutTarget
     /// <summary>Selects partitions round-robin.</summary>
     public static PutTarget InTurn => default;
 
-    /// <summary>One partition, from 0.</summary>
+    /// <summary>Selects the partition with this zero-based number.</summary>
     public static PutTarget Partition(int partition)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(partition);

@@ -9,14 +9,18 @@ public sealed class WalrusClientOptions
     private int _port = default(ServerAddress).Port;
     private IReadOnlyList<ServerAddress> _servers = [];
 
-    /// <summary>A name or address; 127.0.0.1 by default. Setting it makes that server the only one.</summary>
+    /// <summary>
+    /// The broker's host name or IP address. Default: 127.0.0.1. Setting it replaces <see cref="Servers"/> with this one broker.
+    /// </summary>
     public string Host
     {
         get => _servers.Count > 0 ? _servers[0].Host : _host;
         set => (_host, _port, _servers) = (value, Port, []);
     }
 
-    /// <summary>1 to 65535; 8080 by default. Setting it makes that server the only one.</summary>
+    /// <summary>
+    /// The broker's port, from 1 to 65535. Default: 8080. Setting it replaces <see cref="Servers"/> with this one broker.
+    /// </summary>
     public int Port
     {
         get => _servers.Count > 0 ? _servers[0].Port : _port;

@@ -82,7 +82,10 @@ internal sealed class BatchRequest : PendingRequest
         }
     }
 
-    /// <summary>Nothing to rewind: a batch with frames in flight has already been failed, and any other batch continues.</summary>
+    /// <summary>
+    /// Does nothing after a connection failure: a batch that had frames in flight has already failed, and any other batch continues with
+    /// its next unsent frame.
+    /// </summary>
     protected override void OnRewind()
     {
     }

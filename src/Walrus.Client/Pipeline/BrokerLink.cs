@@ -289,7 +289,7 @@ internal sealed class BrokerLink : IAsyncDisposable
         await PauseAsync(pause).ConfigureAwait(false);
     }
 
-    /// <summary>False when the client was disposed meanwhile.</summary>
+    /// <summary>Makes a new connection the current one. Returns false if the client was disposed while connecting.</summary>
     private bool Publish(Connection connection)
     {
         lock (_lock)
@@ -352,7 +352,7 @@ internal sealed class BrokerLink : IAsyncDisposable
     private static InvalidOperationException Dead(Exception cause) =>
         new("The client's connection loop died; the inner exception is its cause.", cause);
 
-    /// <summary>For a request whose bytes may have been sent when the connection ended.</summary>
+    /// <summary>Creates the exception for a request that may already have been sent when the connection closed.</summary>
     internal static OutcomeUnknownException UnknownOutcome(ServerAddress address, PendingRequest request, Exception cause) => new(
         $"{request.Description}: the connection to {address} ended before the response arrived ({cause.Message}). "
         + request.Kind switch

@@ -23,7 +23,8 @@ internal abstract class PendingRequest
     public CancellationToken CancellationToken { get; private set; }
 
     /// <summary>
-    /// True once the outcome is fixed. An idle object in the pool stays settled, so that a late cancellation finds nothing to do.
+    /// True once the request has its final result. It stays true while the object is in the pool, so that a late cancellation has no
+    /// effect.
     /// </summary>
     public bool IsSettled { get; private set; }
 
@@ -50,7 +51,7 @@ internal abstract class PendingRequest
     /// </summary>
     public virtual ReadOnlyMemory<byte> LentFrame => default;
 
-    /// <summary>For messages: <c>PUT logs</c>.</summary>
+    /// <summary>The command and topic, such as <c>PUT logs</c>, for use in error messages.</summary>
     public string Description => Topic.Value.Length == 0 ? KindWord : $"{KindWord} {Topic}";
 
     private string KindWord => RequestKinds.WordOf(Kind);
@@ -85,7 +86,7 @@ internal abstract class PendingRequest
         return IsSettled;
     }
 
-    /// <summary>Settles with a failure; not called when settled.</summary>
+    /// <summary>Marks the request as failed. Must not be called if the request already has a result.</summary>
     public void Fail(Exception failure)
     {
         OnFailure(failure);

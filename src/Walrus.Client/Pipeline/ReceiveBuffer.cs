@@ -55,7 +55,7 @@ internal sealed class ReceiveBuffer : IDisposable
     /// <summary>Counts bytes that were received into <see cref="Room"/>.</summary>
     public void Received(int count) => _end += count;
 
-    /// <summary>Counts all but the last <paramref name="remaining"/> bytes as used.</summary>
+    /// <summary>Marks the buffered bytes as consumed, except for the last <paramref name="remaining"/> bytes.</summary>
     public void UsedUpTo(long remaining) => _start = _end - (int)remaining;
 
     public void Dispose()

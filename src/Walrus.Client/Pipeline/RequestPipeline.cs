@@ -62,7 +62,8 @@ internal sealed class RequestPipeline : IAsyncDisposable
     }
 
     /// <summary>
-    /// Ends everything: requests that were not sent fail with <see cref="ObjectDisposedException"/>, others as outcome unknown.
+    /// Closes the connection and fails all pending requests: unsent ones with <see cref="ObjectDisposedException"/>, and the others with an
+    /// unknown outcome.
     /// </summary>
     public async ValueTask DisposeAsync()
     {

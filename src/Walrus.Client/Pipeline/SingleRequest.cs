@@ -15,7 +15,10 @@ internal sealed class SingleRequest :
     IValueTaskSource<FetchedEntry?>,
     IValueTaskSource<byte[]>
 {
-    /// <summary>Smaller frames are copied, so that several leave in one send.</summary>
+    /// <summary>
+    /// A frame of at least this size is sent directly from the caller's memory. Smaller frames are copied, so that several fit into one
+    /// socket write.
+    /// </summary>
     private const int LentFrameBytesMin = 32 * 1024;
 
     private readonly RequestPool _pool;
@@ -100,14 +103,14 @@ internal sealed class SingleRequest :
         return As(RequestKind.Trim, topic);
     }
 
-    /// <summary>CONFIGURE, or DEFAULTS with a change.</summary>
+    /// <summary>Sets this request up as CONFIGURE or DEFAULTS, to change a topic's settings or the cluster's defaults.</summary>
     public SingleRequest AsChange(RequestKind kind, TopicName topic, SettingsPatch patch)
     {
         _payload = SettingsPatchJson.Write(patch);
         return As(kind, topic);
     }
 
-    /// <summary>REMOVE, DRAIN or UNDRAIN.</summary>
+    /// <summary>Sets this request up as a command for one node: REMOVE, DRAIN or UNDRAIN.</summary>
     public SingleRequest AsNode(RequestKind kind, NodeId node, bool isForced = false)
     {
         _index = node.Value;
@@ -121,7 +124,7 @@ internal sealed class SingleRequest :
         return As(RequestKind.Level);
     }
 
-    /// <summary>ACCESS with a change, as the whole frame.</summary>
+    /// <summary>Sets this request up as an ACCESS command that changes users or grants, and serializes its frame.</summary>
     public SingleRequest AsAccess(AccessPatch change)
     {
         ArrayBufferWriter<byte> frame = new();
@@ -333,7 +336,8 @@ internal sealed class SingleRequest :
     }
 
     /// <summary>
-    /// Returns a successful request to the pool. Failed requests are not reused, because they may still be in-flight placeholders.
+    /// Returns a successful request to the pool. A failed request is not reused, because it may still be in the in-flight queue, waiting
+    /// for its response.
     /// </summary>
     private void Recycle()
     {

@@ -4,7 +4,7 @@ using System.Security.Authentication;
 
 namespace Walrus.Client;
 
-/// <summary>The bytes of one connection, with or without TLS. Owns the socket.</summary>
+/// <summary>Sends and receives bytes on one connection, with or without TLS. Owns the socket.</summary>
 internal sealed class Wire : IDisposable
 {
     private readonly Socket _socket;

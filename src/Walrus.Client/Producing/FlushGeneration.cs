@@ -1,8 +1,8 @@
 namespace Walrus.Client.Producing;
 
 /// <summary>
-/// The puts between two flushes. A flush waits for its own and earlier generations, so later puts cannot delay it. Guarded by the lock of
-/// <see cref="InFlightPuts"/>.
+/// Counts the pending puts that were made between two flush calls (one generation). A flush waits for its own and earlier generations, so
+/// later puts cannot delay it. Guarded by the lock of <see cref="InFlightPuts"/>.
 /// </summary>
 internal sealed class FlushGeneration
 {
@@ -18,7 +18,9 @@ internal sealed class FlushGeneration
 
     public void Enter() => _open++;
 
-    /// <summary>Closes this generation and returns the next, which counts this one as pending.</summary>
+    /// <summary>
+    /// Called at a flush: closes this group of puts and returns a new group for later puts. The new group cannot complete before this one.
+    /// </summary>
     public FlushGeneration Close() => _next = new FlushGeneration { _open = 1 };
 
     public void Leave()

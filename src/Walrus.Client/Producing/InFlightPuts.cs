@@ -65,7 +65,10 @@ internal sealed class InFlightPuts
         }
     }
 
-    /// <summary>Includes a fixed overhead, so that empty entries also count.</summary>
+    /// <summary>
+    /// Returns the bytes that a put counts against the producer's buffer limit. Includes a fixed overhead, so that empty entries also
+    /// count.
+    /// </summary>
     private static long BytesOf(ProducerItem item) => (long)item.Bytes + Limits.ReplyBytesMin;
 
     private void Remove(ProducerItem item)

@@ -69,7 +69,10 @@ internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int par
         }
     }
 
-    /// <summary>Fills the send window. Returns false if it is empty, and the send loop must then exit without touching any state.</summary>
+    /// <summary>
+    /// Moves queued entries into batches, up to the in-flight limit. Returns false if there is no batch to send; the send loop must then
+    /// exit without touching any state.
+    /// </summary>
     private bool FillOrSleep()
     {
         lock (_gate)
@@ -283,8 +286,8 @@ internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int par
     }
 
     /// <summary>
-    /// Fails all other expired entries immediately, instead of after one attempt each. Batches that may be stored have already left the
-    /// window.
+    /// After a batch has timed out, fails all other entries whose delivery deadline has passed, without trying to send each. Batches that
+    /// the broker may have stored have already been removed.
     /// </summary>
     private void GiveUpOthers(RequestTimeoutException cause)
     {

@@ -89,7 +89,10 @@ public sealed class WalrusProducer : IAsyncDisposable
     private Task<ProducedEntry> Put(string topic, ProducerItem item, CancellationToken cancellationToken) =>
         ClientTelemetry.IsOn ? Measure(topic, item, cancellationToken) : PutItem(topic, item, cancellationToken);
 
-    /// <summary>A separate method, so that the closure is allocated only when telemetry is enabled.</summary>
+    /// <summary>
+    /// Puts an entry and records its span and metrics. This is a separate method, so that the closure is allocated only when telemetry is
+    /// enabled.
+    /// </summary>
     private Task<ProducedEntry> Measure(string topic, ProducerItem item, CancellationToken cancellationToken) =>
         ClientTelemetry.SendAsync(topic, _options.TimeProvider, () => PutItem(topic, item, cancellationToken));
 

@@ -139,7 +139,9 @@ internal sealed class EntryReader
         }
     }
 
-    /// <summary>Whether to retry. Only a following reader retries, which is safe because no cursor moves.</summary>
+    /// <summary>
+    /// Whether to retry a failed read. Only a reader that tails the log retries. A retry is safe, because reads change no stored position.
+    /// </summary>
     private bool MayPass(WalrusException failure) => failure.IsTransient && _options.Follow && _options.RetryFor > TimeSpan.Zero;
 
     private void MoveTo(SegmentPosition position)

@@ -2,7 +2,7 @@ using Walrus.Protocol;
 
 namespace Walrus.Client;
 
-/// <summary>The single requests from which the streaming readers are built.</summary>
+/// <summary>The individual broker requests that the streaming readers need from the client.</summary>
 internal interface IReadRequests
 {
     bool IsConnected { get; }

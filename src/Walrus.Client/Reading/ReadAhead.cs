@@ -10,7 +10,7 @@ internal sealed class ReadAhead
     private int _window = 1;
     private long _largest = 1;
 
-    /// <summary>A window of one.</summary>
+    /// <summary>Starts by prefetching one entry, and grows to at most <paramref name="max"/> entries.</summary>
     /// <param name="max">1 to <see cref="Limits.ClientReadAheadEntriesMax"/>.</param>
     public ReadAhead(int max)
     {

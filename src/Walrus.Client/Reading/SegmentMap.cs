@@ -50,7 +50,7 @@ internal sealed class SegmentMap
             : throw new NotSupportedException("This broker's STATE response reports partition 0 only, so other partitions cannot be read.");
     }
 
-    /// <summary>Entries of a sealed segment; null for one that is open or unknown.</summary>
+    /// <summary>Returns the number of entries in a sealed segment, or null if the segment is open or unknown.</summary>
     public long? CountOf(int segment) => _sealedCounts.TryGetValue(segment, out long count) ? count : null;
 
     /// <summary>Resolves the start position of a read.</summary>

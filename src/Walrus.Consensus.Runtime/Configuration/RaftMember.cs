@@ -8,7 +8,9 @@ public static class RaftMember
 {
     private const int NodeBits = 40;
 
-    /// <summary>Returns the member ID of <paramref name="node"/> with the zero-based store generation <paramref name="store"/>.</summary>
+    /// <summary>
+    /// Returns a node's Raft member ID. <paramref name="store"/> is the store generation: how many times the node's disk has been replaced.
+    /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">
     /// The ID is outside 1 to <see cref="Limits.NodeIdMax"/>, or the generation outside 0 to <see cref="Limits.NodeStoresMax"/>.
     /// </exception>
@@ -24,6 +26,6 @@ public static class RaftMember
     /// <summary>Extracts the node ID from a member ID.</summary>
     public static NodeId NodeOf(NodeId member) => new(member.Value & Limits.NodeIdMax);
 
-    /// <summary>Extracts the store generation from a member ID.</summary>
+    /// <summary>Extracts from a Raft member ID how many times the node's disk has been replaced.</summary>
     public static long StoreOf(NodeId member) => member.Value >> NodeBits;
 }

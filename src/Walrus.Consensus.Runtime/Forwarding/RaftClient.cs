@@ -8,7 +8,7 @@ namespace Walrus.Consensus.Runtime;
 /// <see cref="RaftOutcome.Unknown"/>.</para>
 /// <para>Startup order: <see cref="RegisterWith"/>, create the network, start the host, <see cref="Join"/>, start the network.</para>
 /// </remarks>
-/// <param name="channel">A dedicated channel, identical on all nodes, on a lane without bulk traffic.</param>
+/// <param name="channel">A dedicated channel, identical on all nodes, on a peer connection without bulk traffic.</param>
 /// <param name="codec">Serializes state machine results.</param>
 /// <param name="time">The clock for retry delays.</param>
 public sealed class RaftClient(PeerChannel channel, IResultCodec codec, TimeProvider time)

@@ -43,7 +43,9 @@ internal sealed class HostLoop(HostContext parts, RaftNode core, Action roleChan
         return cause;
     }
 
-    /// <summary>Publishes the node's status. Called before the loop starts and after each <see cref="Ready"/>.</summary>
+    /// <summary>
+    /// Publishes the node's status. Called before the loop starts and after each batch of Raft work (<see cref="Ready"/>).
+    /// </summary>
     public void PublishStatus()
     {
         ImmutableArray<FollowerStatus> followers = [.. core.Members.All.Select(FollowerOf).OfType<FollowerStatus>()];

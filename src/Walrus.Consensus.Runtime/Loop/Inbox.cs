@@ -60,7 +60,7 @@ internal sealed class Inbox
         Wake();
     }
 
-    /// <summary>The link to <paramref name="node"/> lost messages.</summary>
+    /// <summary>Tells the Raft event loop that messages to <paramref name="node"/> were lost.</summary>
     public void AddUnreachable(NodeId node)
     {
         // The core ignores non-members, and the set stays small.
@@ -97,7 +97,7 @@ internal sealed class Inbox
 
     public int TakeTicks() => Interlocked.Exchange(ref _ticks, 0);
 
-    /// <summary>Nodes reported since the last call; empty in nearly all cases.</summary>
+    /// <summary>Returns and clears the nodes that were reported as unreachable since the last call. Usually empty.</summary>
     public NodeId[] TakeUnreachable() => Interlocked.Exchange(ref _unreachable, []) is { IsEmpty: false } nodes ? [.. nodes.Order()] : [];
 
     private static long BytesOf(Message message) => message switch

@@ -92,7 +92,8 @@ internal sealed partial class EngineStore
             : null;
 
     /// <summary>
-    /// Builds the state after data loss. Keeps the term, if readable, to reject stale leaders. Drops the vote and the initial members.
+    /// Builds the Raft state with which a node restarts after data loss. Keeps the term, if readable, to reject stale leaders. Drops the
+    /// vote and the initial members.
     /// </summary>
     private static StateValue LostState(StoreFacts facts, NodeId node, string loss) => new()
     {
@@ -104,7 +105,8 @@ internal sealed partial class EngineStore
     };
 
     /// <summary>
-    /// Creates the log topic before the state value that references it, so that a crash leaves only an empty, unreferenced topic.
+    /// Starts an empty Raft log. The log's storage topic is created before the Raft state that references it is saved, so a crash leaves at
+    /// most an empty, unreferenced topic.
     /// </summary>
     private static async ValueTask<EngineStore> BeginAsync(
         LogEngine engine, RaftHostOptions options, long lastNumber, StateValue state, CancellationToken cancellationToken)
@@ -117,7 +119,8 @@ internal sealed partial class EngineStore
     }
 
     /// <summary>
-    /// Finishes a trim that a crash interrupted, and deletes unreferenced topics. After data loss, they are kept for inspection.
+    /// Finishes a Raft log compaction that a crash interrupted, and deletes log and snapshot topics that are no longer referenced. After
+    /// data loss, those topics are kept for inspection.
     /// </summary>
     private async ValueTask FinishInterruptedAsync(StoreFacts facts, CancellationToken cancellationToken)
     {

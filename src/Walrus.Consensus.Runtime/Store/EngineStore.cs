@@ -4,7 +4,7 @@ namespace Walrus.Consensus.Runtime;
 
 /// <summary>
 /// Stores Raft state in the storage engine: a topic for the log, a topic per snapshot, and a state value that holds term and vote and
-/// references the current topics. All writes use the engine's journal, so a Ready costs one shared flush.
+/// references the current topics. All writes use the engine's journal, so each batch of Raft work costs one shared flush.
 /// </summary>
 /// <remarks>
 /// A new topic is made durable before the state value atomically switches to it. Unreferenced topics are deleted at startup. Only the event
@@ -181,7 +181,7 @@ internal sealed partial class EngineStore : IRaftStore
         await _log.TrimAsync(through);
     }
 
-    /// <summary>Releases the store for another host.</summary>
+    /// <summary>Releases the exclusive lock on the Raft state, so that another Raft instance can open it.</summary>
     public void Dispose() => _claim?.Dispose();
 
     private Term TermAt(LogIndex index)
@@ -267,7 +267,10 @@ internal sealed partial class EngineStore : IRaftStore
         return new SnapshotTopic(Essential(topic), number, snapshot, _pieceBytesMax);
     }
 
-    /// <summary>Lets Raft use the disk reserve, because deleting data from a full disk requires consensus.</summary>
+    /// <summary>
+    /// Returns the topic's log and lets it write into the disk space reserved for emergencies. Raft must keep working on a full disk,
+    /// because deleting data requires consensus.
+    /// </summary>
     private static PartitionLog Essential(Topic topic)
     {
         PartitionLog log = topic.Partitions[0];
@@ -311,7 +314,9 @@ internal sealed partial class EngineStore : IRaftStore
         return _engine.SetValueAsync(StoreNames.State, _stateBytes);
     }
 
-    /// <summary>Detects a second host on the same engine, which would let this node vote twice.</summary>
+    /// <summary>
+    /// Throws if another Raft instance has changed the stored state. Two instances on one storage engine would let this node vote twice.
+    /// </summary>
     private void CheckAlone()
     {
         if (!(_engine.FindValue(StoreNames.State) ?? default).Span.SequenceEqual(_stateBytes))

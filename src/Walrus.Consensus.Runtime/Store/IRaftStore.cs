@@ -8,7 +8,7 @@ namespace Walrus.Consensus.Runtime;
 /// </summary>
 internal interface IRaftStore : ILogReader, IDisposable
 {
-    /// <summary>The hard state that was found; <see langword="default"/> in a new store.</summary>
+    /// <summary>The term, vote and commit index that were loaded at startup, or <see langword="default"/> for a new node.</summary>
     HardState Restored { get; }
 
     /// <summary>A description of the data loss that bars this node from voting, or null.</summary>
@@ -44,7 +44,9 @@ internal interface IRaftStore : ILogReader, IDisposable
     /// <summary>Durably activates a written snapshot. Deletes it and returns false if the current snapshot is newer.</summary>
     ValueTask<bool> KeepAsync(IWrittenSnapshot written);
 
-    /// <summary>Drops the entries through <paramref name="through"/>; the core has allowed it.</summary>
+    /// <summary>
+    /// Deletes the log entries up to and including <paramref name="through"/>. The Raft core must have approved the compaction.
+    /// </summary>
     ValueTask CompactAsync(LogIndex through);
 }
 

@@ -65,10 +65,10 @@ internal sealed class LogTopic(PartitionLog partition, int batchBytesMax)
         return appended;
     }
 
-    /// <summary>Drops everything from <paramref name="first"/> on.</summary>
+    /// <summary>Truncates the Raft log, removing the entry at <paramref name="first"/> and all later entries.</summary>
     public async ValueTask CutAsync(LogIndex first) => _ = await partition.CutAsync(new Offset(first.Value));
 
-    /// <summary>Drops everything through <paramref name="through"/>.</summary>
+    /// <summary>Deletes the start of the Raft log, up to and including the entry at <paramref name="through"/>.</summary>
     public async ValueTask TrimAsync(LogIndex through) => _ = await partition.TrimAsync(new Offset(through.Value + 1));
 
     /// <summary>Implements <see cref="ILogReader.Read"/>.</summary>

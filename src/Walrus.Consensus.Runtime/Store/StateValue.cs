@@ -6,14 +6,16 @@ namespace Walrus.Consensus.Runtime;
 /// </summary>
 internal sealed record StateValue
 {
-    /// <summary>The ID of the store that wrote this value. A repaired store has a new ID and may lack entries.</summary>
+    /// <summary>
+    /// The ID of the data directory in which this state was written. A repaired directory has a new ID and may lack log entries.
+    /// </summary>
     public required Guid Store { get; init; }
 
     public required NodeId Node { get; init; }
 
     public HardState HardState { get; init; }
 
-    /// <summary>The number of the topic that holds the log.</summary>
+    /// <summary>The numeric suffix of the storage topic that holds the current Raft log.</summary>
     public required long Log { get; init; }
 
     /// <summary>The position before the log's first entry.</summary>
@@ -22,7 +24,7 @@ internal sealed record StateValue
     /// <summary>The initial members if this node bootstrapped the cluster; otherwise empty.</summary>
     public MemberSet Founders { get; init; } = MemberSet.Empty;
 
-    /// <summary>The newest snapshot, and the number of the topic that holds it; null while there is none.</summary>
+    /// <summary>The newest snapshot and the numeric suffix of the storage topic that holds it, or null if there is no snapshot.</summary>
     public (long Number, Snapshot Snapshot)? Snapshot { get; init; }
 
     /// <summary>The reason why this node may not vote, or null.</summary>

@@ -10,7 +10,7 @@ internal static class StateValueCodec
     private const byte HasLoss = 1;
     private const byte HasSnapshot = 2;
 
-    /// <summary>The result is at most <see cref="Limits.ValueBytesMax"/> bytes long.</summary>
+    /// <summary>Serializes the persistent Raft state into at most <see cref="Limits.ValueBytesMax"/> bytes.</summary>
     public static byte[] Encode(StateValue state)
     {
         Span<byte> bytes = stackalloc byte[Limits.ValueBytesMax];

@@ -16,7 +16,9 @@ internal enum StoreVerdict
     /// <summary>The state is incomplete or inconsistent. Start empty as a non-voter, and keep the old data for inspection.</summary>
     Lost = 3,
 
-    /// <summary>The store is another node's, and the options do not allow taking it over: do nothing.</summary>
+    /// <summary>
+    /// The data directory belongs to another node, and the options do not allow taking it over. Startup fails without changing it.
+    /// </summary>
     Refuse = 4,
 }
 
@@ -110,7 +112,9 @@ internal sealed record StoreFacts
 
     public bool HasState { get; init; }
 
-    /// <summary>The state value; null when there is none or it cannot be read.</summary>
+    /// <summary>
+    /// The stored Raft state (term, vote, and references to the log and snapshot), or null if it is missing or unreadable.
+    /// </summary>
     public StateValue? State { get; init; }
 
     public ImmutableArray<FoundTopic> Topics { get; init; } = [];

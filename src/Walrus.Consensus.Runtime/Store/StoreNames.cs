@@ -4,7 +4,7 @@ namespace Walrus.Consensus.Runtime;
 
 internal enum StoreTopicKind
 {
-    /// <summary>Log entries; the offset is the index.</summary>
+    /// <summary>A topic that holds Raft log entries. An entry's offset equals its Raft index.</summary>
     Log = 0,
 
     /// <summary>The chunks of one snapshot.</summary>
@@ -20,16 +20,18 @@ internal static class StoreNames
     private const string LogPrefix = "__raft.log.";
     private const string SnapshotPrefix = "__raft.snapshot.";
 
-    /// <summary>The value that holds the hard state and references the current topics.</summary>
+    /// <summary>
+    /// The key under which the storage engine keeps the Raft term, the vote, and the references to the current log and snapshot.
+    /// </summary>
     public static ValueName State { get; } = new("__raft.state");
 
-    /// <summary>The name of the exclusive lock that a host takes on its engine.</summary>
+    /// <summary>The name of the exclusive lock that a Raft instance takes on its storage engine.</summary>
     public const string Claim = "__raft";
 
     public static TopicName Of(StoreTopicKind kind, long number) =>
         new((kind == StoreTopicKind.Log ? LogPrefix : SnapshotPrefix) + number.ToString(CultureInfo.InvariantCulture));
 
-    /// <summary>False for a topic that is not Raft's.</summary>
+    /// <summary>Parses the name of a Raft log or snapshot topic. Returns false for any other topic.</summary>
     public static bool TryParse(TopicName name, out StoreTopicKind kind, out long number)
     {
         kind = name.Value.StartsWith(LogPrefix, StringComparison.Ordinal) ? StoreTopicKind.Log : StoreTopicKind.Snapshot;

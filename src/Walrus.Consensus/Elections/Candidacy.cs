@@ -8,7 +8,7 @@ internal enum ElectionState
 
     Won = 1,
 
-    /// <summary>A majority is against it.</summary>
+    /// <summary>A majority of the voters rejected the candidate.</summary>
     Lost = 2,
 }
 

@@ -6,7 +6,10 @@ namespace Walrus.Consensus;
 /// </summary>
 internal sealed class Voting(NodeContext parts)
 {
-    /// <summary>True if this node may not vote, or if the leader is alive and the request is not part of a leadership transfer.</summary>
+    /// <summary>
+    /// Whether to ignore a vote request: this node may not vote, or the leader is alive and the request is not part of a leadership
+    /// transfer.
+    /// </summary>
     public bool Ignores(VoteRequest request) => !parts.Options.MayVote || (parts.TermAndRole.HasLiveLeader && !request.IsTransfer);
 
     /// <summary>Responds to a vote request of the current term, or to a pre-vote for a later term.</summary>

@@ -13,7 +13,7 @@ internal sealed class RaftLog(ILogReader reader, TermRuns terms, MembershipHisto
     /// <summary>The end of the log, durable or not.</summary>
     public LogPosition Last => terms.Last;
 
-    /// <summary>Where the log was compacted.</summary>
+    /// <summary>The position of the last entry that compaction removed, just before the first remaining entry.</summary>
     public LogPosition Base => terms.Base;
 
     /// <summary>The last durable entry.</summary>
@@ -25,7 +25,7 @@ internal sealed class RaftLog(ILogReader reader, TermRuns terms, MembershipHisto
     /// <summary>The last index delivered to the host for applying. Never decreases.</summary>
     public LogIndex Applied { get; private set; } = reader.Snapshot?.Position.Index ?? terms.Base.Index;
 
-    /// <summary>The entries that the next <see cref="Ready"/> makes durable.</summary>
+    /// <summary>The entries that are not on disk yet. They are written with the next batch of work (<see cref="Ready"/>).</summary>
     public IReadOnlyList<LogEntry> Unstable => _tail.Entries;
 
     /// <summary>The snapshot to send to followers that need compacted entries.</summary>

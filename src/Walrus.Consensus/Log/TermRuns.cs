@@ -9,7 +9,7 @@ internal sealed class TermRuns
     private static readonly Comparer<LogPosition> ByIndex =
         Comparer<LogPosition>.Create(static (left, right) => left.Index.CompareTo(right.Index));
 
-    private readonly List<LogPosition> _runs = []; // The first position of each run, starting with the base.
+    private readonly List<LogPosition> _runs = []; // The first position of each term, starting with the compaction point.
     private LogIndex _last;
 
     public TermRuns(LogPosition start) => Reset(start);
@@ -63,8 +63,9 @@ internal sealed class TermRuns
     }
 
     /// <summary>
-    /// The last position at or before <paramref name="index"/> whose term is at most <paramref name="term"/>: everything after it up to
-    /// <paramref name="index"/> conflicts with a log whose entry there has that term. <see cref="LogPosition.Zero"/> when it was compacted.
+    /// Returns the last position at or before <paramref name="index"/> whose term is at most <paramref name="term"/>, or
+    /// <see cref="LogPosition.Zero"/> if it was compacted. This skips entries that cannot match another node's log, given that log's term
+    /// at <paramref name="index"/>.
     /// </summary>
     public LogPosition LastAtMost(LogIndex index, Term term)
     {

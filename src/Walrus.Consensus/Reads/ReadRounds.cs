@@ -9,10 +9,12 @@ internal sealed class ReadRounds(SafetyRules rules)
     private readonly Queue<(ReadRequest Request, LogIndex Index, long Round)> _asked = new();
     private readonly List<ReadRequest> _beforeFirstCommit = [];
 
-    /// <summary>The round number sent in heartbeats.</summary>
+    /// <summary>
+    /// The sequence number sent in heartbeats. Followers echo it, which confirms this node's leadership for pending reads.
+    /// </summary>
     public long Round { get; private set; }
 
-    /// <summary>True if the current round's heartbeats have not been sent yet.</summary>
+    /// <summary>True if pending reads are waiting for heartbeats that have not been sent yet.</summary>
     public bool IsRoundDue { get; private set; }
 
     public int Pending => _asked.Count + _beforeFirstCommit.Count;
@@ -49,7 +51,10 @@ internal sealed class ReadRounds(SafetyRules rules)
     /// <summary>Records that the current round's heartbeats were sent.</summary>
     public void Sent() => IsRoundDue = false;
 
-    /// <summary>A majority has confirmed <paramref name="round"/>; adds the reads that waited for it to <paramref name="into"/>.</summary>
+    /// <summary>
+    /// Adds to <paramref name="into"/> the reads that can proceed now that a majority has acknowledged heartbeat round
+    /// <paramref name="round"/>.
+    /// </summary>
     public void Confirmed(long round, List<ReadResult> into)
     {
         while (_asked.TryPeek(out (ReadRequest Request, LogIndex Index, long Round) oldest) && rules.IsConfirmed(oldest.Round, round))

@@ -26,7 +26,9 @@ internal sealed class AppendSender(NodeContext parts)
         }
     }
 
-    /// <summary>Returns false, and switches to a snapshot transfer, if the needed entries are compacted.</summary>
+    /// <summary>
+    /// Sends one AppendEntries message. If the entries that the follower needs are compacted, starts a snapshot transfer and returns false.
+    /// </summary>
     private bool SendAppend(Progress to)
     {
         LogIndex previous = to.Next.Previous;

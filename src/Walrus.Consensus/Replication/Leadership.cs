@@ -108,7 +108,7 @@ internal sealed class Leadership
         }
     }
 
-    /// <summary>Committed entries no longer count against <see cref="RaftOptions.UncommittedBytes"/>.</summary>
+    /// <summary>Subtracts the size of committed entries from the total that <see cref="RaftOptions.UncommittedBytes"/> limits.</summary>
     public void HandedOver(long bytes) => UncommittedBytes = Math.Max(0, UncommittedBytes - bytes);
 
     public void Tick()

@@ -21,7 +21,8 @@ internal sealed class ProgressTable(NodeContext parts)
     }
 
     /// <summary>
-    /// The highest value that a majority of the voters has reached. <paramref name="own"/>: this node's, which counts if it votes.
+    /// Returns the highest value, such as a match index, that a majority of the voters has reached. <paramref name="own"/> is the leader's
+    /// own value, which counts only if the leader is a voter.
     /// </summary>
     public long ReachedByMajority(Func<Progress, long> value, long own)
     {

@@ -27,7 +27,9 @@ public sealed class Ready
     /// </summary>
     public bool MustFlush { get; internal set; }
 
-    /// <summary>Messages to send once everything above is durable, each at most once, in any order; any may be lost.</summary>
+    /// <summary>
+    /// Messages to send after this batch's entries, term and vote are durable. Send each at most once, in any order; losses are tolerated.
+    /// </summary>
     public IReadOnlyList<Message> Messages => MessageList;
 
     /// <summary>

@@ -8,7 +8,7 @@ namespace Walrus.Consensus;
 /// </summary>
 internal class SafetyRules
 {
-    /// <summary>The rules as published.</summary>
+    /// <summary>The unmodified Raft safety rules, without injected bugs.</summary>
     public static SafetyRules Standard { get; } = new();
 
     /// <summary>Only voters count in elections and commits, never learners (thesis 4.2.1).</summary>

@@ -67,7 +67,9 @@ internal sealed partial class Forwarder : IAsyncDisposable
         }
     }
 
-    /// <summary>Completes when all entries below <paramref name="number"/> have arrived.</summary>
+    /// <summary>
+    /// Completes when the broker has confirmed all entries whose offset in the local log is below <paramref name="number"/>.
+    /// </summary>
     public async Task WaitAsync(long number, CancellationToken cancellationToken)
     {
         while (true)
@@ -226,7 +228,10 @@ internal sealed partial class Forwarder : IAsyncDisposable
         }
     }
 
-    /// <summary>Tracks a background trim. A lost trim is harmless, and the next put reports a disk failure.</summary>
+    /// <summary>
+    /// Tracks a background deletion of delivered entries from the local log. Its failure is harmless, and the next put reports a disk
+    /// error.
+    /// </summary>
     private void Save(Task write)
     {
         lock (_gate)

@@ -31,10 +31,10 @@ internal sealed class EntryStore : IAsyncDisposable
     /// <summary>The log's unique id.</summary>
     public Guid Id => _engine.StoreId;
 
-    /// <summary>The number of the first entry that is left.</summary>
+    /// <summary>The offset of the oldest entry that remains in the local log.</summary>
     public long Start => _entries.Start.Value;
 
-    /// <summary>The number of the next entry.</summary>
+    /// <summary>The offset that the next entry will get in the local log.</summary>
     public long End => _entries.End.Value;
 
     public static async Task<EntryStore> OpenAsync(DurableProducerOptions options, CancellationToken cancellationToken)

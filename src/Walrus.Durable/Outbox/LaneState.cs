@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Walrus.Durable.Outbox;
 
-/// <summary>One partition that entries go to.</summary>
+/// <summary>A topic partition on the broker to which entries are forwarded.</summary>
 internal readonly record struct TargetPartition(TopicName Topic, int Partition)
 {
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"partition {Partition} of {Topic}");
@@ -19,7 +19,7 @@ internal readonly record struct LaneState(long Next, long From)
     /// <summary>The producer id, epoch and next sequence number. Used only for Walrus.</summary>
     public ProducerStamp Producer { get; init; }
 
-    /// <summary>False if a request may be in flight.</summary>
+    /// <summary>True if no produce request for this partition can still be in flight.</summary>
     public bool IsSettled { get; init; }
 
     public byte[] ToBytes() => Encoding.ASCII.GetBytes(string.Create(

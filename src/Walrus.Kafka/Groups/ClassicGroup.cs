@@ -105,7 +105,10 @@ internal sealed partial class ClassicGroup(string name, TimeSpan firstDelay, Fun
         }
     }
 
-    /// <summary>The sessions that are running, and those of stored members that have been removed.</summary>
+    /// <summary>
+    /// Returns each member's remaining session time, for transfer to the next coordinator. Includes members that were removed but are still
+    /// in the stored group state.
+    /// </summary>
     public IEnumerable<MemberSession> Sessions(TimeSpan now) =>
     [
         .. _members.Values.Where(static member => !member.IsWaiting)
@@ -114,7 +117,10 @@ internal sealed partial class ClassicGroup(string name, TimeSpan firstDelay, Fun
             .Select(member => new MemberSession(name, member.Id, TimeSpan.Zero)),
     ];
 
-    /// <summary>Shortens the session that <see cref="Resume"/> granted, unless the member has renewed it since.</summary>
+    /// <summary>
+    /// Applies a member's remaining session time from the previous coordinator, in place of the full timeout that <see cref="Resume"/>
+    /// granted. Does nothing if the member has renewed its session since.
+    /// </summary>
     public void ContinueSession(in MemberSession session, TimeSpan resumedAt)
     {
         if (_members.TryGetValue(session.MemberId, out GroupMember? member) && member.SilentUntil == resumedAt + member.SessionTimeout)

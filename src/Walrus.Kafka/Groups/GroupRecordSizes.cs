@@ -14,7 +14,8 @@ internal static class GroupRecordSizes
         + member.Metadata.Length + member.Assignment.Length);
 
     /// <summary>
-    /// Omits the members if they exceed <paramref name="bytesMax"/>. A coordinator that loads such a record makes them rejoin.
+    /// Returns the group's log record, without the members if their size exceeds <paramref name="bytesMax"/>. A coordinator that loads a
+    /// record without members makes them rejoin.
     /// </summary>
     public static GroupStored Within(this GroupStored group, long bytesMax) =>
         group.MemberBytes() <= bytesMax ? group : group with { Protocol = null, Leader = null, Members = [] };

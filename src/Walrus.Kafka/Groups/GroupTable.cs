@@ -63,7 +63,9 @@ public sealed partial class GroupTable(TimeSpan firstDelay, Func<Guid> newId)
         }
     }
 
-    /// <summary>As <see cref="Snapshot"/>, without size limits: for monitoring.</summary>
+    /// <summary>
+    /// Returns the state and offsets of all groups, for monitoring. Unlike <see cref="Snapshot"/>, it omits no members to limit the size.
+    /// </summary>
     public IEnumerable<GroupRecord> Records()
     {
         foreach ((string name, Entry entry) in _groups)
@@ -102,10 +104,15 @@ public sealed partial class GroupTable(TimeSpan firstDelay, Func<Guid> newId)
     /// <summary>Restarts the sessions of one group, whose heartbeats the coordinator had to reject.</summary>
     public void Resume(string group, TimeSpan now) => _groups.GetValueOrDefault(group)?.Group.Resume(now);
 
-    /// <summary>The sessions of all members, for the coordinator of the next segment.</summary>
+    /// <summary>
+    /// Returns the remaining session time of every member, for transfer to the next coordinator when the group log rolls over.
+    /// </summary>
     public IEnumerable<MemberSession> Sessions(TimeSpan now) => _groups.Values.SelectMany(entry => entry.Group.Sessions(now));
 
-    /// <summary>Continues the previous coordinator's sessions from the time that was passed to <see cref="Resume(TimeSpan)"/>.</summary>
+    /// <summary>
+    /// Applies the members' remaining session times from the previous coordinator. They count from <paramref name="resumedAt"/>, the time
+    /// that was passed to <see cref="Resume(TimeSpan)"/>.
+    /// </summary>
     public void ContinueSessions(IEnumerable<MemberSession> sessions, TimeSpan resumedAt)
     {
         foreach (MemberSession session in sessions)

@@ -23,8 +23,8 @@ public readonly record struct ConfigChange(string Name, ConfigOperation Operatio
 public sealed record ConfigChanges(ConfigResource Type, string Name, IReadOnlyList<ConfigChange> Changes);
 
 /// <summary>
-/// The AlterConfigs (API key 33) or IncrementalAlterConfigs (44) request. <c>ValidateOnly</c> is <c>validate_only</c>. <c>ReplacesAll</c>
-/// is true for AlterConfigs, which resets omitted configs.
+/// The AlterConfigs (API key 33) or IncrementalAlterConfigs (44) request. <c>ValidateOnly</c> requests a dry run. <c>ReplacesAll</c> is
+/// true for AlterConfigs, which resets omitted configs.
 /// </summary>
 public sealed record AlterConfigsRequest(IReadOnlyList<ConfigChanges> Resources, bool ValidateOnly, bool ReplacesAll)
 {

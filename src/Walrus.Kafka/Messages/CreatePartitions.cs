@@ -5,7 +5,7 @@ namespace Walrus.Kafka;
 /// </summary>
 public sealed record GrowingTopic(string Name, int Count, IReadOnlyList<IReadOnlyList<int>>? Assignments);
 
-/// <summary>The CreatePartitions request (API key 37). <c>ValidateOnly</c> is <c>validate_only</c>.</summary>
+/// <summary>The CreatePartitions request (API key 37). <c>ValidateOnly</c> requests a dry run.</summary>
 public sealed record CreatePartitionsRequest(IReadOnlyList<GrowingTopic> Topics, TimeSpan Timeout, bool ValidateOnly)
 {
     /// <summary>Decodes the request body.</summary>

@@ -15,7 +15,7 @@ public sealed record ReplicaAssignment(int Partition, IReadOnlyList<int> Nodes);
 public sealed record NewTopic(
     string Name, int Partitions, short Replicas, IReadOnlyList<ReplicaAssignment> Assignments, IReadOnlyList<NamedValue> Configs);
 
-/// <summary>The CreateTopics request (API key 19). <c>ValidateOnly</c> is <c>validate_only</c>.</summary>
+/// <summary>The CreateTopics request (API key 19). <c>ValidateOnly</c> requests a dry run.</summary>
 public sealed record CreateTopicsRequest(IReadOnlyList<NewTopic> Topics, TimeSpan Timeout, bool ValidateOnly)
 {
     /// <summary>Decodes the request body.</summary>

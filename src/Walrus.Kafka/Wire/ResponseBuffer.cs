@@ -24,7 +24,7 @@ public sealed class ResponseBuffer : IBufferWriter<byte>
     /// <summary>The total length in bytes, including referenced payloads.</summary>
     public long Length => _length + _borrowedBytes;
 
-    /// <summary>The bytes that were copied into this buffer, without the borrowed ones.</summary>
+    /// <summary>The number of bytes that were copied into this buffer, excluding large payloads that it only references.</summary>
     public int OwnBytes => _length;
 
     /// <summary>Whether the buffer references external memory, which must stay valid until it has been sent.</summary>

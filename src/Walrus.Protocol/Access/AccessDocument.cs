@@ -31,7 +31,7 @@ public sealed record GrantDocument(
 /// <summary>The argument of an ACCESS that changes something; applied atomically. Omitted fields stay unchanged.</summary>
 public sealed record AccessPatch
 {
-    /// <summary><c>open</c> or <c>required</c>.</summary>
+    /// <summary>The new access mode: <c>open</c> admits anonymous clients, and <c>required</c> makes clients log in.</summary>
     public string? Mode { get; init; }
 
     /// <summary>Users to create or update.</summary>
@@ -55,7 +55,9 @@ public sealed record AccessPatch
 /// <param name="Name">The name.</param>
 public sealed record UserPatch(string Name)
 {
-    /// <summary>True creates it and fails when the name exists; false changes it and fails when it does not; null does either.</summary>
+    /// <summary>
+    /// True creates the user and fails if it exists. False updates the user and fails if it does not exist. Null creates or updates.
+    /// </summary>
     public bool? IsNew { get; init; }
 
     /// <summary>Whether the user is an administrator. Null keeps the current role.</summary>

@@ -10,9 +10,9 @@ public readonly record struct BatchRecord(ReadOnlyMemory<byte>? Value)
     /// <summary>The record's timestamp.</summary>
     public EntryTimestamp Timestamp { get; init; }
 
-    /// <summary>Null for none; an empty key is a key.</summary>
+    /// <summary>The record key, or null if there is none. An empty key is distinct from no key.</summary>
     public ReadOnlyMemory<byte>? Key { get; init; }
 
-    /// <summary>In order; names may repeat, values may be null. Null for none.</summary>
+    /// <summary>The record headers in order, or null if there are none. Names may repeat, and values may be null.</summary>
     public IReadOnlyList<KeyValuePair<string, ReadOnlyMemory<byte>?>>? Headers { get; init; }
 }

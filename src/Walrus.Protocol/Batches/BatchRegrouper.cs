@@ -28,7 +28,10 @@ internal sealed class BatchRegrouper(long next, long end, ProducerStamp producer
     /// <summary>The batches that are complete.</summary>
     public Queue<RegroupedBatch> Completed { get; } = new();
 
-    /// <summary>Writes an empty record at the first offset, which the caller deletes later. A log that starts in a gap needs it.</summary>
+    /// <summary>
+    /// Whether to write an empty placeholder record at the first offset, which the caller deletes later. It is needed if the restored log
+    /// has no record at its start offset.
+    /// </summary>
     public bool NeedsPlaceholder { get; set; }
 
     /// <summary>Adds the records of one uncompressed batch that <see cref="RecordBatchReader"/> accepts.</summary>

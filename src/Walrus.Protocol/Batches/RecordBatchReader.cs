@@ -112,7 +112,7 @@ public static class RecordBatchReader
         return rest.IsEmpty;
     }
 
-    /// <summary>Takes fields off the front of some bytes.</summary>
+    /// <summary>Reads record fields sequentially from a buffer.</summary>
     private struct Fields(ReadOnlyMemory<byte> bytes)
     {
         private ReadOnlyMemory<byte> _rest = bytes;

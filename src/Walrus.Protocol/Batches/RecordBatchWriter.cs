@@ -6,7 +6,7 @@ namespace Walrus.Protocol;
 /// <summary>Writes a Kafka record batch for APPEND (docs/internals/formats/record-batch.md).</summary>
 public static class RecordBatchWriter
 {
-    /// <summary>Bytes before the entries.</summary>
+    /// <summary>The size of the record batch header, in bytes.</summary>
     internal const int HeaderBytes = 61;
 
     /// <summary>Bytes that the batch's length does not count: the offset, and the length itself.</summary>

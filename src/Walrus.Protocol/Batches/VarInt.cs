@@ -3,8 +3,8 @@ using System.Numerics;
 namespace Walrus.Protocol;
 
 /// <summary>
-/// The numbers in records: zigzag, then seven bits a byte, lowest first, the top bit set in all bytes but the last
-/// (docs/internals/formats/record-batch.md).
+/// Encodes and decodes the zigzag variable-length integers of Kafka records: seven bits per byte, least significant first, with the top bit
+/// set in all bytes but the last (docs/internals/formats/record-batch.md).
 /// </summary>
 internal static class VarInt
 {

@@ -53,10 +53,10 @@ internal static class CommandWords
 
     public static ReadOnlySpan<byte> Read => "READ"u8;
 
-    /// <summary>In place of a partition: the broker chooses.</summary>
+    /// <summary>The partition argument that lets the broker choose the partition.</summary>
     public static ReadOnlySpan<byte> Any => "-"u8;
 
-    /// <summary>The second word of a REMOVE that does not wait.</summary>
+    /// <summary>The optional argument of REMOVE that removes a node without draining it first.</summary>
     public static ReadOnlySpan<byte> Force => "force"u8;
 
     /// <summary>Returns the command for a keyword, or <see cref="RequestKind.Invalid"/>.</summary>

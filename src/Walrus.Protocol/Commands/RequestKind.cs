@@ -1,118 +1,125 @@
 namespace Walrus.Protocol;
 
-/// <summary>The commands of the protocol.</summary>
+/// <summary>
+/// The commands of the native protocol. REGISTER, PUT, GET, FETCH, STATE and METRICS come from the original Walrus. The others are
+/// extensions that it does not support.
+/// </summary>
 public enum RequestKind
 {
     /// <summary>The frame is not a valid command. <see cref="Request.Error"/> has the reason.</summary>
     Invalid,
 
-    /// <summary><c>REGISTER topic [partitions]</c></summary>
+    /// <summary><c>REGISTER topic [partitions]</c>: creates a topic unless it exists.</summary>
     Register,
 
-    /// <summary><c>PUT topic payload</c></summary>
+    /// <summary><c>PUT topic payload</c>: appends one text record.</summary>
     Put,
 
-    /// <summary><c>GET topic</c></summary>
+    /// <summary><c>GET topic</c>: consumes the next record, at a position that all clients share.</summary>
     Get,
 
-    /// <summary><c>FETCH topic segment index [partition [id]]</c>; the last two are extensions.</summary>
+    /// <summary>
+    /// <c>FETCH topic segment index [partition [id]]</c>: reads one record by position. The original Walrus lacks the last two arguments.
+    /// </summary>
     Fetch,
 
-    /// <summary><c>STATE topic</c></summary>
+    /// <summary><c>STATE topic</c>: returns a topic's segments and their leaders.</summary>
     State,
 
-    /// <summary><c>METRICS</c></summary>
+    /// <summary><c>METRICS</c>: returns the node's Raft state.</summary>
     Metrics,
 
-    /// <summary><c>TOPICS</c>, an extension.</summary>
+    /// <summary><c>TOPICS</c>: lists the topics.</summary>
     Topics,
 
-    /// <summary><c>CLUSTER</c>, an extension.</summary>
+    /// <summary><c>CLUSTER</c>: returns the status of the cluster and its nodes.</summary>
     Cluster,
 
-    /// <summary><c>DESCRIBE topic</c>, an extension.</summary>
+    /// <summary><c>DESCRIBE topic</c>: returns a topic's settings, segments and replicas.</summary>
     Describe,
 
-    /// <summary><c>DELETE topic</c>, an extension.</summary>
+    /// <summary><c>DELETE topic</c>: deletes a topic.</summary>
     Delete,
 
-    /// <summary><c>TRIM topic segment [partition]</c>, an extension.</summary>
+    /// <summary><c>TRIM topic segment [partition]</c>: deletes a partition's records before the given segment.</summary>
     Trim,
 
-    /// <summary><c>CONFIGURE topic json</c>, an extension.</summary>
+    /// <summary><c>CONFIGURE topic json</c>: changes a topic's settings.</summary>
     Configure,
 
-    /// <summary><c>DEFAULTS</c>, an extension: returns the default topic settings.</summary>
+    /// <summary><c>DEFAULTS</c>: returns the default topic settings.</summary>
     Defaults,
 
-    /// <summary><c>DEFAULTS json</c>, an extension: changes the default topic settings.</summary>
+    /// <summary><c>DEFAULTS json</c>: changes the default topic settings.</summary>
     SetDefaults,
 
-    /// <summary><c>REMOVE node [force]</c>, an extension.</summary>
+    /// <summary><c>REMOVE node [force]</c>: removes a node from the cluster.</summary>
     Remove,
 
-    /// <summary><c>DRAIN node</c>, an extension.</summary>
+    /// <summary><c>DRAIN node</c>: moves leadership and replicas off a node.</summary>
     Drain,
 
-    /// <summary><c>UNDRAIN node</c>, an extension.</summary>
+    /// <summary><c>UNDRAIN node</c>: stops draining a node.</summary>
     Undrain,
 
-    /// <summary><c>PRODUCER</c>, an extension: allocates a unique producer id.</summary>
+    /// <summary><c>PRODUCER</c>: allocates a unique producer id.</summary>
     Producer,
 
     /// <summary>
-    /// <c>PRODUCE topic partition producer epoch sequence lengths payload</c>, an extension: a batch that may be sent again.
+    /// <c>PRODUCE topic partition producer epoch sequence lengths payload</c>: appends a batch of text records idempotently.
     /// </summary>
     Produce,
 
-    /// <summary><c>TAKE topic group [max [wait]]</c>, an extension.</summary>
+    /// <summary><c>TAKE topic group [max [wait]]</c>: consumes records for a group, at most once.</summary>
     Take,
 
-    /// <summary><c>RECEIVE topic group visibility [max [wait]]</c>, an extension.</summary>
+    /// <summary><c>RECEIVE topic group visibility [max [wait]]</c>: consumes records for a group, at least once.</summary>
     Receive,
 
-    /// <summary><c>ACK topic group receipt...</c>, an extension.</summary>
+    /// <summary><c>ACK topic group receipt...</c>: acknowledges received records.</summary>
     Ack,
 
-    /// <summary><c>RELEASE topic group receipt...</c>, an extension.</summary>
+    /// <summary><c>RELEASE topic group receipt...</c>: returns received records for immediate redelivery.</summary>
     Release,
 
-    /// <summary><c>EXTEND topic group visibility receipt...</c>, an extension.</summary>
+    /// <summary><c>EXTEND topic group visibility receipt...</c>: resets the visibility timeout of received records.</summary>
     Extend,
 
-    /// <summary><c>SEEK topic group place [partition]</c>, an extension.</summary>
+    /// <summary><c>SEEK topic group place [partition]</c>: moves a consumer group to <c>start</c>, <c>end</c> or an offset.</summary>
     Seek,
 
-    /// <summary><c>GROUP topic group</c>, an extension.</summary>
+    /// <summary><c>GROUP topic group</c>: returns a consumer group's offsets and lag.</summary>
     Group,
 
-    /// <summary><c>GROUPS topic</c>, an extension.</summary>
+    /// <summary><c>GROUPS topic</c>: lists a topic's consumer groups.</summary>
     Groups,
 
-    /// <summary><c>FORGET topic group</c>, an extension.</summary>
+    /// <summary><c>FORGET topic group</c>: deletes a consumer group.</summary>
     Forget,
 
-    /// <summary><c>LEVEL level</c>, an extension: allows the formats of newer builds.</summary>
+    /// <summary><c>LEVEL level</c>: raises the cluster's format level, which is like Kafka's <c>metadata.version</c>.</summary>
     Level,
 
-    /// <summary><c>APPEND topic partition batch</c>, an extension: entries with keys, headers and times, as a record batch.</summary>
+    /// <summary><c>APPEND topic partition batch</c>: appends a Kafka record batch, with keys, headers and timestamps.</summary>
     Append,
 
-    /// <summary><c>READ topic partition segment index bytes [id]</c>, an extension: returns record batches.</summary>
+    /// <summary><c>READ topic partition segment index bytes [id]</c>: returns record batches.</summary>
     Read,
 
-    /// <summary><c>AUTH mechanism [message]</c>, an extension: authenticates the client.</summary>
+    /// <summary><c>AUTH mechanism [message]</c>: authenticates the client.</summary>
     Auth,
 
-    /// <summary><c>ACCESS</c>, an extension: users and grants.</summary>
+    /// <summary><c>ACCESS</c>: lists users and grants.</summary>
     Access,
 
-    /// <summary><c>ACCESS json</c>, an extension: changes users and grants.</summary>
+    /// <summary><c>ACCESS json</c>: changes users and grants.</summary>
     SetAccess,
 
-    /// <summary><c>SAVE [share]</c>, an extension: returns metadata or consumer offsets for a backup.</summary>
+    /// <summary>
+    /// <c>SAVE [share]</c>: returns the cluster metadata for a backup or, given a shard number, one shard of the consumer offsets.
+    /// </summary>
     Save,
 
-    /// <summary><c>RESTORE json</c>, an extension: restores a topic definition or consumer offsets.</summary>
+    /// <summary><c>RESTORE json</c>: restores a topic definition or consumer offsets.</summary>
     Restore,
 }

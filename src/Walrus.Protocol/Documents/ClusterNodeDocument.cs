@@ -12,7 +12,7 @@ public sealed record ClusterNodeDocument
     /// <summary><c>joining</c>, <c>alive</c>, <c>draining</c> or <c>removed</c>: what the cluster has agreed on.</summary>
     public required string Status { get; init; }
 
-    /// <summary>The node's current incarnation number.</summary>
+    /// <summary>The node's incarnation number, which increases each time the node starts.</summary>
     public required long Incarnation { get; init; }
 
     /// <summary>The address for client connections.</summary>

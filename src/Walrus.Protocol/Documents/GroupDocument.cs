@@ -1,14 +1,14 @@
 namespace Walrus.Protocol;
 
-/// <summary>The response to GROUPS, an extension.</summary>
+/// <summary>The response to GROUPS, which lists a topic's consumer groups.</summary>
 /// <param name="Topic">The topic.</param>
 /// <param name="Groups">Its groups' names, sorted (ordinal).</param>
 public sealed record GroupsDocument(string Topic, IReadOnlyList<string> Groups);
 
-/// <summary>The response to GROUP, an extension.</summary>
+/// <summary>The response to GROUP, which reports a consumer group's offsets and lag.</summary>
 /// <param name="Topic">The topic.</param>
 /// <param name="Group">The group.</param>
-/// <param name="Partitions">Where it is in each partition, in order.</param>
+/// <param name="Partitions">The group's progress in each partition, in order.</param>
 public sealed record GroupDocument(string Topic, string Group, IReadOnlyList<GroupPartitionDocument> Partitions);
 
 /// <summary>A group's progress in one partition.</summary>

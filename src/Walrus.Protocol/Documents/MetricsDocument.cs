@@ -26,7 +26,10 @@ public sealed record MetricsDocument
     /// <summary>The members of the cluster.</summary>
     public required MembershipConfigDocument MembershipConfig { get; init; }
 
-    /// <summary>Every member's matched index, the leader's own included; only the leader has it, elsewhere it is absent (null).</summary>
+    /// <summary>
+    /// The highest Raft log index replicated to each member, including the leader. Null and omitted unless the responding node is the
+    /// leader.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<long, LogPositionDocument>? Replication { get; init; }
 }
@@ -43,5 +46,5 @@ public sealed record MembershipConfigDocument(MembershipDocument Membership);
 /// <param name="Nodes">Every member, learners too.</param>
 public sealed record MembershipDocument(IReadOnlyList<IReadOnlyList<long>> Configs, IReadOnlyDictionary<long, MemberDocument> Nodes);
 
-/// <summary>A member; an empty object so far, fields may follow.</summary>
+/// <summary>A Raft member in the METRICS response. It is currently an empty JSON object; later versions may add fields.</summary>
 public sealed record MemberDocument;

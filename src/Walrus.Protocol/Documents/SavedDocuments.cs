@@ -19,14 +19,14 @@ public sealed record SavedClusterDocument(
 /// <param name="Kept">Kafka topic configs, one <c>name=value</c> per line.</param>
 public sealed record SavedTopicDocument(string Name, long Id, Guid Uuid, int Partitions, OwnSettingsDocument Settings, string Kept);
 
-/// <summary>The response to <c>SAVE share</c>: the consumers' positions. RESTORE accepts it.</summary>
-/// <param name="Cursors">Cursors, the shared one of GET among them.</param>
+/// <summary>Consumer offsets for a backup. SAVE with a shard number returns them, and RESTORE accepts them.</summary>
+/// <param name="Cursors">Named read positions, including the one that GET uses.</param>
 /// <param name="Groups">Consumer groups, an item for each partition.</param>
 /// <param name="KafkaGroups">Positions that Kafka's clients have committed.</param>
 public sealed record PositionsDocument(
     IReadOnlyList<SavedCursorDocument> Cursors, IReadOnlyList<SavedGroupDocument> Groups, IReadOnlyList<SavedCommitDocument> KafkaGroups);
 
-/// <summary>A cursor's saved offset.</summary>
+/// <summary>The offset of a cursor (a named read position) in a backup.</summary>
 /// <param name="Topic">The topic's name.</param>
 /// <param name="Id">The topic's number; another topic may have had the name. RESTORE does not look at it.</param>
 /// <param name="Partition">The zero-based number.</param>

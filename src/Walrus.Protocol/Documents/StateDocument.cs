@@ -23,7 +23,7 @@ public sealed record StateDocument
     /// <summary>Segment number to the node that leads or led it, the open segment included.</summary>
     public required IReadOnlyDictionary<int, long> SegmentLeaders { get; init; }
 
-    /// <summary>Our extension: every partition, in order, from 0. Absent (null) from brokers that do not have it.</summary>
+    /// <summary>Every partition, in order from 0. Null from brokers that report only partition 0.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<PartitionDocument>? Partitions { get; init; }
 
@@ -32,7 +32,7 @@ public sealed record StateDocument
     public long? Id { get; init; }
 }
 
-/// <summary>One partition of a topic in the response to STATE; an extension.</summary>
+/// <summary>One partition of a topic in the response to STATE.</summary>
 public sealed record PartitionDocument
 {
     /// <summary>The partition's number, from 0.</summary>

@@ -1,6 +1,6 @@
 namespace Walrus.Protocol;
 
-/// <summary>The response to TOPICS, an extension: sorted by name (ordinal), internal topics left out.</summary>
+/// <summary>The response to TOPICS: all non-internal topics, sorted by name (ordinal).</summary>
 /// <param name="Topics">The topics.</param>
 public sealed record TopicsDocument(IReadOnlyList<TopicDocument> Topics);
 

@@ -3,13 +3,13 @@ namespace Walrus.Protocol;
 /// <summary>The stable error messages of APPEND and READ, without the <c>ERR </c> prefix.</summary>
 public static class BatchTexts
 {
-    /// <summary>APPEND that ends before its batch.</summary>
+    /// <summary>The error for an APPEND request that lacks its partition or batch argument.</summary>
     public const string AppendRequiresAll = "APPEND requires a partition and a batch";
 
     /// <summary>APPEND whose partition is neither a number nor <c>-</c>.</summary>
     public const string AppendRequiresPartition = "APPEND requires a numeric partition, or -";
 
-    /// <summary>READ that ends too early.</summary>
+    /// <summary>The error for a READ request with missing arguments.</summary>
     public const string ReadRequiresAll = "READ requires a partition, a segment, an index and a number of bytes";
 
     /// <summary>A READ argument is not a number in its valid range.</summary>

@@ -14,22 +14,22 @@ public static class ErrorTexts
     /// <summary>The frame's body is not UTF-8.</summary>
     public const string InvalidUtf8 = "invalid utf-8";
 
-    /// <summary>A frame of length 0; and the beginning of <see cref="FrameTooLong"/>.</summary>
+    /// <summary>The error for a frame of length 0. It is also the prefix of the <see cref="FrameTooLong"/> message.</summary>
     public const string InvalidFrameLength = "invalid frame length";
 
     /// <summary>REGISTER with a partition count that is not a number from 1 to <see cref="Limits.TopicPartitionsMax"/>.</summary>
     public const string InvalidPartitionCount = "invalid partition count";
 
-    /// <summary>PUT without a second space. With it, an empty payload is an entry like any other.</summary>
+    /// <summary>The error for a PUT request with no space after the topic. With that space, an empty payload is valid.</summary>
     public const string PutRequiresPayload = "PUT requires a payload";
 
-    /// <summary>CONFIGURE that ends after the topic.</summary>
+    /// <summary>The error for a CONFIGURE request without the settings argument.</summary>
     public const string ConfigureRequiresSettings = "CONFIGURE requires settings";
 
-    /// <summary>FETCH that ends after the topic.</summary>
+    /// <summary>The error for a FETCH request without the segment argument.</summary>
     public const string FetchRequiresSegment = "FETCH requires a segment";
 
-    /// <summary>FETCH that ends after the segment.</summary>
+    /// <summary>The error for a FETCH request without the index argument.</summary>
     public const string FetchRequiresIndex = "FETCH requires an index";
 
     /// <summary>FETCH whose segment is not a decimal number from 0 to 2^31-1.</summary>
@@ -44,7 +44,7 @@ public static class ErrorTexts
     /// <summary>FETCH whose topic id is not a decimal number from 1 to <see cref="Limits.MetadataNumberMax"/>.</summary>
     public const string FetchRequiresNumericTopicId = "FETCH requires a numeric topic id";
 
-    /// <summary>TRIM that ends after the topic.</summary>
+    /// <summary>The error for a TRIM request without the segment argument.</summary>
     public const string TrimRequiresSegment = "TRIM requires a segment";
 
     /// <summary>TRIM whose segment is not a decimal number from 0 to 2^31-1.</summary>
@@ -53,7 +53,7 @@ public static class ErrorTexts
     /// <summary>TRIM whose partition is not a decimal number from 0 to 2^31-1.</summary>
     public const string TrimRequiresNumericPartition = "TRIM requires a numeric partition";
 
-    /// <summary>TRIM up to an entry that is not there yet.</summary>
+    /// <summary>The error for a TRIM request whose position is beyond the end of the log.</summary>
     public const string TrimBeyondEnd = "there is no such entry yet, so nothing was trimmed";
 
     /// <summary>LEVEL without a decimal number from 0 to 65535.</summary>
@@ -122,9 +122,7 @@ public static class ErrorTexts
     /// <summary>No topic of this name was registered.</summary>
     public static string UnknownTopic(TopicName topic) => string.Concat("unknown topic ", topic.Value);
 
-    /// <summary>
-    /// FETCH or TRIM of a partition that the topic does not have (an extension: the plain protocol knows partition 0 only).
-    /// </summary>
+    /// <summary>The error for a FETCH or TRIM request that names a partition that the topic does not have.</summary>
     public static string UnknownPartition(TopicName topic, int partition) => $"unknown partition {partition} of topic {topic.Value}";
 
     /// <summary>FETCH or TRIM of a segment that the partition does not have: 0, or beyond the current one.</summary>

@@ -5,7 +5,7 @@ namespace Walrus.Protocol;
 /// <summary>The stable error messages of PRODUCE and PRODUCER. Clients parse the numbers in them.</summary>
 public static class ProducerTexts
 {
-    /// <summary>PRODUCE that ends before its payload.</summary>
+    /// <summary>The error for a PRODUCE request with missing arguments.</summary>
     public const string ProduceRequiresAll = "PRODUCE requires a partition, a producer, an epoch, a sequence, lengths and a payload";
 
     /// <summary>A PRODUCE argument is not a number in its valid range.</summary>

@@ -48,7 +48,7 @@ internal static class Utf8Validation
         return splitBytes == 0;
     }
 
-    /// <summary>How many bytes at the end begin a character that this piece does not finish: 0 to 3.</summary>
+    /// <summary>Returns the length, 0 to 3 bytes, of an incomplete UTF-8 character at the end of the buffer.</summary>
     private static int UnfinishedBytes(ReadOnlySpan<byte> piece)
     {
         int looked = Math.Min(piece.Length, RuneBytesMax - 1);

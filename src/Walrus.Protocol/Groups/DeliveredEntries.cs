@@ -28,7 +28,7 @@ public static class DeliveredEntries
         return bytes;
     }
 
-    /// <summary>Writes entries in one piece of <paramref name="output"/>.</summary>
+    /// <summary>Writes the entries into one contiguous span of <paramref name="output"/>.</summary>
     public static void Write(IBufferWriter<byte> output, IReadOnlyList<DeliveredEntry> entries)
     {
         ArgumentNullException.ThrowIfNull(output);

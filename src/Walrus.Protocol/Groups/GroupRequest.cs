@@ -19,7 +19,7 @@ public sealed record GroupRequest
     /// <summary>The group's name; empty for GROUPS.</summary>
     public CursorName Group { get; init; }
 
-    /// <summary>TAKE, RECEIVE: entries at most, 1 to <see cref="Limits.GroupEntriesMax"/>.</summary>
+    /// <summary>For TAKE and RECEIVE, the maximum number of entries to return: 1 to <see cref="Limits.GroupEntriesMax"/>.</summary>
     public int EntriesMax { get; init; } = 1;
 
     /// <summary>
@@ -33,10 +33,12 @@ public sealed record GroupRequest
     /// </summary>
     public TimeSpan Visibility { get; init; }
 
-    /// <summary>ACK, RELEASE, EXTEND: 1 to <see cref="Limits.GroupReceiptsMax"/> words as received, not validated.</summary>
+    /// <summary>
+    /// For ACK, RELEASE and EXTEND, the tokens that identify the deliveries: 1 to <see cref="Limits.GroupReceiptsMax"/>, not yet validated.
+    /// </summary>
     public IReadOnlyList<string> Receipts { get; init; } = [];
 
-    /// <summary>SEEK: the kind of target.</summary>
+    /// <summary>For SEEK, whether to move the group to the log start, the log end or a given offset.</summary>
     public SeekPlace Place { get; init; }
 
     /// <summary>SEEK: the target offset, up to <see cref="Limits.MetadataNumberMax"/>.</summary>

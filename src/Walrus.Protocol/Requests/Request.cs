@@ -5,16 +5,18 @@ namespace Walrus.Protocol;
 /// <summary>A parsed request or a parse error. The payload is a slice of the frame and is valid only as long as that memory.</summary>
 public readonly struct Request
 {
-    /// <summary>The <see cref="Partition"/> of an APPEND whose broker chooses.</summary>
+    /// <summary>The <see cref="Partition"/> value with which an APPEND request lets the broker choose the partition.</summary>
     public const int AnyPartition = -1;
 
-    /// <summary>Which command; <see cref="RequestKind.Invalid"/> when only <see cref="Error"/> is to be read.</summary>
+    /// <summary>The command. If it is <see cref="RequestKind.Invalid"/>, only <see cref="Error"/> is meaningful.</summary>
     public RequestKind Kind { get; init; }
 
     /// <summary>The topic, or <c>default</c> if the request has none. Only TRIM accepts an internal topic.</summary>
     public TopicName Topic { get; init; }
 
-    /// <summary>REGISTER: 1 to <see cref="Limits.TopicPartitionsMax"/>; 1 when the client omitted it.</summary>
+    /// <summary>
+    /// For REGISTER, the new topic's partition count: 1 to <see cref="Limits.TopicPartitionsMax"/>; 1 when the client omitted it.
+    /// </summary>
     public int Partitions { get; init; }
 
     /// <summary>
@@ -47,27 +49,29 @@ public readonly struct Request
     public ProducerStamp Producer { get; init; }
 
     /// <summary>
-    /// PRODUCE: bytes of each entry in <see cref="Payload"/>, 1 to <see cref="Limits.ProducerBatchEntriesMax"/> of them, together as long
-    /// as that; each entry is UTF-8 by itself.
+    /// For PRODUCE, the byte length of each entry in <see cref="Payload"/>. There are 1 to <see cref="Limits.ProducerBatchEntriesMax"/>
+    /// lengths, which add up to the payload's length. Each entry is valid UTF-8.
     /// </summary>
     public ReadOnlyMemory<int> Lengths { get; init; }
 
-    /// <summary>CONFIGURE and DEFAULTS with an argument: the change, checked and not empty. Null for all others.</summary>
+    /// <summary>
+    /// The validated, non-empty settings change of a CONFIGURE or DEFAULTS request. Null if the request changes no settings.
+    /// </summary>
     public SettingsPatch? Settings { get; init; }
 
     /// <summary>REMOVE, DRAIN, UNDRAIN: the node, from 1. Not checked against the cluster.</summary>
     public NodeId Node { get; init; }
 
-    /// <summary>LEVEL: what the cluster is to be raised to. Not checked against the cluster.</summary>
+    /// <summary>For LEVEL, the format level to raise the cluster to. The parser does not check that the nodes support it.</summary>
     public FormatLevel Level { get; init; }
 
     /// <summary>The arguments of a consumer group command. Otherwise null.</summary>
     public GroupRequest? Group { get; init; }
 
-    /// <summary>AUTH: the message. Null for all others.</summary>
+    /// <summary>The SASL message of an AUTH request. Null for other commands.</summary>
     public LoginRequest? Login { get; init; }
 
-    /// <summary>ACCESS with an argument: the change. Null for all others.</summary>
+    /// <summary>The change to users and grants in an ACCESS request. Null if the request makes no such change.</summary>
     public AccessPatch? Access { get; init; }
 
     /// <summary>The argument of RESTORE. Otherwise null.</summary>

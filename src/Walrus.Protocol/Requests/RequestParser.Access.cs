@@ -8,7 +8,7 @@ namespace Walrus.Protocol;
 
 public static partial class RequestParser
 {
-    /// <summary><c>AUTH mechanism [base64]</c>, then <c>AUTH CONTINUE base64</c>.</summary>
+    /// <summary>Parses <c>AUTH mechanism [base64]</c>, which starts a login, and <c>AUTH CONTINUE base64</c>, which continues it.</summary>
     private static Request ParseAuth(in ReadOnlySequence<byte> arguments)
     {
         if (arguments.Length > Base64.GetMaxEncodedToUtf8Length(Limits.LoginBytesMax) + Limits.NameCharsMax)
@@ -32,7 +32,7 @@ public static partial class RequestParser
         };
     }
 
-    /// <summary><c>ACCESS</c>, and <c>ACCESS json</c> when it changes something.</summary>
+    /// <summary>Parses <c>ACCESS</c>, which lists users and grants, and <c>ACCESS json</c>, which changes them.</summary>
     private static Request ParseAccess(in ReadOnlySequence<byte> argument)
     {
         if (IsBlank(argument))

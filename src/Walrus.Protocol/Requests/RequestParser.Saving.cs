@@ -5,7 +5,9 @@ namespace Walrus.Protocol;
 
 public static partial class RequestParser
 {
-    /// <summary><c>SAVE</c>, and <c>SAVE share</c> for a part of the positions.</summary>
+    /// <summary>
+    /// Parses the backup command SAVE. Its optional number selects one shard of the consumer offsets instead of the cluster metadata.
+    /// </summary>
     private static Request ParseSave(ReadOnlySpan<byte> argument)
     {
         long share = Request.AnyPartition;

@@ -4,8 +4,8 @@ namespace Walrus.Protocol;
 
 /// <summary>
 /// Parses a frame's body into a <see cref="Request"/>: a word, one space, arguments separated by one space each; a payload is everything
-/// after the second space. White space at the end of a command without payload does not count. Grammar first (missing arguments), then
-/// meaning (names, numbers). See also <see cref="RequestWriter"/>.
+/// after the second space. White space at the end of a command without payload does not count. Missing arguments are reported before
+/// invalid names or numbers. See also <see cref="RequestWriter"/>.
 /// </summary>
 public static partial class RequestParser
 {

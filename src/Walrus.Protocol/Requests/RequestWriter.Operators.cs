@@ -6,7 +6,7 @@ namespace Walrus.Protocol;
 
 public static partial class RequestWriter
 {
-    /// <summary><c>CLUSTER</c></summary>
+    /// <summary>Writes a <c>CLUSTER</c> request, which queries the cluster status.</summary>
     public static void WriteCluster(IBufferWriter<byte> output) => FrameWriter.Write(output, CommandWords.Cluster);
 
     /// <summary><c>DESCRIBE topic</c></summary>
@@ -45,7 +45,7 @@ public static partial class RequestWriter
     public static void WriteConfigure(IBufferWriter<byte> output, TopicName topic, ReadOnlySpan<byte> json) =>
         Write(output, CommandWords.Configure, topic, json);
 
-    /// <summary><c>DEFAULTS</c></summary>
+    /// <summary>Writes a <c>DEFAULTS</c> request, which queries the default topic settings.</summary>
     public static void WriteDefaults(IBufferWriter<byte> output) => FrameWriter.Write(output, CommandWords.Defaults);
 
     /// <summary><c>DEFAULTS json</c>, the JSON as <see cref="SettingsPatchJson"/> writes it.</summary>
@@ -62,25 +62,31 @@ public static partial class RequestWriter
     /// <summary><c>UNDRAIN node</c></summary>
     public static void WriteUndrain(IBufferWriter<byte> output, NodeId node) => WriteNode(output, CommandWords.Undrain, node, []);
 
-    /// <summary><c>LEVEL level</c></summary>
+    /// <summary>Writes a <c>LEVEL level</c> request, which raises the cluster's format level.</summary>
     public static void WriteLevel(IBufferWriter<byte> output, FormatLevel level)
     {
         Span<byte> number = stackalloc byte[NumberBytesMax];
         WriteWords(output, CommandWords.Level, Format(level.Value, number), []);
     }
 
-    /// <summary><c>AUTH mechanism message</c>; <see cref="LoginWords.Continue"/> stands for the mechanism in all but the first.</summary>
+    /// <summary>
+    /// Writes an <c>AUTH mechanism message</c> request. After the first message of a login, pass <see cref="LoginWords.Continue"/> as the
+    /// mechanism.
+    /// </summary>
     public static void WriteAuth(IBufferWriter<byte> output, string mechanism, ReadOnlySpan<byte> message) =>
         WriteWords(output, CommandWords.Auth, Encoding.UTF8.GetBytes(mechanism), Encoding.ASCII.GetBytes(Convert.ToBase64String(message)));
 
-    /// <summary><c>ACCESS</c></summary>
+    /// <summary>Writes an <c>ACCESS</c> request, which lists users and grants.</summary>
     public static void WriteAccess(IBufferWriter<byte> output) => FrameWriter.Write(output, CommandWords.Access);
 
-    /// <summary><c>ACCESS json</c></summary>
+    /// <summary>Writes an <c>ACCESS json</c> request, which changes users and grants.</summary>
     public static void WriteSetAccess(IBufferWriter<byte> output, AccessPatch patch) =>
         WriteWords(output, CommandWords.Access, JsonSerializer.SerializeToUtf8Bytes(patch, ProtocolJson.Default.AccessPatch), []);
 
-    /// <summary><c>SAVE</c>, or <c>SAVE share</c> for a part of the positions.</summary>
+    /// <summary>
+    /// Writes a SAVE request for a backup. It queries the cluster metadata or, if <paramref name="share"/> is set, that shard of the
+    /// consumer offsets.
+    /// </summary>
     public static void WriteSave(IBufferWriter<byte> output, int? share)
     {
         if (share is not { } number)

@@ -10,7 +10,7 @@ public static partial class RequestWriter
     /// <summary>The maximum size of a number and its separator.</summary>
     private const int ItemBytesMax = NumberBytesMax + 1;
 
-    /// <summary><c>PRODUCER</c></summary>
+    /// <summary>Writes a <c>PRODUCER</c> request, which allocates a producer ID.</summary>
     public static void WriteProducer(IBufferWriter<byte> output) => FrameWriter.Write(output, CommandWords.Producer);
 
     /// <summary>The maximum size of a PRODUCE frame, excluding the payload.</summary>

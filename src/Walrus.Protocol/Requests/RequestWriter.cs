@@ -11,7 +11,10 @@ public static partial class RequestWriter
 
     private static ReadOnlySpan<byte> Blank => " "u8;
 
-    /// <summary><c>REGISTER topic</c>, and the partition count only when it is not 1: what every broker understands.</summary>
+    /// <summary>
+    /// Writes a <c>REGISTER topic [partitions]</c> request. A partition count of 1 is omitted, because every broker supports the short
+    /// form.
+    /// </summary>
     public static void WriteRegister(IBufferWriter<byte> output, TopicName topic, int partitions)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(partitions, 1);
@@ -56,7 +59,9 @@ public static partial class RequestWriter
     /// <summary><c>GET topic</c></summary>
     public static void WriteGet(IBufferWriter<byte> output, TopicName topic) => Write(output, CommandWords.Get, topic, []);
 
-    /// <summary><c>FETCH topic segment index</c>, and the partition and the topic's id (extensions) only when they are needed.</summary>
+    /// <summary>
+    /// Writes a <c>FETCH topic segment index [partition [id]]</c> request. The optional arguments are written only when needed.
+    /// </summary>
     public static void WriteFetch(IBufferWriter<byte> output, TopicName topic, SegmentNumber segment, long index, int partition, TopicId id)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(index);
@@ -83,10 +88,10 @@ public static partial class RequestWriter
     /// <summary><c>STATE topic</c></summary>
     public static void WriteState(IBufferWriter<byte> output, TopicName topic) => Write(output, CommandWords.State, topic, []);
 
-    /// <summary><c>METRICS</c></summary>
+    /// <summary>Writes a <c>METRICS</c> request, which queries the node's Raft state.</summary>
     public static void WriteMetrics(IBufferWriter<byte> output) => FrameWriter.Write(output, CommandWords.Metrics);
 
-    /// <summary><c>TOPICS</c>, an extension.</summary>
+    /// <summary>Writes a <c>TOPICS</c> request, which lists the topics.</summary>
     public static void WriteTopics(IBufferWriter<byte> output) => FrameWriter.Write(output, CommandWords.Topics);
 
     private static void Write(IBufferWriter<byte> output, ReadOnlySpan<byte> word, TopicName topic, ReadOnlySpan<byte> arguments)

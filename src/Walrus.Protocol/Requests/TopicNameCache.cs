@@ -57,7 +57,7 @@ public sealed class TopicNameCache
         return TopicName.TryParse(Encoding.UTF8.GetString(bytes), out name);
     }
 
-    /// <summary>Only a name outside ASCII has more bytes than characters, and has to be encoded for the comparison.</summary>
+    /// <summary>Whether the bytes are the UTF-8 encoding of the name. Only a non-ASCII name has to be encoded for the comparison.</summary>
     private static bool Spell(ReadOnlySpan<byte> bytes, string name) =>
         bytes.Length == name.Length ? Ascii.Equals(bytes, name) : SpellWide(bytes, name);
 

@@ -31,7 +31,7 @@ public static class ResponseWriter
         Write(output, ResponseWords.OkAndBlank, number[..digits], payload);
     }
 
-    /// <summary><c>OK</c> and the entries: the response to TAKE and RECEIVE, an extension.</summary>
+    /// <summary><c>OK</c> and the entries: the response to TAKE and RECEIVE.</summary>
     public static void WriteDelivered(IBufferWriter<byte> output, IReadOnlyList<DeliveredEntry> entries)
     {
         // Write the frame contiguously: a pipe sends each buffer segment separately, and each send wakes the receiver.
@@ -43,7 +43,7 @@ public static class ResponseWriter
         output.Advance(FrameWriter.HeaderBytes + bodyBytes);
     }
 
-    /// <summary><c>EMPTY</c>: GET and FETCH at the end.</summary>
+    /// <summary>Writes <c>EMPTY</c>, the response to GET or FETCH when no record is available.</summary>
     public static void WriteEmpty(IBufferWriter<byte> output) => FrameWriter.Write(output, ResponseWords.Empty);
 
     /// <summary><c>ERR message</c>.</summary>
@@ -71,23 +71,23 @@ public static class ResponseWriter
     public static void WriteMetrics(IBufferWriter<byte> output, MetricsDocument metrics) =>
         WriteDocument(output, metrics, ProtocolJson.Default.MetricsDocument);
 
-    /// <summary>The response to TOPICS, an extension.</summary>
+    /// <summary>The response to TOPICS.</summary>
     public static void WriteTopics(IBufferWriter<byte> output, TopicsDocument topics) =>
         WriteDocument(output, topics, ProtocolJson.Default.TopicsDocument);
 
-    /// <summary>The response to CLUSTER, an extension.</summary>
+    /// <summary>The response to CLUSTER.</summary>
     public static void WriteCluster(IBufferWriter<byte> output, ClusterDocument cluster) =>
         WriteDocument(output, cluster, ProtocolJson.Default.ClusterDocument);
 
-    /// <summary>The response to DESCRIBE, an extension.</summary>
+    /// <summary>The response to DESCRIBE.</summary>
     public static void WriteDescription(IBufferWriter<byte> output, DescriptionDocument topic) =>
         WriteDocument(output, topic, ProtocolJson.Default.DescriptionDocument);
 
-    /// <summary>The response to DEFAULTS, an extension.</summary>
+    /// <summary>The response to DEFAULTS.</summary>
     public static void WriteDefaults(IBufferWriter<byte> output, SettingsDocument defaults) =>
         WriteDocument(output, defaults, ProtocolJson.Default.SettingsDocument);
 
-    /// <summary><c>OK removed</c> or <c>OK draining N</c>: the response to REMOVE, an extension.</summary>
+    /// <summary><c>OK removed</c> or <c>OK draining N</c>: the response to REMOVE.</summary>
     public static void WriteRemoval(IBufferWriter<byte> output, RemovalProgress progress) => WriteEntry(output, progress.ToBytes());
 
     private static void WriteDocument<T>(IBufferWriter<byte> output, T document, JsonTypeInfo<T> type) =>

@@ -4,7 +4,7 @@ namespace Walrus.Protocol;
 public readonly record struct SettingChange<T>
     where T : struct
 {
-    /// <summary>A new value; null follows the default again.</summary>
+    /// <summary>Creates a change that sets the value. Null resets the setting to its default.</summary>
     public SettingChange(T? value)
     {
         IsGiven = true;
@@ -14,7 +14,7 @@ public readonly record struct SettingChange<T>
     /// <summary>False when the setting stays as it is.</summary>
     public bool IsGiven { get; }
 
-    /// <summary>The new value; null follows the default. Means something only when <see cref="IsGiven"/>.</summary>
+    /// <summary>The new value, or null to reset the setting to its default. Meaningful only if <see cref="IsGiven"/> is true.</summary>
     public T? Value { get; }
 
     /// <summary>The setting after the change, given that it was <paramref name="own"/> before.</summary>

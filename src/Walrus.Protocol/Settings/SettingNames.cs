@@ -18,7 +18,7 @@ public static class SettingNames
     /// <summary>Milliseconds for which entries are kept; 0 is unlimited.</summary>
     public const string RetentionAge = "retention_age";
 
-    /// <summary>Bytes of a partition that are kept; 0 for all.</summary>
+    /// <summary>The name of the setting for the retention size per partition, in bytes. 0 is unlimited.</summary>
     public const string RetentionBytes = "retention_bytes";
 
     /// <summary>All setting names, in display order.</summary>

@@ -6,28 +6,32 @@ namespace Walrus.Protocol;
 /// </summary>
 public sealed record SettingsPatch
 {
-    /// <summary>1 to <see cref="Limits.ReplicationFactorMax"/>.</summary>
+    /// <summary>The number of replicas of each new segment, from 1 to <see cref="Limits.ReplicationFactorMax"/>.</summary>
     public SettingChange<int> ReplicationFactor { get; init; }
 
     /// <summary>When appends are acknowledged.</summary>
     public SettingChange<AckMode> Acks { get; init; }
 
-    /// <summary>1 to <see cref="Limits.MetadataNumberMax"/>.</summary>
+    /// <summary>The entry count at which a segment rolls over, from 1 to <see cref="Limits.MetadataNumberMax"/>.</summary>
     public SettingChange<long> SegmentEntries { get; init; }
 
-    /// <summary>1 to <see cref="Limits.MetadataNumberMax"/>.</summary>
+    /// <summary>The size in bytes at which a segment rolls over, from 1 to <see cref="Limits.MetadataNumberMax"/>.</summary>
     public SettingChange<long> SegmentBytes { get; init; }
 
-    /// <summary>Whole milliseconds up to <see cref="Limits.RetentionAgeMax"/>; zero keeps entries of any age.</summary>
+    /// <summary>
+    /// The retention time, in whole milliseconds up to <see cref="Limits.RetentionAgeMax"/>; zero keeps entries of any age.
+    /// </summary>
     public SettingChange<TimeSpan> RetentionAge { get; init; }
 
-    /// <summary>Up to <see cref="Limits.MetadataNumberMax"/>; 0 keeps any number of bytes.</summary>
+    /// <summary>
+    /// The retention size per partition in bytes, up to <see cref="Limits.MetadataNumberMax"/>; 0 keeps any number of bytes.
+    /// </summary>
     public SettingChange<long> RetentionBytes { get; init; }
 
     /// <summary>Validates the change without applying it.</summary>
     public bool IsDryRun { get; init; }
 
-    /// <summary>True when nothing is given.</summary>
+    /// <summary>True if the patch changes no setting.</summary>
     public bool IsEmpty => this == new SettingsPatch { IsDryRun = IsDryRun };
 
     /// <summary>A message that says which value is out of range; null when none is.</summary>

@@ -37,7 +37,10 @@ public sealed class AccessRules
     public bool Allows(string user, string host, Operation operation, ResourceKind resource, string name) =>
         Allows(user, subject: null, host, operation, resource, name);
 
-    /// <summary>Also applies the grants that name the <paramref name="subject"/> of the client's certificate.</summary>
+    /// <summary>
+    /// Whether the user may perform the operation on the named resource. Grants for the <paramref name="subject"/> of the client's
+    /// certificate also apply.
+    /// </summary>
     public bool Allows(string user, string? subject, string host, Operation operation, ResourceKind resource, string name)
     {
         if (_table.Users.GetValueOrDefault(user) is { IsAdministrator: true })
@@ -68,7 +71,10 @@ public sealed class AccessRules
     public bool AllowsAny(string user, string host, Operation operation, ResourceKind resource) =>
         AllowsAny(user, subject: null, host, operation, resource);
 
-    /// <summary>Also applies the grants that name the <paramref name="subject"/> of the client's certificate.</summary>
+    /// <summary>
+    /// Whether the user may perform the operation on at least one resource of this type. Grants for the <paramref name="subject"/> of the
+    /// client's certificate also apply.
+    /// </summary>
     public bool AllowsAny(string user, string? subject, string host, Operation operation, ResourceKind resource) =>
         _table.Users.GetValueOrDefault(user) is { IsAdministrator: true }
         || _table.Grants.Any(grant => grant.Resource == resource && !grant.IsDenied && Includes(grant.Operation, operation)
@@ -78,7 +84,10 @@ public sealed class AccessRules
         !host.Contains(':', StringComparison.Ordinal) || !IPAddress.TryParse(host, out IPAddress? address) ? host
         : (address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address).ToString();
 
-    /// <summary>An allow must name the whole subject. A deny may name a part of it, so it is not lost to a missing attribute.</summary>
+    /// <summary>
+    /// Whether a grant applies to this user or certificate subject. An allow rule must match the whole subject. A deny rule may list only
+    /// some of its attributes, so that leaving one out does not disable the rule.
+    /// </summary>
     private bool Names(in Grant grant, string user, string? subject) =>
         grant.User == user || grant.User == Grant.Any
         || (subject is not null && _subjects[grant.User] is { } named

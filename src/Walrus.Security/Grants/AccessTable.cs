@@ -15,7 +15,9 @@ public enum AccessMode : byte
 /// <summary>An immutable snapshot of a cluster's users and grants (ACLs).</summary>
 public sealed record AccessTable
 {
-    /// <summary>How many deleted names a table remembers. Beyond that the oldest is forgotten, so a deletion never fails.</summary>
+    /// <summary>
+    /// The maximum number of deleted user names that are remembered. Beyond it the oldest is forgotten, so deleting a user never fails.
+    /// </summary>
     public const int RevocationsMax = 50_000;
 
     private readonly Lazy<AccessRules> _rules;
@@ -48,7 +50,9 @@ public sealed record AccessTable
     /// <summary>The set of all grants.</summary>
     public ImmutableSortedSet<Grant> Grants { get; init; } = [];
 
-    /// <summary>For each deleted name, the version that last deleted it. An entry remains when the name is created again.</summary>
+    /// <summary>
+    /// Maps each deleted user name to the table version in which it was last deleted. The entry remains if the user is created again.
+    /// </summary>
     public ImmutableSortedDictionary<string, long> Revocations { get; init; } =
         ImmutableSortedDictionary.Create<string, long>(StringComparer.Ordinal);
 

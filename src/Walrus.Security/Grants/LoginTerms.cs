@@ -14,10 +14,12 @@ public readonly record struct LoginTerms(long TableVersion, bool WasStored)
     /// <summary>Whether the client authenticated with a password.</summary>
     public bool UsedPassword { get; init; }
 
-    /// <summary>The terms of a login that was checked against <paramref name="table"/>.</summary>
+    /// <summary>Records the access table's version, and whether it contains the user, at the time of a login.</summary>
     public static LoginTerms At(AccessTable table, string user) => new(table.Version, table.Users.ContainsKey(user));
 
-    /// <summary>False once the user has been deleted, even if the name was created again.</summary>
+    /// <summary>
+    /// Whether the login is still valid under this access table. False once the user has been deleted, even if it was created again.
+    /// </summary>
     public bool HoldIn(AccessTable table, string user) =>
         !IsRevoked(table, user) && (Subject is null || !IsRevoked(table, Subject))
         && (!WasStored || (table.Users.GetValueOrDefault(user) is { } stored

@@ -22,8 +22,8 @@ public sealed record User(string Name)
     public ScramCredential? NewestCredential => Credentials.FirstOrDefault();
 
     /// <summary>
-    /// The table version that created this user or deleted its last credential. Older logins have ended. Like the connections that it
-    /// concerns, the value is local to a process: it is neither stored nor compared.
+    /// The access table version in which this user was created or lost its last credential. Logins made before that version are invalid.
+    /// The value only concerns this process's connections, so it is neither persisted nor included in equality.
     /// </summary>
     internal long LoginsValidFrom { get; init; }
 

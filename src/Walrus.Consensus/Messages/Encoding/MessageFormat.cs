@@ -45,9 +45,9 @@ internal static class MessageFormat
     /// <summary>Marks a vote request as part of a leadership transfer.</summary>
     public const byte IsTransfer = 2;
 
-    /// <summary>Flag of a vote reply.</summary>
+    /// <summary>Marks a vote response as granting the vote.</summary>
     public const byte IsGranted = 2;
 
-    /// <summary>Flag of an append reply.</summary>
+    /// <summary>Marks an AppendEntries response as a rejection.</summary>
     public const byte IsRejected = 1;
 }
