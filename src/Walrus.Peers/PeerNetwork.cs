@@ -214,7 +214,7 @@ public sealed partial class PeerNetwork : IAsyncDisposable
         }
     }
 
-    /// <summary>Requires the lock.</summary>
+    /// <summary>Creates and registers the outbound link to a peer. The caller must hold the lock.</summary>
     private PeerLink Add(NodeId node, PeerAddress address)
     {
         PeerLink link = new(node, address, _dialler, Chance, _context);

@@ -11,15 +11,17 @@ public sealed record PeerOptions
     /// </summary>
     public bool TakesGuests { get; init; }
 
-    /// <summary>Whether to reject all peers except guests. Set while this node has not joined a cluster yet.</summary>
+    /// <summary>
+    /// Whether to reject all peers except guests (joining nodes without an ID). Set while this node has not joined a cluster yet.
+    /// </summary>
     public bool TakesOnlyGuests { get; init; }
 
     /// <summary>Mutual TLS settings, or null for plaintext. Must be consistent across the cluster.</summary>
     public PeerTls? Tls { get; init; }
 
     /// <summary>
-    /// The send queue size per peer and lane, up to <see cref="Limits.PeerSendQueueBytesMax"/>. An empty queue accepts a message of any
-    /// size.
+    /// The send queue size of each peer connection, up to <see cref="Limits.PeerSendQueueBytesMax"/>. An empty queue accepts a message of
+    /// any size.
     /// </summary>
     public int SendQueueBytes { get; init; } = Limits.PeerSendQueueBytesDefault;
 

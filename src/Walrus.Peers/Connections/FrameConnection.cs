@@ -9,7 +9,10 @@ namespace Walrus.Peers;
 /// </summary>
 internal abstract class FrameConnection(IDuplexPipe transport, PeerIdentity peer, PeerLane lane, PeerContext context) : IDisposable
 {
-    /// <summary>Guests are not authenticated, so they cannot make this node buffer a full-size frame.</summary>
+    /// <summary>
+    /// The frame size limit for guests (joining nodes without an ID). They are not authenticated, so they must not be able to make this
+    /// node buffer a full-size frame.
+    /// </summary>
     private const int GuestFrameBytesMax = 16 * 1024;
 
     private readonly int _frameBytesMax = Math.Min(context.Options.FrameBytesMax, peer.Node.IsNone ? GuestFrameBytesMax : int.MaxValue);

@@ -28,7 +28,7 @@ internal sealed class LiveConnections : IDisposable
     /// <summary>Outbound and inbound connections, oldest first.</summary>
     public ImmutableList<FrameConnection> All => Volatile.Read(ref _all);
 
-    /// <summary>The connection removes itself when disposed.</summary>
+    /// <summary>Starts tracking a connection. The connection removes itself from this list when it is disposed.</summary>
     public void Add(FrameConnection connection) => ImmutableInterlocked.Update(ref _all, all => all.Add(connection));
 
     public void Remove(FrameConnection connection) => ImmutableInterlocked.Update(ref _all, all => all.Remove(connection));
@@ -39,7 +39,7 @@ internal sealed class LiveConnections : IDisposable
     public void Close(LinkEndReason reason, Predicate<FrameConnection> which) =>
         All.FindAll(which).ForEach(connection => connection.Close(reason));
 
-    /// <summary>Ends the connections with older incarnations of a node.</summary>
+    /// <summary>Closes the connections to a node that date from before its latest restart (an older incarnation).</summary>
     public void Outdate(PeerIdentity newest) =>
         Close(
             LinkEndReason.Replaced, connection => connection.Peer.Node == newest.Node && connection.Peer.Incarnation < newest.Incarnation);

@@ -19,7 +19,9 @@ internal readonly record struct Liveness(TimeSpan KeepAlive, TimeSpan Idle)
     /// <summary>The timestamp value that means that no read is pending.</summary>
     public const long NotWaiting = long.MinValue;
 
-    /// <summary>How early a ping may be sent, so that pings can use the periodic sweep and need no timer of their own.</summary>
+    /// <summary>
+    /// How early a keep-alive ping may be sent, so that the periodic timeout check can send pings and they need no timer of their own.
+    /// </summary>
     public TimeSpan Early { get; init; }
 
     public static Liveness Of(PeerOptions options, PeerLane lane)

@@ -7,10 +7,10 @@ internal sealed class PayloadPool
 {
     private int _outstanding;
 
-    /// <summary>Payloads that were copied and not returned.</summary>
+    /// <summary>The number of payload buffers that have not been returned to the pool yet.</summary>
     public int Outstanding => Volatile.Read(ref _outstanding);
 
-    /// <summary>A copy, which the caller must return exactly once.</summary>
+    /// <summary>Copies a payload into a pooled buffer, which the caller must return to the pool exactly once.</summary>
     public PooledPayload Copy(in ReadOnlySequence<byte> payload)
     {
         if (payload.IsEmpty)

@@ -64,7 +64,7 @@ internal sealed class PeerMeter(Meter meter) : IDisposable
         _bytesReceived.Add(bytes, Lane(lane));
     }
 
-    /// <summary>A message was not queued.</summary>
+    /// <summary>Counts a message that was dropped because it could not be queued for sending.</summary>
     public void Dropped(SendOutcome why) =>
         _lost.Add(1, new KeyValuePair<string, object?>("reason", why == SendOutcome.QueueFull ? "queue_full" : "link_down"));
 

@@ -20,7 +20,7 @@ internal enum FrameKind : byte
     /// <summary>The client's identity. The first frame of every connection.</summary>
     Hello = 1,
 
-    /// <summary>The server's identity, sent when it accepts a hello.</summary>
+    /// <summary>The server's identity, sent when the server accepts the client's <see cref="Hello"/> frame.</summary>
     Welcome = 2,
 
     /// <summary>Either side rejects the handshake. The connection then closes.</summary>

@@ -3,12 +3,13 @@ using System.Globalization;
 namespace Walrus.Peers;
 
 /// <summary>
-/// An ordered stream of one service's messages and requests between two nodes. Channels are not ordered relative to each other, and block
-/// each other only when their lane is full. Channel numbers are listed in docs/internals/formats/peer-frames.md.
+/// An ordered stream of one service's messages and requests between two nodes. Channels are not ordered relative to each other. Channels of
+/// the same lane (traffic class) share a TCP connection, and block each other only when that connection is full. Channel numbers are listed
+/// in docs/internals/formats/peer-frames.md.
 /// </summary>
 public readonly record struct PeerChannel(ushort Number, PeerLane Lane)
 {
-    /// <summary>Formats the number and lane for logs.</summary>
+    /// <summary>Formats the channel number and its lane (traffic class) for logs.</summary>
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Number} ({Lane})");
 }
 

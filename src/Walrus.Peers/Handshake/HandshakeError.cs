@@ -24,7 +24,9 @@ public enum HandshakeError
     /// <summary>Two running processes claim the same node ID and incarnation.</summary>
     NodeTwice = 5,
 
-    /// <summary>A newer incarnation of that node has been seen.</summary>
+    /// <summary>
+    /// The node's incarnation (start counter) is lower than one that the other side has already seen for the same node ID.
+    /// </summary>
     StaleIncarnation = 6,
 
     /// <summary>The node was removed from the cluster.</summary>

@@ -54,7 +54,10 @@ internal static class HandshakeIo
 /// <summary>A received handshake frame, or the reason why none arrived.</summary>
 internal readonly record struct HandshakeFrame(FrameHeader Header, byte[] Payload, Verdict? Failure)
 {
-    /// <summary>Decodes the frame as a hello or a welcome. A server may send a rejection instead of its welcome.</summary>
+    /// <summary>
+    /// Decodes a handshake frame that carries a node's identity: the client's hello or the server's welcome. A server may send a rejection
+    /// instead of its welcome.
+    /// </summary>
     public Verdict ReadIntroduction(FrameKind expected)
     {
         if (Failure is { } failure)

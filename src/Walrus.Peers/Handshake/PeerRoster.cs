@@ -13,7 +13,7 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
 
     internal int Known => _newest.Count;
 
-    /// <summary>Validates a hello and records the sender if accepted.</summary>
+    /// <summary>Validates a client's handshake request (hello), and records the client's identity if it is accepted.</summary>
     public Verdict Admit(Introduction hello, Func<NodeId, bool> isConnected)
     {
         lock (_gate)
@@ -22,7 +22,10 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
         }
     }
 
-    /// <summary>Rejects a hello without the cluster secret, naming the most likely cause. Records nothing about the sender.</summary>
+    /// <summary>
+    /// Rejects the handshake of a client that has not proved the cluster secret, naming the most likely cause. Records nothing about the
+    /// client.
+    /// </summary>
     public Verdict RejectUnauthenticated(Introduction hello)
     {
         lock (_gate)
@@ -33,7 +36,7 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
         }
     }
 
-    /// <summary>Validates a welcome and records the sender if accepted.</summary>
+    /// <summary>Validates a server's handshake response (welcome), and records the server's identity if it is accepted.</summary>
     public Verdict AdmitWelcome(Introduction welcome, NodeId expected, Func<NodeId, bool> isConnected)
     {
         lock (_gate)
@@ -66,7 +69,7 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
                 : Verdict.Refuse(HandshakeError.NoGuests, $"node {own.Node} does not accept nodes without an id");
         }
 
-        // Otherwise a more specific error follows.
+        // A peer of another cluster, or with this node's ID, gets a more specific error below.
         bool isFellow = hello.Identity.Cluster == own.Cluster && hello.Identity.Node != own.Node;
         if (isFellow && !hello.Expected.IsNone && hello.Expected != own.Node)
         {
@@ -126,7 +129,9 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
         return isNewer;
     }
 
-    /// <summary>True unless the node has since been removed or has presented a newer identity.</summary>
+    /// <summary>
+    /// True if this is still the node's latest known identity: the node has neither been removed nor presented a newer identity.
+    /// </summary>
     public bool IsNewest(PeerIdentity identity) => Newest(identity.Node) == identity;
 
     /// <summary>Returns the node's last accepted identity, or null if it is unknown or removed.</summary>

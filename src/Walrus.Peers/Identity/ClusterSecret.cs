@@ -21,7 +21,10 @@ public sealed class ClusterSecret : IEquatable<ClusterSecret>
     /// <summary>Copies a stored key. Returns null unless it has <see cref="Length"/> bytes.</summary>
     public static ClusterSecret? From(ReadOnlySpan<byte> key) => key.Length == Length ? new ClusterSecret(key.ToArray()) : null;
 
-    /// <summary>HMAC-SHA-256. Each use begins its message with its own label, so that a signature is valid for one use only.</summary>
+    /// <summary>
+    /// Signs a message with HMAC-SHA-256. Callers prefix the message with a label for its purpose, so that a signature made for one purpose
+    /// is not valid for another.
+    /// </summary>
     public byte[] Sign(ReadOnlySpan<byte> message) => HMACSHA256.HashData(_key, message);
 
     /// <summary>Checks a signature in constant time.</summary>

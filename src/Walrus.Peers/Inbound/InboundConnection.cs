@@ -10,7 +10,7 @@ internal sealed class InboundConnection(SecuredTransport transport, Introduction
     private readonly CallTable _calls = new();
     private ulong _highest;
 
-    /// <summary>The client's reason for rejecting this node's welcome, or null.</summary>
+    /// <summary>The reason that the client gave for rejecting this node's handshake response, or null.</summary>
     public string? Rejection { get; private set; }
 
     /// <summary>Runs until the connection has closed and all its handlers have finished.</summary>

@@ -97,7 +97,9 @@ internal sealed partial class PeerAcceptor(PeerContext context, Action<PeerIdent
         }
     }
 
-    /// <summary>Closes older inbound connections of the same peer and lane.</summary>
+    /// <summary>
+    /// Closes the older inbound connections that this connection replaces: those of the same peer and lane (traffic class).
+    /// </summary>
     private void Supersede(InboundConnection connection)
     {
         foreach (FrameConnection older in context.Live.All.TakeWhile(other => other != connection))

@@ -58,7 +58,10 @@ internal sealed partial class ServerHandshake(ConnectionContext connection, Peer
 
     public ValueTask DisposeAsync() => Transport.DisposeAsync();
 
-    /// <summary>Authenticates first: the roster must not record an incarnation or address that a stranger claims.</summary>
+    /// <summary>
+    /// Authenticates the client and then validates its identity. This order keeps an unauthenticated client from changing the recorded
+    /// incarnation (start counter) or address of a node.
+    /// </summary>
     private async ValueTask<Verdict> AdmitAsync(Introduction hello, byte[] payload, CancellationToken cancellationToken)
     {
         if (context.Options.TakesOnlyGuests && !hello.IsGuest)

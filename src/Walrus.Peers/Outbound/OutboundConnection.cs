@@ -27,7 +27,7 @@ internal sealed class OutboundConnection(
         return reason;
     }
 
-    /// <summary>After <see cref="RunAsync"/>: disposes this, TLS and the socket.</summary>
+    /// <summary>Disposes this connection, its TLS stream and its socket. Call after <see cref="RunAsync"/> has completed.</summary>
     public async Task ReleaseAsync(bool isOrderly)
     {
         Dispose();
@@ -71,7 +71,9 @@ internal sealed class OutboundConnection(
         return await response.Task;
     }
 
-    /// <summary>Also times out overdue requests, and includes request deadlines in the result.</summary>
+    /// <summary>
+    /// Runs the base class's keep-alive and idle checks, and times out overdue requests. Returns the earliest idle or request deadline.
+    /// </summary>
     public override long Sweep(long now)
     {
         long silent = base.Sweep(now);
@@ -142,7 +144,10 @@ internal sealed class OutboundConnection(
         }
     }
 
-    /// <summary>Best effort: if the queue is full, the remote handler finishes and its response is dropped.</summary>
+    /// <summary>
+    /// Tells the peer to cancel a request. If the send queue is full, nothing is sent: the remote handler finishes and its response is
+    /// dropped.
+    /// </summary>
     private void SendCancel(ulong correlation) =>
         Queue.TryAdd(new FrameHeader(FrameKind.Cancel, Correlation: correlation), PeerPayload.Empty);
 }

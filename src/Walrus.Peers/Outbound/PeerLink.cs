@@ -21,10 +21,12 @@ public sealed class PeerLink
     /// <summary>The node at the other end.</summary>
     public NodeId Node { get; }
 
-    /// <summary>True if the lane is currently connected.</summary>
+    /// <summary>True if the connection to this peer for the given lane (traffic class) is currently open.</summary>
     public bool IsConnected(PeerLane lane) => _lanes[(int)lane].Current is not null;
 
-    /// <summary>Completes when a lane is connected; it may be lost again by then.</summary>
+    /// <summary>
+    /// Completes when the connection for the given lane (traffic class) is open. It may close again before the caller uses it.
+    /// </summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public Task WaitConnectedAsync(PeerLane lane, CancellationToken cancellationToken) =>
         _lanes[(int)lane].Connected.WaitAsync(cancellationToken);
@@ -84,7 +86,9 @@ public sealed class PeerLink
         return response;
     }
 
-    /// <summary>Starts the lanes in the background, because the caller may hold a lock.</summary>
+    /// <summary>
+    /// Starts one connect loop per lane (traffic class). The loops start in the background, because the caller may hold a lock.
+    /// </summary>
     internal void Start() => _running = Task.WhenAll(_lanes.Select(lane => BackgroundWork.Start(lane.RunAsync)));
 
     internal void Move(PeerAddress address) => Array.ForEach(_lanes, lane => lane.Move(address));
@@ -95,7 +99,9 @@ public sealed class PeerLink
 
     internal Task DrainAsync() => Task.WhenAll(_lanes.Select(lane => lane.DrainAsync()));
 
-    /// <summary>Waits for all lanes to stop. Call after <see cref="Close"/> or <see cref="DrainAsync"/>.</summary>
+    /// <summary>
+    /// Waits until all connections to this peer have stopped. Call after <see cref="Close"/> or <see cref="DrainAsync"/>.
+    /// </summary>
     internal async Task EndAsync()
     {
         await _running;

@@ -1,18 +1,19 @@
 namespace Walrus.Peers;
 
 /// <summary>
-/// Observes outbound connections. Calls are ordered per peer and lane, and must not block. Nothing is buffered while disconnected, so a
-/// sender must resynchronize after reconnecting.
+/// Observes outbound connections, of which each peer has one per lane (traffic class). Calls for one connection are ordered, and must not
+/// block. Nothing is buffered while disconnected, so a sender must resynchronize after reconnecting.
 /// </summary>
 public interface IPeerObserver
 {
-    /// <summary>Called when a lane connects and can send.</summary>
+    /// <summary>Called when the connection to a peer for one lane (traffic class) has opened and can send.</summary>
     void Connected(PeerIdentity peer, PeerLane lane)
     {
     }
 
     /// <summary>
-    /// Called when a lane disconnects. <paramref name="messagesLost"/> counts the unsent messages; recently sent messages may be lost too.
+    /// Called when the connection to a peer for one lane (traffic class) closes. <paramref name="messagesLost"/> counts the unsent
+    /// messages; recently sent messages may be lost too.
     /// </summary>
     void Disconnected(NodeId peer, PeerLane lane, LinkEndReason reason, int messagesLost)
     {

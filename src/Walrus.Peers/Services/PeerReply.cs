@@ -12,7 +12,9 @@ public readonly struct PeerReply
     /// <summary>The error message. Empty on success.</summary>
     public string Text { get; private init; }
 
-    /// <summary>Disposed when the payload has been copied, or is not needed.</summary>
+    /// <summary>
+    /// The owner of the payload's memory. The transport disposes it once the payload has been copied or is no longer needed.
+    /// </summary>
     internal IDisposable? Owner { get; private init; }
 
     /// <summary>

@@ -109,7 +109,9 @@ public interface IPeerRequestHandler
 /// </summary>
 public readonly record struct PeerMessage(PeerIdentity From, ushort Channel, MessageKind Kind, ReadOnlyMemory<byte> Payload)
 {
-    /// <summary>The sender's trusted TLS certificate, or null without TLS. A guest's certificate may have any name.</summary>
+    /// <summary>
+    /// The sender's trusted TLS certificate, or null without TLS. The certificate of a joining node without an ID may have any name.
+    /// </summary>
     public X509Certificate2? Certificate { get; init; }
 
     /// <summary>True if <see cref="Certificate"/> was issued for <paramref name="node"/>.</summary>

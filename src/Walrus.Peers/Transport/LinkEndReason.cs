@@ -36,10 +36,12 @@ public enum LinkEndReason
     /// <summary>An unexpected frame arrived, such as an unsolicited response or a second hello.</summary>
     WrongState,
 
-    /// <summary>The client rejected the server's welcome.</summary>
+    /// <summary>The client rejected the server's handshake response (the welcome frame).</summary>
     Rejected,
 
-    /// <summary>A newer incarnation of the peer, or a newer connection on the same lane, replaced this connection.</summary>
+    /// <summary>
+    /// This connection was replaced, because the peer restarted or opened a newer connection for the same lane (traffic class).
+    /// </summary>
     Replaced,
 
     /// <summary>The peer was removed.</summary>

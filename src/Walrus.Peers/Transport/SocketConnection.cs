@@ -72,7 +72,9 @@ public sealed class SocketConnection : ConnectionContext, IConnectionSocketFeatu
         await base.DisposeAsync();
     }
 
-    /// <summary>The token's callbacks run on another thread, so that they cannot hold up the caller.</summary>
+    /// <summary>
+    /// Cancels the connection-closed token. The token's callbacks run on another thread, so that they cannot block the caller.
+    /// </summary>
     private void TellClosed()
     {
         try
