@@ -16,8 +16,8 @@ public interface IClusterView
     bool IsLive(NodeId node);
 
     /// <summary>
-    /// True if the node is reachable under the incarnation in <see cref="State"/>. A restarted node must register first, or it would be
-    /// assigned segments under its old incarnation.
+    /// True if the node is reachable and its incarnation (start counter) matches <see cref="State"/>. A restarted node must register first,
+    /// or it would be assigned segments under its old incarnation.
     /// </summary>
     bool CanLead(NodeId node) => IsLive(node);
 

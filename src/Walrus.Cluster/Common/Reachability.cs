@@ -7,8 +7,8 @@ internal static class Reachability
     public const string CutOffReason = "this node cannot reach a majority of the cluster; retry on another node";
 
     /// <summary>
-    /// True when this node reaches neither the leader with an ack quorum nor the majority that could replace them. The other nodes may
-    /// already have a new leader, so clients should go there instead of waiting here.
+    /// True if this node can reach neither the partition's leader together with enough replicas to acknowledge writes, nor the cluster
+    /// majority needed for a failover. The other nodes may already have a new leader, so clients should go there instead of waiting here.
     /// </summary>
     public static bool IsCutOffFrom(this IClusterView view, PartitionMetadata partition)
     {

@@ -6,7 +6,10 @@ public interface IPartitionState
     /// <summary>True if the state is complete: replay started at the partition's first record or included a full snapshot.</summary>
     bool IsWhole { get; }
 
-    /// <summary>Whether it detects a snapshot with a missing record. If not, the last record is written after the rest is stored.</summary>
+    /// <summary>
+    /// True if replay can detect that a record is missing from a snapshot. If it cannot, the snapshot's last record is written only after
+    /// all its other records are stored.
+    /// </summary>
     bool DetectsSnapshotGaps => false;
 
     /// <summary>Applies the next record. Returns false if this build cannot decode it; the state must then not be used.</summary>
@@ -21,7 +24,10 @@ public interface IPartitionState
     /// </summary>
     IEnumerable<byte[]> Snapshot(SegmentNumber segment, long number);
 
-    /// <summary>Fails the requests waiting in a transferred state that no coordinator will serve.</summary>
+    /// <summary>
+    /// Fails the requests that still wait in this state object. Called when the state was taken from a stopped coordinator and no new
+    /// coordinator will use it.
+    /// </summary>
     void Abandon()
     {
     }

@@ -25,7 +25,7 @@ internal sealed class OwnedPartition<TOwner>(PartitionId partition)
     /// <summary>The timestamp after which a failed load or trim may be retried.</summary>
     public long RetryAt { get; set; }
 
-    /// <summary>True while a trim proposal is in flight.</summary>
+    /// <summary>True while a metadata command to delete this partition's superseded segments is in flight.</summary>
     public bool IsTrimming { get; set; }
 
     /// <summary>Changes state, replacing the segment, load and coordinator.</summary>

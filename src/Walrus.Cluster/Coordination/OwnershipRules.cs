@@ -30,7 +30,9 @@ internal enum OwnershipStep
 /// </summary>
 internal static class OwnershipRules
 {
-    /// <summary>Returns the open segment if this incarnation leads it, or null.</summary>
+    /// <summary>
+    /// Returns the partition's open segment if this node leads it under its current incarnation (start counter), or null.
+    /// </summary>
     public static SegmentMetadata? Held(ClusterMetadata state, PartitionMetadata partition, NodeIncarnation own)
     {
         SegmentMetadata last = partition.Last;

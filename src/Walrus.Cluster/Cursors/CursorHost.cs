@@ -12,8 +12,8 @@ internal sealed class CursorHost : IAsyncDisposable
     private readonly CoordinatorRuntime<CursorTable, CursorCoordinator> _owners;
 
     /// <summary>
-    /// Coordinators start with the first <see cref="Reconcile"/>. <paramref name="ends"/> enables the quorum check that stops a deposed
-    /// coordinator from serving stale state.
+    /// Creates the host. Coordinators start with the first <see cref="Reconcile"/>. <paramref name="ends"/> lets a coordinator confirm its
+    /// leadership with a quorum, so that a replaced coordinator does not serve stale state.
     /// </summary>
     public CursorHost(
         IClusterView view,

@@ -52,7 +52,10 @@ public sealed class OffsetSnapshotReader(CoordinatorStateReader survey, ICluster
             null);
     }
 
-    /// <summary>A group's header item maps to offset 0 of partition 0, which records that the group exists.</summary>
+    /// <summary>
+    /// Converts a snapshot item to a group's acknowledged offsets. An item that only declares the group becomes offset 0 of partition 0, so
+    /// that the result shows that the group exists.
+    /// </summary>
     private static GroupAcknowledgements ReachOf(ClusterMetadata state, in GroupItem item)
     {
         if (item.Part is not { } part)

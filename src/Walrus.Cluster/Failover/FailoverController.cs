@@ -22,7 +22,9 @@ internal sealed class FailoverController : IDisposable
     private (ClusterMetadata State, string Silent)? _seen;
     private bool _isLeading;
 
-    /// <summary><paramref name="leads"/> reports whether this node is the Raft leader. It must be fast and thread-safe.</summary>
+    /// <summary>
+    /// Creates the controller. <paramref name="leads"/> reports whether this node is the Raft leader, and must be fast and thread-safe.
+    /// </summary>
     public FailoverController(
         IClusterView view, IMetadataProposer proposer, ISegmentPeers peers, Func<bool> leads, TimeProvider time, ILoggerFactory loggers)
     {

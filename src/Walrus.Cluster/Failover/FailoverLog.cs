@@ -7,7 +7,7 @@ namespace Walrus.Cluster;
 /// <summary>Failover logs and metrics. The caller owns the meter.</summary>
 internal sealed partial class FailoverLog(ILogger log, Meter meter)
 {
-    /// <summary>Repair and retention use the same meter name.</summary>
+    /// <summary>The name of the meter for failover metrics. Replica repair and retention use the same name.</summary>
     public const string MeterName = "Walrus.Cluster.Failover";
 
     private readonly Counter<long> _sealsBegun =

@@ -33,7 +33,9 @@ internal sealed class FailureDetector(IClusterView view, TimeProvider time) : IP
         }
     }
 
-    /// <summary>Returns zero for a node that was live at the last sample, and the maximum value for a dead node.</summary>
+    /// <summary>
+    /// Returns how long a node has been unreachable: zero if it was live at the last sample, and the maximum value if it is marked dead.
+    /// </summary>
     public TimeSpan Of(NodeId node)
     {
         if (_gone.ContainsKey(node))

@@ -29,8 +29,8 @@ internal sealed class SealPlacement(IClusterView view, TimeProvider time)
     }
 
     /// <summary>
-    /// True if the seal must reach an ack quorum, because the segment is under-replicated with an even replica count. Always false at
-    /// format level 0, which has no spare replicas.
+    /// True if a failover must store the sealed segment on a majority of its replica count, because the segment is under-replicated and
+    /// that count is even. Always false at format level 0, where a failover cannot add a replica on another node.
     /// </summary>
     public bool NeedsAckQuorum(PartitionId partition, ReplicaSet replicas)
     {
@@ -41,7 +41,8 @@ internal sealed class SealPlacement(IClusterView view, TimeProvider time)
     }
 
     /// <summary>
-    /// Picks a live non-replica with disk space as a spare. The choice is deterministic, so that a retry resumes a long copy.
+    /// Picks a node to receive an additional replica during a failover: one that is live, has disk space and is not a replica yet. The
+    /// choice is deterministic, so that a retry resumes a long copy.
     /// </summary>
     public NodeId? Spare(ReplicaSet replicas) => PlacementFacts.Uncounted(view.State, view.CanLead, view.IsFull).Candidates
         .Where(candidate => !candidate.IsFull && !replicas.Contains(candidate.Life.Node))

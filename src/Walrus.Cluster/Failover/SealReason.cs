@@ -3,7 +3,7 @@ namespace Walrus.Cluster;
 /// <summary>Why a segment is sealed by the controller.</summary>
 public enum SealReason
 {
-    /// <summary>The leader restarted. A new incarnation does not inherit leadership.</summary>
+    /// <summary>The segment's leader restarted. A node does not keep its leaderships across a restart.</summary>
     LeaderRestarted = 0,
 
     /// <summary>The leader was removed from the cluster.</summary>

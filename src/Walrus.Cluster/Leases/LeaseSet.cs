@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Walrus.Cluster;
 
-/// <summary>The segments that one incarnation of a node may write, at most one per partition.</summary>
+/// <summary>The segments that a node may write as leader, at most one per partition. The set does not survive a restart.</summary>
 public sealed class LeaseSet
 {
     private LeaseSet(ImmutableSortedDictionary<PartitionId, Lease> leases) => Leases = leases;

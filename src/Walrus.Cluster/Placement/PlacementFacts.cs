@@ -9,7 +9,8 @@ namespace Walrus.Cluster;
 public sealed record PlacementFacts(ImmutableArray<PlacementCandidate> Candidates, ImmutableArray<NodeId> Away, bool AreDraining)
 {
     /// <summary>
-    /// The candidates with free disk space. If all disks are full, all candidates, because a leader must report that to clients.
+    /// The nodes that may lead a new segment: the candidates with free disk space. If all disks are full, every candidate qualifies,
+    /// because a leader is needed to report the full disk to clients.
     /// </summary>
     public IEnumerable<PlacementCandidate> Leaders =>
         Candidates.All(static candidate => candidate.IsFull) ? Candidates : Candidates.Where(static candidate => !candidate.IsFull);

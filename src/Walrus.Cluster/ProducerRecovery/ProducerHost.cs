@@ -103,7 +103,7 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
     {
         try
         {
-            // The segment is already marked, so this proposal only checks linearizably that it is still open.
+            // The segment already accepts idempotent writes, so this Raft proposal only verifies that it is still open.
             return await MarkAsync(leader, _stop.Token) is { Result: { } result } ? result.IsSuccess : null;
         }
         catch (OperationCanceledException)

@@ -8,7 +8,7 @@ namespace Walrus.Cluster;
 /// </summary>
 internal readonly record struct StoreProducerStateRequest(SegmentId Segment)
 {
-    /// <summary>Bytes before the table.</summary>
+    /// <summary>The size of the request header, which precedes the encoded producer state.</summary>
     public const int Bytes = sizeof(byte) + ClusterFields.SegmentBytes;
 
     private const byte Version = 1;

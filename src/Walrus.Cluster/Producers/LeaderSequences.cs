@@ -16,7 +16,7 @@ internal sealed class LeaderSequences(ProducerTable table, ReplicaProducers copy
     /// </summary>
     private readonly HashSet<ProducerId> _unsettled = [];
 
-    /// <summary>The evictions already reported to metrics.</summary>
+    /// <summary>How many producers evicted from the full producer table have already been counted in the metrics.</summary>
     private int _displaced;
 
     /// <summary>

@@ -59,7 +59,7 @@ internal sealed class ProducerRecord(ProducerEpoch epoch, TimeSpan seen, int run
         return null;
     }
 
-    /// <summary>Merges another view of the same producer and log.</summary>
+    /// <summary>Merges in the sequence history of the same producer and partition from another source, such as another replica.</summary>
     public void Merge(ProducerRecord other)
     {
         foreach (SequenceRun run in other._runs)

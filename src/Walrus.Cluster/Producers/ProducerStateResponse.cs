@@ -12,7 +12,10 @@ internal enum ProducerStateCoverage
     /// <summary>All batches of the segment, from a complete replica.</summary>
     Batches = 2,
 
-    /// <summary>Both parts, or the snapshot of a later segment.</summary>
+    /// <summary>
+    /// The complete producer state: either the snapshot at the segment's base offset plus all its batches, or the snapshot of a later
+    /// segment.
+    /// </summary>
     All = Base | Batches,
 }
 

@@ -7,7 +7,10 @@ internal sealed class CommittedEnds(IClusterView view, ISegmentPeers peers, Time
 {
     private readonly LeaderConfirmation _leadership = new(view, peers, time);
 
-    /// <summary>Segments whose last query timed out. Keyed by metadata instance, so a changed segment drops out.</summary>
+    /// <summary>
+    /// The segments whose leader did not respond in time to the last high watermark query. The key is the metadata object, so the item no
+    /// longer applies once the segment's metadata changes.
+    /// </summary>
     private readonly ConditionalWeakTable<SegmentMetadata, SegmentMetadata> _silent = [];
 
     /// <summary>

@@ -11,7 +11,7 @@ internal sealed class QuorumCheck(ISegmentPeers peers, Func<NodeId, bool> isLive
     // Rounds in progress, with the callers that wait for the next one.
     private readonly Dictionary<ConfirmLeaderRequest, TaskCompletionSource<bool>?> _open = [];
 
-    /// <summary>Segments with a check in progress.</summary>
+    /// <summary>The number of segments whose leadership is being confirmed right now.</summary>
     public int Open
     {
         get
@@ -43,7 +43,9 @@ internal sealed class QuorumCheck(ISegmentPeers peers, Func<NodeId, bool> isLive
         }
     }
 
-    /// <summary>Runs another round as long as a caller arrived during the last one.</summary>
+    /// <summary>
+    /// Repeats the round of leadership confirmation requests for as long as new callers arrived during the previous round.
+    /// </summary>
     private async Task RunRoundsAsync(ConfirmLeaderRequest request, Task<bool> round, SegmentMetadata segment)
     {
         TaskCompletionSource<bool>? callers = null;

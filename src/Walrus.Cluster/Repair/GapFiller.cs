@@ -19,7 +19,7 @@ internal sealed class GapFiller(
     private readonly TriggeredLoop _loop = new(Limits.RepairInterval, time);
     private uint _turn;
 
-    /// <summary>Requests a scan for gaps. Thread-safe and non-blocking.</summary>
+    /// <summary>Requests a scan for local replicas that are missing, incomplete or corrupt. Thread-safe and non-blocking.</summary>
     public void Trigger() => _loop.Trigger();
 
     /// <summary>Runs until cancelled, then waits for all repairs to stop. Unexpected exceptions are logged and rethrown.</summary>

@@ -47,7 +47,8 @@ public static class RepairPolicy
     }
 
     /// <summary>
-    /// Returns the target replica set. If only a leaving replica is reachable, it stays as the copy source and is dropped in the next pass.
+    /// Returns the replica set that a sealed segment should have. If its only reachable replica is on a node that is leaving the cluster,
+    /// that replica stays as the copy source and is dropped by a later reassignment.
     /// </summary>
     private static ReplicaSet Wanted(Nodes nodes, ReplicaSet present, int factor)
     {

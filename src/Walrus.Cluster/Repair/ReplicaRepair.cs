@@ -59,7 +59,8 @@ internal sealed class ReplicaRepair(
     }
 
     /// <summary>
-    /// Returns the next planned reassignment, or null. Replans right after a productive batch, and otherwise once per interval.
+    /// Returns the next planned replica reassignment, or null. When the plan is used up, a new one is made immediately if the last one made
+    /// progress, and otherwise once per interval.
     /// </summary>
     private ReplicaMove? Next(ClusterMetadata state, SegmentJobs runs)
     {

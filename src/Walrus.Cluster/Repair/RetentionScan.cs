@@ -19,7 +19,7 @@ internal sealed class RetentionScan(IClusterView view, ISegmentPeers peers, Time
 
     private TimeSpan Now => time.GetElapsedTime(0);
 
-    /// <summary>Clears the cached sizes and due times.</summary>
+    /// <summary>Clears the cached segment sizes and the times at which each partition next needs a retention check.</summary>
     public void Forget()
     {
         _due.Clear();

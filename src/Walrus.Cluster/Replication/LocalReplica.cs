@@ -39,22 +39,29 @@ internal sealed partial class LocalReplica(SegmentId id, Offset start, bool wasL
     /// <summary>The local log, or null until it is created.</summary>
     public PartitionLog? Log => Volatile.Read(ref _log);
 
-    /// <summary>Set from the start of local leadership until the segment is sealed.</summary>
+    /// <summary>
+    /// The object that serves appends when this node leads the segment. Set from the start of that leadership until the segment is sealed.
+    /// </summary>
     public SegmentLeader? Leader => Volatile.Read(ref _leader);
 
     /// <summary>The follower state, if another node leads. Guarded by <see cref="Gate"/>.</summary>
     public FollowerReplica? Follower { get; private set; }
 
-    /// <summary>The highest epoch at which a seal fenced this replica, or 0. Guarded by <see cref="Gate"/>.</summary>
+    /// <summary>
+    /// The highest epoch at which a failover fenced this replica (made it reject the old leader), or 0. Guarded by <see cref="Gate"/>.
+    /// </summary>
     public SegmentEpoch Promised { get; set; }
 
-    /// <summary>True once the fence is flushed.</summary>
+    /// <summary>True once the record that fences this replica against its old leader has been flushed to disk.</summary>
     public bool IsFenceDurable { get; set; }
 
     /// <summary>True if the replica may have lost acknowledged records.</summary>
     public bool IsDoubted { get; set; }
 
-    /// <summary>The number of times that a corrupt log was replaced. Part of the engine topic name.</summary>
+    /// <summary>
+    /// How many times this replica's log was replaced because it was corrupt. The count is part of the log's topic name in the storage
+    /// engine.
+    /// </summary>
     public int Replaced { get; set; }
 
     /// <summary>The detected corruption, or null.</summary>

@@ -11,7 +11,9 @@ internal sealed partial class ReplicationLog(ILogger logger)
     private long _notStored;
     private long _notReadable;
 
-    /// <summary>Throttled exponentially, so that a faulty peer cannot fill the disk.</summary>
+    /// <summary>
+    /// Logs an undecodable replication message. Repeats are logged exponentially less often, so that a faulty peer cannot fill the disk.
+    /// </summary>
     public void Unreadable(NodeId from)
     {
         long count = Interlocked.Increment(ref _unreadable);
@@ -21,7 +23,7 @@ internal sealed partial class ReplicationLog(ILogger logger)
         }
     }
 
-    /// <summary>Logs only the first failure.</summary>
+    /// <summary>Logs a storage engine failure, but only the first one.</summary>
     public void EngineFailed(Exception cause)
     {
         if (Interlocked.Exchange(ref _engineFailures, 1) == 0)
@@ -30,7 +32,10 @@ internal sealed partial class ReplicationLog(ILogger logger)
         }
     }
 
-    /// <summary>Throttled exponentially, because a full disk rejects every message.</summary>
+    /// <summary>
+    /// Logs that this follower could not store replicated records. Repeats are logged exponentially less often, because a full disk rejects
+    /// every message.
+    /// </summary>
     public void NotStored(SegmentId segment, string reason)
     {
         long count = Interlocked.Increment(ref _notStored);
@@ -40,7 +45,10 @@ internal sealed partial class ReplicationLog(ILogger logger)
         }
     }
 
-    /// <summary>Throttled exponentially, because the read is retried indefinitely.</summary>
+    /// <summary>
+    /// Logs that the leader could not read the records that a follower needs. Repeats are logged exponentially less often, because the read
+    /// is retried indefinitely.
+    /// </summary>
     public void NotReadable(SegmentId segment, NodeId follower, Offset at, string reason)
     {
         long count = Interlocked.Increment(ref _notReadable);

@@ -167,7 +167,10 @@ public sealed partial class SegmentHost
         return await copy.Sealing.RunAsync(() => FillAsync(running, copy, expected, batches, cancellationToken));
     }
 
-    /// <summary>Batches come from another replica, so any offset gaps in them are real.</summary>
+    /// <summary>
+    /// Describes batches copied from another replica to the storage engine. Offset gaps are allowed, because the source replica has the
+    /// same gaps.
+    /// </summary>
     private static ReplicaOrigin Origin(in CopiedBatches batches) => new() { MayLeaveOut = true, HasInflated = true, Ages = batches.Ages };
 
     private IEnumerable<LocalReplica> AllCopies => Volatile.Read(ref _running)?.Copies.All ?? [];

@@ -39,7 +39,8 @@ public sealed partial class SegmentHost
     }
 
     /// <summary>
-    /// Creates an empty spare replica. Returns null unless the segment is being sealed and this node is not one of its replicas.
+    /// Creates an empty replica, so that a failover can copy the segment to this node as an additional replica. Returns null unless the
+    /// segment is being sealed and this node is not one of its replicas.
     /// </summary>
     private LocalReplica? MakeSpare(SegmentId segment)
     {

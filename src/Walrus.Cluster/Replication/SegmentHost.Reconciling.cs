@@ -72,8 +72,9 @@ public sealed partial class SegmentHost
     }
 
     /// <summary>
-    /// True once the metadata includes this incarnation, and therefore everything committed before the restart. The node must not follow
-    /// leaders based on older metadata, because it has discarded the fences of sealed segments.
+    /// True once the metadata includes this node's registration since its latest start, and therefore everything committed before the
+    /// restart. The node must not follow leaders based on older metadata, because it no longer remembers that it fenced the leaders of
+    /// sealed segments.
     /// </summary>
     private bool IncludesThisIncarnation(ClusterMetadata state) =>
         state.FindNode(_own.Node) is { } known && known.Incarnation >= _own.Incarnation;
@@ -193,7 +194,7 @@ public sealed partial class SegmentHost
         }
         else if (copy is null || copy.End < end)
         {
-            // Gaps later drops this item if nothing is actually missing.
+            // The Gaps property later drops this segment if no records are actually missing.
             _lacking[id] = end;
         }
     }

@@ -16,13 +16,18 @@ public sealed partial class SegmentHost
     /// </summary>
     public Task Settled => _settled.Task;
 
-    /// <summary>The engine value that is set once all affected replicas are marked.</summary>
+    /// <summary>
+    /// The key of a value in the storage engine that is set after a disk replacement, once all affected replicas are marked as possibly
+    /// truncated.
+    /// </summary>
     private static ValueName SettledMark { get; } = new("__seg.settled");
 
     private static ImmutableArray<(NodeId Node, long Store)> StoresOf(Lease lease, ClusterMetadata state) =>
         [.. lease.Replicas.Nodes.Select(node => (node, state.FindNode(node)?.StoreNumber ?? 0))];
 
-    /// <summary>Starts marking the affected replicas, and returns false until that is durable.</summary>
+    /// <summary>
+    /// After a disk replacement, starts marking the affected replicas as possibly truncated. Returns false until those marks are durable.
+    /// </summary>
     private bool HasSettled(Running running, ClusterMetadata state)
     {
         if (_settled.Task.IsCompleted)

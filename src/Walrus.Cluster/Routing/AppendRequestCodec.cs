@@ -3,7 +3,7 @@ namespace Walrus.Cluster;
 /// <summary>The header of a forwarded append.</summary>
 /// <param name="Partition">The target partition.</param>
 /// <param name="Segment">The only segment that may accept the append, so that it cannot overtake a rejected append.</param>
-/// <param name="Run">The sender's <see cref="AppendRun"/>, or 0 for an idempotent batch.</param>
+/// <param name="Run">The ID of the sender's pipeline of ordered appends (<see cref="AppendRun"/>), or 0 for an idempotent batch.</param>
 internal readonly record struct AppendRequestHeader(PartitionId Partition, SegmentNumber Segment, long Run = 0);
 
 /// <summary>Encodes a forwarded single-record append: a fixed header, then the value (docs/internals/formats/cursors.md).</summary>

@@ -1,9 +1,9 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// A pipeline of non-idempotent appends from this node to one partition leader. After one append is rejected, the leader rejects the rest
-/// of the run, and the next run waits for this one to finish. A retry is therefore never overtaken by a later append. An abandoned run
-/// (<see cref="TryPass"/>) is not retried.
+/// A pipeline (a "run") of non-idempotent appends that this node forwards to one partition leader. After one append is rejected, the leader
+/// rejects the rest of the pipeline, and the next pipeline waits for this one to finish. A retry is therefore never overtaken by a later
+/// append. The appends of an abandoned pipeline (<see cref="TryPass"/>) are not retried.
 /// </summary>
 internal sealed class AppendRun(AppendRuns runs, PartitionId partition, SegmentEpoch epoch, long number)
 {
@@ -16,10 +16,10 @@ internal sealed class AppendRun(AppendRuns runs, PartitionId partition, SegmentE
     private bool _isGivenUp;
     private bool _isOver;
 
-    /// <summary>The run's ID, sent with each append.</summary>
+    /// <summary>The ID of this pipeline of forwarded appends, sent to the leader with each append.</summary>
     public long Number => number;
 
-    /// <summary>Completes when no append of this run is in flight.</summary>
+    /// <summary>Completes when none of the forwarded appends in this pipeline is in flight.</summary>
     public Task Over
     {
         get
@@ -33,7 +33,10 @@ internal sealed class AppendRun(AppendRuns runs, PartitionId partition, SegmentE
         }
     }
 
-    /// <summary>Adds an append if the run is still open in this epoch. On success, the caller must call <see cref="Leave"/>.</summary>
+    /// <summary>
+    /// Adds a forwarded append to this pipeline, if the pipeline is still open and belongs to the given segment epoch. On success, the
+    /// caller must call <see cref="Leave"/>.
+    /// </summary>
     public bool TryJoin(SegmentEpoch open)
     {
         lock (_lock)
@@ -49,7 +52,7 @@ internal sealed class AppendRun(AppendRuns runs, PartitionId partition, SegmentE
     }
 
     /// <summary>
-    /// True if later appends need not wait for this run. After a leader change, the run is abandoned once
+    /// True if later appends need not wait for this pipeline of forwarded appends. After a leader change, the pipeline is abandoned once
     /// <see cref="Limits.RouteProbeMax"/> has passed and no retry is being queued, because the old leader may respond very late.
     /// </summary>
     public bool TryPass(SegmentEpoch open, TimeProvider time)
@@ -67,8 +70,8 @@ internal sealed class AppendRun(AppendRuns runs, PartitionId partition, SegmentE
     }
 
     /// <summary>
-    /// Closes the run after a rejection. If this returns true, queue the retry and call <see cref="LeaveToWait"/>. False means that the run
-    /// was abandoned, and a retry would be out of order.
+    /// Closes this pipeline after the leader rejected one of its appends. If this returns true, queue the retry and call
+    /// <see cref="LeaveToWait"/>. False means that the pipeline was abandoned, and a retry would be out of order.
     /// </summary>
     public bool TryBreak()
     {
@@ -80,7 +83,7 @@ internal sealed class AppendRun(AppendRuns runs, PartitionId partition, SegmentE
         }
     }
 
-    /// <summary>Leaves the run after the append's retry has been queued.</summary>
+    /// <summary>Removes a rejected append from this pipeline's in-flight count, once its retry has been queued.</summary>
     public void LeaveToWait()
     {
         lock (_lock)
@@ -91,7 +94,7 @@ internal sealed class AppendRun(AppendRuns runs, PartitionId partition, SegmentE
         Leave();
     }
 
-    /// <summary>Leaves the run after an append completed.</summary>
+    /// <summary>Removes a completed append from this pipeline's in-flight count.</summary>
     public void Leave()
     {
         TaskCompletionSource? over;

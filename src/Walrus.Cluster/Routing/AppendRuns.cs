@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 
 namespace Walrus.Cluster;
 
-/// <summary>The current <see cref="AppendRun"/> of each partition with forwarded appends in flight.</summary>
+/// <summary>Tracks each partition's current pipeline of appends that are being forwarded to its leader (<see cref="AppendRun"/>).</summary>
 internal sealed class AppendRuns(TimeProvider time)
 {
     private readonly ConcurrentDictionary<PartitionId, AppendRun> _runs = new();
@@ -11,7 +11,9 @@ internal sealed class AppendRuns(TimeProvider time)
     /// <summary>True if the partition has forwarded appends in flight.</summary>
     public bool IsUnderWay(PartitionId partition) => _runs.ContainsKey(partition);
 
-    /// <summary>Returns the run that must finish before a local append, or null.</summary>
+    /// <summary>
+    /// Returns the pipeline of forwarded appends that must finish before this node may append to the partition locally, or null.
+    /// </summary>
     public AppendRun? FindBefore(PartitionId partition, SegmentEpoch open)
     {
         if (!_runs.TryGetValue(partition, out AppendRun? run) || !run.TryPass(open, time))
@@ -23,7 +25,10 @@ internal sealed class AppendRuns(TimeProvider time)
         return null;
     }
 
-    /// <summary>Joins or starts the partition's run. Returns false if <paramref name="run"/> must finish first.</summary>
+    /// <summary>
+    /// Adds an append to the partition's pipeline of forwarded appends, starting one if needed. Returns false if the earlier pipeline
+    /// <paramref name="run"/> must finish first.
+    /// </summary>
     public bool TryJoin(PartitionId partition, SegmentEpoch epoch, out AppendRun run)
     {
         while (true)
@@ -46,6 +51,6 @@ internal sealed class AppendRuns(TimeProvider time)
         }
     }
 
-    /// <summary>Removes a finished or abandoned run.</summary>
+    /// <summary>Stops tracking a pipeline of forwarded appends that has finished or was abandoned.</summary>
     public void Remove(PartitionId partition, AppendRun run) => _runs.TryRemove(KeyValuePair.Create(partition, run));
 }

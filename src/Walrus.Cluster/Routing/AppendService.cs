@@ -33,7 +33,8 @@ internal sealed class AppendService(
             : TakeEntryAsync(request);
 
     /// <summary>
-    /// Rejects the rest of a run after the transport rejected one of its appends, so that a smaller append cannot overtake it.
+    /// Called when the transport rejected a forwarded append. Rejects the later appends in the sender's pipeline too, so that a smaller
+    /// append cannot overtake the rejected one.
     /// </summary>
     public void NotTaken(PeerMessage request)
     {
@@ -88,7 +89,10 @@ internal sealed class AppendService(
         : IsOpenHere(last, header.Segment) ? null
         : new AppendOutcome(AppendStatus.NotLeader);
 
-    /// <summary>A rejection also rejects the rest of its run, which would otherwise overtake the retry.</summary>
+    /// <summary>
+    /// Builds the response to a forwarded append. If it was rejected, the later appends in the sender's pipeline are rejected too, because
+    /// they would otherwise overtake its retry.
+    /// </summary>
     private PeerReply ReplyInRun(in PeerMessage request, in AppendRequestHeader header, in AppendOutcome outcome, SegmentMetadata? last)
     {
         if (outcome.Fate.IsRefusal())

@@ -24,7 +24,7 @@ internal sealed class PartitionRouter : IAsyncDisposable
     private readonly TaskMap<AppendOutcome, ValueTuple, RoutedAppend> _ends =
         new(static (outcome, _) => RoutedAppend.Of(outcome), Limits.PooledRequestsMax);
 
-    /// <summary><paramref name="engineRoom"/> waits for capacity in the local storage engine.</summary>
+    /// <summary>Creates the router. <paramref name="engineRoom"/> waits for capacity in the local storage engine.</summary>
     public PartitionRouter(
         IClusterView view,
         IPartitionAppender appender,
@@ -64,7 +64,7 @@ internal sealed class PartitionRouter : IAsyncDisposable
     /// </summary>
     public ValueTask<RoutedAppend> AppendAsync(PartitionId partition, in ReadOnlySequence<byte> value)
     {
-        // The order of the checks matters: a rejected append enters the retry queue before its run ends.
+        // Check in this order: a rejected append enters the retry queue before it stops counting as in flight.
         if (_runs.IsUnderWay(partition) || _gates.IsClosed(partition))
         {
             return Submit(_gates, new PendingAppend(this, partition, value));
@@ -120,7 +120,7 @@ internal sealed class PartitionRouter : IAsyncDisposable
         await _sequencedGates.DisposeAsync();
     }
 
-    /// <summary>One attempt, see <see cref="RoutedCall.TryAsync"/>.</summary>
+    /// <summary>Makes one attempt to deliver an append to the partition's leader. See <see cref="RoutedCall.TryAsync"/>.</summary>
     public async Task<RetryReason?> TryAsync(PendingCall append, TimeSpan timeout)
     {
         ClusterMetadata state = _view.State;
@@ -192,7 +192,8 @@ internal sealed class PartitionRouter : IAsyncDisposable
         new(state, "earlier entries for this partition are still waiting for a leader") { Before = run?.Over };
 
     /// <summary>
-    /// True if an earlier append has re-entered the retry queue since this append was released. Call after checking the runs.
+    /// True if an earlier append has re-entered the retry queue since this append left it. Call after checking for forwarded appends in
+    /// flight.
     /// </summary>
     private bool IsOvertaking(PendingCall append) => !append.HasOwnOrder && _gates.IsBehind(append.Partition, append);
 

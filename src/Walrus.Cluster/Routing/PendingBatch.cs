@@ -16,7 +16,10 @@ internal sealed class PendingBatch : PendingCall
         _append = append with { Batch = own };
     }
 
-    /// <summary>An unknown producer may start at any sequence number, but not while its previous batch is in flight.</summary>
+    /// <summary>
+    /// The batch to append. A producer that the leader does not know may normally start at any sequence number; that is disabled while the
+    /// producer's previous batch is in flight.
+    /// </summary>
     private BatchAppend Append => MayOvertake ? _append with { TakesUnknownProducers = false } : _append;
 
     /// <inheritdoc cref="BatchAppend.IsFromKafka"/>
@@ -24,7 +27,10 @@ internal sealed class PendingBatch : PendingCall
 
     public override MessageKind Kind => AppendService.BatchKind;
 
-    /// <summary>Sequence numbers order an idempotent producer's batches. Other batches need an <see cref="AppendRun"/>.</summary>
+    /// <summary>
+    /// True for an idempotent producer's batch, which its sequence number keeps in order. Other batches are kept in order by a forwarding
+    /// pipeline (<see cref="AppendRun"/>).
+    /// </summary>
     public override bool HasOwnOrder => _append.Batch.Producer is not null;
 
     public override ValueTask<AppendOutcome> AppendHere(IPartitionAppender appender) => appender.AppendAsync(Partition, Append);

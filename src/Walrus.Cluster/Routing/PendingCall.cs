@@ -44,13 +44,18 @@ internal abstract class PendingCall : RoutedCall
     /// <summary>The payload. Valid until <see cref="Complete"/>.</summary>
     protected Memory<byte> Values => _request.AsMemory(_headBytes, _length - _headBytes);
 
-    /// <summary>True if sequence numbers order this append, so that it needs no <see cref="AppendRun"/>.</summary>
+    /// <summary>
+    /// True if producer sequence numbers keep this append in order, so that it needs no forwarding pipeline (<see cref="AppendRun"/>).
+    /// </summary>
     public abstract bool HasOwnOrder { get; }
 
     /// <summary>Appends on this node.</summary>
     public abstract ValueTask<AppendOutcome> AppendHere(IPartitionAppender appender);
 
-    /// <summary>Returns the peer request for a segment and run. Valid until the next call.</summary>
+    /// <summary>
+    /// Encodes the request that forwards this append to a segment's leader. <paramref name="run"/> identifies the pipeline of ordered
+    /// appends that it belongs to. The result is valid until the next call.
+    /// </summary>
     public PeerPayload RequestFor(SegmentNumber segment, long run)
     {
         WriteHead(_request.AsSpan(0, _headBytes), new AppendRequestHeader(Partition, segment, run));

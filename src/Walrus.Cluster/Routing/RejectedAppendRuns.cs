@@ -3,8 +3,8 @@ using System.Collections.Concurrent;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Remembers each sender's latest rejected <see cref="AppendRun"/> per partition, so that the rest of that run is rejected too and cannot
-/// overtake the retry. Items expire after the sender's timeout.
+/// Remembers, per sender and partition, the latest pipeline of forwarded appends (<see cref="AppendRun"/>) in which an append was rejected.
+/// The rest of that pipeline is rejected too, so that it cannot overtake the retry. Items expire after the sender's timeout.
 /// </summary>
 internal sealed class RejectedAppendRuns(TimeProvider time)
 {
@@ -13,11 +13,16 @@ internal sealed class RejectedAppendRuns(TimeProvider time)
     private readonly ConcurrentDictionary<(NodeIncarnation Sender, PartitionId Partition), Refusal> _last = new();
     private int _tidyAt = Limits.BrokenRunsKept;
 
-    /// <summary>Returns the status with which the run was rejected, or null.</summary>
+    /// <summary>
+    /// Returns the status with which an earlier append in the sender's pipeline <paramref name="run"/> was rejected, or null.
+    /// </summary>
     public AppendStatus? Find(NodeIncarnation sender, PartitionId partition, long run) =>
         _last.TryGetValue((sender, partition), out Refusal refusal) && refusal.Run == run ? refusal.Fate : null;
 
-    /// <summary>Records that an append of the run was rejected.</summary>
+    /// <summary>
+    /// Records that a forwarded append was rejected, so that later appends in the sender's pipeline <paramref name="run"/> are rejected
+    /// too.
+    /// </summary>
     public void Add(NodeIncarnation sender, PartitionId partition, long run, AppendStatus fate)
     {
         if (run == 0)
@@ -25,7 +30,7 @@ internal sealed class RejectedAppendRuns(TimeProvider time)
             return; // Idempotent batches, and all batches from older builds, belong to no run.
         }
 
-        // Run IDs increase per incarnation, so a late rejection must not replace a newer run.
+        // A sender's pipeline IDs increase until it restarts. A late rejection must not replace that of a newer pipeline.
         Refusal refused = new(run, fate, time.GetTimestamp());
         _ = _last.AddOrUpdate(
             (sender, partition),

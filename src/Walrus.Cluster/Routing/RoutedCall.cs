@@ -52,6 +52,6 @@ internal sealed record RetryReason(ClusterMetadata Seen, string Reason, NodeId U
     /// <summary>The earlier requests that this one waits for, if any.</summary>
     public Task? Before { get; init; }
 
-    /// <summary>The run to leave once the retry is queued.</summary>
+    /// <summary>The pipeline of forwarded appends that counts this request as in flight until its retry is queued.</summary>
     public AppendRun? Run { get; init; }
 }

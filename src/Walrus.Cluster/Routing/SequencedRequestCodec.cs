@@ -6,7 +6,7 @@ namespace Walrus.Cluster;
 /// </summary>
 internal static class SequencedRequestCodec
 {
-    // After the producer fields and the record count.
+    // The position of the value lengths in the request, after the producer fields and the record count.
     private const int LengthsAt = AppendRequestCodec.HeaderBytes + sizeof(long) + sizeof(short) + sizeof(int) + sizeof(int);
 
     /// <summary>Bytes before the values.</summary>

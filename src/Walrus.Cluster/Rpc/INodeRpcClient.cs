@@ -10,7 +10,9 @@ internal interface INodeRpcClient
     ValueTask<NodeResponse> AskAsync(
         NodeId node, PeerChannel channel, MessageKind kind, PeerPayload request, TimeSpan timeout, CancellationToken cancellationToken);
 
-    /// <summary>Waits until the lane to a node is connected. For an unknown node, waits until cancelled.</summary>
+    /// <summary>
+    /// Waits until the connection to a node for the given lane (traffic class) is open. For an unknown node, waits until cancelled.
+    /// </summary>
     Task ConnectedAsync(NodeId node, PeerLane lane, CancellationToken cancellationToken);
 }
 

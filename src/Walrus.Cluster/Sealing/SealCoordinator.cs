@@ -23,16 +23,22 @@ internal sealed class SealCoordinator(ReplicaSet set, SegmentEpoch epoch, TimeSp
     private TimeSpan? _enoughSince;
     private int _turn;
 
-    /// <summary>Requires the complete segment on an ack quorum, without a timeout.</summary>
+    /// <summary>
+    /// If true, the failover waits until a majority of replicas hold the complete segment, and never settles for fewer after a timeout.
+    /// </summary>
     public bool NeedsAckQuorum { get; init; }
 
     /// <summary>True if the caller should supply an additional node with <see cref="AddSpare"/>.</summary>
     public bool WantsSpare { get; private set; }
 
-    /// <summary>The spare node, once it has all records up to <see cref="End"/>.</summary>
+    /// <summary>
+    /// The node that was added as an extra replica during this failover, once it has all records up to <see cref="End"/>; otherwise null.
+    /// </summary>
     public NodeId? Spare => _spare?.Held >= End ? _spare!.Node : null;
 
-    /// <summary>True if fewer than a seal quorum are known to be complete, so that acknowledged records may be lost.</summary>
+    /// <summary>
+    /// True if too few replicas are known to be intact to overlap every write majority, so that acknowledged records may be lost.
+    /// </summary>
     public bool IsDoubtful { get; private set; }
 
     /// <summary>True if every replica is fenced and known not to have lost records.</summary>
@@ -50,7 +56,7 @@ internal sealed class SealCoordinator(ReplicaSet set, SegmentEpoch epoch, TimeSp
     /// <summary>The time at which <see cref="Tick"/> is next needed, or null.</summary>
     public TimeSpan? Wake { get; private set; }
 
-    /// <summary>Returns and clears the pending effects.</summary>
+    /// <summary>Returns and clears the actions that the caller must perform next, such as fencing a replica or copying records.</summary>
     public IReadOnlyList<SealEffect> TakeEffects()
     {
         SealEffect[] taken = [.. _effects];

@@ -12,7 +12,7 @@ internal sealed record FenceReplica(NodeId Replica) : SealEffect;
 /// </summary>
 internal sealed record CopyPart(NodeId Source, NodeId Target, Offset From, Offset Until) : SealEffect;
 
-/// <summary>Propose the segment's end offset. This is the final effect.</summary>
+/// <summary>Tells the caller to propose the segment's end offset to the cluster metadata. This is the last action of a failover.</summary>
 internal sealed record ProposeEnd(Offset End) : SealEffect;
 
 /// <summary>Abort the seal, because another coordinator has a higher epoch.</summary>

@@ -10,10 +10,16 @@ internal sealed class SealReplica(NodeId node, bool isRemoved = false)
     /// <summary>The durable end offset after fencing. Null until reported, or if the replica may be truncated.</summary>
     public Offset? End { get; private set; }
 
-    /// <summary>True if the replica may have lost data. It then never counts towards this attempt's seal quorum.</summary>
+    /// <summary>
+    /// True if the replica may have lost data. It then does not count towards the quorum that determines the segment's end in this failover
+    /// attempt.
+    /// </summary>
     public bool MaybeTruncated { get; private set; } = isRemoved;
 
-    /// <summary>The end offset of a possibly truncated replica. It determines the seal only as a last resort.</summary>
+    /// <summary>
+    /// The end offset of a replica that may have lost records. It decides the segment's final length only if too few intact replicas
+    /// remain.
+    /// </summary>
     public Offset? Doubtful { get; private set; }
 
     /// <summary>The durable end offset, whether or not the replica may be truncated.</summary>

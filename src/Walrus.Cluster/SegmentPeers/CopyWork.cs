@@ -50,7 +50,9 @@ internal sealed class CopyWork(ISegmentReplicas replicas, SegmentFill fill, Time
         }
     }
 
-    /// <summary>Rejects further requests. Partial replicas get a grace period after the restart.</summary>
+    /// <summary>
+    /// Rejects further copy requests. Partly copied replicas stay on disk, and are kept for a grace period after the node restarts.
+    /// </summary>
     public void Dispose() => _isDisposed = true;
 
     private Offset End(SegmentId segment, Offset start) => replicas.Find(segment)?.End ?? start;

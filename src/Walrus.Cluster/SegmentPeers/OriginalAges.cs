@@ -3,8 +3,9 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Gives a new replica the record ages of the existing replicas, taking the younger of two. Retention is a majority decision, so copying
-/// from one replica would let one wrong clock count twice.
+/// Determines how old a newly copied replica's records are for time-based retention, using the younger of the ages that two existing
+/// replicas report. Records expire when a majority of replicas agree, so taking the ages from one replica would let one wrong clock count
+/// twice.
 /// </summary>
 internal static class OriginalAges
 {
@@ -38,7 +39,8 @@ internal static class OriginalAges
     }
 
     /// <summary>
-    /// For each offset the lesser of two ages. Each list ascends by offset, and its first age also holds for the offsets before it.
+    /// Merges two replicas' lists of record ages, taking the lower age for each offset. Each list is sorted by offset, and its first age
+    /// also applies to earlier offsets.
     /// </summary>
     internal static StoredAge[] Younger(IReadOnlyList<StoredAge> one, IReadOnlyList<StoredAge> other) =>
         [

@@ -67,7 +67,9 @@ internal sealed class SegmentFill(
         return new CopyResponse(CopyProgress.Whole, end);
     }
 
-    /// <summary>Returns the ages that apply at or after <paramref name="end"/>.</summary>
+    /// <summary>
+    /// Returns the part of a list of record ages (used for retention) that covers the offsets from <paramref name="end"/> on.
+    /// </summary>
     private static IReadOnlyList<StoredAge>? From(IReadOnlyList<StoredAge>? ages, Offset end) =>
         ages is null ? null : [.. ages.Where((age, i) => i + 1 >= ages.Count || ages[i + 1].From > end)];
 

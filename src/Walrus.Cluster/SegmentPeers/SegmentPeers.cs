@@ -35,7 +35,9 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
 
     internal ReadLog Log { get; }
 
-    /// <summary>Shared by all repairs, so that they share one rate limit.</summary>
+    /// <summary>
+    /// Fetches a sealed segment's missing records from other nodes. All repairs use this instance, so that they share one rate limit.
+    /// </summary>
     internal SegmentFill Fill { get; }
 
     /// <summary>This node's repair progress.</summary>

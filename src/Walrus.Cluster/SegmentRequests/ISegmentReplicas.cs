@@ -29,9 +29,9 @@ public interface ISegmentReplicas
     ValueTask CommittedBeyondAsync(SegmentId segment, Offset seen, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Durably fences the replica at <paramref name="epoch"/> and returns its end offset. It then rejects its leader and all lower epochs.
-    /// Repeating the call returns the current end. Possible data loss is reported as <see cref="SealStatus.MaybeTruncated"/>. A non-replica
-    /// creates an empty spare.
+    /// Durably fences the replica at <paramref name="epoch"/> and returns its end offset. The replica then rejects its leader and all lower
+    /// epochs. Repeating the call returns the current end. Possible data loss is reported as <see cref="SealStatus.MaybeTruncated"/>. A
+    /// node outside the replica set creates an empty replica, which the failover can fill.
     /// </summary>
     /// <exception cref="StorageException">The fence could not be made durable.</exception>
     ValueTask<SealResponse> SealAsync(SegmentId segment, SegmentEpoch epoch, CancellationToken cancellationToken);

@@ -3,7 +3,7 @@ using Walrus.Peers;
 
 namespace Walrus.Cluster;
 
-/// <summary>Tracks which peers are reachable. A peer is live while its urgent lane is connected.</summary>
+/// <summary>Tracks which peers are reachable. A peer is live while the connection for urgent traffic, such as Raft, is open.</summary>
 public sealed class PeerLiveness : IPeerObserver
 {
     private ImmutableDictionary<NodeId, Incarnation> _live = ImmutableDictionary<NodeId, Incarnation>.Empty;

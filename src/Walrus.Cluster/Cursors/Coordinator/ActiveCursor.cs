@@ -210,7 +210,10 @@ internal sealed class ActiveCursor(CursorCoordinator owner, CursorPosition start
         return true;
     }
 
-    /// <summary>Never decreases, because a previous coordinator may have had newer metadata.</summary>
+    /// <summary>
+    /// Returns the latest known segment number of the consumed partition. The result never decreases, because a previous coordinator may
+    /// have had newer metadata.
+    /// </summary>
     private SegmentNumber NewestOf(PartitionMetadata? partition) =>
         partition?.Last.Number is { } last && last.Value > _newest.Value ? last : _newest;
 
@@ -265,7 +268,8 @@ internal sealed class ActiveCursor(CursorCoordinator owner, CursorPosition start
         new(CursorStatus.Done, (record as CursorPlaced)?.To.Position, entry);
 
     /// <summary>
-    /// An asynchronous rejection is also an unknown outcome: a later update may have committed and skipped these records.
+    /// Builds the response for a failed write of the cursor position. Even a rejected write is reported as an unknown outcome, because a
+    /// later position update may have committed and skipped these records.
     /// </summary>
     private static CursorRpcResponse Failed(in AppendOutcome outcome) => CursorRpcResponse.Unknown(outcome.Failure is { } failure
         ? $"the cursor update failed: {failure.Message}"

@@ -17,7 +17,10 @@ internal sealed class CursorCoordinator : ICoordinator<CursorTable>
     private bool _isDisposed;
     private volatile bool _isOver;
 
-    /// <summary>The snapshot of <paramref name="table"/> must already be acknowledged in <paramref name="segment"/>.</summary>
+    /// <summary>
+    /// Creates the coordinator. A snapshot of <paramref name="table"/> must already be written to <paramref name="segment"/> and
+    /// acknowledged.
+    /// </summary>
     public CursorCoordinator(OwnedSegment segment, CursorTable table, CoordinatorContext parts)
     {
         _segment = segment;
@@ -29,7 +32,7 @@ internal sealed class CursorCoordinator : ICoordinator<CursorTable>
         Groups.Inherit(table.Groups.Inherited);
     }
 
-    /// <summary>The groups of the same partition.</summary>
+    /// <summary>The native consumer groups that this coordinator serves.</summary>
     public ActiveGroups Groups { get; }
 
     public CoordinatorContext Parts { get; }

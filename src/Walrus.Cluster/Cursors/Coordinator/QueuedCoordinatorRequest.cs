@@ -36,7 +36,7 @@ internal interface INativeCoordinatorRequest
     /// <summary>True if the consumed topic or partition exists in <paramref name="state"/>.</summary>
     bool IsKnownIn(ClusterMetadata state);
 
-    /// <summary>Returns the cursor topic partition whose coordinator serves this request.</summary>
+    /// <summary>Returns the partition of the internal cursor topic whose coordinator serves this request.</summary>
     PartitionNumber ShareOf(int partitions);
 }
 

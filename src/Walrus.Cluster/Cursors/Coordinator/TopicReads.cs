@@ -79,7 +79,7 @@ internal sealed class TopicReads(CursorCoordinator owner, TopicId topic, bool ar
         }
     }
 
-    /// <summary>Discards the results of late reads.</summary>
+    /// <summary>Discards the results of reads that timed out and continued in the background.</summary>
     public void Clear()
     {
         foreach ((_, Task<PartitionRead> read) in _late.Values)

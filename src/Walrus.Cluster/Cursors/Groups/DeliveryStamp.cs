@@ -6,7 +6,7 @@ namespace Walrus.Cluster;
 /// </summary>
 public readonly record struct DeliveryStamp(SegmentNumber Segment, long Number) : IComparable<DeliveryStamp>
 {
-    /// <summary>A stamp greater than any that a coordinator issues.</summary>
+    /// <summary>A logical timestamp that sorts after every timestamp that a coordinator issues.</summary>
     internal static DeliveryStamp Last { get; } = new(new SegmentNumber(Limits.SegmentNumberMax), Limits.MetadataNumberMax);
 
     /// <inheritdoc cref="CompareTo"/>

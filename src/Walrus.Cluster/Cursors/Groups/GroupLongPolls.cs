@@ -55,7 +55,9 @@ internal sealed class GroupLongPolls(CoordinatorRoute route)
         }
     }
 
-    /// <summary>Ignores the outcome, because the request is repeated periodically.</summary>
+    /// <summary>
+    /// Tells a coordinator to end this node's long polls. Ignores the outcome, because the request is repeated periodically.
+    /// </summary>
     private async Task AskAsync(NodeId owner, CancellationToken cancellationToken)
     {
         using NodeResponse response = await route.Calls.AskAsync(

@@ -9,7 +9,7 @@ public sealed record BootstrapCluster(ClusterId Cluster, ClusterConfiguration Co
     /// <summary>The initial format level.</summary>
     public FormatLevel Level { get; init; }
 
-    /// <summary>See <see cref="ClusterMetadata.Seed"/>. Zero at format level 0.</summary>
+    /// <summary>The random seed for topic UUIDs and producer IDs (<see cref="ClusterMetadata.Seed"/>). Zero at format level 0.</summary>
     public Guid Seed { get; init; }
 }
 

@@ -9,7 +9,10 @@ internal static class AccessCodec
     private const int ScramMechanismsMax = 2;
     private const int KeyBytesMax = 64;
 
-    /// <summary>Set in a table's mode byte when revocations follow the grants. Only a level 2 command creates them.</summary>
+    /// <summary>
+    /// A flag in the access table's encoded mode byte, set when a list of revocations follows the grants. Only commands of format level 2
+    /// create revocations.
+    /// </summary>
     private const int HasRevocations = 0x80;
 
     private enum ChangeKind : byte

@@ -7,13 +7,13 @@ namespace Walrus.Cluster;
 /// </summary>
 public static partial class CommandCodec
 {
-    /// <summary>The first version of every kind.</summary>
+    /// <summary>Encoding version 1, the initial version of every command type.</summary>
     private const byte First = 1;
 
-    /// <summary>Introduced with format level 1.</summary>
+    /// <summary>Command encoding version 2, introduced with format level 1.</summary>
     private const byte Second = 2;
 
-    /// <summary>Also introduced with format level 1.</summary>
+    /// <summary>Command encoding version 3, introduced with format level 1 like version 2.</summary>
     private const byte Third = 3;
 
     /// <summary>

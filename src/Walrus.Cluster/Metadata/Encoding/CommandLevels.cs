@@ -34,7 +34,8 @@ public static class CommandLevels
     };
 
     /// <summary>
-    /// True if the encoded command raises the format level. Level 0 builds would skip it, so it must be a Raft barrier entry.
+    /// True if the encoded command raises the cluster's format level. Builds that support only level 0 would skip the unknown command, so
+    /// it must be written as a Raft barrier entry, which they cannot skip.
     /// </summary>
     public static bool IsBarrier(ReadOnlySpan<byte> command) =>
         command.Length > 1
@@ -49,7 +50,10 @@ public static class CommandLevels
     private static bool HasNewName(MetadataCommand command) =>
         command is CreateTopic { Name: var name } && (!name.IsPlain || (name.IsInternal && !name.IsReserved));
 
-    /// <summary>The command with both retention limits set, as level 1 stores them. Null if it inherits neither.</summary>
+    /// <summary>
+    /// Converts a topic command for format level 1, which cannot store that only one retention limit (time or size) follows the cluster
+    /// default: both limits become explicit. Returns null if no conversion is needed.
+    /// </summary>
     private static MetadataCommand? WithoutInheritance(MetadataCommand command) => command switch
     {
         CreateTopic { Configuration: { InheritedRetention: not RetentionLimits.None } own } create =>
@@ -59,7 +63,10 @@ public static class CommandLevels
         _ => null,
     };
 
-    /// <summary>Drops the optional level 1 fields. Returns null if there are none, or if the command needs level 1.</summary>
+    /// <summary>
+    /// Converts a command for format level 0 by dropping the optional fields that level 1 added. Returns null if it has none, or if the
+    /// command needs level 1.
+    /// </summary>
     private static MetadataCommand? WithoutFacts(MetadataCommand command) => command switch
     {
         CreateTopic { Starts.IsEmpty: true } create when create.Uuid != TopicUuid.None && !Keeps(create) && !HasNewName(create) =>

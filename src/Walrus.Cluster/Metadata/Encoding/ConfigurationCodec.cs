@@ -23,7 +23,9 @@ internal static class ConfigurationCodec
         Retention = settings.Retention,
     });
 
-    /// <summary>Settings are encoded as a configuration with every field present.</summary>
+    /// <summary>
+    /// Reads a topic's effective settings, which are encoded like a <see cref="TopicConfiguration"/> with every field present.
+    /// </summary>
     public static TopicSettings ReadSettings(this ref MetadataReader from)
     {
         TopicConfiguration all = from.ReadConfiguration();

@@ -5,10 +5,10 @@ namespace Walrus.Cluster;
 /// <summary>Encodes command results for a proposer on another node (docs/internals/formats/metadata.md).</summary>
 public static class ResultCodec
 {
-    /// <summary>Used at format level 0 and for results without segments.</summary>
+    /// <summary>Result encoding version 1, used at format level 0 and for results that contain no segment metadata.</summary>
     private const byte First = 1;
 
-    /// <summary>Used for results with segments from format level 1.</summary>
+    /// <summary>Result encoding version 2, used from format level 1 for results that contain segment metadata.</summary>
     private const byte Second = 2;
 
     private const byte HasSegment = 1;

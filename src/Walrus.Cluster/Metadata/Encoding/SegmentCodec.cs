@@ -5,7 +5,7 @@ namespace Walrus.Cluster;
 /// </summary>
 internal static class SegmentCodec
 {
-    /// <summary>Shares a byte with the status.</summary>
+    /// <summary>Marks a segment that may contain idempotent batches. Stored in the same byte as the segment's status.</summary>
     private const byte SequencedFlag = 0x80;
 
     public static MetadataWriter WriteSegment(this MetadataWriter into, SegmentMetadata segment)

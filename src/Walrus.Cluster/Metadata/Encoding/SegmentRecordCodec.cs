@@ -14,7 +14,9 @@ internal static class SegmentRecordCodec
     private const byte HasGap = 0x40;
     private const byte AllFlags = 0x7F;
 
-    /// <summary>The location flag for "a replica set follows". Without it, the previous segment's replicas apply.</summary>
+    /// <summary>
+    /// A flag that means that the segment's replica set is encoded next. Without it, the segment has the previous segment's replicas.
+    /// </summary>
     private const byte OnNodes = 1;
 
     private const byte HasBytes = 1;

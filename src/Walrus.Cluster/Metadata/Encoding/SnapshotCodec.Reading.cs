@@ -56,7 +56,9 @@ public static partial class SnapshotCodec
         };
     }
 
-    /// <summary>Format level 0 writes this field only after producer IDs were reserved.</summary>
+    /// <summary>
+    /// Reads the next unused producer ID. A snapshot of format level 0 has this field only if producer IDs were ever reserved.
+    /// </summary>
     private static ProducerId ReadNextProducer(ref MetadataReader from)
     {
         ProducerId next = new(from.Number());

@@ -15,7 +15,9 @@ public static partial class SnapshotCodec
     /// <summary>The snapshot version from format level 1. In all later versions, the level must directly follow the version byte.</summary>
     private const byte Second = 2;
 
-    /// <summary>A node's status and store generation share one number: status + generation * 4.</summary>
+    /// <summary>
+    /// The multiplier that packs a node's status and its count of disk replacements into one number: status + replacements * 4.
+    /// </summary>
     private const long StatusPlaces = 4;
 
     /// <summary>Encodes a snapshot.</summary>

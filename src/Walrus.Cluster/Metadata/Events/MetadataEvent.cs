@@ -13,8 +13,8 @@ public sealed record LevelRaised(FormatLevel Level) : MetadataEvent;
 public sealed record ClusterConfigured(ConfigurationVersion Version, ClusterConfiguration Configuration) : MetadataEvent;
 
 /// <summary>
-/// A node registered a new incarnation, so its earlier segments need a failover. <paramref name="HasNewStore"/> means that a known node
-/// lost its disk and replicas.
+/// A node registered after starting, so any segments that it led before need a failover. <paramref name="HasNewStore"/> means that a known
+/// node lost its disk and replicas.
 /// </summary>
 public sealed record NodeRegistered(NodeMetadata Node, bool IsNew, bool HasNewStore) : MetadataEvent;
 

@@ -48,7 +48,7 @@ public sealed record ClusterMetadata
     /// <summary>The id of the next topic.</summary>
     public TopicId NextTopic { get; init; } = TopicId.First;
 
-    /// <summary>The serial for the next segment. None at format level 0.</summary>
+    /// <summary>The cluster-wide serial number that the next opened segment gets. None at format level 0.</summary>
     public SegmentSerial NextSerial { get; init; }
 
     /// <summary>The next automatically assigned node ID, above every ID ever registered.</summary>
@@ -66,7 +66,10 @@ public sealed record ClusterMetadata
     /// <summary>The key with which peers prove their membership. Created once, at level 2.</summary>
     public ClusterSecret? Secret { get; init; }
 
-    /// <summary>Null without a secret. The secret becomes required, permanently, once every member has stored it.</summary>
+    /// <summary>
+    /// The settings for authenticating peers, or null if the cluster has no secret. The secret becomes required, permanently, once every
+    /// member has stored it.
+    /// </summary>
     public PeerAuthentication? PeerAuthentication => Secret is null
         ? null
         : new PeerAuthentication(Secret, !Nodes.Values.Any(static node => node.LacksSecret && node.Status != NodeStatus.Removed));

@@ -8,7 +8,9 @@ internal static class ClusterSeed
 {
     private const int GuidBytes = 16;
 
-    /// <summary>The derivation key for producer IDs. No topic has ID 0.</summary>
+    /// <summary>
+    /// The number that is hashed with the seed to derive the first producer ID. Topic UUIDs hash the topic ID instead, which is never 0.
+    /// </summary>
     private const long ForProducers = 0;
 
     /// <summary>The first producer ID lies between this value and twice it, far above the IDs of format level 0.</summary>

@@ -12,10 +12,12 @@ public sealed record FirstEpochs(LeaderEpoch Floor, ImmutableSortedDictionary<st
 {
     internal const int NamesMax = 10_000;
 
-    /// <summary>Leaves a new partition half of the range for its own rollovers.</summary>
+    /// <summary>
+    /// The highest initial leader epoch. It leaves half of the epoch range for the new partition's own segment rollovers.
+    /// </summary>
     internal const int EpochMax = Limits.SegmentNumberMax / 2;
 
-    /// <summary>No topic was deleted.</summary>
+    /// <summary>The initial state, before any topic has been deleted.</summary>
     public static FirstEpochs Initial { get; } =
         new(LeaderEpoch.First, ImmutableSortedDictionary.Create<string, LeaderEpoch>(StringComparer.Ordinal));
 

@@ -25,7 +25,7 @@ public sealed record NodeMetadata
     /// <summary>The ID of the node's data directory.</summary>
     public required StoreId Store { get; init; }
 
-    /// <summary>The store generation. Starts at 0 and increases with each disk replacement.</summary>
+    /// <summary>How many times the node's data directory has been replaced, for example after a disk failure.</summary>
     public long StoreNumber { get; init; }
 
     /// <summary>The latest registered incarnation.</summary>
@@ -45,10 +45,12 @@ public sealed record NodeMetadata
     /// <summary>The address advertised to other nodes.</summary>
     public required NodeAddress PeerAddress { get; init; }
 
-    /// <summary>Its client listeners other than <see cref="ClientAddress"/>. Stored from level 2.</summary>
+    /// <summary>The node's client listeners other than <see cref="ClientAddress"/>. Stored from format level 2.</summary>
     public AdvertisedListeners Listeners { get; init; } = AdvertisedListeners.None;
 
-    /// <summary>True if the node is older than the cluster secret and has not confirmed yet that it stored it.</summary>
+    /// <summary>
+    /// True if the node registered before the cluster secret was created, and has not yet confirmed that it has stored the secret.
+    /// </summary>
     public bool LacksSecret { get; init; }
 
     /// <summary>The node ID with its latest incarnation.</summary>

@@ -30,8 +30,8 @@ public sealed record PartitionMetadata(ImmutableList<SegmentMetadata> Segments)
     internal SegmentMetadata? Witness => Segments.FindLast(static segment => segment is { IsSealed: true, IsSequenced: true });
 
     /// <summary>
-    /// Advances the log start offset and drops the sealed segments below it. Keeps the <see cref="Witness"/> until the last segment has its
-    /// own producer snapshot.
+    /// Advances the log start offset and drops the sealed segments below it. Keeps the segment from which producer state is recovered
+    /// (<see cref="Witness"/>) until the last segment has its own producer snapshot.
     /// </summary>
     internal PartitionMetadata From(Offset start)
     {

@@ -28,10 +28,15 @@ public sealed record SegmentMetadata
     /// <summary>The segment's latest fencing epoch.</summary>
     public required SegmentEpoch Epoch { get; init; }
 
-    /// <summary>The only node incarnation that may append to the segment.</summary>
+    /// <summary>
+    /// The only node that may append to the segment, with its incarnation (start counter). The node loses this right when it restarts.
+    /// </summary>
     public required NodeIncarnation Leader { get; init; }
 
-    /// <summary>The replica nodes. Fixed while the segment is open; sealing may add a spare, and repair may then change them.</summary>
+    /// <summary>
+    /// The replica nodes. Fixed while the segment is open. A failover may add one node, and replica repair may change the set once the
+    /// segment is sealed.
+    /// </summary>
     public required ReplicaSet Replicas { get; init; }
 
     /// <summary>Open, sealing or sealed.</summary>
@@ -49,7 +54,7 @@ public sealed record SegmentMetadata
     /// <summary>The statistics recorded when the segment was sealed.</summary>
     public SealedSegmentStats Facts { get; init; }
 
-    /// <summary>The coordinator of the seal while sealing; otherwise none.</summary>
+    /// <summary>The node that runs the failover while this segment is being sealed; otherwise none.</summary>
     public NodeIncarnation Coordinator { get; init; }
 
     /// <summary>True if the segment may contain idempotent batches. Set before the first one, and never cleared.</summary>

@@ -26,8 +26,8 @@ public sealed record TopicConfiguration
     public RetentionBounds? Retention { get; init; }
 
     /// <summary>
-    /// The one limit of <see cref="Retention"/> that the topic does not set, if any. It follows the cluster default. Below level 2 this
-    /// is not stored, and the limit keeps the value that the default had when the other one was set.
+    /// Which limit of <see cref="Retention"/> (time or size) follows the cluster default because the topic does not set it. Below format
+    /// level 2 this property is not stored, so that limit is fixed at the default that applied when the topic set the other limit.
     /// </summary>
     public RetentionLimits InheritedRetention { get; init; }
 

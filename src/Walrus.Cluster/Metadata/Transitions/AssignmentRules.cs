@@ -25,7 +25,7 @@ internal static class AssignmentRules
         _ => null,
     };
 
-    /// <summary>Requires the current incarnation of a node that was not removed.</summary>
+    /// <summary>Rejects a node that was removed, or whose incarnation (start counter) is not the registered one.</summary>
     public static MetadataResult? CheckIncarnation(ClusterMetadata state, NodeIncarnation life) => state.FindNode(life.Node) switch
     {
         null => Unknown(life.Node),

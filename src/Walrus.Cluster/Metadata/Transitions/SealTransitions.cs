@@ -138,7 +138,10 @@ internal static class SealTransitions
             : MetadataError.None;
     }
 
-    /// <summary>Returns the replica set including the spare, or null if that set is invalid.</summary>
+    /// <summary>
+    /// Returns the segment's replicas plus the node, if any, that received an additional replica during the failover. Returns null if that
+    /// set is invalid.
+    /// </summary>
     private static ReplicaSet? Holders(SegmentMetadata segment, CompleteSeal command) =>
         command.Spare is { } spare ? ReplicaSet.TryCreate([.. segment.Replicas.Nodes, spare]) : segment.Replicas;
 

@@ -115,7 +115,8 @@ internal static class TopicTransitions
         : assignments.Select(assignment => AssignmentRules.Check(state, assignment)).FirstOrDefault(static refusal => refusal is not null);
 
     /// <summary>
-    /// A restored topic skips a random number of IDs, so that readers and receipts from the old cluster do not match it by accident.
+    /// Chooses a new topic's ID. A topic restored from a backup skips a random number of IDs, so that readers and delivery receipts from
+    /// the old cluster do not match it by accident.
     /// </summary>
     private static TopicId IdOf(ClusterMetadata state, CreateTopic command) => command.Starts.IsEmpty
         ? state.NextTopic

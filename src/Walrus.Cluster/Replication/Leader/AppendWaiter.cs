@@ -29,7 +29,7 @@ internal sealed class AppendWaiter : IValueTaskSource<AppendOutcome>, IAwakened
     /// <summary>The record's offset, set after the local write.</summary>
     public Offset Offset { get; set; }
 
-    /// <summary>Set for an idempotent producer's batch.</summary>
+    /// <summary>The local write of an idempotent producer's batch, which updates the producer state. Null for other appends.</summary>
     public SegmentLeader.LocalAppend? Sequence { get; set; }
 
     /// <summary>The next waiter in a linked list of completions.</summary>

@@ -3,7 +3,10 @@ using Walrus.Storage;
 
 namespace Walrus.Cluster.Replication;
 
-/// <summary>Sends one segment's replication messages to one follower, one per scheduling turn.</summary>
+/// <summary>
+/// Sends one segment's replication messages to one follower. Sends one message per call, so that the segments that share the connection
+/// take turns.
+/// </summary>
 internal sealed class FollowerLane(SegmentLeader leader, int index, NodeId node) : Sendable
 {
     /// <summary>A reusable header buffer. Sends are never concurrent.</summary>

@@ -41,7 +41,10 @@ internal sealed partial class SegmentLeader
         _lanes = _step is null ? [] : [.. _step.Followers.Select((follower, index) => new FollowerLane(this, index, follower.Node))];
     }
 
-    /// <summary>Each replica's store generation when leadership began, to detect disk replacements.</summary>
+    /// <summary>
+    /// How often each replica node's data directory had been replaced when this leadership began. A higher count later means that the node
+    /// lost its disk.
+    /// </summary>
     public ImmutableArray<(NodeId Node, long Store)> Stores { get; init; } = [];
 
     public Lease Lease { get; }

@@ -14,13 +14,16 @@ internal sealed class WriteFence
     private long _state;
     private TaskCompletionSource? _empty;
 
-    /// <summary>True once the fence is permanently closed.</summary>
+    /// <summary>True once the segment permanently rejects new appends.</summary>
     public bool IsEnded => (Volatile.Read(ref _state) & EndedFlag) != 0;
 
     /// <summary>True while appends are rejected.</summary>
     public bool IsClosed => (Volatile.Read(ref _state) & Flags) != 0;
 
-    /// <summary>Admits an append unless the fence is closed. On success, the caller must call <see cref="Exit"/>.</summary>
+    /// <summary>
+    /// Counts an append as in flight, or returns false if the segment currently rejects appends. On success, the caller must call
+    /// <see cref="Exit"/>.
+    /// </summary>
     public bool TryEnter()
     {
         if ((Interlocked.Increment(ref _state) & Flags) == 0)
@@ -45,10 +48,10 @@ internal sealed class WriteFence
     /// <summary>Rejects new appends and waits for the admitted appends.</summary>
     public Task CloseAsync() => CloseAsync(ClosedFlag);
 
-    /// <summary>Closes the fence permanently.</summary>
+    /// <summary>Rejects new appends permanently, and waits for the appends in flight.</summary>
     public Task EndAsync() => CloseAsync(EndedFlag);
 
-    /// <summary>Reopens the fence, unless it was closed permanently.</summary>
+    /// <summary>Accepts appends again, unless <see cref="EndAsync"/> has stopped them permanently.</summary>
     public void Reopen()
     {
         lock (_gate)

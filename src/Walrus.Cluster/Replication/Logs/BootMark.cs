@@ -11,14 +11,16 @@ internal sealed record BootMark(bool IsEach, string BootId)
 {
     private const byte Version = 1;
 
-    /// <summary>The name of the engine value that stores the mark.</summary>
+    /// <summary>The key under which the storage engine keeps the last startup's fsync policy and OS boot ID.</summary>
     public static ValueName Name { get; } = new("__seg.boot");
 
-    /// <summary>Creates the mark for the current startup.</summary>
+    /// <summary>Captures the fsync policy and OS boot ID of the current startup.</summary>
     public static BootMark Of(FsyncSchedule fsync, string bootId) =>
         new(fsync.IsEach, bootId.Length > Limits.BootIdCharsMax ? bootId[..Limits.BootIdCharsMax] : bootId);
 
-    /// <summary>True if all writes acknowledged in the previous run are known to have survived. False without a previous mark.</summary>
+    /// <summary>
+    /// True if all writes acknowledged before this restart are known to have survived. False if no record of the previous startup exists.
+    /// </summary>
     public static bool ProvesNoLoss(BootMark? before, bool wasClean, string bootId) =>
         before is not null
         && (before.IsEach || wasClean || (before.BootId.Length > 0 && string.Equals(before.BootId, bootId, StringComparison.Ordinal)));

@@ -3,8 +3,8 @@ using Walrus.Storage;
 namespace Walrus.Cluster.Replication;
 
 /// <summary>
-/// The log of replica fences and data-loss markers. Always flushed, replayed at startup, and trimmed as segments are sealed or deleted.
-/// Thread-safe.
+/// A durable log of which local replicas a failover has fenced against their old leader, and which may have lost records. Always flushed,
+/// replayed at startup, and trimmed as segments are sealed or deleted. Thread-safe.
 /// </summary>
 internal sealed class FenceLog(LogEngine engine, PartitionLog log)
 {
@@ -91,7 +91,10 @@ internal sealed class FenceLog(LogEngine engine, PartitionLog log)
         }
     }
 
-    /// <summary>Tracks a segment's oldest needed record. A Continued record makes all of them obsolete.</summary>
+    /// <summary>
+    /// Tracks the oldest record of this log that a segment still needs, which limits trimming. A <see cref="FenceRecordKind.Continued"/>
+    /// record (the segment was reopened) makes all of the segment's records obsolete.
+    /// </summary>
     private void Keep(in FenceRecord note, Offset at) =>
         _ = note.Kind == FenceRecordKind.Continued ? _oldest.Remove(note.Segment) : _oldest.TryAdd(note.Segment, at);
 

@@ -15,7 +15,10 @@ internal sealed class ReplicaTable(HostContext parts, SegmentWork work, Cancella
 
     public int Count => _copies.Count;
 
-    /// <summary>The log of fences and data-loss markers. Available after <see cref="LoadAsync"/>.</summary>
+    /// <summary>
+    /// The durable log of which local replicas are fenced against their old leader or may have lost records. Available after
+    /// <see cref="LoadAsync"/>.
+    /// </summary>
     public FenceLog Notes => _notes ?? throw new InvalidOperationException("The replicas are not loaded.");
 
     /// <summary>Loads the replicas and their fences, and durably marks those that may have lost unflushed writes.</summary>
@@ -132,7 +135,8 @@ internal sealed class ReplicaTable(HostContext parts, SegmentWork work, Cancella
     }
 
     /// <summary>
-    /// Creates a replica and durably marks it as possibly truncated. The replica comes first, because startup discards markers without one.
+    /// Creates a replica and durably records that it may have lost records. The replica's log is created first, because startup discards
+    /// such a record if the log does not exist.
     /// </summary>
     public async Task MarkPossiblyTruncatedAsync(SegmentId id, Offset start, CancellationToken cancellationToken)
     {
@@ -194,7 +198,10 @@ internal sealed class ReplicaTable(HostContext parts, SegmentWork work, Cancella
         }
     }
 
-    /// <summary>Discards a segment's fences and markers, which are obsolete once it is sealed or deleted.</summary>
+    /// <summary>
+    /// Discards the stored records that say that a segment's replica is fenced or may have lost data. They are obsolete once the segment is
+    /// sealed or deleted.
+    /// </summary>
     public void ForgetNotes(SegmentId id)
     {
         if (Notes.Forget(id))

@@ -13,7 +13,7 @@ internal sealed class PeerSenders(PeerNetwork network, ReplicationLog log, Cance
     private readonly Dictionary<NodeId, Channel<Sendable>> _turns = [];
     private readonly List<Task> _loops = [];
 
-    /// <summary>True if the replication lane to <paramref name="peer"/> is connected.</summary>
+    /// <summary>True if the connection that carries replication traffic to <paramref name="peer"/> is open.</summary>
     public bool IsConnected(NodeId peer) => network.Find(peer)?.IsConnected(ClusterChannels.Replication.Lane) ?? false;
 
     /// <summary>Schedules <paramref name="item"/> for sending, unless it is already scheduled.</summary>
@@ -46,7 +46,7 @@ internal sealed class PeerSenders(PeerNetwork network, ReplicationLog log, Cance
         }
     }
 
-    /// <summary>A separate method, so that the caller's fast path allocates no closure.</summary>
+    /// <summary>Starts the send loop for a peer. This is a separate method so that the caller's fast path allocates no closure.</summary>
     private Channel<Sendable> Start(NodeId peer)
     {
         Channel<Sendable> turns = Channel.CreateUnbounded<Sendable>(new UnboundedChannelOptions { SingleReader = true });

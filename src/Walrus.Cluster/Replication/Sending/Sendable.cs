@@ -10,7 +10,7 @@ internal abstract class Sendable
     /// <summary>Marks this source as scheduled. Returns false if it already is.</summary>
     public bool TryMark() => !Interlocked.Exchange(ref _isWaiting, true);
 
-    /// <summary>Clears the mark before sending, so that new work schedules the source again.</summary>
+    /// <summary>Marks this message source as no longer scheduled. Called before sending, so that new work schedules it again.</summary>
     public void Unmark() => Interlocked.Exchange(ref _isWaiting, false);
 
     /// <summary>Sends at most one message, waiting for queue capacity. Returns true if more are pending.</summary>

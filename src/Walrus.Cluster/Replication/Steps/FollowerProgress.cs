@@ -29,7 +29,9 @@ internal sealed class FollowerProgress(NodeId node, Offset start)
 
     public FollowerState State { get; private set; }
 
-    /// <summary>The follower incarnation that reported <see cref="Durable"/>, or 0 before its first response.</summary>
+    /// <summary>
+    /// The follower's incarnation (start counter) when it reported <see cref="Durable"/>, or 0 before its first response.
+    /// </summary>
     public Incarnation Life { get; private set; }
 
     /// <summary>The durable end offset reported by the follower's current incarnation.</summary>
@@ -50,7 +52,10 @@ internal sealed class FollowerProgress(NodeId node, Offset start)
     /// <summary>True from a failed write on the follower until its next successful write.</summary>
     public bool LacksRoom { get; private set; }
 
-    /// <summary>The end of the backoff, or the time at which the probe was sent.</summary>
+    /// <summary>
+    /// While replication is paused, the time at which the backoff ends. While probing for the follower's log end, the time at which the
+    /// probe was sent.
+    /// </summary>
     public TimeSpan Since { get; private set; }
 
     /// <summary>True while a probe is in flight.</summary>
@@ -100,7 +105,9 @@ internal sealed class FollowerProgress(NodeId node, Offset start)
     /// <summary>Stops replication permanently.</summary>
     public void Stop() => Restart(Durable, FollowerState.Stopped);
 
-    /// <summary>Records a new follower incarnation and discards the previous incarnation's progress.</summary>
+    /// <summary>
+    /// Records the follower's new incarnation (start counter), and discards the progress that it reported before it restarted.
+    /// </summary>
     public void BeginIncarnation(Incarnation life, Offset start)
     {
         bool isFirst = Life.Value == 0;

@@ -46,7 +46,7 @@ internal sealed class FollowerReplica(NodeIncarnation leader, SegmentEpoch epoch
     /// <summary>The leader's high watermark. May exceed the local log end.</summary>
     public Offset Committed { get; private set; } = start;
 
-    /// <summary>The highest epoch at which a seal fenced this replica, or 0.</summary>
+    /// <summary>The highest epoch at which a failover fenced this replica (made it reject the old leader), or 0.</summary>
     public SegmentEpoch Promised { get; private set; }
 
     /// <summary>True once the replica rejects all appends.</summary>
@@ -139,7 +139,10 @@ internal sealed class FollowerReplica(NodeIncarnation leader, SegmentEpoch epoch
         }
     }
 
-    /// <summary>Coalesces pending responses. The latest attempt wins, and within an attempt an error wins.</summary>
+    /// <summary>
+    /// Schedules a response to the leader, merging it with one that is not sent yet. The status for the leader's latest attempt number is
+    /// kept, and for the same attempt an error replaces a success.
+    /// </summary>
     private TakeOutcome Owe(FollowerResponseStatus fate, long attempt)
     {
         if (attempt > _attempt || !HasPendingResponse)

@@ -8,10 +8,10 @@ internal enum FollowerResponseOutcome
     /// <summary>The response was processed normally.</summary>
     Noted = 0,
 
-    /// <summary>The response is from an old incarnation or a stopped follower.</summary>
+    /// <summary>The response was ignored: the follower sent it before a restart, or replication to that follower has stopped.</summary>
     Ignored = 1,
 
-    /// <summary>A seal has fenced the follower.</summary>
+    /// <summary>The follower rejects this leader, because a failover has fenced its replica.</summary>
     Refused = 2,
 
     /// <summary>The follower reports more records than the leader has, which is impossible.</summary>

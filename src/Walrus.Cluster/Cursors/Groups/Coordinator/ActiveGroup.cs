@@ -145,8 +145,9 @@ internal sealed partial class ActiveGroup
     }
 
     /// <summary>
-    /// After <see cref="Retire"/>, returns the delivery state for this node's next coordinator, or null if nothing is tracked. Unfinished
-    /// requests are retried there, so unsent deliveries are withdrawn and records with unwritten acknowledgements stay leased.
+    /// Returns the group's in-flight deliveries for the coordinator that this node starts next, or null if there are none. Call after
+    /// <see cref="Retire"/>. Unfinished requests are retried on that coordinator, so deliveries that were never sent are withdrawn, and
+    /// records whose acknowledgement was not written stay leased to their consumer.
     /// </summary>
     public GroupDeliveries? HandOn()
     {
@@ -290,7 +291,7 @@ internal sealed partial class ActiveGroup
 
     private void Wake() => _woken.TrySetResult();
 
-    /// <summary>Updates this group's share of the node-wide delivery budget.</summary>
+    /// <summary>Reports this group's number of unacknowledged deliveries to the counter that enforces the node-wide limit.</summary>
     private void Account()
     {
         int tracked = _isClosed ? 0 : _deliveries.Tracked;

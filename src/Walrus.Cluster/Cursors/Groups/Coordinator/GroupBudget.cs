@@ -1,6 +1,8 @@
 namespace Walrus.Cluster;
 
-/// <summary>The node-wide limit on tracked deliveries, and the counter for delivery stamps.</summary>
+/// <summary>
+/// Limits the unacknowledged deliveries of all consumer groups on this node, and issues the sequence numbers that order deliveries.
+/// </summary>
 internal sealed class GroupBudget
 {
     private long _entries;

@@ -76,7 +76,10 @@ internal sealed record GroupRpcRequest(GroupVerb Verb, GroupKey Key) : INativeCo
 
     public bool IsKnownIn(ClusterMetadata state) => state.FindTopic(Topic) is not null;
 
-    /// <summary>A group is stored with the same-named cursor of the topic's first partition. This mapping must never change.</summary>
+    /// <summary>
+    /// Returns the partition of the internal cursor topic that stores the group. It is computed as for a cursor with the group's name on
+    /// the consumed topic's first partition. This mapping must never change.
+    /// </summary>
     public PartitionNumber ShareOf(int partitions) =>
         Verb == GroupVerb.List ? Share : CursorTopic.PartitionOf(new PartitionId(Topic, PartitionNumber.First), Key.Name, partitions);
 }

@@ -15,7 +15,9 @@ public readonly record struct GroupRpcResponse(CursorStatus Fate, string? Reason
     /// <summary>References to the pooled buffers of the values, or null if the values are not pooled.</summary>
     internal ValueHolds? Holds { get; init; }
 
-    /// <summary>The indexes of the request's stale receipts.</summary>
+    /// <summary>
+    /// The indexes of the request's delivery receipts that were ignored as stale, for example because the record was redelivered.
+    /// </summary>
     public ImmutableArray<int> Late { get; init; } = [];
 
     /// <summary>The group's position per partition. Omitted partitions are at their start.</summary>

@@ -11,7 +11,7 @@ internal sealed class GroupSearch(ClusterMetadata began, int room, int freshRoom
     private long _lentBytes;
     private int _own; // The number of leading records already copied out of pooled buffers.
 
-    /// <summary>The metadata at the start of the search.</summary>
+    /// <summary>The cluster metadata at the time when collecting records for this response began.</summary>
     public ClusterMetadata Began => began;
 
     /// <summary>The maximum number of records.</summary>

@@ -152,8 +152,9 @@ internal sealed class GroupWriteQueue(CursorCoordinator owner, GroupKey key)
     }
 
     /// <summary>
-    /// A response from memory is stale if this coordinator was deposed without knowing it. Deliveries were confirmed when selected. RELEASE
-    /// is safe either way, because a new coordinator redelivers all unacknowledged records.
+    /// True if a quorum must confirm that this node is still the coordinator before the response is sent, because a replaced coordinator's
+    /// memory is stale. Deliveries need no check here: leadership was confirmed when their records were selected. RELEASE needs none,
+    /// because a new coordinator redelivers all unacknowledged records.
     /// </summary>
     private static bool NeedsConfirmation(in Move move) =>
         move is { Turn.Question.Verb: not GroupVerb.Release, Answer: { Deliveries.IsEmpty: true, Fate: not CursorStatus.Unavailable } };

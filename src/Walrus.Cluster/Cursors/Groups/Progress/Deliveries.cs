@@ -31,7 +31,7 @@ internal sealed class Deliveries(GroupProgress progress)
 
     public AckedOffsets Acked { get; private set; } = progress.Acked.Copy();
 
-    /// <summary>The stamp of the group's creation or last seek. Older receipts are stale.</summary>
+    /// <summary>The logical timestamp of the group's creation or last seek. Receipts for earlier deliveries are stale.</summary>
     public DeliveryStamp Era { get; set; } = progress.Era;
 
     /// <summary>All lower offsets were delivered by this coordinator or are acknowledged.</summary>
@@ -103,8 +103,9 @@ internal sealed class Deliveries(GroupProgress progress)
     public bool IsAvailable(Offset at) => !Acked.Contains(at) && !_flying.ContainsKey(at);
 
     /// <summary>
-    /// Acknowledges the offset gap between <paramref name="from"/> and the record at <paramref name="at"/>, and returns true if that record
-    /// can be delivered. A redelivery matches only its exact offset, so that one search cannot select it twice.
+    /// Marks the offsets from <paramref name="from"/> up to the record at <paramref name="at"/> as acknowledged, because they have no
+    /// records. Returns true if that record can be delivered. A redelivery matches only its exact offset, so that one response cannot
+    /// contain it twice.
     /// </summary>
     public bool Reach(Offset from, Offset at)
     {
@@ -134,7 +135,8 @@ internal sealed class Deliveries(GroupProgress progress)
     }
 
     /// <summary>
-    /// Takes over the in-flight and released records from before a rollover. Takes nothing if an uncommitted seek intervened.
+    /// Takes over the in-flight and released records from this node's coordinator of the previous segment. Takes nothing if that
+    /// coordinator applied a seek that did not commit.
     /// </summary>
     public void Inherit(Deliveries before)
     {
@@ -166,7 +168,10 @@ internal sealed class Deliveries(GroupProgress progress)
         }
     }
 
-    /// <summary>Drops an inherited lease whose delivery was never sent. Call before the first new delivery.</summary>
+    /// <summary>
+    /// Drops a record's lease, taken over from the previous coordinator, when the record was never sent to the consumer. Call before the
+    /// first new delivery.
+    /// </summary>
     public void Withdraw(Offset at, DeliveryStamp stamp)
     {
         if (IsFlying(at, stamp, out _))

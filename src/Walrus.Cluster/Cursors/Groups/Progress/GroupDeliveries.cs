@@ -14,7 +14,9 @@ internal sealed class GroupDeliveries(GroupState? logged)
     /// <summary>True if the group exists or its creation is being written.</summary>
     public bool IsCreated => _state is not null;
 
-    /// <summary>Incremented by each seek or delete, to invalidate searches in progress.</summary>
+    /// <summary>
+    /// Incremented when the group seeks or is deleted, so that records being collected for a consumer at that moment are discarded.
+    /// </summary>
     public int Version { get; private set; }
 
     /// <summary>The number of records leased to consumers.</summary>
@@ -63,7 +65,9 @@ internal sealed class GroupDeliveries(GroupState? logged)
         }
     }
 
-    /// <summary>Creates the group. Trimmed offsets and gaps found by its first search remain skipped.</summary>
+    /// <summary>
+    /// Creates the group. Deleted offsets and offset gaps that were skipped while reading its first records stay skipped.
+    /// </summary>
     public void Create(DeliveryStamp stamp)
     {
         _state = new GroupState(stamp);

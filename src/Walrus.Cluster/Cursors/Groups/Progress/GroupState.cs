@@ -21,7 +21,7 @@ internal sealed record GroupState(DeliveryStamp Created)
 }
 
 /// <summary>
-/// A group's committed progress in one partition. <paramref name="Era"/> is the stamp of the group's creation or last seek.
+/// A group's committed progress in one partition. <paramref name="Era"/> is the logical timestamp of the group's creation or last seek.
 /// </summary>
 internal sealed record GroupProgress(DeliveryStamp Era, AckedOffsets Acked)
 {

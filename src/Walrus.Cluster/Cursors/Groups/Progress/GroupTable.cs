@@ -93,7 +93,8 @@ internal sealed class GroupTable
 }
 
 /// <summary>
-/// A snapshot item: a group with its creation stamp if <paramref name="Part"/> is null, or else the group's progress in one partition.
+/// One item of a coordinator snapshot. If <paramref name="Part"/> is null, the item declares a group and its logical creation time.
+/// Otherwise it holds the group's progress in one partition.
 /// </summary>
 internal readonly record struct GroupItem(GroupKey Key, DeliveryStamp Stamp, AckedPart? Part);
 
