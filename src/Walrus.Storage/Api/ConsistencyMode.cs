@@ -41,7 +41,7 @@ public sealed record ConsistencyMode
         return new ConsistencyMode(persistEvery);
     }
 
-    /// <summary>The mode in words.</summary>
+    /// <summary>Formats the consistency mode as readable text.</summary>
     public override string ToString() =>
         IsStrict ? "strictly at once" : string.Create(CultureInfo.InvariantCulture, $"at least once, recorded every {PersistEvery}");
 }

@@ -12,7 +12,7 @@ public abstract record EngineEvent
     {
     }
 
-    /// <summary>When it happened, by the engine's clock.</summary>
+    /// <summary>The time of the event, according to the engine's clock.</summary>
     public DateTimeOffset Time { get; internal set; }
 
     /// <summary>The engine was opened. The first event of every watch, whenever that begins.</summary>

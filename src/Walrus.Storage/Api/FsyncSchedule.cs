@@ -50,7 +50,7 @@ public sealed record FsyncSchedule
         return parsed is not null;
     }
 
-    /// <summary>The form that <see cref="TryParse"/> reads.</summary>
+    /// <summary>Formats the schedule as text that <see cref="TryParse"/> accepts.</summary>
     public override string ToString() => Interval is { } interval
         ? string.Create(CultureInfo.InvariantCulture, $"{(long)interval.TotalMilliseconds}ms")
         : IsEach ? "each" : "none";

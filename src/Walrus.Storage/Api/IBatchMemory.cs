@@ -1,7 +1,8 @@
 namespace Walrus.Storage;
 
 /// <summary>
-/// Reference-counted memory that holds ready batches. Its owner reuses it after the last reference is released. Thread-safe.
+/// Reference-counted memory that holds validated record batches waiting to be appended. Its owner reuses it after the last reference is
+/// released. Thread-safe.
 /// </summary>
 public interface IBatchMemory
 {

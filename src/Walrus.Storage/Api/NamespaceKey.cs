@@ -18,7 +18,10 @@ public static class NamespaceKey
     /// <summary>128 bits of SHA-256, so that colliding keys cannot be constructed. A CRC would be easy to forge.</summary>
     private const int ChecksumBytes = 16;
 
-    /// <summary>Not allowed in unhashed names, so they cannot collide with hashed names.</summary>
+    /// <summary>
+    /// Separates the readable prefix of a directory name from its hash. Not allowed in unhashed names, so they cannot collide with hashed
+    /// names.
+    /// </summary>
     private const char Separator = '~';
 
     /// <summary>

@@ -8,6 +8,6 @@ public readonly record struct OffsetRange(Offset From, Offset To)
     /// <summary>The number of offsets.</summary>
     public long Count => To - From;
 
-    /// <summary><c>10 to 20 (exclusive)</c>.</summary>
+    /// <summary>Formats the range as <c>10 to 20 (exclusive)</c>.</summary>
     public override string ToString() => $"{From} to {To} (exclusive)";
 }

@@ -72,7 +72,7 @@ public sealed record PackCompression
         };
     }
 
-    /// <summary>The form that <see cref="TryParse"/> reads.</summary>
+    /// <summary>Formats the codec and level as text that <see cref="TryParse"/> accepts.</summary>
     public override string ToString()
     {
         string name = Codec.ToString().ToLowerInvariant();

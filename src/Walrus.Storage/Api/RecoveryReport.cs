@@ -30,10 +30,10 @@ public sealed record RecoveryReport
     /// <summary>Why the first truncated record was invalid, or null if nothing was truncated.</summary>
     public string? CutReason { get; init; }
 
-    /// <summary>Published packs that were opened.</summary>
+    /// <summary>The number of packs (immutable data files) that the journal references and that recovery opened.</summary>
     public int PacksOpened { get; init; }
 
-    /// <summary>Packs that no journal record had published and that were deleted.</summary>
+    /// <summary>The number of packs (immutable data files) that recovery deleted because no journal record references them.</summary>
     public int PacksDeleted { get; init; }
 
     /// <summary>Files in the directory that are not the engine's; they are left alone.</summary>

@@ -1,13 +1,17 @@
 namespace Walrus.Storage.Batches;
 
-/// <summary>The packing backlog: the number of full journal files and the bytes in the active file, with their limits.</summary>
+/// <summary>
+/// The backlog of journal data that waits to be archived as packs (immutable data files): the number of full journal files and the bytes in
+/// the active file, with their limits.
+/// </summary>
 internal readonly record struct PackPressure(int FullFiles, int FilesMax, long CurrentBytes, long FileBytes);
 
 /// <summary>Decides whether to compress a batch during packing.</summary>
 internal static class CompressionPolicy
 {
     /// <summary>
-    /// True while at least half of the journal's capacity is free. Otherwise packing skips compression to catch up before appends block.
+    /// True if archiving can afford to compress: at least half of the journal's capacity is free. Otherwise archiving skips compression, to
+    /// catch up before appends block.
     /// </summary>
     public static bool HasTime(in PackPressure pressure)
     {

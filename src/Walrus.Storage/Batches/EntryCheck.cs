@@ -7,7 +7,7 @@ internal sealed class EntryCheck(Codecs codecs)
 {
     private readonly BatchDecompressor _decompressor = new(codecs);
 
-    /// <summary>Does not throw on malformed input.</summary>
+    /// <summary>Validates a batch and each of its entries, and returns the first fault. Does not throw on malformed input.</summary>
     public BatchFault Verify(ReadOnlySpan<byte> batch)
     {
         BatchFault fault = BatchCheck.VerifyEntries(batch);

@@ -7,7 +7,7 @@ namespace Walrus.Storage.Batches;
 /// <summary>gzip (RFC 1952). The last four bytes hold the uncompressed size.</summary>
 internal sealed class GzipCodec : ICodec
 {
-    /// <summary>Header and trailer of the shortest member.</summary>
+    /// <summary>The minimum size of a gzip stream: its header and trailer.</summary>
     private const int BytesMin = 18;
 
     /// <inheritdoc/>

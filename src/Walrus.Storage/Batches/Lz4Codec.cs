@@ -132,7 +132,7 @@ internal sealed class Lz4Codec : ICodec
         return DecompressStatus.Damaged;
     }
 
-    /// <summary>A block may refer to what came before it, up to <see cref="WindowBytes"/> back.</summary>
+    /// <summary>Decompresses one LZ4 block, which may refer to up to <see cref="WindowBytes"/> of the preceding output.</summary>
     private static DecompressStatus InflateBlock(ReadOnlySpan<byte> block, bool isPlain, Span<byte> into, ref int written)
     {
         Span<byte> room = into[written..];

@@ -183,7 +183,7 @@ internal sealed class SnappyCodec : ICodec
         return ++length != 0;
     }
 
-    /// <summary>Source and target may overlap: then the bytes between repeat.</summary>
+    /// <summary>Copies a Snappy back-reference within the output. If source and target overlap, the bytes between them repeat.</summary>
     private static void Repeat(Span<byte> into, int at, int distance, int length)
     {
         if (distance >= length)

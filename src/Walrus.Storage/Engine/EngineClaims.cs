@@ -14,7 +14,7 @@ internal sealed class EngineClaims
         return _owners.TryAdd(name, held) ? held : throw new AlreadyClaimedException(name);
     }
 
-    /// <summary>Disposal is idempotent and never releases a later owner's claim.</summary>
+    /// <summary>An acquired named lock. Disposing it twice is harmless, and never releases the lock of a later owner.</summary>
     private sealed class Held(EngineClaims claims, string name) : IDisposable
     {
         public void Dispose() => _ = claims._owners.TryRemove(KeyValuePair.Create(name, this));

@@ -27,7 +27,8 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
     private readonly StoreFolders _folders = new(Path.TrimEndingDirectorySeparator(Path.GetFullPath(options.StoreDirectory)));
 
     /// <summary>
-    /// A new store's identity, from the system's randomness: it must differ between stores, and clients must not know the salt.
+    /// Generates a new store's ID and checksum seed with the system's random number generator. They must differ between stores, and clients
+    /// must not be able to guess the seed.
     /// </summary>
     public static StoreIdentity CreateStoreIdentity()
     {
@@ -233,7 +234,7 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
         }
     }
 
-    /// <summary>Starts and flushes a new generation in an unused journal file, then deletes obsolete files.</summary>
+    /// <summary>Starts and flushes the next journal file under a new generation (sequence number), then deletes obsolete files.</summary>
     private void Begin(RecoveryOutcome outcome, EngineContext context)
     {
         IReadOnlyList<JournalFile> walked = outcome.Replay?.Files ?? [];

@@ -83,7 +83,10 @@ internal sealed class EngineParts : IDisposable
         Context.Meter.Dispose();
     }
 
-    /// <summary>Finishes what is staged, packs what is left, flushes, and closes all files. The directory is free afterwards.</summary>
+    /// <summary>
+    /// Completes the queued writes, archives the remaining journal files, flushes, and closes all files. The store directory is unlocked
+    /// afterwards.
+    /// </summary>
     public async Task CloseAsync()
     {
         try
@@ -107,7 +110,10 @@ internal sealed class EngineParts : IDisposable
         }
     }
 
-    /// <summary>Drains pending writes, then stops the archiver before the committer, which must still publish its packs.</summary>
+    /// <summary>
+    /// Completes pending writes and stops the background threads. The archiver stops before the commit thread, which must still record the
+    /// archiver's new data files in the journal.
+    /// </summary>
     private async Task StopThreadsAsync()
     {
         foreach (Cursor cursor in Context.Catalog.Topics.SelectMany(topic => topic.Partitions).SelectMany(log => log.Cursors))
@@ -125,7 +131,10 @@ internal sealed class EngineParts : IDisposable
         _background?.Stop();
     }
 
-    /// <summary>All other writers have stopped: this thread has the committer's role.</summary>
+    /// <summary>
+    /// Archives the remaining journal files and flushes, at shutdown. All other writers have stopped, so this thread has exclusive write
+    /// access to the journal.
+    /// </summary>
     private void PackAndFlush()
     {
         Context.Flusher.Flush();

@@ -9,8 +9,8 @@ public sealed partial class LogEngine
     public IReadOnlyDictionary<ValueName, ReadOnlyMemory<byte>> Values => _context.Catalog.Values.All;
 
     /// <summary>
-    /// The value's latest contents in the journal, or null when it has none; durable once the call that set it has completed. After
-    /// opening, the last acknowledged contents or those of a later call.
+    /// Returns the latest value stored under a name, or null if there is none. A value is durable once the call that set it has completed.
+    /// After reopening, this returns the last acknowledged value or that of a later call.
     /// </summary>
     public ReadOnlyMemory<byte>? FindValue(ValueName name) => _context.Catalog.Values.Find(name);
 

@@ -48,7 +48,7 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
     /// <summary>True while retention by age is suspended, because the machine's clock was far ahead at the start.</summary>
     internal bool DoubtsClock => _context.Times.Clock.IsDoubted;
 
-    /// <summary>All topics, ordered by name. A snapshot.</summary>
+    /// <summary>A snapshot of the list of all topics, ordered by name.</summary>
     public IReadOnlyList<Topic> Topics => _context.Catalog.Topics;
 
     /// <summary>
@@ -148,12 +148,12 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
         _context.Events.WatchAsync(cancellationToken);
 
     /// <summary>
-    /// Clean shutdown: finishes what was staged, flushes, packs the journal, and releases the directory. Later appends fail. Never throws
-    /// for a failed engine: what was acknowledged is in the journal.
+    /// Shuts down cleanly: completes the queued writes, flushes, archives the journal and unlocks the directory. Later appends fail. Does
+    /// not throw if the engine has failed, because acknowledged entries are already in the journal.
     /// </summary>
     public ValueTask DisposeAsync() => new(CloseAsync());
 
-    /// <summary>All callers share one task, which completes after the directory is unlocked.</summary>
+    /// <summary>Closes the engine. All callers share one task, which completes after the directory is unlocked.</summary>
     private Task CloseAsync()
     {
         _context.Health.Close();

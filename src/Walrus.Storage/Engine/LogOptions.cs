@@ -46,7 +46,9 @@ public sealed partial record LogOptions
     /// </summary>
     public bool RaisesLevel { get; init; } = true;
 
-    /// <summary>Whether packs are compressed. Default <see cref="PackCompression.None"/>.</summary>
+    /// <summary>
+    /// The compression of packs, the immutable data files into which the journal is archived. Default <see cref="PackCompression.None"/>.
+    /// </summary>
     public PackCompression PackCompression { get; init; } = PackCompression.None;
 
     /// <summary>
@@ -61,10 +63,10 @@ public sealed partial record LogOptions
     /// <summary>How often retention is checked: expired entries are removed at most about this late.</summary>
     public TimeSpan RetentionInterval { get; init; } = Limits.RetentionIntervalDefault;
 
-    /// <summary>The I/O rate limit for merging and rewriting packs.</summary>
+    /// <summary>The I/O rate limit for merging and rewriting packs (immutable data files) in the background.</summary>
     public long BackgroundBytesPerSecond { get; init; } = Limits.BackgroundBytesPerSecondDefault;
 
-    /// <summary>Thresholds for merging and hole punching. Tests lower them.</summary>
+    /// <summary>The thresholds for merging data files and for freeing their deleted ranges by hole punching. Tests lower them.</summary>
     internal Packing.Merging.MergeThresholds Merging { get; init; } = new();
 
     /// <summary>Thresholds for retaining journal files instead of rewriting them. Tests lower them.</summary>

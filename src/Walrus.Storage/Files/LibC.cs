@@ -123,7 +123,7 @@ internal static partial class LibC
     /// <summary>ioctl FS_IOC_GETFLAGS and FS_IOC_SETFLAGS on 64-bit systems, for flags of 4 bytes (linux/fs.h).</summary>
     public const uint GetFlags = 0x80086601;
 
-    /// <summary>See <see cref="GetFlags"/>.</summary>
+    /// <summary>The ioctl request FS_IOC_SETFLAGS on 64-bit systems, which sets a file's attribute flags.</summary>
     public const uint SetFlags = 0x40086602;
 
     /// <summary>FS_NOCOW_FL: disables copy-on-write. Can be set only on an empty file.</summary>
@@ -147,7 +147,7 @@ internal static partial class LibC
     [SupportedOSPlatform("linux")]
     public static partial int ShareBlocks(SafeFileHandle into, nuint request, SafeFileHandle from);
 
-    /// <summary>For <see cref="ShareBlocks"/>.</summary>
+    /// <summary>The ioctl request FICLONE, passed to <see cref="ShareBlocks"/>.</summary>
     public const uint ShareBlocksRequest = 0x40049409;
 
     /// <summary>struct iovec.</summary>

@@ -5,8 +5,9 @@ using Microsoft.Win32.SafeHandles;
 namespace Walrus.Storage.Files;
 
 /// <summary>
-/// One engine per directory, by a lock that the kernel drops with its holder. The file itself stays: removing it would let a second
-/// process lock the new file while a third still waits on the old. It holds the last holder's process id as text.
+/// An exclusive file lock that allows one engine per directory. The kernel releases it when the process exits. The lock file is never
+/// deleted, because one process could then lock a new file while another still waits on the old one. The file contains the last holder's
+/// process ID as text.
 /// </summary>
 internal sealed class OsLockFile : IDisposable, ILockedDirectory
 {

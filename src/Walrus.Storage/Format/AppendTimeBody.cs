@@ -25,7 +25,9 @@ internal readonly record struct AppendTimeBody(Offset From, long Time, StoreInst
     }
 }
 
-/// <summary>Simultaneous readings of the store clock (arbitrary origin) and the wall clock (Unix time), in milliseconds.</summary>
+/// <summary>
+/// Simultaneous readings of the store's retention clock (arbitrary origin) and the wall clock (Unix time), in milliseconds.
+/// </summary>
 internal readonly record struct StoreInstant(long Store, long Wall) : IRecordBody<StoreInstant>
 {
     public int Bytes => 2 * sizeof(long);
@@ -39,7 +41,9 @@ internal readonly record struct StoreInstant(long Store, long Wall) : IRecordBod
     }
 }
 
-/// <summary>The append times, on the store clock, of the entries from <paramref name="From"/> to the next span.</summary>
+/// <summary>
+/// When the entries from offset <paramref name="From"/> up to the next range were appended, according to the store's retention clock.
+/// </summary>
 internal readonly record struct AppendTimeRange(Offset From, long Begin, long Last) : IRecordBody<AppendTimeRange>
 {
     /// <summary>Bytes in a checkpoint: i64 first offset, i64 begin, i64 last.</summary>

@@ -13,7 +13,8 @@ internal sealed class BatchBuilder(ArrayPool<byte> pool) : IDisposable
     private const int BufferBytesFirst = 16 * 1024;
 
     /// <summary>
-    /// Attributes, timestamp delta, offset delta, key length, value length, header count, and the length before them all.
+    /// The maximum encoded overhead of one entry: its length, attributes, timestamp delta, offset delta, key length, value length and
+    /// header count.
     /// </summary>
     private const int EntryOverheadBytesMax = 1 + VarInt.BytesMax + (5 * VarInt.Int32BytesMax);
 

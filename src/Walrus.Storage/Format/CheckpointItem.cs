@@ -62,7 +62,7 @@ internal abstract record CheckpointItem(CheckpointItem.Tag Kind)
 
     private protected abstract void WriteFields(ref SpanWriter writer);
 
-    /// <summary>An item whose fields are those of a record's body.</summary>
+    /// <summary>A store-wide checkpoint item, encoded like the body of the corresponding journal record.</summary>
     internal abstract record OfStore<TBody>(Tag Kind, TBody Body) : CheckpointItem(Kind)
         where TBody : struct, IRecordBody<TBody>
     {
@@ -134,7 +134,7 @@ internal abstract record CheckpointItem(CheckpointItem.Tag Kind)
 
     internal sealed record Pack(PackPublishedBody Body) : OfStore<PackPublishedBody>(Tag.Pack, Body);
 
-    /// <summary>A durable value, never empty.</summary>
+    /// <summary>A checkpoint item for one of the store's key-value pairs. The value is never empty.</summary>
     internal sealed record Value(ValueSetBody Body) : OfStore<ValueSetBody>(Tag.Value, Body);
 
     /// <summary>The clock readings at the time of the checkpoint.</summary>

@@ -10,7 +10,9 @@ public readonly ref struct EntryView
 {
     private readonly ReadOnlySpan<byte> _headers;
 
-    /// <summary><paramref name="headers"/> have passed <see cref="EntryFields.AreHeaders"/>.</summary>
+    /// <summary>
+    /// Creates a view of an entry. The caller must have validated <paramref name="headers"/> with <see cref="EntryFields.AreHeaders"/>.
+    /// </summary>
     internal EntryView(
         Offset offset,
         EntryTimestamp timestamp,

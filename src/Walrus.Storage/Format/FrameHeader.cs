@@ -6,55 +6,59 @@ internal enum RecordKind : byte
     /// <summary>A batch of entries of one partition.</summary>
     Batch = 1,
 
-    /// <summary><see cref="TopicCreatedBody"/>.</summary>
+    /// <summary>A topic was created. The body is a <see cref="TopicCreatedBody"/>.</summary>
     TopicCreated = 2,
 
-    /// <summary><see cref="CursorMovedBody"/>.</summary>
+    /// <summary>A cursor (a stored consumer position) moved. The body is a <see cref="CursorMovedBody"/>.</summary>
     CursorMoved = 3,
 
-    /// <summary><see cref="SegmentSealedBody"/>.</summary>
+    /// <summary>A segment's end offset became final. The body is a <see cref="SegmentSealedBody"/>.</summary>
     SegmentSealed = 4,
 
-    /// <summary><see cref="PackPublishedBody"/>.</summary>
+    /// <summary>A journal file was archived as a pack (an immutable data file). The body is a <see cref="PackPublishedBody"/>.</summary>
     PackPublished = 5,
 
     /// <summary>A part of a checkpoint, see <see cref="CheckpointWriter"/>.</summary>
     CheckpointPart = 6,
 
-    /// <summary>No body: it exists for its <see cref="FrameHeader.FlushedTo"/>.</summary>
+    /// <summary>
+    /// A record without a body, written only to store how far the journal has been flushed (<see cref="FrameHeader.FlushedTo"/>).
+    /// </summary>
     FlushMark = 7,
 
     /// <summary>No body: the store was closed properly here.</summary>
     Closed = 8,
 
-    /// <summary><see cref="TopicDeletedBody"/>.</summary>
+    /// <summary>A topic was deleted. The body is a <see cref="TopicDeletedBody"/>.</summary>
     TopicDeleted = 9,
 
-    /// <summary><see cref="TrimmedBody"/>.</summary>
+    /// <summary>A partition's log start offset advanced. The body is a <see cref="TrimmedBody"/>.</summary>
     Trimmed = 10,
 
-    /// <summary><see cref="TopicConfiguredBody"/>.</summary>
+    /// <summary>A topic's retention policy changed. The body is a <see cref="TopicConfiguredBody"/>.</summary>
     TopicConfigured = 11,
 
-    /// <summary><see cref="PacksReplacedBody"/>.</summary>
+    /// <summary>Packs (immutable data files) were merged or deleted. The body is a <see cref="PacksReplacedBody"/>.</summary>
     PacksReplaced = 12,
 
-    /// <summary><see cref="ValueSetBody"/>.</summary>
+    /// <summary>One of the store's key-value pairs was set or removed. The body is a <see cref="ValueSetBody"/>.</summary>
     ValueSet = 13,
 
-    /// <summary><see cref="TruncatedBody"/>.</summary>
+    /// <summary>A partition was truncated to a lower end offset. The body is a <see cref="TruncatedBody"/>.</summary>
     Cut = 14,
 
-    /// <summary><see cref="CursorDeletedBody"/>.</summary>
+    /// <summary>A cursor (a stored consumer position) was deleted. The body is a <see cref="CursorDeletedBody"/>.</summary>
     CursorDeleted = 15,
 
-    /// <summary><see cref="AppendTimeBody"/>.</summary>
+    /// <summary>Records when a partition's entries were appended, for retention. The body is an <see cref="AppendTimeBody"/>.</summary>
     Stored = 16,
 }
 
 internal enum FrameCheck
 {
-    /// <summary>A record of the expected generation whose frame checksum is right.</summary>
+    /// <summary>
+    /// The record's frame checksum is valid, and it carries the expected generation (the journal file's sequence number).
+    /// </summary>
     Good,
 
     /// <summary>Zeroes where a record would begin: nothing was written here.</summary>
@@ -63,13 +67,15 @@ internal enum FrameCheck
     /// <summary>The bytes given end before the record does.</summary>
     Truncated,
 
-    /// <summary>Shorter than its kind can be, or longer than the caller's bound.</summary>
+    /// <summary>The record's length is below the minimum for its type, or above the caller's limit.</summary>
     BadLength,
 
     /// <summary>A kind that this version does not know.</summary>
     BadKind,
 
-    /// <summary>The record belongs to another generation, usually stale data in a recycled file.</summary>
+    /// <summary>
+    /// The record carries another generation (journal file sequence number). It is usually stale data in a recycled file.
+    /// </summary>
     WrongGeneration,
 
     /// <summary>The frame checksum does not match.</summary>

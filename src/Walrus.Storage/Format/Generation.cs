@@ -7,7 +7,7 @@ namespace Walrus.Storage.Format;
 /// </summary>
 internal readonly record struct Generation(ulong Value) : IComparable<Generation>
 {
-    /// <summary>The generation of a new store.</summary>
+    /// <summary>The sequence number of a new store's first journal file.</summary>
     public static Generation First => new(1);
 
     public Generation Next => new(Value + 1);

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Walrus.Storage.Format;
 
-/// <summary>A pack's number in its store, never reused; it names the file.</summary>
+/// <summary>The ID of a pack (an immutable data file) within its store. It is never reused, and is part of the file name.</summary>
 internal readonly record struct PackId(ulong Value)
 {
     public override string ToString() => Value.ToString(CultureInfo.InvariantCulture);

@@ -1,8 +1,8 @@
 namespace Walrus.Storage.Format;
 
 /// <summary>
-/// Records that a durable pack replaces a journal generation: u64 pack id, u64 generation, i64 file size, u32 footer CRC. The size and CRC
-/// identify the exact file.
+/// A journal record that says that a journal file is now archived in a durable pack (an immutable data file): u64 pack id, u64 journal
+/// generation, i64 file size, u32 footer CRC. The size and CRC identify the exact pack file.
 /// </summary>
 internal readonly record struct PackPublishedBody(PackId Pack, Generation Generation, long FileBytes, uint FooterCrc)
     : IRecordBody<PackPublishedBody>

@@ -19,7 +19,10 @@ internal readonly struct PacksReplacedBody : IRecordBody<PacksReplacedBody>
     /// <summary>The obsolete packs.</summary>
     public IReadOnlyList<PackId> Replaced => _replaced ?? [];
 
-    /// <summary>The merged pack, with the newest input generation. Null if no live data remained.</summary>
+    /// <summary>
+    /// The data file that the merge produced, or null if no live data remained. It carries the highest journal generation (sequence number)
+    /// of its inputs.
+    /// </summary>
     public PackPublishedBody? By { get; }
 
     public int Bytes => sizeof(int) + (Replaced.Count * sizeof(ulong)) + sizeof(byte) + (By is null ? 0 : PackPublishedBody.FixedBytes);

@@ -148,7 +148,10 @@ internal static class RecordFrame
     /// <summary>Reads the generation without validation.</summary>
     public static Generation GenerationOf(ReadOnlySpan<byte> frame) => new(BinaryPrimitives.ReadUInt64LittleEndian(frame[GenerationAt..]));
 
-    /// <summary>True if the generation field matches, which indicates at least a partial record.</summary>
+    /// <summary>
+    /// True if the bytes contain the given generation (journal file sequence number) where a frame header stores it, which indicates at
+    /// least a partly written record.
+    /// </summary>
     public static bool Names(ReadOnlySpan<byte> from, Generation generation) => from.Length >= Bytes && GenerationOf(from) == generation;
 
     private static int LengthMin(RecordKind kind) => kind == RecordKind.Batch ? Bytes + BatchHeader.Bytes : Bytes;

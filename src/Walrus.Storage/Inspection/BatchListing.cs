@@ -7,7 +7,7 @@ namespace Walrus.Storage.Inspection;
 /// <summary>Streams a store's valid batches, file by file.</summary>
 internal sealed class BatchListing(IFileSystem files, StoreFolders folders, TopicName? only)
 {
-    /// <summary>Walks packs by number and then the journal.</summary>
+    /// <summary>Lists the batches of all packs (immutable data files) in ID order, and then those of the journal.</summary>
     public IEnumerable<BatchInspection> Run(CancellationToken cancellation)
     {
         StoreScanner survey = StoreScanner.Run(files, folders, deep: false, keepsTorn: true, cancellation);

@@ -11,10 +11,12 @@ internal sealed class InspectedJournalFile(string path, long length, HeaderCheck
 
     public HeaderCheck Check { get; } = check;
 
-    /// <summary>Set when <see cref="Check"/> is good.</summary>
+    /// <summary>The parsed file header. Valid only if <see cref="Check"/> reports success.</summary>
     public JournalFileHeader Header { get; } = header;
 
-    /// <summary>From the header, or inferred from the records if the header is corrupt.</summary>
+    /// <summary>
+    /// The file's sequence number in the journal. Read from the header, or inferred from the records if the header is corrupt.
+    /// </summary>
     public Generation? Generation { get; set; } = check == HeaderCheck.Good ? header.Generation : null;
 
     public JournalFileState State { get; set; }

@@ -10,27 +10,27 @@ internal sealed class InspectedPack(string path, PackId id)
 
     public PackId Id { get; } = id;
 
-    /// <summary>Null when there is no file.</summary>
+    /// <summary>The file size in bytes, or null if the file is missing.</summary>
     public long? Length { get; set; }
 
     public HeaderCheck Check { get; set; } = HeaderCheck.Truncated;
 
-    /// <summary>Set when <see cref="Check"/> is good.</summary>
+    /// <summary>The parsed file header. Valid only if <see cref="Check"/> reports success.</summary>
     public PackHeader Header { get; set; }
 
     /// <summary>The retained journal file that holds the pack's batches, if any.</summary>
     public string? KeptPath { get; set; }
 
-    /// <summary>True when it belongs to another store than the rest.</summary>
+    /// <summary>True if this file belongs to a different store than the other files in the directory.</summary>
     public bool IsForeign { get; set; }
 
-    /// <summary>The pack's publication record, or null.</summary>
+    /// <summary>The journal record that added this pack file to the store, or null if none was found.</summary>
     public PackPublishedBody? Published { get; set; }
 
-    /// <summary>The footer rows, or null if the footer is corrupt.</summary>
+    /// <summary>The index in the pack file's footer, with one row per partition. Null if the footer is corrupt.</summary>
     public IReadOnlyList<PackRun>? Runs { get; set; }
 
-    /// <summary>Set only if <see cref="IsScanned"/>.</summary>
+    /// <summary>The number of valid batches in the file. Set only if <see cref="IsScanned"/> is true.</summary>
     public long ValidBatches { get; set; }
 
     public long ValidEntries { get; set; }

@@ -9,7 +9,7 @@ public sealed record JournalFileInspection
     /// <summary>The file size.</summary>
     public required long Bytes { get; init; }
 
-    /// <summary>The file's role in the store.</summary>
+    /// <summary>How the store uses the file, for example as part of the active journal or as a free file.</summary>
     public required JournalFileState State { get; init; }
 
     /// <summary>The file's index in the active journal, oldest first. Null if the file is not part of it.</summary>
@@ -21,13 +21,13 @@ public sealed record JournalFileInspection
     /// <summary>The generation number, which increases at every journal roll.</summary>
     public ulong? Generation { get; init; }
 
-    /// <summary>The oldest unarchived generation when this generation started.</summary>
+    /// <summary>The generation (sequence number) of the oldest journal file that was not yet archived when this file was started.</summary>
     public ulong? OldestLive { get; init; }
 
     /// <summary>The end of the preceding journal file as <c>generation:byte</c>, or null.</summary>
     public string? Previous { get; init; }
 
-    /// <summary>When this generation started.</summary>
+    /// <summary>When the journal started writing to this file. A recycled file shows its latest use.</summary>
     public EntryTimestamp? Created { get; init; }
 
     /// <summary>Valid records by kind; empty when the file was not walked.</summary>
@@ -48,14 +48,14 @@ public sealed record JournalFileInspection
     /// <summary>Whether the file is clean, torn or corrupt.</summary>
     public JournalVerdict? Verdict { get; init; }
 
-    /// <summary>The reason for the verdict. Null for a clean file.</summary>
+    /// <summary>Why the file was classified as torn or corrupt. Null for a clean file.</summary>
     public string? Evidence { get; init; }
 
     /// <summary>Bytes from <see cref="StopsAt"/> to the end of the last valid record.</summary>
     public long BytesBehind { get; init; }
 }
 
-/// <summary>The role of a journal file.</summary>
+/// <summary>How a store uses a journal file.</summary>
 public enum JournalFileState
 {
     /// <summary>Part of the active journal.</summary>
@@ -67,7 +67,7 @@ public enum JournalFileState
     /// <summary>Its header is blank: never used, or prepared for the next use.</summary>
     Blank,
 
-    /// <summary>An abandoned generation. Its records were never acknowledged as durable.</summary>
+    /// <summary>The file was dropped from the journal. Its records were never acknowledged as durable.</summary>
     CutOff,
 
     /// <summary>The header is corrupt, but the records belong to the active journal.</summary>
@@ -79,7 +79,7 @@ public enum JournalFileState
     /// <summary>It belongs to another store.</summary>
     Foreign,
 
-    /// <summary>Another file has the same generation.</summary>
+    /// <summary>Another journal file has the same generation (sequence number).</summary>
     Duplicate,
 
     /// <summary>Retained as long-term storage and indexed by a pack.</summary>

@@ -30,7 +30,7 @@ internal sealed class JournalScanResult
 
     public JournalVerdict Verdict { get; set; }
 
-    /// <summary>The reason for the verdict. Null for a clean file.</summary>
+    /// <summary>Why the file was classified as torn or corrupt. Null for a clean file.</summary>
     public string? Evidence { get; set; }
 
     /// <summary>Invalid ranges, reported as corruption if they are known to have been flushed.</summary>

@@ -37,10 +37,10 @@ public sealed record PackInspection
     /// <summary>The header validation result: <c>Good</c> or the error.</summary>
     public required string Header { get; init; }
 
-    /// <summary>The journal generation that the pack was created from.</summary>
+    /// <summary>The generation (sequence number) of the journal file that this pack file was created from.</summary>
     public ulong? Source { get; init; }
 
-    /// <summary>Header, footer and trailer are as they were published.</summary>
+    /// <summary>True if the file's header, footer and trailer are valid and match what the journal recorded for it.</summary>
     public bool IsFrameIntact { get; init; }
 
     /// <summary>True if all batches were read, so <see cref="ValidBatches"/> and <see cref="ValidEntries"/> are set.</summary>

@@ -88,7 +88,8 @@ internal sealed class PackScanner(
     }
 
     /// <summary>
-    /// Scans each run listed in the footer, or the whole file if there is no valid footer. Infers an unknown generation from the records.
+    /// Scans the batches of each partition listed in the footer, or the whole file if there is no valid footer. If the source journal
+    /// file's generation (sequence number) is unknown, infers it from the records.
     /// </summary>
     private void Scan(IFile file, string path, PackReader? reader, Generation? generation)
     {
@@ -139,14 +140,17 @@ internal sealed class PackScanner(
         }
     }
 
-    /// <summary>Returns the run's byte ranges, or its full extent if the index is corrupt.</summary>
+    /// <summary>
+    /// Returns the byte ranges that hold one partition's batches in this pack file. If the index is corrupt, returns one range that spans
+    /// them all.
+    /// </summary>
     private List<(long From, long To)> RangesOf(PackReader reader, PackRun run) =>
         QueryIndex(
             run,
             () => reader.RangesOf(run).Select(range => (range.Position, range.Position + range.Bytes)).ToList(),
             [(run.Position, run.End)]);
 
-    /// <summary>Returns the run's first untrimmed offset, or null.</summary>
+    /// <summary>Returns the first offset of a partition's data in this pack file that has not been trimmed, or null.</summary>
     private Offset? FirstNeeded(in PackRun run)
     {
         if (fold.IsOrphan(run.Partition))
@@ -167,7 +171,7 @@ internal sealed class PackScanner(
         {
             if (step == ScanStep.Record)
             {
-                // Without a footer the runs of several partitions are walked in one go.
+                // Without a footer, one scan covers the batches of several partitions.
                 first = scan.Frame.Partition == partition || end is not null ? first : null;
                 partition = scan.Frame.Partition;
                 first = TakeRecord(path, scan, first);
@@ -230,7 +234,9 @@ internal sealed class PackScanner(
         return batch.NextOffset;
     }
 
-    /// <summary>Queries the run's index. If the index is corrupt, records that and returns <paramref name="otherwise"/>.</summary>
+    /// <summary>
+    /// Queries a partition's index in this pack file. If the index is corrupt, records that and returns <paramref name="otherwise"/>.
+    /// </summary>
     private T QueryIndex<T>(PackRun run, Func<T> ask, T otherwise)
     {
         try
@@ -246,7 +252,9 @@ internal sealed class PackScanner(
         }
     }
 
-    /// <summary>An unpublished pack may be partly written, which is not corruption.</summary>
+    /// <summary>
+    /// Records corruption, but only if the journal references this pack file. An unreferenced file may just be partly written.
+    /// </summary>
     private void NoteIfPublished(FoundCorruption damage)
     {
         if (pack.Published is not null)

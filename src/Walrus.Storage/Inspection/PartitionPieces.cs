@@ -49,7 +49,9 @@ internal sealed class PartitionPieces(PartitionId id)
 
     public void Add(Piece piece) => _pieces.Add(piece);
 
-    /// <summary>Applies a truncation to the journal fragments. Packs are added later.</summary>
+    /// <summary>
+    /// Applies a log truncation to the partition's data found in journal files. Data from pack files has not been collected yet.
+    /// </summary>
     public void CutTo(Offset end)
     {
         for (int i = _pieces.Count - 1; i >= 0; i--)
@@ -117,7 +119,10 @@ internal sealed class PartitionPieces(PartitionId id)
         }
     }
 
-    /// <summary>Prefers newer generations, then packs over journal files. Unpublished packs always rank last.</summary>
+    /// <summary>
+    /// Decides which of two files to read overlapping offsets from. Prefers data from newer journal files, then pack files over journal
+    /// files. Pack files that the journal does not reference always rank last.
+    /// </summary>
     private static bool IsBetter(Piece left, Piece right) =>
         (left.Rank == PieceRank.Unpublished) != (right.Rank == PieceRank.Unpublished) ? right.Rank == PieceRank.Unpublished
         : left.Generation != right.Generation ? left.Generation > right.Generation

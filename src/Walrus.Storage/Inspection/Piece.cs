@@ -57,7 +57,7 @@ internal sealed record Piece(string Path, PieceRank Rank, Generation Generation,
     }
 }
 
-/// <summary>The offset range selected from a fragment.</summary>
+/// <summary>The offset range to read from one fragment of a partition (consecutive batches in one file).</summary>
 internal readonly record struct Take(Piece Piece, Offset From, Offset To)
 {
     /// <summary>The entry count. Approximate if the fragment has offset gaps.</summary>

@@ -43,7 +43,9 @@ internal sealed class RecordScan(ByteWindow window, long from, Generation genera
     /// <summary>Why the current record is invalid.</summary>
     public string Reason { get; private set; } = string.Empty;
 
-    /// <summary>True if a partial record of this generation starts here.</summary>
+    /// <summary>
+    /// True if a partly written record starts at the current position, as opposed to stale data from the file's previous use.
+    /// </summary>
     public bool WasBegun { get; private set; }
 
     /// <summary>The record body. Valid until the next step.</summary>
@@ -84,7 +86,7 @@ internal sealed class RecordScan(ByteWindow window, long from, Generation genera
 
         Reason = Position >= window.End ? "the records end here" : record.Reason;
 
-        // Nothing follows a Closed record. Stale bytes may match the generation by chance.
+        // No record follows a clean-shutdown record, even if stale bytes happen to look like the start of one.
         WasBegun = Frame.Kind != RecordKind.Closed && RecordFrame.Names(record.Bytes, generation);
         Owner = record.Bytes.Length >= RecordFrame.Bytes ? RecordFrame.PartitionOf(record.Bytes) : default;
         Next = _reader.FindFrame(Position + RecordFrame.Alignment, out _);

@@ -24,7 +24,7 @@ public sealed record StoreInspection
     /// <summary>The journal files. Active files come first, oldest to newest.</summary>
     public required IReadOnlyList<JournalFileInspection> Journal { get; init; }
 
-    /// <summary>The packs by number, a published one that is missing included.</summary>
+    /// <summary>The packs (immutable data files) in ID order, including any that the journal references but that are missing.</summary>
     public required IReadOnlyList<PackInspection> Packs { get; init; }
 
     /// <summary>The topics ordered by name, or only the requested topic.</summary>

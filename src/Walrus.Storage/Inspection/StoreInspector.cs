@@ -25,7 +25,7 @@ internal sealed class StoreInspector(IFileSystem files, InspectionOptions option
         return (isInUse && found.IsIntact ? WithoutTransientErrors(found) : found) with { IsInUse = isInUse, HolderProcessId = holder };
     }
 
-    /// <summary>Clears verdicts that were based on transient errors.</summary>
+    /// <summary>Removes the findings that were caused by reading the store while an engine was writing to it.</summary>
     private static StoreInspection WithoutTransientErrors(StoreInspection found) => found with
     {
         Opening = found.Opening.Opens ? found.Opening : new OpeningInspection(Opens: true, null, null),

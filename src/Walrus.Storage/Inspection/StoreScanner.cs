@@ -248,7 +248,10 @@ internal sealed class StoreScanner(IFileSystem files, StoreFolders folders, Canc
         }
     }
 
-    /// <summary>Finds the journal file that a pack retains. Matches by generation alone if the pack header is corrupt.</summary>
+    /// <summary>
+    /// Finds the journal file that holds the batches of an index-only pack file. If the pack's header is corrupt, matches by generation
+    /// (journal file sequence number) alone.
+    /// </summary>
     private static void FindKept(InspectedPack pack, ILookup<Generation, InspectedJournalFile> byUse)
     {
         bool isGood = pack.Check == HeaderCheck.Good;

@@ -30,7 +30,8 @@ internal sealed class TolerantReplay
     public bool IsOrphan(PartitionId id) => Store.Find(id) is null && id >= _unknownFrom && !_known.Contains(id);
 
     /// <summary>
-    /// Returns the valid end offset of a pack's run, given truncations and checkpoints after generation <paramref name="source"/>.
+    /// Returns the offset up to which a partition's data in a pack file is still valid, given the truncations and checkpoints written after
+    /// the pack's source journal file <paramref name="source"/>.
     /// </summary>
     public Offset LimitOf(PartitionId id, Generation source) =>
         _ends.GetValueOrDefault(id)?.Where(limit => limit.Since > source).Min(limit => (Offset?)limit.End) ?? new Offset(long.MaxValue);

@@ -88,7 +88,7 @@ internal sealed class AppendRequest : IValueTaskSource<AppendResult>, IAwakened
         }
     }
 
-    /// <summary>Requests of one engine; keeps at most <see cref="Limits.PooledRequestsMax"/>.</summary>
+    /// <summary>An engine's pool of reusable append requests. Keeps at most <see cref="Limits.PooledRequestsMax"/>.</summary>
     internal sealed class Pool
     {
         private readonly FreeList<AppendRequest> _free = new(Limits.PooledRequestsMax);

@@ -14,7 +14,10 @@ internal sealed class CommitDelay
     private int _skipNext = 1;
     private bool _hasGrown;
 
-    /// <summary>Decides from the previous group whether to delay the next commit. If true, poll <see cref="ShouldWait"/>.</summary>
+    /// <summary>
+    /// Decides from the previous group commit whether to delay the next one, so that more writers can join it. If true, poll
+    /// <see cref="ShouldWait"/>.
+    /// </summary>
     public bool Begin(int waiters, long groupBytes, TimeSpan groupTime, long stagedBytes)
     {
         if (waiters < Limits.GatherWaitersMin || groupBytes == 0)

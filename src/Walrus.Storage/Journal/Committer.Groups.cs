@@ -101,8 +101,8 @@ internal sealed partial class Committer
     }
 
     /// <summary>
-    /// Fails queued work when the disk is full. Trims and deletes are still written to the reserve, so that blocked appends cannot prevent
-    /// freeing space.
+    /// Fails queued writes when the disk is full. Trims and deletes are still written, to space reserved in the journal file, so that
+    /// blocked appends cannot prevent freeing space.
     /// </summary>
     private bool TryFailStarved(ref bool needsFlush)
     {
@@ -170,7 +170,7 @@ internal sealed partial class Committer
         }
     }
 
-    /// <summary>Fails the engine and all pending work, and returns the exception for callers. Requires the committer role.</summary>
+    /// <summary>Fails the engine and all pending work, and returns the exception for callers. Requires the journal write lock.</summary>
     public StorageException Fail(Exception fault)
     {
         StorageException cause = fault as StorageException ?? new InternalFaultException(fault);

@@ -1,6 +1,6 @@
 namespace Walrus.Storage.Journal;
 
-/// <content>The committer role is the journal's write lock. Callers can take it to bypass the queue.</content>
+/// <content>The journal write lock, which the code calls the role. Callers can take it to write without queueing.</content>
 internal sealed partial class Committer
 {
     private static readonly TimeSpan LockTimeout = TimeSpan.FromMilliseconds(5);
@@ -8,7 +8,9 @@ internal sealed partial class Committer
 
     private Action? _closeBatch;
 
-    /// <summary>Incremented when a batch is opened or closed. Odd while one is open.</summary>
+    /// <summary>
+    /// Incremented when a batch that later appends can join is opened or closed. The value is odd while such a batch is open.
+    /// </summary>
     private volatile int _batchTurns;
 
     /// <summary>Permanently false once the engine has stopped or failed.</summary>
@@ -37,14 +39,20 @@ internal sealed partial class Committer
 
     public void ReturnRole() => _role.Exit();
 
-    /// <summary>Leaves a batch open after the write lock is released. <paramref name="close"/> runs before the next write.</summary>
+    /// <summary>
+    /// Lets later appends join the current record batch after the journal write lock is released. <paramref name="close"/> finishes the
+    /// batch before any other write.
+    /// </summary>
     public void LeaveOpen(Action close)
     {
         _closeBatch = close;
         _batchTurns++;
     }
 
-    /// <summary>Closes the open batch, if there is one. Under the role. A fault fails the engine.</summary>
+    /// <summary>
+    /// Finishes the record batch that was left open for further appends, if there is one. Requires the journal write lock. An error fails
+    /// the engine.
+    /// </summary>
     public void CloseBatch()
     {
         if (_closeBatch is not { } close)

@@ -3,8 +3,8 @@ using Walrus.Storage.Workers;
 namespace Walrus.Storage.Journal;
 
 /// <summary>
-/// The journal's single writer. Writes all queued work, flushes once and completes it (group commit). The "committer role" is its write
-/// lock. A dedicated thread holds it under load. When idle, a caller may commit inline to avoid a thread switch.
+/// The journal's single writer. Writes all queued work, flushes once and completes it (group commit). Under load, a dedicated thread holds
+/// the journal write lock, which the code calls the role. When idle, a caller may commit inline to avoid a thread switch.
 /// </summary>
 /// <remarks>While the journal is full, only urgent work proceeds, using reserved space. A failed write fails the engine.</remarks>
 internal sealed partial class Committer : IDisposable
@@ -48,7 +48,9 @@ internal sealed partial class Committer : IDisposable
     /// <summary>Limits the queued bytes.</summary>
     public StagingBudget Budget { get; }
 
-    /// <summary>Called under the write lock after each group, with true if work is blocked on journal space. Must not block.</summary>
+    /// <summary>
+    /// Called under the journal write lock after each group commit, with true if writes are waiting for journal space. Must not block.
+    /// </summary>
     public Action<bool>? AfterGroup { get; set; }
 
     /// <summary>True if no journal file can be allocated, so writes that need one are rejected.</summary>
@@ -63,7 +65,10 @@ internal sealed partial class Committer : IDisposable
     /// <summary>The sequence number of the flush that callers are waiting for, or null.</summary>
     public int? AwaitedFlush => (_isFlushQueued || _isFlushTaken) && !_isStarved ? _flushes : null;
 
-    /// <summary>The number of barriers submitted (<see cref="StagedWork.IsBarrier"/>).</summary>
+    /// <summary>
+    /// The number of ordering barriers submitted so far. An append must not join a batch that was queued before a barrier
+    /// (<see cref="StagedWork.IsBarrier"/>).
+    /// </summary>
     public int Barriers => Volatile.Read(ref _barriers);
 
     /// <summary>
@@ -133,7 +138,7 @@ internal sealed partial class Committer : IDisposable
         Kick(mayRunHere);
     }
 
-    /// <summary>Submits a command and blocks until it is done; the group may run on this thread.</summary>
+    /// <summary>Submits a command and blocks until it is done. The group commit that includes it may run on the calling thread.</summary>
     public T Run<T>(JournalCommand<T> work)
     {
         Submit(work, mayRunHere: true);
@@ -147,7 +152,9 @@ internal sealed partial class Committer : IDisposable
         return work.Done.WaitAsync(cancellationToken);
     }
 
-    /// <summary>Queues priority work that frees journal space. It may use the active file's reserve.</summary>
+    /// <summary>
+    /// Queues priority work that frees journal space. It may use the space reserved at the end of the active journal file.
+    /// </summary>
     public void EnqueueUrgent(StagedWork work)
     {
         Add(work, isUrgent: true);

@@ -10,7 +10,10 @@ internal sealed class DiskReserve(IFileSystem files, string directory, long byte
 {
     private volatile DiskFullException? _refusal;
 
-    /// <summary>Returns the reserve size: the journal, plus one file for opening and one for pack overhead.</summary>
+    /// <summary>
+    /// Returns the free disk space to reserve: the size of all journal files, plus one file for reopening the store and one for the
+    /// overhead of archiving.
+    /// </summary>
     public static long BytesFor(long fileBytes, int filesMax) => fileBytes * (filesMax + 2);
 
     /// <summary>Raised synchronously when the disk-full state changes.</summary>
@@ -29,7 +32,8 @@ internal sealed class DiskReserve(IFileSystem files, string directory, long byte
     public long SpareBytes => _refusal is null ? BytesLeft() - bytes : 0;
 
     /// <summary>
-    /// Space for operations that free more than they write. Half the reserve stays for packing and for opening the store.
+    /// The disk space available to operations that free more than they write. They may use half of the reserved space; the other half stays
+    /// for archiving the journal and reopening the store.
     /// </summary>
     public long SpareBytesToFreeMore => BytesLeft() - (bytes / 2);
 

@@ -9,7 +9,10 @@ namespace Walrus.Storage.Journal;
 /// </remarks>
 internal sealed class DiskThroughputEstimator
 {
-    /// <summary>The sample length as a multiple of the window. Smooths bursty I/O completions.</summary>
+    /// <summary>
+    /// The length of one throughput sample, as a multiple of the currently estimated write-behind window. Longer samples smooth out bursty
+    /// I/O completions.
+    /// </summary>
     private const int StretchFactor = 4;
 
     /// <summary>The maximum growth per sample. The disk cache can make a sample look too fast.</summary>
@@ -39,7 +42,10 @@ internal sealed class DiskThroughputEstimator
         (_stretchBytes, _stretchWaited, _stretchBegan) = (0, TimeSpan.Zero, now);
     }
 
-    /// <summary>Scales the sample's throughput over <paramref name="time"/> to a window size.</summary>
+    /// <summary>
+    /// Returns the bytes that the disk would write in <see cref="Limits.JournalBehindTime"/> if the current sample took
+    /// <paramref name="time"/>.
+    /// </summary>
     private double BytesAt(TimeSpan time) =>
         time > TimeSpan.Zero ? _stretchBytes * (Limits.JournalBehindTime / time) : double.PositiveInfinity;
 }

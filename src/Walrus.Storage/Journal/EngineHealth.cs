@@ -11,13 +11,13 @@ internal sealed class EngineHealth(Type engine, ILockedDirectory? place)
     private StorageException? _failure;
     private volatile bool _isClosed;
 
-    /// <summary>Called once, with the first cause, on the thread that met it; must not block.</summary>
+    /// <summary>Called once, with the engine's first failure, on the thread where it occurred. Must not block.</summary>
     public Action<StorageException>? OnFailed { get; set; }
 
-    /// <summary>The first cause, null while healthy.</summary>
+    /// <summary>The error that first failed the engine, or null while it is healthy.</summary>
     public StorageException? Failure => Volatile.Read(ref _failure);
 
-    /// <summary>Completes with the first cause; never while healthy.</summary>
+    /// <summary>Completes with the error that first failed the engine. Never completes while the engine is healthy.</summary>
     public Task<StorageException> Failed => _failed.Task;
 
     public EngineState State => _isClosed ? EngineState.Closed

@@ -26,7 +26,9 @@ internal sealed class Flusher(JournalWriter writer, EngineHealth health, Storage
     /// <summary>True while more than <see cref="JournalWriter.UnflushedBytesMax"/> is not durable.</summary>
     public bool IsOverdue => VolatileBytes > writer.UnflushedBytesMax;
 
-    /// <summary>Called under the committer's role, for each batch while <see cref="IsDue"/>. Must not block.</summary>
+    /// <summary>
+    /// Requests a background flush. Called under the journal write lock for each batch while <see cref="IsDue"/> is true. Must not block.
+    /// </summary>
     public Action? OnDue { get; set; }
 
     /// <summary>Bytes appended and not durable: <see cref="UnflushedBytes"/>, and those of a running flush.</summary>
@@ -53,7 +55,7 @@ internal sealed class Flusher(JournalWriter writer, EngineHealth health, Storage
         }
     }
 
-    /// <summary>Counts bytes toward the unflushed limit. Requires the committer role.</summary>
+    /// <summary>Counts bytes toward the unflushed limit. Requires the journal write lock.</summary>
     public void CountBytes(int bytes)
     {
         Volatile.Write(ref _appendedBytes, _appendedBytes + bytes);
@@ -64,7 +66,8 @@ internal sealed class Flusher(JournalWriter writer, EngineHealth health, Storage
     }
 
     /// <summary>
-    /// Waits while <see cref="IsOverdue"/>: for the running flush, and for one more if that was not enough. Requires the committer role.
+    /// Waits while <see cref="IsOverdue"/>: for the running flush, and for one more if that was not enough. Requires the journal write
+    /// lock.
     /// </summary>
     /// <inheritdoc cref="Flush" path="/exception"/>
     public void AwaitBound()
@@ -85,7 +88,7 @@ internal sealed class Flusher(JournalWriter writer, EngineHealth health, Storage
         writer.Current.WritesBehind?.CountWait(time.GetElapsedTime(since));
     }
 
-    /// <summary>Flushes while holding the committer role. Large flushes update the disk throughput estimate.</summary>
+    /// <summary>Flushes while holding the journal write lock. Large flushes update the disk throughput estimate.</summary>
     public void FlushGroup()
     {
         WritebackPacer? paced = VolatileBytes >= Limits.JournalBehindBytesMin ? writer.Current.WritesBehind : null;
@@ -139,8 +142,8 @@ internal sealed class Flusher(JournalWriter writer, EngineHealth health, Storage
     }
 
     /// <summary>
-    /// Writes and flushes a group in one operation, then publishes it. Returns false without side effects if that is not possible. Requires
-    /// the committer role. A failure is fatal.
+    /// Writes and flushes the records of a group commit in one operation, then makes them visible to readers. Returns false without side
+    /// effects if that is not possible. Requires the journal write lock. A failure is fatal.
     /// </summary>
     public bool TryWriteOutAndFlush(List<StagedWork> group)
     {

@@ -3,7 +3,7 @@ using Walrus.Storage.Format;
 
 namespace Walrus.Storage.Journal;
 
-/// <summary>One generation of a journal file. Single writer, concurrent readers. A recycled file gets a new instance.</summary>
+/// <summary>One use (a generation) of a journal file; a recycled file gets a new instance. Single writer, concurrent readers.</summary>
 /// <remarks>
 /// Bytes below <see cref="Written"/> are in the file. Bytes from there to <see cref="End"/> are in the write buffer
 /// (<see cref="JournalStage"/>).
@@ -28,7 +28,7 @@ internal sealed class JournalFile(
     /// <summary>The end of the bytes copied from the write buffer to the file.</summary>
     public int Written => Volatile.Read(ref _written);
 
-    /// <summary><see cref="End"/> qualified with the generation.</summary>
+    /// <summary>The end of this file's records as a journal-wide position: the file's sequence number and <see cref="End"/>.</summary>
     public JournalPosition EndPosition => new(Generation, End);
 
     /// <summary>Paces writeback. If null, the kernel decides when to write.</summary>
@@ -41,14 +41,17 @@ internal sealed class JournalFile(
         set => Volatile.Write(ref _wasCut, value);
     }
 
-    /// <summary>Sets the end position with an empty write buffer. Requires the drain lock once the file is shared.</summary>
+    /// <summary>
+    /// Sets the file's end position when no records are buffered. Once other threads can see the file, the caller must hold the lock for
+    /// copying buffered records to it.
+    /// </summary>
     public void EndAt(int position)
     {
         Volatile.Write(ref _written, position);
         Volatile.Write(ref _end, position);
     }
 
-    /// <summary>Publishes buffered records up to <paramref name="end"/>. Requires the committer role.</summary>
+    /// <summary>Publishes buffered records up to <paramref name="end"/>. Requires the journal write lock.</summary>
     public void Publish(int end) => Volatile.Write(ref _end, end);
 
     /// <summary>
@@ -109,7 +112,7 @@ internal sealed class JournalFile(
         }
     }
 
-    /// <summary>Waits for a running drain and disables later drains.</summary>
+    /// <summary>Waits for any copy from the write buffer to this file that is in progress, and prevents further copies.</summary>
     public void Close()
     {
         lock (_drainGate)

@@ -42,22 +42,22 @@ internal sealed class JournalRing(
     /// <summary>True when a file is ready to become the current one.</summary>
     public bool IsNextReady => _prepared is not null;
 
-    /// <summary>The oldest generation that still waits for packing, without taking it; null when none does.</summary>
+    /// <summary>The oldest full journal file that waits to be archived, or null if there is none. The file stays queued.</summary>
     public JournalFile? OldestFull => _full.TryPeek(out JournalFile? oldest) ? oldest : null;
 
-    /// <summary>Full files that wait for packing.</summary>
+    /// <summary>The number of full journal files that wait to be archived.</summary>
     public int FullCount => _full.Count;
 
     /// <summary>True if all journal files are in use, so appends may block on archiving.</summary>
     public bool IsLate => FullCount + (IsNextReady ? 1 : 0) >= filesMax - 1;
 
-    /// <summary>Whether <see cref="IsLate"/> would hold with a next file ready.</summary>
+    /// <summary>True if all journal files would be in use once the next file is prepared (see <see cref="IsLate"/>).</summary>
     public bool IsLateWithNext => FullCount + 1 >= filesMax - 1;
 
     /// <summary>Takes the prepared file for use; null when there is none yet.</summary>
     public IJournalFile? TakePrepared() => Interlocked.Exchange(ref _prepared, null);
 
-    /// <summary>Queues a file that takes no more records and waits to be packed.</summary>
+    /// <summary>Queues a full journal file for archiving.</summary>
     public void AddFull(JournalFile file) => _full.Enqueue(file);
 
     /// <summary>Takes back a file whose records are no longer needed.</summary>

@@ -19,8 +19,8 @@ internal sealed unsafe class JournalStage : IDisposable
     private int _origin;
 
     /// <summary>
-    /// Takes ownership of a backing file of <see cref="FileBytes"/> bytes. Without a file, records must be drained before they are
-    /// acknowledged.
+    /// Creates the journal's write buffer, taking ownership of an optional backing file of <see cref="FileBytes"/> bytes. Without that
+    /// file, records must be copied to the journal file before they are acknowledged.
     /// </summary>
     public JournalStage(IJournalFile? file = null)
     {
@@ -100,7 +100,10 @@ internal sealed unsafe class JournalStage : IDisposable
         }
     }
 
-    /// <summary>Rewinds a drained in-memory buffer, so that the next group needs only one write. Requires the committer role.</summary>
+    /// <summary>
+    /// Rewinds an empty in-memory write buffer to its start, so that the next group commit does not wrap around and needs only one write.
+    /// Requires the journal write lock.
+    /// </summary>
     public void Restart(int position)
     {
         if (!IsKept)

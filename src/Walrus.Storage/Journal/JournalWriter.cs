@@ -6,7 +6,7 @@ using Walrus.Storage.Telemetry;
 namespace Walrus.Storage.Journal;
 
 /// <summary>
-/// Appends records to the journal and rolls to the next file when one is full. Requires the committer role, except for reading
+/// Appends records to the journal and rolls to the next file when one is full. Requires the journal write lock, except for reading
 /// <see cref="End"/>.
 /// </summary>
 /// <remarks>
@@ -46,7 +46,8 @@ internal sealed class JournalWriter(
     }
 
     /// <summary>
-    /// The oldest generation that recovery may replay after power loss. Retained files from this generation on must not be modified.
+    /// The generation (sequence number) of the oldest journal file that recovery may replay after power loss. Files from this one on must
+    /// not be modified, even if they are kept as long-term storage.
     /// </summary>
     public Generation OldestReplayable =>
         Volatile.Read(ref _walk) is var walk && FlushedTo.Generation >= walk.Began ? walk.Oldest : walk.OldestBefore;
@@ -64,10 +65,10 @@ internal sealed class JournalWriter(
     /// <summary>True when the next journal file should be prepared.</summary>
     public bool IsNextWanted => Current.End > NextWantedFrom;
 
-    /// <summary>Where in a file <see cref="IsNextWanted"/> becomes true.</summary>
+    /// <summary>The byte position in the active journal file beyond which the next file should be prepared.</summary>
     public long NextWantedFrom => ring.FileBytes / 4;
 
-    /// <summary>Where the next record of the current file begins. Requires the committer role.</summary>
+    /// <summary>Where the next record of the current file begins. Requires the journal write lock.</summary>
     public int NextPosition => _next;
 
     /// <summary>Returns the bytes reserved in each file for records that free space.</summary>
@@ -90,7 +91,10 @@ internal sealed class JournalWriter(
     /// <inheritdoc cref="WritebackPacer.IsDiskLate"/>
     public bool IsDiskLate => _behind.IsDiskLate;
 
-    /// <summary>Crash protection for open batches. Null if the write buffer or format level does not support them.</summary>
+    /// <summary>
+    /// Protects the acknowledged entries of a batch that is still being filled against a process crash. Null if the write buffer or the
+    /// format level does not support that.
+    /// </summary>
     public OpenBatchBuffer? Note => stage.IsKept && Level >= StoreLevels.OpenBatches ? _note : null;
 
     /// <summary>The files with unflushed data.</summary>
@@ -123,7 +127,7 @@ internal sealed class JournalWriter(
         NextPosition + RecordFrame.PaddedBytes(recordBytes) + KeptFrom(reserve) <= Current.File.Length;
 
     /// <summary>
-    /// True when no next file is ready, and <paramref name="queuedBytes"/> more would reach the current one's headroom. Any thread.
+    /// True if no next journal file is ready and <paramref name="queuedBytes"/> more would nearly fill the active file. Thread-safe.
     /// </summary>
     public bool IsJournalNearlyFull(long queuedBytes) =>
         !ring.IsNextReady
@@ -179,7 +183,7 @@ internal sealed class JournalWriter(
         }
     }
 
-    /// <summary>True if the buffered records can be written and flushed in one linked operation. Requires the committer role.</summary>
+    /// <summary>True if the buffered records can be written and flushed in one linked operation. Requires the journal write lock.</summary>
     public bool CanWriteOutAndFlush
     {
         get
@@ -204,7 +208,7 @@ internal sealed class JournalWriter(
         stage.Restart(_next);
     }
 
-    /// <summary>Stops draining, so that the write buffer can be disposed.</summary>
+    /// <summary>Stops copying buffered records to the journal file, so that the write buffer can be disposed.</summary>
     public void Close() => Volatile.Read(ref _current)?.Close();
 
     /// <summary>Builds and writes a control record: frame and body. It must have been reserved.</summary>
@@ -303,7 +307,7 @@ internal sealed class JournalWriter(
     }
 
     /// <summary>
-    /// Flushes the current generation's header before the next generation starts. Otherwise power loss could persist only the later header,
+    /// Flushes the active journal file's header before the next file is started. Otherwise power loss could persist only the later header,
     /// and recovery would report a missing file.
     /// </summary>
     private void Anchor(JournalFile current)
@@ -314,7 +318,10 @@ internal sealed class JournalWriter(
         }
     }
 
-    /// <summary>The newest generation, and the oldest live generation according to its header and to the previous header.</summary>
+    /// <summary>
+    /// The sequence number of the newest journal file, and of the oldest file that recovery needs according to the newest header and to the
+    /// header before it.
+    /// </summary>
     private sealed record Walk(Generation Began, Generation Oldest, Generation OldestBefore);
 }
 
@@ -324,9 +331,9 @@ internal enum JournalReserve
     /// <summary>Ordinary records, which may not use the reserve.</summary>
     None,
 
-    /// <summary>Trims, deletions and pack replacements, which may use part of the reserve.</summary>
+    /// <summary>Trims, deletions and merges of data files, which may use part of the journal file's reserved space.</summary>
     Freeing,
 
-    /// <summary>Pack publications, which free journal files and may use the whole reserve.</summary>
+    /// <summary>Records that mark a journal file as archived. They free that file, so they may use all of the reserved space.</summary>
     Publishing,
 }

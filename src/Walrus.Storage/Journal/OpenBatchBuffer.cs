@@ -11,11 +11,11 @@ namespace Walrus.Storage.Journal;
 /// | space for the final record | extent | extent | record with the first entry | later entries |
 /// </code>
 /// Each extent holds a length and a CRC. They are written alternately, so one always covers all acknowledged entries. Requires the
-/// committer role.
+/// journal write lock.
 /// </summary>
 internal sealed class OpenBatchBuffer(JournalStage stage)
 {
-    /// <summary>The write buffer space that an open batch needs.</summary>
+    /// <summary>The write buffer space needed for a record batch that appends can still join.</summary>
     public const int PlaceBytes = RecordAt + Limits.JournalOpenBatchBytesMax;
 
     private const int ExtentBytes = sizeof(int) + sizeof(uint);
@@ -79,7 +79,10 @@ internal sealed class OpenBatchBuffer(JournalStage stage)
 
     private static int ExtentAt(int turn) => ExtentsAt + (turn * ExtentBytes);
 
-    /// <summary>Returns an extent's length, or 0 if its CRC does not match.</summary>
+    /// <summary>
+    /// Reads one of the two alternating length-and-CRC slots, and returns how many bytes of the unfinished batch it covers. Returns 0 if
+    /// the CRC does not match.
+    /// </summary>
     private static int CoveredBytes(ReadOnlySpan<byte> place, int turn)
     {
         ReadOnlySpan<byte> extent = place[ExtentAt(turn)..];

@@ -15,10 +15,10 @@ internal abstract class StagedWork
     /// <summary>True if later appends must not join a batch that was queued before this work.</summary>
     public virtual bool IsBarrier => false;
 
-    /// <summary>How many callers wait for this.</summary>
+    /// <summary>The number of callers that wait for this work item to complete.</summary>
     public abstract int Waiters { get; }
 
-    /// <summary>The bytes charged to the <see cref="StagingBudget"/>.</summary>
+    /// <summary>The bytes that this work item counts against the commit queue's size limit (<see cref="StagingBudget"/>).</summary>
     public virtual int StagedBytes => 0;
 
     /// <summary>

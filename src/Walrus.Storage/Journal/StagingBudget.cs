@@ -14,7 +14,7 @@ internal sealed class StagingBudget(Func<long> queueBytesMax, Func<bool> isRingS
     private Task _lastInLine = Task.CompletedTask;
     private long _bytes;
 
-    /// <summary>Bytes staged and not yet written.</summary>
+    /// <summary>The bytes that are queued for the journal and not yet written.</summary>
     public long Bytes => Volatile.Read(ref _bytes);
 
     private bool IsQueueFull => Bytes > queueBytesMax();
@@ -61,7 +61,9 @@ internal sealed class StagingBudget(Func<long> queueBytesMax, Func<bool> isRingS
     /// <summary>An oversized request is admitted when the queue is empty.</summary>
     private static bool Fits(long staged, int bytes) => staged + bytes <= Limits.StagedBytesMax || staged == 0;
 
-    /// <summary>Also fails on contention.</summary>
+    /// <summary>
+    /// Tries once to reserve queue capacity. Returns false if the queue is full or another thread changed the count concurrently.
+    /// </summary>
     private bool TryTake(int bytes) =>
         Bytes is var staged && Fits(staged, bytes) && Interlocked.CompareExchange(ref _bytes, staged + bytes, staged) == staged;
 

@@ -45,7 +45,7 @@ internal sealed class WritebackPacer(TimeProvider time) : PoolJob
 
     private int PieceBytes => (WindowBytes / PiecesOfWindow) & -PageBytesMax;
 
-    /// <summary>Switches to a new active file. Requires the committer role.</summary>
+    /// <summary>Switches to a new active file. Requires the journal write lock.</summary>
     public void Follow(JournalFile file)
     {
         lock (_beginGate)
@@ -76,7 +76,9 @@ internal sealed class WritebackPacer(TimeProvider time) : PoolJob
         }
     }
 
-    /// <summary>Waits until the writeback backlog before <paramref name="end"/> fits in the window. Requires the committer role.</summary>
+    /// <summary>
+    /// Waits until the writeback backlog before <paramref name="end"/> fits in the window. Requires the journal write lock.
+    /// </summary>
     /// <exception cref="StorageException">The file cannot be written.</exception>
     public void AwaitWindow(int end)
     {
@@ -100,7 +102,7 @@ internal sealed class WritebackPacer(TimeProvider time) : PoolJob
     }
 
     /// <summary>
-    /// Includes flush waits in the throughput estimate, which would otherwise measure the disk cache. Requires the committer role.
+    /// Includes flush waits in the throughput estimate, which would otherwise measure the disk cache. Requires the journal write lock.
     /// </summary>
     public void CountWait(TimeSpan waited) => _pace.Observe(bytes: 0, waited, time.GetElapsedTime(_started));
 

@@ -9,7 +9,8 @@ internal sealed class ArchiveWriter(
     EngineContext context, Packer packer, JournalFileRetainer keeper, ArchiveThresholds bounds, bool compresses)
 {
     /// <summary>
-    /// Never retain files if every append is flushed (recycled files flush three times faster), or if the disk is nearly full.
+    /// True if a full journal file may be kept as long-term storage instead of being rewritten. False if every append is flushed (recycled
+    /// files flush three times faster), or if the disk is nearly full.
     /// </summary>
     private bool MayKeep => !context.FlushesEach && context.Writer.Level >= StoreLevels.KeptFiles && context.Reserve.Refusal is null;
 
@@ -40,10 +41,16 @@ internal sealed class ArchiveWriter(
         }
     }
 
-    /// <summary>Packs the partly filled active file. Retaining it would waste its unused space.</summary>
+    /// <summary>
+    /// Rewrites the partly filled active journal file as a pack (an immutable data file). Keeping the journal file would waste its unused
+    /// space.
+    /// </summary>
     public WrittenPack? WriteLast(JournalFile file) => Write(file, static () => { }, isFull: false);
 
-    /// <summary>Redirects readers to a pack whose publication is durable.</summary>
+    /// <summary>
+    /// Redirects readers from a journal file to the pack (immutable data file) that archives it. The journal must already have recorded the
+    /// pack durably.
+    /// </summary>
     public void Adopt(WrittenPack pack)
     {
         foreach ((PartitionLog log, _) in pack.Runs)

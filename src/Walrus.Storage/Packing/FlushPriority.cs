@@ -10,7 +10,10 @@ internal sealed class FlushPriority(Func<int?> awaitedFlush, Func<TimeSpan, bool
 
     private long? _resumedAt;
 
-    /// <summary>Never yields if every append is flushed, because a flush is then almost always pending.</summary>
+    /// <summary>
+    /// Creates the instance for a background worker. If every append is flushed, the worker never pauses for a flush, because one is then
+    /// almost always pending.
+    /// </summary>
     public static FlushPriority Over(EngineWorker worker, EngineContext context) =>
         new(() => context.FlushesEach ? null : context.Committer.AwaitedFlush, worker.Pause, context.Time);
 

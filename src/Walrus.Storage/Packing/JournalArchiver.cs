@@ -32,7 +32,10 @@ internal sealed class JournalArchiver : IDisposable
 
     private JournalRing Ring => _context.Ring;
 
-    /// <summary>Retained files are not recycled, so prepare the next file before archiving. A fast writer would otherwise stall.</summary>
+    /// <summary>
+    /// True if the next journal file should be prepared now. When full files are kept as long-term storage instead of being recycled, this
+    /// happens before archiving, because a fast writer would otherwise stall.
+    /// </summary>
     private bool IsNextDue =>
         _context.Writer.IsNextWanted || _context.Committer.IsStarved || (_keptLast && Ring.FullCount > 0 && !Ring.IsLateWithNext);
 
@@ -191,7 +194,10 @@ internal sealed class JournalArchiver : IDisposable
         }
     }
 
-    /// <summary>Runs between pack writes, so that appends need not wait for the whole pack to get a new journal file.</summary>
+    /// <summary>
+    /// Runs between the chunks of an archive file being written, so that appends that need a new journal file do not wait for the whole
+    /// archive.
+    /// </summary>
     private void BetweenPieces()
     {
         if (_context.Committer.IsJournalNearlyFull || _context.Committer.IsStarved)
@@ -203,7 +209,9 @@ internal sealed class JournalArchiver : IDisposable
         Rest();
     }
 
-    /// <summary>Throttles packing to keep journal flushes fast, unless the journal needs the file soon.</summary>
+    /// <summary>
+    /// Throttles archiving to keep journal flushes fast, unless the journal will soon need to reuse the file being archived.
+    /// </summary>
     private void Rest()
     {
         bool isNextLacking = _context.Writer.IsNextWanted && !Ring.IsNextReady;
@@ -213,7 +221,7 @@ internal sealed class JournalArchiver : IDisposable
         }
     }
 
-    /// <summary>True if journal files fill more slowly than throttled packing can process them.</summary>
+    /// <summary>True if journal files fill more slowly than throttled archiving can process them.</summary>
     private bool HasTime()
     {
         TimeSpan since = _context.Time.GetElapsedTime(_packedAt);
@@ -222,7 +230,8 @@ internal sealed class JournalArchiver : IDisposable
     }
 
     /// <summary>
-    /// Durably publishes a pack. For retained files, flushes on this thread so that the committer keeps accepting appends.
+    /// Durably records a new pack (an immutable data file) in the journal. If the pack only indexes a kept journal file, the flush runs on
+    /// this thread, so that the commit thread keeps accepting appends.
     /// </summary>
     private void Publish(WrittenPack pack)
     {

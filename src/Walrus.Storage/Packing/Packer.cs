@@ -88,7 +88,7 @@ internal sealed class Packer(PackEncoding encoding, StoreCatalog catalog, PackSe
     }
 }
 
-/// <summary>A pack that is on disk, open, and waits to be published.</summary>
+/// <summary>A pack (an immutable data file) that is written and open, but not yet recorded in the journal.</summary>
 internal sealed record WrittenPack(PackPublishedBody Body, (PartitionLog Log, JournalRun Run)[] Runs, PackReader Reader)
 {
     /// <summary>True for an index-only pack whose data stays in the journal file.</summary>

@@ -4,7 +4,10 @@ using Walrus.Storage.Topics;
 
 namespace Walrus.Storage.Packing;
 
-/// <summary>Records that a pack replaces a journal generation. Once this is durable, the file can leave the journal.</summary>
+/// <summary>
+/// Records in the journal that a pack (an immutable data file) now archives a full journal file. Once this is durable, that file can leave
+/// the journal.
+/// </summary>
 internal sealed class PublishPackCommand(PackPublishedBody body, StoreCatalog catalog, bool flushes) : JournalCommand<bool>
 {
     /// <inheritdoc/>

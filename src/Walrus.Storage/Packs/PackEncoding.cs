@@ -9,7 +9,9 @@ internal sealed class PackEncoding(Codecs codecs, CodecChoice choice, Func<PackP
     private readonly BatchDecompressor _decompressor = new(codecs);
     private bool _isDistrusted;
 
-    /// <summary>Checked for each batch, because the backlog can grow while a pack is written.</summary>
+    /// <summary>
+    /// True if the next batch should be compressed. Checked for each batch, because the archiving backlog can grow while a file is written.
+    /// </summary>
     public bool MayCompress => choice.Code != CompressionCode.None && !_isDistrusted && CompressionPolicy.HasTime(pressure());
 
     /// <summary>The maximum uncompressed size of a merged batch.</summary>

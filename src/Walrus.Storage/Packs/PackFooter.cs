@@ -3,15 +3,16 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage.Packs;
 
 /// <summary>
-/// The table of a pack's runs: u32 rows, u32 zero, then the rows (<see cref="PackRun"/>). Its checksum is in the trailer and in the journal
-/// record that publishes the pack.
+/// The footer of a pack (an immutable data file), which locates each partition's batches: u32 row count, u32 zero, then one
+/// <see cref="PackRun"/> row per partition. Its checksum is in the file's trailer and in the journal record that adds the pack to the
+/// store.
 /// </summary>
 internal static class PackFooter
 {
     /// <summary>Bytes before the rows.</summary>
     public const int HeadBytes = 2 * sizeof(uint);
 
-    /// <summary>A run has at least one framed batch.</summary>
+    /// <summary>The minimum size of one partition's data in a pack file: a frame header and a batch header.</summary>
     private const int RunBytesMin = RecordFrame.Bytes + BatchHeader.Bytes;
 
     public static byte[] Encode(IReadOnlyList<PackRun> runs)
@@ -29,8 +30,8 @@ internal static class PackFooter
     }
 
     /// <summary>
-    /// Parses the footer. Returns null unless runs, indexes and footer are contiguous and inside the file. <paramref name="keptBytes"/> is
-    /// the size of the retained journal file, if any.
+    /// Parses the footer. Returns null unless the partitions' batches, the indexes and the footer are contiguous and inside the file.
+    /// <paramref name="keptBytes"/> is the size of the journal file that holds the batches of an index-only pack.
     /// </summary>
     public static PackRun[]? TryDecode(ReadOnlySpan<byte> footer, long footerPosition, long? keptBytes = null)
     {

@@ -53,7 +53,7 @@ internal sealed class PackHandleCache(IFileSystem files) : IDisposable
         }
     }
 
-    /// <summary>Opened and closed under the cache lock. Reads run outside the lock.</summary>
+    /// <summary>A cached file handle. The file is opened and closed under the cache lock, and read outside it.</summary>
     private sealed class Handle(PackHandleCache owner, string path, long length) : IReadOnlyFile
     {
         private IFile? _file;
@@ -122,7 +122,7 @@ internal sealed class PackHandleCache(IFileSystem files) : IDisposable
             }
         }
 
-        /// <summary>Requires the cache lock.</summary>
+        /// <summary>Closes the file unless a read is using it. Requires the cache lock.</summary>
         public void CloseIfIdle()
         {
             if (_readers == 0 && _file is { } idle)

@@ -9,7 +9,7 @@ namespace Walrus.Storage.Packs;
 /// </summary>
 internal readonly record struct PackHeader(StoreIdentity Store, PackId Id, Generation Source)
 {
-    /// <summary>Bytes of the block; the first run begins after it.</summary>
+    /// <summary>The size of the header block. The first partition's batches follow it.</summary>
     public const int Bytes = HeaderBlock.Bytes;
 
     private const uint OwnBatches = 1;

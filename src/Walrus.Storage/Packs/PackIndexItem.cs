@@ -12,7 +12,10 @@ internal readonly record struct PackIndexItem(Offset Base, long Position, EntryT
     /// <summary>Bytes of an item itself.</summary>
     public const int ItemBytes = 3 * sizeof(long);
 
-    /// <summary>The extent length in a retained journal file, otherwise 0.</summary>
+    /// <summary>
+    /// For batches that stay in a journal file kept as long-term storage, the length of the byte range that this index item describes.
+    /// Otherwise 0.
+    /// </summary>
     public uint Bytes { get; init; }
 
     public long End => Position + Bytes;

@@ -109,7 +109,9 @@ internal sealed class PackOutput : IDisposable
         }
     }
 
-    /// <summary>Writes a run's index and returns the run with the index position and CRC.</summary>
+    /// <summary>
+    /// Writes one partition's sparse index, and returns the partition's footer row with the index position and CRC filled in.
+    /// </summary>
     private PackRun AddIndex(in PackRun run, ReadOnlySpan<PackIndexItem> items)
     {
         Span<byte> encoded = stackalloc byte[PackIndexItem.ItemBytes];

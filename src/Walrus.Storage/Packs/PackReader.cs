@@ -4,8 +4,8 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage.Packs;
 
 /// <summary>
-/// Reads a pack: an immutable file with one run of batches per partition. Thread-safe. Verifies the header, footer and trailer at open, and
-/// other data on read. Corruption throws <see cref="StoreCorruptException"/>.
+/// Reads a pack: an immutable data file in which each partition's batches form one section, called a run. Thread-safe. Verifies the header,
+/// footer and trailer at open, and other data on read. Corruption throws <see cref="StoreCorruptException"/>.
 /// </summary>
 /// <remarks>For an index-only pack, batch positions refer to the retained journal file (<see cref="RetainedFileReader"/>).</remarks>
 internal sealed class PackReader : IDisposable
@@ -36,10 +36,10 @@ internal sealed class PackReader : IDisposable
 
     public PackId Id => _header.Id;
 
-    /// <summary>The newest journal generation archived in this pack.</summary>
+    /// <summary>The generation (sequence number) of the newest journal file that is archived in this pack.</summary>
     public Generation Source => _header.Source;
 
-    /// <summary>Sorted by partition.</summary>
+    /// <summary>The footer rows, each of which locates one partition's batches in this file. Sorted by partition.</summary>
     public IReadOnlyList<PackRun> Runs => _runs;
 
     /// <summary>
@@ -80,20 +80,23 @@ internal sealed class PackReader : IDisposable
         }
     }
 
-    /// <summary>One of <see cref="Runs"/>, without a copy.</summary>
+    /// <summary>Returns a footer row, which locates one partition's batches, by reference to avoid a copy.</summary>
     public ref readonly PackRun RunAt(int row) => ref _runs[row];
 
-    /// <summary>The row of the partition's run, or null when the pack has none.</summary>
+    /// <summary>Returns the index of the partition's footer row, or null if this file has no batches of the partition.</summary>
     public int? FindRow(PartitionId partition)
     {
         int found = Sorted.Find<PackRun, PartitionId>(_runs, partition, static (in run, id) => run.Partition < id);
         return found < _runs.Length && _runs[found].Partition == partition ? found : null;
     }
 
-    /// <summary>The partition's run, or null when the pack has none.</summary>
+    /// <summary>Returns the footer row that locates the partition's batches, or null if this file has none.</summary>
     public PackRun? FindRun(PartitionId partition) => FindRow(partition) is { } row ? _runs[row] : null;
 
-    /// <summary>Returns the indexed position at or before <paramref name="offset"/>, or the run's end for a later offset.</summary>
+    /// <summary>
+    /// Looks up <paramref name="offset"/> in a partition's sparse index, and returns the file position at or before it. For an offset
+    /// beyond the partition's batches in this file, returns their end.
+    /// </summary>
     public long Seek(in PackRun run, Offset offset)
     {
         if (offset >= run.Next)
@@ -116,8 +119,8 @@ internal sealed class PackReader : IDisposable
     }
 
     /// <summary>
-    /// Returns the offset from which to scan for a timestamp at or after <paramref name="time"/>, or the run's end. Timestamps need not be
-    /// ordered.
+    /// Returns the offset from which to scan a partition's batches for a timestamp at or after <paramref name="time"/>, or their end offset
+    /// if there is none. Timestamps need not be ordered.
     /// </summary>
     public Offset SeekTime(in PackRun run, EntryTimestamp time)
     {
@@ -137,7 +140,9 @@ internal sealed class PackReader : IDisposable
         return run.First;
     }
 
-    /// <summary>Returns the last indexed offset within the run's first <paramref name="bytes"/> bytes.</summary>
+    /// <summary>
+    /// Returns the last indexed offset within the first <paramref name="bytes"/> bytes of a partition's batches in this file.
+    /// </summary>
     public Offset SeekBytes(in PackRun run, long bytes)
     {
         Offset found = run.First;
@@ -156,22 +161,28 @@ internal sealed class PackReader : IDisposable
         return CheckFound(run, found);
     }
 
-    /// <summary>Returns the run's size before the position that <see cref="Seek"/> finds.</summary>
+    /// <summary>
+    /// Returns the size of a partition's batches in this file before an offset, measured to the index position that <see cref="Seek"/>
+    /// finds.
+    /// </summary>
     public long BytesBefore(in PackRun run, Offset offset) =>
         _kept?.BytesBefore(run, RowOf(run), offset) ?? Seek(run, offset) - run.Position;
 
-    /// <summary>Returns the run's size after the position that <see cref="SeekBehind"/> finds.</summary>
+    /// <summary>
+    /// Returns the size of a partition's batches in this file after an offset, measured from the index position that
+    /// <see cref="SeekBehind"/> finds.
+    /// </summary>
     public long BytesBehind(in PackRun run, Offset offset) =>
         _kept?.BytesBehind(run, RowOf(run), offset) ?? run.End - SeekBehind(run, offset);
 
-    /// <summary>Counts the run's bytes between two positions, excluding interleaved records.</summary>
+    /// <summary>Counts the bytes of one partition's batches between two file positions, excluding other records in between.</summary>
     public long BytesBetween(in PackRun run, long from, long to) => _kept?.BytesBetween(run, RowOf(run), from, to) ?? to - from;
 
-    /// <summary>Advances a position by <paramref name="bytes"/> of the run's data, at most to its end.</summary>
+    /// <summary>Advances a file position past <paramref name="bytes"/> of one partition's batches, at most to their end.</summary>
     public long PositionAfter(in PackRun run, long position, long bytes) =>
         _kept?.PositionAfter(run, RowOf(run), position, bytes) ?? Math.Min(position + bytes, run.End);
 
-    /// <summary>Returns the run's contiguous byte ranges in <see cref="BatchesPath"/>.</summary>
+    /// <summary>Returns the contiguous byte ranges that hold one partition's batches in the file <see cref="BatchesPath"/>.</summary>
     public IEnumerable<(long Position, long Bytes)> RangesOf(PackRun run) =>
         _kept?.RangesOf(run, RowOf(run)) ?? [(run.Position, run.Bytes)];
 
@@ -224,8 +235,8 @@ internal sealed class PackReader : IDisposable
     }
 
     /// <summary>
-    /// Prefetches the run's bytes from <paramref name="from"/> to <paramref name="to"/>, relative to <paramref name="position"/>. Ignores
-    /// errors.
+    /// Prefetches one partition's batches from byte <paramref name="from"/> to byte <paramref name="to"/>, relative to
+    /// <paramref name="position"/>. Ignores errors.
     /// </summary>
     public void WillNeed(in PackRun run, long position, long from, long to)
     {
@@ -297,7 +308,10 @@ internal sealed class PackReader : IDisposable
             ?? throw file.Corrupt(trailer.FooterPosition, "the pack's footer is inconsistent");
     }
 
-    /// <summary>Returns the first indexed position with a base offset at or after <paramref name="offset"/>, or the run's end.</summary>
+    /// <summary>
+    /// Returns the first file position in a partition's sparse index whose base offset is at or after <paramref name="offset"/>, or the end
+    /// of the partition's batches.
+    /// </summary>
     private long SeekBehind(in PackRun run, Offset offset)
     {
         foreach (PackIndexItem item in IndexOf(run))

@@ -34,19 +34,21 @@ internal readonly record struct PackRun(
     /// <summary>Bytes of a row of the footer.</summary>
     public const int RowBytes = (4 * sizeof(uint)) + (10 * sizeof(long));
 
-    /// <summary>The bytes of other records interleaved with this run in a retained journal file.</summary>
+    /// <summary>
+    /// The bytes of other records that lie between this partition's batches, in a journal file that is kept as long-term storage.
+    /// </summary>
     public uint Between { get; init; }
 
-    /// <summary>True if other records make up more than a third of the run's byte range.</summary>
+    /// <summary>True if other records make up more than a third of the byte range that this partition's batches span.</summary>
     public bool IsInterleaved => Between > Bytes / 2;
 
-    /// <summary>The byte after the run.</summary>
+    /// <summary>The file position after this partition's last batch.</summary>
     public long End => Position + Bytes + Between;
 
     /// <summary>Offsets from <see cref="First"/> to <see cref="Next"/> that have no entry.</summary>
     public long Holes => Next - First - Entries;
 
-    /// <summary>Bytes of the run's sparse index.</summary>
+    /// <summary>The size in bytes of the sparse index over this partition's batches.</summary>
     public long IndexBytes => (long)IndexItems * PackIndexItem.ItemBytes;
 
     /// <summary>Reads a row. A negative offset fails the reader.</summary>

@@ -3,7 +3,9 @@ using Walrus.Storage.Files;
 
 namespace Walrus.Storage.Packs;
 
-/// <summary>A single-use enumerator over a run's verified sparse index. Disposal returns its pooled buffer.</summary>
+/// <summary>
+/// A single-use enumerator over one partition's verified sparse index in a pack file. Disposal returns its pooled buffer.
+/// </summary>
 internal ref struct PackRunIndex(byte[] rented, int items, bool isKept)
 {
     private SpanReader _reader = new(rented);
@@ -11,7 +13,10 @@ internal ref struct PackRunIndex(byte[] rented, int items, bool isKept)
 
     public PackIndexItem Current { get; private set; }
 
-    /// <summary>Reads and verifies a run's index. <paramref name="isKept"/> selects the format for retained journal files.</summary>
+    /// <summary>
+    /// Reads and verifies one partition's sparse index in a pack file. <paramref name="isKept"/> selects the format for batches that stay
+    /// in a journal file.
+    /// </summary>
     /// <exception cref="StoreCorruptException">The index is corrupt.</exception>
     public static PackRunIndex Read(IReadOnlyFile pack, in PackRun run, bool isKept)
     {

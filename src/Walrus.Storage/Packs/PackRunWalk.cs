@@ -3,8 +3,8 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage.Packs;
 
 /// <summary>
-/// Steps through the records of a run, from <paramref name="start"/> inside of it, and checks each: frame, batch, partition, order of
-/// offsets, padding.
+/// Iterates over one partition's records in a pack file, from byte position <paramref name="start"/>. Verifies each record's frame, batch,
+/// partition, offset order and padding.
 /// </summary>
 internal struct PackRunWalk(string path, PackHeader pack, PackRun run, long start)
 {

@@ -10,12 +10,15 @@ internal sealed class PackSet(IFileSystem files, string directory, StoreIdentity
     private readonly PackHandleCache _handles = new(files);
     private ImmutableList<PackReader> _packs = [];
 
-    /// <summary>All packs, those of older generations first. A snapshot.</summary>
+    /// <summary>A snapshot of all packs (immutable data files), ordered from the oldest data to the newest.</summary>
     public IReadOnlyList<PackReader> Packs => [.. Volatile.Read(ref _packs).OrderBy(pack => pack.Source.Value)];
 
     public StoreIdentity Identity => identity;
 
-    /// <summary>Durably writes and opens an unpublished pack. On failure, the file is deleted here or by the next recovery.</summary>
+    /// <summary>
+    /// Durably writes and opens a pack (an immutable data file) that the journal does not reference yet. On failure, the file is deleted
+    /// here or by the next recovery.
+    /// </summary>
     public (PackPublishedBody Body, PackReader Reader) Write(PackId id, Generation source, Func<IFile, PackSummary> write)
     {
         string path = Path.Combine(directory, PackFile.Name(id));

@@ -28,7 +28,10 @@ internal sealed class PackWriter : IDisposable
         _output = new PackOutput(file, _header);
     }
 
-    /// <summary>The first offset of the next run, including any leading gap. Defaults to the base offset of its first batch.</summary>
+    /// <summary>
+    /// The first offset that the next partition's data covers in this file, including any leading offset gap. Defaults to the base offset
+    /// of its first batch.
+    /// </summary>
     public Offset? RunFirst { get; set; }
 
     /// <summary>Bytes that were added so far.</summary>
@@ -140,7 +143,7 @@ internal sealed class PackWriter : IDisposable
         _output.Align();
     }
 
-    /// <summary>Updates the sparse index and the run's statistics for the next batch.</summary>
+    /// <summary>Updates the current partition's sparse index and statistics for the next batch.</summary>
     private PackRun Count(in PackRun run, in BatchHeader batch, int storedBytes, int plainBytes, EntryTimestamp min, EntryTimestamp max)
     {
         bool beginsStretch = run.IndexItems == 0 || Position - _index[^1].Position >= Limits.PackIndexStrideBytes;
@@ -167,5 +170,5 @@ internal sealed class PackWriter : IDisposable
     }
 }
 
-/// <summary>The size, footer CRC and runs of a completed pack.</summary>
+/// <summary>The size, footer CRC and per-partition footer rows of a completely written pack file.</summary>
 internal sealed record PackSummary(long FileBytes, uint FooterCrc, IReadOnlyList<PackRun> Runs);

@@ -29,7 +29,7 @@ internal sealed class RetainedFileReader(IReadOnlyFile pack, IReadOnlyFile kept,
         }
     }
 
-    /// <summary>As <see cref="PackReader.BytesBefore"/>.</summary>
+    /// <summary>Returns the size of a partition's batches before an offset. See <see cref="PackReader.BytesBefore"/>.</summary>
     public long BytesBefore(in PackRun run, int row, Offset offset)
     {
         IEnumerable<PackIndexItem> stretches = StretchesOf(run, row);
@@ -37,11 +37,13 @@ internal sealed class RetainedFileReader(IReadOnlyFile pack, IReadOnlyFile kept,
         return before.Sum(item => item.Bytes);
     }
 
-    /// <summary>As <see cref="PackReader.BytesBehind"/>.</summary>
+    /// <summary>Returns the size of a partition's batches after an offset. See <see cref="PackReader.BytesBehind"/>.</summary>
     public long BytesBehind(in PackRun run, int row, Offset offset) =>
         StretchesOf(run, row).Sum(item => item.Base >= offset ? item.Bytes : 0L);
 
-    /// <summary>As <see cref="PackReader.BytesBetween"/>.</summary>
+    /// <summary>
+    /// Counts the bytes of one partition's batches between two file positions. See <see cref="PackReader.BytesBetween"/>.
+    /// </summary>
     public long BytesBetween(in PackRun run, int row, long from, long to)
     {
         long bytes = 0;
@@ -53,7 +55,9 @@ internal sealed class RetainedFileReader(IReadOnlyFile pack, IReadOnlyFile kept,
         return bytes;
     }
 
-    /// <summary>As <see cref="PackReader.PositionAfter"/>.</summary>
+    /// <summary>
+    /// Advances a file position past the given bytes of one partition's batches. See <see cref="PackReader.PositionAfter"/>.
+    /// </summary>
     public long PositionAfter(in PackRun run, int row, long position, long bytes)
     {
         foreach (ref readonly PackIndexItem stretch in StretchesBetween(run, row, position, run.End))
@@ -70,7 +74,7 @@ internal sealed class RetainedFileReader(IReadOnlyFile pack, IReadOnlyFile kept,
         return run.End;
     }
 
-    /// <summary>Returns the run's byte ranges, coalescing adjacent extents.</summary>
+    /// <summary>Returns the byte ranges that hold one partition's batches, merging adjacent ranges.</summary>
     public IEnumerable<(long Position, long Bytes)> RangesOf(PackRun run, int row)
     {
         PackIndexItem[] items = StretchesOf(run, row);
@@ -86,7 +90,7 @@ internal sealed class RetainedFileReader(IReadOnlyFile pack, IReadOnlyFile kept,
         }
     }
 
-    /// <summary>Prefetches part of a run, skipping pages that hold only other partitions.</summary>
+    /// <summary>Prefetches part of one partition's batches, skipping pages that hold only other partitions.</summary>
     public void WillNeed(in PackRun run, int row, long from, long to)
     {
         ReadOnlySpan<PackIndexItem> stretches = StretchesBetween(run, row, from, to);
@@ -202,7 +206,7 @@ internal sealed class RetainedFileReader(IReadOnlyFile pack, IReadOnlyFile kept,
                 0, $"the pack file's index is corrupt: it lists no batch at byte {position} of the journal file that holds the data");
     }
 
-    /// <summary>Loads the run's index and caches it with a weak reference.</summary>
+    /// <summary>Loads the index of the byte ranges that hold one partition's batches, and caches it with a weak reference.</summary>
     private PackIndexItem[] StretchesOf(in PackRun run, int row)
     {
         if (Volatile.Read(ref _stretches[row]) is { } known && known.TryGetTarget(out PackIndexItem[]? stretches))

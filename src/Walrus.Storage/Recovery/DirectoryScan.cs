@@ -21,7 +21,7 @@ internal sealed class DirectoryScan(IFileSystem files, StoreFolders folders) : I
     /// <summary>The contents of the write buffer file, or null.</summary>
     public StagedTail? Tail { get; private set; }
 
-    /// <summary>Every file that has a pack's name, published or not.</summary>
+    /// <summary>The IDs of all packs (immutable data files) found on disk, whether or not the journal references them.</summary>
     public HashSet<PackId> PackFiles { get; } = [];
 
     public List<string> ForeignFiles { get; } = [];

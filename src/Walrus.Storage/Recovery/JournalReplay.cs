@@ -46,7 +46,7 @@ internal sealed class JournalReplay(IReadOnlyList<ChainLink> chain, StoreIdentit
         _checkpoint = new CheckpointReader();
         _begun = null;
 
-        // Runs must reference this instance, because the packer matches files by identity.
+        // The partition indexes must reference this instance, because archiving matches files by identity.
         var file = new JournalFile(scanned.File, generation, end);
         _files.Add(file);
         using var window = new JournalWindow(scanned.File, end);
@@ -85,7 +85,9 @@ internal sealed class JournalReplay(IReadOnlyList<ChainLink> chain, StoreIdentit
             : new Failure(position, "the last record extends past the end position stored in the next journal file", WasBegun: true);
     }
 
-    /// <summary>Nothing follows a Closed record. Stale bytes may match the generation by chance.</summary>
+    /// <summary>
+    /// True if the previous record marks a clean shutdown. No record follows it, even if stale bytes happen to look like one.
+    /// </summary>
     private bool IsClosedBefore(int position) => _lastKind == RecordKind.Closed && position > JournalFileHeader.Bytes;
 
     /// <summary>Describes an invalid record. A batch that extends past the valid end counts as truncated.</summary>

@@ -5,7 +5,9 @@ using Walrus.Storage.Packs;
 
 namespace Walrus.Storage.Recovery;
 
-/// <summary>Identifies journal files that packs retain. These files must never be recycled.</summary>
+/// <summary>
+/// Identifies the journal files that are kept as long-term storage and indexed by a pack file. They must never be recycled.
+/// </summary>
 internal sealed class KeptFiles(IFileSystem files, StoreFolders folders, IReadOnlyList<ScannedFile> journal)
 {
     private readonly Dictionary<Generation, ScannedFile> _byUse =

@@ -43,7 +43,8 @@ internal sealed class RecordReader(ByteWindow window, Generation generation, Fil
     }
 
     /// <summary>
-    /// Returns the first aligned index whose generation field is between <paramref name="first"/> and <paramref name="last"/>.
+    /// Finds a possible record start: the first aligned position whose generation field (the journal file sequence number) is between
+    /// <paramref name="first"/> and <paramref name="last"/>.
     /// </summary>
     public static int NextCandidate(ReadOnlySpan<byte> bytes, Generation first, Generation last)
     {
@@ -81,7 +82,7 @@ internal readonly ref struct FoundRecord(ReadOnlySpan<byte> bytes, FrameCheck ch
 
     public FrameCheck Check { get; } = check;
 
-    /// <summary>Set when <see cref="Check"/> is good.</summary>
+    /// <summary>The parsed frame header. Valid only if <see cref="Check"/> reports success.</summary>
     public FrameHeader Frame { get; } = frame;
 
     /// <summary>The result of validating the batch, which the frame CRC covers only partly.</summary>

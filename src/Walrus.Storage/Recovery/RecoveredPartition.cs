@@ -35,7 +35,7 @@ internal sealed class RecoveredPartition(PartitionId id, TopicName topic, int nu
     /// <summary>The recorded append times.</summary>
     public AppendTimeIndex Times { get; set; } = AppendTimeIndex.None;
 
-    /// <summary>The generation that last updated <see cref="Times"/>.</summary>
+    /// <summary>The sequence number of the journal file whose records last updated the append times in <see cref="Times"/>.</summary>
     public Generation TimedIn { get; set; }
 
     /// <summary>Adds a batch. <paramref name="holes"/> is the number of its offsets without an entry.</summary>

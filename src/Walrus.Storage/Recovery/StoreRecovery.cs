@@ -74,8 +74,8 @@ internal sealed class StoreRecovery(IFileSystem files, StoreFolders folders, Fun
     }
 
     /// <summary>
-    /// Returns an unused generation of at least <paramref name="next"/>. A generation whose header was lost may have left records that
-    /// would look valid if its number were reused.
+    /// Returns an unused generation (journal file sequence number) of at least <paramref name="next"/>. A file whose header was lost may
+    /// contain records that would look valid if its number were reused.
     /// </summary>
     internal static Generation CheckSuspects(IReadOnlyList<ScannedFile> files, Generation next, ChecksumSeed salt)
     {
@@ -138,7 +138,10 @@ internal sealed record RecoveryOutcome(StoreIdentity Identity, ReplayResult? Rep
     /// <summary>Unreferenced packs, to delete after recovery succeeds.</summary>
     public IReadOnlyList<PackId> Unpublished { get; init; } = [];
 
-    /// <summary>Retained journal files of unreferenced packs. Must be deleted before those packs.</summary>
+    /// <summary>
+    /// The paths of journal files that were kept as long-term storage for pack files that the store no longer references. They must be
+    /// deleted before those pack files.
+    /// </summary>
     public IReadOnlyList<string> GivenUp { get; init; } = [];
 
     /// <summary>The stored format level, or null for a new store.</summary>

@@ -76,7 +76,8 @@ internal sealed class StoreRestore(RecoveredStore store, StoreFolders folders, E
     }
 
     /// <summary>
-    /// Joins runs from newest to oldest. A run's first offset is the valid end of all older runs, which accounts for truncations.
+    /// Assembles a partition from its offset ranges in pack and journal files, from newest to oldest.
+    /// A range's first offset is the valid end of all older ranges, which accounts for truncations.
     /// <code>
     ///   oldest   [0 ......... 30)                 valid up to 20
     ///            [30 .. 40)                       fully truncated
@@ -104,7 +105,7 @@ internal sealed class StoreRestore(RecoveredStore store, StoreFolders folders, E
         List<PackedRun> packed = [];
         List<JournalRun> journaled = [];
 
-        // Ignore runs below the log start offset. Keep a partly trimmed run whole.
+        // Ignore offset ranges below the log start offset. Keep a partly trimmed range whole.
         foreach ((_, Offset first, Offset next, object run) in all.Where(run => run.Next > partition.Start)
             .OrderByDescending(run => run.Generation.Value))
         {

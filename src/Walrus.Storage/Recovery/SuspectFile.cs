@@ -7,14 +7,20 @@ internal static class SuspectFile
 {
     private const int BegunBytes = 512;
 
-    /// <summary>True if a record proves that <paramref name="generation"/>, and therefore its header, was flushed.</summary>
+    /// <summary>
+    /// True if a record in the file proves that the file, including its header, was flushed while it had the sequence number
+    /// <paramref name="generation"/>.
+    /// </summary>
     public static bool WasDurable(in ScannedFile suspect, Generation generation, ChecksumSeed salt)
     {
         using var window = new JournalWindow(suspect.File, (int)suspect.File.Length);
         return TailEvidence.Search(window, JournalFileHeader.Bytes, generation, salt).FlushedTo.Generation >= generation;
     }
 
-    /// <summary>The newest generation from <paramref name="first"/> on that has left records in the file; default when none has.</summary>
+    /// <summary>
+    /// Returns the highest generation (journal file sequence number), from <paramref name="first"/> on, that any record in the file
+    /// carries. Returns the default value if there is none.
+    /// </summary>
     public static Generation FindNewest(in ScannedFile suspect, Generation first, ChecksumSeed salt)
     {
         // Read only the bytes that a frame CRC can cover. False candidates are common, and larger reads would keep refilling the buffer.

@@ -17,7 +17,7 @@ internal sealed class SalvageNames(IEnumerable<TopicName> taken)
         return Take(topic.Value, string.Create(CultureInfo.InvariantCulture, $"{of}.salvaged-{from.Value}"));
     }
 
-    /// <summary>For a partition whose topic is unknown.</summary>
+    /// <summary>Generates a topic name for a salvaged partition whose original topic is unknown.</summary>
     public TopicName ForOrphan(uint partition) =>
         Take(string.Create(CultureInfo.InvariantCulture, $"salvaged-partition-{partition}"), string.Empty);
 

@@ -58,7 +58,9 @@ internal sealed class StoreRepair(IFileSystem files, RepairOptions options, Func
         };
     }
 
-    /// <summary>Always uses a new checksum seed, so that files of the two stores cannot be mixed.</summary>
+    /// <summary>
+    /// Chooses the repaired store's identity. The checksum seed is always new, so that files of the two stores cannot be mixed.
+    /// </summary>
     private StoreIdentity IdentityAfter(StoreIdentity old, RepairPlan plan) =>
         old.Id != Guid.Empty && options.KeepsId(plan.Values) ? newIdentity() with { Id = old.Id } : newIdentity();
 

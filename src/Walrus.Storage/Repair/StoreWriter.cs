@@ -131,7 +131,10 @@ internal sealed class StoreWriter(
         _packBytes = 0;
     }
 
-    /// <summary>Each pack gets its own generation. The journal gets the next one.</summary>
+    /// <summary>
+    /// Returns the journal sequence number to record as the source of a pack file. Each pack gets its own, and the new journal file gets
+    /// the next one.
+    /// </summary>
     private static Generation GenerationOf(PackId pack) => new(pack.Value);
 
     private void WriteJournal(RepairPlan plan, long fileBytes, EntryTimestamp now)

@@ -10,13 +10,13 @@ internal sealed class StorageActivities(string directory)
 
     private static readonly ActivitySource Source = new(StorageMeter.Name, StorageMeter.Version);
 
-    /// <summary>Opening the store, recovery included.</summary>
+    /// <summary>Starts the tracing span for opening the store, including recovery.</summary>
     public Activity? Open() => Start("walrus.storage.open");
 
     /// <summary>Starts a flush span. An inline flush is a child of the caller's span.</summary>
     public Activity? Flush(long bytes) => Start("walrus.storage.flush")?.SetTag("walrus.flush.bytes", bytes);
 
-    /// <summary>Writing a full journal file's entries to a pack.</summary>
+    /// <summary>Starts the tracing span for archiving a full journal file as a pack (an immutable data file).</summary>
     public Activity? Pack() => Start("walrus.storage.pack");
 
     /// <summary>Adds recovery statistics to the open span.</summary>

@@ -70,7 +70,7 @@ internal sealed class StorageMeter : IDisposable
 
     public Meter Instruments => _meter;
 
-    /// <summary>Counts appended entries. Requires the committer role, because the updates are not atomic.</summary>
+    /// <summary>Counts appended entries. Requires the journal write lock, because the updates are not atomic.</summary>
     public void Appended(int entries, int bytes, bool isNewBatch = true)
     {
         Volatile.Write(ref _entries, _entries + entries);

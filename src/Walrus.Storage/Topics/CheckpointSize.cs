@@ -5,16 +5,19 @@ internal static class CheckpointSize
 {
     private const int ItemBytes = 40;
 
-    /// <summary>Includes the retention item.</summary>
+    /// <summary>Returns the maximum checkpoint bytes of a new topic, including its retention policy.</summary>
     public static int OfTopic(TopicName name, int partitions) => (2 * ItemBytes) + name.Value.Length + (partitions * ItemBytes);
 
-    /// <summary>Includes segments and cursors.</summary>
+    /// <summary>Returns the maximum checkpoint bytes of an existing topic, including its segments and cursors.</summary>
     public static int Of(Topic topic) => OfTopic(topic.Name, topic.Partitions.Count)
         + topic.Partitions.Sum(log => ((log.Segments.Count - 1) * OfSegment) + log.Cursors.Sum(cursor => OfCursor(cursor.Name)));
 
     public static int OfCursor(CursorName name) => ItemBytes + name.Value.Length;
 
-    /// <summary>Adds a sixth for unused space, because values are not split across checkpoint records.</summary>
+    /// <summary>
+    /// Returns the maximum checkpoint bytes of a key-value pair. Adds a sixth for unused space, because values are not split across
+    /// checkpoint records.
+    /// </summary>
     public static int OfValue(ValueName name, int valueBytes)
     {
         int bytes = ItemBytes + name.Value.Length + valueBytes;

@@ -72,7 +72,9 @@ internal sealed class DirectAppend(
         }
     }
 
-    /// <summary>Header lists may run caller code, which must not execute while the committer role is held.</summary>
+    /// <summary>
+    /// True if any entry has headers. Reading a header list may run the caller's code, which must not happen under the journal write lock.
+    /// </summary>
     private static bool HasHeaders(ReadOnlySpan<NewEntry> entries)
     {
         foreach (ref readonly NewEntry entry in entries)
@@ -87,8 +89,8 @@ internal sealed class DirectAppend(
     }
 
     /// <summary>
-    /// Empty entries never join an open batch. They could fit in the record padding, and recovery could then mistake a stale version of the
-    /// batch for the complete one.
+    /// True if the entry may share a record batch with neighbouring appends. Empty entries never do: they could fit in the record padding,
+    /// and recovery could then mistake a stale version of the batch for the complete one.
     /// </summary>
     private bool MayShare(PartitionIndex index, in AppendedEntries entries, int bytesMax) =>
         ReferenceEquals(index, _index)
@@ -100,8 +102,8 @@ internal sealed class DirectAppend(
         !index.IsDeleted && committer.MayWrite && !flusher.IsOverdue && writer.Fits(AppendTimeRecorder.RecordBytes + recordBytes);
 
     /// <summary>
-    /// Writes the entries added since <paramref name="before"/> to <paramref name="note"/>, or as a journal record, so that they survive a
-    /// process crash.
+    /// Saves the entries added since <paramref name="before"/> so that they survive a process crash: in <paramref name="note"/>, the buffer
+    /// for a batch that is still being filled, or else as a journal record.
     /// </summary>
     private void Write(PartitionIndex index, EntryTimestamp now, OpenBatchBuffer? note, in BatchBuilder.Mark before)
     {
@@ -138,7 +140,10 @@ internal sealed class DirectAppend(
         }
     }
 
-    /// <summary>Reserves buffer space now, so that closing the batch never waits for the disk.</summary>
+    /// <summary>
+    /// Starts a record batch that later appends can join. Reserves write buffer space now, so that finishing the batch never waits for the
+    /// disk.
+    /// </summary>
     private void Open(OpenBatchBuffer note)
     {
         writer.EnsureStageSpace(OpenBatchBuffer.PlaceBytes);

@@ -29,7 +29,7 @@ internal sealed class PartitionIndex(PartitionId partition, Offset start, Offset
     public PartitionId Partition { get; } = partition;
 
     /// <summary>
-    /// The offset that the next batch gets; ahead of <see cref="End"/> while a group is being written. Requires the committer role.
+    /// The offset that the next batch gets. Ahead of <see cref="End"/> during a group commit. Requires the journal write lock.
     /// </summary>
     public Offset Next { get; private set; } = end;
 
@@ -37,7 +37,7 @@ internal sealed class PartitionIndex(PartitionId partition, Offset start, Offset
     public Offset Start => new(Volatile.Read(ref _start));
 
     /// <summary>
-    /// The log start offset written to the journal. Ahead of <see cref="Start"/> until flushed. Requires the committer role.
+    /// The log start offset written to the journal. Ahead of <see cref="Start"/> until flushed. Requires the journal write lock.
     /// </summary>
     public Offset RecordedStart { get; set; } = start;
 
@@ -57,7 +57,10 @@ internal sealed class PartitionIndex(PartitionId partition, Offset start, Offset
     /// <summary>The end offset (exclusive) of flushed entries. Only truncation lowers it.</summary>
     public Offset DurableEnd => new(Volatile.Read(ref _durableEnd));
 
-    /// <summary>The present layout. Entries below <see cref="End"/> as read before this call are in it.</summary>
+    /// <summary>
+    /// The current map of which files hold the partition's offsets. It covers all entries below any value of <see cref="End"/> that was
+    /// read earlier.
+    /// </summary>
     public PartitionLayout Layout => Volatile.Read(ref _layout);
 
     /// <summary>When the entries were stored.</summary>
@@ -67,7 +70,7 @@ internal sealed class PartitionIndex(PartitionId partition, Offset start, Offset
         init => _times = value;
     }
 
-    /// <summary>Wall-clock time of the last append-time record. Null forces a new record. Requires the committer role.</summary>
+    /// <summary>Wall-clock time of the last append-time record. Null forces a new record. Requires the journal write lock.</summary>
     public EntryTimestamp? TimedAt { get; set; }
 
     /// <summary>Raised after <see cref="End"/> moved.</summary>
@@ -78,7 +81,9 @@ internal sealed class PartitionIndex(PartitionId partition, Offset start, Offset
 
     public Offset VisibleEnd(Visibility visibility) => visibility == Visibility.Durable ? DurableEnd : End;
 
-    /// <summary>Returns a layout and visible end offset with no truncation between the two reads.</summary>
+    /// <summary>
+    /// Returns the map of which files hold the partition's offsets, and the visible end offset, with no truncation between reading the two.
+    /// </summary>
     public PartitionLayout View(Visibility visibility, out Offset end)
     {
         PartitionLayout before = Layout;
@@ -99,7 +104,7 @@ internal sealed class PartitionIndex(PartitionId partition, Offset start, Offset
 
     /// <summary>
     /// Indexes a batch, which becomes visible at <see cref="Publish"/>. <paramref name="holes"/> counts its offsets without an entry.
-    /// Requires the committer role.
+    /// Requires the journal write lock.
     /// </summary>
     public void Add(JournalFile file, in BatchSlot slot, int holes = 0)
     {
@@ -121,20 +126,20 @@ internal sealed class PartitionIndex(PartitionId partition, Offset start, Offset
         Next = slot.Next;
     }
 
-    /// <summary>True if the next batch needs an append-time record. Requires the committer role.</summary>
+    /// <summary>True if the next batch needs an append-time record. Requires the journal write lock.</summary>
     public bool IsTimeDue(EntryTimestamp now) =>
         TimedAt is not { } at || (ulong)(now.UnixMilliseconds - at.UnixMilliseconds) >= _timeStep;
 
-    /// <summary>Records the append time of entries starting at <paramref name="from"/>. Requires the committer role.</summary>
+    /// <summary>Records the append time of entries starting at <paramref name="from"/>. Requires the journal write lock.</summary>
     public void Stored(Offset from, long time) =>
         ImmutableInterlocked.Update(ref _times, static (present, mark) => present.With(mark.From, mark.Time), (From: from, Time: time));
 
-    /// <summary>The store's clock was set back to <paramref name="now"/>.</summary>
+    /// <summary>Clamps the recorded append times after the store's retention clock was set back to <paramref name="now"/>.</summary>
     public void SetBack(long now) => ImmutableInterlocked.Update(ref _times, static (present, latest) => present.NotAfter(latest), now);
 
     /// <summary>
     /// Makes written batches visible. <see cref="ChangeSignal.Raise"/> issues a full fence between storing the end offset and reading
-    /// <see cref="FlushedLog.IsTouched"/>. Requires the committer role.
+    /// <see cref="FlushedLog.IsTouched"/>. Requires the journal write lock.
     /// </summary>
     public void Publish()
     {
@@ -144,7 +149,8 @@ internal sealed class PartitionIndex(PartitionId partition, Offset start, Offset
     }
 
     /// <summary>
-    /// Signals that an open batch holds acknowledged entries. The next read closes the batch. Requires the committer role.
+    /// Signals to readers that acknowledged entries are in a batch that is still being filled. The next read finishes that batch. Requires
+    /// the journal write lock.
     /// </summary>
     public void PublishOpen(Committer committer)
     {
@@ -152,7 +158,10 @@ internal sealed class PartitionIndex(PartitionId partition, Offset start, Offset
         Written.Raise();
     }
 
-    /// <summary>Redirects a journal generation's entries to their pack. Safe to call concurrently with appends.</summary>
+    /// <summary>
+    /// Redirects reads of one journal file's entries to the pack (immutable data file) that archives them. Safe to call concurrently with
+    /// appends.
+    /// </summary>
     public void Repack(Generation generation, PackedRun packed) =>
         ImmutableInterlocked.Update(ref _layout, (present, added) => present.WithPacked(generation, added).From(Start), packed);
 
@@ -169,8 +178,9 @@ internal sealed class PartitionIndex(PartitionId partition, Offset start, Offset
     }
 
     /// <summary>
-    /// Applies a written truncate record. Lowers the end offsets before replacing the layout, which <see cref="View"/> relies on. Removes
-    /// empty runs immediately, or the packer could drop a run that is being appended to. Requires the committer role.
+    /// Applies a truncation that was written to the journal. Lowers the end offsets before replacing the file layout, which
+    /// <see cref="View"/> relies on. Immediately removes the index of any journal file left without batches, or archiving could drop that
+    /// index while it is being appended to. Requires the journal write lock.
     /// </summary>
     public void CutTo(Offset end)
     {
@@ -191,7 +201,7 @@ internal sealed class PartitionIndex(PartitionId partition, Offset start, Offset
         Flushed.Raise();
     }
 
-    /// <summary>Called with the committer role after the delete record is written.</summary>
+    /// <summary>Marks the partition as deleted. Called under the journal write lock after the topic's delete record is written.</summary>
     public void MarkDeleted() => Volatile.Write(ref _isDeleted, true);
 
     /// <summary>The deletion is durable: nothing can be read any more, and waiters get <paramref name="reason"/>.</summary>

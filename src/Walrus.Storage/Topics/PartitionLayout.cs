@@ -12,10 +12,12 @@ internal sealed record PartitionLayout(ImmutableArray<PackedRun> Packed, Immutab
 {
     public static PartitionLayout Empty { get; } = new([], []);
 
-    /// <summary>The stored size. Partly removed runs may count in full.</summary>
+    /// <summary>The partition's size on disk. A file's batches may count in full even if some were trimmed or truncated.</summary>
     public long Bytes => Packed.Sum(packed => packed.Run.Bytes) + Journaled.Sum(run => run.Bytes);
 
-    /// <summary>The number of offsets without an entry. Partly removed runs count in full.</summary>
+    /// <summary>
+    /// The number of offsets without an entry. A file's offset gaps count in full even if some were trimmed or truncated.
+    /// </summary>
     public long Holes => Packed.Sum(packed => packed.Run.Holes) + Journaled.Sum(run => run.Holes);
 
     /// <summary>The truncations applied to this layout.</summary>
@@ -23,7 +25,10 @@ internal sealed record PartitionLayout(ImmutableArray<PackedRun> Packed, Immutab
 
     public PartitionLayout WithRun(JournalRun run) => this with { Journaled = Journaled.Add(run) };
 
-    /// <summary>Replaces a journal run with its packed run, preserving any truncation that happened during packing.</summary>
+    /// <summary>
+    /// Replaces the partition's offset range in a journal file with the same range in the pack file that archives it. Preserves any
+    /// truncation that happened during archiving.
+    /// </summary>
     public PartitionLayout WithPacked(Generation generation, PackedRun run)
     {
         int at = Journaled.TakeWhile(journaled => journaled.File.Generation != generation).Count();
@@ -32,12 +37,14 @@ internal sealed record PartitionLayout(ImmutableArray<PackedRun> Packed, Immutab
             : this with { Packed = Packed.Add(run.CutTo(Journaled[at].Next)), Journaled = Journaled.RemoveAt(at) };
     }
 
-    /// <summary>Replaces the runs of adjacent packs with the merged run.</summary>
+    /// <summary>
+    /// Replaces the partition's offset ranges in adjacent pack files with its range in the file that they were merged into.
+    /// </summary>
     public PartitionLayout WithMerged(IReadOnlySet<PackReader> replaced, PackedRun? merged)
     {
         int at = Packed.TakeWhile(run => !replaced.Contains(run.Pack)).Count();
 
-        // All input runs were trimmed or truncated during the merge.
+        // All of the partition's data in the input files was trimmed or truncated during the merge.
         if (at == Packed.Length)
         {
             return this;
@@ -48,7 +55,7 @@ internal sealed record PartitionLayout(ImmutableArray<PackedRun> Packed, Immutab
         return this with { Packed = merged is null ? rest : rest.Insert(at, merged.CutTo(end)) };
     }
 
-    /// <summary>Removes the runs that end at or before <paramref name="start"/>.</summary>
+    /// <summary>Returns the layout without the files whose offsets all lie below <paramref name="start"/>.</summary>
     public PartitionLayout From(Offset start)
     {
         bool isAnyBelow = (Packed.Length > 0 && Packed[0].Next <= start) || (Journaled.Length > 0 && Journaled[0].Next <= start);
@@ -65,7 +72,9 @@ internal sealed record PartitionLayout(ImmutableArray<PackedRun> Packed, Immutab
         Cuts = Cuts.With(end),
     };
 
-    /// <summary>The still readable part of a pack's run, given the partition's start; null when there is none.</summary>
+    /// <summary>
+    /// Returns the offsets of this partition in a pack file that are neither trimmed nor truncated, or null if there are none.
+    /// </summary>
     public OffsetRange? AliveIn(PackReader pack, in PackRun run, Offset start)
     {
         // Trimming removes a prefix and truncation a suffix, so any live range starts at this offset.
@@ -73,14 +82,16 @@ internal sealed record PartitionLayout(ImmutableArray<PackedRun> Packed, Immutab
         return FindPacked(first) is { } found && ReferenceEquals(found.Pack, pack) ? new OffsetRange(first, found.Next) : null;
     }
 
-    /// <summary>Returns the packed run that covers <paramref name="from"/>, or null.</summary>
+    /// <summary>
+    /// Returns the partition's section of the pack (immutable data file) that covers offset <paramref name="from"/>, or null.
+    /// </summary>
     public PackedRun? FindPacked(Offset from)
     {
         int found = Sorted.Find(Packed.AsSpan(), from, static (in run, at) => run.Next <= at);
         return found < Packed.Length && Packed[found].First <= from ? Packed[found] : null;
     }
 
-    /// <summary>The run of that journal file, null when the partition has none there.</summary>
+    /// <summary>Returns the index of the partition's batches in the given journal file, or null if the file has none.</summary>
     public JournalRun? FindRun(JournalFile file) => Journaled.FirstOrDefault(run => ReferenceEquals(run.File, file));
 }
 

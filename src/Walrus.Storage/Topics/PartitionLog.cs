@@ -43,8 +43,8 @@ public sealed partial class PartitionLog
     public Offset DurableEnd => Index.DurableEnd;
 
     /// <summary>
-    /// Whether appends may use the disk reserve (a little more than the journal ring's size). For small records without which no space
-    /// could be freed, such as a cluster's metadata. Not persisted; false after each opening.
+    /// Whether appends may use the reserved free disk space (a little more than the size of all journal files). Intended for small records
+    /// without which no space could be freed, such as a cluster's metadata. Not persisted; false after each opening.
     /// </summary>
     public bool UsesDiskReserve { get; set; }
 

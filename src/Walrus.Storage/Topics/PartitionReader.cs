@@ -88,7 +88,9 @@ internal sealed partial class PartitionReader(
         return null;
     }
 
-    /// <summary>Returns null if the file was recycled concurrently. The caller retries.</summary>
+    /// <summary>
+    /// Reads batches from a journal file. Returns null if the file was recycled concurrently, in which case the caller retries.
+    /// </summary>
     private ReadResult? ReadJournaled(JournalRun run, Offset from, Offset end, int bytesMax, bool mayBeCompressed)
     {
         ReadOnlySpan<BatchSlot> slots = run.Slots;
@@ -190,7 +192,7 @@ internal sealed partial class PartitionReader(
         return stretch.Length;
     }
 
-    /// <summary>Returns false if the file was archived and closed concurrently.</summary>
+    /// <summary>Copies bytes from a journal file. Returns false if the file was archived and closed concurrently.</summary>
     private bool TryCopy(JournalFile file, int position, Span<byte> into)
     {
         try
@@ -211,7 +213,10 @@ internal sealed partial class PartitionReader(
         && BatchCheck.VerifyHeader(record[RecordFrame.Bytes..], out BatchHeader header) == BatchFault.None
         && header.BaseOffset == slot.Base;
 
-    /// <summary>Returns null if the layout was stale. The caller retries.</summary>
+    /// <summary>
+    /// Reads batches from a pack (an immutable data file). Returns null if the data was moved or removed concurrently, in which case the
+    /// caller retries.
+    /// </summary>
     private ReadResult? ReadPacked(PackedRun? packed, Offset from, Offset end, int bytesMax, bool mayBeCompressed)
     {
         if (packed is null)
@@ -272,7 +277,10 @@ internal sealed partial class PartitionReader(
         }
     }
 
-    /// <summary>A partly truncated batch can extend past the end of its run or of the log.</summary>
+    /// <summary>
+    /// Limits a read's end offset to the valid end of the file's data and to the log end, because a partly truncated batch can extend past
+    /// either.
+    /// </summary>
     private static Offset Least(Offset next, Offset ofRun, Offset end) => Offset.Min(next, Offset.Min(ofRun, end));
 
     /// <summary>Caches the next read position and triggers read-ahead.</summary>
@@ -288,7 +296,9 @@ internal sealed partial class PartitionReader(
     private static long StoredBytes(in PackRun run, int bytesMax) =>
         Math.Min(run.PlainBytes == run.Bytes ? bytesMax : (long)(bytesMax * ((double)run.Bytes / run.PlainBytes)), run.Bytes);
 
-    /// <summary>True if the run is still in the layout. The barrier orders this check after the data reads.</summary>
+    /// <summary>
+    /// True if this section of a pack file still belongs to the partition. The memory barrier orders this check after the data reads.
+    /// </summary>
     private bool IsPresent(PackedRun packed)
     {
         Interlocked.MemoryBarrier();

@@ -18,7 +18,7 @@ internal abstract class QueuedAppend(EngineContext context) : StagedWork
     /// <summary>True once a batch is written to the journal.</summary>
     protected bool IsWritten { get; private set; }
 
-    /// <summary>The bytes charged to the <see cref="StagingBudget"/>.</summary>
+    /// <summary>The bytes that this append counts against the commit queue's size limit (<see cref="StagingBudget"/>).</summary>
     protected int BudgetBytes { get; set; }
 
     /// <inheritdoc/>
@@ -34,7 +34,7 @@ internal abstract class QueuedAppend(EngineContext context) : StagedWork
     /// <summary>Initializes this pooled instance.</summary>
     protected void Begin(PartitionLog log, int budgetBytes) => (_log, BudgetBytes, IsWritten) = (log, budgetBytes, false);
 
-    /// <summary>Releases the budget and other resources before reuse.</summary>
+    /// <summary>Releases this append's commit queue capacity and other resources before the object is reused.</summary>
     protected virtual void Release()
     {
         context.Budget.Return(BudgetBytes);

@@ -21,7 +21,10 @@ internal sealed class StagedBatch(EngineContext context) : QueuedAppend(context)
     /// <inheritdoc/>
     public override int StagedBytes => BudgetBytes;
 
-    /// <summary>The committer's barrier count when this batch was opened.</summary>
+    /// <summary>
+    /// The number of ordering barriers in the commit queue's history when this batch was opened. Appends may not join the batch after a
+    /// further barrier.
+    /// </summary>
     public int Barriers { get; private set; }
 
     /// <summary>Begins a batch for a partition. <paramref name="startedAt"/> is 0 unless durations are measured.</summary>
@@ -32,7 +35,10 @@ internal sealed class StagedBatch(EngineContext context) : QueuedAppend(context)
         _startedAt = startedAt;
     }
 
-    /// <summary>Registers a waiter for the last <paramref name="count"/> entries and takes over its budget.</summary>
+    /// <summary>
+    /// Registers a waiter for the last <paramref name="count"/> entries. The batch takes over the commit queue capacity that was reserved
+    /// for them.
+    /// </summary>
     public AppendRequest Join(int count, int budgetBytes)
     {
         BudgetBytes += budgetBytes;

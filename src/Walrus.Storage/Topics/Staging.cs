@@ -9,8 +9,8 @@ internal sealed class Staging(PartitionLog log, EngineContext context)
     private readonly Lock _gate = new();
     private StagedBatch? _open;
 
-    /// <summary>Encodes one entry. <paramref name="blocks"/> says that the caller waits for the result on its own thread.</summary>
-    /// <exception cref="EntryTooLargeException">Nothing was staged.</exception>
+    /// <summary>Appends one entry. <paramref name="blocks"/> is true if the caller waits for the result on its own thread.</summary>
+    /// <exception cref="EntryTooLargeException">The entry is too large. Nothing was queued.</exception>
     public ValueTask<AppendResult> Append(ReadOnlySpan<byte> value, bool blocks) =>
         Append(
             new AppendedEntries { Value = value },
@@ -18,8 +18,8 @@ internal sealed class Staging(PartitionLog log, EngineContext context)
             producer: null,
             blocks);
 
-    /// <summary>Encodes one entry with a key.</summary>
-    /// <exception cref="EntryTooLargeException">Nothing was staged.</exception>
+    /// <summary>Appends one entry with a key.</summary>
+    /// <exception cref="EntryTooLargeException">The entry is too large. Nothing was queued.</exception>
     public ValueTask<AppendResult> Append(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, bool blocks) => Append(
         new AppendedEntries { HasKey = true, Key = key, Value = value },
         CheckSize(BatchBuilder.EntryBytesMax((long)key.Length + value.Length), "The entry"),
@@ -48,7 +48,7 @@ internal sealed class Staging(PartitionLog log, EngineContext context)
         return Append(new AppendedEntries { Batch = batch }, CheckSize(total, "The batch"), producer, blocks);
     }
 
-    /// <summary>The committer takes <paramref name="batch"/>: no more appends join it.</summary>
+    /// <summary>Stops further appends from joining <paramref name="batch"/>, because it is about to be written to the journal.</summary>
     public void Close(StagedBatch batch)
     {
         lock (_gate)
@@ -136,7 +136,7 @@ internal sealed class Staging(PartitionLog log, EngineContext context)
 
     private EntryTimestamp Now() => EntryTimestamp.From(context.Time.GetUtcNow());
 
-    /// <summary>Returns <paramref name="bytes"/> when a batch can hold that many.</summary>
+    /// <summary>Returns <paramref name="bytes"/> if a batch can hold that many, and throws otherwise.</summary>
     private int CheckSize(long bytes, string what)
     {
         long max = Math.Min(Limits.BatchBytesMax, context.Writer.RecordBytesMax) - RecordFrame.Bytes - BatchHeader.Bytes;

@@ -8,7 +8,7 @@ namespace Walrus.Storage.Topics;
 
 /// <summary>
 /// The store's in-memory metadata: topics, partitions, cursors, segments, packs, values and id counters. Also limits the checkpoint size.
-/// Updates require the committer role. Reads are thread-safe.
+/// Updates require the journal write lock. Reads are thread-safe.
 /// </summary>
 internal sealed class StoreCatalog(long journalFileBytes, int reserveBytes = 0)
 {
@@ -136,7 +136,7 @@ internal sealed class StoreCatalog(long journalFileBytes, int reserveBytes = 0)
         }
     }
 
-    /// <summary>Builds a checkpoint. Requires the committer role.</summary>
+    /// <summary>Builds a checkpoint. Requires the journal write lock.</summary>
     public IEnumerable<CheckpointItem> Checkpoint()
     {
         int spansMax = SpansMax();
@@ -147,8 +147,8 @@ internal sealed class StoreCatalog(long journalFileBytes, int reserveBytes = 0)
     }
 
     /// <summary>
-    /// Returns the space left after the header, the largest record and the reserve. The reserve exceeds an eighth only if a journal with
-    /// many files is reopened with a much smaller file size.
+    /// Returns the maximum checkpoint size: what remains of a journal file after its header, the largest possible record and its reserved
+    /// space. The reserved space exceeds an eighth of the file only if a journal with many files is reopened with a much smaller file size.
     /// </summary>
     private static long BytesWithPacksMax(long fileBytes, int reserveBytes) =>
         Math.Max(0, (fileBytes / 2) - Math.Max(fileBytes / 8, reserveBytes) - JournalFileHeader.Bytes - AppendTimeRecorder.RecordBytes);

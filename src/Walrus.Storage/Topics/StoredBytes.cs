@@ -49,6 +49,8 @@ internal static class StoredBytes
         return Offset.Max(at, index.Start);
     }
 
-    /// <summary>Returns a run's size without truncated data, rounded down. May read the index.</summary>
+    /// <summary>
+    /// Returns the size of a partition's batches in one pack file, without truncated data and rounded down. May read the file's index.
+    /// </summary>
     private static long BytesOf(PackedRun run) => run.Next < run.Run.Next ? run.Pack.BytesBefore(run.Run, run.Next) : run.Run.Bytes;
 }

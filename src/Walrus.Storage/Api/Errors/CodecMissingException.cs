@@ -18,7 +18,7 @@ public sealed class CodecMissingException(string library, string package, string
     /// <summary>The Debian and Ubuntu package that provides it.</summary>
     public string Package { get; } = package;
 
-    /// <summary>The pack.</summary>
+    /// <summary>The path of the data file that contains the compressed batch.</summary>
     public string Path { get; } = path;
 
     /// <summary>Where the record of the batch begins, in bytes from the start of the file.</summary>

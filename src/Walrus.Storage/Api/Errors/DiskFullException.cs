@@ -13,7 +13,9 @@ public sealed class DiskFullException : StorageException
     {
     }
 
-    /// <summary>Less than <paramref name="keptBytes"/> are free, and those are reserved: entries may not use them.</summary>
+    /// <summary>
+    /// Creates the exception for a volume whose free space is below the reserve of <paramref name="keptBytes"/>, which appends may not use.
+    /// </summary>
     internal DiskFullException(string path, long keptBytes, Exception? inner = null)
         : base(Text(path, keptBytes), inner)
     {

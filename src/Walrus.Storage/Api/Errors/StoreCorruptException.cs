@@ -51,7 +51,7 @@ public sealed class StoreCorruptException : StorageException
             + "move the data directory away and start the node with --join and the same --node-id.";
     }
 
-    /// <summary>The store's directory, for the suggested commands: files are in subdirectories of it.</summary>
+    /// <summary>Returns the store directory that contains a corrupt file, for the commands that the error message suggests.</summary>
     private static string StoreOf(string path)
     {
         string? folder = System.IO.Path.GetDirectoryName(path);

@@ -19,7 +19,9 @@ internal interface IJournalFile : IDisposable
     /// <summary>Writes all of <paramref name="bytes"/>; on return the kernel has them: killing the process loses nothing.</summary>
     void Write(long position, ReadOnlySpan<byte> bytes);
 
-    /// <summary>Whether <see cref="BeginWriting"/> and <see cref="AwaitWriting"/> do anything here.</summary>
+    /// <summary>
+    /// True if this file supports explicit writeback. Otherwise <see cref="BeginWriting"/> and <see cref="AwaitWriting"/> do nothing.
+    /// </summary>
     bool CanWriteBehind => false;
 
     /// <summary>Starts asynchronous writeback of a range. Gives no durability guarantee.</summary>

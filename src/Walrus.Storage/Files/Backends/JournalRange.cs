@@ -1,7 +1,7 @@
 namespace Walrus.Storage.Files.Backends;
 
 /// <summary>
-/// The one bounds check of every backend: a write beyond a mapping would end the process, or change another file's bytes.
+/// The bounds check that all journal I/O backends share. A write beyond a memory map would crash the process or modify another file.
 /// </summary>
 internal static class JournalRange
 {

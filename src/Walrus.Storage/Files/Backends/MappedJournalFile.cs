@@ -35,7 +35,7 @@ internal sealed unsafe class MappedJournalFile : IJournalFile
         _writes = writesThroughMap ? null : new OsFile(handle, path);
         try
         {
-            // Before mapping: the runtime would lengthen a shorter file, with holes.
+            // Check the length before mapping, because .NET would extend a shorter file with sparse holes.
             JournalRange.CheckLength(path, RandomAccess.GetLength(handle), length);
             _mapping = MemoryMappedFile.CreateFromFile(
                 handle, null, length, MemoryMappedFileAccess.ReadWrite, HandleInheritability.None, leaveOpen: true);
@@ -96,7 +96,7 @@ internal sealed unsafe class MappedJournalFile : IJournalFile
         JournalRange.Check(position, bytes.Length, Length);
         if (_writes is not null)
         {
-            // Writing a header begins a new use of the file.
+            // A write at position 0 is a new header: from here on, this process wrote the file's records.
             _isOwn |= position == 0;
             _writes.Write(position, bytes);
             return;

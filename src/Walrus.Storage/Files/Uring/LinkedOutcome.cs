@@ -9,8 +9,8 @@ internal readonly record struct LinkedOutcome(LinkedEnd Kind, int Written, int E
     private const int Canceled = 125;
 
     /// <summary>
-    /// Decides from the two results; null means that it was never submitted, a negative one is an errno. A flush that did not run may be
-    /// run now; one that ran and failed may not be repeated.
+    /// Combines the io_uring results of a write and its linked fsync. A null result means that the operation was never submitted, and a
+    /// negative result is an errno. An fsync that did not run may be run now, but one that failed must not be retried.
     /// </summary>
     public static LinkedOutcome Of(int? write, int? flush, int count)
     {

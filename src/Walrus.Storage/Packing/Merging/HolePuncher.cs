@@ -4,13 +4,19 @@ using Walrus.Storage.Packs;
 
 namespace Walrus.Storage.Packing.Merging;
 
-/// <summary>Frees the disk blocks of deleted runs in packs that still hold live data. Idempotent, so progress is not persisted.</summary>
+/// <summary>
+/// Frees the disk blocks of a partition's deleted batches in packs (immutable data files) that still hold other live data. Idempotent, so
+/// progress is not persisted.
+/// </summary>
 internal sealed class HolePuncher(IFileSystem files, MergeThresholds bounds)
 {
     private readonly HashSet<(PackId Pack, PartitionId Partition)> _done = [];
     private bool _isUnsupported;
 
-    /// <summary>Punches holes for fully deleted runs and returns the bytes freed. After an error, the next call retries the rest.</summary>
+    /// <summary>
+    /// Punches holes in a data file for each partition whose batches in it are all deleted, and returns the bytes freed. After an error,
+    /// the next call retries the rest.
+    /// </summary>
     public long Punch(PackReader pack, Func<PartitionId, Offset?> startOf)
     {
         PackRun[] due = _isUnsupported ? [] : [.. pack.Runs.Where(IsDue)];

@@ -12,7 +12,7 @@ internal sealed record MergeThresholds(int PacksMin = Limits.PacksMergedMin, lon
     /// <summary>The disk space available for rewriting a mostly deleted pack.</summary>
     public long RewrittenBytesMax { get; init; } = long.MaxValue;
 
-    /// <summary>Whether so much of a pack is dead that writing the rest again is worth it.</summary>
+    /// <summary>True if so much of a pack (an immutable data file) is deleted data that rewriting the rest is worthwhile.</summary>
     public bool IsMostlyDead(in PackStats pack) =>
         pack.DeadBytes >= HoleBytesMin && pack.DeadBytes * 100 >= pack.Bytes * Limits.PackDeadPercentMax;
 }

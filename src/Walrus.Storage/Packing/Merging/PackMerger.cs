@@ -82,7 +82,7 @@ internal sealed class PackMerger(PackEncoding encoding, StoreCatalog catalog, Pa
 
     private void Copy(PartitionLog log, IReadOnlyList<PackReader> old, PackBatchWriter feed, Action<long> throttle, ref byte[] buffer)
     {
-        // Use one layout snapshot for all packs. A concurrent truncation is applied when the merged run is installed.
+        // Use one layout snapshot for all packs. A concurrent truncation is applied when the merged pack replaces them.
         Offset start = log.Start;
         PartitionLayout layout = log.Index.Layout;
         bool isBegun = false;

@@ -9,13 +9,15 @@ internal readonly record struct PackStats(PackId Id, long Bytes, long DeadBytes)
     /// <summary>True if the pack had a read error. It is excluded from merges.</summary>
     public bool IsSetAside { get; init; }
 
-    /// <summary>Bytes in runs that are too long to benefit from merging.</summary>
+    /// <summary>The bytes of partitions whose contiguous data in this file is already too large to benefit from merging files.</summary>
     public long LongRunBytes { get; init; }
 
     /// <summary>Bytes that a merge would write again.</summary>
     public long LiveBytes => Bytes - DeadBytes;
 
-    /// <summary>Estimates deleted bytes without I/O. Partly deleted runs are prorated by offset.</summary>
+    /// <summary>
+    /// Estimates a pack file's deleted bytes without I/O. If a partition's data is partly deleted, its size is prorated by offset.
+    /// </summary>
     public static PackStats Of(PackReader pack, Func<PackReader, PackRun, OffsetRange?> aliveIn) =>
         Count(pack, aliveIn, static (_, run, alive) =>
             Math.Min((long)(run.Bytes * (1 - ((double)alive.Count / (run.Next - run.First)))), run.Bytes - 1));
@@ -46,7 +48,9 @@ internal readonly record struct PackStats(PackId Id, long Bytes, long DeadBytes)
         return new PackStats(pack.Id, pack.FileBytes, isAnyAlive ? dead : pack.FileBytes) { LongRunBytes = inLongRuns };
     }
 
-    /// <summary>True if the run is fragmented across a retained journal file.</summary>
+    /// <summary>
+    /// True if a partition's batches are scattered in small pieces across a journal file that is kept as long-term storage.
+    /// </summary>
     private static bool IsScattered(PackReader pack, in PackRun run) =>
         pack.IsKept && run.Bytes / run.IndexItems < Limits.KeptLateStretchBytesMin;
 }

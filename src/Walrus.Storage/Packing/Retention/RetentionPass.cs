@@ -39,6 +39,9 @@ internal static class RetentionPass
         Consumed = policy.DropsConsumed ? Slowest(log) : null,
     };
 
-    /// <summary>Uses positions written to the journal, because pending moves can still fail.</summary>
+    /// <summary>
+    /// Returns the lowest position among the partition's cursors, or null without cursors. Uses the positions written to the journal,
+    /// because pending moves can still fail.
+    /// </summary>
     private static Offset? Slowest(PartitionLog log) => log.Cursors.Min(cursor => (Offset?)cursor.Recorded);
 }

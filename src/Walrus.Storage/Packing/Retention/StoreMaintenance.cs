@@ -117,7 +117,9 @@ internal sealed class StoreMaintenance : IDisposable
         return true;
     }
 
-    /// <summary>Steps that free space run first and independently of each other's failures.</summary>
+    /// <summary>
+    /// Runs all maintenance steps. The steps that free disk space run first, and one step's failure does not skip the others.
+    /// </summary>
     private void RunPass()
     {
         do
@@ -254,8 +256,8 @@ internal sealed class StoreMaintenance : IDisposable
         _context.Catalog.FindPartition(run.Partition) is { } log ? log.Index.Layout.AliveIn(pack, run, log.Start) : null;
 
     /// <summary>
-    /// Hole punching uses only the durable log start. Truncation takes effect before it is durable, so only a rewrite reclaims truncated
-    /// data.
+    /// Returns the partition's durable log start offset, below which disk blocks may be freed by hole punching. Data truncated from the
+    /// log's end is reclaimed only by rewriting the file, because truncation takes effect before it is durable.
     /// </summary>
     private Offset? StartOf(PartitionId partition) => _context.Catalog.FindPartition(partition)?.Start;
 

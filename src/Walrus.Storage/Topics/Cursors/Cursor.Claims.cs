@@ -160,7 +160,7 @@ public sealed partial class Cursor
         }
     }
 
-    /// <summary>Returns the position, the read limit and the truncation count.</summary>
+    /// <summary>Returns the cursor's position, the offset up to which it may read now, and the number of log truncations so far.</summary>
     private (Offset At, Offset Until, long Cuts) Allowance()
     {
         lock (_gate)

@@ -22,7 +22,7 @@ public sealed partial class Cursor
     /// <summary>The last committed position, at which the cursor would resume after a crash.</summary>
     private Offset _confirmed;
 
-    /// <summary>The last position written to the journal. Requires the committer role.</summary>
+    /// <summary>The last position written to the journal. Requires the journal write lock.</summary>
     internal Offset Recorded { get; set; }
 
     /// <summary>The truncation count, used to discard reads that raced with a truncation. Guarded by the lock.</summary>
@@ -44,7 +44,7 @@ public sealed partial class Cursor
     }
 
     /// <summary>
-    /// Clamps all positions after a truncation. Recovery derives the same result from the truncate record. Requires the committer role.
+    /// Clamps all positions after a truncation. Recovery derives the same result from the truncate record. Requires the journal write lock.
     /// </summary>
     internal void CutTo(Offset end)
     {
@@ -62,7 +62,7 @@ public sealed partial class Cursor
         }
     }
 
-    /// <summary>Stops coalescing further moves into this update.</summary>
+    /// <summary>Closes a queued position update, so that later cursor moves create a new update instead of changing this one.</summary>
     internal void CloseMove(CursorMoveCommand move)
     {
         lock (_gate)
@@ -115,7 +115,7 @@ public sealed partial class Cursor
         bool isNew = OpenMove(to, out CursorMoveCommand move);
         move.IsSeek |= isSeek;
 
-        // Join first, because a closed engine fails the update inside Add.
+        // Register the waiter first, because a closed engine fails the update inside Add.
         ValueTask<AppendResult> task = move.Join();
         if (isNew)
         {
@@ -125,7 +125,10 @@ public sealed partial class Cursor
         return task;
     }
 
-    /// <summary>Retargets the pending update or creates one. Returns true if the caller must queue it.</summary>
+    /// <summary>
+    /// Sets the target offset of the cursor's pending position update, creating the update if needed. Returns true if it is new and the
+    /// caller must queue it.
+    /// </summary>
     private bool OpenMove(Offset to, out CursorMoveCommand move)
     {
         bool isNew = _openMove is null;

@@ -46,10 +46,10 @@ public sealed partial class Cursor
     internal StorageException? Deletion =>
         _log.Index.IsDeleted ? new TopicDeletedException(Topic) : _isDeleted ? new CursorDeletedException(Topic, Name) : null;
 
-    /// <summary>The upper limit for persisted positions. Requires the committer role.</summary>
+    /// <summary>The upper limit for persisted positions. Requires the journal write lock.</summary>
     internal Offset LogEnd => _log.Index.Next;
 
-    /// <summary>Called with the committer role after the delete record is written.</summary>
+    /// <summary>Marks the cursor as deleted. Called under the journal write lock after the delete record is written.</summary>
     internal void MarkDeleted() => _isDeleted = true;
 
     /// <summary>Returns the next visible entry without advancing, or null.</summary>

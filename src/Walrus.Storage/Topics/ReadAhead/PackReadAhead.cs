@@ -3,9 +3,12 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage.Topics.ReadAhead;
 
 /// <summary>
-/// Detects sequential pack readers and prefetches for them. Packs are written with direct I/O, so they start uncached. Thread-safe.
+/// Detects sequential readers of packs (immutable data files) and prefetches for them. Packs are written with direct I/O, so they start
+/// uncached. Thread-safe.
 /// </summary>
-/// <param name="isWanted">False if kernel read-ahead is sufficient. Interleaved runs are always prefetched.</param>
+/// <param name="isWanted">
+/// False if kernel read-ahead is sufficient. Batches interleaved with those of other partitions are always prefetched.
+/// </param>
 internal sealed class PackReadAhead(bool isWanted)
 {
     private const int Ways = 4;
@@ -15,7 +18,8 @@ internal sealed class PackReadAhead(bool isWanted)
     private long _clock;
 
     /// <summary>
-    /// Records a read between two file positions. Prefetching continues into <paramref name="following"/> near the end of the run.
+    /// Records a read between two file positions. Near the end of the partition's batches in this file, prefetching continues into the next
+    /// file, <paramref name="following"/>.
     /// </summary>
     public void Note(PackedRun run, long from, long to, PackedRun? following)
     {

@@ -11,8 +11,8 @@ internal sealed class BatchAppendCommand(EngineContext context) : PooledAppend<A
     private Offset _first;
 
     /// <summary>
-    /// Initializes the append with <paramref name="recordBytes"/> of budget already taken. Copies the batch unless its memory is
-    /// reference-counted.
+    /// Initializes the append. The caller has already reserved <paramref name="recordBytes"/> in the commit queue. Copies the batch unless
+    /// its memory is reference-counted.
     /// </summary>
     public void Take(PartitionLog log, in ReadyBatch batch, int recordBytes)
     {

@@ -14,7 +14,10 @@ internal sealed class ReplicaAppendCommand(EngineContext context) : PooledAppend
     private ReplicaOrigin _origin;
     private Offset _end;
 
-    /// <summary>Copies the batches. The caller has already taken <paramref name="recordBytes"/> of budget.</summary>
+    /// <summary>
+    /// Initializes the append with a copy of the batches. The caller has already reserved <paramref name="recordBytes"/> in the commit
+    /// queue.
+    /// </summary>
     public void Take(PartitionLog log, Offset expected, ReadOnlySpan<byte> batches, int recordBytes, in ReplicaOrigin origin)
     {
         Begin(log, recordBytes);

@@ -5,7 +5,7 @@ namespace Walrus.Storage.Topics.Times;
 
 /// <summary>
 /// Writes an append-time record before a batch if the partition's last one is older than <see cref="Limits.StoredTimeStep"/>. Requires the
-/// committer role.
+/// journal write lock.
 /// </summary>
 internal sealed class AppendTimeRecorder(StoreClock clock)
 {

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 
 namespace Walrus.Storage.Topics.Values;
 
-/// <summary>The store's durable key-value pairs. Updates require the committer role. Reads are thread-safe.</summary>
+/// <summary>The store's durable key-value pairs. Updates require the journal write lock. Reads are thread-safe.</summary>
 internal sealed class StoredValues
 {
     private readonly ConcurrentDictionary<ValueName, ReadOnlyMemory<byte>> _values = new();
