@@ -7,23 +7,28 @@ using ArmAes = System.Runtime.Intrinsics.Arm.Aes;
 namespace Walrus;
 
 /// <summary>
-/// Computes CRC-32C over three equal-length lanes in parallel. Shifting a remainder by n bytes multiplies it by x^8n mod P. The table holds
-/// x^(8n - 33), because the bit-reflected product adds one power of x and the reduction adds 32. See V. Gopal et al., "Fast CRC Computation
-/// for iSCSI Polynomial Using CRC32 Instruction", Intel 2011.
+/// Speeds up CRC-32C by splitting the input into three equal parts (lanes), whose checksums the CPU computes in parallel. Carry-less
+/// multiplication then combines the three checksums.
 /// </summary>
+/// <remarks>
+/// To combine them, a part's checksum is advanced past the n bytes that follow it, which multiplies it by x^(8n) modulo the CRC polynomial.
+/// The table of multipliers holds x^(8n - 33), because the bit-reflected product adds one power of x and the reduction adds 32. See V.
+/// Gopal et al., "Fast CRC Computation for iSCSI Polynomial Using CRC32 Instruction", Intel 2011.
+/// </remarks>
 internal static class CarryLessLanes
 {
     public const int Count = 3;
 
     /// <summary>
-    /// Maximum lane length in 64-bit words. Short lanes defeat the hardware prefetcher and are up to three times slower on uncached data.
+    /// The maximum length, in 64-bit words, of each of the three input parts that are checksummed in parallel. Short parts defeat the
+    /// hardware prefetcher and are up to three times slower on uncached data.
     /// </summary>
     public const int WordsMax = 4_096;
 
-    /// <summary>Fewest bytes for which three lanes beat one.</summary>
+    /// <summary>The smallest input for which checksumming three parts in parallel is faster than one sequential pass.</summary>
     public const int BytesMin = 144;
 
-    /// <summary>Element n is the multiplier that shifts a remainder by n words.</summary>
+    /// <summary>Multipliers for combining partial checksums. Element n advances a CRC past n following 64-bit words.</summary>
     private static readonly uint[] Factors = MakeFactors();
 
     /// <summary>True if the CPU has CRC-32C and carry-less multiply instructions.</summary>
@@ -31,10 +36,12 @@ internal static class CarryLessLanes
         (Sse42.X64.IsSupported && Pclmulqdq.IsSupported) || (System.Runtime.Intrinsics.Arm.Crc32.Arm64.IsSupported && ArmAes.IsSupported);
 
     /// <summary>
-    /// The state after 3 * <paramref name="words"/> words from <paramref name="at"/> on; <paramref name="words"/> is from 1 to
-    /// <see cref="WordsMax"/>.
+    /// Returns the CRC state after processing 3 * <paramref name="words"/> 64-bit words that start at <paramref name="at"/>.
+    /// <paramref name="words"/> must be from 1 to <see cref="WordsMax"/>.
     /// </summary>
-    /// <remarks>Optimized at its first call, because the tier that profiles hot code calls a counter for each turn of the loop.</remarks>
+    /// <remarks>
+    /// Fully optimized from the first call, because the JIT's profiling tier would update a counter on each loop iteration.
+    /// </remarks>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public static uint Append(uint state, ref byte at, int words)
     {

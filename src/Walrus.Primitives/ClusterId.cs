@@ -8,6 +8,6 @@ public readonly record struct ClusterId(Guid Value)
     /// <summary>No cluster.</summary>
     public static ClusterId None => default;
 
-    /// <summary>Hexadecimal digits with hyphens.</summary>
+    /// <summary>Formats the ID as a hyphenated GUID.</summary>
     public override string ToString() => Value.ToString("D");
 }

@@ -31,7 +31,9 @@ public static class Crc32C
         return ~AppendInOrder(state, bytes);
     }
 
-    /// <summary>One lane, word by word: for short inputs, and for processors without a carry-less multiplication.</summary>
+    /// <summary>
+    /// Updates the CRC sequentially, one word at a time. Used for short inputs, and on processors without carry-less multiplication.
+    /// </summary>
     private static uint AppendInOrder(uint state, ReadOnlySpan<byte> bytes)
     {
         ref byte at = ref MemoryMarshal.GetReference(bytes);

@@ -32,6 +32,6 @@ public readonly record struct EntryTimestamp(long UnixMilliseconds) : IComparabl
     /// <summary>Orders by instant.</summary>
     public int CompareTo(EntryTimestamp other) => UnixMilliseconds.CompareTo(other.UnixMilliseconds);
 
-    /// <summary>The plain number of milliseconds.</summary>
+    /// <summary>Formats the timestamp as Unix milliseconds in decimal.</summary>
     public override string ToString() => UnixMilliseconds.ToString(CultureInfo.InvariantCulture);
 }

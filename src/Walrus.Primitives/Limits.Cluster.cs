@@ -22,7 +22,7 @@ public static partial class Limits
     /// <summary>Maximum segments per cluster. Exceeds the rollover limit so that failover can still create segments.</summary>
     public const int ClusterSegmentsMax = 5_000_000;
 
-    /// <summary>Maximum partitions whose log start offset one command advances.</summary>
+    /// <summary>The maximum number of partitions whose log start offsets can be advanced by a single metadata command.</summary>
     public const int StartsAtOnceMax = 10_000;
 
     /// <summary>Maximum total length of topic configs that are stored but not interpreted.</summary>
@@ -53,23 +53,29 @@ public static partial class Limits
     public const int NodeHostCharsMax = 253;
 
     /// <summary>
-    /// Allowed leader imbalance: a node stays in the leader rotation with this many more open segments than the least loaded node.
+    /// The allowed leader imbalance. A node can still be chosen to lead a new segment while it leads this many more open segments than the
+    /// least loaded node.
     /// </summary>
     public const int LeadershipSlackSegments = 1;
 
-    /// <summary>Maximum rollovers per scan for draining, re-replication or balancing. Each briefly pauses producers.</summary>
+    /// <summary>
+    /// The maximum number of segments that one periodic check rolls over in order to drain a node, restore replicas or balance leaders.
+    /// Each rollover briefly pauses producers.
+    /// </summary>
     public const int TidyRolloversPerLookMax = 32;
 
     /// <summary>Maximum concurrent rollovers.</summary>
     public const int RolloversAtOnceMax = 256;
 
-    /// <summary>Timeout for draining a segment, after which the rollover is aborted. Shorter than the request timeout.</summary>
+    /// <summary>
+    /// How long a segment rollover waits for pending appends to commit before it is aborted. Shorter than the request timeout.
+    /// </summary>
     public static readonly TimeSpan RolloverDrainMax = TimeSpan.FromSeconds(6);
 
     /// <summary>Backoff before a failed rollover proposal is retried.</summary>
     public static readonly TimeSpan RolloverRetryPause = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>Lease reconciliation interval while the metadata is unchanged.</summary>
+    /// <summary>How often a node rechecks which segments it leads while the cluster metadata is unchanged.</summary>
     public static readonly TimeSpan LeaseInterval = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Interval at which a node resends its disk-full status.</summary>
@@ -93,7 +99,9 @@ public static partial class Limits
     /// <summary>Initial backoff between join attempts.</summary>
     public static readonly TimeSpan JoinPauseMin = TimeSpan.FromMilliseconds(25);
 
-    /// <summary>Maximum node id. A Raft member id combines a 40-bit node id and a 20-bit store number.</summary>
+    /// <summary>
+    /// Maximum node id. A Raft member id combines a 40-bit node id with a 20-bit count of the node's data directory replacements.
+    /// </summary>
     public const long NodeIdMax = (1L << 40) - 1;
 
     /// <summary>Maximum number of times that a node can replace a lost store.</summary>

@@ -12,7 +12,7 @@ public static partial class Limits
     /// <summary>Maximum receipts per ACK, RELEASE or EXTEND.</summary>
     public const int GroupReceiptsMax = GroupEntriesMax;
 
-    /// <summary>Maximum length of a receipt.</summary>
+    /// <summary>Maximum length of a delivery receipt, the token with which a consumer acknowledges a record.</summary>
     public const int ReceiptCharsMax = 80;
 
     /// <summary>

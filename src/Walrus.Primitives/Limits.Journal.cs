@@ -31,7 +31,8 @@ public static partial class Limits
     public const int JournalOpenBatchBytesMax = 16 * 1024;
 
     /// <summary>
-    /// Target write-behind backlog, in disk time. Appends wait above it. A flush after a burst takes two to three times this long.
+    /// The target backlog of journal data waiting for the disk, expressed as the time that the disk needs to write it. Appends wait while
+    /// the backlog is larger. A flush after a burst takes two to three times this long.
     /// </summary>
     public static readonly TimeSpan JournalBehindTime = TimeSpan.FromMilliseconds(20);
 
@@ -83,12 +84,17 @@ public static partial class Limits
     /// <summary>Maximum fsync interval.</summary>
     public static readonly TimeSpan FsyncIntervalMax = TimeSpan.FromHours(1);
 
-    /// <summary>Minimum writers in a group commit before the committer delays the next commit to batch them again.</summary>
+    /// <summary>
+    /// The minimum number of writers in a group commit for which the next commit is briefly delayed, so that those writers can share a
+    /// flush again.
+    /// </summary>
     public const int GatherWaitersMin = 8;
 
-    /// <summary>Idle spins after which the commit delay ends (about 100 µs).</summary>
+    /// <summary>How many times a delayed group commit polls without seeing a new writer before it proceeds (about 100 µs).</summary>
     public const int GatherLooksMax = 100;
 
-    /// <summary>Maximum commits that skip the commit delay after it repeatedly gathered no writers.</summary>
+    /// <summary>
+    /// The maximum number of group commits that run without waiting for more writers, after such waits repeatedly gained none.
+    /// </summary>
     public const int GatherGroupsSkippedMax = 64;
 }

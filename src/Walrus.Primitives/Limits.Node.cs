@@ -50,7 +50,10 @@ public static partial class Limits
     /// </summary>
     public static readonly TimeSpan ConnectionProbeAfter = TimeSpan.FromMinutes(2);
 
-    /// <summary>Protocol detection timeout for a rejected connection. Only native clients receive an error message.</summary>
+    /// <summary>
+    /// How long a node waits for the first bytes of a connection that it is rejecting, to detect the protocol. Only native protocol clients
+    /// receive an error message.
+    /// </summary>
     public static readonly TimeSpan RefusedWordsMax = TimeSpan.FromSeconds(1);
 
     /// <summary>Default entry count that triggers a rollover (<c>WALRUS_MAX_SEGMENT_ENTRIES</c>).</summary>

@@ -3,41 +3,60 @@ namespace Walrus;
 /// <content>Packs and reading: indexes, reads and the cache of decoded entries.</content>
 public static partial class Limits
 {
-    /// <summary>Bytes between entries of a pack's sparse index.</summary>
+    /// <summary>Bytes between the items of the sparse offset index in a pack (an immutable data file).</summary>
     public const int PackIndexStrideBytes = 64 * 1024;
 
     /// <summary>Size of each write to a pack file.</summary>
     public const int PackWriteBytes = 1024 * 1024;
 
     /// <summary>
-    /// Bytes between flushes while writing a pack. Keeps journal flushes from waiting for a whole pack in the disk cache.
+    /// Bytes between flushes while writing a pack (an immutable data file). Keeps journal flushes from waiting for a whole pack in the disk
+    /// cache.
     /// </summary>
     public const int PackFlushBytes = 16 * PackWriteBytes;
 
-    /// <summary>Delay between pack writes while the journal has free space. Avoids I/O bursts that would delay flushes.</summary>
+    /// <summary>
+    /// Delay between the writes that archive a journal file, while the journal has free space. Avoids I/O bursts that would delay flushes.
+    /// </summary>
     public static readonly TimeSpan PackRest = TimeSpan.FromMilliseconds(30);
 
-    /// <summary>The longest that packing and merging pause for one awaited flush of the journal.</summary>
+    /// <summary>
+    /// The longest time for which background archiving and file merging pause, to give priority to a journal flush that callers wait for.
+    /// </summary>
     public static readonly TimeSpan FlushPriorityMax = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Minimum time that packing and merging run after yielding to a flush. Prevents starvation.</summary>
+    /// <summary>
+    /// Minimum time that background archiving and file merging run after pausing for a journal flush. Prevents starvation.
+    /// </summary>
     public static readonly TimeSpan FlushPriorityBreak = TimeSpan.FromMilliseconds(25);
 
-    /// <summary>Minimum average contiguous bytes per partition for a journal file to be retained instead of rewritten as a pack.</summary>
+    /// <summary>
+    /// A full journal file is kept as long-term storage, instead of being rewritten in partition order, only if its contiguous
+    /// single-partition ranges average at least this many bytes.
+    /// </summary>
     public const int KeptStretchBytesMin = 16 * 1024;
 
-    /// <summary>Replaces <see cref="KeptStretchBytesMin"/> while appends are blocked on journal space.</summary>
+    /// <summary>
+    /// The lower threshold that replaces <see cref="KeptStretchBytesMin"/> while appends wait for journal space, so that more journal files
+    /// are kept instead of being rewritten.
+    /// </summary>
     public const int KeptLateStretchBytesMin = 8 * 1024;
 
     /// <summary>
-    /// While appends are blocked, a journal file with up to this many partitions is retained regardless of fragmentation.
+    /// While appends wait for journal space, a full journal file with up to this many partitions is kept as long-term storage instead of
+    /// being rewritten, however fragmented it is.
     /// </summary>
     public const int KeptLatePartitionsMax = 4;
 
-    /// <summary>Minimum percentage of live data for a journal file to be retained.</summary>
+    /// <summary>
+    /// Minimum percentage of live data for a full journal file to be kept as long-term storage instead of being rewritten.
+    /// </summary>
     public const int KeptLivePercentMin = 50;
 
-    /// <summary>Minimum average batch size for a journal file to be retained. Smaller batches are worth merging.</summary>
+    /// <summary>
+    /// Minimum average batch size for a full journal file to be kept as long-term storage. With smaller batches, rewriting the file to
+    /// merge them is worthwhile.
+    /// </summary>
     public const int KeptBatchBytesMin = 512;
 
     /// <summary>Bytes of recently retained journal files left in the page cache while readers are active.</summary>
@@ -49,7 +68,7 @@ public static partial class Limits
     /// <summary>Alignment of buffers, positions and lengths for direct I/O.</summary>
     public const int DirectIoBlockBytes = 4096;
 
-    /// <summary>Minimum read size for a pack: twice the index interval.</summary>
+    /// <summary>Minimum size of a read from a pack (an immutable data file): twice the interval of its sparse index.</summary>
     public const int PackReadBytesMin = 128 * 1024;
 
     /// <summary>Maximum size of a merged batch before compression. Every read decompresses a whole batch.</summary>

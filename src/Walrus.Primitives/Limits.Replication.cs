@@ -43,7 +43,8 @@ public static partial class Limits
     public static readonly TimeSpan ReplicationPauseMax = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// How long a drained segment waits for followers to catch up before it is sealed. Slower followers are repaired later.
+    /// How long a segment rollover waits for the remaining followers to catch up, after all appends have committed. Slower followers are
+    /// repaired later.
     /// </summary>
     public static readonly TimeSpan ReplicationEvenPatience = TimeSpan.FromMilliseconds(50);
 

@@ -12,10 +12,13 @@ public static partial class Limits
     /// <summary>Resolution of recorded append times.</summary>
     public static readonly TimeSpan StoredTimeStep = TimeSpan.FromSeconds(1);
 
-    /// <summary>Append times that differ by less than 1/n of their age are merged.</summary>
+    /// <summary>
+    /// Limits the append times stored for retention: neighbouring offset ranges are merged if their times differ by less than 1/n of their
+    /// age.
+    /// </summary>
     public const int StoredTimeShare = 16;
 
-    /// <summary>Maximum append time ranges per partition.</summary>
+    /// <summary>The maximum number of offset ranges per partition for which an append time is stored for retention.</summary>
     public const int StoredSpansMax = 512;
 
     /// <summary>Maximum fraction (1/n) of a journal file used by append times in the checkpoint.</summary>
@@ -42,13 +45,13 @@ public static partial class Limits
     /// <summary>Fraction (1/n) of a journal file reserved for trim and delete records.</summary>
     public const int JournalFreeingShareOfFile = 64;
 
-    /// <summary>Maximum input packs per merge.</summary>
+    /// <summary>The maximum number of packs (immutable data files) that one merge combines.</summary>
     public const int PacksMergedMax = 16;
 
-    /// <summary>Number of adjacent, similarly sized packs that triggers a merge.</summary>
+    /// <summary>Number of adjacent, similarly sized packs (immutable data files) that triggers a merge.</summary>
     public const int PacksMergedMin = 8;
 
-    /// <summary>Pack count above which even unfragmented packs are merged.</summary>
+    /// <summary>The number of packs (immutable data files) above which they are merged even if their data is not fragmented.</summary>
     public const int PacksLeftMax = 1_024;
 
     /// <summary>Size at which a partition's contiguous data in a pack no longer counts as fragmented.</summary>
@@ -57,25 +60,27 @@ public static partial class Limits
     /// <summary>Minimum fraction (1/n) of fragmented data that justifies a merge.</summary>
     public const int PackShortRunShare = 16;
 
-    /// <summary>Maximum size of a merged pack.</summary>
+    /// <summary>Maximum size of a pack (an immutable data file) produced by merging.</summary>
     public const long MergedPackBytesMax = 4L * 1024 * 1024 * 1024;
 
-    /// <summary>Percentage of deleted data at which a pack is rewritten.</summary>
+    /// <summary>Percentage of deleted data at which a pack (an immutable data file) is rewritten.</summary>
     public const int PackDeadPercentMax = 50;
 
     /// <summary>Minimum deleted range for which a hole is punched.</summary>
     public const int PackHoleBytesMin = 256 * 1024;
 
-    /// <summary>Default I/O rate limit for pack maintenance.</summary>
+    /// <summary>Default I/O rate limit for merging and rewriting data files in the background.</summary>
     public const long BackgroundBytesPerSecondDefault = 128L * 1024 * 1024;
 
-    /// <summary>Minimum configurable I/O rate for pack maintenance.</summary>
+    /// <summary>Minimum configurable I/O rate for merging and rewriting data files in the background.</summary>
     public const long BackgroundBytesPerSecondMin = 64 * 1024;
 
     /// <summary>Maximum open pack file handles.</summary>
     public const int OpenPackFilesMax = 256;
 
-    /// <summary>Poll interval while pack maintenance yields to journal archiving.</summary>
+    /// <summary>
+    /// How often the background merging of data files checks whether it may resume, while it is paused for journal archiving.
+    /// </summary>
     public static readonly TimeSpan TenderPatience = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Maximum delay after a maintenance pass that found little work.</summary>

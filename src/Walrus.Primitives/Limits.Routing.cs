@@ -18,7 +18,10 @@ public static partial class Limits
     /// <summary>Maximum bytes per segment of the cursor topic.</summary>
     public const long CursorSegmentBytesMax = 64L * 1024 * 1024;
 
-    /// <summary>Rejected request sequences that a leader tracks, to preserve ordering, before it evicts expired ones.</summary>
+    /// <summary>
+    /// How many pipelines of forwarded appends with a rejected append a leader remembers before it evicts expired ones. The leader rejects
+    /// later appends of such a pipeline to preserve their order.
+    /// </summary>
     public const int BrokenRunsKept = 4096;
 
     /// <summary>Maximum cursors per partition of the cursor topic, at about 100 bytes each.</summary>
@@ -56,7 +59,9 @@ public static partial class Limits
     /// <summary>Maximum routing retry backoff.</summary>
     public static readonly TimeSpan RoutePauseMax = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>How long the first queued request probes a leader before the other requests are sent.</summary>
+    /// <summary>
+    /// How long a retry queue waits for the leader to reject its first request before it sends the other queued requests.
+    /// </summary>
     public static readonly TimeSpan RouteProbeMax = TimeSpan.FromMilliseconds(200);
 
     /// <summary>How long a cursor or group waits for one partition before it tries others.</summary>

@@ -33,14 +33,18 @@ public static partial class Limits
     /// <summary>Poll interval while the segment leader is unreachable.</summary>
     public static readonly TimeSpan SegmentWaitRetry = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Timeout for fencing or writing to a replica during a seal.</summary>
+    /// <summary>Timeout of a failover's request to fence a replica or to copy missing records to it.</summary>
     public static readonly TimeSpan SealPatience = TimeSpan.FromSeconds(5);
 
-    /// <summary>How long a seal waits for the remaining replicas after a quorum has responded. They may hold additional entries.</summary>
+    /// <summary>
+    /// How long a failover waits for the remaining replicas to report their end offsets after a quorum has responded. They may hold
+    /// additional entries.
+    /// </summary>
     public static readonly TimeSpan SealStragglerPatience = TimeSpan.FromMilliseconds(100);
 
     /// <summary>
-    /// How long a seal tries to reach an ack quorum before it accepts a seal quorum, which is smaller for even replica counts.
+    /// How long a failover tries to get the complete segment onto a majority of its replicas. After that, half of the replicas suffice if
+    /// their count is even.
     /// </summary>
     public static readonly TimeSpan SealCopiesPatience = TimeSpan.FromSeconds(1);
 
@@ -50,7 +54,7 @@ public static partial class Limits
     /// <summary>Maximum retry backoff for an unresponsive replica during a seal.</summary>
     public static readonly TimeSpan SealRetryMax = TimeSpan.FromSeconds(1);
 
-    /// <summary>Timeout of one seal attempt. The coordinator then queries all replicas again.</summary>
+    /// <summary>Timeout of one failover attempt to determine a segment's final length. All replicas are then queried again.</summary>
     public static readonly TimeSpan SealAttemptMax = TimeSpan.FromSeconds(10);
 
     /// <summary>How long a leader may be disconnected before its segments fail over.</summary>
@@ -65,7 +69,7 @@ public static partial class Limits
     /// <summary>Minimum interval between failover scans of all partitions.</summary>
     public static readonly TimeSpan FailoverLookPause = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>Maximum concurrent seals per controller.</summary>
+    /// <summary>The maximum number of segments that the controller fails over concurrently.</summary>
     public const int SealsAtOnceMax = 512;
 
     /// <summary>How long node load statistics are cached for replica placement.</summary>
@@ -98,7 +102,7 @@ public static partial class Limits
     /// <summary>Maximum interval between checks for data to scrub.</summary>
     public static readonly TimeSpan ScrubPauseMax = TimeSpan.FromMinutes(1);
 
-    /// <summary>Maximum replicas that a node with a new store marks as lost concurrently.</summary>
+    /// <summary>How many replicas a node concurrently marks as having lost records, after its data directory was replaced.</summary>
     public const int SegmentDoubtsAtOnceMax = 256;
 
     /// <summary>Maximum missing segments listed in a repair report. Keeps the report within 1 MiB.</summary>
@@ -134,10 +138,15 @@ public static partial class Limits
     /// <summary>Timeout of a copy request, including queueing time.</summary>
     public static readonly TimeSpan CopyPatience = TimeSpan.FromSeconds(30);
 
-    /// <summary>How long an unassigned replica is kept after its last request.</summary>
+    /// <summary>
+    /// How long a node keeps a replica that the metadata does not assign to it yet, after the last request to copy that segment.
+    /// </summary>
     public static readonly TimeSpan CopyKeptMax = TimeSpan.FromMinutes(1);
 
-    /// <summary>Minimum size at which an open segment's replica frees trimmed data. Smaller replicas wait for the seal.</summary>
+    /// <summary>
+    /// The minimum size at which a replica of an open segment frees the disk space below the log start offset. Smaller replicas wait until
+    /// the segment is sealed.
+    /// </summary>
     public const long OpenCopyTrimmedBytesMin = 16 * 1024 * 1024;
 
     /// <summary>Interval between retention checks on the Raft leader.</summary>

@@ -12,7 +12,7 @@ internal static class NameRules
     private static readonly SearchValues<char> Plain =
         SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._-");
 
-    /// <summary>Kafka's rule: such a name is also a safe file name.</summary>
+    /// <summary>True if the name follows Kafka's rule for topic names. Such a name is also a safe file name.</summary>
     public static bool IsPlain(ReadOnlySpan<char> name) =>
         name.Length is > 0 and <= Limits.NameCharsMax
         && name is not ("." or "..")

@@ -3,7 +3,8 @@ using System.Globalization;
 namespace Walrus;
 
 /// <summary>
-/// A fencing token for a segment's writers and seal coordinators. Starts at 1 and increases whenever a seal begins or a segment is created.
+/// A fencing token for the right to write a segment or to fix its final length in a failover. Starts at 1 and increases whenever a failover
+/// begins or a segment is created.
 /// </summary>
 public readonly record struct SegmentEpoch(long Value) : IComparable<SegmentEpoch>
 {

@@ -40,7 +40,10 @@ public sealed class FreeList<T>(int keptMax)
     private static ProcessorStack[] MakeStacks(int count, int keptMax) =>
         [.. Enumerable.Range(0, count).Select(_ => new ProcessorStack(Math.Clamp(keptMax / count, 0, StackItemsMax)))];
 
-    /// <summary>Gets its whole array at once, which keeps two stacks on separate cache lines. Nothing under its lock can throw.</summary>
+    /// <summary>
+    /// One processor's stack of pooled objects. Its array is allocated at full size, which keeps two stacks on separate cache lines. No
+    /// code under its lock can throw.
+    /// </summary>
     private sealed class ProcessorStack(int capacity)
     {
         private readonly Stack<T> _items = new(capacity);

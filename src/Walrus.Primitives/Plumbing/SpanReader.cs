@@ -28,7 +28,10 @@ public ref struct SpanReader(ReadOnlySpan<byte> from)
         _rest = default;
     }
 
-    /// <summary><paramref name="value"/> if it <paramref name="isValid"/>; else the reader fails and the result is the default.</summary>
+    /// <summary>
+    /// Returns <paramref name="value"/> if <paramref name="isValid"/> is true. Otherwise marks the reader as failed and returns the default
+    /// value.
+    /// </summary>
     public T Checked<T>(T value, bool isValid)
         where T : struct
     {
@@ -40,26 +43,26 @@ public ref struct SpanReader(ReadOnlySpan<byte> from)
         return isValid ? value : default;
     }
 
-    /// <summary>One byte.</summary>
+    /// <summary>Reads one byte.</summary>
     public byte Byte() => Bytes(sizeof(byte)) is [var value] ? value : (byte)0;
 
-    /// <summary>Two bytes.</summary>
+    /// <summary>Reads a little-endian unsigned 16-bit integer.</summary>
     public ushort UInt16() =>
         Bytes(sizeof(ushort)) is { IsEmpty: false } bytes ? BinaryPrimitives.ReadUInt16LittleEndian(bytes) : (ushort)0;
 
-    /// <summary>Four bytes.</summary>
+    /// <summary>Reads a little-endian unsigned 32-bit integer.</summary>
     public uint UInt32() => Bytes(sizeof(uint)) is { IsEmpty: false } bytes ? BinaryPrimitives.ReadUInt32LittleEndian(bytes) : 0;
 
-    /// <summary>Four bytes.</summary>
+    /// <summary>Reads a little-endian signed 32-bit integer.</summary>
     public int Int32() => unchecked((int)UInt32());
 
-    /// <summary>Eight bytes.</summary>
+    /// <summary>Reads a little-endian unsigned 64-bit integer.</summary>
     public ulong UInt64() => Bytes(sizeof(ulong)) is { IsEmpty: false } bytes ? BinaryPrimitives.ReadUInt64LittleEndian(bytes) : 0;
 
-    /// <summary>Eight bytes.</summary>
+    /// <summary>Reads a little-endian signed 64-bit integer.</summary>
     public long Int64() => unchecked((long)UInt64());
 
-    /// <summary>Sixteen bytes, in the order in which a GUID is printed.</summary>
+    /// <summary>Reads a 16-byte GUID in big-endian order, the order in which it is printed.</summary>
     public Guid Guid()
     {
         const int guidBytes = 16;

@@ -21,44 +21,44 @@ public ref struct SpanWriter(Span<byte> into)
     /// <summary>Counts bytes that the caller put into <see cref="Rest"/>.</summary>
     public void Advance(int bytes) => Written += bytes;
 
-    /// <summary>One byte.</summary>
+    /// <summary>Writes one byte.</summary>
     public void Byte(byte value) => _into[Written++] = value;
 
-    /// <summary>Two bytes.</summary>
+    /// <summary>Writes a little-endian unsigned 16-bit integer.</summary>
     public void UInt16(ushort value)
     {
         BinaryPrimitives.WriteUInt16LittleEndian(Rest, value);
         Written += sizeof(ushort);
     }
 
-    /// <summary>Four bytes.</summary>
+    /// <summary>Writes a little-endian unsigned 32-bit integer.</summary>
     public void UInt32(uint value)
     {
         BinaryPrimitives.WriteUInt32LittleEndian(Rest, value);
         Written += sizeof(uint);
     }
 
-    /// <summary>Four bytes.</summary>
+    /// <summary>Writes a little-endian signed 32-bit integer.</summary>
     public void Int32(int value) => UInt32(unchecked((uint)value));
 
-    /// <summary>Eight bytes.</summary>
+    /// <summary>Writes a little-endian unsigned 64-bit integer.</summary>
     public void UInt64(ulong value)
     {
         BinaryPrimitives.WriteUInt64LittleEndian(Rest, value);
         Written += sizeof(ulong);
     }
 
-    /// <summary>Eight bytes.</summary>
+    /// <summary>Writes a little-endian signed 64-bit integer.</summary>
     public void Int64(long value) => UInt64(unchecked((ulong)value));
 
-    /// <summary>Sixteen bytes, in the order in which a GUID is printed.</summary>
+    /// <summary>Writes a 16-byte GUID in big-endian order, the order in which it is printed.</summary>
     public void Guid(Guid value)
     {
         value.TryWriteBytes(Rest, bigEndian: true, out int bytes);
         Written += bytes;
     }
 
-    /// <summary>The bytes as they are, without a length.</summary>
+    /// <summary>Writes the bytes unchanged, without a length prefix.</summary>
     public void Bytes(scoped ReadOnlySpan<byte> value)
     {
         value.CopyTo(Rest);

@@ -22,7 +22,7 @@ public sealed class WakeSignal : IValueTaskSource
     /// </param>
     public WakeSignal(bool runsWaiterInline = false) => _core.RunContinuationsAsynchronously = !runsWaiterInline;
 
-    /// <summary>Completes at once when raised since the last wait, else when raised.</summary>
+    /// <summary>Waits until the signal is raised. Completes immediately if it was raised since the last wait.</summary>
     public ValueTask WaitAsync()
     {
         if (Interlocked.CompareExchange(ref _state, Idle, Set) == Set)

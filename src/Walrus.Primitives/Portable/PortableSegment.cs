@@ -22,7 +22,9 @@ public readonly record struct PortableSegment(
     /// <summary>The magic, version 1 and three reserved bytes.</summary>
     private static ReadOnlySpan<byte> Beginning => "WSEG\u0001\0\0\0"u8;
 
-    /// <summary>The name of the file with the entries up to <paramref name="end"/>, in a folder of the topic's own.</summary>
+    /// <summary>
+    /// Returns the name, relative to the topic's directory, of the file that holds this segment's entries up to <paramref name="end"/>.
+    /// </summary>
     public string FileName(Offset end) =>
         string.Create(CultureInfo.InvariantCulture, $"{Partition}-{Segment}.{Epoch}-{First}-{end}.segment");
 

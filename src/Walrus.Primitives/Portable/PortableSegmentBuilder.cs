@@ -56,7 +56,7 @@ public sealed class PortableSegmentBuilder(PortableSegment segment)
         return true;
     }
 
-    /// <summary>Index and trailer, which end the file.</summary>
+    /// <summary>Returns the encoded index and trailer, which the caller writes at the end of the file.</summary>
     public byte[] Complete()
     {
         byte[] tail = new byte[_index.Count + PortableSegmentTrailer.Bytes];
