@@ -87,6 +87,9 @@ public sealed class RestorePropertyTests
         await using WalrusBroker source = await WalrusBroker.StartAsync();
         using RawConnection writer = await RawConnection.ConnectAsync(IPEndPoint.Parse(source.Address));
         (await writer.AskAsync($"REGISTER {Topic} {logs.Length}")).ShouldBe("OK");
+
+        // Offset gaps count towards a segment's size, and TRIM below addresses the first segment.
+        (await writer.AskAsync($$"""CONFIGURE {{Topic}} {"segment_entries": {{1L << 60}}}""")).ShouldBe("OK");
         foreach ((int partition, Log log) in logs.Index())
         {
             foreach ((int index, RawRecord[] batch) in log.Batches.Index())
