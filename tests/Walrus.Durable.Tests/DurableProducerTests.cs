@@ -138,6 +138,7 @@ public sealed class DurableProducerTests : IDisposable
     }
 
     [Fact]
+    [Trait("Run", "long")]
     public async Task Entries_ToMockedKafkaBrokersWhileTheProgramIsKilled_ArriveOnceAndInOrder()
     {
         const int Count = 10_000;

@@ -18,10 +18,10 @@ public sealed class ClusterExplorationTests(ITestOutputHelper output)
 
     private static string? Asked => Environment.GetEnvironmentVariable(Variable) is { Length: > 0 } asked ? asked : null;
 
-    /// <summary>The two largest configurations run only in <c>make test-all</c>.</summary>
+    /// <summary>The largest configurations run only in <c>make test-all</c>.</summary>
     public static TheoryData<string> Names =>
     [
-        .. Asked?.Split(';') ?? Explorations.All.Keys.Where(name => Explorations.All[name].States < Seeds.Count(200_000, all: StatesMax)),
+        .. Asked?.Split(';') ?? Explorations.All.Keys.Where(name => Explorations.All[name].States < Seeds.Count(110_000, all: StatesMax)),
     ];
 
     /// <summary>

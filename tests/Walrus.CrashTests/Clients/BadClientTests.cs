@@ -16,6 +16,7 @@ public sealed class BadClientTests(ITestOutputHelper output)
     private const long RssAnonBytesMax = 300L * 1024 * 1024;
 
     [SkippableFact]
+    [Trait("Run", "long")]
     public async Task Node_FiveThousandIdleConnections_ServesAndStaysSmall()
     {
         Skip.If(OpenFilesMax() < IdleConnections + 1_000, $"the limit of open files is {OpenFilesMax()}; raise it (ulimit -n)");

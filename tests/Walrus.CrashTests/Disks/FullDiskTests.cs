@@ -92,6 +92,7 @@ public sealed class FullDiskTests
     [InlineData("ext4")]
     [InlineData("btrfs")]
     [InlineData("xfs")]
+    [Trait("Run", "long")]
     public async Task Start_OnAVolumeThatAnotherProgramHasFilled_ServesWhatIsThereAndTakesMoreWhenThereIsRoom(string type)
     {
         using TempMount? mount = type == "tmpfs"

@@ -12,6 +12,7 @@ public sealed class MillionLinesTests(ITestOutputHelper output)
     private const long RssAnonBytesMax = 300L * 1024 * 1024;
 
     [Fact]
+    [Trait("Run", "long")]
     public async Task ImportAndExport_AMillionLines_ByteForByteInBoundedMemory()
     {
         using TempDirectory directory = new();

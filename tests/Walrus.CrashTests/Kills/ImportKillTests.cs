@@ -50,6 +50,7 @@ public sealed class ImportKillTests : IDisposable
     [Theory]
     [InlineData("each")]
     [InlineData("none")]
+    [Trait("Run", "long")]
     public async Task Node_KilledAgainAndAgainDuringOneImport_ByteForByte(string fsync)
     {
         NodeSettings settings = Settings() with { Fsync = fsync, ClientPort = FreePorts.Next() };

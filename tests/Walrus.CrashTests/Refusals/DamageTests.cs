@@ -80,6 +80,7 @@ public sealed class DamageTests
     [InlineData(0)]
     [InlineData(100)]
     [InlineData(-1)]
+    [Trait("Run", "long")]
     public async Task Start_TruncatedPack_OneLineNamesIt(long length)
     {
         using DamagedStore store = await DamagedStore.PackedAsync();

@@ -12,6 +12,7 @@ public sealed class DamagedCopyTests
     private const string Topic = "events";
 
     [Fact]
+    [Trait("Run", "long")]
     public async Task Bit_FlippedInASealedCopy_IsNeverServed_AndHealedByTheScrubber_AndTheMetricsSaySo()
     {
         await using TestCluster cluster =

@@ -19,6 +19,7 @@ public sealed class FullDiskTests
     private const string Letters = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 
     [SkippableFact]
+    [Trait("Run", "long")]
     public async Task Leader_WhoseDiskIsFull_IsRelieved_AndNoPutFails()
     {
         using TempMount? mount = TempMount.TryCreate("tmpfs", "size=64m", out string reason);

@@ -16,6 +16,7 @@ public sealed class GroupTests
     private const string Group = "billing";
 
     [Fact]
+    [Trait("Run", "long")]
     public async Task Workers_WhileNodesDieAndOneOfThemVanishes_AcknowledgeEveryEntry_AndGetNoneAgain()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(3);

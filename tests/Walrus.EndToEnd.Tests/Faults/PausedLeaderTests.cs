@@ -11,6 +11,7 @@ public sealed class PausedLeaderTests
     private const string Topic = "events";
 
     [Fact]
+    [Trait("Run", "long")]
     public async Task Leader_PausedUntilItIsReplacedAndContinued_AcknowledgesNothingThatIsLost()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(3);

@@ -8,6 +8,7 @@ namespace Walrus.EndToEnd.Tests.Membership;
 public sealed class JoinTests
 {
     [Fact]
+    [Trait("Run", "long")]
     public async Task Node_ThatJoinsASingleOne_SoonLeadsSegmentsToo_AndServesWhatWasThereBefore()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(1, settings => settings with { SegmentEntries = 10 });

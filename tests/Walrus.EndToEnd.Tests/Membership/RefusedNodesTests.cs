@@ -50,6 +50,7 @@ public sealed class RefusedNodesTests
     }
 
     [Fact]
+    [Trait("Run", "long")]
     public async Task Node_WithTheIdOfAnother_IsToldWhoseItIs_AndTheMemberLogsIt()
     {
         await using TestCluster cluster = await StartAsync(2);
@@ -65,6 +66,7 @@ public sealed class RefusedNodesTests
     }
 
     [Fact]
+    [Trait("Run", "long")]
     public async Task CopyOfADataDirectory_StartedBesideTheOriginal_IsRefused_AndTheOriginalGoesOn()
     {
         await using TestCluster cluster = await StartAsync(3);

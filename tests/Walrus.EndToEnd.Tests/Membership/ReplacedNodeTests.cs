@@ -14,6 +14,7 @@ public sealed class ReplacedNodeTests
     private const string Topic = "events";
 
     [Fact]
+    [Trait("Run", "long")]
     public async Task Node_ThatLostItsDirectory_IsReplacedByOneWithANewId_AndNothingIsMissing()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(3, settings => settings with { SegmentEntries = 50 });

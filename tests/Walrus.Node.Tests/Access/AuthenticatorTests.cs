@@ -25,6 +25,7 @@ public sealed class AuthenticatorTests
     }
 
     [Fact]
+    [Trait("Run", "long")]
     public async Task WrongPasswords_AThousand_WaitForTheirAnswer_AndNobodyWaitsForThem()
     {
         Task<LoginState>[] guesses =

@@ -60,6 +60,7 @@ public sealed class ClusterSeedTests
     [InlineData(2_028_156)]
     [InlineData(4_011_053)]
     [InlineData(4_050_081)]
+    [Trait("Run", "long")]
     public async Task Seed_ThatFoundAFault_EndsWell(int seed) =>
         (await ClusterProgram.Fleet().AskAsync("cluster-work", $"{seed}", "1", "1", nameof(Mistake))).TrimEnd().ShouldEndWith("ok");
 
@@ -72,6 +73,7 @@ public sealed class ClusterSeedTests
     [InlineData(23)]
     [InlineData(64)]
     [InlineData(KafkaPlan.FirstSeed + 3)]
+    [Trait("Run", "long")]
     public async Task Seed_RunAgainInAnotherProcess_BehindOthers_IsTheSame(int seed)
     {
         string alone = await ClusterProgram.Fleet().AskAsync("cluster-work", $"{seed}", "1", "1", nameof(Mistake));

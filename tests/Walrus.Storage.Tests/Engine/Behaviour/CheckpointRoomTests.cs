@@ -6,6 +6,7 @@ namespace Walrus.Storage.Tests.Engine.Behaviour;
 public sealed class CheckpointRoomTests
 {
     [Fact]
+    [Trait("Run", "long")]
     public async Task Append_MorePacksThanTheCheckpointCanName_FailsWithTheReasonAndLargerFilesHelp()
     {
         using TestStore store =

@@ -10,6 +10,7 @@ public sealed class CrashTests
     /// threads get.
     /// </summary>
     [Fact]
+    [Trait("Run", "long")]
     public async Task Seeds_OfTheseTests_MergePacksPunchHolesAndKeepFiles()
     {
         int holes = 0;

@@ -19,6 +19,7 @@ public sealed class VolumeTests
     [SkippableTheory]
     [InlineData("btrfs")]
     [InlineData("xfs")]
+    [Trait("Run", "long")]
     public Task Append_OnAVolumeThatCopiesOnWriteAndIsFilled_GoesOnWhenThereIsRoom(string type) => FillAsync(type, FsyncSchedule.SyncEach);
 
     /// <summary>The same with an engine that flushes by the 32 MiB.</summary>
