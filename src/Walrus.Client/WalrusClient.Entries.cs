@@ -122,7 +122,8 @@ public sealed partial class WalrusClient
         if (bytes > _frameBytesMax)
         {
             throw new ArgumentException(
-                $"The entry makes a request of up to {bytes} bytes; {nameof(WalrusClientOptions.MaxFrameBytes)} is {_frameBytesMax}.",
+                $"The entry is too large: its request needs up to {bytes} bytes, "
+                    + $"but {nameof(WalrusClientOptions.MaxFrameBytes)} is {_frameBytesMax}.",
                 nameof(record));
         }
 

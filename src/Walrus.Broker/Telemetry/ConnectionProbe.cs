@@ -39,7 +39,8 @@ internal sealed class ConnectionProbe
             "walrus.node.request.duration", "s", "Time from the start of a request until its response is ready to send, by command.");
         _received = meter.CreateCounter<long>("walrus.node.received", "By", "Bytes received from clients.");
         _sent = meter.CreateCounter<long>("walrus.node.sent", "By", "Bytes sent to clients.");
-        _protocolErrors = meter.CreateCounter<long>("walrus.node.protocol.errors", "{errors}", "Frames that break the protocol, by kind.");
+        _protocolErrors = meter.CreateCounter<long>(
+            "walrus.node.protocol.errors", "{errors}", "Native protocol errors by kind: invalid frame lengths and stalled requests.");
     }
 
     public void Opened()

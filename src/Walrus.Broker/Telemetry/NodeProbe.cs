@@ -61,7 +61,8 @@ internal sealed class NodeProbe
         Recovery("clean", null, "1 if the store was closed cleanly before this start, otherwise 0.", recovery => recovery.WasClean ? 1 : 0);
         Recovery("duration", "s", "How long opening the store took.", recovery => recovery.Duration.TotalSeconds);
         Recovery("scanned", "By", "Bytes of journal records that recovery read.", recovery => recovery.BytesScanned);
-        Recovery("records", "{records}", "Valid journal records that recovery found.", recovery => recovery.RecordsValid);
+        Recovery(
+            "records", "{records}", "Valid write-ahead log records found by crash recovery at startup.", recovery => recovery.RecordsValid);
         Recovery("cut", "By", "Bytes of unacknowledged, torn writes that recovery truncated.", recovery => recovery.BytesCut);
         Recovery("packs.opened", "{packs}", "Packs that were opened.", recovery => recovery.PacksOpened);
         Recovery("packs.deleted", "{packs}", "Unpublished packs that were deleted.", recovery => recovery.PacksDeleted);

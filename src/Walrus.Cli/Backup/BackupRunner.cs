@@ -172,7 +172,7 @@ internal sealed class BackupRunner(RetryingClient retrying, BackupFolder folder,
         return start > place.First || segments.Any(next => next.Segment > place.Segment.Number && next.Base <= place.First)
             ? new Step(Run: null, start)
             : throw new RequestTimeoutException(
-                $"Partition {place.Partition} of topic {place.Topic.Name} returned no entry at offset {place.First}, "
+                $"Backup failed: partition {place.Partition} of topic {place.Topic.Name} returned no entry at offset {place.First}, "
                     + $"which is before its end offset. Run the backup again.",
                 isOutcomeUnknown: false);
     }

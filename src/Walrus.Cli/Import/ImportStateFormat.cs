@@ -27,7 +27,7 @@ internal static class ImportStateFormat
         {
             null => "it is empty",
             { Version: not ImportState.CurrentVersion } => $"its version {state.Version} is not {ImportState.CurrentVersion}",
-            _ when !IsConsistent(state) => "the counters in the state file contradict each other",
+            _ when !IsConsistent(state) => "the state file is corrupt: its line and byte counts contradict each other",
             _ => string.Empty,
         };
         return reason.Length == 0;

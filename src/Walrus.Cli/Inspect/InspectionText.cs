@@ -93,7 +93,7 @@ internal sealed class InspectionText(SpectreText render)
         if (opening.Report is not { } report)
         {
             return opening.Opens
-                ? "the recovery result is unknown: the store changed while it was read"
+                ? "cannot tell whether the store would open: a running broker changed its files during the inspection"
                 : $"opening would be refused: {opening.Refusal}";
         }
 

@@ -65,5 +65,6 @@ public sealed class Delivery
 
     private string Receipt => IsToBeAcknowledged
         ? Entry.Receipt
-        : throw new InvalidOperationException("The entry was consumed with TAKE (at most once) and has no receipt.");
+        : throw new InvalidOperationException(
+            "The entry cannot be acknowledged or released: it was consumed with TAKE (at most once) and has no receipt.");
 }

@@ -154,12 +154,15 @@ internal sealed partial class HostedConsumer<THandler>(
     private partial void LogInterrupted(string topic, string group, string reason);
 
     [LoggerMessage(
-        21, LogLevel.Warning, "The handler of {Topic} for {Group} failed at partition {Partition}, offset {Offset}, try {Count}")]
+        21,
+        LogLevel.Warning,
+        "The message handler for topic {Topic}, group {Group} failed at partition {Partition}, offset {Offset}, attempt {Count}")]
     private partial void LogFailed(string topic, string group, int partition, long offset, int count, Exception failure);
 
     [LoggerMessage(
         22,
         LogLevel.Error,
-        "Partition {Partition}, offset {Offset} of {Topic} failed too often in group {Group} and was moved to {DeadLetters}")]
+        "The message at partition {Partition}, offset {Offset} of topic {Topic} failed too often in group {Group} and was moved to the "
+            + "dead-letter topic {DeadLetters}")]
     private partial void LogDead(string topic, string group, int partition, long offset, string deadLetters);
 }

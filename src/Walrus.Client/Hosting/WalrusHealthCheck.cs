@@ -19,7 +19,8 @@ public sealed class WalrusHealthCheck(WalrusClient client) : IHealthCheck
             ClusterMetrics metrics = await client.MetricsAsync(cancellationToken).ConfigureAwait(false);
             return metrics.CurrentLeader is null
                 ? new HealthCheckResult(
-                    context.Registration.FailureStatus, $"Node {metrics.Id} knows no leader of its cluster at the moment.")
+                    context.Registration.FailureStatus,
+                    $"Node {metrics.Id} cannot reach a cluster leader. Check that a majority of the nodes is running.")
                 : HealthCheckResult.Healthy($"Node {metrics.Id} is reachable.");
         }
         catch (WalrusException failure)

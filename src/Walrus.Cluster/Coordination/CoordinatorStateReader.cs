@@ -43,7 +43,7 @@ public sealed class CoordinatorStateReader(IPartitionReader reader, IClusterView
             PartitionRead read = await reader.ReadAsync(partition, from, Limits.CursorLoadReadBytes, cancellationToken);
             if (read.Fate == PartitionReadStatus.AtEnd)
             {
-                return state.IsWhole ? null : "the coordinator state cannot be loaded: no complete snapshot is left in its log";
+                return state.IsWhole ? null : "the consumer groups cannot be loaded: the offsets topic has no complete snapshot of them";
             }
 
             if (read.Fate != PartitionReadStatus.Entries)
@@ -56,7 +56,7 @@ public sealed class CoordinatorStateReader(IPartitionReader reader, IClusterView
                 if (view.State.FindPartition(partition)?.At(entry.Offset) is not { } segment
                     || !state.TryApply(segment.Number, entry.Value))
                 {
-                    return $"partition {partition} has no valid coordinator state record at offset {entry.Offset}";
+                    return $"offsets partition {partition} has a corrupt consumer group record at offset {entry.Offset}";
                 }
 
                 from = entry.Offset.Next;

@@ -50,7 +50,7 @@ internal sealed class StateLoader<TState>(IPartitionReader reader, IClusterView 
 
         return state.IsWhole
             ? state
-            : throw new IOException("the coordinator state cannot be loaded: no complete snapshot is left in its log");
+            : throw new IOException("the consumer groups cannot be loaded: the offsets topic has no complete snapshot of them");
     }
 
     /// <summary>Writes a snapshot, without deleted topics, and waits for its acknowledgement.</summary>
@@ -118,7 +118,8 @@ internal sealed class StateLoader<TState>(IPartitionReader reader, IClusterView 
             {
                 if (entry.Offset != from || !state.TryApply(segment.Number, entry.Value))
                 {
-                    throw new IOException($"segment {segment.Number} has no valid coordinator state record at offset {from}");
+                    throw new IOException(
+                        $"segment {segment.Number} of the offsets topic has a corrupt consumer group record at offset {from}");
                 }
 
                 from = from.Next;

@@ -31,7 +31,8 @@ internal sealed partial class CursorLog(ILogger logger, NodeId node)
     [LoggerMessage(
         EventId = 2302,
         Level = LogLevel.Warning,
-        Message = "Node {Node} reloads the cursors of {Partition} in segment {Segment}: a position update failed with {Reason}")]
+        Message = "Node {Node} reloads the consumer positions from offsets partition {Partition} (segment {Segment}), "
+            + "because saving a position failed: {Reason}")]
     private static partial void LogBroken(ILogger logger, NodeId node, PartitionId partition, SegmentNumber segment, string reason);
 
     [LoggerMessage(EventId = 2303, Level = LogLevel.Error, Message = "Node {Node}: serving cursor {Cursor} failed")]

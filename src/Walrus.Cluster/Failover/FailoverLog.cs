@@ -12,13 +12,15 @@ internal sealed partial class FailoverLog(ILogger log, Meter meter)
 
     private readonly Counter<long> _sealsBegun =
         meter.CreateCounter<long>(
-            "walrus.failover.seals.begun", "{segment}", "Segment seal operations that this node started as the controller, by reason.");
+            "walrus.failover.seals.begun", "{segment}", "Segment failovers that this node started as the controller, by reason.");
     private readonly Counter<long> _sealsEnded =
         meter.CreateCounter<long>(
-            "walrus.failover.seals.ended", "{segment}", "Segment seal operations that this node finished as the controller, by outcome.");
+            "walrus.failover.seals.ended", "{segment}", "Segment failovers that this node finished as the controller, by outcome.");
     private readonly Histogram<double> _sealDuration =
         meter.CreateHistogram<double>(
-            "walrus.failover.seal.duration", "s", "Time from the start of sealing a segment until the next segment is open.");
+            "walrus.failover.seal.duration",
+            "s",
+            "Failover duration, from fencing the old leader until the partition accepts writes again.");
 
     /// <summary>
     /// Segments whose seal is blocked by a full disk, to suppress repeated warnings. The value is true if the current attempt is blocked
@@ -157,7 +159,7 @@ internal sealed partial class FailoverLog(ILogger log, Meter meter)
     [LoggerMessage(2210, LogLevel.Debug, "Sealing segment {Segment}, epoch {Epoch}, led by {Leader}: {Reason}")]
     private static partial void LogBegan(ILogger logger, SegmentId segment, SegmentEpoch epoch, NodeIncarnation leader, SealReason reason);
 
-    [LoggerMessage(2211, LogLevel.Debug, "Sealing segment {Segment} of epoch {Epoch} did not start: {Reason}")]
+    [LoggerMessage(2211, LogLevel.Debug, "The failover of segment {Segment} in epoch {Epoch} could not start: {Reason}")]
     private static partial void LogNotBegun(ILogger logger, SegmentId segment, SegmentEpoch epoch, string reason);
 
     [LoggerMessage(
@@ -175,7 +177,9 @@ internal sealed partial class FailoverLog(ILogger log, Meter meter)
         string replicas);
 
     [LoggerMessage(
-        2213, LogLevel.Debug, "The metadata quorum rejected the end offset proposed for segment {Segment} in epoch {Epoch}: {Reason}")]
+        2213,
+        LogLevel.Debug,
+        "The failover of segment {Segment} in epoch {Epoch} failed, because the metadata quorum rejected its end offset: {Reason}")]
     private static partial void LogNotCompleted(ILogger logger, SegmentId segment, SegmentEpoch epoch, string reason);
 
     [LoggerMessage(
@@ -234,7 +238,7 @@ internal sealed partial class FailoverLog(ILogger log, Meter meter)
     [LoggerMessage(
         2223,
         LogLevel.Debug,
-        "Failover kept segment {Segment} open: the segment is empty, so its restarted leader can continue (trigger: {Reason}, duration: "
+        "Segment {Segment} needs no failover: it is empty, so its restarted leader continues to use it (trigger: {Reason}, duration: "
             + "{Took})")]
     private static partial void LogContinued(ILogger logger, SegmentId segment, SealReason reason, TimeSpan took);
 

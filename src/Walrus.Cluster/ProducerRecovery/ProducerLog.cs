@@ -18,18 +18,22 @@ internal sealed partial class ProducerLog(ILogger logger, NodeId node)
     [LoggerMessage(
         2600,
         LogLevel.Debug,
-        "Node {Node}: segment {Segment} accepts idempotent writes; the state of {Producers} producers was recovered starting at segment "
-            + "{From}")]
+        "Node {Node}: segment {Segment} now accepts idempotent writes, "
+            + "after recovering the sequence numbers of {Producers} producers from segment {From} onwards")]
     private static partial void LogOpened(ILogger logger, NodeId node, SegmentId segment, int producers, SegmentNumber from);
 
-    [LoggerMessage(2601, LogLevel.Information, "Node {Node}: segment {Segment} waits for the producer state of segment {From}")]
+    [LoggerMessage(
+        2601,
+        LogLevel.Information,
+        "Node {Node}: idempotent writes to segment {Segment} are delayed until the producers' sequence numbers are recovered from segment "
+            + "{From}")]
     private static partial void LogWaiting(ILogger logger, NodeId node, SegmentId segment, SegmentNumber from);
 
     [LoggerMessage(
         2602,
         LogLevel.Error,
-        "Node {Node}: no node has the producer state from before segment {From}; "
-            + "segment {Segment} continues with the producers found in that segment. A retry of an older batch would be stored twice")]
+        "Node {Node}: the producers' sequence numbers from before segment {From} are lost on all nodes. "
+            + "A producer that retries such an old batch will create duplicates in segment {Segment}")]
     private static partial void LogBaseLost(ILogger logger, NodeId node, SegmentId segment, SegmentNumber from);
 
     [LoggerMessage(2603, LogLevel.Error, "Node {Node}: the store failed while reading or writing producer state: {Reason}")]

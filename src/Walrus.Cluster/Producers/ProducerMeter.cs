@@ -7,7 +7,7 @@ internal sealed class ProducerMeter(NodeId node) : IDisposable
     private readonly Counter<long> _forgotten = Meters.Of(FailoverLog.MeterName, node).CreateCounter<long>(
         "walrus.producers.forgotten",
         "{producer}",
-        "Producers that this node evicted within 15 minutes of their last batch, because the partition had too many.");
+        "Idempotent producers whose duplicate-detection state was evicted early, because their partition had too many producers.");
 
     public void Forgotten(int producers) => _forgotten.Add(producers);
 

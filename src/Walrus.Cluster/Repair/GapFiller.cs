@@ -15,7 +15,7 @@ internal sealed class GapFiller(
         loggers.CreateLogger<GapFiller>(),
         view.Own.Node,
         "walrus.repair.gaps",
-        "Attempts to complete local replicas with missing records, by outcome.");
+        "Attempts to fetch missing records for local replicas, by outcome.");
     private readonly TriggeredLoop _loop = new(Limits.RepairInterval, time);
     private uint _turn;
 

@@ -66,7 +66,7 @@ internal sealed partial class RepairLog(ILogger log, NodeId node, string instrum
     [LoggerMessage(
         2230,
         LogLevel.Information,
-        "Completed the local replica of segment {Segment}, offsets {From} to {End}, from node {Source}, in {Took}")]
+        "Repaired the local replica of segment {Segment}: fetched the missing offsets {From} to {End} from node {Source} in {Took}")]
     private static partial void LogGapFilled(ILogger logger, SegmentId segment, Offset from, Offset end, NodeId source, TimeSpan took);
 
     [LoggerMessage(2231, LogLevel.Warning, "The local replica of segment {Segment} is still missing offsets {From} to {End}: {Reason}")]
@@ -75,7 +75,10 @@ internal sealed partial class RepairLog(ILogger log, NodeId node, string instrum
     [LoggerMessage(2232, LogLevel.Information, "Replicas of segment {Segment} are now {Wanted} instead of {Expected}, after {Took}")]
     private static partial void LogMoved(ILogger logger, SegmentId segment, string wanted, string expected, TimeSpan took);
 
-    [LoggerMessage(2233, LogLevel.Warning, "Replicas of segment {Segment} could not be changed to {Wanted} from {Expected} yet: {Reason}")]
+    [LoggerMessage(
+        2233,
+        LogLevel.Warning,
+        "Reassigning segment {Segment} to replicas {Wanted} (currently {Expected}) has not succeeded yet: {Reason}")]
     private static partial void LogNotMoved(ILogger logger, SegmentId segment, string wanted, string expected, string reason);
 
     [LoggerMessage(2234, LogLevel.Information, "Retention trimmed {Partitions} partitions; the first, {Partition}, now starts at {Start}")]

@@ -71,7 +71,9 @@ internal sealed partial class ReplicationLog(ILogger logger)
     public partial void Contradicted(SegmentId segment, NodeId follower);
 
     [LoggerMessage(
-        2003, LogLevel.Debug, "Follower {Follower} of segment {Segment} rejects appends: it is fenced by a seal in epoch {Promised}")]
+        2003,
+        LogLevel.Debug,
+        "Follower {Follower} of segment {Segment} rejects appends from this leader, because a failover to epoch {Promised} has started")]
     public partial void Refused(SegmentId segment, NodeId follower, SegmentEpoch promised);
 
     [LoggerMessage(2006, LogLevel.Error, "Unexpected exception while sending to node {Peer}; continuing")]
@@ -84,10 +86,17 @@ internal sealed partial class ReplicationLog(ILogger logger)
     public partial void WorkFailed(string what, SegmentId segment, string reason);
 
     [LoggerMessage(
-        2009, LogLevel.Error, "Segment {Segment} was led by a previous run of this node, which cannot resume it; it has to be sealed")]
+        2009,
+        LogLevel.Error,
+        "This node led segment {Segment} before it restarted. A restarted node never resumes writing, "
+            + "so the partition waits for a failover")]
     public partial void NotResumed(SegmentId segment);
 
-    [LoggerMessage(2010, LogLevel.Debug, "The local replica of segment {Segment} is fenced for epoch {Epoch} at offset {End}")]
+    [LoggerMessage(
+        2010,
+        LogLevel.Debug,
+        "The local replica of segment {Segment} now rejects its old leader, for the failover to epoch {Epoch}; "
+            + "its log ends at offset {End}")]
     public partial void Promised(SegmentId segment, SegmentEpoch epoch, Offset end);
 
     [LoggerMessage(
@@ -105,8 +114,8 @@ internal sealed partial class ReplicationLog(ILogger logger)
     [LoggerMessage(
         2015,
         LogLevel.Warning,
-        "Segment {Segment} was open when this node lost its previous store; the local replica is marked as possibly truncated, "
-            + "and the leader rolls the segment over")]
+        "This node lost its data directory while segment {Segment} was being written. Its replica is treated as incomplete, "
+            + "and the leader will start a new segment")]
     public partial void Forgotten(SegmentId segment);
 
     [LoggerMessage(

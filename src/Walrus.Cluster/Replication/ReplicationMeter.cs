@@ -17,7 +17,7 @@ internal sealed class ReplicationMeter : IDisposable
         _meter = Meters.Of(Name, node);
         _sent = _meter.CreateCounter<long>("walrus.replication.sent", "By", "Bytes of batches sent to followers.");
         _stored = _meter.CreateCounter<long>(
-            "walrus.replication.stored", "{entry}", "Entries received from leaders and stored as durably as the fsync schedule requires.");
+            "walrus.replication.stored", "{entry}", "Entries that this node received from leaders and stored as a follower.");
         _refused = _meter.CreateCounter<long>(
             "walrus.replication.refused", "{message}", "Messages from leaders that were rejected, by reason.");
         _ = _meter.CreateObservableGauge(

@@ -85,7 +85,7 @@ public sealed partial class SegmentHost
     {
         if (!IsKept(copy) && FindSegment(copy.Id) is { IsSealed: true } known && !known.Replicas.Contains(_own.Node))
         {
-            running.Copies.Delete(copy, "the replica is unused or left over, and the metadata does not assign it to this node");
+            running.Copies.Delete(copy, "the metadata does not assign this replica to this node");
         }
     }
 }

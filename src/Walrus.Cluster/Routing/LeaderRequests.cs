@@ -49,7 +49,7 @@ internal sealed class LeaderRequests(INodeRpcClient calls, RoutingLog log, Cance
     {
         AppendStatus.NotLeader =>
             $"node {leader} does not lead segment {segment}; its metadata shows segment {answer.Segment} in epoch {answer.Epoch}",
-        AppendStatus.RollingOver => $"node {leader} is rolling segment {segment} over",
+        AppendStatus.RollingOver => $"node {leader} is closing segment {segment} and opening the next one; retry",
         AppendStatus.Busy =>
             $"too few followers of node {leader} can accept writes; check for nodes that are down, out of disk space or lagging",
         AppendStatus.Unprepared => $"node {leader} is recovering producer state",

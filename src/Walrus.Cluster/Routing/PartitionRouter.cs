@@ -228,7 +228,7 @@ internal sealed class PartitionRouter : IAsyncDisposable
                 return retry;
             }
 
-            append.GiveUp($"{retryReason.Reason}, and later entries have gone to the next leader meanwhile");
+            append.GiveUp($"{retryReason.Reason}; the entry is not retried, because later entries were already sent to the new leader");
             return null;
         }
         finally

@@ -122,7 +122,7 @@ internal sealed class SealCoordinator(ReplicaSet set, SegmentEpoch epoch, TimeSp
         switch (response)
         {
             case { Fate: SealStatus.Fenced } outbid when outbid.Promised > epoch:
-                Finish(new GiveUp($"node {replica.Node} is fenced at epoch {outbid.Promised}"));
+                Finish(new GiveUp($"node {replica.Node} has already accepted a newer failover, with epoch {outbid.Promised}"));
                 break;
             case { Fate: SealStatus.MaybeTruncated } doubted:
                 replica.Lose(doubted.Promised == epoch ? doubted.End : null);

@@ -113,8 +113,8 @@ internal sealed partial class SealService(IClusterView view, ISegmentReplicas re
     [LoggerMessage(
         2200,
         LogLevel.Error,
-        "The local replica of segment {Segment} may be truncated; the other replicas determine the segment's final end offset in epoch "
-            + "{Epoch}")]
+        "The local replica of segment {Segment} may have lost records, "
+            + "so the failover to epoch {Epoch} uses the log end of the other replicas")]
     private static partial void LogMaybeTruncated(ILogger logger, SegmentId segment, SegmentEpoch epoch);
 
     [LoggerMessage(2201, LogLevel.Error, "Sealing segment {Segment} in epoch {Epoch} failed on this node: {Reason}")]

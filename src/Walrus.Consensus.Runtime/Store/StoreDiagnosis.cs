@@ -40,7 +40,7 @@ internal readonly record struct StoreDiagnosis(StoreVerdict Verdict, string? Los
         {
             (true, _, RaftStart.Join) or (false, true, RaftStart.Join) => new StoreDiagnosis(StoreVerdict.TakeOver),
             (true, _, _) => Lost("The node's stored Raft term and vote cannot be read."),
-            (false, true, _) => Lost("The node's store holds a Raft log, but neither term nor vote."),
+            (false, true, _) => Lost("The node's store holds a Raft log, but neither term nor vote. Its Raft state is incomplete."),
             (false, false, RaftStart.Resume) => Lost("The node has run before, but its store holds no Raft state, so that state was lost."),
             _ => new StoreDiagnosis(StoreVerdict.Begin),
         };
@@ -71,7 +71,7 @@ internal readonly record struct StoreDiagnosis(StoreVerdict Verdict, string? Los
         long first = state.Base.Index.Value + 1;
         if (found.Start.Value > first || found.End.Value < first)
         {
-            return Lost($"The node's Raft log should begin at {first}, but holds {found.Start} to {found.End}.");
+            return Lost($"The node's Raft log should begin at {first}, but holds {found.Start} to {found.End}. Entries were lost.");
         }
 
         return state.HardState.Committed.Value >= Math.Max(found.End.Value, (state.Snapshot?.Snapshot.Position.Index.Value ?? 0) + 1)

@@ -43,7 +43,9 @@ internal sealed partial class RuntimeLog(ILogger logger)
     public partial void Lost(NodeId node, string loss);
 
     [LoggerMessage(
-        3, LogLevel.Warning, "Node {Node} takes over the store of node {Former}, whose Raft log, votes and snapshots are dropped")]
+        3,
+        LogLevel.Warning,
+        "Node {Node} reuses the data directory of node {Former}, and discards that node's Raft log, votes and snapshots")]
     public partial void TookOver(NodeId node, NodeId former);
 
     [LoggerMessage(4, LogLevel.Information, "Node {Node} is {Role}; leader {Leader}, term {Term}")]
@@ -71,6 +73,6 @@ internal sealed partial class RuntimeLog(ILogger logger)
     [LoggerMessage(10, LogLevel.Error, "Raft has stopped on node {Node}: {Reason}")]
     public partial void Failed(Exception cause, NodeId node, string reason);
 
-    [LoggerMessage(11, LogLevel.Error, "A role observer of node {Node} threw an exception")]
+    [LoggerMessage(11, LogLevel.Error, "A callback for Raft role changes on node {Node} threw an exception")]
     public partial void WatcherFailed(Exception cause, NodeId node);
 }

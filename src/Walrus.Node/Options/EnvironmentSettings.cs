@@ -116,7 +116,7 @@ internal static class EnvironmentSettings
         const string Name = "WALRUS_DISABLE_IO_URING";
         if (Text(environment, Name) is { } text && text.ToLowerInvariant() is not ("0" or "1" or "true" or "false"))
         {
-            warnings.Add($"{Name}: '{text}' is not 0 or 1; using 1 (io_uring is off).");
+            warnings.Add($"{Name}: '{text}' is not 0 or 1, and is treated as 1, which disables io_uring.");
         }
 
         return IsSet(environment, Name);

@@ -32,7 +32,10 @@ internal sealed class PeerMeter(Meter meter) : IDisposable
     private readonly Counter<long> _unhandled = meter.CreateCounter<long>(
         "walrus.peers.messages.unhandled", "{message}", "Messages and requests that no service is registered for.");
     private readonly Counter<long> _handlerFailures =
-        meter.CreateCounter<long>("walrus.peers.handlers.failed", "{call}", "Handlers that ended with an exception; each is a defect.");
+        meter.CreateCounter<long>(
+            "walrus.peers.handlers.failed",
+            "{call}",
+            "Unhandled exceptions while processing messages from other nodes. Each indicates a bug.");
     private readonly Counter<long> _requests =
         meter.CreateCounter<long>("walrus.peers.requests", "{request}", "Requests to other nodes, by outcome.");
 

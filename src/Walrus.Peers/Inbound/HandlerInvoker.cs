@@ -99,9 +99,10 @@ internal sealed partial class HandlerInvoker(PeerIdentity peer, X509Certificate2
         LogHandlerFailed(context.Log, header.Channel, header.Code, peer.Node.Value, defect);
     }
 
-    [LoggerMessage(3100, LogLevel.Error, "The handler of channel {Channel}, kind {Kind} failed on a message of node {Peer}")]
+    [LoggerMessage(
+        3100, LogLevel.Error, "Handling a peer message (channel {Channel}, type {Kind}) from node {Peer} failed with an exception")]
     private static partial void LogHandlerFailed(ILogger logger, ushort channel, ushort kind, long peer, Exception exception);
 
-    [LoggerMessage(3101, LogLevel.Error, "The response on channel {Channel}, kind {Kind} could not be sent: {Problem}")]
+    [LoggerMessage(3101, LogLevel.Error, "The response to a peer request (channel {Channel}, type {Kind}) could not be sent: {Problem}")]
     private static partial void LogAnswerTooLong(ILogger logger, ushort channel, ushort kind, string problem);
 }

@@ -71,7 +71,10 @@ internal sealed class InboundConnection(SecuredTransport transport, Introduction
         if (Context.Services.Find(header, Peer.Node.IsNone) is not { Request: not null } registration)
         {
             Context.Meter.Unhandled();
-            await RefuseAsync(header, PeerErrorCode.UnknownKind, $"no handler for channel {header.Channel}, kind {header.Code}");
+            await RefuseAsync(
+                header,
+                PeerErrorCode.UnknownKind,
+                $"this node has no handler for the peer request (channel {header.Channel}, type {header.Code})");
             return LinkEndReason.None;
         }
 

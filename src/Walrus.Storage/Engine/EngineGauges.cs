@@ -9,7 +9,10 @@ internal static class EngineGauges
     public static void Register(Meter meter, EngineContext context)
     {
         meter.CreateObservableGauge(
-            "walrus.storage.journal.files.waiting", () => context.Ring.FullCount, "{file}", "Full journal files waiting to be archived.");
+            "walrus.storage.journal.files.waiting",
+            () => context.Ring.FullCount,
+            "{file}",
+            "Full write-ahead log files that are waiting to be copied to long-term data files.");
         meter.CreateObservableGauge(
             "walrus.storage.unflushed.bytes", () => context.Flusher.UnflushedBytes, "By", "Entry bytes written but not yet flushed.");
         meter.CreateObservableGauge(
@@ -19,7 +22,7 @@ internal static class EngineGauges
             "Bytes of appends that are queued and not yet in the journal.");
         meter.CreateObservableGauge("walrus.storage.topics", () => context.Catalog.TopicCount, "{topic}", "Number of topics in the store.");
         meter.CreateObservableGauge(
-            "walrus.storage.packs", () => context.Catalog.PackCount, "{pack}", "Number of pack files in the store.");
+            "walrus.storage.packs", () => context.Catalog.PackCount, "{pack}", "Number of long-term data (pack) files in the store.");
         meter.CreateObservableGauge(
             "walrus.storage.state", () => (int)context.Health.State, null, "0: open; 1: failed, reads only; 2: closed.");
     }

@@ -63,7 +63,7 @@ internal sealed class PackReader : IDisposable
         PackHeader header = ReadHeader(file, identity, id);
         IReadOnlyFile? kept = header.KeptFile is not { } number ? null
             : openKept?.Invoke(number)
-                ?? throw file.Corrupt(0, $"the pack file's batches are in journal file {number}, which is not available");
+                ?? throw file.Corrupt(0, $"this index file refers to records in journal file {number}, which is missing or unreadable");
         try
         {
             if (kept is not null)
@@ -328,7 +328,8 @@ internal sealed class PackReader : IDisposable
     private PackRunIndex IndexOf(in PackRun run) => PackRunIndex.Read(_file, run, IsKept);
 
     private int RowOf(in PackRun run) =>
-        FindRow(run.Partition) ?? throw new InvalidOperationException("The requested partition data belongs to a different pack file.");
+        FindRow(run.Partition)
+        ?? throw new InvalidOperationException("Internal error: an index entry of one data file was used to read another data file.");
 
     private long CheckFound(in PackRun run, long found) =>
         found >= run.Position && found < run.End && found % RecordFrame.Alignment == 0

@@ -82,7 +82,8 @@ internal sealed class JournalReplay(IReadOnlyList<ChainLink> chain, StoreIdentit
 
         return position == end && (!isLast || _checkpoint.State == CheckpointState.Complete)
             ? null
-            : new Failure(position, "the last record extends past the end position stored in the next journal file", WasBegun: true);
+            : new Failure(
+                position, "the journal is corrupt: this file's last record ends later than the next file's header says", WasBegun: true);
     }
 
     /// <summary>

@@ -78,7 +78,8 @@ internal sealed class RecoveredPartition(PartitionId id, TopicName topic, int nu
     {
         if (trimmed.Start < Start || trimmed.Start > End)
         {
-            return $"a journal record trims partition {Id.Value} to offset {trimmed.Start}, outside of {Start} to {End}";
+            return $"the journal is corrupt: a record sets the log start of partition {Id.Value} to offset {trimmed.Start}, "
+                + $"outside its range of {Start} to {End}";
         }
 
         Start = trimmed.Start;
@@ -144,7 +145,7 @@ internal sealed class RecoveredPartition(PartitionId id, TopicName topic, int nu
     {
         if (Times.Spans is [.., var before] && before.From >= span.From)
         {
-            return $"the checkpoint's append times for partition {Id.Value} are out of order";
+            return $"the metadata checkpoint is corrupt: the append timestamps of partition {Id.Value} are out of order";
         }
 
         Times = AppendTimeIndex.Of([.. Times.Spans, span]);

@@ -87,7 +87,7 @@ internal sealed class RecoveredStore
         RecordKind.Stored when AppendTimeBody.TryRead(body, out AppendTimeBody stored) =>
             Apply(stored.At) ?? this[frame.Partition].Apply(stored, frame.Generation),
         RecordKind.FlushMark or RecordKind.Closed => null,
-        RecordKind.CheckpointPart => "unexpected checkpoint record outside a checkpoint",
+        RecordKind.CheckpointPart => "the journal is corrupt: a part of a metadata checkpoint appears without the checkpoint's beginning",
         _ => Unreadable(frame.Kind),
     };
 
@@ -156,7 +156,7 @@ internal sealed class RecoveredStore
         PartitionId first = configured.FirstPartition;
         if (Find(first) is not { } partition || _topics[partition.Topic].FirstPartition != first)
         {
-            return $"a retention record refers to a topic that does not exist (first partition {first.Value})";
+            return $"the journal is corrupt: a record sets the retention of an unknown topic (partition ID {first.Value})";
         }
 
         _retention[first] = configured.Retention;
@@ -183,7 +183,7 @@ internal sealed class RecoveredStore
         {
             if (_packs.RemoveAll(pack => pack.Pack == id) == 0)
             {
-                return $"a merge record refers to pack file {id}, which the journal never registered";
+                return $"the journal is corrupt: a record of a file merge refers to the unknown data file {id}";
             }
         }
 

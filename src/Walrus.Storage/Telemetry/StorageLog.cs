@@ -57,8 +57,8 @@ internal sealed partial class StorageLog(ILogger logger)
     [LoggerMessage(
         11,
         LogLevel.Warning,
-        "This machine's clock is {Days:0.#} days after the newest entry. If it is wrong, correct it now: "
-            + "retention by age is suspended for an hour, then the clock is trusted")]
+        "This machine's clock is {Days:0.#} days after the newest entry's time, so it may be wrong, "
+            + "and retention could delete data too early. Deletion by age is paused for one hour: correct the clock now")]
     public partial void ClockDoubted(double days);
 
     [LoggerMessage(7, LogLevel.Warning, "Pack file maintenance failed and will be retried: {Reason}")]

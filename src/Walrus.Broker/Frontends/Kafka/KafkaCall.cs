@@ -44,7 +44,8 @@ internal readonly record struct KafkaCall(
         return RequestHeader.TryRead(frame, out RequestHeader header, out KafkaReader from)
             && RequestReading.Read(header.Range.Key, ref from) is { } fields
             ? this with { Fields = fields, Frame = frame, Memory = null }
-            : throw new InvalidOperationException($"The copy of a valid {Header.Range.Key} request cannot be decoded.");
+            : throw new InvalidOperationException(
+                $"Internal error: a valid Kafka {Header.Range.Key} request could not be decoded after it was copied.");
     }
 }
 

@@ -29,7 +29,8 @@ internal sealed class KafkaDispatcher
             range => range.Key != ApiKey.ApiVersions && !before.Contains(range.Key) && !_handlers.ContainsKey(range.Key))
                 is { Max: > 0 } lacking)
         {
-            throw new ArgumentException($"{lacking.Key} is advertised but has no handler.", nameof(handlers));
+            throw new ArgumentException(
+                $"Internal error: the Kafka API {lacking.Key} is listed in ApiVersions but has no handler.", nameof(handlers));
         }
     }
 

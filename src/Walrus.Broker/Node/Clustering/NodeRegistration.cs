@@ -153,7 +153,7 @@ internal sealed partial class NodeRegistration(
 
             if (outcome.Fate == ProposalStatus.Rejected)
             {
-                throw new NodeStartException("The metadata group of this node has stopped; see the log for the cause.");
+                throw new NodeStartException("The Raft metadata service of this node has stopped; see the log for the cause.");
             }
         }
     }

@@ -278,6 +278,9 @@ internal sealed partial class JoinClient(
     [LoggerMessage(1301, LogLevel.Warning, "The join or discovery request to {Member} failed: {Problem}")]
     private partial void LogProblem(PeerAddress member, string problem);
 
-    [LoggerMessage(1305, LogLevel.Information, "The node at {Member} is also waiting for a cluster to be bootstrapped")]
+    [LoggerMessage(
+        1305,
+        LogLevel.Information,
+        "The peer at {Member} has not joined a cluster yet either; waiting for the first node to bootstrap one")]
     private partial void LogWaits(PeerAddress member);
 }

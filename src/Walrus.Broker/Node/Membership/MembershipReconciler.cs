@@ -96,6 +96,6 @@ internal sealed partial class MembershipReconciler(RaftHost raft, IClusterView v
     [LoggerMessage(
         1310,
         LogLevel.Information,
-        "Metadata quorum change: {Kind} node {Node} (data directory number {Store}); voters are nodes {Voters}")]
+        "The Raft membership changed: {Kind} node {Node} (data directory number {Store}); voters are nodes {Voters}")]
     private partial void LogChanged(MembershipChangeKind kind, NodeId node, long store, string voters);
 }

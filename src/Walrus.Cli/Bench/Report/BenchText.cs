@@ -26,8 +26,8 @@ internal static class BenchText
         {
             text.Append(
                 CultureInfo.InvariantCulture,
-                $"the load generator's timer was late by p50 {Time(report.Lateness.P50)}, p99 {Time(report.Lateness.P99)}; "
-                    + $"that is part of the latencies\n");
+                $"the load generator sent requests late (timer delay p50 {Time(report.Lateness.P50)}, p99 {Time(report.Lateness.P99)}); "
+                    + $"the reported latencies include that delay\n");
             if (report.Unsent > 0)
             {
                 text.Append(

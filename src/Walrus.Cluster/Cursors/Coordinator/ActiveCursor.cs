@@ -169,7 +169,7 @@ internal sealed class ActiveCursor(CursorCoordinator owner, CursorPosition start
         {
             turn.Complete(await owner.IsStillOwnerAsync()
                 ? new CursorRpcResponse(CursorStatus.Done, owner.Find(_key))
-                : CursorRpcResponse.Unmoved("the cursor's coordinator cannot confirm that it still owns the cursor"));
+                : CursorRpcResponse.Unmoved("this node cannot confirm that it is still the coordinator for this consumer position; retry"));
             return;
         }
 
@@ -273,7 +273,7 @@ internal sealed class ActiveCursor(CursorCoordinator owner, CursorPosition start
     /// </summary>
     private static CursorRpcResponse Failed(in AppendOutcome outcome) => CursorRpcResponse.Unknown(outcome.Failure is { } failure
         ? $"the cursor update failed: {failure.Message}"
-        : "the cursor update was not acknowledged; the cursor may have moved");
+        : "saving the consumer position was not acknowledged; the cursor may have moved");
 
     private static CursorRpcResponse TooMany() =>
         new(CursorStatus.Refused, Reason: $"there are {Limits.CursorsPerOwnerMax} cursors already; delete some");

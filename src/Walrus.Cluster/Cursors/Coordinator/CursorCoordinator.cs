@@ -109,7 +109,7 @@ internal sealed class CursorCoordinator : ICoordinator<CursorTable>
             return _table.Count + _table.Groups.Count >= Limits.CursorsPerOwnerMax
                 ? $"there are {Limits.CursorsPerOwnerMax} cursors and groups already; delete some"
                 : _table.Groups.CountOf(key.Topic) >= Limits.GroupsPerTopicMax
-                    ? $"the topic has {Limits.GroupsPerTopicMax} groups in this cursor partition already; delete some"
+                    ? $"the topic has {Limits.GroupsPerTopicMax} groups on this coordinator already, which is the limit; delete some"
                 : null;
         }
     }

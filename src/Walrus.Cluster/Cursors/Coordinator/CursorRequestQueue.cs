@@ -35,7 +35,8 @@ internal sealed class CursorRequestQueue(TimeProvider time)
             }
         }
 
-        turn.Complete(CursorRpcResponse.Unmoved($"{Limits.CursorTurnsMax} requests are already waiting for the cursor"));
+        turn.Complete(
+            CursorRpcResponse.Unmoved($"too many concurrent reads: {Limits.CursorTurnsMax} requests are already waiting for the cursor"));
         return true;
     }
 

@@ -55,7 +55,10 @@ internal abstract class CoordinatorCall<TRequest, TResponse>(CoordinatorRoute ro
         PartitionMetadata partition = topic.Partitions[number.Value];
         if (CoordinatorRouter.Find(partition) is not { Node: var owner })
         {
-            return new RetryReason(state, $"segment {partition.Last.Number} of consumer offsets partition {number} is being sealed");
+            return new RetryReason(
+                state,
+                $"the group coordinator is changing: segment {partition.Last.Number} of consumer offsets partition {number} is being "
+                    + $"sealed");
         }
 
         TResponse answer;

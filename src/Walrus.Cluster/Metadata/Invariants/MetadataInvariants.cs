@@ -105,7 +105,9 @@ public static class MetadataInvariants
         {
             if (!IsKnown(state, segment))
             {
-                found.Add($"DomainConsistency: {id} segment {segment.Number} has invalid nodes or numbers");
+                found.Add(
+                    $"DomainConsistency: invariant violated. Partition {id} segment {segment.Number} has an invalid node ID or an "
+                        + $"out-of-range field");
             }
 
             if (!IsOfLevel(state, segment))

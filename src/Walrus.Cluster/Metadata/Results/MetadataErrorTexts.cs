@@ -7,28 +7,32 @@ public static class MetadataErrorTexts
     public static string Describe(MetadataResult result) => result.Refusal switch
     {
         MetadataError.None => "",
-        MetadataError.Malformed => "the metadata command cannot be decoded",
-        MetadataError.UnknownCommand => "this cluster version does not support the metadata command",
-        MetadataError.UnknownCommandVersion => "this cluster version does not support this version of the metadata command",
+        MetadataError.Malformed => "the metadata change in the Raft log is malformed and cannot be decoded",
+        MetadataError.UnknownCommand => "this cluster version does not support the requested metadata change; upgrade all nodes",
+        MetadataError.UnknownCommandVersion =>
+            "this cluster version does not support the encoding of the requested metadata change; upgrade all nodes",
         MetadataError.NotFounded => "the cluster has not been bootstrapped yet",
         MetadataError.WrongCluster => "this is another cluster",
         MetadataError.InvalidConfiguration => "the configuration has a value outside its range",
         MetadataError.ConfigurationChanged => $"the configuration was changed concurrently and is at version {result.Version}",
-        MetadataError.InvalidValue => "a value in the metadata command is outside its range",
+        MetadataError.InvalidValue => "a value in the requested metadata change is outside its allowed range",
         MetadataError.LevelTooLow =>
             "this feature requires a higher format level; upgrade all nodes, then raise the format level with `walrus-cli cluster level`",
         MetadataError.AccessChanged => "users and grants were changed concurrently; try again",
         MetadataError.NoAdministrator => "clients have to log in, and no administrator would be left; create another one first: "
             + "`walrus-cli users create NAME --role admin`",
-        MetadataError.TooManyGrants => $"the cluster has {Limits.UsersMax} users or {Limits.GrantsMax} grants already",
+        MetadataError.TooManyGrants =>
+            $"the cluster has {Limits.UsersMax} users or {Limits.GrantsMax} grants already, which is the limit; delete some first",
         MetadataError.UnknownNode => $"node {result.Node.Node} is not known",
         MetadataError.NodeRemoved =>
             $"node {result.Node.Node} was removed from the cluster; a node that comes back needs a new id and an empty data directory",
         MetadataError.NodeNotActive => $"node {result.Node.Node} has not joined completely yet",
-        MetadataError.StaleIncarnation => $"node {result.Node.Node} is registered with incarnation {result.Node.Incarnation}",
+        MetadataError.StaleIncarnation =>
+            $"node {result.Node.Node} is registered with incarnation {result.Node.Incarnation} (its start counter)",
         MetadataError.NodeIdTaken => $"node id {result.Node.Node} belongs to another data directory; give each node an id of its own",
         MetadataError.TooManyNodes => $"the cluster has reached its limit of {Limits.ClusterNodesMax} nodes",
-        MetadataError.NodeInUse => $"{result.Count} segments need node {result.Node.Node}; drain it first",
+        MetadataError.NodeInUse =>
+            $"{result.Count} segments need node {result.Node.Node}; drain it first, so that their replicas move to other nodes",
         MetadataError.LastNode => $"node {result.Node.Node} is the last active node",
         MetadataError.UnknownTopic => "the topic is not known",
         MetadataError.PartitionCountDiffers => $"the topic exists with {result.Count} partitions",
@@ -40,7 +44,7 @@ public static class MetadataErrorTexts
         MetadataError.UnknownSegment => "the partition has no such segment yet",
         MetadataError.SegmentTrimmed => "the segment was trimmed",
         MetadataError.SegmentSealed => $"the segment is already sealed at offset {result.Segment?.SealedEnd}",
-        MetadataError.SegmentNotSealed => "the segment is not sealed",
+        MetadataError.SegmentNotSealed => "the segment is not sealed yet; this operation needs a closed segment",
         MetadataError.WrongEpoch => $"the request's epoch does not match the segment's epoch {result.Segment?.Epoch}",
         MetadataError.NotTheLeader => $"the segment is led by {result.Segment?.Leader}",
         MetadataError.NotTheCoordinator => $"the segment is being sealed by {result.Segment?.Coordinator}",

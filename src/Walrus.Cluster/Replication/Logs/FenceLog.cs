@@ -108,7 +108,7 @@ internal sealed class FenceLog(LogEngine engine, PartitionLog log)
                 if (!FenceRecord.TryRead(entry.Value.Span, out FenceRecord note))
                 {
                     throw new InvalidDataException(
-                        $"Entry {entry.Offset} of {SegmentNames.Promises} is not a valid fence record: "
+                        $"Entry {entry.Offset} of the internal replica fencing log {SegmentNames.Promises} cannot be decoded: "
                             + $"another program or a newer version wrote this store.");
                 }
 

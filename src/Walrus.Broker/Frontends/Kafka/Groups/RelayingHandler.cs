@@ -129,7 +129,8 @@ internal sealed class RelayingHandler(IKafkaHandler here, KafkaContext context, 
             static queries => new OffsetFetchRequest(queries),
             OffsetFetchResponse.Read,
             static answer => answer.Groups)),
-        _ => throw new InvalidOperationException($"{call.Fields} names only one group and cannot be split."),
+        _ => throw new InvalidOperationException(
+            $"Internal error: a {call.Fields} request has only one consumer group, so it cannot be split between coordinators."),
     });
 
     /// <summary>Sends each coordinator its items, and returns the results in the original order.</summary>

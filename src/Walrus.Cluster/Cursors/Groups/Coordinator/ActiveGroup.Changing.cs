@@ -16,7 +16,8 @@ internal sealed partial class ActiveGroup
             {
                 GroupVerb.Acknowledge => await FindMissingAsync(request.Receipts, missing),
                 GroupVerb.Place when await IsUnknownAsync(request.Partition, request.Position) =>
-                    $"the group's coordinator has not yet seen partition {request.Partition} reach offset {request.Position}",
+                    $"the group's coordinator cannot confirm yet that partition {request.Partition} contains offset {request.Position}; "
+                        + $"retry",
                 _ => null,
             };
             if (problem is not null)
