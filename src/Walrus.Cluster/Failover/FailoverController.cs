@@ -101,7 +101,7 @@ internal sealed class FailoverController : IDisposable
 
         _seen = (state, silent);
         bool isAny = false;
-        foreach (SegmentToSeal wanted in FailoverPolicy.Decide(state, _silence.Of))
+        foreach (SegmentToSeal wanted in FailoverPolicy.Decide(state, _silence.Of, _silence.IsOverdue))
         {
             isAny = true;
             if (!_runs.HasRoom)
@@ -127,5 +127,5 @@ internal sealed class FailoverController : IDisposable
         from node in state.Nodes.Values
         let silence = _silence.Of(node.Id)
         where silence > TimeSpan.Zero
-        select silence >= Limits.LeaderSilenceMax ? $"{node.Id}!" : $"{node.Id}");
+        select (node.Id, silence >= Limits.LeaderSilenceMax, _silence.IsOverdue(node.Id)));
 }

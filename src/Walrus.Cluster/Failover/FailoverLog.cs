@@ -150,6 +150,7 @@ internal sealed partial class FailoverLog(ILogger log, Meter meter)
         SealReason.LeaderRemoved => "leader_removed",
         SealReason.LeaderSilent => "leader_silent",
         SealReason.ReplicasRemoved => "replicas_removed",
+        SealReason.FollowersUnreachable => "followers_unreachable",
         _ => "unfinished",
     };
 

@@ -13,7 +13,9 @@ public static class FailoverPolicy
     /// </remarks>
     /// <param name="state">The metadata.</param>
     /// <param name="silence">How long a node has been unreachable, or zero.</param>
-    public static IEnumerable<SegmentToSeal> Decide(ClusterMetadata state, Func<NodeId, TimeSpan> silence)
+    /// <param name="isOverdue">Identifies unreachable followers that are no longer waited for.</param>
+    public static IEnumerable<SegmentToSeal> Decide(
+        ClusterMetadata state, Func<NodeId, TimeSpan> silence, Func<NodeId, bool>? isOverdue = null)
     {
         HashSet<NodeId> live =
         [
@@ -25,12 +27,22 @@ public static class FailoverPolicy
             SegmentMetadata last = partition.Last;
             int left = last.Replicas.Nodes.Count(node => state.FindNode(node) is { Status: not NodeStatus.Removed });
             SealReason? why = Reason(state, last, silence) ?? (left < last.Replicas.AckQuorum ? SealReason.ReplicasRemoved : null);
+            why ??= isOverdue is not null && NeedsOtherFollowers(state, last, live, isOverdue) ? SealReason.FollowersUnreachable : null;
             if (why is { } reason && last.Replicas.Nodes.Count(live.Contains) >= Math.Min(last.Replicas.SealQuorum, left))
             {
                 yield return new SegmentToSeal(id, last, reason);
             }
         }
     }
+
+    /// <summary>
+    /// A segment that opened on two nodes, while the third was down, cannot commit without its follower. Its leader cannot roll it over
+    /// either, because a rollover waits for all records to commit.
+    /// </summary>
+    private static bool NeedsOtherFollowers(
+        ClusterMetadata state, SegmentMetadata segment, HashSet<NodeId> live, Func<NodeId, bool> isOverdue) =>
+        segment.Replicas.Count - segment.Replicas.Nodes.Count(isOverdue) < segment.Replicas.AckQuorum
+        && live.Any(node => !segment.Replicas.Contains(node) && state.FindNode(node) is { Status: NodeStatus.Alive });
 
     private static SealReason? Reason(ClusterMetadata state, SegmentMetadata segment, Func<NodeId, TimeSpan> silence)
     {

@@ -53,6 +53,13 @@ internal sealed class FailureDetector(IClusterView view, TimeProvider time) : IP
         return silence > TimeSpan.Zero ? silence : TimeSpan.FromTicks(1);
     }
 
+    /// <summary>
+    /// True if a node has been unreachable for longer than appends wait. A failover aborts the appends in flight, so a follower gets this
+    /// long to restart before it is replaced.
+    /// </summary>
+    public bool IsOverdue(NodeId node) =>
+        _since.TryGetValue(node, out TimeSpan since) && time.GetElapsedTime(_start) - since >= Limits.RouteWaitMax;
+
     /// <inheritdoc/>
     public void Connected(PeerIdentity peer, PeerLane lane)
     {

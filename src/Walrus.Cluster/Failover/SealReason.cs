@@ -17,6 +17,9 @@ public enum SealReason
 
     /// <summary>Fewer replicas than the ack quorum remain after node removals.</summary>
     ReplicasRemoved = 4,
+
+    /// <summary>The leader is running, but too few of its followers are reachable to commit, and another node can replace them.</summary>
+    FollowersUnreachable = 5,
 }
 
 /// <summary>A partition's last segment that needs sealing, and the reason.</summary>

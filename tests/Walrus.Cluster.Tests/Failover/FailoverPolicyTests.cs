@@ -43,6 +43,19 @@ public sealed class FailoverPolicyTests
     [Fact]
     public void Decide_FollowersAreAway_SealsNothing() => Decide(Logs(), (2, Silent), (3, Silent)).ShouldBeEmpty();
 
+    [Theory]
+    [InlineData(3, true, true)]
+    [InlineData(3, false, false)]
+    [InlineData(2, true, false)]
+    public void Decide_TheOnlyFollowerIsUnreachable_SealsOnceItIsOverdueAndAnotherNodeIsUp(int nodes, bool isOverdue, bool seals)
+    {
+        Scene scene = Of(nodes);
+        scene.Does(Create("logs", On(1, 2)));
+
+        FailoverPolicy.Decide(scene.State, node => node.Value == 2 ? Silent : TimeSpan.Zero, node => node.Value == 2 && isOverdue)
+            .Select(wanted => wanted.Reason).ShouldBe(seals ? [SealReason.FollowersUnreachable] : []);
+    }
+
     [Fact]
     public void Decide_FewerThanASealQuorumAnswer_WaitsForMore()
     {
