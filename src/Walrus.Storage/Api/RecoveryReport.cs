@@ -15,7 +15,7 @@ public sealed record RecoveryReport
     /// <summary>Bytes of journal records that were read and checked.</summary>
     public long BytesScanned { get; init; }
 
-    /// <summary>Journal records whose checksums, generation and order were right.</summary>
+    /// <summary>The number of journal records that passed recovery's checksum, file sequence number and ordering checks.</summary>
     public long RecordsValid { get; init; }
 
     /// <summary>Entries found in the journal (those in packs are not counted: packs are not scanned at open).</summary>

@@ -10,7 +10,7 @@ internal enum CompressStatus
     /// <summary>Compression would save too little space.</summary>
     NotWorthIt,
 
-    /// <summary>The output failed the round-trip check.</summary>
+    /// <summary>The compressed batch did not decompress to the original bytes, so it must not be stored.</summary>
     Distrusted,
 }
 

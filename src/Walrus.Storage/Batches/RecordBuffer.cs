@@ -2,7 +2,10 @@ using Walrus.Storage.Format;
 
 namespace Walrus.Storage.Batches;
 
-/// <summary>A growable pooled buffer of validated records. Their frame headers contain only the length.</summary>
+/// <summary>
+/// A growable pooled buffer of validated record batches. Each batch has a header as in the journal, but only the header's length field is
+/// set.
+/// </summary>
 internal sealed class RecordBuffer : IDisposable
 {
     private byte[] _buffer = [];

@@ -45,7 +45,10 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
         remove => _context.Reserve.Changed -= value;
     }
 
-    /// <summary>True while retention by age is suspended, because the machine's clock was far ahead at the start.</summary>
+    /// <summary>
+    /// True while time-based retention is suspended, because the system clock was far ahead of the newest stored entry when the store
+    /// opened and may be wrong.
+    /// </summary>
     internal bool DoubtsClock => _context.Times.Clock.IsDoubted;
 
     /// <summary>A snapshot of the list of all topics, ordered by name.</summary>

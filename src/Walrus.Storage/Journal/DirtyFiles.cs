@@ -12,7 +12,7 @@ internal sealed class DirtyFiles
     private Exception? _failedFlush;
     private ImmutableList<JournalFile> _files = [];
 
-    /// <summary>The number of files, including the active file.</summary>
+    /// <summary>The number of journal files that may hold unflushed data, including the file being written.</summary>
     public int Count => Volatile.Read(ref _files).Count;
 
     public void Add(JournalFile current) => ImmutableInterlocked.Update(ref _files, static (files, file) => files.Add(file), current);

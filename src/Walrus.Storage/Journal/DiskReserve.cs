@@ -28,7 +28,7 @@ internal sealed class DiskReserve(IFileSystem files, string directory, long byte
     /// <summary>Records a disk-full error. Returns true if the state changed.</summary>
     public bool Met(DiskFullException full) => Set(full);
 
-    /// <summary>Free bytes above the reserve, or 0 while the disk is full.</summary>
+    /// <summary>The free disk space beyond the amount reserved for archiving and deleting data, or 0 while the disk is full.</summary>
     public long SpareBytes => _refusal is null ? BytesLeft() - bytes : 0;
 
     /// <summary>

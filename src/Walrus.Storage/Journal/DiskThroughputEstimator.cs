@@ -15,7 +15,10 @@ internal sealed class DiskThroughputEstimator
     /// </summary>
     private const int StretchFactor = 4;
 
-    /// <summary>The maximum growth per sample. The disk cache can make a sample look too fast.</summary>
+    /// <summary>
+    /// The largest factor by which one sample may raise the disk throughput estimate, because the disk cache can make a sample look too
+    /// fast.
+    /// </summary>
     private const double RiseMax = 1.5;
 
     private int _bytes = Limits.JournalBehindBytesAtFirst;
@@ -23,7 +26,10 @@ internal sealed class DiskThroughputEstimator
     private TimeSpan _stretchWaited;
     private TimeSpan _stretchBegan;
 
-    /// <summary>The estimate, from <see cref="Limits.JournalBehindBytesMin"/> to <see cref="Limits.StagedBytesMax"/>.</summary>
+    /// <summary>
+    /// The estimated bytes that the disk writes in the target backlog time (<see cref="Limits.JournalBehindTime"/>). Ranges from
+    /// <see cref="Limits.JournalBehindBytesMin"/> to <see cref="Limits.StagedBytesMax"/>.
+    /// </summary>
     public int Bytes => Volatile.Read(ref _bytes);
 
     /// <summary>Records <paramref name="bytes"/> of completed writeback and the time spent waiting for it.</summary>

@@ -1,6 +1,6 @@
 namespace Walrus.Storage.Journal;
 
-/// <summary>A log whose durable end offset the flusher advances.</summary>
+/// <summary>A partition log that is told after each journal fsync up to which offset its entries are durable.</summary>
 internal abstract class FlushedLog
 {
     private bool _isTouched;

@@ -20,14 +20,18 @@ internal sealed class Flusher(JournalWriter writer, EngineHealth health, Storage
     /// <summary>Bytes appended since the last flush began.</summary>
     public long UnflushedBytes => Volatile.Read(ref _appendedBytes) - Volatile.Read(ref _appendedBytesAtFlush);
 
-    /// <summary>True at half of the unflushed-bytes limit, so that appends can continue during the flush.</summary>
+    /// <summary>
+    /// True if a background flush should start. That happens at half of the unflushed-bytes limit, so that appends can continue during the
+    /// flush.
+    /// </summary>
     public bool IsDue => UnflushedBytes > writer.UnflushedBytesMax / 2;
 
     /// <summary>True while more than <see cref="JournalWriter.UnflushedBytesMax"/> is not durable.</summary>
     public bool IsOverdue => VolatileBytes > writer.UnflushedBytesMax;
 
     /// <summary>
-    /// Requests a background flush. Called under the journal write lock for each batch while <see cref="IsDue"/> is true. Must not block.
+    /// A callback that requests a background flush. Called under the journal write lock for each batch while more than half of the
+    /// unflushed-bytes limit is used. Must not block.
     /// </summary>
     public Action? OnDue { get; set; }
 
@@ -66,8 +70,8 @@ internal sealed class Flusher(JournalWriter writer, EngineHealth health, Storage
     }
 
     /// <summary>
-    /// Waits while <see cref="IsOverdue"/>: for the running flush, and for one more if that was not enough. Requires the journal write
-    /// lock.
+    /// Applies backpressure if the unflushed bytes exceed their limit: waits for the running flush, then flushes again if that was not
+    /// enough. Requires the journal write lock.
     /// </summary>
     /// <inheritdoc cref="Flush" path="/exception"/>
     public void AwaitBound()
@@ -129,7 +133,7 @@ internal sealed class Flusher(JournalWriter writer, EngineHealth health, Storage
         }
     }
 
-    /// <summary>On return the whole of <paramref name="full"/>, which takes no more records, is durable.</summary>
+    /// <summary>Flushes a full journal file, unless an earlier flush has already made all of it durable.</summary>
     /// <exception cref="FlushFailedException">This flush failed.</exception>
     /// <exception cref="EngineFailedException">An earlier flush failed.</exception>
     public void FlushFull(JournalFile full)

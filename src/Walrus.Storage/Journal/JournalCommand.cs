@@ -3,15 +3,15 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage.Journal;
 
 /// <summary>
-/// A queued change with one waiter that awaits its result: creating a topic, sealing a segment, publishing a pack, a flush. Rare, so it
-/// allocates.
+/// A queued journal operation whose result one caller awaits, such as creating a topic or flushing. Not pooled, because such operations are
+/// rare.
 /// </summary>
 internal abstract class JournalCommand<T> : StagedWork
 {
     private readonly TaskCompletionSource<T> _done = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private StorageException? _refusal;
 
-    /// <summary>The outcome, once written and (if asked) flushed.</summary>
+    /// <summary>Completes with the command's result once its journal record is written and, if the command requires it, flushed.</summary>
     public Task<T> Done => _done.Task;
 
     /// <summary>By default, commands are flushed regardless of the fsync schedule.</summary>
@@ -51,7 +51,10 @@ internal abstract class JournalCommand<T> : StagedWork
         return true;
     }
 
-    /// <summary>Reserves journal space, or returns false if the journal is full. Commands that free space may use the reserve.</summary>
+    /// <summary>
+    /// Makes space for the command's record, or returns false if the journal is full. Commands that delete data may use the space set aside
+    /// for them at the end of each journal file.
+    /// </summary>
     protected bool TryReserve(JournalWriter writer, int bodyBytes) =>
         writer.TryReserve(RecordFrame.Bytes + bodyBytes, FreesSpace ? JournalReserve.Freeing : JournalReserve.None);
 
@@ -84,7 +87,10 @@ internal sealed class JournalCommand(Func<JournalWriter, bool> write, bool isAwa
     /// <summary>A barrier that completes when all earlier work is durable.</summary>
     public static JournalCommand Flush() => new(static _ => true);
 
-    /// <summary>Records the flushed position for recovery. The marker itself is not flushed.</summary>
+    /// <summary>
+    /// Creates a command that records how far the journal has been flushed, so that recovery can tell corruption from a torn write. That
+    /// record is not itself flushed.
+    /// </summary>
     public static JournalCommand FlushMark() => new(
         static writer =>
         {
@@ -93,7 +99,10 @@ internal sealed class JournalCommand(Func<JournalWriter, bool> write, bool isAwa
         },
         isAwaited: false);
 
-    /// <summary>Raises the format level, which requires a journal roll.</summary>
+    /// <summary>
+    /// Creates a command that upgrades the store's on-disk format version. It starts a new journal file, because the version is stored in
+    /// the file header.
+    /// </summary>
     public static JournalCommand RaiseLevel(FormatLevel level) => new(writer => writer.TryRaise(level));
 
     /// <inheritdoc/>

@@ -34,7 +34,10 @@ internal sealed class JournalFile(
     /// <summary>Paces writeback. If null, the kernel decides when to write.</summary>
     public WritebackPacer? WritesBehind { get; init; }
 
-    /// <summary>True if the file contains truncated entries.</summary>
+    /// <summary>
+    /// True if a log truncation removed entries whose bytes are still in this journal file. Archiving then copies the remaining entries to
+    /// a new file instead of keeping this one.
+    /// </summary>
     public bool WasCut
     {
         get => Volatile.Read(ref _wasCut);
@@ -51,7 +54,10 @@ internal sealed class JournalFile(
         Volatile.Write(ref _end, position);
     }
 
-    /// <summary>Publishes buffered records up to <paramref name="end"/>. Requires the journal write lock.</summary>
+    /// <summary>
+    /// Advances the file's end to byte position <paramref name="end"/>, which makes the records buffered before it readable. Requires the
+    /// journal write lock.
+    /// </summary>
     public void Publish(int end) => Volatile.Write(ref _end, end);
 
     /// <summary>
@@ -85,7 +91,9 @@ internal sealed class JournalFile(
         }
     }
 
-    /// <summary>Drains whole pages only, to avoid writing a page twice, and starts their writeback.</summary>
+    /// <summary>
+    /// Copies buffered records to the journal file and starts their writeback. Copies whole pages only, to avoid writing a page twice.
+    /// </summary>
     /// <exception cref="StorageException">The file cannot be written.</exception>
     public void DrainPages()
     {
@@ -149,7 +157,8 @@ internal sealed class JournalFile(
     }
 
     /// <summary>
-    /// Appends padded records and flushes the file. All published records must already be drained. A flush failure is fatal.
+    /// Appends padded records and flushes the file. All earlier records must already have been copied from the write buffer to the file. A
+    /// flush failure is fatal.
     /// </summary>
     public void AppendAndFlush(ReadOnlySpan<byte> records)
     {

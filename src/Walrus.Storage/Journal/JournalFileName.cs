@@ -2,10 +2,16 @@ using System.Globalization;
 
 namespace Walrus.Storage.Journal;
 
-/// <summary>Journal file names, such as <c>journal-0007.wal</c>. The generation in the header determines the order, not the name.</summary>
+/// <summary>
+/// Formats and parses journal file names, such as <c>journal-0007.wal</c>. Files are recycled, so their order comes from the sequence
+/// number in the header, not from the name.
+/// </summary>
 internal static class JournalFileName
 {
-    /// <summary>The suffix of the spare file and of files being created. Earlier builds delete such files at open.</summary>
+    /// <summary>
+    /// The suffix of journal files that are being created, and of the preallocated file that lets the store open on a full disk. Earlier
+    /// builds delete such files at open.
+    /// </summary>
     public const string UnfinishedSuffix = ".new";
 
     private const string Prefix = "journal-";

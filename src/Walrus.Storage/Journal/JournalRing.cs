@@ -24,12 +24,16 @@ internal sealed class JournalRing(
     private volatile string? _spare;
     private int _nextSlot = nextNumber;
 
-    /// <summary>The maximum file count, including the extra file that opening may need.</summary>
+    /// <summary>
+    /// The most journal files that can exist, including the extra file that is created if all are full when the store opens.
+    /// </summary>
     public int FilesEverMax { get; } = Math.Max(filesMax, found.Count + 1);
 
     public long FileBytes => fileBytes;
 
-    /// <summary>The disk space needed by journal files not yet created. The spare file counts as free space.</summary>
+    /// <summary>
+    /// The disk space still needed to reach the configured number of journal files, less the size of any preallocated spare file.
+    /// </summary>
     public long BytesToCome => (Math.Max(0, filesMax - _all.Count) - (_spare is null ? 0 : 1)) * fileBytes;
 
     /// <summary>
@@ -39,7 +43,7 @@ internal sealed class JournalRing(
 
     public JournalBackendInUse Backend => files.Backend;
 
-    /// <summary>True when a file is ready to become the current one.</summary>
+    /// <summary>True if an empty journal file is ready to take over when the active file is full.</summary>
     public bool IsNextReady => _prepared is not null;
 
     /// <summary>The oldest full journal file that waits to be archived, or null if there is none. The file stays queued.</summary>
@@ -54,13 +58,13 @@ internal sealed class JournalRing(
     /// <summary>True if all journal files would be in use once the next file is prepared (see <see cref="IsLate"/>).</summary>
     public bool IsLateWithNext => FullCount + 1 >= filesMax - 1;
 
-    /// <summary>Takes the prepared file for use; null when there is none yet.</summary>
+    /// <summary>Takes the empty journal file that was prepared to follow the active one. Returns null if none is ready.</summary>
     public IJournalFile? TakePrepared() => Interlocked.Exchange(ref _prepared, null);
 
     /// <summary>Queues a full journal file for archiving.</summary>
     public void AddFull(JournalFile file) => _full.Enqueue(file);
 
-    /// <summary>Takes back a file whose records are no longer needed.</summary>
+    /// <summary>Queues a journal file for reuse, because its records are no longer needed.</summary>
     public void AddFree(IJournalFile file) => _free.Enqueue(file);
 
     /// <summary>
@@ -123,7 +127,10 @@ internal sealed class JournalRing(
         }
     }
 
-    /// <summary>Adopts one full-length temporary file as the spare and deletes the others.</summary>
+    /// <summary>
+    /// Handles temporary journal files left by the previous process. Keeps one of full length as the spare that lets the store open on a
+    /// full disk, and deletes the others.
+    /// </summary>
     public void AddUnfinished(IEnumerable<string> paths)
     {
         foreach (string path in paths)
@@ -227,7 +234,8 @@ internal sealed class JournalRing(
     }
 
     /// <summary>
-    /// Creates a file under a temporary name and returns its path. A short file with a final name therefore indicates corruption.
+    /// Creates a journal file under a temporary name and returns its path. The file is renamed only at full size, so a short file with a
+    /// final name indicates corruption.
     /// </summary>
     private string Make(bool fills)
     {

@@ -43,7 +43,8 @@ internal sealed unsafe class JournalStage : IDisposable
     public bool IsKept => _file is not null;
 
     /// <summary>
-    /// Returns the buffer space for a record at a journal position. The caller must ensure that it holds no undrained data.
+    /// Returns the part of the circular write buffer for a record at a journal position. The caller must ensure that the data previously
+    /// there has been copied to the journal file.
     /// </summary>
     public Span<byte> Place(int position, int bytes) => new(_bytes + Index(position), bytes);
 

@@ -38,7 +38,10 @@ internal sealed class JournalWriter(
     /// <summary>The end (exclusive) of the records written to the OS, flushed or not.</summary>
     public JournalPosition End => Volatile.Read(ref _current)?.EndPosition ?? default;
 
-    /// <summary>The durable end of the journal, stored in every record. Never decreases.</summary>
+    /// <summary>
+    /// The position up to which the journal has been flushed. Never decreases. Every record stores it, so that recovery can tell corruption
+    /// from a torn write.
+    /// </summary>
     public JournalPosition FlushedTo
     {
         get => JournalPosition.FromPacked(Volatile.Read(ref _flushedTo));
@@ -59,7 +62,10 @@ internal sealed class JournalWriter(
         init => _level = value.Value;
     }
 
-    /// <summary>The checksum seed for the next record.</summary>
+    /// <summary>
+    /// The initial CRC value for the next journal record. It depends on the record's file position, so a stale record is never valid
+    /// elsewhere.
+    /// </summary>
     public ChecksumSeed NextChecksumSeed => identity.Salt.At(_next);
 
     /// <summary>True when the next journal file should be prepared.</summary>
@@ -71,7 +77,10 @@ internal sealed class JournalWriter(
     /// <summary>Where the next record of the current file begins. Requires the journal write lock.</summary>
     public int NextPosition => _next;
 
-    /// <summary>Returns the bytes reserved in each file for records that free space.</summary>
+    /// <summary>
+    /// Returns the bytes set aside at the end of each journal file for recording deletions and completed archiving, so that space can still
+    /// be freed when the journal is full.
+    /// </summary>
     public static int ReserveBytes(int filesMax, long fileBytes) =>
         (RecordFrame.PaddedBytes(RecordFrame.Bytes + PackPublishedBody.FixedBytes) * (filesMax + 2))
         + RecordFrame.PaddedBytes(RecordFrame.Bytes) + FreeingReserveBytes(fileBytes);
@@ -118,7 +127,8 @@ internal sealed class JournalWriter(
     }
 
     /// <summary>
-    /// Rolls to a file with the higher format level, or returns false if none is ready. The change is durable after the next flush.
+    /// Upgrades the on-disk format version by starting a new journal file. Returns false if no empty file is ready. The change is durable
+    /// after the next flush.
     /// </summary>
     public bool TryRaise(FormatLevel level) => level <= Level || TryBeginNextFile(level);
 
@@ -133,7 +143,10 @@ internal sealed class JournalWriter(
         !ring.IsNextReady
         && Current.End + queuedBytes + _reserveBytes > ring.FileBytes - (ring.FileBytes / Limits.JournalHeadroomShareOfFile);
 
-    /// <summary>Appends a record into reserved space and returns its position. Call <see cref="WriteOut"/> before publishing it.</summary>
+    /// <summary>
+    /// Appends a journal record and returns its byte position. The caller must first ensure that it fits, and must call
+    /// <see cref="WriteOut"/> before making it visible to readers.
+    /// </summary>
     public int Append(ReadOnlySpan<byte> record) => Append(record[..RecordFrame.Bytes], record[RecordFrame.Bytes..]);
 
     /// <summary>Appends a record whose header and body are in separate buffers.</summary>
@@ -183,7 +196,9 @@ internal sealed class JournalWriter(
         }
     }
 
-    /// <summary>True if the buffered records can be written and flushed in one linked operation. Requires the journal write lock.</summary>
+    /// <summary>
+    /// True if the buffered records can be written and flushed with a single io_uring submission. Requires the journal write lock.
+    /// </summary>
     public bool CanWriteOutAndFlush
     {
         get
@@ -211,7 +226,10 @@ internal sealed class JournalWriter(
     /// <summary>Stops copying buffered records to the journal file, so that the write buffer can be disposed.</summary>
     public void Close() => Volatile.Read(ref _current)?.Close();
 
-    /// <summary>Builds and writes a control record: frame and body. It must have been reserved.</summary>
+    /// <summary>
+    /// Encodes and appends a journal record for a metadata change, such as a topic deletion. The caller must first ensure that the record
+    /// fits in the active file.
+    /// </summary>
     public void AppendControl<TBody>(RecordKind kind, PartitionId partition, in TBody body)
         where TBody : struct, IRecordBody<TBody>
     {
@@ -238,8 +256,8 @@ internal sealed class JournalWriter(
     }
 
     /// <summary>
-    /// Activates a file by writing its header and checkpoint. The header permanently ends the preceding file at
-    /// <paramref name="previous"/>.
+    /// Makes <paramref name="file"/> the active journal file by writing its header and a snapshot of the store's metadata. The header
+    /// records <paramref name="previous"/> as the final end of the preceding file.
     /// </summary>
     public void StartGeneration(IJournalFile file, Generation generation, JournalPosition previous, Generation oldestLive)
     {
@@ -328,7 +346,7 @@ internal sealed class JournalWriter(
 /// <summary>The part of a journal file's reserved space that a record may use. The reserve prevents deadlock on a full disk.</summary>
 internal enum JournalReserve
 {
-    /// <summary>Ordinary records, which may not use the reserve.</summary>
+    /// <summary>Ordinary records, which may not use the space set aside at the end of each journal file.</summary>
     None,
 
     /// <summary>Trims, deletions and merges of data files, which may use part of the journal file's reserved space.</summary>

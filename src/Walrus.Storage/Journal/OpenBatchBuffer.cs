@@ -28,8 +28,8 @@ internal sealed class OpenBatchBuffer(JournalStage stage)
     private int _turn;
 
     /// <summary>
-    /// Rebuilds an open batch as a padded record. Returns an empty array if <paramref name="place"/> holds none for this generation and
-    /// position.
+    /// Rebuilds, from the write buffer file, a record batch that was still being filled when the process crashed. Returns a padded journal
+    /// record, or an empty array if <paramref name="place"/> holds no batch for this journal file and position.
     /// </summary>
     public static byte[] Recover(ReadOnlySpan<byte> place, Generation generation, ChecksumSeed salt)
     {
@@ -59,10 +59,16 @@ internal sealed class OpenBatchBuffer(JournalStage stage)
         return padded;
     }
 
-    /// <summary>Starts an open batch at <paramref name="position"/>. The buffer must have <see cref="PlaceBytes"/> free.</summary>
+    /// <summary>
+    /// Starts saving a new record batch that later appends can join, at journal position <paramref name="position"/>. The write buffer must
+    /// have <see cref="PlaceBytes"/> bytes free.
+    /// </summary>
     public void Begin(int position) => (_position, _bytes, _crc) = (position, 0, 0);
 
-    /// <summary>Saves the bytes added since the last call. The first call must pass a complete record.</summary>
+    /// <summary>
+    /// Copies the bytes added to an unfinished batch since the last call into the file-backed write buffer, so that they survive a process
+    /// crash. The first call must pass a complete journal record.
+    /// </summary>
     public void Extend(ReadOnlySpan<byte> record)
     {
         Span<byte> place = stage.Place(_position, PlaceBytes);

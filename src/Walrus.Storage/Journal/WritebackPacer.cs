@@ -13,10 +13,15 @@ internal sealed class WritebackPacer(TimeProvider time) : PoolJob
     /// <summary>Chunks are page-aligned for every supported page size.</summary>
     private const int PageBytesMax = 64 * 1024;
 
-    /// <summary>Shorter waits mean that writeback had already completed.</summary>
+    /// <summary>
+    /// The wait for writeback above which the disk counts as lagging. Shorter waits mean that writeback had already completed.
+    /// </summary>
     private static readonly TimeSpan NoticeableWait = TimeSpan.FromMilliseconds(1);
 
-    /// <summary>The latency below which a disk counts as fast. A caller may wait for three flushes after a burst.</summary>
+    /// <summary>
+    /// The flush latency up to which a disk counts as fast. Only fast disks get a lower unflushed-bytes limit. A caller may wait for three
+    /// flushes after a burst.
+    /// </summary>
     private static readonly TimeSpan QuickFlush = TimeSpan.FromMilliseconds(10);
 
     private readonly Lock _beginGate = new();
@@ -28,7 +33,9 @@ internal sealed class WritebackPacer(TimeProvider time) : PoolJob
     private volatile bool _isDiskLate;
     private volatile bool _canFlushQuickly;
 
-    /// <summary>True if the committer had to wait for the last chunk, so the next write will probably block.</summary>
+    /// <summary>
+    /// True if the journal writer had to wait for the disk to finish the last chunk of writeback, so the next write will probably block.
+    /// </summary>
     public bool IsDiskLate => _isDiskLate;
 
     /// <summary>The append queue size at which backpressure starts.</summary>

@@ -3,7 +3,9 @@ namespace Walrus.Storage.Packing;
 /// <summary>Statistics of a full journal file. <paramref name="Stretches"/> counts contiguous single-partition extents.</summary>
 internal readonly record struct JournalFileStats(long FileBytes, long LiveBytes, int Batches, int Stretches, int Partitions)
 {
-    /// <summary>True if the file contains truncated entries.</summary>
+    /// <summary>
+    /// True if a log truncation removed entries whose bytes are still in the journal file. Such a file is always rewritten.
+    /// </summary>
     public bool WasCut { get; init; }
 
     public bool Compresses { get; init; }
@@ -12,13 +14,21 @@ internal readonly record struct JournalFileStats(long FileBytes, long LiveBytes,
     public bool IsLate { get; init; }
 }
 
-/// <summary>Thresholds for retaining a journal file: the minimum average extent size and batch size.</summary>
+/// <summary>
+/// Thresholds for keeping a full journal file as long-term storage instead of rewriting it: the minimum average size of its contiguous
+/// single-partition ranges, and of its batches.
+/// </summary>
 internal sealed record ArchiveThresholds(int StretchBytesMin = Limits.KeptStretchBytesMin, int BatchBytesMin = Limits.KeptBatchBytesMin)
 {
-    /// <summary>How much of the file its live entries must take, in percent.</summary>
+    /// <summary>
+    /// The percentage of a full journal file that must be undeleted entries for the file to be kept instead of rewritten.
+    /// </summary>
     public int LivePercentMin { get; init; } = Limits.KeptLivePercentMin;
 
-    /// <summary>The minimum average extent size while appends are blocked.</summary>
+    /// <summary>
+    /// While appends wait for journal space, a full journal file is kept instead of rewritten if its contiguous single-partition ranges
+    /// average at least this many bytes.
+    /// </summary>
     public int LateStretchBytesMin { get; init; } = Limits.KeptLateStretchBytesMin;
 }
 
@@ -28,7 +38,9 @@ internal sealed record ArchiveThresholds(int StretchBytesMin = Limits.KeptStretc
 /// </summary>
 internal static class ArchivePolicy
 {
-    /// <summary>True to retain the file, false to rewrite it.</summary>
+    /// <summary>
+    /// Returns true to keep a full journal file as long-term storage, or false to copy its entries to a new file sorted by partition.
+    /// </summary>
     public static bool Keeps(in JournalFileStats file, ArchiveThresholds bounds)
     {
         // A mostly empty file is cheap to rewrite and wasteful to retain.

@@ -15,10 +15,10 @@ internal sealed class ArchiveWriter(
     private bool MayKeep => !context.FlushesEach && context.Writer.Level >= StoreLevels.KeptFiles && context.Reserve.Refusal is null;
 
     /// <summary>
-    /// Durably writes an unpublished pack for <paramref name="file"/>. Returns null if the file has no live entries. Only a full file can
-    /// be retained.
+    /// Archives a journal file by durably writing a pack (an immutable data file), which the caller must then record in the journal. For a
+    /// full journal file, the pack may be only an index into that file. Returns null if all entries were deleted.
     /// </summary>
-    /// <exception cref="CheckpointTooLargeException">The checkpoint has no space for another pack.</exception>
+    /// <exception cref="CheckpointTooLargeException">Another pack would exceed the size limit of the store's metadata.</exception>
     public WrittenPack? Write(JournalFile file, Action rest, bool isFull = true)
     {
         (PartitionLog Log, JournalRun Run)[] runs = [.. Packer.RunsIn(file, context.Catalog)];

@@ -7,14 +7,17 @@ using Walrus.Storage.Topics;
 namespace Walrus.Storage.Packing;
 
 /// <summary>
-/// Retains a full journal file as long-term storage by writing an index-only pack for it. Publishing the pack is the commit point. After an
-/// earlier crash, the file is still part of the journal.
+/// Turns a full journal file into long-term storage without copying its data, by writing a separate index file (an index-only pack). The
+/// change commits when the journal records that index. After a crash before then, the file is still part of the journal.
 /// </summary>
 internal sealed class JournalFileRetainer(IFileSystem files, StoreCatalog catalog, PackSet packSet, Flusher flusher, RecentReads reads)
 {
     private readonly Queue<string> _cached = new();
 
-    /// <summary>Durably writes the index-only pack, without publishing it.</summary>
+    /// <summary>
+    /// Durably writes the index file for a journal file that is kept as long-term storage. The caller must then record the index in the
+    /// journal.
+    /// </summary>
     /// <exception cref="StorageException">The disk is full or failed. Nothing is left behind.</exception>
     public WrittenPack Write(JournalFile file, (PartitionLog Log, JournalRun Run)[] runs)
     {
@@ -57,7 +60,10 @@ internal sealed class JournalFileRetainer(IFileSystem files, StoreCatalog catalo
         return output.End(rows, index);
     }
 
-    /// <summary>Builds a partition's footer row, with one or more index items per contiguous extent.</summary>
+    /// <summary>
+    /// Indexes one partition's batches in a journal file, adding at least one item to <paramref name="index"/> per contiguous byte range.
+    /// Returns the partition's summary for the index file's footer.
+    /// </summary>
     private static PackRun Describe(PartitionId partition, JournalRun run, List<PackIndexItem> index)
     {
         ReadOnlySpan<BatchSlot> slots = run.Slots;

@@ -91,6 +91,6 @@ internal sealed class Packer(PackEncoding encoding, StoreCatalog catalog, PackSe
 /// <summary>A pack (an immutable data file) that is written and open, but not yet recorded in the journal.</summary>
 internal sealed record WrittenPack(PackPublishedBody Body, (PartitionLog Log, JournalRun Run)[] Runs, PackReader Reader)
 {
-    /// <summary>True for an index-only pack whose data stays in the journal file.</summary>
+    /// <summary>True if the new file holds only an index, and the record batches stay in the journal file.</summary>
     public bool IsKept => Reader.IsKept;
 }

@@ -14,7 +14,10 @@ internal sealed class PackBatchWriter(PackWriter writer, PackEncoding encoding) 
     private int _joinedBytesMax;
     private bool _compresses;
 
-    /// <summary>Starts the next partition, whose previous end offset is <paramref name="first"/>.</summary>
+    /// <summary>
+    /// Starts writing the next partition's batches. <paramref name="first"/> is the first offset that this file covers for the partition,
+    /// including any offset gap before its first batch.
+    /// </summary>
     public void Begin(PartitionId partition, Offset first)
     {
         Flush();

@@ -32,7 +32,9 @@ internal sealed class PackEncoding(Codecs codecs, CodecChoice choice, Func<PackP
             ?? throw new StoreCorruptException(at.Path, at.Position, "the entries of a batch cannot be read", at.Topic, header.BaseOffset);
     }
 
-    /// <summary>Disables compression until the next open, after a failed round-trip check.</summary>
+    /// <summary>
+    /// Disables compression until the store is reopened. Called when a compressed batch did not decompress to its original bytes.
+    /// </summary>
     public void Distrust()
     {
         _isDistrusted = true;

@@ -9,7 +9,7 @@ namespace Walrus.Storage.Packs;
 /// </summary>
 internal static class PackFooter
 {
-    /// <summary>Bytes before the rows.</summary>
+    /// <summary>The size of the footer's fixed prefix: the partition count and a zero field.</summary>
     public const int HeadBytes = 2 * sizeof(uint);
 
     /// <summary>The minimum size of one partition's data in a pack file: a frame header and a batch header.</summary>

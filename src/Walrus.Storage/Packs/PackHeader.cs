@@ -15,7 +15,9 @@ internal readonly record struct PackHeader(StoreIdentity Store, PackId Id, Gener
     private const uint OwnBatches = 1;
     private const uint KeptBatches = 2;
 
-    /// <summary>The number of the retained journal file, or null if the pack contains its batches.</summary>
+    /// <summary>
+    /// If this data file holds only an index, the number in the name of the journal file that holds the record batches. Otherwise null.
+    /// </summary>
     public int? KeptFile { get; init; }
 
     private static ReadOnlySpan<byte> Magic => "WALRUSP1"u8;
@@ -42,7 +44,10 @@ internal readonly record struct PackHeader(StoreIdentity Store, PackId Id, Gener
         return isPossible ? HeaderCheck.Good : HeaderCheck.BadValue;
     }
 
-    /// <summary>Returns the checksum seed for a frame. In a retained journal file, the seed depends on the position.</summary>
+    /// <summary>
+    /// Returns the initial CRC value for the record at a file position. The value is constant, except in a journal file that is kept as
+    /// long-term storage, where it depends on the position.
+    /// </summary>
     public ChecksumSeed SaltAt(long position) => KeptFile is null ? Store.Salt : Store.Salt.At((int)position);
 
     /// <summary>Writes the block to the first <see cref="Bytes"/> of <paramref name="into"/>.</summary>

@@ -9,7 +9,7 @@ namespace Walrus.Storage.Packs;
 /// </summary>
 internal readonly record struct PackIndexItem(Offset Base, long Position, EntryTimestamp MaxTimestamp)
 {
-    /// <summary>Bytes of an item itself.</summary>
+    /// <summary>The encoded size of one sparse index item.</summary>
     public const int ItemBytes = 3 * sizeof(long);
 
     /// <summary>
@@ -20,7 +20,10 @@ internal readonly record struct PackIndexItem(Offset Base, long Position, EntryT
 
     public long End => Position + Bytes;
 
-    /// <summary>Reads an item; a negative offset fails the reader.</summary>
+    /// <summary>
+    /// Parses one item of a data file's sparse offset index. If its log offset is negative, marks <paramref name="reader"/> as failed
+    /// instead of throwing.
+    /// </summary>
     internal static PackIndexItem Read(ref SpanReader reader, bool isKept)
     {
         Offset first = reader.Offset();

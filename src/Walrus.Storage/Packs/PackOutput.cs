@@ -25,7 +25,7 @@ internal sealed class PackOutput : IDisposable
         _buffered = PackHeader.Bytes;
     }
 
-    /// <summary>Where the next byte goes.</summary>
+    /// <summary>The file position of the next byte to be added, counting bytes that are still buffered.</summary>
     public long Position => _written + _buffered;
 
     /// <summary>The file's path, for messages.</summary>

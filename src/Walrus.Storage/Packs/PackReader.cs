@@ -28,7 +28,9 @@ internal sealed class PackReader : IDisposable
     /// <summary>The path of the file that contains the batches.</summary>
     public string BatchesPath => Batches.Path;
 
-    /// <summary>True if the batches are in a retained journal file.</summary>
+    /// <summary>
+    /// True if this file holds only an index, and the record batches are in a journal file that is kept as long-term storage.
+    /// </summary>
     public bool IsKept => _kept is not null;
 
     /// <summary>The size on disk, including any retained journal file.</summary>
@@ -43,8 +45,9 @@ internal sealed class PackReader : IDisposable
     public IReadOnlyList<PackRun> Runs => _runs;
 
     /// <summary>
-    /// Opens a pack and checks it against its publication record. Takes ownership of <paramref name="file"/> only on success.
-    /// <paramref name="openKept"/> opens a retained journal file by number.
+    /// Opens a pack (an immutable data file) and checks its size and footer CRC against the values recorded in the journal. Takes ownership
+    /// of <paramref name="file"/> only on success. If the pack is only an index, <paramref name="openKept"/> opens the journal file with
+    /// its batches, by number.
     /// </summary>
     /// <exception cref="StoreCorruptException">The file is corrupt or is a different pack.</exception>
     public static PackReader Open(

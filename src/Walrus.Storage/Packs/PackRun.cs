@@ -31,7 +31,7 @@ internal readonly record struct PackRun(
     int IndexItems,
     uint IndexCrc)
 {
-    /// <summary>Bytes of a row of the footer.</summary>
+    /// <summary>The encoded size of one row in a data file's footer. Each row locates one partition's batches.</summary>
     public const int RowBytes = (4 * sizeof(uint)) + (10 * sizeof(long));
 
     /// <summary>
@@ -51,7 +51,10 @@ internal readonly record struct PackRun(
     /// <summary>The size in bytes of the sparse index over this partition's batches.</summary>
     public long IndexBytes => (long)IndexItems * PackIndexItem.ItemBytes;
 
-    /// <summary>Reads a row. A negative offset fails the reader.</summary>
+    /// <summary>
+    /// Parses one row of a data file's footer, which locates one partition's batches in that file. If the row contains a negative log
+    /// offset, marks <paramref name="reader"/> as failed instead of throwing.
+    /// </summary>
     internal static PackRun Read(ref SpanReader reader)
     {
         PartitionId partition = new(reader.UInt32());

@@ -61,7 +61,7 @@ internal struct PackRunWalk(string path, PackHeader pack, PackRun run, long star
         return true;
     }
 
-    /// <summary>Skips interleaved records.</summary>
+    /// <summary>Moves to the file position of this partition's next batch, skipping unrelated records in between.</summary>
     public void SkipToPosition(long position) => _position = position;
 
     private readonly FrameHeader Peek(ReadOnlySpan<byte> from)

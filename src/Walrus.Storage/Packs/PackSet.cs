@@ -42,8 +42,8 @@ internal sealed class PackSet(IFileSystem files, string directory, StoreIdentity
         }
     }
 
-    /// <summary>Opens a pack that was published, or is about to be; <see cref="Add"/> follows.</summary>
-    /// <exception cref="StoreCorruptException">The pack does not match its publication record.</exception>
+    /// <summary>Opens a pack (an immutable data file) for reading. The caller then registers it with <see cref="Add"/>.</summary>
+    /// <exception cref="StoreCorruptException">The file does not match the ID, size or footer CRC in <paramref name="pack"/>.</exception>
     public PackReader Open(in PackPublishedBody pack)
     {
         IReadOnlyFile file = _handles.Of(Path.Combine(directory, PackFile.Name(pack.Pack)));
@@ -59,8 +59,8 @@ internal sealed class PackSet(IFileSystem files, string directory, StoreIdentity
     }
 
     /// <summary>
-    /// Makes a pack available for merging. Call only after the partition layouts reference it, or they could receive a pack that was
-    /// already deleted.
+    /// Makes a pack (an immutable data file) available for merging. Call only after the partitions' indexes refer to it. Otherwise a merge
+    /// could delete the file first, and the indexes would then point to a deleted file.
     /// </summary>
     public void Add(PackReader pack) => ImmutableInterlocked.Update(ref _packs, all => all.Add(pack));
 
@@ -78,7 +78,8 @@ internal sealed class PackSet(IFileSystem files, string directory, StoreIdentity
     }
 
     /// <summary>
-    /// Durably deletes a retained journal file before its pack. Otherwise recovery could recycle a file with punched holes.
+    /// Deletes a data file, ignoring storage errors. If it only indexes a journal file, that file is durably deleted first. Otherwise
+    /// recovery could reuse a journal file whose blocks were freed by hole punching.
     /// </summary>
     private void DeleteOrLeave(PackReader pack)
     {

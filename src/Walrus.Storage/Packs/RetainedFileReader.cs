@@ -4,7 +4,8 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage.Packs;
 
 /// <summary>
-/// Reads a partition's interleaved extents from a retained journal file, using the index in its pack. Thread-safe. Does not own the files.
+/// Reads one partition's batches from a journal file that is kept as long-term storage, where they are mixed with other partitions'
+/// batches. A separate index file (the pack) locates them. Thread-safe. Does not own the files.
 /// </summary>
 internal sealed class RetainedFileReader(IReadOnlyFile pack, IReadOnlyFile kept, int rows)
 {
@@ -111,7 +112,10 @@ internal sealed class RetainedFileReader(IReadOnlyFile pack, IReadOnlyFile kept,
         }
     }
 
-    /// <summary>Implements <see cref="PackReader.ReadBatches"/> across extents.</summary>
+    /// <summary>
+    /// Reads and verifies as many of one partition's batches as fit in <paramref name="into"/>, skipping the unrelated records between
+    /// them.
+    /// </summary>
     public PackBatches ReadBatches(in PackRun run, int row, PackRunWalk walk, long position, Span<byte> into)
     {
         PackIndexItem[] stretches = StretchesOf(run, row);
@@ -184,7 +188,7 @@ internal sealed class RetainedFileReader(IReadOnlyFile pack, IReadOnlyFile kept,
         return longest.Begin + (longest.Bytes / 2);
     }
 
-    /// <summary>Returns the extents that overlap a byte range.</summary>
+    /// <summary>Returns the contiguous ranges of one partition's batches that overlap the given byte range of the journal file.</summary>
     private ReadOnlySpan<PackIndexItem> StretchesBetween(in PackRun run, int row, long from, long to)
     {
         if (from >= to)

@@ -36,7 +36,7 @@ internal sealed class DirectoryScan(IFileSystem files, StoreFolders folders) : I
         ScanJournal();
     }
 
-    /// <summary>Closes the files and excludes them from recycling.</summary>
+    /// <summary>Closes the given journal files and removes them from the scan result, so that they are not reused for new writes.</summary>
     public void TakeOut(IReadOnlyCollection<ScannedFile> apart)
     {
         foreach (ScannedFile file in apart)
@@ -58,7 +58,7 @@ internal sealed class DirectoryScan(IFileSystem files, StoreFolders folders) : I
         }
     }
 
-    /// <summary>Closes the journal files, when opening does not continue with them.</summary>
+    /// <summary>Closes the scanned journal files. Used when no running engine takes ownership of them.</summary>
     public void Dispose()
     {
         foreach (ScannedFile file in JournalFiles)

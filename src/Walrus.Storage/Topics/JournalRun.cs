@@ -20,7 +20,7 @@ internal sealed class JournalRun(JournalFile file, Offset first, int countExpect
 
     public JournalFile File { get; } = file;
 
-    /// <summary>The first offset covered.</summary>
+    /// <summary>The first offset of the partition that this journal file covers, including any offset gap before its first batch.</summary>
     public Offset First { get; } = first;
 
     /// <summary>The offset after the last entry.</summary>

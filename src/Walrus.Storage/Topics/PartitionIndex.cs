@@ -63,14 +63,17 @@ internal sealed class PartitionIndex(PartitionId partition, Offset start, Offset
     /// </summary>
     public PartitionLayout Layout => Volatile.Read(ref _layout);
 
-    /// <summary>When the entries were stored.</summary>
+    /// <summary>The times at which the partition's offset ranges were appended, used for time-based retention.</summary>
     public AppendTimeIndex Times
     {
         get => Volatile.Read(ref _times);
         init => _times = value;
     }
 
-    /// <summary>Wall-clock time of the last append-time record. Null forces a new record. Requires the journal write lock.</summary>
+    /// <summary>
+    /// The wall-clock time at which this partition's append time was last written to the journal for time-based retention. Null makes the
+    /// next append write it. Requires the journal write lock.
+    /// </summary>
     public EntryTimestamp? TimedAt { get; set; }
 
     /// <summary>Raised after <see cref="End"/> moved.</summary>
@@ -126,7 +129,10 @@ internal sealed class PartitionIndex(PartitionId partition, Offset start, Offset
         Next = slot.Next;
     }
 
-    /// <summary>True if the next batch needs an append-time record. Requires the journal write lock.</summary>
+    /// <summary>
+    /// True if the current time must be written to the journal before the next batch. Time-based retention uses these times, which are
+    /// written about once a second during appends. Requires the journal write lock.
+    /// </summary>
     public bool IsTimeDue(EntryTimestamp now) =>
         TimedAt is not { } at || (ulong)(now.UnixMilliseconds - at.UnixMilliseconds) >= _timeStep;
 
@@ -165,7 +171,10 @@ internal sealed class PartitionIndex(PartitionId partition, Offset start, Offset
     public void Repack(Generation generation, PackedRun packed) =>
         ImmutableInterlocked.Update(ref _layout, (present, added) => present.WithPacked(generation, added).From(Start), packed);
 
-    /// <summary>Replaces merged packs with their output. <paramref name="merged"/> is null if no live entries remained.</summary>
+    /// <summary>
+    /// Redirects this partition's reads from data files that were merged to the resulting file. <paramref name="merged"/> is null if all of
+    /// its entries in those files were deleted.
+    /// </summary>
     public void Repack(IReadOnlySet<PackReader> replaced, PackedRun? merged) =>
         ImmutableInterlocked.Update(ref _layout, (present, added) => present.WithMerged(replaced, added).From(Start), merged);
 

@@ -20,7 +20,7 @@ internal sealed record PartitionLayout(ImmutableArray<PackedRun> Packed, Immutab
     /// </summary>
     public long Holes => Packed.Sum(packed => packed.Run.Holes) + Journaled.Sum(run => run.Holes);
 
-    /// <summary>The truncations applied to this layout.</summary>
+    /// <summary>The partition's log truncations up to this snapshot. Readers compare it to detect a concurrent truncation.</summary>
     public TruncationHistory Cuts { get; init; } = TruncationHistory.None;
 
     public PartitionLayout WithRun(JournalRun run) => this with { Journaled = Journaled.Add(run) };
@@ -116,7 +116,10 @@ internal sealed class PackedRun(PackReader pack, int row, Offset? cutTo = null)
 
     public PackedRun CutTo(Offset end) => Next <= end ? this : new PackedRun(Pack, row, end);
 
-    /// <summary>The pack footer row, which may include truncated entries.</summary>
+    /// <summary>
+    /// The location and offset range of the partition's batches, as stored in the data file's footer. May include entries that a later log
+    /// truncation removed.
+    /// </summary>
     public ref readonly PackRun Run => ref Pack.RunAt(row);
 }
 

@@ -9,16 +9,24 @@ public sealed partial class PartitionLog
 {
     private readonly ConcurrentDictionary<CursorName, Cursor> _cursors = new();
 
-    /// <summary>The names of the cursors, unordered: those requested since the store was opened, and those that moved before.</summary>
+    /// <summary>
+    /// The names of the partition's cursors (stored consumer positions), unordered. Includes those recovered from disk and those created
+    /// since the store was opened. A cursor that never moved may be missing after reopening.
+    /// </summary>
     public IReadOnlyCollection<CursorName> CursorNames => [.. _cursors.Keys];
 
     internal IEnumerable<Cursor> Cursors => _cursors.Values;
 
     /// <summary>
-    /// Gets or creates a cursor. A new cursor begins at <see cref="Start"/>. Returns the same instance until the cursor is deleted.
+    /// Gets or creates a cursor (a named, stored consumer position). A new cursor begins at the log start offset. Returns the same instance
+    /// until the cursor is deleted.
     /// </summary>
-    /// <exception cref="ArgumentException">The name is not plain (<see cref="CursorName.IsPlain"/>).</exception>
-    /// <exception cref="TooManyTopicsException">The cursor count or checkpoint size limit is reached.</exception>
+    /// <exception cref="ArgumentException">
+    /// The name is not 1 to 249 characters of <c>[a-zA-Z0-9._-]</c>, or is <c>.</c> or <c>..</c>.
+    /// </exception>
+    /// <exception cref="TooManyTopicsException">
+    /// The partition has the maximum number of cursors, or the store's metadata has reached its size limit.
+    /// </exception>
     public Cursor GetCursor(CursorName name)
     {
         ThrowIfDeleted();
@@ -64,7 +72,7 @@ public sealed partial class PartitionLog
 
     internal Cursor? FindCursor(CursorName name) => _cursors.GetValueOrDefault(name);
 
-    /// <summary>Called after the cursor's delete record is written.</summary>
+    /// <summary>Removes a cursor from the partition's in-memory table, after its deletion was written to the journal.</summary>
     internal void ForgetCursor(CursorName name) => _ = _cursors.TryRemove(name, out _);
 
     /// <summary>Puts back a cursor that recovery found.</summary>

@@ -15,7 +15,10 @@ public sealed partial class PartitionLog
     /// <exception cref="StorageException">The topic was deleted, or the engine has failed or is closed.</exception>
     public Offset Trim(Offset start) => Run(NewTrim(start));
 
-    /// <summary>Trims to <paramref name="start"/>, unless the partition was truncated after the <paramref name="cuts"/> snapshot.</summary>
+    /// <summary>
+    /// Advances the log start offset to <paramref name="start"/>. Does nothing if the log's end was truncated since the caller read
+    /// <paramref name="cuts"/>, because the offsets may now belong to new entries.
+    /// </summary>
     internal void Trim(Offset start, TruncationHistory cuts) => _ = Run(new TrimCommand(this, start, _context, cuts));
 
     private T Run<T>(JournalCommand<T> command)

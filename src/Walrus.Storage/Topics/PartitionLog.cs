@@ -122,7 +122,8 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>
-    /// The first offset whose entry has <paramref name="time"/> or a later one; the end when there is none (KIP-79's rule).
+    /// Returns the first offset whose timestamp is at or after <paramref name="time"/>, as Kafka's ListOffsets does (KIP-79). Returns the
+    /// log end offset if there is none.
     /// </summary>
     /// <exception cref="TopicDeletedException">The topic was deleted.</exception>
     public Offset FindTime(EntryTimestamp time)

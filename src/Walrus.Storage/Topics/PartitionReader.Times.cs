@@ -3,7 +3,9 @@ namespace Walrus.Storage.Topics;
 /// <content>Finding entries by their time.</content>
 internal sealed partial class PartitionReader
 {
-    /// <summary>The first offset whose entry has <paramref name="time"/> or a later one; the written end when there is none.</summary>
+    /// <summary>
+    /// Returns the first offset whose timestamp is at or after <paramref name="time"/>, or the log end offset if there is none.
+    /// </summary>
     public Offset FindTime(EntryTimestamp time)
     {
         Offset at = index.Start;

@@ -16,6 +16,6 @@ public sealed class OffsetOutOfRangeException(TopicName topic, Offset offset, Of
     /// <summary>The first offset that can be read.</summary>
     public Offset Start { get; } = start;
 
-    /// <summary>The visible end, exclusive.</summary>
+    /// <summary>The end offset (exclusive) of the entries that the reader could see.</summary>
     public Offset End { get; } = end;
 }

@@ -9,6 +9,6 @@ public sealed class StoreGoneException(string path)
         $"'{path}' was deleted, moved or replaced while it was in use. Everything written there since then is lost; "
             + $"put the directory back and start again.")
 {
-    /// <summary>The original path.</summary>
+    /// <summary>The path at which the store's directory was opened.</summary>
     public string Path { get; } = path;
 }

@@ -8,7 +8,9 @@ namespace Walrus.Storage.Packing.Merging;
 /// </summary>
 internal static class MergePlan
 {
-    /// <summary>Returns packs without live data, up to the limit of one journal record.</summary>
+    /// <summary>
+    /// Returns the packs (immutable data files) whose entries are all deleted, but no more than one journal record can list.
+    /// </summary>
     public static IReadOnlyList<PackId> Dead(IReadOnlyList<PackStats> packs) =>
         [.. packs.Where(pack => pack.LiveBytes <= 0).Select(pack => pack.Id).Take(Limits.PacksMergedMax)];
 

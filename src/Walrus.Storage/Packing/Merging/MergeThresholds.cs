@@ -3,7 +3,7 @@ namespace Walrus.Storage.Packing.Merging;
 /// <summary>Pack maintenance thresholds: the minimum packs per merge, and the minimum deleted bytes for a rewrite or hole punch.</summary>
 internal sealed record MergeThresholds(int PacksMin = Limits.PacksMergedMin, long HoleBytesMin = Limits.PackHoleBytesMin)
 {
-    /// <summary>The pack count above which even unfragmented packs are merged.</summary>
+    /// <summary>The number of packs (immutable data files) above which they are merged even if their data is not fragmented.</summary>
     public int PacksLeftMax { get; init; } = Limits.PacksLeftMax;
 
     /// <summary>The disk space available for a merge.</summary>

@@ -12,7 +12,7 @@ internal readonly record struct PackStats(PackId Id, long Bytes, long DeadBytes)
     /// <summary>The bytes of partitions whose contiguous data in this file is already too large to benefit from merging files.</summary>
     public long LongRunBytes { get; init; }
 
-    /// <summary>Bytes that a merge would write again.</summary>
+    /// <summary>The bytes of this data file that are not deleted, and that merging it with other files would have to copy.</summary>
     public long LiveBytes => Bytes - DeadBytes;
 
     /// <summary>

@@ -57,7 +57,9 @@ internal sealed class StoreMaintenance : IDisposable
         }
     }
 
-    /// <summary>Wakes the worker after a pack is published or data is deleted.</summary>
+    /// <summary>
+    /// Wakes the worker that merges data files and frees disk space. Called after a data file is added or entries are deleted.
+    /// </summary>
     public void Notice() => _worker.Wake();
 
     /// <summary>Stops the worker and aborts any running merge.</summary>

@@ -7,7 +7,7 @@ namespace Walrus.Storage;
 public sealed partial class Cursor
 #pragma warning restore CA1001
 {
-    /// <summary>Serializes at-least-once readers, which may have to wait for a checkpoint.</summary>
+    /// <summary>Serializes at-least-once readers, which may have to wait until the cursor's position is persisted.</summary>
     private readonly SemaphoreSlim _turn = new(1, 1);
 
     private ValueTask<T?> TakeAsync<TRead, T>(TRead read, CancellationToken cancellationToken)
@@ -71,7 +71,10 @@ public sealed partial class Cursor
         }
     }
 
-    /// <summary>Performs an at-least-once read, waiting for checkpoints as needed.</summary>
+    /// <summary>
+    /// Performs an at-least-once read. If the cursor is too far ahead of its persisted position, first waits until a newer position is
+    /// persisted.
+    /// </summary>
     private async ValueTask<T?> TakeInTurnAsync<TRead, T>(TRead read, CancellationToken cancellationToken)
         where TRead : struct, ICursorRead<T>
         where T : class
@@ -170,7 +173,9 @@ public sealed partial class Cursor
         }
     }
 
-    /// <summary>Queues a checkpoint at the given position. Returns false if the log was truncated concurrently.</summary>
+    /// <summary>
+    /// Queues a journal write that persists the given cursor position. Returns false if the log was truncated concurrently.
+    /// </summary>
     private bool TryRecordBefore((Offset At, long Cuts) place, out ValueTask<AppendResult> move)
     {
         _log.ThrowIfNotWritable();
@@ -190,8 +195,9 @@ public sealed partial class Cursor
     }
 
     /// <summary>
-    /// Advances past <paramref name="found"/>, or returns false after a concurrent seek or truncation. In at-most-once mode, the caller
-    /// must wake the committer and await <paramref name="move"/>. In at-least-once mode, queues a checkpoint when due.
+    /// Advances the cursor past the entries just read, or returns false after a concurrent seek or log truncation. In at-most-once mode,
+    /// the caller must wake the commit thread and await <paramref name="move"/>, the write of the new position. In at-least-once mode, the
+    /// position is written only at intervals.
     /// </summary>
     private bool TryPass<TRead, T>(TRead read, (Offset At, long Cuts) place, T found, out ValueTask<AppendResult> move)
         where TRead : struct, ICursorRead<T>

@@ -44,7 +44,8 @@ public sealed partial class Cursor
     }
 
     /// <summary>
-    /// Clamps all positions after a truncation. Recovery derives the same result from the truncate record. Requires the journal write lock.
+    /// Rewinds the cursor's current, queued and persisted positions to at most <paramref name="end"/> after the log was truncated. The
+    /// rewind needs no journal record, because recovery repeats it when it replays the truncation. Requires the journal write lock.
     /// </summary>
     internal void CutTo(Offset end)
     {
@@ -74,7 +75,9 @@ public sealed partial class Cursor
         }
     }
 
-    /// <summary>Called when the update is committed.</summary>
+    /// <summary>
+    /// Notes that a cursor position update has been committed to the journal, so the cursor would resume there after a crash.
+    /// </summary>
     internal void ConfirmMove(CursorMoveCommand move)
     {
         lock (_gate)

@@ -46,7 +46,9 @@ public sealed partial class Cursor
     internal StorageException? Deletion =>
         _log.Index.IsDeleted ? new TopicDeletedException(Topic) : _isDeleted ? new CursorDeletedException(Topic, Name) : null;
 
-    /// <summary>The upper limit for persisted positions. Requires the journal write lock.</summary>
+    /// <summary>
+    /// The partition's log end offset, which a persisted cursor position must not exceed. Requires the journal write lock.
+    /// </summary>
     internal Offset LogEnd => _log.Index.Next;
 
     /// <summary>Marks the cursor as deleted. Called under the journal write lock after the delete record is written.</summary>

@@ -13,6 +13,9 @@ internal static class CursorCheckpointPolicy
         return at >= confirmed && at < until ? until : at;
     }
 
-    /// <summary>True halfway through the checkpoint interval, so that the write usually completes before the reader must wait.</summary>
+    /// <summary>
+    /// True if the cursor's position should be persisted now. That happens after half of <paramref name="persistEvery"/> entries, so that
+    /// the write usually completes before the reader must wait for it.
+    /// </summary>
     public static bool IsMoveDue(Offset at, Offset staged, int persistEvery) => at - staged >= (persistEvery + 1) / 2;
 }

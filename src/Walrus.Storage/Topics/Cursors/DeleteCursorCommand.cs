@@ -6,7 +6,7 @@ namespace Walrus.Storage.Topics.Cursors;
 /// <summary>Durably deletes a cursor. The name can be reused immediately.</summary>
 internal sealed class DeleteCursorCommand(PartitionLog log, CursorName name, EngineContext context) : JournalCommand<bool>
 {
-    /// <summary>Deleting a cursor can unblock retention.</summary>
+    /// <summary>Always true, because retention may then delete the entries that only this cursor had not consumed.</summary>
     public override bool FreesSpace => true;
 
     /// <inheritdoc/>
