@@ -3,8 +3,8 @@ using System.Diagnostics.CodeAnalysis;
 namespace Walrus;
 
 /// <summary>
-/// A case-sensitive cursor name: 1 to 249 UTF-8 bytes without white space or control characters. The embedded engine also requires
-/// <see cref="IsPlain"/>.
+/// The case-sensitive name of a cursor (a stored consumer position): 1 to 249 UTF-8 bytes without white space or control characters. The
+/// embedded storage engine accepts only names that are also legal Kafka topic names.
 /// </summary>
 public readonly record struct CursorName
 {
@@ -19,7 +19,9 @@ public readonly record struct CursorName
     /// <summary>The name; empty only for <c>default</c>, which no cursor has.</summary>
     public string Value => _value ?? string.Empty;
 
-    /// <summary>The cursor that GET moves: one per topic, shared by all clients.</summary>
+    /// <summary>
+    /// The name of the consumer position that the native protocol's GET command advances. Each topic has one, shared by all clients.
+    /// </summary>
     public static CursorName Shared { get; } = new("shared");
 
     /// <summary>

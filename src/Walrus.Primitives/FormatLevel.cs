@@ -14,7 +14,7 @@ public readonly record struct FormatLevel(int Value) : IComparable<FormatLevel>
     /// <summary>Level 1, introduced by commit 20a7ae65.</summary>
     public static FormatLevel One => new(1);
 
-    /// <summary>Level 2.</summary>
+    /// <summary>Version 2 of the on-disk and inter-node formats.</summary>
     public static FormatLevel Two => new(2);
 
     /// <summary>The highest supported level, and the default for new stores and clusters.</summary>

@@ -15,7 +15,7 @@ public static partial class Limits
     /// <summary>Maximum topics per benchmark.</summary>
     public const int BenchTopicsMax = 2_000;
 
-    /// <summary>Maximum entries per operation. Matches the TAKE limit.</summary>
+    /// <summary>Maximum entries per benchmark operation. Equals the most that one native consumer group request can return.</summary>
     public const int BenchBatchEntriesMax = 1_000;
 
     /// <summary>Minimum entry size. The first 19 bytes hold the scheduled send time.</summary>

@@ -104,7 +104,7 @@ public static partial class Limits
     /// </summary>
     public const long NodeIdMax = (1L << 40) - 1;
 
-    /// <summary>Maximum number of times that a node can replace a lost store.</summary>
+    /// <summary>Maximum number of times that a node can rejoin under the same ID after losing its data directory.</summary>
     public const long NodeStoresMax = (1L << 20) - 1;
 
     /// <summary>How long a node with an empty data directory retries joining while another node with its id appears alive.</summary>

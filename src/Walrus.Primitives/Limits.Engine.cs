@@ -3,7 +3,7 @@ namespace Walrus;
 /// <content>Limits for the embedded engine API.</content>
 public static partial class Limits
 {
-    /// <summary>Maximum checkpoint interval of an at-least-once cursor, in entries.</summary>
+    /// <summary>The most entries that an at-least-once consumer can be configured to read between writes of its position.</summary>
     public const int CursorPersistEveryMax = 1_000_000;
 
     /// <summary>Maximum size of a value in the storage engine's durable key-value store.</summary>

@@ -9,7 +9,7 @@ public static partial class Limits
     /// <summary>Soft size limit of a TAKE or RECEIVE response. A single larger entry is still returned.</summary>
     public const int GroupAnswerBytes = 512 * 1024;
 
-    /// <summary>Maximum receipts per ACK, RELEASE or EXTEND.</summary>
+    /// <summary>Maximum number of delivered records that one ACK, RELEASE or EXTEND request can refer to.</summary>
     public const int GroupReceiptsMax = GroupEntriesMax;
 
     /// <summary>Maximum length of a delivery receipt, the token with which a consumer acknowledges a record.</summary>

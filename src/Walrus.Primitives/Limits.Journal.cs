@@ -36,13 +36,17 @@ public static partial class Limits
     /// </summary>
     public static readonly TimeSpan JournalBehindTime = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>Minimum write-behind window, which keeps the disk busy.</summary>
+    /// <summary>
+    /// The lower limit for how many bytes journal writes may run ahead of disk writeback. Large enough to keep the disk busy.
+    /// </summary>
     public const int JournalBehindBytesMin = 512 * 1024;
 
-    /// <summary>Initial write-behind window, before disk throughput is measured. Assumes 105 MB/s.</summary>
+    /// <summary>
+    /// How many bytes journal writes may run ahead of disk writeback before disk throughput has been measured. Assumes 105 MB/s.
+    /// </summary>
     public const int JournalBehindBytesAtFirst = 2 * 1024 * 1024;
 
-    /// <summary>Maximum write-behind window.</summary>
+    /// <summary>The upper limit for how many bytes journal writes may run ahead of disk writeback before appends wait.</summary>
     public const int JournalBehindBytesMax = 10 * 1024 * 1024;
 
     /// <summary>Fraction (1/n) of the active journal file reserved for Raft and durable values until the next file is ready.</summary>
@@ -63,10 +67,10 @@ public static partial class Limits
     /// <summary>Retry interval while a journal write waits for free space.</summary>
     public static readonly TimeSpan JournalRoomLookDelay = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Maximum fraction (1/n) of a journal file used by its checkpoint.</summary>
+    /// <summary>Maximum fraction (1/n) of a journal file for the snapshot of store metadata at its start.</summary>
     public const int CheckpointShareOfFile = 4;
 
-    /// <summary>Maximum body size of one checkpoint record.</summary>
+    /// <summary>Maximum body size of each journal record into which a snapshot of the store's metadata is split.</summary>
     public const int CheckpointPartBytesMax = 32 * 1024;
 
     /// <summary>Maximum cursors per partition.</summary>

@@ -59,10 +59,12 @@ public static partial class Limits
     /// </summary>
     public const int KeptBatchBytesMin = 512;
 
-    /// <summary>Bytes of recently retained journal files left in the page cache while readers are active.</summary>
+    /// <summary>
+    /// While consumers are reading, this many bytes of the newest journal files kept as long-term storage stay in the page cache.
+    /// </summary>
     public const int KeptCachedBytes = 256 * 1024 * 1024;
 
-    /// <summary>How long readers count as active after a read. See <see cref="KeptCachedBytes"/>.</summary>
+    /// <summary>For this long after any read, recently filled journal files are left in the page cache instead of being evicted.</summary>
     public static readonly TimeSpan KeptCachedAfterRead = TimeSpan.FromSeconds(1);
 
     /// <summary>Alignment of buffers, positions and lengths for direct I/O.</summary>
@@ -74,7 +76,7 @@ public static partial class Limits
     /// <summary>Maximum size of a merged batch before compression. Every read decompresses a whole batch.</summary>
     public const int PackJoinedBytesMax = 256 * 1024;
 
-    /// <summary>Maximum size of a merged batch in an uncompressed pack.</summary>
+    /// <summary>Maximum size of a record batch formed by joining small batches while writing an uncompressed data file.</summary>
     public const int PackJoinedPlainBytesMax = 64 * 1024;
 
     /// <summary>Minimum fraction (1/n) that compression must save for a batch to be stored compressed.</summary>

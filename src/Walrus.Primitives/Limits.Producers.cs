@@ -55,7 +55,7 @@ public static partial class Limits
     /// <summary>Initial timeout of a producer state request. Grows linearly with each retry.</summary>
     public static readonly TimeSpan ProducerAskPatience = TimeSpan.FromSeconds(1);
 
-    /// <summary>Maximum multiplier of <see cref="ProducerAskPatience"/>.</summary>
+    /// <summary>The largest factor by which retries lengthen the timeout of a request for idempotent producer state.</summary>
     public const int ProducerAsksGrowing = 10;
 
     /// <summary>Timeout of the proposal that marks a segment as having idempotent producers.</summary>

@@ -9,7 +9,7 @@ public static partial class Limits
     /// <summary>Default retention check interval.</summary>
     public static readonly TimeSpan RetentionIntervalDefault = TimeSpan.FromSeconds(30);
 
-    /// <summary>Resolution of recorded append times.</summary>
+    /// <summary>The precision with which the store records when entries were appended, for time-based retention.</summary>
     public static readonly TimeSpan StoredTimeStep = TimeSpan.FromSeconds(1);
 
     /// <summary>
@@ -21,7 +21,9 @@ public static partial class Limits
     /// <summary>The maximum number of offset ranges per partition for which an append time is stored for retention.</summary>
     public const int StoredSpansMax = 512;
 
-    /// <summary>Maximum fraction (1/n) of a journal file used by append times in the checkpoint.</summary>
+    /// <summary>
+    /// Maximum fraction (1/n) of a journal file that its metadata snapshot may use for the append times that retention needs.
+    /// </summary>
     public const int StoredTimesShareOfFile = 64;
 
     /// <summary>
@@ -57,7 +59,7 @@ public static partial class Limits
     /// <summary>Size at which a partition's contiguous data in a pack no longer counts as fragmented.</summary>
     public const int PackRunLongBytes = 1024 * 1024;
 
-    /// <summary>Minimum fraction (1/n) of fragmented data that justifies a merge.</summary>
+    /// <summary>Data files are worth merging if at least this fraction (1/n) of their data lies in small per-partition pieces.</summary>
     public const int PackShortRunShare = 16;
 
     /// <summary>Maximum size of a pack (an immutable data file) produced by merging.</summary>

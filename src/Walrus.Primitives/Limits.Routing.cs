@@ -67,7 +67,7 @@ public static partial class Limits
     /// <summary>How long a cursor or group waits for one partition before it tries others.</summary>
     public static readonly TimeSpan PartitionReadPatience = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>Replaces <see cref="PartitionReadPatience"/> for a partition that is known to respond slowly.</summary>
+    /// <summary>How long a consumer read waits for a partition that is known to respond slowly, before it tries other partitions.</summary>
     public static readonly TimeSpan SlowPartitionReadPatience = TimeSpan.FromSeconds(1);
 
     /// <summary>Idle time after which a cursor's prefetched entries are discarded.</summary>

@@ -9,13 +9,13 @@ public static partial class Limits
     /// <summary>Read size of a lookup by offset: enough for the next few entries, cheap if only one is wanted.</summary>
     public const int EntryLookupReadBytes = 64 * 1024;
 
-    /// <summary>Bytes of entries that a node caches after such reads, for lookups of the next ones.</summary>
+    /// <summary>Bytes of entries that a node caches after lookups by offset, to serve lookups of the following offsets.</summary>
     public const long RecentReadsBytesMax = 16L * 1024 * 1024;
 
-    /// <summary>Maximum bytes cached from one read.</summary>
+    /// <summary>Maximum bytes of entries that a node caches from one lookup by offset.</summary>
     public const long RecentStretchBytesMax = 2L * 1024 * 1024;
 
-    /// <summary>Maximum number of cached reads.</summary>
+    /// <summary>Maximum number of read results that a node caches for lookups by offset.</summary>
     public const int RecentStretchesMax = 64;
 
     /// <summary>Maximum concurrent fetches that a node serves to peers. Further requests wait.</summary>
@@ -48,10 +48,10 @@ public static partial class Limits
     /// </summary>
     public static readonly TimeSpan SealCopiesPatience = TimeSpan.FromSeconds(1);
 
-    /// <summary>Initial retry backoff for an unresponsive replica during a seal.</summary>
+    /// <summary>Initial retry backoff for an unresponsive replica while a failover determines a segment's final length.</summary>
     public static readonly TimeSpan SealRetryMin = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>Maximum retry backoff for an unresponsive replica during a seal.</summary>
+    /// <summary>Maximum retry backoff for an unresponsive replica while a failover determines a segment's final length.</summary>
     public static readonly TimeSpan SealRetryMax = TimeSpan.FromSeconds(1);
 
     /// <summary>Timeout of one failover attempt to determine a segment's final length. All replicas are then queried again.</summary>
@@ -132,10 +132,10 @@ public static partial class Limits
     /// <summary>How long a node may be down before its replicas are replaced. Longer than a restart.</summary>
     public static readonly TimeSpan ReplicaAwayMax = TimeSpan.FromMinutes(10);
 
-    /// <summary>How long a node works on one copy request before it reports progress.</summary>
+    /// <summary>How long a node works on a request to copy a segment replica before it reports progress.</summary>
     public static readonly TimeSpan CopyTurnMax = TimeSpan.FromSeconds(10);
 
-    /// <summary>Timeout of a copy request, including queueing time.</summary>
+    /// <summary>Timeout of a request that tells a node to copy a segment replica, including queueing time.</summary>
     public static readonly TimeSpan CopyPatience = TimeSpan.FromSeconds(30);
 
     /// <summary>

@@ -6,7 +6,7 @@ namespace Walrus;
 /// <summary>Validates topic, cursor and value names.</summary>
 internal static class NameRules
 {
-    /// <summary>The rule of <see cref="IsName"/> in words, for messages.</summary>
+    /// <summary>The rule for valid topic and cursor names, as text for error messages.</summary>
     public const string NameRule = "1 to 249 bytes without white space and control characters";
 
     private static readonly SearchValues<char> Plain =

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Walrus;
 
-/// <summary>A node id, starting at 1. A node that loses its disk keeps its id but rejoins as a new Raft member (decision 0011).</summary>
+/// <summary>A node ID, starting at 1. A node that loses its disk keeps its ID but rejoins as a new Raft member.</summary>
 public readonly record struct NodeId(long Value) : IComparable<NodeId>
 {
     /// <summary>No node: no vote was cast, or no leader is known.</summary>

@@ -3,7 +3,8 @@ using System.Globalization;
 namespace Walrus;
 
 /// <summary>
-/// A topic of a cluster, from 1, never reused: a topic that is deleted and created again under its name is another topic.
+/// A topic's cluster-wide ID, starting at 1. IDs are never reused, so a topic that is deleted and recreated under the same name gets a new
+/// ID.
 /// </summary>
 public readonly record struct TopicId(long Value) : IComparable<TopicId>
 {

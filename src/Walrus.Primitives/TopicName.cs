@@ -3,8 +3,8 @@ using System.Diagnostics.CodeAnalysis;
 namespace Walrus;
 
 /// <summary>
-/// A case-sensitive topic name: 1 to 249 UTF-8 bytes without white space or control characters. The embedded engine also requires
-/// <see cref="IsPlain"/>.
+/// A case-sensitive topic name: 1 to 249 UTF-8 bytes without white space or control characters. The embedded storage engine accepts only
+/// legal Kafka topic names.
 /// </summary>
 public readonly record struct TopicName
 {

@@ -150,7 +150,10 @@ internal sealed class Lz4Codec : ICodec
     private static int Decode(ReadOnlySpan<byte> block, Span<byte> into, ReadOnlySpan<byte> window) =>
         into.IsEmpty ? -1 : window.IsEmpty ? Blocks.Decode(block, into) : Blocks.Decode(block, into, window);
 
-    /// <summary>Retries with the maximum block size to distinguish a small buffer from corrupt input.</summary>
+    /// <summary>
+    /// True if an LZ4 block that failed to decode does decode into a buffer of the maximum block size. Distinguishes a too small buffer
+    /// from corrupt input.
+    /// </summary>
     private static bool IsSound(ReadOnlySpan<byte> block, int room, ReadOnlySpan<byte> window)
     {
         const int blockBytesMax = 4 * 1024 * 1024;

@@ -18,8 +18,8 @@ using Walrus.Storage.Workers;
 namespace Walrus.Storage;
 
 /// <summary>
-/// Locks and recovers a store, then starts the engine. Every open starts a new journal generation whose header records the previous valid
-/// end, so nothing is appended after a torn write.
+/// Locks and recovers a store, then starts the engine. Every open starts a new journal file, whose header records where the valid data of
+/// the previous file ends, so nothing is appended after a torn write.
 /// </summary>
 internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<StoreIdentity> newIdentity, EngineWorkers? workers = null)
 {
@@ -187,7 +187,10 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
         };
     }
 
-    /// <summary>Chooses the format level. <paramref name="stored"/> is null for a new store.</summary>
+    /// <summary>
+    /// Chooses the on-disk format version: the configured one, unless the store's is newer or upgrades are disabled.
+    /// <paramref name="stored"/> is null for a new store.
+    /// </summary>
     private FormatLevel LevelFor(FormatLevel? stored)
     {
         FormatLevel wanted = options.Level ?? FormatLevel.Newest;
@@ -249,7 +252,7 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
 
         context.Ring.AddUnfinished(outcome.Scan.Unfinished);
 
-        // The previous process may have died before its new or removed file names were durable, and the file in use now may be one of them.
+        // Flush the directories, because the previous process may have died before its file creations and deletions were durable.
         FlushParentDirectory();
         files.FlushDirectory(_folders.Root);
         files.FlushDirectory(_folders.Journal);

@@ -5,7 +5,7 @@ namespace Walrus.Storage;
 /// <content>Durable key-value pairs and write groups.</content>
 public sealed partial class LogEngine
 {
-    /// <summary>All durable values. A snapshot; see <see cref="FindValue"/>.</summary>
+    /// <summary>A snapshot of the small key-value pairs that the store persists in addition to its topics.</summary>
     public IReadOnlyDictionary<ValueName, ReadOnlyMemory<byte>> Values => _context.Catalog.Values.All;
 
     /// <summary>

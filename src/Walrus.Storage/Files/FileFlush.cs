@@ -24,7 +24,9 @@ internal static class FileFlush
         }
     }
 
-    /// <summary>The directory's creations, renames and deletions. Windows has nothing to do: NTFS logs them in order.</summary>
+    /// <summary>
+    /// Makes file creations, renames and deletions in a directory durable. Does nothing on Windows, because NTFS logs them in order.
+    /// </summary>
     public static void Directory(string directory)
     {
         if (OperatingSystem.IsWindows())

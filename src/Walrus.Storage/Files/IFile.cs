@@ -1,8 +1,8 @@
 namespace Walrus.Storage.Files;
 
 /// <summary>
-/// One open file. Positions are bytes from the start. Faults surface as typed <see cref="StorageException"/>s; a failed
-/// <see cref="Flush"/> must never be retried (the kernel may have dropped the pages), which is for the caller to keep.
+/// An open file. Positions are bytes from its start. I/O errors are thrown as <see cref="StorageException"/>. The caller must never retry a
+/// failed <see cref="Flush"/>, because the kernel may have dropped the unwritten pages.
 /// </summary>
 internal interface IFile : IReadOnlyFile
 {
@@ -41,6 +41,9 @@ internal interface IFile : IReadOnlyFile
     {
     }
 
-    /// <summary>Makes all that was written durable (fdatasync). Throws <see cref="FlushFailedException"/>; see the type's remark.</summary>
+    /// <summary>
+    /// Makes all earlier writes durable (fdatasync). After a <see cref="FlushFailedException"/>, the flush must not be retried, because the
+    /// kernel may have dropped the unwritten pages.
+    /// </summary>
     void Flush();
 }

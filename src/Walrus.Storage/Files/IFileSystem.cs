@@ -41,7 +41,9 @@ internal interface IFileSystem
     /// </summary>
     IDisposable Lock(string path);
 
-    /// <summary>The current journal backend. May change through a fallback when a file is opened.</summary>
+    /// <summary>
+    /// The I/O method for journal files (mmap, pread and pwrite, or io_uring). May change if opening a file shows that it is unsupported.
+    /// </summary>
     Backends.JournalBackendInUse Backend => new(JournalBackend.Positioned);
 
     /// <summary>Opens an existing journal file of <paramref name="length"/> bytes.</summary>

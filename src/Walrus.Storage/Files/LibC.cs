@@ -63,7 +63,7 @@ internal static partial class LibC
     /// <summary>Calls flock, retrying on EINTR.</summary>
     public static int? ErrorOfLock(SafeFileHandle file, int operation) => ErrorOf(file, handle => Lock(handle, operation));
 
-    /// <summary><see cref="Open"/>, again while it is interrupted. Null with <paramref name="errno"/> when it fails.</summary>
+    /// <summary>Calls open(2), retrying on EINTR. On failure, returns null and sets <paramref name="errno"/>.</summary>
     public static SafeFileHandle? TryOpen(string path, int flags, out int errno)
     {
         int descriptor = -1;
@@ -94,10 +94,10 @@ internal static partial class LibC
     /// <summary>POSIX_FADV_DONTNEED: evict clean pages from the page cache.</summary>
     public const int AdviceNotNeeded = 4;
 
-    /// <summary>SYNC_FILE_RANGE_WAIT_BEFORE.</summary>
+    /// <summary>SYNC_FILE_RANGE_WAIT_BEFORE: makes sync_file_range wait for writeback that has already started.</summary>
     public const uint WaitForWrites = 1;
 
-    /// <summary>SYNC_FILE_RANGE_WRITE.</summary>
+    /// <summary>SYNC_FILE_RANGE_WRITE: makes sync_file_range start writeback of dirty pages.</summary>
     public const uint StartWrites = 2;
 
     /// <summary>man 2 sync_file_range: no flush; it tells the kernel when to write pages.</summary>

@@ -4,7 +4,10 @@ using Walrus.Storage.Files.Uring;
 
 namespace Walrus.Storage.Files;
 
-/// <summary>The real file system. <paramref name="start"/> is the initial journal backend.</summary>
+/// <summary>
+/// The operating system's file system. <paramref name="start"/> is the I/O method (such as mmap or io_uring) to try first for journal
+/// files.
+/// </summary>
 internal sealed class OsFileSystem(JournalBackendInUse start, SharedUring.Create createUring) : IFileSystem
 {
     // The lock file provides exclusion. Inspection tools must be able to open the other files.

@@ -46,7 +46,9 @@ internal readonly record struct StoreInstant(long Store, long Wall) : IRecordBod
 /// </summary>
 internal readonly record struct AppendTimeRange(Offset From, long Begin, long Last) : IRecordBody<AppendTimeRange>
 {
-    /// <summary>Bytes in a checkpoint: i64 first offset, i64 begin, i64 last.</summary>
+    /// <summary>
+    /// The encoded size: three 64-bit integers for the range's first offset and its earliest and latest recorded append times.
+    /// </summary>
     public const int FixedBytes = 3 * sizeof(long);
 
     public int Bytes => FixedBytes;

@@ -111,7 +111,7 @@ internal sealed class BatchBuilder(ArrayPool<byte> pool) : IDisposable
         return _buffer.AsSpan(0, _end);
     }
 
-    /// <summary>As <see cref="Finish"/>, for the batch without its frame.</summary>
+    /// <summary>Writes the Kafka batch header, including its CRC, and returns the batch without the journal's own record header.</summary>
     /// <exception cref="InvalidOperationException">There is no entry.</exception>
     public Span<byte> Seal(Offset baseOffset)
     {

@@ -11,7 +11,9 @@ internal readonly record struct BatchHeader
     /// <summary>Bytes of the header.</summary>
     public const int Bytes = 61;
 
-    /// <summary>Bytes before <see cref="Attributes"/>, which Kafka's checksum leaves out; our frame's checksum covers them.</summary>
+    /// <summary>
+    /// The size of the leading batch header fields that Kafka's CRC does not cover. The CRC of the enclosing journal record covers them.
+    /// </summary>
     public const int PrefixBytes = 21;
 
     /// <summary>Bytes that <see cref="BatchLength"/> does not count: the base offset and the length itself.</summary>
@@ -77,7 +79,7 @@ internal readonly record struct BatchHeader
     /// <summary>Bytes of the whole batch, this header included.</summary>
     public int TotalBytes => UncountedBytes + BatchLength;
 
-    /// <summary>True when the entries are compressed, as they may be in packs.</summary>
+    /// <summary>True if the batch's attributes specify a compression codec.</summary>
     public bool IsCompressed => (Attributes & CompressionMask) != 0;
 
     /// <summary>The compression of the entries; 5 and 6 are unused.</summary>

@@ -8,7 +8,7 @@ internal sealed record Checkpoint(
     IReadOnlyList<PackPublishedBody> Packs,
     IEnumerable<CheckpointTopic> Topics)
 {
-    /// <summary>The current clock readings, or null to omit them.</summary>
+    /// <summary>The store's retention clock and the system clock at the time of this metadata snapshot, or null to omit them.</summary>
     public StoreInstant? Clock { get; init; }
 
     /// <summary>
@@ -58,7 +58,7 @@ internal sealed record Checkpoint(
     }
 }
 
-/// <summary>A topic in a checkpoint. Its partition ids are consecutive.</summary>
+/// <summary>A topic in the metadata checkpoint at the start of each journal file. Its partitions have consecutive store-wide IDs.</summary>
 internal sealed record CheckpointTopic(TopicName Name, RetentionPolicy Retention, IReadOnlyList<CheckpointPartition> Partitions);
 
 /// <summary>A partition in a checkpoint.</summary>
@@ -77,6 +77,6 @@ internal sealed record CheckpointPartition(PartitionId Id, OffsetRange Offsets)
 
     public IEnumerable<CursorMovedBody> Cursors { get; init; } = [];
 
-    /// <summary>Append times, in offset order.</summary>
+    /// <summary>When the partition's offset ranges were appended, in offset order. Used for time-based retention.</summary>
     public IEnumerable<AppendTimeRange> Times { get; init; } = [];
 }

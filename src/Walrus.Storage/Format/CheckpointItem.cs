@@ -1,11 +1,14 @@
 namespace Walrus.Storage.Format;
 
-/// <summary>A checkpoint element, encoded as a u8 tag followed by its fields.</summary>
+/// <summary>
+/// One element (such as a topic or a consumer position) of the metadata checkpoint at the start of each journal file. Encoded as a u8 type
+/// tag followed by its fields.
+/// </summary>
 internal abstract record CheckpointItem(CheckpointItem.Tag Kind)
 {
     private const int TagBytes = sizeof(byte);
 
-    /// <summary>These values are persisted and must not change.</summary>
+    /// <summary>The type of a metadata checkpoint item. These values are stored on disk and must not change.</summary>
     internal enum Tag : byte
     {
         Counters = 1,
@@ -20,7 +23,7 @@ internal abstract record CheckpointItem(CheckpointItem.Tag Kind)
         Stored = 10,
     }
 
-    /// <summary>The minimum format level for this item.</summary>
+    /// <summary>The oldest on-disk format version that supports this item. Stores with an older version omit the item.</summary>
     public FormatLevel Since => this is Clock or Stored ? StoreLevels.Times : FormatLevel.First;
 
     /// <summary>Bytes of the item, tag included.</summary>
@@ -28,7 +31,9 @@ internal abstract record CheckpointItem(CheckpointItem.Tag Kind)
 
     private protected abstract int FieldBytes { get; }
 
-    /// <summary>Reads the next item. Fails the reader and returns null if it is invalid.</summary>
+    /// <summary>
+    /// Parses the next item of a metadata checkpoint. If the item is invalid, marks <paramref name="reader"/> as failed and returns null.
+    /// </summary>
     internal static CheckpointItem? Read(ref SpanReader reader)
     {
         CheckpointItem? item = (Tag)reader.Byte() switch
@@ -84,7 +89,7 @@ internal abstract record CheckpointItem(CheckpointItem.Tag Kind)
         }
     }
 
-    /// <summary>The next ids to assign: u32 partition, u64 pack.</summary>
+    /// <summary>The next IDs to assign, to a partition (u32) and to a data file (u64).</summary>
     internal sealed record Counters(PartitionId NextPartition, PackId NextPack) : CheckpointItem(Tag.Counters)
     {
         private protected override int FieldBytes => sizeof(uint) + sizeof(ulong);
@@ -110,7 +115,7 @@ internal abstract record CheckpointItem(CheckpointItem.Tag Kind)
         private bool IsPossible =>
             Id != PartitionId.None && Start <= End && FirstSegment.Value >= SegmentNumber.First.Value && FirstBase <= End;
 
-        /// <summary>Returns null if the fields are inconsistent.</summary>
+        /// <summary>Parses a partition's ID, start and end offsets and oldest segment. Returns null if they are inconsistent.</summary>
         internal static Partition? ReadBounds(ref SpanReader reader)
         {
             Partition item = new(
@@ -137,7 +142,7 @@ internal abstract record CheckpointItem(CheckpointItem.Tag Kind)
     /// <summary>A checkpoint item for one of the store's key-value pairs. The value is never empty.</summary>
     internal sealed record Value(ValueSetBody Body) : OfStore<ValueSetBody>(Tag.Value, Body);
 
-    /// <summary>The clock readings at the time of the checkpoint.</summary>
+    /// <summary>The store's retention clock and the system clock when the metadata checkpoint was written.</summary>
     internal sealed record Clock(StoreInstant Body) : OfStore<StoreInstant>(Tag.Clock, Body);
 
     /// <summary>When entries of a partition were stored, in the order of offsets.</summary>

@@ -2,17 +2,19 @@ namespace Walrus.Storage.Format;
 
 internal enum CheckpointState
 {
-    /// <summary>The last part has not come yet.</summary>
+    /// <summary>The checkpoint's last journal record has not been read yet.</summary>
     Incomplete,
 
-    /// <summary>All parts came, in order.</summary>
+    /// <summary>All of the checkpoint's journal records were read, in order.</summary>
     Complete,
 
-    /// <summary>A part was invalid or out of order. This state is final.</summary>
+    /// <summary>One of the checkpoint's journal records was invalid or out of order. This state is final.</summary>
     Malformed,
 }
 
-/// <summary>Reassembles a checkpoint from its parts. Does not throw on malformed input.</summary>
+/// <summary>
+/// Reassembles a metadata checkpoint from the journal records (parts) into which it was split. Does not throw on malformed input.
+/// </summary>
 internal sealed class CheckpointReader
 {
     private readonly List<CheckpointItem> _items = [];
@@ -25,7 +27,10 @@ internal sealed class CheckpointReader
     /// </summary>
     public IReadOnlyList<CheckpointItem> Items => _items;
 
-    /// <summary>Adds the next part and returns the new state.</summary>
+    /// <summary>
+    /// Parses the next journal record of a metadata checkpoint, and returns whether the checkpoint is now complete, incomplete or
+    /// malformed.
+    /// </summary>
     public CheckpointState Add(ReadOnlySpan<byte> body)
     {
         SpanReader reader = new(body);

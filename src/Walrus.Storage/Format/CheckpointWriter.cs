@@ -6,7 +6,7 @@ namespace Walrus.Storage.Format;
 /// </summary>
 internal static class CheckpointWriter
 {
-    /// <summary>Bytes of a part before its items.</summary>
+    /// <summary>The size of the prefix of each checkpoint record's body: a sequence number and a flag that marks the last record.</summary>
     public const int PartHeaderBytes = sizeof(uint) + sizeof(byte);
 
     /// <summary>Encodes a checkpoint as padded records that must be written directly after the journal file header.</summary>

@@ -18,7 +18,7 @@ internal enum RecordKind : byte
     /// <summary>A journal file was archived as a pack (an immutable data file). The body is a <see cref="PackPublishedBody"/>.</summary>
     PackPublished = 5,
 
-    /// <summary>A part of a checkpoint, see <see cref="CheckpointWriter"/>.</summary>
+    /// <summary>One chunk of the metadata checkpoint at the start of each journal file.</summary>
     CheckpointPart = 6,
 
     /// <summary>
@@ -26,7 +26,7 @@ internal enum RecordKind : byte
     /// </summary>
     FlushMark = 7,
 
-    /// <summary>No body: the store was closed properly here.</summary>
+    /// <summary>Marks a clean shutdown of the store. The record has no body.</summary>
     Closed = 8,
 
     /// <summary>A topic was deleted. The body is a <see cref="TopicDeletedBody"/>.</summary>

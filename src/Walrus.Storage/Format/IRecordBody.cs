@@ -1,13 +1,13 @@
 namespace Walrus.Storage.Format;
 
-/// <summary>The serializable body of a control record or checkpoint item.</summary>
+/// <summary>The serializable payload of a journal record that changes metadata, or of an item in a metadata checkpoint.</summary>
 internal interface IRecordBody<TSelf>
     where TSelf : struct, IRecordBody<TSelf>
 {
     /// <summary>The encoded size.</summary>
     int Bytes { get; }
 
-    /// <summary>Reads the fields; fails the reader on impossible values.</summary>
+    /// <summary>Parses the record body. If a field is invalid, marks <paramref name="reader"/> as failed instead of throwing.</summary>
     static abstract TSelf Read(ref SpanReader reader);
 
     void Write(ref SpanWriter writer);

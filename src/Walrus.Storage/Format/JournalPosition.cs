@@ -1,6 +1,8 @@
 namespace Walrus.Storage.Format;
 
-/// <summary>A position in the journal: a generation and a byte offset in its file. Sorts in write order.</summary>
+/// <summary>
+/// A position in the journal: a file's generation (sequence number) and a byte offset in that file. Sorts in write order.
+/// </summary>
 internal readonly record struct JournalPosition(Generation Generation, int Offset) : IComparable<JournalPosition>
 {
     private const int OffsetBits = 32;
@@ -21,8 +23,10 @@ internal readonly record struct JournalPosition(Generation Generation, int Offse
     /// <inheritdoc cref="CompareTo"/>
     public static bool operator >=(JournalPosition left, JournalPosition right) => left.CompareTo(right) >= 0;
 
-    /// <summary>Undoes <see cref="Packed"/>.</summary>
-    /// <exception cref="OverflowException">The offset does not fit 31 bits: no <see cref="Packed"/> gave this number.</exception>
+    /// <summary>
+    /// Decodes a position from 64 bits: the journal file's sequence number in the upper half and the byte offset in the lower half.
+    /// </summary>
+    /// <exception cref="OverflowException">The byte offset does not fit in 31 bits.</exception>
     public static JournalPosition FromPacked(ulong packed) =>
         new(new Generation(packed >> OffsetBits), checked((int)(packed & uint.MaxValue)));
 
@@ -34,10 +38,10 @@ internal readonly record struct JournalPosition(Generation Generation, int Offse
         return valid;
     }
 
-    /// <summary>Orders by generation, then offset.</summary>
+    /// <summary>Compares positions in write order: by journal file sequence number, then by byte offset.</summary>
     public int CompareTo(JournalPosition other) =>
         Generation == other.Generation ? Offset.CompareTo(other.Offset) : Generation.CompareTo(other.Generation);
 
-    /// <summary>Generation and offset, for messages.</summary>
+    /// <summary>Formats the position as the journal file's sequence number, a colon and the byte offset.</summary>
     public override string ToString() => $"{Generation}:{Offset}";
 }

@@ -7,7 +7,10 @@ internal readonly struct PacksReplacedBody : IRecordBody<PacksReplacedBody>
 {
     private readonly PackId[] _replaced;
 
-    /// <summary>Requires 1 to <see cref="Limits.PacksMergedMax"/> replaced packs.</summary>
+    /// <summary>
+    /// Creates the record of a merge or deletion of 1 to <see cref="Limits.PacksMergedMax"/> data files. <paramref name="by"/> is the
+    /// merged file, or null for a deletion.
+    /// </summary>
     public PacksReplacedBody(IReadOnlyList<PackId> replaced, PackPublishedBody? by)
     {
         ArgumentOutOfRangeException.ThrowIfZero(replaced.Count);
@@ -16,7 +19,7 @@ internal readonly struct PacksReplacedBody : IRecordBody<PacksReplacedBody>
         By = by;
     }
 
-    /// <summary>The obsolete packs.</summary>
+    /// <summary>The IDs of the packs (immutable data files) that were merged into another file or deleted.</summary>
     public IReadOnlyList<PackId> Replaced => _replaced ?? [];
 
     /// <summary>

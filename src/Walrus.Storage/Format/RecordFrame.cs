@@ -14,16 +14,16 @@ namespace Walrus.Storage.Format;
 /// </summary>
 internal static class RecordFrame
 {
-    /// <summary>Bytes of the frame.</summary>
+    /// <summary>The size of the header that precedes every stored record.</summary>
     public const int Bytes = 32;
 
     /// <summary>Every record starts at a multiple of this many bytes.</summary>
     public const int Alignment = 8;
 
-    /// <summary>Bytes of the longest record: a batch at its limit, framed.</summary>
+    /// <summary>The maximum size of a stored record: its header plus the largest allowed batch.</summary>
     public const int RecordBytesMax = Bytes + Limits.BatchBytesMax;
 
-    /// <summary>The byte offset of the generation field.</summary>
+    /// <summary>The byte offset, in a record header, of the field that holds the journal file's generation (sequence number).</summary>
     public const int GenerationAt = 16;
 
     private const int CrcAt = 12;
@@ -145,7 +145,7 @@ internal static class RecordFrame
     /// <summary>Reads the partition id without validation.</summary>
     public static PartitionId PartitionOf(ReadOnlySpan<byte> frame) => new(BinaryPrimitives.ReadUInt32LittleEndian(frame[8..]));
 
-    /// <summary>Reads the generation without validation.</summary>
+    /// <summary>Reads the journal file's generation (sequence number) from a record header, without validating the header.</summary>
     public static Generation GenerationOf(ReadOnlySpan<byte> frame) => new(BinaryPrimitives.ReadUInt64LittleEndian(frame[GenerationAt..]));
 
     /// <summary>

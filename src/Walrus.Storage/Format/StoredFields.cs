@@ -2,7 +2,9 @@ using System.Text;
 
 namespace Walrus.Storage.Format;
 
-/// <summary>Reads and writes on-disk field types. An invalid value fails the reader.</summary>
+/// <summary>
+/// Reads and writes on-disk field types. Reading an invalid value marks the <see cref="SpanReader"/> as failed instead of throwing.
+/// </summary>
 internal static class StoredFields
 {
     /// <summary>Reads a non-negative int64.</summary>

@@ -6,7 +6,7 @@ public sealed record BatchInspection
     /// <summary>The topic, or null if unknown.</summary>
     public TopicName? Topic { get; init; }
 
-    /// <summary>The partition within the topic, from 0; null with <see cref="Topic"/>.</summary>
+    /// <summary>The zero-based partition number, or null if the topic is unknown.</summary>
     public int? Partition { get; init; }
 
     /// <summary>The store-wide partition id.</summary>
@@ -18,7 +18,7 @@ public sealed record BatchInspection
     /// <summary>The byte position of the batch's frame header.</summary>
     public required long Position { get; init; }
 
-    /// <summary>Bytes of the batch, without the frame.</summary>
+    /// <summary>The size of the Kafka record batch, without the 32-byte storage header that precedes it.</summary>
     public required int Bytes { get; init; }
 
     /// <summary>The offset of the first entry.</summary>

@@ -15,7 +15,10 @@ internal static class HeaderRecovery
     /// <summary>The maximum number of candidate frames to examine.</summary>
     private const int CandidatesMax = 4_096;
 
-    /// <summary>Returns the newest generation with a valid record, or null. Recycled files also contain stale records.</summary>
+    /// <summary>
+    /// Infers the generation (sequence number) of a file whose header is corrupt. Returns the highest one in any valid record, because
+    /// recycled files also contain stale records, or null if no record is valid.
+    /// </summary>
     public static Generation? FindGeneration(ByteWindow window, FileChecksumSeed salt)
     {
         Generation newest = default;

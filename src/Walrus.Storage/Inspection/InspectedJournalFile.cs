@@ -21,7 +21,9 @@ internal sealed class InspectedJournalFile(string path, long length, HeaderCheck
 
     public JournalFileState State { get; set; }
 
-    /// <summary>The index in the active journal, oldest first, or null.</summary>
+    /// <summary>
+    /// The file's zero-based position among the journal files that recovery would replay, oldest first. Null if it is not one of them.
+    /// </summary>
     public int? ChainPlace { get; set; }
 
     /// <summary>The end of the file's valid data. Later bytes are stale.</summary>

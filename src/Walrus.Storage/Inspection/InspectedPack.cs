@@ -18,7 +18,7 @@ internal sealed class InspectedPack(string path, PackId id)
     /// <summary>The parsed file header. Valid only if <see cref="Check"/> reports success.</summary>
     public PackHeader Header { get; set; }
 
-    /// <summary>The retained journal file that holds the pack's batches, if any.</summary>
+    /// <summary>If this data file holds only an index, the path of the journal file that holds its record batches.</summary>
     public string? KeptPath { get; set; }
 
     /// <summary>True if this file belongs to a different store than the other files in the directory.</summary>

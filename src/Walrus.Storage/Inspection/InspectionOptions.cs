@@ -6,7 +6,10 @@ public sealed record InspectionOptions
     /// <summary>The store's directory. Nothing in it is changed.</summary>
     public required string Directory { get; init; }
 
-    /// <summary>Reads every batch of every pack too, which takes as long as reading the whole store. The journal is always read.</summary>
+    /// <summary>
+    /// Whether to also verify every batch in the archived data files, which takes as long as reading the whole store. The journal is always
+    /// verified.
+    /// </summary>
     public bool Verify { get; init; }
 
     /// <summary>Shows this topic only; the checks still cover all. Null for all.</summary>

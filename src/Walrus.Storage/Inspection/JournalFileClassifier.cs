@@ -3,8 +3,8 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage.Inspection;
 
 /// <summary>
-/// Classifies journal files by recovery's rules, tolerating corrupt headers. The newest valid header gives the oldest live generation. Each
-/// header gives the end of its predecessor.
+/// Determines which journal files recovery would replay, tolerating corrupt headers. The newest valid header names the oldest file that is
+/// still needed, and each header stores where the preceding file ends.
 /// </summary>
 internal static class JournalFileClassifier
 {

@@ -30,7 +30,7 @@ public sealed record JournalFileInspection
     /// <summary>When the journal started writing to this file. A recycled file shows its latest use.</summary>
     public EntryTimestamp? Created { get; init; }
 
-    /// <summary>Valid records by kind; empty when the file was not walked.</summary>
+    /// <summary>The number of valid journal records of each type. Empty if the file was not scanned.</summary>
     public IReadOnlyDictionary<string, long> Records { get; init; } = new Dictionary<string, long>(StringComparer.Ordinal);
 
     /// <summary>Bytes of valid records.</summary>
@@ -51,7 +51,7 @@ public sealed record JournalFileInspection
     /// <summary>Why the file was classified as torn or corrupt. Null for a clean file.</summary>
     public string? Evidence { get; init; }
 
-    /// <summary>Bytes from <see cref="StopsAt"/> to the end of the last valid record.</summary>
+    /// <summary>The bytes from the first invalid record to the end of the last valid record after it, or 0 if none follows.</summary>
     public long BytesBehind { get; init; }
 }
 
@@ -82,6 +82,6 @@ public enum JournalFileState
     /// <summary>Another journal file has the same generation (sequence number).</summary>
     Duplicate,
 
-    /// <summary>Retained as long-term storage and indexed by a pack.</summary>
+    /// <summary>The file is no longer written to. It is kept as long-term storage, and a separate index file locates its batches.</summary>
     Kept,
 }

@@ -16,10 +16,15 @@ internal sealed class JournalScanResult
 
     public string StopReason { get; set; } = string.Empty;
 
-    /// <summary>True if there is a partial record at <see cref="StopsAt"/> or valid records follow.</summary>
+    /// <summary>
+    /// True if the scan found a partly written record, or valid records after an invalid one. The file then did not end cleanly.
+    /// </summary>
     public bool HasTrace { get; set; }
 
-    /// <summary>The highest flushed position stored in a valid record after <see cref="StopsAt"/>.</summary>
+    /// <summary>
+    /// How far the journal had been flushed, according to the valid records after the first invalid one. Invalid data before this position
+    /// is corruption, not a torn write.
+    /// </summary>
     public JournalPosition FlushedBehind { get; set; }
 
     /// <summary>The highest flushed position stored in any valid record.</summary>

@@ -5,7 +5,10 @@ using Walrus.Storage.Recovery;
 
 namespace Walrus.Storage.Inspection;
 
-/// <summary>Scans the active journal twice: to classify each file's tail, then to replay it into a <see cref="TolerantReplay"/>.</summary>
+/// <summary>
+/// Scans the journal twice for offline inspection: first to classify each file as clean, torn or corrupt, then to rebuild the store's state
+/// from the valid records.
+/// </summary>
 internal sealed class JournalScanner(
     IFileSystem files,
     TolerantReplay fold,
@@ -99,7 +102,10 @@ internal sealed class JournalScanner(
         }
     }
 
-    /// <summary>Applies <see cref="TailPolicy"/> and records the reason for the verdict.</summary>
+    /// <summary>
+    /// Classifies a scanned journal file as clean, torn or corrupt, and records the reason. Invalid data is corruption if a later record
+    /// shows that it had been flushed.
+    /// </summary>
     private void Judge(InspectedJournalFile file, bool isLast, JournalPosition flushedLater)
     {
         JournalScanResult walk = file.Walk!;

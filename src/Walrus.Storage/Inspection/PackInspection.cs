@@ -65,13 +65,13 @@ public sealed record PackRunInspection
     /// <summary>The topic, or null if unknown.</summary>
     public TopicName? Topic { get; init; }
 
-    /// <summary>The partition within the topic, from 0; null with <see cref="Topic"/>.</summary>
+    /// <summary>The zero-based partition number, or null if the topic is unknown.</summary>
     public int? Partition { get; init; }
 
     /// <summary>The store-wide partition id.</summary>
     public required uint PartitionId { get; init; }
 
-    /// <summary>The offsets.</summary>
+    /// <summary>The range of the partition's offsets that this data file covers.</summary>
     public required OffsetRange Offsets { get; init; }
 
     /// <summary>The byte position of the first batch.</summary>

@@ -13,7 +13,10 @@ internal sealed class PackScanner(
 {
     private PieceRank Rank => pack.Published is null ? PieceRank.Unpublished : PieceRank.Published;
 
-    /// <summary>Inspects the pack and any journal file that it retains. Reads every batch if <paramref name="deep"/> is true.</summary>
+    /// <summary>
+    /// Inspects a pack (an immutable data file). If the pack is only an index, also inspects the journal file that holds its batches. Reads
+    /// every batch if <paramref name="deep"/> is true.
+    /// </summary>
     public void Look(bool deep)
     {
         using IFile? file = pack.Length is null ? null : files.TryOpen(pack.Path, damages);
@@ -39,7 +42,7 @@ internal sealed class PackScanner(
             Offset limit = fold.LimitOf(run.Partition, reader.Source);
             if (run.First >= limit)
             {
-                continue; // The whole run was truncated.
+                continue; // A log truncation removed all of the partition's entries in this file.
             }
 
             fold.PiecesOf(run.Partition).Add(new Piece(reader.BatchesPath, Rank, reader.Source, run.First, run.Position, Slots: null)
@@ -130,7 +133,10 @@ internal sealed class PackScanner(
         }
     }
 
-    /// <summary>Scans a retained journal file. Such files never contain truncated batches.</summary>
+    /// <summary>
+    /// Scans the batches in a journal file that is kept as long-term storage. Such a file never contains entries that were truncated from
+    /// the log before it was archived.
+    /// </summary>
     private void ScanKept(string path, PackReader? reader)
     {
         using IFile? file = files.TryOpen(path, damages);

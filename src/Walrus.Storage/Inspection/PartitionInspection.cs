@@ -18,7 +18,7 @@ public sealed record PartitionInspection
     /// <summary>The number of readable entries.</summary>
     public required long Entries { get; init; }
 
-    /// <summary>The number of readable entries stored in packs.</summary>
+    /// <summary>The number of readable entries that have been archived from the journal to packs (immutable data files).</summary>
     public required long EntriesInPacks { get; init; }
 
     /// <summary>The size on disk.</summary>

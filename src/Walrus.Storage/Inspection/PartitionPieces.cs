@@ -80,7 +80,8 @@ internal sealed class PartitionPieces(PartitionId id)
     }
 
     /// <summary>
-    /// Selects the best fragment for each offset from <paramref name="start"/> on. Gaps between the returned ranges are lost entries.
+    /// Chooses the file from which to read each of the partition's offsets, starting at <paramref name="start"/>, because several files may
+    /// hold the same offset. Gaps between the returned ranges are lost entries.
     /// </summary>
     public IReadOnlyList<Take> Choose(Offset start)
     {

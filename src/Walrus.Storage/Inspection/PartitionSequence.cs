@@ -43,7 +43,9 @@ internal sealed record PartitionSequence(IReadOnlyList<Stretch> Stretches, IRead
     }
 }
 
-/// <summary>A non-empty list of adjacent recovered ranges.</summary>
+/// <summary>
+/// A contiguous range of a partition's offsets that could be recovered, as a non-empty list of the parts to read from each file.
+/// </summary>
 internal sealed record Stretch(List<Take> Takes)
 {
     public OffsetRange Offsets => new(Takes[0].From, Takes[^1].To);

@@ -3,7 +3,10 @@ using Walrus.Storage.Topics;
 
 namespace Walrus.Storage.Inspection;
 
-/// <summary>The source of a partition fragment, in priority order.</summary>
+/// <summary>
+/// The kind of file in which some of a partition's batches were found. If files of the same age overlap, the kind listed first is
+/// preferred.
+/// </summary>
 internal enum PieceRank
 {
     /// <summary>A pack that the journal references.</summary>
@@ -12,7 +15,7 @@ internal enum PieceRank
     /// <summary>In a journal file.</summary>
     Journal,
 
-    /// <summary>A pack that no readable record references.</summary>
+    /// <summary>A data file that no readable journal record references, so it may be incomplete or obsolete.</summary>
     Unpublished,
 }
 
@@ -28,7 +31,9 @@ internal sealed record Piece(string Path, PieceRank Rank, Generation Generation,
     /// <summary>The byte after the last batch.</summary>
     public long End { get; set; } = Position;
 
-    /// <summary>The byte ranges in a retained journal file, otherwise null.</summary>
+    /// <summary>
+    /// The byte ranges of these batches, if they are in a journal file that is kept as long-term storage. Otherwise null.
+    /// </summary>
     public List<(long From, long To)>? Ranges { get; init; }
 
     /// <summary>The size including frame headers.</summary>

@@ -17,7 +17,10 @@ internal enum ScanStep
     End,
 }
 
-/// <summary>Scans one generation's records and resynchronizes at the next valid frame after corruption. Terminates on any input.</summary>
+/// <summary>
+/// Iterates over a file's records, ignoring stale ones from its earlier uses. After corrupt bytes, resumes at the next valid record header.
+/// Terminates on any input.
+/// </summary>
 internal sealed class RecordScan(ByteWindow window, long from, Generation generation, FileChecksumSeed salt, EntryCheck? entries = null)
 {
     private readonly RecordReader _reader = new(window, generation, salt, entries);

@@ -15,7 +15,7 @@ public sealed record StoreInspection
     /// <summary>The id of the process that has the store open, if known.</summary>
     public int? HolderProcessId { get; init; }
 
-    /// <summary>Every batch of every pack was read.</summary>
+    /// <summary>True if the inspection verified every batch in the archived data files, in addition to the journal.</summary>
     public bool IsVerified { get; init; }
 
     /// <summary>The result of a recovery dry run.</summary>
@@ -30,7 +30,7 @@ public sealed record StoreInspection
     /// <summary>The topics ordered by name, or only the requested topic.</summary>
     public required IReadOnlyList<TopicInspection> Topics { get; init; }
 
-    /// <summary>The durable values, by name.</summary>
+    /// <summary>The key-value pairs that the store keeps in addition to its topics, ordered by name.</summary>
     public IReadOnlyList<ValueInspection> Values { get; init; } = [];
 
     /// <summary>Everything that is corrupt or missing; empty for an intact store.</summary>

@@ -157,7 +157,10 @@ internal sealed class StoreScanner(IFileSystem files, StoreFolders folders, Canc
         }
     }
 
-    /// <summary>Returns the most common identity in valid headers, or derives the seed from records.</summary>
+    /// <summary>
+    /// Returns the store ID and checksum seed that most valid file headers agree on. If no header is valid, derives only the seed, from
+    /// record checksums. Returns null if that fails too.
+    /// </summary>
     private StoreIdentity? ChooseIdentity()
     {
         IEnumerable<StoreIdentity> ofJournals = _journals.Where(file => file.Check == HeaderCheck.Good).Select(file => file.Header.Store);

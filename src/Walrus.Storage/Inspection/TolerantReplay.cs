@@ -20,7 +20,7 @@ internal sealed class TolerantReplay
     /// <summary>Partitions with entries but no known topic, ordered by id.</summary>
     public IEnumerable<PartitionPieces> Orphans => _pieces.Values.Where(pieces => IsOrphan(pieces.Id)).OrderBy(pieces => pieces.Id.Value);
 
-    /// <summary>Reconstructs a partition from its fragments.</summary>
+    /// <summary>Assembles the partition's batches found in all files into its recoverable and its missing offset ranges.</summary>
     public PartitionSequence SequenceOf(RecoveredPartition partition, Func<Take, Offset, Take>? tighten = null) =>
         PartitionSequence.Of(_pieces.GetValueOrDefault(partition.Id), partition.Start, partition.End, tighten);
 

@@ -3,7 +3,8 @@ using Walrus.Storage.Workers;
 namespace Walrus.Storage.Journal;
 
 /// <summary>
-/// Flushes the journal on a timer and whenever <see cref="Flusher.IsDue"/>. Uses a dedicated thread because it blocks on the disk.
+/// Flushes the journal on a timer, and whenever half of the unflushed-bytes limit is used. Has a dedicated thread because it blocks on the
+/// disk.
 /// </summary>
 internal sealed class BackgroundFlusher : IDisposable
 {

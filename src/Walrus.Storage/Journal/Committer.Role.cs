@@ -13,7 +13,7 @@ internal sealed partial class Committer
     /// </summary>
     private volatile int _batchTurns;
 
-    /// <summary>Permanently false once the engine has stopped or failed.</summary>
+    /// <summary>True while the journal accepts writes. Permanently false once the engine has stopped or failed.</summary>
     public bool MayWrite => !_isStopped && _health.Failure is null;
 
     /// <summary>
@@ -74,7 +74,8 @@ internal sealed partial class Committer
     }
 
     /// <summary>
-    /// Ensures that the currently open batch is closed. Never waits for disk I/O, because lock holders close the batch first.
+    /// Finishes any record batch that was left open for further appends, or waits for another thread to do so. Never waits for a flush,
+    /// because a holder of the journal write lock finishes that batch first.
     /// </summary>
     public void AwaitClosedBatch()
     {

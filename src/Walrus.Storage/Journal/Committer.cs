@@ -161,7 +161,10 @@ internal sealed partial class Committer : IDisposable
         _worker.Wake();
     }
 
-    /// <summary>Signals that a journal file is ready (null), or passes the error with which blocked work must fail.</summary>
+    /// <summary>
+    /// Wakes the commit thread to retry writes that wait for journal space. Pass null if space is available, or else the error with which
+    /// those writes must fail.
+    /// </summary>
     public void SpaceChanged(StorageException? noRoomBecause)
     {
         _noRoomBecause = noRoomBecause;

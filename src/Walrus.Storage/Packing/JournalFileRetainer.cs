@@ -21,7 +21,7 @@ internal sealed class JournalFileRetainer(IFileSystem files, StoreCatalog catalo
     /// <exception cref="StorageException">The disk is full or failed. Nothing is left behind.</exception>
     public WrittenPack Write(JournalFile file, (PartitionLog Log, JournalRun Run)[] runs)
     {
-        // The data must be durable before the record that publishes its pack.
+        // Flush the data first, because the journal must never reference an index of data that is not durable.
         flusher.FlushFull(file);
         KeepCached(file);
         _ = JournalFileName.TryParse(Path.GetFileName(file.File.Path), out int number);

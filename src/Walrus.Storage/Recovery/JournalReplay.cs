@@ -138,7 +138,7 @@ internal sealed class JournalReplay(IReadOnlyList<ChainLink> chain, StoreIdentit
 
         if (_begun is { } begun && partition.TimedIn != frame.Generation)
         {
-            // Without an append-time record in this generation, the batch was written close to the checkpoint's time.
+            // This journal file has no append time for the partition yet, so use the time at which the file was started.
             partition.TimedIn = frame.Generation;
             partition.Times = partition.Times.With(header.BaseOffset, begun.Store);
         }

@@ -14,7 +14,8 @@ internal sealed class KeptFiles(IFileSystem files, StoreFolders folders, IReadOn
         journal.Where(file => file.Check == HeaderCheck.Good).ToDictionary(file => file.Header.Generation);
 
     /// <summary>
-    /// Returns the journal file that <paramref name="pack"/> retains. Returns null for an ordinary pack, or if the file was recycled.
+    /// Returns the journal file that holds the batches of an index-only data file, <paramref name="pack"/>. Returns null if the data file
+    /// holds its own batches, or if the journal file was reused.
     /// </summary>
     public ScannedFile? Find(PackId pack, Generation? source = null)
     {

@@ -4,8 +4,8 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage.Recovery;
 
 /// <summary>
-/// Locates and validates one generation's records without throwing on corrupt data. Also validates batch entries if
-/// <paramref name="entries"/> is given.
+/// Locates and validates a file's records without throwing on corrupt data. Accepts only records with the given generation (sequence
+/// number), which excludes stale data in a recycled file. Also validates batch entries if <paramref name="entries"/> is given.
 /// </summary>
 internal sealed class RecordReader(ByteWindow window, Generation generation, FileChecksumSeed salt, EntryCheck? entries = null)
 {

@@ -14,7 +14,9 @@ internal sealed class RecoveredStore
     private readonly List<PackPublishedBody> _packs = [];
     private readonly Dictionary<ValueName, ReadOnlyMemory<byte>> _values = [];
 
-    /// <summary>The last persisted clock readings, or null.</summary>
+    /// <summary>
+    /// The last values of the store's retention clock and the system clock found in the journal, or null if there were none.
+    /// </summary>
     public StoreInstant? Clock { get; private set; }
 
     public IReadOnlyDictionary<ValueName, ReadOnlyMemory<byte>> Values => _values;
@@ -68,7 +70,10 @@ internal sealed class RecoveredStore
         return null;
     }
 
-    /// <summary>Applies a control record other than a checkpoint part. Returns an error description or null.</summary>
+    /// <summary>
+    /// Replays a journal record that changes metadata, such as a topic creation. Returns an error description, or null on success.
+    /// Checkpoint records are rejected, because they are loaded separately.
+    /// </summary>
     public string? Apply(in FrameHeader frame, ReadOnlySpan<byte> body) => frame.Kind switch
     {
         RecordKind.Trimmed or RecordKind.Cut or RecordKind.CursorDeleted or RecordKind.Stored when Find(frame.Partition) is null =>

@@ -23,8 +23,8 @@ internal sealed class StagedTail(byte[] bytes)
     }
 
     /// <summary>
-    /// Finds the valid buffered record, or open batch, for a journal position and generation. The record must fit before
-    /// <paramref name="end"/>. The result includes padding and refers to this object's memory.
+    /// Looks in the write buffer file of a crashed process for the record that belongs at a journal position, rebuilding it if its batch
+    /// was unfinished. The record must fit before <paramref name="end"/>. The result includes padding and refers to this object's memory.
     /// </summary>
     public bool TryTake(int position, int end, Generation generation, ChecksumSeed salt, out FoundRecord record)
     {

@@ -17,11 +17,13 @@ internal sealed record StoreFolders(string Root)
 
     public string Lock { get; } = Path.Combine(Root, LockName);
 
-    /// <summary>True for the store's own entries and for <c>lost+found</c>.</summary>
+    /// <summary>
+    /// True if a file or folder name is expected in a store's root directory: the store's own names and <c>lost+found</c>.
+    /// </summary>
     public static bool IsKnown(string name) =>
         name is JournalName or PacksName or "lost+found" || name.StartsWith(LockName, StringComparison.Ordinal);
 
-    /// <summary>Returns the paths of entries that do not belong to the store.</summary>
+    /// <summary>Returns the paths of the given files and folders that do not belong to the store.</summary>
     public IEnumerable<string> Foreign(IEnumerable<string> names) =>
         names.Where(name => !IsKnown(name)).Select(name => Path.Combine(Root, name));
 }

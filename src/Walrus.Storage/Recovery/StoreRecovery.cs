@@ -98,15 +98,15 @@ internal sealed class StoreRecovery(IFileSystem files, StoreFolders folders, Fun
     }
 
     /// <summary>
-    /// Excludes retained journal files from recycling, because they hold data or punched holes. Returns the paths of those whose pack was
-    /// deleted.
+    /// Prevents the reuse of journal files that were kept as long-term storage, because they hold data or have deallocated blocks. Returns
+    /// the paths of those that the store no longer references, for deletion.
     /// </summary>
     private string[] SetKeptApart(DirectoryScan scan, ref ReplayResult replay, PackId[] unpublished)
     {
         var kept = new KeptFiles(files, folders, scan.JournalFiles);
         ScannedFile[] history = [.. replay.Store.Packs.Select(pack => kept.Find(pack.Pack, pack.Generation)).OfType<ScannedFile>()];
 
-        // If a file's index was never published, the file is still part of the journal.
+        // If the journal never recorded a file as archived, that file is still needed and must not be deleted.
         var walked = replay.Files.Select(file => file.File).ToHashSet();
         ScannedFile[] givenUp =
             [.. unpublished.Select(id => kept.Find(id)).OfType<ScannedFile>().Where(file => !walked.Contains(file.File))];
@@ -131,11 +131,14 @@ internal sealed class StoreRecovery(IFileSystem files, StoreFolders folders, Fun
 }
 
 /// <summary>
-/// The result of recovery. <paramref name="Replay"/> is null for a new store. <paramref name="Next"/> is the generation to start.
+/// The result of crash recovery. <paramref name="Replay"/> is null for a new store. <paramref name="Next"/> is the sequence number for the
+/// next journal file.
 /// </summary>
 internal sealed record RecoveryOutcome(StoreIdentity Identity, ReplayResult? Replay, Generation Next, DirectoryScan Scan)
 {
-    /// <summary>Unreferenced packs, to delete after recovery succeeds.</summary>
+    /// <summary>
+    /// The packs (immutable data files) on disk that the journal does not reference. They are deleted after recovery succeeds.
+    /// </summary>
     public IReadOnlyList<PackId> Unpublished { get; init; } = [];
 
     /// <summary>
@@ -150,7 +153,10 @@ internal sealed record RecoveryOutcome(StoreIdentity Identity, ReplayResult? Rep
     /// <summary>When the newest journal file was begun, by the machine's clock; null for a new store.</summary>
     public EntryTimestamp? Begun { get; init; }
 
-    /// <summary>The last known clock readings.</summary>
+    /// <summary>
+    /// The last persisted values of the store's retention clock and the system clock. Defaults to the time at which the newest journal file
+    /// was started. Null for a new store.
+    /// </summary>
     public StoreInstant? Clock =>
         Store.Clock ?? (Begun is { } begun ? new StoreInstant(begun.UnixMilliseconds, begun.UnixMilliseconds) : null);
 

@@ -9,7 +9,9 @@ namespace Walrus.Storage.Recovery;
 /// </summary>
 internal sealed class StoreRestore(RecoveredStore store, StoreFolders folders, EngineContext context)
 {
-    /// <summary>Fills the catalog.</summary>
+    /// <summary>
+    /// Loads the recovered topics, consumer positions, key-value pairs and data files into the engine's in-memory metadata.
+    /// </summary>
     /// <exception cref="StoreCorruptException">A pack is corrupt, or data is missing.</exception>
     /// <exception cref="CheckpointTooLargeException">The journal files are configured too small for this store.</exception>
     public void Run()
@@ -116,7 +118,7 @@ internal sealed class StoreRestore(RecoveredStore store, StoreFolders folders, E
 
             if (first >= limit)
             {
-                continue; // The whole run was truncated.
+                continue; // A log truncation removed all of the partition's entries in this file.
             }
 
             if (Offset.Min(next, limit) is var end && end != limit)

@@ -21,7 +21,10 @@ public sealed record RepairOptions
     /// <summary>The output directory. Must be empty or missing, and outside the corrupt store.</summary>
     public required string To { get; init; }
 
-    /// <summary>Which range keeps the topic name if a partition has gaps.</summary>
+    /// <summary>
+    /// If entries are lost in the middle of a partition, selects whether its oldest or newest intact range keeps the topic name. The other
+    /// ranges become new topics.
+    /// </summary>
     public RepairKeep Keep { get; init; } = RepairKeep.Oldest;
 
     /// <summary>

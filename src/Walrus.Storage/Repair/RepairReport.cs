@@ -9,7 +9,9 @@ public sealed record RepairReport
     /// <summary>The new store: written, flushed, and read back.</summary>
     public required string To { get; init; }
 
-    /// <summary>Which range kept the topic name in partitions with gaps.</summary>
+    /// <summary>
+    /// Whether the oldest or the newest intact range kept the topic name, where entries were lost in the middle of a partition.
+    /// </summary>
     public required RepairKeep Keep { get; init; }
 
     /// <summary>Every topic of the corrupt store, and those whose name is lost.</summary>

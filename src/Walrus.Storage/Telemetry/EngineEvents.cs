@@ -12,7 +12,9 @@ internal sealed class EngineEvents(TimeProvider time)
     private volatile ChannelWriter<EngineEvent>[] _watches = [];
     private bool _isEnded;
 
-    /// <summary>This object while there is a watcher, else null.</summary>
+    /// <summary>
+    /// Returns this object if events have a subscriber, and otherwise null, so that <c>Watched?.Raise(...)</c> skips allocating the event.
+    /// </summary>
     public EngineEvents? Watched => _watches.Length > 0 ? this : null;
 
     /// <summary>Queues an event for all subscribers. Never blocks, throws or runs callbacks.</summary>

@@ -63,7 +63,7 @@ internal sealed class StorageMeter : IDisposable
         _mergedBytes.Add(bytes);
     }
 
-    /// <summary>Whether <see cref="Acknowledged"/> has a listener; without one, callers need not read the clock.</summary>
+    /// <summary>True if the append latency histogram has a listener. Without one, callers need not read the clock.</summary>
     public bool WantsDurations => _appends.Enabled;
 
     public StorageActivities Activities { get; }

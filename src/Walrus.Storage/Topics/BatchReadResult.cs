@@ -22,10 +22,12 @@ public sealed class BatchReadResult : IDisposable
     /// <summary>The status of the read.</summary>
     public ReadOutcome Outcome => _read.Outcome;
 
-    /// <summary>The first offset that could be read at the time.</summary>
+    /// <summary>The partition's log start offset at the time of the read.</summary>
     public Offset Start => _read.Start;
 
-    /// <summary>The visible end at the time, exclusive.</summary>
+    /// <summary>
+    /// The partition's end offset (exclusive) at the time of the read. Counts only flushed entries if the read requested durable data.
+    /// </summary>
     public Offset End => _read.End;
 
     /// <summary>The requested offset. The first batch starts at the first entry at or after it.</summary>

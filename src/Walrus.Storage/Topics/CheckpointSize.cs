@@ -1,6 +1,9 @@
 namespace Walrus.Storage.Topics;
 
-/// <summary>Upper bounds for the encoded size of checkpoint items.</summary>
+/// <summary>
+/// Upper limits for the bytes that each topic, consumer position or other item adds to the metadata checkpoint at the start of each journal
+/// file.
+/// </summary>
 internal static class CheckpointSize
 {
     private const int ItemBytes = 40;

@@ -9,8 +9,8 @@ using Walrus.Storage.Topics.ReadAhead;
 namespace Walrus.Storage.Topics;
 
 /// <summary>
-/// Reads a partition from the journal and packs without blocking appends. Reads are optimistic: if verification fails and the layout has
-/// changed, the read is retried. Otherwise the data is corrupt.
+/// Reads a partition from the journal and the archived data files without blocking appends. If a checksum fails because the data was moved
+/// or deleted concurrently, the read is retried. Otherwise the data is corrupt.
 /// </summary>
 internal sealed partial class PartitionReader(
     PartitionIndex index,
@@ -264,7 +264,7 @@ internal sealed partial class PartitionReader(
         }
         catch (Exception fault) when (fault is StorageException or ObjectDisposedException && !IsPresent(packed))
         {
-            // Merged or trimmed away while it was read: the file may be closed, punched or gone.
+            // The data was merged into another file or deleted during the read, so this error does not mean corruption.
             return null;
         }
         catch (StoreCorruptException damage) when (damage.Topic is null)

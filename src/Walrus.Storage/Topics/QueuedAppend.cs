@@ -41,7 +41,10 @@ internal abstract class QueuedAppend(EngineContext context) : StagedWork
         _log = null;
     }
 
-    /// <summary>Reserves journal space and writes an append-time record if due. Returns false if the journal is full.</summary>
+    /// <summary>
+    /// Ensures that the journal has space for an append, or returns false if it is full. About once a second, also writes the current time,
+    /// which time-based retention needs.
+    /// </summary>
     protected bool TryReserve(JournalWriter writer, int recordBytes, Offset first)
     {
         int timeBytes = context.Times.BytesDue(Log.Index);
@@ -54,7 +57,10 @@ internal abstract class QueuedAppend(EngineContext context) : StagedWork
         return hasRoom;
     }
 
-    /// <summary>Writes the first batch into reserved space, indexes it and returns its size.</summary>
+    /// <summary>
+    /// Writes the first of <paramref name="batches"/> to the journal, adds it to the partition's index and returns its size. The caller
+    /// must have ensured that it fits.
+    /// </summary>
     protected int Store(JournalWriter writer, ReadOnlySpan<byte> batches)
     {
         Invariant.Holds(BatchHeader.TryRead(batches, out BatchHeader header), "a queued batch has a header");

@@ -33,10 +33,12 @@ public sealed class ReadResult : IDisposable
     /// <summary>The status of the read.</summary>
     public ReadOutcome Outcome { get; private init; }
 
-    /// <summary>The first offset that could be read at the time.</summary>
+    /// <summary>The partition's log start offset at the time of the read.</summary>
     public Offset Start { get; private init; }
 
-    /// <summary>The visible end at the time, exclusive.</summary>
+    /// <summary>
+    /// The partition's end offset (exclusive) at the time of the read. Counts only flushed entries if the read requested durable data.
+    /// </summary>
     public Offset End { get; private init; }
 
     /// <summary>The requested offset. Earlier entries in the same batch are skipped.</summary>

@@ -7,7 +7,10 @@ internal sealed class RecentReads(TimeProvider time)
 
     private long _lastAt = Never;
 
-    /// <summary>True for <see cref="Limits.KeptCachedAfterRead"/> after a read.</summary>
+    /// <summary>
+    /// True if any partition was read within the last second (<see cref="Limits.KeptCachedAfterRead"/>). Recently filled journal files then
+    /// stay in the page cache.
+    /// </summary>
     public bool Any => Volatile.Read(ref _lastAt) is var last and not Never && time.GetElapsedTime(last) < Limits.KeptCachedAfterRead;
 
     public void Note() => Volatile.Write(ref _lastAt, time.GetTimestamp());

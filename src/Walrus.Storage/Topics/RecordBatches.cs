@@ -102,8 +102,8 @@ public static class RecordBatches
     }
 
     /// <summary>
-    /// As <see cref="TryMeasure"/>, and copies the entries from <paramref name="from"/> to <paramref name="until"/>, exclusive, which own
-    /// their memory.
+    /// Validates record batches and copies their entries from offset <paramref name="from"/> to <paramref name="until"/> (exclusive). If a
+    /// batch is invalid, returns false with the reason in <paramref name="fault"/>.
     /// </summary>
     public static bool TryRead(ReadOnlySpan<byte> batches, Offset from, Offset until, out IReadOnlyList<Entry> entries, out string fault)
     {
@@ -118,14 +118,15 @@ public static class RecordBatches
     }
 
     /// <summary>
-    /// As <see cref="TryRead"/>, for batches that <see cref="PartitionLog.ReadBatches"/> has just returned and verified in this process:
-    /// they are not verified again. An incomplete batch yields nothing.
+    /// Copies the entries in an offset range without verifying checksums. Use only for batches that this process has just verified, such as
+    /// those from <see cref="PartitionLog.ReadBatches"/>. An incomplete batch yields nothing.
     /// </summary>
     public static IReadOnlyList<Entry> ReadChecked(ReadOnlySpan<byte> batches, Offset from, Offset until) =>
         Entries(Whole(batches, out int count), count, from, until, lender: null);
 
     /// <summary>
-    /// As <see cref="ReadChecked"/>, without copying values: the entries are valid as long as <paramref name="batches"/> are unchanged.
+    /// Decodes the entries in an offset range of already verified batches, without copying their values. The entries are valid as long as
+    /// <paramref name="batches"/> is unchanged.
     /// </summary>
     public static IReadOnlyList<Entry> LendChecked(ReadOnlyMemory<byte> batches, Offset from, Offset until) =>
         Entries(Whole(batches.Span, out int count), count, from, until, batches);

@@ -46,10 +46,10 @@ internal sealed class StoreCatalog(long journalFileBytes, int reserveBytes = 0)
     /// <summary>Allocates partition ids for a new topic.</summary>
     public void TakePartitions(int count) => NextPartition = new PartitionId(NextPartition.Value + (uint)count);
 
-    /// <summary>Allocates a pack id. Thread-safe.</summary>
+    /// <summary>Allocates the ID for a new pack (an immutable data file). Thread-safe.</summary>
     public PackId TakePack() => new(Interlocked.Increment(ref _nextPack) - 1);
 
-    /// <summary>Sets the counters that recovery found.</summary>
+    /// <summary>Sets the next partition ID and the next data file ID to the values that recovery found.</summary>
     public void RestoreCounters(PartitionId nextPartition, PackId nextPack)
     {
         NextPartition = nextPartition;
@@ -84,7 +84,9 @@ internal sealed class StoreCatalog(long journalFileBytes, int reserveBytes = 0)
         }
     }
 
-    /// <summary>Applies a pack merge or deletion.</summary>
+    /// <summary>
+    /// Updates the list of packs (immutable data files) after a merge or deletion: removes the old files and adds the merged one, if any.
+    /// </summary>
     public void Replace(in PacksReplacedBody replaced)
     {
         IReadOnlyList<PackId> gone = replaced.Replaced;
@@ -95,7 +97,8 @@ internal sealed class StoreCatalog(long journalFileBytes, int reserveBytes = 0)
     public void Add(in PackPublishedBody pack) => _packs = _packs.Add(pack);
 
     /// <summary>
-    /// Reserves checkpoint space, or returns false at the limit. Essential items may use part of the space reserved for packs.
+    /// Counts a new item against the size limit of the metadata checkpoint at the start of each journal file, or returns false at the
+    /// limit. <paramref name="isEssential"/> raises the limit by half of the space set aside for listing data files.
     /// </summary>
     public bool TryReserveCheckpointSpace(int bytes, bool isEssential = false)
     {
@@ -109,7 +112,10 @@ internal sealed class StoreCatalog(long journalFileBytes, int reserveBytes = 0)
         return false;
     }
 
-    /// <summary>Reserves checkpoint space for a pack, or throws <see cref="CheckpointTooLargeException"/>.</summary>
+    /// <summary>
+    /// Counts one more data file against the size limit of the metadata checkpoint at the start of each journal file. Throws
+    /// <see cref="CheckpointTooLargeException"/> at the limit.
+    /// </summary>
     public void ReservePackSpace()
     {
         long bytes = Interlocked.Add(ref _checkpointBytes, CheckpointSize.OfPack);
@@ -120,10 +126,15 @@ internal sealed class StoreCatalog(long journalFileBytes, int reserveBytes = 0)
         }
     }
 
-    /// <summary>Releases reserved checkpoint space.</summary>
+    /// <summary>
+    /// Stops counting a removed item against the size limit of the metadata checkpoint at the start of each journal file.
+    /// </summary>
     public void ReleaseCheckpointSpace(int bytes) => Interlocked.Add(ref _checkpointBytes, -bytes);
 
-    /// <summary>Counts recovered items without checking the limit. Call <see cref="CheckCheckpointSize"/> afterwards.</summary>
+    /// <summary>
+    /// Adds a recovered item to the size of the store's metadata checkpoint, without enforcing the limit. Call
+    /// <see cref="CheckCheckpointSize"/> after the last item.
+    /// </summary>
     public void ReserveCheckpointSpace(int bytes) => Interlocked.Add(ref _checkpointBytes, bytes);
 
     /// <summary>Throws <see cref="CheckpointTooLargeException"/> if the checkpoint does not fit in a journal file.</summary>
@@ -136,7 +147,9 @@ internal sealed class StoreCatalog(long journalFileBytes, int reserveBytes = 0)
         }
     }
 
-    /// <summary>Builds a checkpoint. Requires the journal write lock.</summary>
+    /// <summary>
+    /// Builds the snapshot of all store metadata that is written at the start of each journal file. Requires the journal write lock.
+    /// </summary>
     public IEnumerable<CheckpointItem> Checkpoint()
     {
         int spansMax = SpansMax();

@@ -85,7 +85,10 @@ internal sealed class TruncateCommand(PartitionLog log, Offset end, EngineContex
         }
     }
 
-    /// <summary>Reads the journal directly, because the batch may not be visible to readers yet.</summary>
+    /// <summary>
+    /// True if an entry exists at offset <paramref name="at"/>. Reads the journal file directly, because the batch may not be visible to
+    /// readers yet.
+    /// </summary>
     private static bool IsEntry(JournalRun run, Offset at)
     {
         BatchSlot slot = run.Slots[JournalRun.Find(run.Slots, at)];

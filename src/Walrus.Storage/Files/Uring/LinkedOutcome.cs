@@ -49,6 +49,6 @@ internal enum LinkedEnd
     /// <summary>The write failed; there was no flush.</summary>
     WriteFailed,
 
-    /// <summary>The flush failed, which is final.</summary>
+    /// <summary>The fsync failed. It must not be retried, because the kernel may have dropped the unwritten pages.</summary>
     FlushFailed,
 }

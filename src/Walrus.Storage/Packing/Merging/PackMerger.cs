@@ -23,7 +23,7 @@ internal sealed class PackMerger(PackEncoding encoding, StoreCatalog catalog, Pa
         PackReader? merged = null;
         if (alive.Length > 0)
         {
-            // The new pack reuses an input pack's checkpoint space.
+            // Reserve no metadata space for the merged file, because it replaces at least one listed file.
             PackId id = catalog.TakePack();
             (published, merged) = packSet.Write(id, old[^1].Source, target => WriteFile(target, id, old, alive, throttle));
         }

@@ -23,7 +23,7 @@ internal sealed class ReplacePacksCommand(PacksReplacedBody body, StoreCatalog c
 
         catalog.Replace(body);
 
-        // The merged pack reuses one input's checkpoint space.
+        // Release the old files' metadata space, except for one file's share if a merged file replaces them.
         catalog.ReleaseCheckpointSpace((body.Replaced.Count - (body.By is null ? 0 : 1)) * CheckpointSize.OfPack);
         return true;
     }

@@ -232,7 +232,7 @@ internal sealed class StoreMaintenance : IDisposable
         PackStats facts = PackStats.Of(pack, AliveIn) with { IsSetAside = _setAside.Contains(pack.Id) };
         if (pack.IsKept && _options.Compresses)
         {
-            facts = facts with { LongRunBytes = 0 }; // The file was retained uncompressed, so it is worth rewriting.
+            facts = facts with { LongRunBytes = 0 }; // Count the file as fragmented, because merging it would also compress its data.
         }
 
         if (facts.IsSetAside || facts.LiveBytes <= 0 || !_options.Bounds.IsMostlyDead(facts))

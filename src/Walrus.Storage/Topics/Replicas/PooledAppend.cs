@@ -9,7 +9,7 @@ internal abstract class PooledAppend<T>(EngineContext context) : QueuedAppend(co
     private ManualResetValueTaskSourceCore<T> _core = new() { RunContinuationsAsynchronously = true };
     private byte[] _copy = [];
 
-    /// <summary>Completes according to the fsync schedule.</summary>
+    /// <summary>Completes when the append is written to the journal and, if the engine flushes every append, flushed.</summary>
     public ValueTask<T> Task => new(this, _core.Version);
 
     /// <inheritdoc/>

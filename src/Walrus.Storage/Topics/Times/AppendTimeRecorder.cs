@@ -19,10 +19,16 @@ internal sealed class AppendTimeRecorder(StoreClock clock)
     /// <summary>The system time at which the store was opened.</summary>
     public EntryTimestamp BeganAt { get; } = clock.Machine;
 
-    /// <summary>Returns the extra journal space needed if an append-time record is due.</summary>
+    /// <summary>
+    /// Returns the extra journal bytes needed to record the current time (for retention) before the partition's next batch, or 0 if a
+    /// recent time is already recorded.
+    /// </summary>
     public int BytesDue(PartitionIndex index) => index.IsTimeDue(clock.Machine) ? RecordBytes : 0;
 
-    /// <summary>Records the current time for entries starting at <paramref name="from"/>. The space must be reserved.</summary>
+    /// <summary>
+    /// Writes to the journal that the entries from offset <paramref name="from"/> on were appended now, for time-based retention. The
+    /// caller must have ensured that the record fits.
+    /// </summary>
     public void Mark(JournalWriter writer, PartitionIndex index, Offset from)
     {
         Write(writer, index, from, clock.Now);

@@ -27,7 +27,9 @@ internal sealed class StoreClock
         _isDoubted = Gap > Limits.ClockGapMax;
     }
 
-    /// <summary>The wall-clock time between the last persisted reading and this open.</summary>
+    /// <summary>
+    /// The system time that passed between the last clock value written to the journal and the opening of the store. Never negative.
+    /// </summary>
     public TimeSpan Gap { get; }
 
     public long Now => Volatile.Read(ref _base) + Elapsed;

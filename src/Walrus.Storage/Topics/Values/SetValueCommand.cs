@@ -3,7 +3,7 @@ using Walrus.Storage.Journal;
 
 namespace Walrus.Storage.Topics.Values;
 
-/// <summary>Atomically sets or removes a durable value. The last record wins.</summary>
+/// <summary>Atomically sets or removes one of the store's key-value pairs. The update written to the journal last wins.</summary>
 internal sealed class SetValueCommand(ValueName name, ReadOnlyMemory<byte> value, Durability durability, StoreCatalog catalog)
     : JournalCommand<bool>
 {
