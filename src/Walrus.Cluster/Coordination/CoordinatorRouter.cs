@@ -20,7 +20,10 @@ internal readonly record struct CoordinatorResult<TResponse>(NodeResponseStatus 
 /// </summary>
 internal static class CoordinatorRouter
 {
-    /// <summary>The coordinator for a partition of an internal topic is the leader of its open segment. Null during sealing.</summary>
+    /// <summary>
+    /// Returns the coordinator node for a partition of an internal topic: the leader of the segment being written. Returns null if the
+    /// partition is unknown or a failover is closing that segment.
+    /// </summary>
     public static NodeIncarnation? Find(PartitionMetadata? partition) =>
         partition?.Last is { Status: SegmentStatus.Open } open ? open.Leader : null;
 

@@ -33,7 +33,10 @@ public interface IPartitionState
     }
 }
 
-/// <summary>A coordinator, which serves requests from its state while this node leads the partition's open segment.</summary>
+/// <summary>
+/// Serves the consumer groups or cursors whose state is stored in one partition of an internal topic, like Kafka's group coordinator. It
+/// runs on the node that leads the segment currently being written in that partition, and keeps the state in memory.
+/// </summary>
 public interface ICoordinator<out TState> : IDisposable
     where TState : class, IPartitionState
 {

@@ -13,22 +13,28 @@ internal sealed class OwnedPartition<TOwner>(PartitionId partition)
 
     public OwnershipState State { get; private set; }
 
-    /// <summary>The segment being loaded or served, or null.</summary>
+    /// <summary>The internal topic segment that this node's running or starting coordinator writes to, or null if there is none.</summary>
     public OwnedSegment? Segment { get; private set; }
 
     /// <summary>The active coordinator, or null. Readable without the lock.</summary>
     public TOwner? Owner => _owner;
 
-    /// <summary>Cancels the load in progress.</summary>
+    /// <summary>Cancels the running replay of the coordinator's state from the log. Null if no state is being loaded.</summary>
     public CancellationTokenSource? Loading { get; private set; }
 
-    /// <summary>The timestamp after which a failed load or trim may be retried.</summary>
+    /// <summary>
+    /// The <see cref="TimeProvider"/> timestamp after which a failed attempt to load the coordinator's state, or to delete old segments,
+    /// may be retried.
+    /// </summary>
     public long RetryAt { get; set; }
 
     /// <summary>True while a metadata command to delete this partition's superseded segments is in flight.</summary>
     public bool IsTrimming { get; set; }
 
-    /// <summary>Changes state, replacing the segment, load and coordinator.</summary>
+    /// <summary>
+    /// Moves the coordinator to another lifecycle state. Also replaces the segment it writes to, the cancellation source of its log replay
+    /// and the coordinator instance; omitted arguments clear them.
+    /// </summary>
     public void Become(OwnershipState state, OwnedSegment? segment, CancellationTokenSource? loading = null, TOwner? owner = null)
     {
         State = state;

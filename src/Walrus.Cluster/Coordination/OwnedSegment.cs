@@ -33,7 +33,8 @@ public sealed class OwnedSegment(PartitionId partition, SegmentMetadata segment,
     public Offset AcknowledgedEnd => new(Volatile.Read(ref _acknowledgedEnd));
 
     /// <summary>
-    /// Appends to the partition's open segment, which may have changed. Check the result with <see cref="TryAcknowledge"/>.
+    /// Appends a record to the partition's current segment, which may be newer than this one. Pass the result to
+    /// <see cref="TryAcknowledge"/> to check that the record was committed in this segment.
     /// </summary>
     public ValueTask<AppendOutcome> AppendAsync(ReadOnlyMemory<byte> record)
     {
@@ -42,8 +43,8 @@ public sealed class OwnedSegment(PartitionId partition, SegmentMetadata segment,
     }
 
     /// <summary>
-    /// Records an append's result. Returns false unless it was acknowledged in this segment. The metadata view is at least as new as the
-    /// lease used for the append, so a stale coordinator detects a rollover here.
+    /// Returns true, and advances the acknowledged end offset, if the append was committed in this segment. The local metadata is at least
+    /// as new as that used for the append, so an outdated coordinator detects here that its record went to a later segment.
     /// </summary>
     public bool TryAcknowledge(in AppendOutcome outcome)
     {

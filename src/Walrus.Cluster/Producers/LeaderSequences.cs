@@ -20,9 +20,10 @@ internal sealed class LeaderSequences(ProducerTable table, ReplicaProducers copy
     private int _displaced;
 
     /// <summary>
-    /// Validates a batch and, if it is next in sequence, calls <paramref name="append"/>, which must not block. If that throws, nothing was
-    /// appended. For a new batch, pass <paramref name="own"/> to <see cref="Finish"/>. For an in-flight duplicate, <paramref name="end"/>
-    /// is the original's result; it is null if other batches must finish first.
+    /// Checks an idempotent batch's sequence number and, if it is the next one, calls <paramref name="append"/>, which must not block. If
+    /// that call throws, nothing was appended. For an appended batch, <paramref name="own"/> is the completion source that the caller must
+    /// later pass to <see cref="Finish"/>. For a retry of a batch in flight, <paramref name="end"/> is the original's pending result. Both
+    /// are null otherwise.
     /// </summary>
     public SequenceDecision Decide<TState>(
         in ProducerStamp stamp,

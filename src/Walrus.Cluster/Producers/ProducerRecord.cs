@@ -1,8 +1,8 @@
 namespace Walrus.Cluster.Producers;
 
 /// <summary>
-/// One producer's state in a partition. Modified only by its <see cref="ProducerTable"/>. <paramref name="runs"/> is the initial capacity,
-/// kept small because there can be many producers.
+/// One idempotent producer's epoch and recent sequence numbers in a partition. Modified only by its <see cref="ProducerTable"/>.
+/// <paramref name="runs"/> is the initial capacity of the list of sequence ranges, kept small because there can be many producers.
 /// </summary>
 internal sealed class ProducerRecord(ProducerEpoch epoch, TimeSpan seen, int runs = 1)
 {

@@ -6,10 +6,10 @@ internal enum ProducerStateCoverage
 {
     None = 0,
 
-    /// <summary>The snapshot at the segment's base offset.</summary>
+    /// <summary>The node has the snapshot of producer sequence numbers taken at the segment's first offset.</summary>
     Base = 1,
 
-    /// <summary>All batches of the segment, from a complete replica.</summary>
+    /// <summary>The node has the producer sequence numbers of every batch in the segment, because its replica is complete.</summary>
     Batches = 2,
 
     /// <summary>

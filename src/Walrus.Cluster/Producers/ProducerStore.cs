@@ -26,7 +26,9 @@ internal sealed class ProducerStore(LogEngine engine, TimeProvider time)
         }
     }
 
-    /// <summary>Returns the segment of the latest snapshot, or null.</summary>
+    /// <summary>
+    /// Returns the segment at whose start the partition's latest producer state snapshot was taken, or null if no snapshot is stored.
+    /// </summary>
     public SegmentNumber? FindSegment(PartitionId partition) => _kept.TryGetValue(partition, out Kept kept) ? kept.Segment : null;
 
     /// <summary>Returns the latest snapshot, or null.</summary>

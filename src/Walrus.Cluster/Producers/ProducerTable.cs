@@ -206,8 +206,8 @@ internal sealed class ProducerTable
 }
 
 /// <summary>
-/// The current time on two clocks. <paramref name="Elapsed"/> is monotonic, local to this process, and drives expiry.
-/// <paramref name="Wall"/> is needed only by the encoding of format level 0.
+/// The current time on two clocks. <paramref name="Elapsed"/> is monotonic, local to this process, and decides when idle producers expire.
+/// <paramref name="Wall"/> is UTC, needed only to write producer state in the oldest storage format.
 /// </summary>
 internal readonly record struct ProducerClock(TimeSpan Elapsed, EntryTimestamp Wall)
 {

@@ -31,7 +31,9 @@ internal sealed class ReplicaProducers(TimeProvider time)
         }
     }
 
-    /// <summary>Marks the startup scan as finished.</summary>
+    /// <summary>
+    /// Records that the producer sequence numbers of all batches stored before this node started have been read from the log.
+    /// </summary>
     public void SetScanned() => Volatile.Write(ref _isScanned, true);
 
     /// <summary>Merges the producer state below <paramref name="end"/> into <paramref name="table"/>.</summary>

@@ -8,8 +8,8 @@ internal sealed class CommittedEnds(IClusterView view, ISegmentPeers peers, Time
     private readonly LeaderConfirmation _leadership = new(view, peers, time);
 
     /// <summary>
-    /// The segments whose leader did not respond in time to the last high watermark query. The key is the metadata object, so the item no
-    /// longer applies once the segment's metadata changes.
+    /// The segments whose leader timed out on the last high watermark query, so that further queries fail without retrying. Keyed by the
+    /// immutable metadata object, so a segment drops out as soon as its metadata changes.
     /// </summary>
     private readonly ConditionalWeakTable<SegmentMetadata, SegmentMetadata> _silent = [];
 

@@ -57,7 +57,10 @@ internal sealed class CommittedWait(IClusterView view, ISegmentPeers peers, ISeg
         }
     }
 
-    /// <summary>Waits for the local high watermark to advance. Delays if sealing ends the wait, to avoid spinning.</summary>
+    /// <summary>
+    /// Waits for the local replica's high watermark to pass <paramref name="from"/>. If the wait ends without new records, for example
+    /// because the segment was closed, adds a delay so that the caller does not spin.
+    /// </summary>
     private async Task MoreHereAsync(SegmentId segment, Offset from, CancellationToken cancellationToken)
     {
         await replicas.CommittedBeyondAsync(segment, from, cancellationToken);

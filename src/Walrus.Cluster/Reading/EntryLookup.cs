@@ -64,7 +64,10 @@ public sealed class EntryLookup(IPartitionReader reader)
         }
     }
 
-    /// <summary>Returns a nearby in-flight read, or registers <paramref name="own"/> and returns null.</summary>
+    /// <summary>
+    /// Returns a read in progress that starts at or shortly before the offset of <paramref name="own"/> and may therefore fetch its record
+    /// too. If there is none, registers <paramref name="own"/> as in progress and returns null.
+    /// </summary>
     private PendingRead? Join(PendingRead own)
     {
         lock (_gate)

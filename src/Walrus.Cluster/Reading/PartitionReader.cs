@@ -102,7 +102,10 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
         return new TimeSearch(PartitionReadStatus.Unavailable);
     }
 
-    /// <summary>Searches entry by entry, for a partition that starts inside a segment.</summary>
+    /// <summary>
+    /// Finds the first record at or after a timestamp by reading sequentially from <paramref name="from"/>. Needed when the search of a
+    /// whole segment matched a record below the log start offset.
+    /// </summary>
     private async ValueTask<TimeSearch> ScanTimeAsync(
         PartitionId partition, Offset from, EntryTimestamp timestamp, CancellationToken cancellationToken)
     {
@@ -130,7 +133,10 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
 
     private static PartitionRead Ended(PartitionReadStatus fate, Offset start, string? reason = null) => new(fate, [], start, reason);
 
-    /// <summary>Reads, retrying while a failover leaves the log end unknown. An empty result could hide acknowledged records.</summary>
+    /// <summary>
+    /// Reads from a partition, retrying for a limited time while no leader can confirm the log end, as during a failover. Returning an
+    /// empty result instead could hide acknowledged records.
+    /// </summary>
     private async ValueTask<PartitionRead> PersistAsync(PartitionId partition, Place place, CancellationToken cancellationToken)
     {
         long began = time.GetTimestamp();

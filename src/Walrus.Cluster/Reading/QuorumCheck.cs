@@ -1,9 +1,9 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Confirms segment leadership, like Raft's ReadIndex (thesis 6.4). A partitioned or paused leader may have been replaced without knowing
-/// it. If an ack quorum that includes the leader is not fenced, no seal has completed and no successor has acknowledged anything.
-/// Thread-safe.
+/// Confirms that a segment's leader is still the leader, like Raft's ReadIndex (thesis 6.4). A partitioned or paused leader may have been
+/// replaced without knowing it. If a majority of replicas, including the leader, still accept it, no failover can have completed, so no
+/// successor has acknowledged a write. Thread-safe.
 /// </summary>
 internal sealed class QuorumCheck(ISegmentPeers peers, Func<NodeId, bool> isLive)
 {

@@ -63,7 +63,8 @@ internal sealed class ClusterRetention(
     }
 
     /// <summary>
-    /// Advances many log start offsets with one command. Format level 0 can only delete whole segments, one partition at a time.
+    /// Advances the log start offsets of many partitions with one metadata command. A cluster still on the oldest metadata format lacks
+    /// that command, so there whole segments are deleted, one partition at a time.
     /// </summary>
     private async ValueTask GiveUpAsync(ClusterMetadata state, PartitionStart[] starts, CancellationToken cancellationToken)
     {

@@ -89,7 +89,10 @@ public static class RepairPolicy
         /// <summary>True for an active, reachable node.</summary>
         public bool IsCandidate(NodeId node) => _candidates.Contains(node);
 
-        /// <summary>True for a node that is unreachable but within the grace period, or that is rejoining after a disk loss.</summary>
+        /// <summary>
+        /// True for a node that is expected back, so that its replicas are not replaced yet: it has been unreachable for less than the
+        /// grace period, or is rejoining after a disk loss.
+        /// </summary>
         public bool IsAway(NodeId node) =>
             !IsCandidate(node) && silence(node) is var silent && silent < awayMax && state.FindNode(node)?.Status switch
         {
@@ -101,7 +104,10 @@ public static class RepairPolicy
         /// <summary>True for any reachable node that was not removed.</summary>
         public bool Answers(NodeId node) => state.FindNode(node) is { Status: not NodeStatus.Removed } && silence(node) == TimeSpan.Zero;
 
-        /// <summary>Returns the candidates outside <paramref name="present"/>, least loaded first and full disks last.</summary>
+        /// <summary>
+        /// Returns the active, reachable nodes that could take another replica because they are not in <paramref name="present"/>: least
+        /// loaded first, and those with full disks last.
+        /// </summary>
         public IEnumerable<NodeId> Further(ReplicaSet present) =>
             Facts.Candidates.OrderBy(candidate => candidate.IsFull)
                 .ThenBy(candidate => candidate.Replicas)

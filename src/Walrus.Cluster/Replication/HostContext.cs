@@ -3,8 +3,9 @@ using Walrus.Storage;
 namespace Walrus.Cluster.Replication;
 
 /// <summary>
-/// The dependencies shared by the components of a <see cref="SegmentHost"/>. Trigger <paramref name="Ticks"/> when a follower starts a
-/// backoff. Without a <paramref name="Preparer"/>, idempotent writes are rejected.
+/// The dependencies shared by the replication components of one node. <paramref name="Ticks"/> is the loop that handles replication
+/// timeouts; trigger it when a backoff for a follower starts. <paramref name="Preparer"/> recovers producer sequence numbers for a new
+/// leader; if it is null, idempotent writes are rejected.
 /// </summary>
 internal sealed record HostContext(
     LogEngine Engine,

@@ -7,12 +7,14 @@ namespace Walrus.Cluster;
 internal interface ISequencePreparer
 {
     /// <summary>
-    /// Starts recovery in the background, unless it is running. Calls <see cref="SegmentLeader.OpenSequences"/> on completion.
+    /// Starts recovering the idempotent producers' sequence numbers in the background, unless that is already running. When done, passes
+    /// them to <paramref name="leader"/>, which then accepts idempotent batches.
     /// </summary>
     void Prepare(SegmentLeader leader);
 
     /// <summary>
-    /// Checks linearizably that sealing of the segment has not begun, so that no other leader exists. Returns null on timeout.
+    /// Checks, with a linearizable read, that no failover has begun to close the leader's segment, so that no other leader can exist.
+    /// Returns null on timeout.
     /// </summary>
     ValueTask<bool?> IsStillOpenAsync(SegmentLeader leader);
 }

@@ -33,7 +33,10 @@ internal sealed partial class LocalReplica(SegmentId id, Offset start, bool wasL
     /// <summary>The segment's base offset.</summary>
     public Offset Base => start;
 
-    /// <summary>True if the replica existed at startup. This node never resumes leading such a replica.</summary>
+    /// <summary>
+    /// True if the replica was found on disk at startup. This node never leads such a replica, because a restarted leader's segment must be
+    /// closed by a failover instead of being resumed.
+    /// </summary>
     public bool WasLoaded => wasLoaded;
 
     /// <summary>The local log, or null until it is created.</summary>
@@ -85,14 +88,17 @@ internal sealed partial class LocalReplica(SegmentId id, Offset start, bool wasL
     /// <summary>The final end offset from the metadata, or null if not sealed.</summary>
     public Offset? SealedEnd => Volatile.Read(ref _sealedEnd) is var end and not Unsealed ? new Offset(end) : null;
 
-    /// <summary>Serializes seal and repair operations on this replica.</summary>
+    /// <summary>The lock that lets only one failover or repair operation modify this replica at a time.</summary>
     public AsyncFifoLock Sealing =>
         Volatile.Read(ref _sealing) ?? Interlocked.CompareExchange(ref _sealing, new AsyncFifoLock(), null) ?? _sealing;
 
     /// <summary>Completes when the former local leader has no writes in flight.</summary>
     public Task LeaderEnded { get; private set; } = Task.CompletedTask;
 
-    /// <summary>The producer index. Null before the first idempotent batch since startup, and after eviction.</summary>
+    /// <summary>
+    /// The idempotent producers' sequence numbers in this replica, used to detect duplicate batches. Null until first needed after startup,
+    /// and once a later segment's producer snapshot has superseded them.
+    /// </summary>
     public ReplicaProducers? Producers => Volatile.Read(ref _producers);
 
     /// <summary>The log end offset (exclusive), capped at the sealed end.</summary>
@@ -148,14 +154,19 @@ internal sealed partial class LocalReplica(SegmentId id, Offset start, bool wasL
         }
     }
 
-    /// <summary>Gets or creates the producer index.</summary>
+    /// <summary>Gets or creates the in-memory index of the idempotent producers' sequence numbers in this replica.</summary>
     public ReplicaProducers MakeProducers() =>
         Producers ?? Interlocked.CompareExchange(ref _producers, new ReplicaProducers(parts.Time), null) ?? _producers;
 
-    /// <summary>Evicts the producer index once a later snapshot supersedes it.</summary>
+    /// <summary>
+    /// Frees this replica's index of producer sequence numbers. Called once a later segment's producer snapshot supersedes it.
+    /// </summary>
     public void ForgetProducers() => Volatile.Write(ref _producers, null);
 
-    /// <summary>Adds batches to the producer index and returns their record count.</summary>
+    /// <summary>
+    /// Indexes the producer sequence numbers of the idempotent batches, for duplicate detection. Returns the record count of all the
+    /// batches.
+    /// </summary>
     public int Note(ReadOnlySpan<byte> batches)
     {
         int entries = 0;
@@ -172,7 +183,10 @@ internal sealed partial class LocalReplica(SegmentId id, Offset start, bool wasL
         return entries;
     }
 
-    /// <summary>True if the segment was reopened in <paramref name="epoch"/> after this replica was fenced.</summary>
+    /// <summary>
+    /// True if a failover made this replica reject its old leader at an epoch before <paramref name="epoch"/>. For a segment that is open
+    /// in that epoch, this means that it was reopened under a new leader.
+    /// </summary>
     public bool HasContinued(SegmentEpoch epoch)
     {
         lock (Gate)
@@ -196,7 +210,9 @@ internal sealed partial class LocalReplica(SegmentId id, Offset start, bool wasL
         }
     }
 
-    /// <summary>Installs a local leader. Returns false if a seal has already fenced the replica.</summary>
+    /// <summary>
+    /// Makes this node the segment's leader. Returns false if a failover has already told this replica to reject the segment's leader.
+    /// </summary>
     public bool TryLead(SegmentLeader leader)
     {
         lock (Gate)
@@ -242,7 +258,10 @@ internal sealed partial class LocalReplica(SegmentId id, Offset start, bool wasL
         }
     }
 
-    /// <summary>Fences the replica in memory, so that it rejects its leader. Requires <see cref="Gate"/>.</summary>
+    /// <summary>
+    /// Makes the replica reject further appends from its leader, on behalf of the failover with the given epoch. The change is not yet
+    /// stored on disk. The caller must hold <see cref="Gate"/>.
+    /// </summary>
     public void Promise(SegmentEpoch epoch)
     {
         if (epoch > Promised)
@@ -254,7 +273,10 @@ internal sealed partial class LocalReplica(SegmentId id, Offset start, bool wasL
         Follower?.Seal(epoch);
     }
 
-    /// <summary>Applies a committed seal: caps reads at <paramref name="end"/> and ends leadership.</summary>
+    /// <summary>
+    /// Applies the segment's final end offset from the cluster metadata: limits reads to <paramref name="end"/> and stops leading or
+    /// following.
+    /// </summary>
     public void SealAt(Offset end)
     {
         lock (Gate)

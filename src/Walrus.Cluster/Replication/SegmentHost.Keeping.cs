@@ -10,7 +10,10 @@ namespace Walrus.Cluster;
 /// </content>
 public sealed partial class SegmentHost
 {
-    /// <summary>The time of each segment's last copy request.</summary>
+    /// <summary>
+    /// When this node was last asked to copy each segment from another node. The new replica is protected from deletion for a grace period
+    /// after that time, because the metadata does not assign it to this node yet.
+    /// </summary>
     private readonly ConcurrentDictionary<SegmentId, long> _kept = new();
     private long _startedAt;
     private volatile bool _isFormerLifeOver;

@@ -7,7 +7,10 @@ namespace Walrus.Cluster;
 /// <content>Producer state derived from local replicas.</content>
 public sealed partial class SegmentHost
 {
-    /// <summary>Prepares leaders for idempotent writes. Set before the start.</summary>
+    /// <summary>
+    /// Recovers the producers' sequence numbers for a new segment leader, which needs them to accept idempotent writes. Set before
+    /// <see cref="StartAsync"/>.
+    /// </summary>
     internal ISequencePreparer? Preparer { get; set; }
 
     /// <summary>

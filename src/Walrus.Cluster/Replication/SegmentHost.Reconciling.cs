@@ -13,9 +13,9 @@ public sealed partial class SegmentHost
     private LeaseSet _leases = LeaseSet.Empty;
 
     /// <summary>
-    /// Applies new metadata: revokes leases, creates logs in the background, applies seals, deletes obsolete replicas and grants leases.
-    /// Data is deleted only if the metadata proves it obsolete. Ignores older or empty metadata, and calls before <see cref="StartAsync"/>.
-    /// Not thread-safe.
+    /// Brings the local replicas in line with new cluster metadata: ends lost leaderships, creates logs in the background, closes finished
+    /// segments, deletes obsolete replicas and starts new leaderships. Data is deleted only if the metadata proves it obsolete. Ignores
+    /// older or empty metadata, and calls before <see cref="StartAsync"/>. Not thread-safe.
     /// </summary>
     public void Reconcile(ClusterMetadata state)
     {
@@ -131,8 +131,9 @@ public sealed partial class SegmentHost
     }
 
     /// <summary>
-    /// Applies the log start offset to the first segment's replica. A sealed replica must be complete and not needed for producer recovery.
-    /// An open replica is trimmed only when large, to free disk space; lagging followers then skip the trimmed part.
+    /// Deletes the records below the log start offset from the local replica of the partition's oldest segment. A closed segment is skipped
+    /// if the replica is incomplete or still needed to recover producer sequence numbers. A segment still being written is trimmed only
+    /// when large, to free disk space; lagging followers then skip the deleted part.
     /// </summary>
     private static void TrimFront(Running running, PartitionId id, PartitionMetadata partition)
     {
@@ -169,8 +170,9 @@ public sealed partial class SegmentHost
     }
 
     /// <summary>
-    /// Applies a committed seal. Deletes the replica if it is empty or not assigned here (<paramref name="isHeld"/>), and schedules a
-    /// repair if it is incomplete.
+    /// Handles a segment whose final end offset is now in the metadata, and truncates the local replica to that offset. Deletes the replica
+    /// if the segment is empty or not assigned to this node (<paramref name="isHeld"/> is false), and schedules a repair if records are
+    /// missing.
     /// </summary>
     private void LearnSeal(Running running, SegmentId id, Offset end, bool isHeld, bool isEmpty)
     {

@@ -4,7 +4,7 @@ using Walrus.Storage;
 
 namespace Walrus.Cluster;
 
-/// <content>Startup after a disk replacement (decision 0011).</content>
+/// <content>Startup after a disk replacement: flags the replicas whose records may have been lost with the old disk.</content>
 public sealed partial class SegmentHost
 {
     private readonly TaskCompletionSource _settled = new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -114,8 +114,8 @@ public sealed partial class SegmentHost
         FindLed(segment) is { } leader && leader.Lease.Epoch == epoch ? await leader.DrainAsync(cancellationToken) : null;
 
     /// <summary>
-    /// Accepts appends again after a rejected rollover. Never call this while the proposal could still commit, because later appends would
-    /// be truncated.
+    /// Accepts appends again after an attempt to close the segment was rejected. Never call this while the metadata command that fixes the
+    /// segment's end offset could still commit, because later appends would be truncated.
     /// </summary>
     public void Reopen(SegmentId segment) => FindLed(segment)?.Reopen();
 

@@ -17,8 +17,8 @@ public sealed record SegmentHostOptions
     public string BootId { get; init; } = string.Empty;
 
     /// <summary>
-    /// True if this store replaces a lost disk (decision 0011). The replicas of segments that were open at that time are permanently marked
-    /// as possibly truncated.
+    /// True if this node's data directory replaces a lost one. Its replicas of the segments that were being written at that time are
+    /// permanently flagged as possibly missing records, so that a failover does not trust their length.
     /// </summary>
     public bool ReplacesStore { get; init; }
 

@@ -22,7 +22,10 @@ internal sealed partial class RolloverMonitor(
     /// <summary>Collects the statistics that are stored with a sealed segment. If null, they stay unknown.</summary>
     public SegmentContents? Contents { get; init; }
 
-    /// <summary>Requests an immediate check after a node connects or a disk fills, which shortens under-replication.</summary>
+    /// <summary>
+    /// Requests an immediate check for segments that should be closed and continued on other replicas. Called when a node connects or a
+    /// disk fills, so that partitions stay under-replicated for less time.
+    /// </summary>
     public void Trigger() => _loop.Trigger();
 
     /// <summary>Requests a check if the nodes in the metadata changed. Not thread-safe.</summary>
@@ -184,8 +187,9 @@ internal sealed partial class RolloverMonitor(
     }
 
     /// <summary>
-    /// Proposes the seal until its outcome is known, and returns the next leader or null. Reopens the segment only if no proposal can still
-    /// commit, because it would truncate newer appends.
+    /// Proposes the metadata command that closes the segment at <paramref name="end"/>, retrying until the outcome is known. Returns the
+    /// next segment's leader, or null on failure. Appends resume only if no proposal can still commit, because a late commit would truncate
+    /// them.
     /// </summary>
     private async ValueTask<NodeId?> SealAsync(
         RolloverDecision decision, Offset end, Func<NodeId, bool> mayLead, CancellationToken cancellationToken)

@@ -161,7 +161,10 @@ public readonly record struct OpenSegmentFacts(PartitionId Partition, SegmentNum
     /// <summary>True if a replica's disk was replaced since the segment opened.</summary>
     public bool HasReplicaLostItsStore { get; init; }
 
-    /// <summary>True if records cannot commit because too few replicas store them, so that a rollover could not drain.</summary>
+    /// <summary>
+    /// True if records cannot commit because too few replicas store them. The leader then cannot close the segment, because it must first
+    /// wait for all records to commit.
+    /// </summary>
     public bool IsStuck { get; init; }
 
     /// <summary>

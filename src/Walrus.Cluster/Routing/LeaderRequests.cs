@@ -4,7 +4,8 @@ namespace Walrus.Cluster;
 internal sealed class LeaderRequests(INodeRpcClient calls, RoutingLog log, CancellationToken stopping)
 {
     /// <summary>
-    /// Sends one attempt, which is ordered before the task is returned. Returns null if the append is complete, or the reason to retry.
+    /// Forwards the append to the segment's leader once. Appends are sent in call order, even if the caller does not await each one.
+    /// Returns null if the append is complete, or the reason to retry.
     /// </summary>
     /// <exception cref="OperationCanceledException">The node is stopping. The append may still be stored.</exception>
     public async Task<RetryReason?> AskAsync(ClusterMetadata state, SegmentMetadata open, PendingCall append, long run, TimeSpan timeout)

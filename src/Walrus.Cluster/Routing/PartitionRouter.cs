@@ -93,7 +93,10 @@ internal sealed class PartitionRouter : IAsyncDisposable
         PartitionId partition, in ProducerStamp stamp, ReadOnlySpan<int> lengths, in ReadOnlySequence<byte> values) =>
         Submit(_sequencedGates, new PendingSequenced(this, partition, stamp, lengths, values));
 
-    /// <summary>Appends an encoded batch. It is ordered before the task is returned, and the caller may then reuse its buffer.</summary>
+    /// <summary>
+    /// Appends an encoded batch through the partition's leader. Its place in the send order is fixed when this method returns, and the
+    /// caller may then reuse its buffer without awaiting the result.
+    /// </summary>
     public ValueTask<RoutedAppend> AppendAsync(PartitionId partition, in BatchAppend append)
     {
         bool isSequenced = append.Batch.Producer is not null;

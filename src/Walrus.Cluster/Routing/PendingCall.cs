@@ -31,7 +31,10 @@ internal abstract class PendingCall : RoutedCall
     /// <summary>Completes when the producer's previous batch has completed.</summary>
     public Task Before { get; }
 
-    /// <summary>True while the previous batch is pending, so that a sequence error for this batch is not final.</summary>
+    /// <summary>
+    /// True while the same producer's previous batch is pending. This batch could then reach the leader first, so an out-of-order sequence
+    /// error is retried instead of being returned.
+    /// </summary>
     public bool MayOvertake => !Before.IsCompleted;
 
     public override int Bytes => _length;

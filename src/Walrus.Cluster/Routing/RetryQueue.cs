@@ -22,7 +22,7 @@ internal sealed class RetryQueue<TKey>(TKey key)
     /// <summary>The oldest queued request, or null.</summary>
     public RoutedCall? Head => _waiting.TryPeek(out RoutedCall? head, out _) ? head : null;
 
-    /// <summary>Queues a request at its original position.</summary>
+    /// <summary>Queues a request in the order of its first submission, so that a retry goes before newer requests.</summary>
     public void Add(RoutedCall call, RetryReason? retryReason)
     {
         if (retryReason is not null)

@@ -98,7 +98,10 @@ internal sealed partial class RetryQueues<TKey>(
         }
     }
 
-    /// <summary>Queues or fails the request. Returns false if there is no reason to wait.</summary>
+    /// <summary>
+    /// Puts the request in its destination's retry queue, or fails it on timeout, cancellation, shutdown or a full queue. Returns false if
+    /// the caller should send it now, because it was not rejected and no queue exists.
+    /// </summary>
     private bool TryWait(TKey key, RoutedCall call, RetryReason? retryReason)
     {
         RetryQueue<TKey>? opened = null;

@@ -34,8 +34,8 @@ internal abstract class RoutedCall
     public abstract bool IsAbandoned { get; }
 
     /// <summary>
-    /// Makes one attempt, which is ordered before the task is returned. Returns null if the request is complete, or the reason to retry.
-    /// Must not throw.
+    /// Tries once to deliver the request. Requests are sent in call order, even if the caller does not await each one. Returns null if the
+    /// request is complete, or the reason to retry. Must not throw.
     /// </summary>
     public abstract Task<RetryReason?> TryAsync(TimeSpan timeout);
 

@@ -21,7 +21,9 @@ public interface ISealedReplicas
     /// <summary>Starts or resumes replacing a corrupt replica. Returns null if no replacement is needed.</summary>
     ValueTask<SealedReplacement?> BeginReplacementAsync(SegmentId segment, CancellationToken cancellationToken);
 
-    /// <summary>Appends to the replacement, like <see cref="ISegmentReplicas.FillAsync"/>.</summary>
+    /// <summary>
+    /// Appends batches fetched from another node to the new log that will replace a corrupt replica, and returns that log's end offset.
+    /// </summary>
     ValueTask<Offset> FillReplacementAsync(SegmentId segment, Offset expected, CopiedBatches batches, CancellationToken cancellationToken);
 
     /// <summary>

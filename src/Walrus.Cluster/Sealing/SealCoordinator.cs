@@ -28,7 +28,10 @@ internal sealed class SealCoordinator(ReplicaSet set, SegmentEpoch epoch, TimeSp
     /// </summary>
     public bool NeedsAckQuorum { get; init; }
 
-    /// <summary>True if the caller should supply an additional node with <see cref="AddSpare"/>.</summary>
+    /// <summary>
+    /// True if the failover has waited too long for a majority of replicas to hold the whole segment. The caller should then supply another
+    /// node to copy it to, with <see cref="AddSpare"/>.
+    /// </summary>
     public bool WantsSpare { get; private set; }
 
     /// <summary>
@@ -64,10 +67,16 @@ internal sealed class SealCoordinator(ReplicaSet set, SegmentEpoch epoch, TimeSp
         return taken;
     }
 
-    /// <summary>Handles timeouts. The first call starts the seal.</summary>
+    /// <summary>
+    /// Handles the failover's timeouts and retries. The first call starts the failover by requesting that all replicas reject the old
+    /// leader.
+    /// </summary>
     public void Tick(TimeSpan now) => Decide(now);
 
-    /// <summary>Adds a non-replica as a copy target. Allowed only while <see cref="WantsSpare"/> is true.</summary>
+    /// <summary>
+    /// Adds a node outside the replica set to receive a copy of the segment, because too few replicas can be completed. Allowed only while
+    /// <see cref="WantsSpare"/> is true.
+    /// </summary>
     public void AddSpare(NodeId node, TimeSpan now)
     {
         if (!WantsSpare || set.Contains(node))
@@ -80,7 +89,9 @@ internal sealed class SealCoordinator(ReplicaSet set, SegmentEpoch epoch, TimeSp
         Decide(now);
     }
 
-    /// <summary>Processes the response to an <see cref="FenceReplica"/>. Null means no response.</summary>
+    /// <summary>
+    /// Processes a replica's response to the request to reject the old leader and report its end offset. Null means no response.
+    /// </summary>
     public void Sealed(NodeId node, SealResponse? response, TimeSpan now) => Take(node, response, isCompletion: false, now);
 
     /// <summary>Processes the target's response to a <see cref="CopyPart"/>. Null means no response.</summary>
@@ -197,7 +208,10 @@ internal sealed class SealCoordinator(ReplicaSet set, SegmentEpoch epoch, TimeSp
 
     private IEnumerable<SealReplica> All => _spare is null ? _replicas : _replicas.Append(_spare);
 
-    /// <summary>The number of complete replicas required. After data loss, it is capped at the remaining replicas.</summary>
+    /// <summary>
+    /// Returns how many replicas must hold the whole segment before the failover can finish. If too few replicas are known to be intact,
+    /// the number is limited to the replicas on nodes that are still cluster members.
+    /// </summary>
     private int Required(bool isLate)
     {
         int wanted = isLate && !NeedsAckQuorum ? set.SealQuorum : set.AckQuorum;
@@ -257,7 +271,10 @@ internal sealed class SealCoordinator(ReplicaSet set, SegmentEpoch epoch, TimeSp
         }
     }
 
-    /// <summary>Picks a complete replica round-robin. Returns null if all are in backoff.</summary>
+    /// <summary>
+    /// Picks, round-robin, a replica that has the whole segment to copy missing records from. Returns null if all are waiting to be retried
+    /// after a failure.
+    /// </summary>
     private SealReplica? Source(SealReplica[] holders, TimeSpan now)
     {
         for (int i = 0; i < holders.Length; i++)

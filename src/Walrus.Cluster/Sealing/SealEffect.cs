@@ -3,7 +3,7 @@ namespace Walrus.Cluster;
 /// <summary>An action that the <see cref="SealCoordinator"/> needs its caller to perform.</summary>
 internal abstract record SealEffect;
 
-/// <summary>Fence a replica and get its end offset.</summary>
+/// <summary>Tells the caller to make a replica reject the old leader's appends and report its end offset.</summary>
 internal sealed record FenceReplica(NodeId Replica) : SealEffect;
 
 /// <summary>
@@ -15,5 +15,5 @@ internal sealed record CopyPart(NodeId Source, NodeId Target, Offset From, Offse
 /// <summary>Tells the caller to propose the segment's end offset to the cluster metadata. This is the last action of a failover.</summary>
 internal sealed record ProposeEnd(Offset End) : SealEffect;
 
-/// <summary>Abort the seal, because another coordinator has a higher epoch.</summary>
+/// <summary>Tells the caller to abort this failover attempt, because a newer attempt with a higher epoch has reached a replica.</summary>
 internal sealed record GiveUp(string Reason) : SealEffect;

@@ -1,6 +1,8 @@
 namespace Walrus.Cluster;
 
-/// <summary>A seal coordinator's state for one replica.</summary>
+/// <summary>
+/// What a failover knows about one replica while it determines the segment's final length: the reported end offset and the retry state.
+/// </summary>
 internal sealed class SealReplica(NodeId node, bool isRemoved = false)
 {
     private TimeSpan _pause = Limits.SealRetryMin;
@@ -22,7 +24,7 @@ internal sealed class SealReplica(NodeId node, bool isRemoved = false)
     /// </summary>
     public Offset? Doubtful { get; private set; }
 
-    /// <summary>The durable end offset, whether or not the replica may be truncated.</summary>
+    /// <summary>The offset up to which the replica has durable records, even if it may have lost later ones. Null if unknown.</summary>
     public Offset? Held => End ?? Doubtful;
 
     /// <summary>True if this sole replica may have lost unflushed records, as its fsync policy permits.</summary>
@@ -69,7 +71,9 @@ internal sealed class SealReplica(NodeId node, bool isRemoved = false)
         Doubtful = doubtful;
     }
 
-    /// <summary>Records copy progress on a possibly truncated replica. Returns true if its end advanced.</summary>
+    /// <summary>
+    /// Records the new end offset after records were copied to a replica that may have lost data. Returns true if the offset advanced.
+    /// </summary>
     public bool Completed(Offset end)
     {
         IsBusy = false;

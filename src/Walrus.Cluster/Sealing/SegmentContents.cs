@@ -6,7 +6,10 @@ namespace Walrus.Cluster;
 /// </summary>
 internal sealed class SegmentContents(IClusterView view, ISegmentPeers peers, TimeProvider time)
 {
-    /// <summary>Adds the replicas' statistics to the command. Does nothing at format level 0, which lacks the request.</summary>
+    /// <summary>
+    /// Adds the segment's size, record count and arrival times, as its replicas report them, to the metadata command that closes it. Adds
+    /// nothing while the cluster uses the oldest peer format, which has no request for them.
+    /// </summary>
     public async ValueTask<CompleteSeal> DescribeAsync(CompleteSeal command, CancellationToken cancellationToken)
     {
         ClusterMetadata state = view.State;

@@ -162,7 +162,10 @@ internal sealed class ActiveCursor(CursorCoordinator owner, CursorPosition start
             : CursorRpcResponse.Unmoved(read.Reason ?? $"partition {_key.Partition} could not be read at offset {at}");
     }
 
-    /// <summary>Serves a position query or a seek. A seek is raised to the log start, and rejected beyond the committed end.</summary>
+    /// <summary>
+    /// Serves a request to get or set the cursor's position. A target below the log start offset is moved up to that offset, and a target
+    /// beyond the high watermark is rejected.
+    /// </summary>
     private async Task SeekOrQueryAsync(QueuedCursorRequest turn)
     {
         if (turn.Question.Verb == CursorVerb.Position)

@@ -156,7 +156,8 @@ internal sealed class CursorCoordinator : ICoordinator<CursorTable>
     }
 
     /// <summary>
-    /// Appends a record. Unless it is rejected synchronously, the caller must call <see cref="Started"/> and <see cref="Finish"/>.
+    /// Appends a state change to the internal cursor topic. Unless the append is rejected synchronously, the caller must count it as in
+    /// flight with <see cref="Started"/> and report its outcome with <see cref="Finish"/>.
     /// </summary>
     public ValueTask<AppendOutcome> AppendAsync(ReadOnlyMemory<byte> record) => _segment.AppendAsync(record);
 

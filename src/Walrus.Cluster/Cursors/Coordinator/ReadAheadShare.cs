@@ -41,7 +41,10 @@ internal sealed class ReadAheadBudget
 
     public long Bytes => Volatile.Read(ref _bytes);
 
-    /// <summary>Returns the usual read size, or the minimum while the budget is exhausted.</summary>
+    /// <summary>
+    /// Returns how many bytes to prefetch: <paramref name="usual"/>, or 1 (the smallest read) while the node's prefetch memory limit is
+    /// reached.
+    /// </summary>
     public int ReadBytes(int usual) => Bytes < Limits.CursorReadAheadBytesMax ? usual : 1;
 
     public void Add(long bytes) => Interlocked.Add(ref _bytes, bytes);

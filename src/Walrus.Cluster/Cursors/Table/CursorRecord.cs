@@ -36,7 +36,7 @@ internal readonly record struct CursorKey(PartitionId Partition, CursorName Name
 }
 
 /// <summary>
-/// A cursor's next offset. <paramref name="Newest"/> is the partition's last segment at that time, or 0, for truncation detection
-/// (<see cref="PartitionMetadata.FindTruncation"/>).
+/// The next offset that a cursor (a named consumer position) delivers. <paramref name="Newest"/> is the partition's newest segment when the
+/// cursor reached that offset, or 0 if unknown. It serves to detect later that the log was truncated below the offset.
 /// </summary>
 internal readonly record struct CursorPosition(CursorKey Key, Offset Position, SegmentNumber Newest = default);

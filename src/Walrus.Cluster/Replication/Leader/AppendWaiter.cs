@@ -38,7 +38,10 @@ internal sealed class AppendWaiter : IValueTaskSource<AppendOutcome>, IAwakened
     /// <summary>The task for the current append.</summary>
     public ValueTask<AppendOutcome> Task => new(this, _core.Version);
 
-    /// <summary>Attaches the local write. This may complete synchronously, so read <see cref="Task"/> first.</summary>
+    /// <summary>
+    /// Starts observing the append's write to the local log. Read <see cref="Task"/> first, because the append may complete during this
+    /// call.
+    /// </summary>
     public void Begin(ValueTask<AppendResult> local)
     {
         _local = local;

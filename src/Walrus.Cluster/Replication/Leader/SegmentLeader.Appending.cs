@@ -100,7 +100,10 @@ internal sealed partial class SegmentLeader
         }
     }
 
-    /// <summary>Admits an append under the weaker of the topic's and the request's ack policy. Returns null, or the rejection.</summary>
+    /// <summary>
+    /// Counts an append as in flight and selects the weaker of the topic's and the request's acks settings. Returns null if the append may
+    /// proceed, or otherwise the error to return to the producer.
+    /// </summary>
     private AppendOutcome? Enter(AckPolicy wanted, out AckPolicy policy, out bool isForQuorum)
     {
         policy = _policy < wanted ? _policy : wanted;

@@ -93,8 +93,9 @@ internal sealed partial class SegmentLeader
     }
 
     /// <summary>
-    /// Handles timeouts, and returns true if the next tick should come soon. Timed-out appends complete with an unknown outcome but stay in
-    /// the log. New quorum appends are rejected until they commit.
+    /// Handles replication timeouts. Returns true if a follower's backoff or response timeout is still running, so that the caller should
+    /// call again soon. Appends that time out get an unknown outcome but stay in the log; until those records commit, new appends that need
+    /// a majority's acknowledgement are rejected.
     /// </summary>
     public bool Tick()
     {
@@ -198,7 +199,9 @@ internal sealed partial class SegmentLeader
         return false;
     }
 
-    /// <summary>Removes all quorum waiters. Requires the lock.</summary>
+    /// <summary>
+    /// Removes all appends that are waiting for a majority of replicas, and returns them as a linked list. The caller must hold the lock.
+    /// </summary>
     private AppendWaiter? TakeWaiting()
     {
         AppendWaiter? all = null;

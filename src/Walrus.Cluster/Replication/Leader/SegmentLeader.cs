@@ -74,7 +74,10 @@ internal sealed partial class SegmentLeader
         }
     }
 
-    /// <summary>Returns the input for <see cref="RolloverPolicy"/>, or null until the log exists.</summary>
+    /// <summary>
+    /// Returns the segment's size and replication health, which decide whether to close it and start a new segment. Returns null until its
+    /// local log exists.
+    /// </summary>
     public OpenSegmentFacts? Describe(ClusterMetadata now) => Log is not { End: var end } log
         ? null
         : new OpenSegmentFacts(Lease.Partition, Lease.Segment, Lease.Epoch, end - Lease.Base, log.Statistics.Bytes)
@@ -153,7 +156,10 @@ internal sealed partial class SegmentLeader
         return empty;
     }
 
-    /// <summary>See <see cref="SegmentHost.DrainAsync"/>.</summary>
+    /// <summary>
+    /// Prepares to close the segment: rejects new appends, waits until all its records are committed and returns the final end offset.
+    /// Returns null if the local log does not exist yet or leadership has ended.
+    /// </summary>
     public async Task<Offset?> DrainAsync(CancellationToken cancellationToken)
     {
         if (Log is not { } log)

@@ -62,7 +62,10 @@ internal sealed class FenceLog(LogEngine engine, PartitionLog log)
         await flushed.AsTask().WaitAsync(cancellationToken);
     }
 
-    /// <summary>Marks a segment's records as obsolete. Returns true if <see cref="TrimAsync"/> may free space.</summary>
+    /// <summary>
+    /// Marks this log's fencing and data-loss records for a segment as no longer needed. Returns true if there were any, so that
+    /// <see cref="TrimAsync"/> may free space.
+    /// </summary>
     public bool Forget(SegmentId segment)
     {
         lock (_gate)

@@ -5,13 +5,17 @@ namespace Walrus.Cluster.Replication;
 /// <summary>The type of a <see cref="FenceRecord"/>.</summary>
 internal enum FenceRecordKind : byte
 {
-    /// <summary>The replica is fenced at this epoch and end offset.</summary>
+    /// <summary>
+    /// A failover made the replica reject its old leader. The record holds the failover's epoch and the replica's end offset at that time.
+    /// </summary>
     Promised = 1,
 
     /// <summary>The replica may have lost acknowledged records.</summary>
     Doubted = 2,
 
-    /// <summary>The empty segment was reopened under a new leader, which lifts earlier fences. Requires format level 1.</summary>
+    /// <summary>
+    /// A failover reopened the empty segment under a new leader, so the replica accepts appends again. Requires storage format level 1.
+    /// </summary>
     Continued = 3,
 }
 

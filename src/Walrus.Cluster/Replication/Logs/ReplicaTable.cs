@@ -84,8 +84,8 @@ internal sealed class ReplicaTable(HostContext parts, SegmentWork work, Cancella
     }
 
     /// <summary>
-    /// Replaces an empty, fenced replica with one that accepts a new leader. The fence is durably lifted before the log becomes visible and
-    /// <paramref name="onLog"/> is called.
+    /// Reopens an empty replica that a failover had closed to appends, by replacing it with an instance that accepts the new leader. The
+    /// reopening is stored on disk before the log becomes usable and <paramref name="onLog"/> is called.
     /// </summary>
     public LocalReplica Continue(LocalReplica former, Action<LocalReplica> onLog)
     {
@@ -125,7 +125,10 @@ internal sealed class ReplicaTable(HostContext parts, SegmentWork work, Cancella
         return copy;
     }
 
-    /// <summary>Marks all replicas as possibly truncated, in memory only.</summary>
+    /// <summary>
+    /// Flags every local replica as possibly missing acknowledged records, so that a failover does not trust its length. The flag is not
+    /// stored on disk.
+    /// </summary>
     public void MarkAllPossiblyTruncated()
     {
         foreach (LocalReplica copy in All)
@@ -306,8 +309,9 @@ internal sealed class ReplicaTable(HostContext parts, SegmentWork work, Cancella
     }
 
     /// <summary>
-    /// Marks each partition's last replica as possibly truncated. Earlier segments are sealed with a known length, and fenced replicas were
-    /// flushed.
+    /// After a restart that may have lost unflushed writes, durably flags each partition's newest replica as possibly missing records.
+    /// Older segments need no flag, because the metadata has their final length. Nor do replicas that a failover has already flushed and
+    /// closed.
     /// </summary>
     private async Task MarkPossiblyTruncatedAsync(CancellationToken cancellationToken)
     {

@@ -10,7 +10,10 @@ internal static class SegmentNames
 {
     private const string Prefix = "__seg.";
 
-    /// <summary>The topic of the <see cref="FenceLog"/>.</summary>
+    /// <summary>
+    /// The storage engine topic that records which local replicas must reject their old leader or may have lost records
+    /// (<see cref="FenceLog"/>).
+    /// </summary>
     public static TopicName Promises { get; } = new(Prefix + "promises");
 
     /// <summary>Returns the engine topic name of a replica.</summary>

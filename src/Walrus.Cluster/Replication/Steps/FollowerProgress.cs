@@ -34,7 +34,7 @@ internal sealed class FollowerProgress(NodeId node, Offset start)
     /// </summary>
     public Incarnation Life { get; private set; }
 
-    /// <summary>The durable end offset reported by the follower's current incarnation.</summary>
+    /// <summary>The offset up to which the follower has reported records as durable since it last started.</summary>
     public Offset Durable { get; private set; } = start;
 
     /// <summary>The next offset to send.</summary>
@@ -58,7 +58,7 @@ internal sealed class FollowerProgress(NodeId node, Offset start)
     /// </summary>
     public TimeSpan Since { get; private set; }
 
-    /// <summary>True while a probe is in flight.</summary>
+    /// <summary>True while the leader awaits the response to the empty message that asks for the follower's log end offset.</summary>
     public bool IsAsked { get; private set; }
 
     /// <summary>True if the send window is not full.</summary>
@@ -83,7 +83,8 @@ internal sealed class FollowerProgress(NodeId node, Offset start)
     public void Leave() => Restart(Durable, FollowerState.Away);
 
     /// <summary>
-    /// Streams from <paramref name="next"/>. Keeps the backoff, because a follower with a full disk still responds to probes.
+    /// Resumes sending records from <paramref name="next"/>. Does not reset the retry delay, because a follower with a full disk still
+    /// reports its log end although it cannot store records.
     /// </summary>
     public void MoveTo(Offset next) => Restart(next, FollowerState.Streaming);
 

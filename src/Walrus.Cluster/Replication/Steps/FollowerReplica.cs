@@ -55,7 +55,10 @@ internal sealed class FollowerReplica(NodeIncarnation leader, SegmentEpoch epoch
     /// <summary>True if a response is pending.</summary>
     public bool HasPendingResponse { get; private set; }
 
-    /// <summary>Fences the replica.</summary>
+    /// <summary>
+    /// Makes this follower reject all further appends from its leader. <paramref name="promised"/> is the epoch of the failover that
+    /// requires this, if any.
+    /// </summary>
     public void Seal(SegmentEpoch promised)
     {
         IsSealed = true;

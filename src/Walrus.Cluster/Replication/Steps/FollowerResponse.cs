@@ -9,7 +9,9 @@ internal enum FollowerResponseStatus : byte
     /// <summary>The message does not start at the follower's log end.</summary>
     OffsetMismatch = 1,
 
-    /// <summary>The replica is fenced or sealed. Not retriable.</summary>
+    /// <summary>
+    /// The follower permanently rejects this leader's appends, because a failover has begun or the segment is already closed.
+    /// </summary>
     Sealed = 2,
 
     /// <summary>The follower does not know the segment yet.</summary>

@@ -80,7 +80,10 @@ internal sealed class LeaderReplica(NodeId own, ReplicaSet replicas, Offset star
         return -1;
     }
 
-    /// <summary>Starts replication to a connected follower. A new segment (<paramref name="isNew"/>) needs no probe.</summary>
+    /// <summary>
+    /// Starts replication to a follower that has connected, by asking for its log end offset. A new segment (<paramref name="isNew"/>)
+    /// skips that step, because all its replicas are empty.
+    /// </summary>
     public void LinkUp(int follower, bool isNew = false)
     {
         FollowerProgress progress = Followers[follower];

@@ -157,8 +157,8 @@ internal sealed partial class ActiveGroup
     }
 
     /// <summary>
-    /// True if a seek target is beyond the log end known here. Recording it with stale metadata would later look like a truncation
-    /// (<see cref="Renew"/>).
+    /// True if the target offset of a seek is beyond the log end that this node knows. Such a seek must be retried, because an offset
+    /// stored with outdated segment metadata would later be mistaken for a sign that the log was truncated.
     /// </summary>
     private async Task<bool> IsUnknownAsync(PartitionNumber partition, Offset position) =>
         position > Offset.Zero
@@ -236,7 +236,10 @@ internal sealed partial class ActiveGroup
         return verdict == ReceiptVerdict.Good && isOneTooMany ? ReceiptVerdict.Late : verdict;
     }
 
-    /// <summary>Claims the request for execution, or fails it and returns false.</summary>
+    /// <summary>
+    /// Marks the request as started, so that it can no longer be cancelled. Fails it and returns false if the group is closed or the caller
+    /// has stopped waiting.
+    /// </summary>
     private bool MayBegin(QueuedGroupRequest turn)
     {
         if (!_isClosed && turn.TryBegin())

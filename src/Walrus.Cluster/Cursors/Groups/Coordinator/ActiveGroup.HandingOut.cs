@@ -8,7 +8,8 @@ internal sealed partial class ActiveGroup
     private int _turn;
 
     /// <summary>
-    /// Delivers records to <paramref name="head"/>, or completes expired long polls. Returns false if it made no progress.
+    /// Tries to deliver records to the waiting consume request <paramref name="head"/>. If there are none, completes the long polls that
+    /// have timed out. Returns false if nothing changed, so that the caller should wait before it tries again.
     /// </summary>
     private async Task<bool> ServeAsync(QueuedGroupRequest head)
     {
@@ -126,7 +127,10 @@ internal sealed partial class ActiveGroup
         }
     }
 
-    /// <summary>Takes cached records and returns the first offset that needs a read.</summary>
+    /// <summary>
+    /// Adds undelivered records from the group's read cache to the response being collected. Returns the offset at which to continue
+    /// reading the partition.
+    /// </summary>
     private Offset TakeKnown(GroupSearch search, PartitionNumber partition, Offset from)
     {
         lock (_gate)

@@ -205,7 +205,8 @@ internal sealed partial class ActiveGroup
     }
 
     /// <summary>
-    /// Returns the next request, or null to stop the serving loop. <paramref name="woken"/> completes on the next wake-up.
+    /// Returns the next consume request to serve, or null if none is waiting. <paramref name="woken"/> completes when another request
+    /// arrives or the group's state changes.
     /// </summary>
     private QueuedGroupRequest? Begin(out Task woken)
     {

@@ -8,7 +8,9 @@ internal sealed class GroupBudget
     private long _entries;
     private long _stamps;
 
-    /// <summary>The number of further deliveries that all groups together may track.</summary>
+    /// <summary>
+    /// How many more records this node's consumer groups may deliver before they reach the node-wide limit on unacknowledged records.
+    /// </summary>
     public int Room => (int)Math.Clamp(Limits.GroupsInFlightMax - Volatile.Read(ref _entries), 0, Limits.GroupsInFlightMax);
 
     public void Add(long entries) => Interlocked.Add(ref _entries, entries);

@@ -95,7 +95,9 @@ internal sealed class GroupEntries(CursorCoordinator owner, TopicId topic)
         return true;
     }
 
-    /// <summary>Probes an offset with a minimal read and returns only the status.</summary>
+    /// <summary>
+    /// Checks whether the partition has a record at an offset, using the smallest possible read. The result contains no records.
+    /// </summary>
     public async ValueTask<PartitionRead> LookAsync(PartitionNumber partition, Offset at, CancellationToken cancellationToken)
     {
         PartitionRead read = await _reads.ReadOnceAsync(partition, at, bytesMax: 1, cancellationToken);

@@ -60,7 +60,7 @@ internal sealed record GroupRpcRequest(GroupVerb Verb, GroupKey Key) : INativeCo
     /// <summary>The target offset of a seek.</summary>
     public Offset Position { get; init; }
 
-    /// <summary>The cursor topic partition to list.</summary>
+    /// <summary>For a request that lists groups: the partition of the internal consumer offsets topic whose groups are listed.</summary>
     public PartitionNumber Share { get; init; }
 
     public bool IsForEntries => Verb is GroupVerb.Take or GroupVerb.Receive;

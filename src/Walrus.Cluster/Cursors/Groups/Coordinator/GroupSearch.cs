@@ -17,12 +17,15 @@ internal sealed class GroupSearch(ClusterMetadata began, int room, int freshRoom
     /// <summary>The maximum number of records.</summary>
     public int Room => room;
 
-    /// <summary>The record count beyond which only redeliveries may be added.</summary>
+    /// <summary>
+    /// Once the response has this many records, only redeliveries may be added, because first deliveries count towards the limit on
+    /// unacknowledged records.
+    /// </summary>
     public int FreshRoom => freshRoom;
 
     public List<(PartitionNumber Partition, Entry Entry)> Found { get; } = [];
 
-    /// <summary>The pooled buffers of the values that were not copied.</summary>
+    /// <summary>Keeps alive the pooled read buffers that the values of the collected records still point into.</summary>
     public ValueHolds Holds { get; private set; } = new();
 
     /// <summary>The topic was deleted.</summary>
@@ -34,7 +37,9 @@ internal sealed class GroupSearch(ClusterMetadata began, int room, int freshRoom
     /// <summary>True while the result is below both <paramref name="max"/> and the response size limit.</summary>
     public bool Wants(int max) => Found.Count < max && _bytes < Limits.GroupAnswerBytes;
 
-    /// <summary>True if the record was truncated since the search started.</summary>
+    /// <summary>
+    /// True if log truncation has removed the record at <paramref name="at"/> since collecting records for this response began.
+    /// </summary>
     public bool IsLost(PartitionId partition, Offset at, ClusterMetadata now) =>
         !ReferenceEquals(now, began)
         && began.FindPartition(partition) is { } then

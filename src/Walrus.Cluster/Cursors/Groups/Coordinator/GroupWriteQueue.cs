@@ -139,8 +139,8 @@ internal sealed class GroupWriteQueue(CursorCoordinator owner, GroupKey key)
     }
 
     /// <summary>
-    /// Sends a response that needs no write, unless an earlier write was dropped. The in-memory state already includes that write, and
-    /// would wrongly confirm a repeated acknowledgement.
+    /// Sends a response that needs no log write. If an earlier write of the group was never appended, sends a retriable error instead,
+    /// because the in-memory state includes that write and could confirm an acknowledgement that is not stored.
     /// </summary>
     private async Task AnswerAsync(Move move, Task before)
     {

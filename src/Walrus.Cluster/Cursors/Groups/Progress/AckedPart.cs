@@ -4,9 +4,9 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// An incremental acknowledgement for one partition: all offsets below <paramref name="Position"/>, plus sorted, non-adjacent ranges.
-/// <paramref name="Newest"/> is the partition's last segment at that time, or 0, for truncation detection
-/// (<see cref="PartitionMetadata.FindTruncation"/>).
+/// Offsets that a consumer group has acknowledged in one partition: all below <paramref name="Position"/>, plus sorted, non-adjacent
+/// ranges. <paramref name="Newest"/> is the partition's newest segment at the time of the acknowledgement, or 0 if unknown. It serves to
+/// detect later that the log was truncated below these offsets.
 /// </summary>
 internal readonly record struct AckedPart(
     PartitionNumber Partition, Offset Position, ImmutableArray<OffsetRange> Ranges, SegmentNumber Newest = default)

@@ -23,7 +23,10 @@ internal sealed class AckedRuns
         }
     }
 
-    /// <summary>Converts the ranges to their log representation. Calls <paramref name="of"/> once per partition.</summary>
+    /// <summary>
+    /// Groups the collected offset ranges by partition, in the form in which acknowledgements are stored. <paramref name="of"/> supplies
+    /// the group's current delivery state and is called once per partition.
+    /// </summary>
     public ImmutableArray<AckedPart> ToParts(Func<PartitionNumber, Deliveries> of) =>
     [
         .. _runs.GroupBy(static run => run.Partition, static run => run.Range)

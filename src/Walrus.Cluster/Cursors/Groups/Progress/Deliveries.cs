@@ -5,7 +5,9 @@ namespace Walrus.Cluster;
 /// <summary>The result of validating a delivery receipt.</summary>
 internal enum ReceiptVerdict
 {
-    /// <summary>Valid: the record is leased to this consumer or to no consumer.</summary>
+    /// <summary>
+    /// The receipt is valid: the record is unacknowledged, and is not currently leased to a consumer under a different receipt.
+    /// </summary>
     Good = 0,
 
     /// <summary>The record is already acknowledged.</summary>
@@ -34,15 +36,17 @@ internal sealed class Deliveries(GroupProgress progress)
     /// <summary>The logical timestamp of the group's creation or last seek. Receipts for earlier deliveries are stale.</summary>
     public DeliveryStamp Era { get; set; } = progress.Era;
 
-    /// <summary>All lower offsets were delivered by this coordinator or are acknowledged.</summary>
+    /// <summary>
+    /// The offset at which to look for undelivered records. Every lower offset was delivered by this coordinator or is acknowledged.
+    /// </summary>
     public Offset Next { get; private set; } = progress.Acked.Position;
 
     /// <summary>The offset after the highest delivered or acknowledged record.</summary>
     public Offset Reached => Offset.Max(Offset.Max(Next, _inheritedEnd), Acked.Above is [.., var last] ? last.To : Offset.Zero);
 
     /// <summary>
-    /// The partition's last segment when <see cref="Reached"/> was set, or 0. Used to detect truncation
-    /// (<see cref="PartitionMetadata.FindTruncation"/>).
+    /// The number of the consumed partition's newest segment when the group last advanced, or 0 if unknown. It is later compared with the
+    /// metadata to detect that the partition lost records that the group had already read, in which case the group must rewind.
     /// </summary>
     public SegmentNumber Newest { get; set; } = progress.Newest;
 
@@ -103,9 +107,9 @@ internal sealed class Deliveries(GroupProgress progress)
     public bool IsAvailable(Offset at) => !Acked.Contains(at) && !_flying.ContainsKey(at);
 
     /// <summary>
-    /// Marks the offsets from <paramref name="from"/> up to the record at <paramref name="at"/> as acknowledged, because they have no
-    /// records. Returns true if that record can be delivered. A redelivery matches only its exact offset, so that one response cannot
-    /// contain it twice.
+    /// Handles a read at <paramref name="from"/> that returned the record at <paramref name="at"/>. The skipped offsets have no records, so
+    /// they are marked as acknowledged. Returns true if the record can be delivered. A record awaiting redelivery qualifies only if it was
+    /// read at its exact offset, so that one response cannot contain it twice.
     /// </summary>
     public bool Reach(Offset from, Offset at)
     {
@@ -275,7 +279,10 @@ internal sealed class Deliveries(GroupProgress progress)
         _returned.Remove(at);
     }
 
-    /// <summary>Records a lease. Stale deadlines are removed lazily, and the heap is rebuilt when they dominate.</summary>
+    /// <summary>
+    /// Marks a record as held by a consumer and queues its visibility deadline. Outdated deadlines stay in the priority queue, which is
+    /// rebuilt when they far outnumber the current ones.
+    /// </summary>
     private void Fly(Offset at, Flight flight)
     {
         _flying[at] = flight;

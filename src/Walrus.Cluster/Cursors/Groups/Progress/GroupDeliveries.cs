@@ -66,7 +66,8 @@ internal sealed class GroupDeliveries(GroupState? logged)
     }
 
     /// <summary>
-    /// Creates the group. Deleted offsets and offset gaps that were skipped while reading its first records stay skipped.
+    /// Marks the group as existing from the logical time <paramref name="stamp"/>. Keeps the positions reached while looking for its first
+    /// records, which may already be past deleted offsets.
     /// </summary>
     public void Create(DeliveryStamp stamp)
     {

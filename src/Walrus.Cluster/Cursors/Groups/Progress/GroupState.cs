@@ -26,8 +26,8 @@ internal sealed record GroupState(DeliveryStamp Created)
 internal sealed record GroupProgress(DeliveryStamp Era, AckedOffsets Acked)
 {
     /// <summary>
-    /// The partition's last segment when the progress was written, or 0. Used to detect truncation
-    /// (<see cref="PartitionMetadata.FindTruncation"/>).
+    /// The number of the consumed partition's newest segment when this progress was stored, or 0 if unknown. It is later compared with the
+    /// metadata to detect that the partition lost records that the group had already read.
     /// </summary>
     public SegmentNumber Newest { get; set; }
 }

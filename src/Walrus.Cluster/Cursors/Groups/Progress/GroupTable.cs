@@ -8,14 +8,20 @@ internal sealed class GroupTable
     private readonly Dictionary<GroupKey, GroupState> _groups = [];
     private readonly Dictionary<TopicId, int> _perTopic = [];
 
-    /// <summary>In-flight deliveries carried across a rollover to this node's next coordinator. Not persisted.</summary>
+    /// <summary>
+    /// The unacknowledged deliveries that a stopping coordinator passes to its successor on the same node when the internal topic starts a
+    /// new segment, so that the records are not redelivered early. Not persisted.
+    /// </summary>
     public Dictionary<GroupKey, GroupDeliveries> Inherited { get; } = [];
 
     public int Count => _groups.Count;
 
     public IEnumerable<GroupKey> Keys => _groups.Keys;
 
-    /// <summary>The snapshot items. Each group precedes its partitions.</summary>
+    /// <summary>
+    /// The state of all groups as a flat sequence for a snapshot: one item that declares each group, then one per partition with its
+    /// progress.
+    /// </summary>
     public IEnumerable<GroupItem> Items => _groups.SelectMany(static group => (IEnumerable<GroupItem>)
     [
         new GroupItem(group.Key, group.Value.Created, null),
