@@ -358,7 +358,7 @@ internal sealed class BrokerLink : IAsyncDisposable
         + request.Kind switch
         {
             Protocol.RequestKind.Get or Protocol.RequestKind.Take =>
-                "The broker may have marked an entry as consumed that this client never received.",
+                "The cursor may have moved past an entry that this client never received.",
             Protocol.RequestKind.Delete => "The topic may have been deleted.",
             Protocol.RequestKind.Seek => "The group's offsets may have been reset.",
             Protocol.RequestKind.Forget => "The group may have been deleted.",

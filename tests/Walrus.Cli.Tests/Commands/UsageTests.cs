@@ -41,7 +41,7 @@ public sealed class UsageTests
     [InlineData("topics describe", "see walrus-cli topics describe --help")]
     [InlineData("topics describe a\u0001b", "not a topic name")]
     [InlineData("topics configure logs", "SETTING=VALUE")]
-    [InlineData("topics configure logs acks=all", "acks: 'all' is neither")]
+    [InlineData("topics configure logs acks=all", "acks: 'all' must be")]
     [InlineData("topics delete", "'TOPIC'")]
     [InlineData("--bogus", "--bogus")]
     public async Task Run_BadCommandLine_ExitsWith2AndOneLineThatSaysWhy(string commandLine, string expected)

@@ -37,7 +37,7 @@ public sealed class SettingsParserTests
     [InlineData("color=red", "'color=red' is not a valid setting")]
     [InlineData("=", "'=' is not a valid setting")]
     [InlineData("acks=", "acks: '' must be 'none', 'leader', 'quorum' or 'default'")]
-    [InlineData("acks=all", "acks: 'all' is neither")]
+    [InlineData("acks=all", "acks: 'all' must be")]
     [InlineData("acks=none acks=leader", "acks is there twice")]
     [InlineData("replication_factor=0", "replication_factor must be from 1 to 7")]
     [InlineData("replication_factor=8", "replication_factor must be from 1 to 7")]
