@@ -161,7 +161,7 @@ public sealed class ProgramTests
         using TempDirectory directory = new();
         string log = directory.File("walrus.log");
         string command = string.Join(
-            ' ', ["exec", "dotnet", Path.Combine(AppContext.BaseDirectory, "walrus.dll"), .. Small(directory), "--log-file", log]);
+            ' ', ["exec", "dotnet", $"'{AppContext.BaseDirectory}walrus.dll'", .. Small(directory), "--log-file", log]);
         using Process terminal = Start("script", ["--quiet", "--return", "--command", $"echo $$; {command}", "/dev/null"]);
         int broker = int.Parse((await terminal.StandardOutput.ReadLineAsync())!, CultureInfo.InvariantCulture);
         Task<string> rest = terminal.StandardOutput.ReadToEndAsync();
@@ -184,7 +184,7 @@ public sealed class ProgramTests
 
         using TempDirectory directory = new();
         string command =
-            string.Join(' ', ["ulimit -n 400; exec dotnet", Path.Combine(AppContext.BaseDirectory, "walrus.dll"), .. Small(directory)]);
+            string.Join(' ', ["ulimit -n 400; exec dotnet", $"'{AppContext.BaseDirectory}walrus.dll'", .. Small(directory)]);
         using Process process = Start("sh", ["-c", command]);
         Task<string> error = process.StandardError.ReadToEndAsync();
         int port = int.Parse((await process.StandardOutput.ReadLineAsync())!.Split(' ')[2].Split(':')[1], CultureInfo.InvariantCulture);
