@@ -15,7 +15,9 @@ public readonly record struct ValueName
     public ValueName(string value) => _value = NameRules.IsPlain(value)
         ? value
         : throw new ArgumentException(
-            $"'{value}' is not a valid value name: use 1 to {Limits.NameCharsMax} of [a-zA-Z0-9._-], not '.' or '..'.", nameof(value));
+            $"'{value}' is not a valid value name. Use 1 to {Limits.NameCharsMax} ASCII letters, digits, '.', '_' or '-'. "
+                + "The names '.' and '..' are reserved.",
+            nameof(value));
 
     /// <summary>The name; empty only for <c>default</c>, which no value has.</summary>
     public string Value => _value ?? string.Empty;

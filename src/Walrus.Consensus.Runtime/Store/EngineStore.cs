@@ -8,7 +8,7 @@ namespace Walrus.Consensus.Runtime;
 /// </summary>
 /// <remarks>
 /// A new topic is made durable before the state value atomically switches to it. Unreferenced topics are deleted at startup. Only the event
-/// loop writes the value, and only one host may use an engine.
+/// loop writes the state value, and only one Raft instance may use a storage engine.
 /// </remarks>
 internal sealed partial class EngineStore : IRaftStore
 {
@@ -73,7 +73,7 @@ internal sealed partial class EngineStore : IRaftStore
     /// <inheritdoc/>
     public ReadOnlyMemory<byte> ReadWholeSnapshot() =>
         _snapshot!.ReadWhole()
-        ?? throw new RestoredStateException($"The snapshot at {_snapshot.Snapshot.Position} does not match its checksum.");
+        ?? throw new RestoredStateException($"The Raft snapshot at {_snapshot.Snapshot.Position} does not match its checksum.");
 
     /// <inheritdoc/>
     public async ValueTask PersistAsync(Ready ready)
@@ -235,7 +235,8 @@ internal sealed partial class EngineStore : IRaftStore
         if (result.First.Value != first.Index.Value)
         {
             throw new BrokenInvariantException(
-                $"Entry {first.Index} of the Raft log was written at offset {result.First}: another writer uses its topic.");
+                $"Raft log entry {first.Index} was stored at offset {result.First} instead of {first.Index}. "
+                    + "Another writer has appended to the topic that stores the Raft log.");
         }
     }
 
@@ -253,7 +254,8 @@ internal sealed partial class EngineStore : IRaftStore
 
             if (_receiving is not { } receiving || receiving.Snapshot != write.Snapshot || receiving.Bytes != write.Position)
             {
-                throw new BrokenInvariantException($"The chunk at byte {write.Position} of {write.Snapshot} is out of order.");
+                throw new BrokenInvariantException(
+                    $"The chunk at byte {write.Position} of Raft snapshot {write.Snapshot} arrived out of order.");
             }
 
             await receiving.AppendAsync(write.Data);
@@ -321,7 +323,8 @@ internal sealed partial class EngineStore : IRaftStore
     {
         if (!(_engine.FindValue(StoreNames.State) ?? default).Span.SequenceEqual(_stateBytes))
         {
-            throw new BrokenInvariantException("Another writer uses Raft's topics: an engine can have only one Raft host.");
+            throw new BrokenInvariantException(
+                $"Another writer changed the stored Raft state '{StoreNames.State}'. Only one Raft instance may use a storage engine.");
         }
     }
 

@@ -88,7 +88,8 @@ public sealed partial class LogEngine
         if (!name.IsPlain)
         {
             throw new ArgumentException(
-                $"'{name}' is not a valid topic name for an engine: 1 to {Limits.NameCharsMax} of [a-zA-Z0-9._-], not '.' or '..'.",
+                $"'{name}' is not a valid topic name. Use 1 to {Limits.NameCharsMax} ASCII letters, digits, '.', '_' or '-'. "
+                    + "The names '.' and '..' are reserved.",
                 nameof(name));
         }
     }

@@ -32,7 +32,7 @@ internal enum HeaderCheck
 /// </summary>
 internal static class HeaderBlock
 {
-    /// <summary>Bytes of the block: one page, and one sector of every disk.</summary>
+    /// <summary>The size of a file header in bytes: one memory page, and a whole number of disk sectors.</summary>
     public const int Bytes = 4096;
 
     private const int MagicBytes = 8;

@@ -1,22 +1,23 @@
 namespace Walrus.Storage.Format;
 
 /// <summary>
-/// A journal file's header, rewritten for each generation (docs/internals/formats/journal.md). Little-endian:
+/// A journal file's header (docs/internals/formats/journal.md). Journal files are reused. Each use gets the next generation number and a
+/// new header. The layout is little-endian:
 /// <code>
 ///  0 magic "WALRUSJ1"   12 store id, 16 bytes   32 u64 generation   48 u64 oldest live     64 i64 created, unix ms
 ///  8 u32 version        28 u32 salt             40 i64 file bytes   56 u64 previous      4092 u32 CRC-32C
 /// </code>
 /// </summary>
 /// <param name="Store">The owning store.</param>
-/// <param name="Generation">The generation. Must fit 32 bits.</param>
+/// <param name="Generation">The sequence number of this use of the file. Must fit 32 bits.</param>
 /// <param name="FileBytes">The file size.</param>
-/// <param name="OldestLive">The oldest unarchived generation when this one started.</param>
-/// <param name="Previous">The valid end of the preceding file, or 0. Later bytes in that file are ignored.</param>
+/// <param name="OldestLive">The oldest generation not yet archived to pack files when this generation started.</param>
+/// <param name="Previous">The end of the valid records in the preceding file, or 0. Later bytes in that file are ignored.</param>
 /// <param name="Created">When this generation started.</param>
 internal readonly record struct JournalFileHeader(
     StoreIdentity Store, Generation Generation, long FileBytes, Generation OldestLive, JournalPosition Previous, EntryTimestamp Created)
 {
-    /// <summary>Bytes of the block; the records begin after it.</summary>
+    /// <summary>The size of the header in bytes. The file's first record begins at this position.</summary>
     public const int Bytes = HeaderBlock.Bytes;
 
     private static ReadOnlySpan<byte> Magic => "WALRUSJ1"u8;
@@ -54,7 +55,7 @@ internal readonly record struct JournalFileHeader(
         return isPossible ? HeaderCheck.Good : HeaderCheck.BadValue;
     }
 
-    /// <summary>Writes the block to the first <see cref="Bytes"/> of <paramref name="into"/>.</summary>
+    /// <summary>Writes the header to the first <see cref="Bytes"/> bytes of <paramref name="into"/>.</summary>
     public void Write(Span<byte> into)
     {
         SpanWriter fields = HeaderBlock.Begin(into, Magic, VersionOf(Level));

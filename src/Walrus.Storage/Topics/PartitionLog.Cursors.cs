@@ -38,7 +38,8 @@ public sealed partial class PartitionLog
         if (!name.IsPlain)
         {
             throw new ArgumentException(
-                $"'{name}' is not a valid cursor name for an engine: 1 to {Limits.NameCharsMax} of [a-zA-Z0-9._-], not '.' or '..'.",
+                $"'{name}' is not a valid cursor name. Use 1 to {Limits.NameCharsMax} ASCII letters, digits, '.', '_' or '-'. "
+                    + "The names '.' and '..' are reserved.",
                 nameof(name));
         }
 
@@ -51,16 +52,16 @@ public sealed partial class PartitionLog
         Cursor kept = _cursors.GetOrAdd(name, made);
         if (!ReferenceEquals(kept, made))
         {
-            _context.Catalog.ReleaseCheckpointSpace(CheckpointSize.OfCursor(name)); // Another caller was faster.
+            _context.Catalog.ReleaseCheckpointSpace(CheckpointSize.OfCursor(name)); // Another thread created the cursor first.
         }
 
         return kept;
     }
 
     /// <summary>
-    /// Deletes the cursor of that name, durably, regardless of the fsync schedule. False when there is none. It no longer holds back
-    /// retention (<see cref="RetentionPolicy.DropsConsumed"/>); readers that still hold it get <see cref="CursorDeletedException"/>; the
-    /// name may be used again and begins at <see cref="Start"/>. Cancelling stops only the wait.
+    /// Deletes a cursor durably, regardless of the fsync schedule. Returns false if the cursor does not exist. A deleted cursor no longer
+    /// delays retention (<see cref="RetentionPolicy.DropsConsumed"/>), and its readers get <see cref="CursorDeletedException"/>. A new
+    /// cursor with the same name begins at <see cref="Start"/>. Cancellation stops the wait, but not the deletion.
     /// </summary>
     /// <exception cref="StorageException">The topic was deleted, the engine has failed or is closed, or the disk is full.</exception>
     public ValueTask<bool> DeleteCursorAsync(CursorName name, CancellationToken cancellationToken = default) =>
@@ -75,7 +76,7 @@ public sealed partial class PartitionLog
     /// <summary>Removes a cursor from the partition's in-memory table, after its deletion was written to the journal.</summary>
     internal void ForgetCursor(CursorName name) => _ = _cursors.TryRemove(name, out _);
 
-    /// <summary>Puts back a cursor that recovery found.</summary>
+    /// <summary>Adds a cursor that recovery read from disk to the partition's in-memory table.</summary>
     internal void RestoreCursor(CursorName name, Offset position) =>
         _cursors[name] = new Cursor(this, name, position, _context.CursorVisibility, _context.Consistency);
 }

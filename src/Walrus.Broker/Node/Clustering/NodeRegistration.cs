@@ -161,12 +161,13 @@ internal sealed partial class NodeRegistration(
     private string Advice(MetadataResult refused) => refused.Refusal switch
     {
         MetadataError.StaleIncarnation => $"{MetadataErrorTexts.Describe(refused)}, and this is incarnation {view.Own.Incarnation}. "
-            + $"The data directory {parts.Directory} is an old copy, or a copy of it runs "
-            + "elsewhere. If no other instance is running, delete the directory and restart with --join and a member's address; "
-            + "the replicas are restored from the other nodes.",
-        MetadataError.NodeIdTaken => $"{MetadataErrorTexts.Describe(refused)}. If {parts.Directory} was created by walrus-cli repair, "
-            + $"it is not needed: the other nodes have replicas of the data. Start "
-            + "with an empty directory instead, and with --join and a member's address.",
+            + $"Either the data directory {parts.Directory} is an outdated copy, or another process runs on a copy of it. "
+            + "If no such process is running, delete the directory and restart with --join set to the peer address of another node. "
+            + "The node then copies its data from the other nodes.",
+        MetadataError.NodeIdTaken => $"{MetadataErrorTexts.Describe(refused)}. "
+            + $"If `walrus-cli repair` created {parts.Directory}, do not start a cluster node from it. "
+            + "Start the node with an empty data directory, and set --join to the peer address of another node. "
+            + "The node then copies its data from the other nodes.",
         _ => $"{MetadataErrorTexts.Describe(refused)}.",
     };
 

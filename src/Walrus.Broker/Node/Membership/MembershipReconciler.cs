@@ -42,7 +42,7 @@ internal sealed partial class MembershipReconciler(RaftHost raft, IClusterView v
         }
     }
 
-    /// <summary>Returns the leader's next action: a leadership transfer to <c>Heir</c>, a membership change, or neither.</summary>
+    /// <summary>Returns the leader's next action: a leadership transfer to the node <c>Heir</c>, a membership change, or neither.</summary>
     internal static (NodeId Heir, MembershipChange? Change) Next(
         RaftStatus status, ImmutableSortedDictionary<NodeId, NodeMetadata> nodes, Func<NodeId, bool> isLive)
     {
@@ -51,7 +51,8 @@ internal sealed partial class MembershipReconciler(RaftHost raft, IClusterView v
             return default;
         }
 
-        // A removed node should lead only if no other node can. If it restarts at a new address, the metadata does not record that address.
+        // A removed node should lead only if no other node can. The metadata no longer tracks its address, so the other nodes could not
+        // reach it after a restart at a new address.
         NodeId heir = GroupMembers.HeirOf(status, nodes, isLive);
         if (GroupMembers.IsRemoved(nodes, status.Id) && !heir.IsNone && !GroupMembers.IsRemoved(nodes, heir))
         {
@@ -96,6 +97,7 @@ internal sealed partial class MembershipReconciler(RaftHost raft, IClusterView v
     [LoggerMessage(
         1310,
         LogLevel.Information,
-        "The Raft membership changed: {Kind} node {Node} (data directory number {Store}); voters are nodes {Voters}")]
+        "The Raft membership changed: {Kind} node {Node}, whose data directory has been replaced {Store} times. "
+            + "The voters are now nodes {Voters}")]
     private partial void LogChanged(MembershipChangeKind kind, NodeId node, long store, string voters);
 }
