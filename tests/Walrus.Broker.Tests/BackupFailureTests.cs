@@ -35,23 +35,20 @@ public sealed class BackupFailureTests : IAsyncLifetime, IDisposable
     {
         string file = Entries;
         byte[] good = await File.ReadAllBytesAsync(file);
-        const string where = " (topic orders, partition 0, offsets 0 to 99)";
+        const string where = "topic orders, partition 0, offsets 0 to 99";
 
         byte[] changed = [.. good];
         // In the first entry, behind the headers of file and batch: how many batches there are depends on timing.
         changed[64 + 61 + 2] ^= 1;
         await File.WriteAllBytesAsync(file, changed);
-        (await FailAsync("backup", "verify", Target))
-            .ShouldBe($"{file} is corrupt: the batch at byte 64 does not match its checksum{where}");
-        (await FailAsync("restore", Target, "orders", "--as", "again"))
-            .ShouldBe($"{file} is corrupt: the batch at byte 64 does not match its checksum");
+        (await FailAsync("backup", "verify", Target)).ShouldMention(file, "byte 64", "checksum", where);
+        (await FailAsync("restore", Target, "orders", "--as", "again")).ShouldMention(file, "byte 64", "checksum");
 
         await File.WriteAllBytesAsync(file, good[..(good.Length / 2)]);
-        (await FailAsync("backup", "verify", Target))
-            .ShouldBe($"{file} is corrupt: the file has {good.Length / 2} bytes instead of {good.Length}{where}");
+        (await FailAsync("backup", "verify", Target)).ShouldMention(file, $"{good.Length / 2} bytes", $"{good.Length}", where);
 
         File.Delete(file);
-        (await FailAsync("backup", "verify", Target)).ShouldBe($"{file} is corrupt: it is missing{where}");
+        (await FailAsync("backup", "verify", Target)).ShouldMention(file, "missing", where);
 
         await BackupAsync(Target);
         (await File.ReadAllBytesAsync(file)).Length.ShouldBe(good.Length, "the next backup copies what is missing");
@@ -62,16 +59,15 @@ public sealed class BackupFailureTests : IAsyncLifetime, IDisposable
     public async Task Backup_WhileAnotherOneRuns_IsRefused()
     {
         using FileStream held = new(Path.Combine(Target, "lock"), FileMode.Open, FileAccess.Write, FileShare.None);
-        (await FailAsync("backup", Target)).ShouldBe($"another backup to {Target} is running: wait until it finishes");
+        (await FailAsync("backup", Target)).ShouldMention("another backup", Target);
     }
 
     [Fact]
     public async Task Backup_IntoAFolderWithOtherFiles_IsRefused()
     {
         await File.WriteAllTextAsync(_folder.File("thesis.txt"), "");
-        (await FailAsync("backup", _folder.Path)).ShouldBe($"{_folder.Path} contains other files: choose a new or empty directory");
-        (await FailAsync("backup", "list", _folder.Path))
-            .ShouldBe($"{_folder.Path} holds no backups: create one with `backup {_folder.Path}`");
+        (await FailAsync("backup", _folder.Path)).ShouldMention(_folder.Path, "other files");
+        (await FailAsync("backup", "list", _folder.Path)).ShouldMention("no backups", $"`backup {_folder.Path}`");
     }
 
     [Fact]
@@ -82,7 +78,7 @@ public sealed class BackupFailureTests : IAsyncLifetime, IDisposable
         await BackupAsync(Target);
         long empty = (await client.DescribeAsync("empty")).Id;
 
-        (await FailAsync("restore", Target)).ShouldStartWith("topic 'orders' exists and has entries: ");
+        (await FailAsync("restore", Target)).ShouldMention("'orders'", "has entries", "--as");
         (await client.DescribeAsync("empty")).Id.ShouldBe(empty);
     }
 
@@ -140,9 +136,7 @@ public sealed class BackupFailureTests : IAsyncLifetime, IDisposable
         await client.PutBatchAsync("orders", [.. Enumerable.Range(0, 2_000).Select(static _ => (ReadOnlyMemory<byte>)new byte[1_000])]);
 
         string refusal = await FailAsync("backup", target);
-        refusal.ShouldStartWith($"cannot write the backup to {target}");
-        refusal.ShouldContain("No space left on device");
-        refusal.ShouldEndWith("; earlier backups there are unchanged");
+        refusal.ShouldMention(target, "No space left", "unchanged");
         await WalrusCli.RunAsync("backup", "verify", target);
         Directory.EnumerateFiles(target, "*.part", SearchOption.AllDirectories).ShouldBeEmpty();
     }

@@ -230,7 +230,7 @@ public sealed class HostedConsumerTests
 
         HealthReport report = await health.CheckHealthAsync();
         report.Status.ShouldBe(HealthStatus.Unhealthy);
-        report.Entries["walrus"].Description!.ShouldContain("No connection to");
+        report.Entries["walrus"].Description.ShouldMention("No connection");
     }
 
     private WalrusBroker? _started;

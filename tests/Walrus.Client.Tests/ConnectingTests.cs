@@ -12,8 +12,8 @@ public sealed class ConnectingTests
         await using FakeServer server = new(isListening: false);
         await using WalrusClient client = new(server.Options);
         ConnectionFailedException failure = await Should.ThrowAsync<ConnectionFailedException>(() => client.ConnectAsync().Soon());
-        failure.Message.ShouldContain($"127.0.0.1:{server.Port}");
-        failure.Message.ShouldContain("Is the broker running");
+        failure.Address.Port.ShouldBe(server.Port);
+        failure.Message.ShouldMention($"127.0.0.1:{server.Port}", "--client-port");
         failure.IsTransient.ShouldBeTrue();
         client.IsConnected.ShouldBeFalse();
     }

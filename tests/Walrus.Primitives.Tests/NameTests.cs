@@ -29,7 +29,7 @@ public sealed class NameTests
         CursorName.TryParse(name, out CursorName cursor).ShouldBeTrue();
         (cursor.Value, cursor.IsPlain).ShouldBe((name, false));
         ValueName.TryParse(name, out _).ShouldBeFalse();
-        Should.Throw<ArgumentException>(() => new ValueName(name)).Message.ShouldContain("is not a valid value name");
+        Should.Throw<ArgumentException>(() => new ValueName(name)).Message.ShouldMention("value name");
     }
 
     [Theory]
@@ -55,9 +55,9 @@ public sealed class NameTests
         cursor.ShouldBe(default);
         ValueName.TryParse(name, out ValueName value).ShouldBeFalse();
         value.ShouldBe(default);
-        Should.Throw<ArgumentException>(() => new TopicName(name)).Message.ShouldContain("is not a valid topic name");
-        Should.Throw<ArgumentException>(() => new CursorName(name)).Message.ShouldContain("is not a valid cursor name");
-        Should.Throw<ArgumentException>(() => new ValueName(name)).Message.ShouldContain("is not a valid value name");
+        Should.Throw<ArgumentException>(() => new TopicName(name)).Message.ShouldMention("topic name");
+        Should.Throw<ArgumentException>(() => new CursorName(name)).Message.ShouldMention("cursor name");
+        Should.Throw<ArgumentException>(() => new ValueName(name)).Message.ShouldMention("value name");
     }
 
     [Fact]

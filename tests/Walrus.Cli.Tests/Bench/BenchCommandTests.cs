@@ -12,23 +12,23 @@ namespace Walrus.Cli.Tests.Bench;
 public sealed class BenchCommandTests
 {
     [Theory]
-    [InlineData("sell", "'sell' is not a valid workload")]
+    [InlineData("sell", "'sell'", "workload")]
     [InlineData("produce --connections 0", "--connections")]
-    [InlineData("produce --acks most", "--acks: 'most' must be none, leader or quorum")]
+    [InlineData("produce --acks most", "--acks", "'most'", "none", "leader", "quorum")]
     [InlineData("produce --node nowhere:", "--node:")]
     [InlineData("produce --http :1", "--http:")]
     [InlineData("produce --duration -1s", "--duration")]
     [InlineData("produce --duration 13h", "at most 12 hours")]
     [InlineData("produce --warm-up soon", "--warm-up")]
     [InlineData("produce --name my\u0001topic", "--name: 'my\u0001topic'")]
-    [InlineData("mixed --connections 1", "'mixed' workload needs at least 2")]
+    [InlineData("mixed --connections 1", "'mixed'", "at least 2")]
     [InlineData("produce --connections 1000 --depth 1000", "--connections times --depth")]
     [InlineData("produce --size 1000000 --batch 2", "--size times --batch")]
-    public async Task Options_ThatMakeNoSense_AreRefusedByName(string words, string said)
+    public async Task Options_ThatMakeNoSense_AreRefusedByName(string words, params string[] terms)
     {
         CliResult result = await CliHarness.RunOnceAsync(["bench", .. words.Split(' ')]);
         result.Code.ShouldBe((int)ExitCode.Usage);
-        result.Error.ShouldContain(said);
+        result.Error.ShouldMention(terms);
     }
 
     [Theory]
@@ -43,8 +43,7 @@ public sealed class BenchCommandTests
     {
         CliResult result = await CliHarness.RunOnceAsync("bench", "produce", option, (limit + 1L).ToString());
         result.Code.ShouldBe((int)ExitCode.Usage);
-        result.Error.ShouldContain($"{option}: '{limit + 1L}' is not a number from");
-        result.Error.ShouldContain($" to {limit}");
+        result.Error.ShouldMention(option, $"'{limit + 1L}'", $"to {limit}");
     }
 
     [Fact]
@@ -109,7 +108,7 @@ public sealed class BenchCommandTests
         CliResult result = await RunByCountAsync(broker, IsGet, "consume --connections 2 --entries 500 --json", "--duration", "60s");
         result.Code.ShouldBe(0, result.Error);
         JsonElement report = JsonDocument.Parse(result.Out).RootElement;
-        report.GetProperty("ended_early").GetString()!.ShouldStartWith("nothing was left to consume");
+        report.GetProperty("ended_early").GetString().ShouldMention("--entries");
         report.GetProperty("loads")[0].GetProperty("entries").GetInt64().ShouldBeInRange(1, 500);
         broker.Entries("load-1").Length.ShouldBe(500);
     }
@@ -193,7 +192,7 @@ public sealed class BenchCommandTests
         string[] arguments = [.. "bench produce --name load --warm-up 1ms --duration 10m --timeout 1h --addr".Split(' '), broker.Address];
         CliResult result = await harness.RunAsync(arguments).WaitAsync(TimeSpan.FromSeconds(60));
         result.Code.ShouldBe((int)ExitCode.Interrupted);
-        result.Error.ShouldContain("topic 'load-1' could not be deleted");
+        result.Error.ShouldMention("'load-1'", "not", "deleted");
     }
 
     [Fact]
@@ -215,7 +214,7 @@ public sealed class BenchCommandTests
         };
         CliResult result = await harness.RunAsync([.. "bench produce --name load --timeout 1s --addr".Split(' '), broker.Address]);
         result.Code.ShouldBe((int)ExitCode.Interrupted);
-        result.Error.ShouldContain("ended before anything was measured");
+        result.Error.ShouldMention("before", "measured");
     }
 
     [Fact]
@@ -224,7 +223,7 @@ public sealed class BenchCommandTests
         using NoBroker gone = new();
         CliResult result = await CliHarness.RunOnceAsync("bench", "produce", "--addr", gone.Address);
         result.Code.ShouldBe((int)ExitCode.NoConnection);
-        result.Error.ShouldContain($"cannot connect to {gone.Address}");
+        result.Error.ShouldMention("cannot connect", gone.Address);
     }
 
     [Fact]

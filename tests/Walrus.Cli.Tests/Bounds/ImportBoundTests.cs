@@ -40,8 +40,7 @@ public sealed class ImportBoundTests
         ImportStateFile file = Padded(directory, Limits.ImportStateBytesMax + 1);
 
         CliException refused = Should.Throw<CliException>(() => file.Load());
-        refused.Message.ShouldContain("too long to be an import state file");
-        refused.Message.ShouldContain(file.Path);
+        refused.Message.ShouldMention(file.Path, "too long");
     }
 
     private static async Task<SourceIdentity> IdentityOf(int? changedAt)

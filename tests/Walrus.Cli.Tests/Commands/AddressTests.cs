@@ -26,7 +26,9 @@ public sealed class AddressTests : IDisposable
         (await RunAsync("test", "put", "logs", "x")).Code.ShouldBe(3, "WALRUS_ADDR goes before the default");
         (await RunAsync("test", "put", "logs", "x", "--addr", broker.Address)).Code.ShouldBe(0);
         (await RunAsync(null, "addresses", "delete", "test")).Code.ShouldBe(0);
-        (await RunAsync(null, "put", "logs", "x", "--addr", "test")).Error.ShouldContain("'test' has no port");
+        var deleted = await RunAsync(null, "put", "logs", "x", "--addr", "test");
+        deleted.Code.ShouldBe(2);
+        deleted.Error.ShouldMention("'test'", "no port");
     }
 
     [Theory]

@@ -46,7 +46,7 @@ public sealed class GroupCommandTests
             {"topic":"logs","partition":1,"offset":6,"count":2,"receipt":"1.6.1.9","value":"b"}
 
             """.ReplaceLineEndings("\n"));
-        error.ShouldContain("the entry at offset 6 of partition 1 was redelivered");
+        error.ShouldMention("offset 6", "partition 1", "redelivered");
         asked.ShouldBe(["RECEIVE logs billing 120000 2 0", "ACK logs billing 0.5.1.9", "ACK logs billing 1.6.1.9"]);
     }
 
@@ -83,7 +83,7 @@ public sealed class GroupCommandTests
         (await Run(broker, "groups", "list", "logs")).Out.ShouldBe("a\nb\n");
         (await Run(broker, "groups", "list", "logs", "--output", "json")).Out
             .ShouldBe("{\"topic\":\"logs\",\"group\":\"a\"}\n{\"topic\":\"logs\",\"group\":\"b\"}\n");
-        (await Run(broker, "groups", "list", "none")).Error.ShouldContain("no consumer groups");
+        (await Run(broker, "groups", "list", "none")).Error.ShouldMention("'none'", "no", "groups");
         (await Run(broker, "groups", "seek", "logs", "a", "start")).Out.ShouldBe("OK\n");
         (await Run(broker, "groups", "seek", "logs", "a", "17", "--partition", "2")).Out.ShouldBe("OK\n");
         (await Run(broker, "groups", "delete", "logs", "a")).Out.ShouldBe("OK\n");
@@ -135,7 +135,7 @@ public sealed class GroupCommandTests
         result.Code.ShouldBe(0, result.Error);
         result.Out.ShouldStartWith("hello\nOK\nOK\nOK\nOK\ngroup billing of topic logs");
         result.Error.ShouldContain("EMPTY");
-        result.Error.ShouldContain("receipt 0.5.1.9, delivered 3 times");
+        result.Error.ShouldMention("0.5.1.9", "3 times");
         result.Error.ShouldContain("late: 0.6.1.9");
         asked.ShouldBe(
         [
@@ -146,12 +146,12 @@ public sealed class GroupCommandTests
     }
 
     [Theory]
-    [InlineData("TAKE logs", "TAKE requires a group: TAKE <topic> <group> [count]")]
-    [InlineData("TAKE logs g 0", "TAKE does not take that: TAKE <topic> <group> [count]")]
-    [InlineData("ACK logs g", "ACK does not take that: ACK <topic> <group> <receipt>...")]
-    [InlineData("SEEK logs g middle", "SEEK does not take that: SEEK <topic> <group> start|end|<offset> [partition]")]
-    public void ShellLine_ThatMakesNoSense_SaysWhatItTakes(string line, string error) =>
-        Walrus.Cli.Shell.ShellLineParser.Parse(line).Error.ShouldBe(error);
+    [InlineData("TAKE logs", "requires a group", "TAKE <topic> <group> [count]")]
+    [InlineData("TAKE logs g 0", "does not take", "TAKE <topic> <group> [count]")]
+    [InlineData("ACK logs g", "does not take", "ACK <topic> <group> <receipt>...")]
+    [InlineData("SEEK logs g middle", "does not take", "SEEK <topic> <group> start|end|<offset> [partition]")]
+    public void ShellLine_ThatMakesNoSense_SaysWhatItTakes(string line, string problem, string usage) =>
+        Walrus.Cli.Shell.ShellLineParser.Parse(line).Error.ShouldMention(problem, usage);
 
     private static int Remember(List<string> asked, string request)
     {

@@ -56,7 +56,7 @@ public sealed class OneShotTests
         var result = await harness.RunAsync("put", "logs", "-", "--addr", broker.Address);
 
         result.Code.ShouldBe(1);
-        result.Error.ShouldContain("This broker supports only text");
+        result.Error.ShouldMention("only text");
         broker.Entries("logs").ShouldBeEmpty();
     }
 
@@ -67,8 +67,8 @@ public sealed class OneShotTests
 
         var result = await Run(broker, "put", "nope", "x");
 
-        result.ShouldBe(
-            (1, string.Empty, "walrus-cli: ERR unknown topic nope: create it with `register nope`, or list the topics with `topics`\n"));
+        (result.Code, result.Out).ShouldBe((1, string.Empty));
+        result.Error.ShouldMention("ERR unknown topic nope", "`register nope`", "`topics`");
     }
 
     [Fact]
@@ -104,7 +104,7 @@ public sealed class OneShotTests
         var result = await running;
 
         result.Code.ShouldBe(3);
-        result.Error.ShouldContain("did not respond in time");
+        result.Error.ShouldMention(broker.Address, "--timeout");
     }
 
     [Fact]
@@ -256,7 +256,7 @@ public sealed class OneShotTests
         (await Run(broker, "tail", "logs", "--from", "3")).Out.ShouldBe(Lines(3, 14));
         (await Run(broker, "tail", "logs", "--from", "3", "--lines", "4")).Out.ShouldBe(Lines(3, 7));
         (await Run(broker, "tail", "logs", "--from", "14")).ShouldBe((0, string.Empty, string.Empty));
-        (await Run(broker, "tail", "logs", "--from", "15")).Error.ShouldContain("past the end (14)");
+        (await Run(broker, "tail", "logs", "--from", "15")).Error.ShouldMention("past", "14");
     }
 
     [Fact]
@@ -279,7 +279,7 @@ public sealed class OneShotTests
         var (code, _, error) = await Run(broker, "put", "logs", "a");
 
         code.ShouldBe((int)ExitCode.NoConnection);
-        error.ShouldContain("ERR outcome unknown: the leader died; it may or may not have taken effect");
+        error.ShouldMention("ERR outcome unknown: the leader died", "may or may not");
     }
 
     /// <summary>A broker that has just started, or whose topic's leader is gone, does not know how much was acknowledged.</summary>

@@ -66,7 +66,8 @@ public sealed class OperatorCommandTests
         await using var broker = new FakeBroker { Answers = _ => state };
 
         var (code, text, error) = await Run(broker, "cluster", "status");
-        (code, error).ShouldBe((4, "node 2 (b) does not respond: restart it, or remove it with `node remove 2`\n"));
+        code.ShouldBe(4);
+        error.TrimEnd('\n').Split('\n').ShouldHaveSingleItem().ShouldMention("node 2 (b)", "not respond", "`node remove 2`");
         text.ShouldContain("b     silent  no");
 
         state = state.Replace("\"is_live\":false", "\"is_live\":true", StringComparison.Ordinal);
@@ -239,8 +240,9 @@ public sealed class OperatorCommandTests
 
         (await Run(broker, "node", "drain", "3")).ShouldBe((0, "OK\n", string.Empty));
         (await Run(broker, "node", "undrain", "3", "--output", "json")).Out.ShouldBe("{\"ok\":true,\"node\":3}\n");
-        (await Run(broker, "node", "drain", "9"))
-            .ShouldBe((1, string.Empty, "walrus-cli: ERR unknown node 9: list the nodes with `cluster status`\n"));
+        var unknown = await Run(broker, "node", "drain", "9");
+        (unknown.Code, unknown.Out).ShouldBe((1, string.Empty));
+        unknown.Error.ShouldMention("ERR unknown node 9", "`cluster status`");
         requests.ShouldBe(["DRAIN 3", "UNDRAIN 3", "DRAIN 9"]);
     }
 
@@ -289,9 +291,9 @@ public sealed class OperatorCommandTests
     }
 
     [Theory]
-    [InlineData(5, "node 3 is still draining: run `node remove 3` again to finish, or `node undrain 3` to keep it\n")]
-    [InlineData(0, "node 3 is drained, but its removal is not confirmed: keep the node running and repeat `node remove` to check\n")]
-    public async Task NodeRemove_Interrupted_SaysWhatBecomesOfTheNode(int left, string expected)
+    [InlineData(5, "node 3", "still draining", "`node remove 3`", "`node undrain 3`")]
+    [InlineData(0, "node 3", "drained", "not confirmed", "`node remove`")]
+    public async Task NodeRemove_Interrupted_SaysWhatBecomesOfTheNode(int left, params string[] terms)
     {
         using var harness = new CliHarness();
         await using var broker = new FakeBroker();
@@ -310,6 +312,6 @@ public sealed class OperatorCommandTests
         var result = await harness.RunAsync("node", "remove", "3", "--addr", broker.Address);
 
         result.Code.ShouldBe(130);
-        result.Error.ShouldEndWith(expected);
+        result.Error.ShouldMention(terms);
     }
 }

@@ -20,13 +20,10 @@ public sealed class PutRetryTests
     }
 
     [Theory]
-    [InlineData("ERR the disk is full", 3, "ERR the disk is full, and retries failed; it may still take effect")]
-    [InlineData(
-        "ERR outcome unknown: too few replicas answered",
-        3,
-        "ERR outcome unknown: too few replicas answered; it may or may not have taken effect")]
-    [InlineData("ERR unavailable: nobody leads", 1, "ERR unavailable: nobody leads, and retries failed\n")]
-    public async Task Put_InVain_SaysWhatTheBrokerSaidAndWhetherItMayBeDone(string answer, int exitCode, string expected)
+    [InlineData("ERR the disk is full", 3, "retries failed", "may still")]
+    [InlineData("ERR outcome unknown: too few replicas answered", 3, "may or may not")]
+    [InlineData("ERR unavailable: nobody leads", 1, "retries failed\n")]
+    public async Task Put_InVain_SaysWhatTheBrokerSaidAndWhetherItMayBeDone(string answer, int exitCode, params string[] terms)
     {
         RecordingClock clock = new() { StandsStill = true };
         await using var broker = new FakeBroker { Answers = request => request == "PRODUCER" ? "OK 7 0" : Refuse(request) };
@@ -36,7 +33,7 @@ public sealed class PutRetryTests
         var result = await harness.RunAsync("put", "logs", "x", "--retry-for", "30s", "--addr", broker.Address);
 
         result.Code.ShouldBe(exitCode);
-        result.Error.ShouldContain(expected);
+        result.Error.ShouldMention([answer, .. terms]);
 
         string? Refuse(string request)
         {

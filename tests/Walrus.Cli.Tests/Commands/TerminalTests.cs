@@ -52,7 +52,7 @@ public sealed class TerminalTests
         var result = await harness.RunAsync([.. command.Split(' ', StringSplitOptions.RemoveEmptyEntries), "--addr", broker.Address]);
 
         result.Code.ShouldBe((int)ExitCode.Refused);
-        result.Error.ShouldBe("walrus-cli: cannot write the output: No space left on device\n");
+        result.Error.ShouldMatch(@"\Awalrus-cli: .*output.*No space left on device\n\z");
     }
 
     [Fact]

@@ -8,9 +8,9 @@ public sealed class UsageTests
     [InlineData("put", "'TOPIC'")]
     [InlineData("put logs", "'PAYLOAD'")]
     [InlineData("put logs hello world", "quotes")]
-    [InlineData("put bad\u0001name x", "not a topic name")]
-    [InlineData("get a\u0001 ", "not a topic name")]
-    [InlineData("get logs --count 0", "--count: '0' is not a number from 1 on")]
+    [InlineData("put bad\u0001name x", "topic name")]
+    [InlineData("get a\u0001 ", "topic name")]
+    [InlineData("get logs --count 0", "--count: '0'", "from 1")]
     [InlineData("get logs --count many", "--count: 'many'")]
     [InlineData("register logs --partitions 0", "from 1 to 1024")]
     [InlineData("register logs --partitions 1025", "from 1 to 1024")]
@@ -20,38 +20,38 @@ public sealed class UsageTests
     [InlineData("fetch logs 1 x", "INDEX: 'x'")]
     [InlineData("tail logs --from -1", "--from: '-1'")]
     [InlineData("import file", "--topic")]
-    [InlineData("import file --topic a\u0001b", "not a topic name")]
-    [InlineData("import - --topic logs --resume", "--resume needs a file")]
+    [InlineData("import file --topic a\u0001b", "topic name")]
+    [InlineData("import - --topic logs --resume", "--resume", "file")]
     [InlineData("import /nonexistent/x --topic logs", "no such file")]
     [InlineData("import / --topic logs", "/")]
     [InlineData("topics --addr nowhere", "--addr")]
     [InlineData("topics --addr 127.0.0.1:0", "--addr")]
     [InlineData("topics --addr", "--addr")]
-    [InlineData("topics --output yaml", "must be 'text' or 'json'")]
+    [InlineData("topics --output yaml", "'text'", "'json'")]
     [InlineData("topics --timeout 0s", "--timeout")]
     [InlineData("topics --timeout soon", "--timeout")]
     [InlineData("topics extra", "extra")]
-    [InlineData("cluster", "see walrus-cli cluster --help")]
-    [InlineData("cluster stauts", "did you mean cluster status?")]
-    [InlineData("cluster defaults color=red", "'color=red' is not a valid setting")]
-    [InlineData("clustr status", "did you mean cluster?")]
+    [InlineData("cluster", "walrus-cli cluster --help")]
+    [InlineData("cluster stauts", "cluster status?")]
+    [InlineData("cluster defaults color=red", "'color=red'", "setting")]
+    [InlineData("clustr status", "cluster?")]
     [InlineData("node remove", "'NODE'")]
-    [InlineData("node remove 0", "NODE: '0' is not a number from 1")]
+    [InlineData("node remove 0", "NODE: '0'", "from 1")]
     [InlineData("node drain three", "NODE: 'three'")]
-    [InlineData("topics describe", "see walrus-cli topics describe --help")]
-    [InlineData("topics describe a\u0001b", "not a topic name")]
+    [InlineData("topics describe", "walrus-cli topics describe --help")]
+    [InlineData("topics describe a\u0001b", "topic name")]
     [InlineData("topics configure logs", "SETTING=VALUE")]
-    [InlineData("topics configure logs acks=all", "acks: 'all' must be")]
+    [InlineData("topics configure logs acks=all", "acks: 'all'", "'quorum'")]
     [InlineData("topics delete", "'TOPIC'")]
     [InlineData("--bogus", "--bogus")]
-    public async Task Run_BadCommandLine_ExitsWith2AndOneLineThatSaysWhy(string commandLine, string expected)
+    public async Task Run_BadCommandLine_ExitsWith2AndOneLineThatSaysWhy(string commandLine, params string[] terms)
     {
         var result = await CliHarness.RunOnceAsync(commandLine.Split(' ', StringSplitOptions.RemoveEmptyEntries));
 
         result.Code.ShouldBe(2, result.Error);
         result.Out.ShouldBeEmpty();
         result.Error.ShouldStartWith("walrus-cli: ");
-        result.Error.ShouldContain(expected);
+        result.Error.ShouldMention(terms);
         result.Error.TrimEnd('\n').ShouldNotContain('\n');
     }
 

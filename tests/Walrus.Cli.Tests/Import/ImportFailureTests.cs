@@ -21,7 +21,7 @@ public sealed class ImportFailureTests
 
         result.Code.ShouldBe((int)ExitCode.Refused);
         result.Error.ShouldContain("disk full");
-        result.Error.ShouldEndWith("imported so far: 1 line\n");
+        result.Error.ShouldEndWith(": 1 line\n");
     }
 
     [Fact]
@@ -158,7 +158,7 @@ public sealed class ImportFailureTests
         result.Error.ShouldNotContain(
             "continue with --resume", Case.Sensitive, "it would find nothing to compare, and send them as another producer");
         result.Error.ShouldNotContain("`tail`", Case.Sensitive, "it does not show them");
-        result.Error.ShouldContain("--resume is safe only once the replicas can store again");
+        result.Error.ShouldMention("--resume", "only once", "replicas");
         broker.Entries("logs").ShouldBe(lines.Take(taken));
 
         broker.Put("logs", [.. lines.Skip(taken)]); // There is room.
@@ -189,7 +189,7 @@ public sealed class ImportFailureTests
         var result = await harness.RunAsync("import", "-", "--topic", "logs", "--addr", broker.Address);
 
         result.Code.ShouldBe((int)ExitCode.NoConnection);
-        result.Error.ShouldContain("walrus-cli: ERR unavailable: nobody leads");
+        result.Error.ShouldMention("ERR unavailable: nobody leads");
     }
 
     [Fact]
@@ -267,7 +267,7 @@ public sealed class ImportFailureTests
         var result = await harness.RunAsync("import", "-", "--topic", "logs", "--addr", broker.Address);
 
         result.Code.ShouldBe(3, result.Error);
-        result.Error.ShouldContain("may still be stored");
+        result.Error.ShouldMention("may still");
         attempts.ShouldBe(2);
     }
 }

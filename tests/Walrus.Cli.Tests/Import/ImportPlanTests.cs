@@ -70,7 +70,7 @@ public sealed class ImportPlanTests
         Reason(Source, "h:1", "other").ShouldContain("topic 'logs'");
         Reason(Source, "h:2", "logs", State with { Lines = 0, LastLineStart = 0, Bytes = 0, Source = Source.UpTo(0) }).ShouldContain("h:1");
         Reason(Source with { Size = 99 }, "h:1", "logs").ShouldContain("99 bytes");
-        Reason(Source with { Head = new byte[1_000] }, "h:1", "logs").ShouldContain("first bytes differ");
+        Reason(Source with { Head = new byte[1_000] }, "h:1", "logs").ShouldMention("first bytes");
 
         static string Reason(SourceContent source, string address, string topic, ImportState? state = null)
         {

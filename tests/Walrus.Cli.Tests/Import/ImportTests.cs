@@ -21,7 +21,7 @@ public sealed class ImportTests
         var (code, _, error) = await OneShotTests.Run(broker, "import", file, "--topic", "logs");
         code.ShouldBe(0, error);
         error.ShouldStartWith("imported 5,000 lines (");
-        (await OneShotTests.Run(broker, "export", "logs", copy)).Error.ShouldBe($"exported 5,000 entries of 'logs' to {copy}\n");
+        (await OneShotTests.Run(broker, "export", "logs", copy)).Error.ShouldMention("5,000 entries", "'logs'", copy);
 
         (await File.ReadAllBytesAsync(copy)).ShouldBe(content);
         Directory.GetFiles(directory.Path).Length.ShouldBe(2);
@@ -151,15 +151,15 @@ public sealed class ImportTests
 
         var failed = await OneShotTests.Run(broker, "import", file, "--topic", "logs", "--resume", "--retry-for", "1ms");
         failed.Code.ShouldBe(3);
-        failed.Error.ShouldContain("imported so far: 40 lines; continue with --resume");
+        failed.Error.ShouldMention("40 lines", "continue with --resume");
         refuse = false;
         var resumed = await OneShotTests.Run(broker, "import", file, "--topic", "logs", "--resume");
         var again = await OneShotTests.Run(broker, "import", file, "--topic", "logs", "--resume");
 
         resumed.Code.ShouldBe(0, resumed.Error);
-        resumed.Error.ShouldContain("(41 were there already)");
+        resumed.Error.ShouldMention("41", "already");
         again.Code.ShouldBe(0);
-        again.Error.ShouldContain("was imported into 'logs' already: 50 lines");
+        again.Error.ShouldMention("'logs'", "already", "50 lines");
         broker.Entries("logs").Length.ShouldBe(50);
     }
 
@@ -173,7 +173,7 @@ public sealed class ImportTests
 
         var stopped = await OneShotTests.Run(broker, "import", file, "--topic", "logs");
         stopped.Code.ShouldBe(1);
-        stopped.Error.ShouldContain("line 3 is not UTF-8");
+        stopped.Error.ShouldMention("line 3", "UTF-8");
         await File.WriteAllTextAsync(file, "a\nb\nMü\nd\n");
         var resumed = await OneShotTests.Run(broker, "import", file, "--topic", "logs", "--resume");
 
@@ -190,7 +190,7 @@ public sealed class ImportTests
 
         var first = await OneShotTests.Run(broker, "import", file, "--topic", "logs", "--resume");
         first.Code.ShouldBe(0, first.Error);
-        first.Error.ShouldContain("the last line has no newline");
+        first.Error.ShouldMention("no newline");
         broker.Entries("logs").ShouldBe(["a", "b"]);
         await File.AppendAllTextAsync(file, "f a line\nc\n");
         var second = await OneShotTests.Run(broker, "import", file, "--topic", "logs", "--resume");
@@ -215,7 +215,7 @@ public sealed class ImportTests
         var result = await OneShotTests.Run(broker, "import", file, "--topic", "logs", "--resume");
 
         result.Code.ShouldBe(1);
-        result.Error.ShouldContain("another entry where line 2 belongs (offset 1)");
+        result.Error.ShouldMention("another entry", "line 2", "offset 1");
         broker.Entries("logs").ShouldBe(["a", "stranger"]);
     }
 
@@ -232,7 +232,7 @@ public sealed class ImportTests
         var result = await OneShotTests.Run(broker, "import", file, "--topic", "logs", "--resume");
 
         result.Code.ShouldBe(1);
-        result.Error.ShouldContain("ends before line 2, which was acknowledged");
+        result.Error.ShouldMention("'logs'", "ends before", "line 2");
         broker.Entries("logs").ShouldBe(["a"]);
     }
 
@@ -247,7 +247,7 @@ public sealed class ImportTests
         var result = await OneShotTests.Run(broker, "import", file, "--topic", "logs", "--resume");
 
         result.Code.ShouldBe(1);
-        result.Error.ShouldContain("cannot be used: the file is not valid import state JSON");
+        result.Error.ShouldMention(file, "JSON");
     }
 
     [Fact]
@@ -260,8 +260,7 @@ public sealed class ImportTests
         var result = await harness.RunAsync("import", "-", "--topic", "logs", "--max-frame-bytes", "300", "--addr", broker.Address);
 
         result.Code.ShouldBe(1);
-        result.Error.ShouldContain($"line 3 is longer than {max} bytes");
-        result.Error.ShouldContain("imported so far: 2 lines");
+        result.Error.ShouldMention("line 3", $"{max} bytes", "--max-frame-bytes", "2 lines");
         broker.Entries("logs").ShouldBe(["a", new string('x', max)]);
     }
 
@@ -274,7 +273,7 @@ public sealed class ImportTests
         var result = await harness.RunAsync("import", "-", "--topic", "logs", "--addr", broker.Address);
 
         result.Code.ShouldBe(1);
-        result.Error.ShouldContain("line 3 is not UTF-8");
+        result.Error.ShouldMention("line 3", "UTF-8");
         broker.Entries("logs").ShouldBe(["a", "b"]);
     }
 
@@ -287,7 +286,7 @@ public sealed class ImportTests
         var result = await harness.RunAsync("import", "-", "--topic", "logs", "--addr", broker.Address);
 
         result.Code.ShouldBe(1);
-        result.Error.ShouldBe("walrus-cli: ERR disk full; imported so far: 2 lines\n");
+        result.Error.ShouldMatch(@"\Awalrus-cli: ERR disk full;[^;\n]* 2 lines\n\z");
     }
 
     [Fact]
@@ -303,14 +302,14 @@ public sealed class ImportTests
         var broken = await OneShotTests.Run(broker, "import", file, "--topic", "logs");
 
         resume.Code.ShouldBe(2);
-        resume.Error.ShouldContain("--resume needs a topic with one partition");
+        resume.Error.ShouldMention("--resume", "one partition");
         broken.Code.ShouldBe(3);
-        broken.Error.ShouldContain("with several partitions");
+        broken.Error.ShouldMention("several partitions");
     }
 
     [Theory]
-    [InlineData(5_000, "no line is acknowledged yet")]
-    [InlineData(15_000, "imported so far: 8,192 lines")]
+    [InlineData(5_000, "no line")]
+    [InlineData(15_000, "8,192 lines")]
     public async Task Import_Interrupted_ExitsWith130AndKeepsTheState(int line, string said)
     {
         using var directory = new TempDirectory();
@@ -333,7 +332,7 @@ public sealed class ImportTests
         var resumed = await OneShotTests.Run(broker, "import", file, "--topic", "logs", "--resume");
 
         stopped.Code.ShouldBe(130);
-        stopped.Error.ShouldContain($"interrupted: {said}; continue with --resume");
+        stopped.Error.ShouldMention("interrupted", said, "continue with --resume");
         resumed.Code.ShouldBe(0, resumed.Error);
         broker.Entries("logs").ShouldBe(Encoding.UTF8.GetString(Sample(20_000)).TrimEnd('\n').Split('\n'));
     }

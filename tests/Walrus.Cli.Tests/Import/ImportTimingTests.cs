@@ -135,7 +135,7 @@ public sealed class ImportTimingTests
         var result = await OneShotTests.Run(broker, "import", file, "--topic", "logs", "--resume");
 
         result.Code.ShouldBe(1);
-        result.Error.ShouldContain("first bytes differ");
+        result.Error.ShouldMention("first bytes");
     }
 
     [Fact]
@@ -150,6 +150,6 @@ public sealed class ImportTimingTests
         var result = await OneShotTests.Run(broker, "import", file, "--topic", "logs", "--state-file", directory.File("state"));
 
         result.Code.ShouldBe(1);
-        result.Error.ShouldContain("too long to be an import state file");
+        result.Error.ShouldMention(directory.File("state"), "too long");
     }
 }

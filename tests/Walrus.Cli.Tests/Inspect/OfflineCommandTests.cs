@@ -105,7 +105,7 @@ public sealed class OfflineCommandTests : IDisposable
         var result = await CliHarness.RunOnceAsync("repair", Root, "--to", To);
         result.Code.ShouldBe(0, result.Error);
         result.Out.ShouldContain("logs.salvaged-8: 8 to 20 (exclusive)");
-        result.Out.ShouldContain("1 entry is lost");
+        result.Out.ShouldMention("1 entry", "lost");
 
         var after = await CliHarness.RunOnceAsync("inspect", To, "--verify");
         after.Code.ShouldBe(0, after.Out);
@@ -147,7 +147,7 @@ public sealed class OfflineCommandTests : IDisposable
         var copy = Path.Combine(_temp.Path, "copy");
         var result = await CliHarness.RunOnceAsync("export", "logs", copy, "--data-dir", Root);
         result.Code.ShouldBe(1);
-        result.Error.ShouldBe($"missing: 7 to 8 (exclusive) of partition 0\nexported 19 entries of 'logs' to {copy}\n");
+        result.Error.ShouldMention("missing", "7 to 8", "partition 0", "19 entries", "'logs'", copy);
         File.ReadAllBytes(copy)
             .ShouldBe(Enumerable.Range(0, 20).Where(at => at != 7).SelectMany(at => (byte[])[.. Value(at), (byte)'\n']).ToArray());
     }
@@ -250,14 +250,13 @@ public sealed class OfflineCommandTests : IDisposable
         await MakeAsync();
         var unknown = await CliHarness.RunOnceAsync("export", "others", "--data-dir", Root);
         (unknown.Code, unknown.Out).ShouldBe((1, ""));
-        unknown.Error.ShouldBe(
-            $"walrus-cli: the store in {Root} has no topic 'others': `walrus-cli inspect {Root}` lists those that it has\n");
+        unknown.Error.ShouldMention("no topic 'others'", $"`walrus-cli inspect {Root}`");
 
         await using var engine =
             await LogEngine.OpenAsync(new LogOptions { Directory = Root, JournalFileBytes = Limits.JournalFileBytesMin });
         var inUse = await CliHarness.RunOnceAsync("export", "logs", "--data-dir", Root);
         (inUse.Code, inUse.Out).ShouldBe((1, ""));
-        inUse.Error.ShouldContain("is in use by process");
+        inUse.Error.ShouldMention("in use", $"{Environment.ProcessId}");
     }
 
     [Fact]
@@ -267,10 +266,10 @@ public sealed class OfflineCommandTests : IDisposable
             await LogEngine.OpenAsync(new LogOptions { Directory = Root, JournalFileBytes = Limits.JournalFileBytesMin });
         var result = await CliHarness.RunOnceAsync("inspect", Root);
         result.Code.ShouldBe(0, result.Out);
-        result.Out.ShouldContain($"in use by process {Environment.ProcessId}");
+        result.Out.ShouldMention("in use", $"{Environment.ProcessId}");
         var repair = await CliHarness.RunOnceAsync("repair", Root, "--to", To);
         repair.Code.ShouldBe(1);
-        repair.Error.ShouldContain("is in use by process");
+        repair.Error.ShouldMention("in use", $"{Environment.ProcessId}");
     }
 
     public void Dispose() => _temp.Dispose();

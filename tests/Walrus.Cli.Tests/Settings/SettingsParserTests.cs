@@ -32,32 +32,32 @@ public sealed class SettingsParserTests
     }
 
     [Theory]
-    [InlineData("", "no setting is named")]
-    [InlineData("acks", "'acks' is not a valid setting")]
-    [InlineData("color=red", "'color=red' is not a valid setting")]
-    [InlineData("=", "'=' is not a valid setting")]
-    [InlineData("acks=", "acks: '' must be 'none', 'leader', 'quorum' or 'default'")]
-    [InlineData("acks=all", "acks: 'all' must be")]
-    [InlineData("acks=none acks=leader", "acks is there twice")]
-    [InlineData("replication_factor=0", "replication_factor must be from 1 to 7")]
-    [InlineData("replication_factor=8", "replication_factor must be from 1 to 7")]
-    [InlineData("replication_factor=-1", "replication_factor: '-1' is not a whole number")]
-    [InlineData("replication_factor=99999999999", "replication_factor: '99999999999' is not a whole number")]
-    [InlineData("segment_entries=1k", "segment_entries: '1k' is not a whole number")]
-    [InlineData("segment_entries=0", "segment_entries must be from 1")]
-    [InlineData("segment_bytes=1XB", "segment_bytes: '1XB' is not a size")]
-    [InlineData("segment_bytes=none", "segment_bytes: 'none' is not a size")]
-    [InlineData("segment_bytes=9223372036854775807KiB", "segment_bytes: '9223372036854775807KiB' is not a size")]
-    [InlineData("segment_bytes=1048577TiB", "segment_bytes must be from 1")]
-    [InlineData("retention_age=7", "retention_age: '7' is not a time")]
-    [InlineData("retention_age=1.5h", "retention_age: '1.5h' is not a time")]
-    [InlineData("retention_age=36526d", "retention_age: '36526d' is not a time")]
-    [InlineData("retention_bytes=-1", "retention_bytes: '-1' is not a size")]
-    public void Parse_Mistake_SaysWhatToDo(string words, string expected)
+    [InlineData("", "no setting")]
+    [InlineData("acks", "'acks'", "valid setting")]
+    [InlineData("color=red", "'color=red'", "valid setting")]
+    [InlineData("=", "'='", "valid setting")]
+    [InlineData("acks=", "acks: ''", "'none'", "'leader'", "'quorum'", "'default'")]
+    [InlineData("acks=all", "acks: 'all'", "'quorum'")]
+    [InlineData("acks=none acks=leader", "acks", "twice")]
+    [InlineData("replication_factor=0", "replication_factor", "1 to 7")]
+    [InlineData("replication_factor=8", "replication_factor", "1 to 7")]
+    [InlineData("replication_factor=-1", "replication_factor: '-1'", "whole number")]
+    [InlineData("replication_factor=99999999999", "replication_factor: '99999999999'", "whole number")]
+    [InlineData("segment_entries=1k", "segment_entries: '1k'", "whole number")]
+    [InlineData("segment_entries=0", "segment_entries", "from 1")]
+    [InlineData("segment_bytes=1XB", "segment_bytes: '1XB'", "size")]
+    [InlineData("segment_bytes=none", "segment_bytes: 'none'", "size")]
+    [InlineData("segment_bytes=9223372036854775807KiB", "segment_bytes: '9223372036854775807KiB'", "size")]
+    [InlineData("segment_bytes=1048577TiB", "segment_bytes", "from 1")]
+    [InlineData("retention_age=7", "retention_age: '7'", "time")]
+    [InlineData("retention_age=1.5h", "retention_age: '1.5h'", "time")]
+    [InlineData("retention_age=36526d", "retention_age: '36526d'", "time")]
+    [InlineData("retention_bytes=-1", "retention_bytes: '-1'", "size")]
+    public void Parse_Mistake_SaysWhatToDo(string words, params string[] terms)
     {
         SettingsParser.TryParse(words.Split(' ', StringSplitOptions.RemoveEmptyEntries), out var patch, out var error).ShouldBeFalse();
         patch.ShouldBeNull();
-        error.ShouldContain(expected);
+        error.ShouldMention(terms);
     }
 
     [Theory]

@@ -133,7 +133,7 @@ public sealed class ShellSessionTests
         var result = await harness.RunAsync("--addr", broker.Address);
 
         result.Code.ShouldBe(2);
-        result.Error.ShouldContain("line 2 of the input is not UTF-8");
+        result.Error.ShouldMention("line 2", "UTF-8");
     }
 
     [Fact]

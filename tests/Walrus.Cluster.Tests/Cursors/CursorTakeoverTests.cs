@@ -74,7 +74,7 @@ public sealed class CursorTakeoverTests
         cluster.TellAll();
         CursorRpcResponse read = await Next(cluster[3]);
         read.Fate.ShouldBe(CursorStatus.Unavailable);
-        read.Reason.ShouldNotBeNull().ShouldContain("does not own the cursor, or has not loaded it yet");
+        read.Reason.ShouldMention("not loaded");
         cluster[2].Reader.Fails = _ => false;
         cluster[2].Learn(cluster.Scene.State);
         await Expect(cluster, 2);

@@ -217,7 +217,7 @@ public sealed class SharedCursorTests
         cluster[2].Calls.Fault = _ => LinkFault.LostAfter;
         CursorRpcResponse read = await Next(cluster[2]);
         read.Fate.ShouldBe(CursorStatus.Unknown);
-        read.Reason.ShouldNotBeNull().ShouldContain("no response from node 1");
+        read.Reason.ShouldMention("no response", "node 1");
         (await Next(cluster[3])).Entry!.Value.ToArray().ShouldBe([2]);
     });
 
@@ -228,7 +228,7 @@ public sealed class SharedCursorTests
         cluster[1].Appender.Delay = _ => new TaskCompletionSource().Task;
         CursorRpcResponse read = await Next(cluster[1]);
         read.Fate.ShouldBe(CursorStatus.Unknown);
-        read.Reason.ShouldNotBeNull().ShouldContain("did not finish in time");
+        read.Reason.ShouldMention("not finish");
     });
 
     [Fact]
@@ -297,7 +297,7 @@ public sealed class SharedCursorTests
         CursorRpcResponse place =
             await cluster[2].Cursors.CommitAsync(Logs, CursorName.Shared, new Offset(position), CancellationToken.None);
         place.Fate.ShouldBe(CursorStatus.Refused);
-        place.Reason.ShouldNotBeNull().ShouldContain("beyond the committed end");
+        place.Reason.ShouldMention($"offset {position}", "committed end");
         (await Next(cluster[1])).Entry!.Value.ToArray().ShouldBe([1]);
     });
 

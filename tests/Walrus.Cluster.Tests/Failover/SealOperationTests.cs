@@ -10,6 +10,11 @@ namespace Walrus.Cluster.Tests.Failover;
 /// <summary>Single attempts to seal a segment.</summary>
 public sealed class SealOperationTests
 {
+    private const int TooFewReplicasEvent = 2214;
+    private const int WaitsForDiskSpaceEvent = 2222;
+    private const int UnreachableEvent = 2224;
+    private const int ReachableEvent = 2227;
+
     /// <summary>It is tried again until somebody makes room: the log says what to do, and then nothing more.</summary>
     [Fact]
     public async Task Run_WhileTheCopyToCompleteIsOnAFullDisk_SaysSoOnceAndEndsWhenThereIsRoom()
@@ -48,15 +53,15 @@ public sealed class SealOperationTests
             (await vain.Soon()).ShouldBeFalse();
         }
 
-        lines.Told.ShouldHaveSingleItem("what it waits for").ShouldContain("node 3");
+        lines.Events.ShouldBe([WaitsForDiskSpaceEvent]);
+        lines.Told[0].ShouldMention("node 3");
         cluster.Full = NodeId.None;
         int asked = Volatile.Read(ref refused);
         Task<bool> other = AttemptAsync();
         await Wait.UntilAsync(() => Volatile.Read(ref refused) > asked);
         time.Advance(Limits.SealAttemptMax);
         (await other.Soon()).ShouldBeFalse();
-        lines.Told.Count.ShouldBe(2);
-        lines.Told[1].ShouldContain("too few replicas are reachable", Case.Sensitive, "the disk has room by now");
+        lines.Events.ShouldBe([WaitsForDiskSpaceEvent, TooFewReplicasEvent], "the disk has room by now");
         peers.Complete = static (_, header) => new SealResponse(SealStatus.Sealed, new Offset(10), header.Epoch);
         (await AttemptAsync().Soon()).ShouldBeTrue();
         cluster.State.FindPartition(id.Partition)!.First.SealedEnd.ShouldBe(new Offset(10));
@@ -142,11 +147,14 @@ public sealed class SealOperationTests
 
         log.Rest([new NodeId(2)]);
         log.Rest([new NodeId(2)]);
-        lines.Told.ShouldBe(["Node 2 is unreachable; its 2 segments continue on nodes 1 and 3"]);
+        lines.Events.ShouldBe([UnreachableEvent]);
+        lines.Told[0].ShouldMention("Node 2", "2 segments", "nodes 1 and 3");
         log.Rest([]);
-        lines.Told[1..].ShouldBe(["Node 2 is reachable again"]);
+        lines.Events[1..].ShouldBe([ReachableEvent]);
+        lines.Told[1].ShouldMention("Node 2");
         log.Rest([new NodeId(3)]);
-        lines.Told[2..].ShouldBe(["Node 3 is unreachable; it led no segment"]);
+        lines.Events[2..].ShouldBe([UnreachableEvent]);
+        lines.Told[2].ShouldMention("Node 3", "no segment");
     }
 
     /// <summary>What is logged for operators.</summary>
@@ -155,6 +163,8 @@ public sealed class SealOperationTests
         private readonly Lock _gate = new();
 
         public List<string> Told { get; } = [];
+
+        public List<int> Events { get; } = [];
 
         public IDisposable? BeginScope<TState>(TState state)
             where TState : notnull => null;
@@ -167,6 +177,7 @@ public sealed class SealOperationTests
             lock (_gate)
             {
                 Told.Add(formatter(state, exception));
+                Events.Add(eventId.Id);
             }
         }
     }

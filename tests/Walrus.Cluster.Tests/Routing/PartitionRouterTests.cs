@@ -122,7 +122,7 @@ public sealed class PartitionRouterTests
         cluster[2].Calls.Fault = _ => (LinkFault)fault;
         RoutedAppend end = await Put(cluster[2], 1);
         end.Fate.ShouldBe(RoutingOutcome.Unknown);
-        end.Reason.ShouldNotBeNull().ShouldContain("no response from node 1");
+        end.Reason.ShouldMention("no response", "node 1");
         cluster[2].Calls.Questions.ShouldBe(1);
         Values(cluster).Length.ShouldBe(stored);
     });
@@ -173,7 +173,7 @@ public sealed class PartitionRouterTests
         await Pause(cluster, TimeSpan.FromSeconds(1));
         RoutedAppend refused = await waiting.Single(append => append.IsCompleted);
         refused.Fate.ShouldBe(RoutingOutcome.Unavailable);
-        refused.Reason.ShouldNotBeNull().ShouldContain("too many requests are already waiting");
+        refused.Reason.ShouldMention("too many", "waiting");
         waiting.Length.ShouldBeLessThan(Limits.RouteWaitersMax);
     });
 
@@ -186,7 +186,7 @@ public sealed class PartitionRouterTests
         await cluster[2].Router.DisposeAsync();
         RoutedAppend end = await waiting;
         end.Fate.ShouldBe(RoutingOutcome.Unavailable);
-        end.Reason.ShouldBe("this node is stopping");
+        end.Reason.ShouldMention("stopping");
         (await Put(cluster[2], 1)).Fate.ShouldBe(RoutingOutcome.Unavailable);
     });
 

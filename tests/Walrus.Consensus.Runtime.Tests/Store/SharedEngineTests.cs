@@ -19,7 +19,7 @@ public sealed class SharedEngineTests
         await UntilLeaderAsync(first, time);
         AlreadyClaimedException refusal =
             await Should.ThrowAsync<AlreadyClaimedException>(() => StartAsync(engine, time, RaftStart.Resume));
-        refusal.Message.ShouldContain("in use by another owner in this process");
+        refusal.Name.ShouldBe(StoreNames.Claim);
         (await first.ProposeAsync(MapMachine.Put("x", 1)).Soon()).End.ShouldBe(RaftOutcome.Done);
         await first.DisposeAsync();
         await using RaftHost second = await StartAsync(engine, time, RaftStart.Resume);
@@ -63,7 +63,7 @@ public sealed class SharedEngineTests
         await engine.SetValueAsync(StoreNames.State, new byte[] { 1 });
         (await host.ProposeAsync(MapMachine.Put("x", 1)).Soon()).End.ShouldBe(RaftOutcome.Unknown);
         Exception cause = (await host.Stopped.Soon())!;
-        cause.ShouldBeOfType<BrokenInvariantException>().Message.ShouldContain("an engine can have only one Raft host");
+        cause.ShouldBeOfType<BrokenInvariantException>().Message.ShouldMention("Another writer", StoreNames.State.Value);
     }
 
     private static Task<RaftHost> StartAsync(LogEngine engine, ManualTime time, RaftStart start, NodeId? node = null) =>

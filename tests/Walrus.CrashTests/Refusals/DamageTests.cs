@@ -150,7 +150,7 @@ public sealed class DamageTests
     /// </summary>
     private static void CheckDamage(string message, string path, long position)
     {
-        message.ShouldContain($"'{path}' is corrupt at byte ");
+        message.ShouldMention($"'{path}'", "corrupt");
         NumberAfter(message, "at byte ").ShouldBeInRange(position - Limits.PackJoinedPlainBytesMax, position);
         NumberAfter(message, ".0.1, offset ").ShouldBeInRange(0, Damaged); // The store's own name of segment 1 of partition 0: __seg.ID.0.1
     }

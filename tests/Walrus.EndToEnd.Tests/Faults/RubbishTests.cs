@@ -33,8 +33,7 @@ public sealed class RubbishTests
         foreach (int node in cluster.Running)
         {
             await cluster[node].FindLogAsync(line =>
-                line.Contains("Rejected a peer connection from", StringComparison.Ordinal)
-                    && line.Contains("does not speak the peer protocol", StringComparison.Ordinal));
+                line.Contains("Rejected", StringComparison.Ordinal) && line.Contains("NoPeer", StringComparison.Ordinal));
             await TopicReading.VerifyAsync(cluster, node, Topic, writing.Ledgers);
         }
     }

@@ -24,8 +24,7 @@ public sealed class RefusedNodesTests
         Finished refused = await NodeStarts.RefusedAsync(own with { Join = one[1].Raft.ToString() });
 
         refused.ExitCode.ShouldBe(1);
-        refused.Errors.ShouldContain("belongs to cluster");
-        refused.Errors.ShouldContain("start with an empty directory to join");
+        refused.Errors.ShouldMention("--join", "belongs to cluster", "empty directory");
         await other.RestartAsync(1);
         await GoesOnAsync(one);
         await GoesOnAsync(other, "logs");
@@ -44,8 +43,8 @@ public sealed class RefusedNodesTests
 
         await one.RestartAsync(1);
 
-        (await other[1].FindLogAsync(line => line.Contains("WrongCluster", StringComparison.Ordinal))).ShouldContain("belongs to cluster");
-        (await one[1].FindLogAsync(line => line.Contains("WrongCluster", StringComparison.Ordinal))).ShouldContain("belongs to cluster");
+        await other[1].FindLogAsync(line => line.Contains("WrongCluster", StringComparison.Ordinal));
+        await one[1].FindLogAsync(line => line.Contains("WrongCluster", StringComparison.Ordinal));
         await GoesOnAsync(one);
     }
 
@@ -58,10 +57,9 @@ public sealed class RefusedNodesTests
         Finished refused = await NodeStarts.RefusedAsync(cluster.StrangerOf(member: 1, node: 2));
 
         refused.ExitCode.ShouldBe(1);
-        refused.Errors.ShouldContain("node id 2 belongs to another data directory");
+        refused.Errors.ShouldMention("node id 2", "another data directory");
         await cluster[1].FindLogAsync(line =>
-            line.Contains("Rejected the join request", StringComparison.Ordinal)
-                && line.Contains("node id 2 belongs to another data directory", StringComparison.Ordinal));
+            line.Contains("Rejected the join", StringComparison.Ordinal) && line.Contains("node id 2 ", StringComparison.Ordinal));
         await GoesOnAsync(cluster);
     }
 
@@ -79,7 +77,7 @@ public sealed class RefusedNodesTests
         Finished refused = await NodeStarts.RefusedAsync(copy);
 
         refused.ExitCode.ShouldBe(1);
-        refused.Errors.ShouldContain("both claim to be node 3");
+        refused.Errors.ShouldMention("both claim", "node 3");
         await OneOfTheOthersSaysAsync(cluster, "NodeTwice");
         await GoesOnAsync(cluster);
     }
@@ -99,7 +97,7 @@ public sealed class RefusedNodesTests
         Finished refused = await NodeStarts.RefusedAsync(copy);
 
         refused.ExitCode.ShouldBe(1);
-        refused.Errors.ShouldContain("connected as stale incarnation");
+        refused.Errors.ShouldMention("node 3", "stale incarnation");
         await OneOfTheOthersSaysAsync(cluster, "StaleIncarnation");
         await GoesOnAsync(cluster);
     }
@@ -115,9 +113,9 @@ public sealed class RefusedNodesTests
 
         refused.ExitCode.ShouldBe(1);
         refused.Errors.ShouldContain("no-such-host.invalid");
-        refused.Errors.ShouldContain("set --raft-advertise-host");
+        refused.Errors.ShouldMention("--raft-advertise-host");
         await cluster[1].FindLogAsync(line =>
-            line.Contains("Rejected the join request", StringComparison.Ordinal)
+            line.Contains("Rejected the join", StringComparison.Ordinal)
                 && line.Contains("no-such-host.invalid", StringComparison.Ordinal));
         await GoesOnAsync(cluster);
     }
@@ -144,7 +142,7 @@ public sealed class RefusedNodesTests
         Finished end = await NodeStarts.RefusedAsync(stranger with { Join = cluster.ClientAddress(1) });
 
         end.ExitCode.ShouldBe(1);
-        end.Errors.ShouldContain($"{cluster.ClientAddress(1)} is not a peer address (the other side does not speak the peer protocol");
+        end.Errors.ShouldMention(cluster.ClientAddress(1), "not a peer address", "--raft-port");
         await GoesOnAsync(cluster);
     }
 

@@ -15,7 +15,7 @@ public sealed class LevelZeroBuildTests(LevelZeroBuild older) : MixedBuildsTests
 
         (await client.PutAsync(Topic, new EntryData("plain"))).ShouldBeNull();
         (await Should.ThrowAsync<BrokerTooOldException>(() => client.PutAsync(Topic, new EntryData("keyed") { Key = "42"u8.ToArray() })))
-            .Message.ShouldContain("supports only text");
+            .Message.ShouldMention("only text");
 
         (await client.ReadAsync(Topic, ReadFrom.Start).Select(static entry => entry.Data.Text).ToListAsync()).ShouldBe(["plain"]);
         (await client.ReceiveAsync(Topic, Group, new GroupOptions { IsWhole = true }).Select(static entry => entry.Data.Text).ToListAsync())

@@ -32,8 +32,8 @@ public sealed class AccessTests : IAsyncLifetime
     {
         using RawConnection client = await _node.ConnectAsync();
         (await client.AskAllAsync("PUT logs a", "TOPICS", "CLUSTER", "GET nothing"))
-            .ShouldAllBe(answer => answer!.StartsWith("ERR not authenticated", StringComparison.Ordinal));
-        (await client.AskAsync("AUTH OTHER")).ShouldBe("ERR unknown mechanism; there are SCRAM-SHA-512, SCRAM-SHA-256, PLAIN");
+            .ForEach(response => response.ShouldBeError(ServerErrorCode.NotAuthenticated));
+        (await client.AskAsync("AUTH OTHER")).ShouldBeError(ServerErrorCode.InvalidRequest, "SCRAM-SHA-512", "SCRAM-SHA-256", "PLAIN");
         (await client.AskAsync($"AUTH PLAIN {Base64($"\0admin\0{Password}")}")).ShouldBe("OK");
         (await client.AskAsync("PUT logs a")).ShouldBe("OK");
     }
@@ -53,11 +53,11 @@ public sealed class AccessTests : IAsyncLifetime
         await MakeAsync("shop");
         await using WalrusClient shop = Connect("shop", "shop");
         (await shop.TopicsAsync()).ShouldBeEmpty();
-        (await Should.ThrowAsync<ServerErrorException>(shop.PutAsync("logs", "a").AsTask())).Message
-            .ShouldBe("shop may not write to topic logs");
+        (await Should.ThrowAsync<ServerErrorException>(shop.PutAsync("logs", "a").AsTask()))
+            .ShouldBeError(ServerErrorCode.AccessDenied, "shop", "write", "topic logs");
         // The same for a topic that is not there.
-        (await Should.ThrowAsync<ServerErrorException>(shop.PutAsync("none", "a").AsTask())).Message
-            .ShouldBe("shop may not write to topic none");
+        (await Should.ThrowAsync<ServerErrorException>(shop.PutAsync("none", "a").AsTask()))
+            .ShouldBeError(ServerErrorCode.AccessDenied, "shop", "write", "topic none");
         await _admin.ChangeAccessAsync(new AccessPatch { Grants = [new GrantDocument("shop", "write", "topic", "logs")] });
         await shop.PutAsync("logs", "a");
         (await shop.TopicsAsync()).ShouldHaveSingleItem().Name.ShouldBe("logs");
@@ -79,7 +79,7 @@ public sealed class AccessTests : IAsyncLifetime
     public async Task LastAdministrator_CannotBeDeleted()
     {
         (await Should.ThrowAsync<ServerErrorException>(_admin.ChangeAccessAsync(new AccessPatch { DropUsers = ["admin"] }))).Message
-            .ShouldContain("no administrator would be left");
+            .ShouldMention("no administrator");
         (await _admin.AccessAsync()).Users.ShouldHaveSingleItem().Name.ShouldBe("admin");
     }
 

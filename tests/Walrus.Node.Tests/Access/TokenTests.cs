@@ -48,7 +48,8 @@ public sealed class TokenTests : IAsyncLifetime
     {
         await using WalrusClient shop = Connect(() => _issuer.Make("shop"));
         await shop.PutAsync("logs", "a");
-        (await Should.ThrowAsync<ServerErrorException>(shop.GetAsync("logs").AsTask())).Message.ShouldBe("shop may not read topic logs");
+        (await Should.ThrowAsync<ServerErrorException>(shop.GetAsync("logs").AsTask()))
+            .ShouldBeError(ServerErrorCode.AccessDenied, "shop", "read", "topic logs");
     }
 
     [Theory]

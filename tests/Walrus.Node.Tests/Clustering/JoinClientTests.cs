@@ -65,8 +65,7 @@ public sealed class JoinClientTests : IAsyncLifetime
         NodeStartException refused = await Should.ThrowAsync<NodeStartException>(() =>
             NodeHost.StartAsync(options, TimeProvider.System, CancellationToken.None).WaitAsync(Patience));
 
-        refused.Message.ShouldContain($"127.0.0.1:{node.Host.Client.Port} is not a peer address");
-        refused.Message.ShouldContain("--raft-port");
+        refused.Message.ShouldMention($"127.0.0.1:{node.Host.Client.Port}", "peer address", "--raft-port");
     }
 
     /// <summary>After a restart of all nodes each waited for one after the other. No time passes here.</summary>

@@ -48,7 +48,7 @@ public sealed class JoinServiceTests
         JoinResponse answer = await RegisterAsync(isLive: false, replaces: false);
 
         answer.ComeAs.ShouldBe(8);
-        answer.Refusal.ShouldNotBeNull().ShouldContain("node id 2 belongs to another data directory");
+        answer.Refusal.ShouldMention("node id 2", "another data directory");
         (answer.MayPass, answer.IsIdInUse).ShouldBe((true, false));
     }
 
@@ -60,7 +60,7 @@ public sealed class JoinServiceTests
         JoinResponse answer = await RegisterAsync(isLive: true, replaces);
 
         answer.ComeAs.ShouldBeNull();
-        answer.Refusal.ShouldNotBeNull().ShouldContain("whose node is running at 127.0.0.1:6002");
+        answer.Refusal.ShouldMention("running", "127.0.0.1:6002");
         (answer.MayPass, answer.IsIdInUse).ShouldBe((true, true), "it may have ended a moment ago");
     }
 

@@ -26,7 +26,7 @@ public sealed class RemovedVoterTests
         await second.RestartAsync().WaitAsync(Wait.Timeout);
 
         NodeStartException end = await Should.ThrowAsync<NodeStartException>(() => restarting.WaitAsync(Wait.Timeout));
-        end.Message.ShouldNotContain("The cluster rejected node", Case.Sensitive, "it was not told to go, but turned away at the door");
+        end.Message.ShouldMention("empty directory", "--node-id"); // The node was evicted. A rejected registration gives other advice.
     }
 
     /// <summary>

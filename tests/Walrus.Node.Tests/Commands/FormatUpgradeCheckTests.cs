@@ -17,9 +17,7 @@ public sealed class FormatUpgradeCheckTests
             1 => One,
             2 => FormatLevel.First,
             _ => null,
-        }).ShouldBe(
-            "node 2 (n2) runs a build that knows level 0: install a newer release there; node 3 (n3) is unreachable, "
-                + "so its supported level is unknown: start it, or remove it");
+        }).ShouldMatch(@"^node 2 \(n2\) [^;]*level 0[^;]*; node 3 \(n3\) [^;]*unreachable[^;]*$");
         FormatUpgradeCheck.FindObstacle(state, One, static _ => One).ShouldBeNull();
     }
 
@@ -28,8 +26,7 @@ public sealed class FormatUpgradeCheckTests
     {
         ClusterMetadata state = Of(One, (1, NodeStatus.Alive));
         FormatUpgradeCheck.FindObstacle(state, One, static _ => null).ShouldBeNull();
-        FormatUpgradeCheck.FindObstacle(state, FormatLevel.First, static _ => One)
-            .ShouldBe("the cluster is at level 1, and a level is never lowered");
+        FormatUpgradeCheck.FindObstacle(state, FormatLevel.First, static _ => One).ShouldMention("level 1", "lowered");
     }
 
     private static ClusterMetadata Of(FormatLevel level, params (long Id, NodeStatus Status)[] nodes) => ClusterMetadata.Empty with

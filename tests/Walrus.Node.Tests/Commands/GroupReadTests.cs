@@ -67,7 +67,7 @@ public sealed class GroupReadTests
             await Task.Yield();
         }
 
-        (await late).ShouldBe("ERR outcome unknown: the client disconnected during the long poll");
+        (await late).ShouldBeError(ServerErrorCode.OutcomeUnknown, "disconnected");
     }
 
     private ValueTask<Reply> StartAsync(NodeFixture node, string request, CancellationToken left)

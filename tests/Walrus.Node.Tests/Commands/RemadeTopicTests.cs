@@ -40,7 +40,7 @@ public sealed class RemadeTopicTests
             _ => TestCommands.Deliveries(part, topics, TimeProvider.System),
         });
 
-        answer.ShouldStartWith("ERR unavailable: topic t has just been deleted");
+        answer.ShouldBeError(ServerErrorCode.Unavailable, "topic t", "deleted");
     }
 
     /// <summary>

@@ -3,6 +3,7 @@ using System.Text;
 using Walrus.Broker.Frontends.Native.Commands;
 using Walrus.Broker.Services;
 using Walrus.Cluster;
+using Walrus.Protocol;
 using Walrus.Testing;
 
 namespace Walrus.Node.Tests.Commands;
@@ -16,11 +17,11 @@ public sealed class TopicLookupTests
 
     [Fact]
     public async Task Search_WhenTheClusterKnowsOfNone_SaysThatThereIsNone() =>
-        (await AnswerAsync(_ => new ValueTask<bool>(true))).ShouldBe("ERR unknown topic late");
+        (await AnswerAsync(_ => new ValueTask<bool>(true))).ShouldBeError(ServerErrorCode.UnknownTopic, "late");
 
     [Fact]
     public async Task Search_WhenNobodyLeads_SaysThatItMayBeTriedAgain() =>
-        (await AnswerAsync(_ => new ValueTask<bool>(false))).ShouldStartWith("ERR unavailable: topic late is not known here");
+        (await AnswerAsync(_ => new ValueTask<bool>(false))).ShouldBeError(ServerErrorCode.Unavailable, "topic late", "no leader");
 
     [Fact]
     public async Task Search_WithoutAnAnswerInTime_SaysThatItMayBeTriedAgain()

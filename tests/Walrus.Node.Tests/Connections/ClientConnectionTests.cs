@@ -44,7 +44,7 @@ public sealed class ClientConnectionTests
 
         (await client.ReceiveAsync()).ShouldBe("ERR first");
         (await client.ReceiveAsync()).ShouldBe("ERR second");
-        (await client.ReceiveAsync()).ShouldBe("ERR unknown command");
+        (await client.ReceiveAsync()).ShouldBeError(ServerErrorCode.UnknownCommand);
         (await client.ReceiveAsync()).ShouldBe("ERR third");
     }
 
@@ -233,7 +233,7 @@ public sealed class ClientConnectionTests
 
         await client.SendRawAsync(new byte[] { 0xFF, 0xFF, 0xFF, 0xFF, 1, 2, 3 });
 
-        (await client.ReceiveAsync()).ShouldBe("ERR invalid frame length: 4294967295 bytes, and the broker takes 1024 (--max-frame-bytes)");
+        (await client.ReceiveAsync()).ShouldBeError(ServerErrorCode.InvalidFrameLength, "4294967295", "1024", "--max-frame-bytes");
         await client.Run;
     }
 
@@ -270,11 +270,11 @@ public sealed class ClientConnectionTests
         time.Advance(TimeSpan.FromSeconds(29));
 
         await client.SendRawAsync("\0\0abc"u8.ToArray());
-        (await client.ReceiveAsync()).ShouldBe("ERR unknown command");
+        (await client.ReceiveAsync()).ShouldBeError(ServerErrorCode.UnknownCommand);
         time.Advance(TimeSpan.FromMinutes(5));
 
         await client.SendAsync("abc");
-        (await client.ReceiveAsync()).ShouldBe("ERR unknown command");
+        (await client.ReceiveAsync()).ShouldBeError(ServerErrorCode.UnknownCommand);
     }
 
     [Fact]
@@ -290,7 +290,7 @@ public sealed class ClientConnectionTests
 
         await client.SendRawAsync("\0\0abc"u8.ToArray());
 
-        (await client.ReceiveAsync()).ShouldBe("ERR unknown command");
+        (await client.ReceiveAsync()).ShouldBeError(ServerErrorCode.UnknownCommand);
     }
 
     /// <summary>The pipe hands bytes to the reader on the pool; there is no other signal for "it has looked at them".</summary>

@@ -1,4 +1,5 @@
 using Walrus.Broker.Configuration;
+using Walrus.Protocol;
 using Walrus.Testing;
 
 namespace Walrus.Node.Tests.Connections;
@@ -95,7 +96,7 @@ public sealed class SocketTests
             (await first.AskAsync("GET logs")).ShouldBe("EMPTY");
 
             using RawConnection second = await node.ConnectAsync();
-            (await second.ReceiveAsync()).ShouldBe("ERR too many connections");
+            (await second.ReceiveAsync()).ShouldBeError(ServerErrorCode.TooManyConnections);
             (await second.IsClosedByNodeAsync()).ShouldBeTrue();
             (await first.AskAsync("GET logs")).ShouldBe("EMPTY");
         }

@@ -38,7 +38,7 @@ public sealed class NodeHealthTests
             MemberSet.OfVoters(RaftMember.Of(new NodeId(1), 0), RaftMember.Of(new NodeId(2), 0), RaftMember.Of(new NodeId(3), 0));
         string isolation = GroupMembers.DescribeIsolation(three, static node => node.Value == 1).ShouldNotBeNull();
 
-        isolation.ShouldBe("no majority: 1 of 3 voting nodes are reachable; unreachable: 2, 3");
+        isolation.ShouldMention("no majority", "1 of 3", "unreachable: 2, 3");
         NodeHealth.Of(EngineState.Open, takesPart: true, isStopping: false, null, isolation)
             .ShouldBe(new NodeHealth(true, false, isolation));
         GroupMembers.DescribeIsolation(three, static node => node.Value < 3).ShouldBeNull();

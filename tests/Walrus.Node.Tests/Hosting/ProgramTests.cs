@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using Walrus.Protocol;
 using Walrus.Testing;
 
 namespace Walrus.Node.Tests.Hosting;
@@ -99,7 +100,7 @@ public sealed class ProgramTests
 
         code.ShouldBe(1);
         output.ShouldBeEmpty();
-        error.ShouldContain($"walrus: --raft-port: cannot listen for other nodes at 127.0.0.1:{port}");
+        error.ShouldMention("walrus: --raft-port", "listen", $"127.0.0.1:{port}");
         error.ShouldNotContain("   at ");
     }
 
@@ -199,7 +200,7 @@ public sealed class ProgramTests
             answer = await open[^1].AskAsync("PUT logs more");
         }
 
-        answer.ShouldBe("ERR too many connections");
+        answer.ShouldBeError(ServerErrorCode.TooManyConnections);
         (await open[0].AskAsync("GET logs")).ShouldBe("OK first");
         open.ForEach(connection => connection.Dispose());
         await Wait.UntilAsync(async () =>

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 using Walrus.Broker.Configuration;
+using Walrus.Protocol;
 
 namespace Walrus.Node.Tests.Http;
 
@@ -73,7 +74,7 @@ public sealed class ApiTests : IDisposable
         await SendAsync(node, HttpMethod.Patch, "topics/orders", new JsonObject { ["retention_age"] = 1000 });
         (await GetAsync(node, "topics/orders"))["own_settings"]!["retention_age"]!.GetValue<long>().ShouldBe(1000);
         await SendAsync(node, HttpMethod.Delete, "topics/orders", []);
-        (await client.AskAsync("STATE orders"))!.ShouldStartWith("ERR unknown topic");
+        (await client.AskAsync("STATE orders")).ShouldBeError(ServerErrorCode.UnknownTopic, "orders");
         (await GetAsync(node, "events"))["events"]!.AsArray().Select(one => one!["text"]!.GetValue<string>()).Take(3)
             .ShouldBe(["orders deleted", "orders configured", "orders created"]);
     }

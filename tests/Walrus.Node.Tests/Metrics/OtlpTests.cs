@@ -57,7 +57,7 @@ public sealed class OtlpTests : IAsyncLifetime, IDisposable
         _status = StatusCodes.Status403Forbidden;
         await using NodeProcess node = await StartAsync();
 
-        (await node.FindLogAsync(static line => line.Contains("could not be sent over OTLP", StringComparison.Ordinal)))
+        (await node.FindLogAsync(static line => line.Contains("OTEL_EXPORTER_OTLP_ENDPOINT", StringComparison.Ordinal)))
             .ShouldContain(_receiver.Urls.Single());
     }
 

@@ -305,8 +305,9 @@ public sealed class CommandLineTests
 
         (options.SegmentEntriesMax, options.IsSegmentEntriesSet).ShouldBe((1, true));
         options.MonitorInterval.ShouldBe(Limits.MonitorIntervalMin);
-        options.Warnings.ShouldBe(
-            ["WALRUS_MAX_SEGMENT_ENTRIES: 0 is too low; using 1.", "WALRUS_MONITOR_CHECK_MS: 1 is too low; using 10."]);
+        options.Warnings.Count.ShouldBe(2);
+        options.Warnings[0].ShouldMention("WALRUS_MAX_SEGMENT_ENTRIES", "0", "1");
+        options.Warnings[1].ShouldMention("WALRUS_MONITOR_CHECK_MS", "1", "10");
     }
 
     [Fact]
@@ -346,7 +347,7 @@ public sealed class CommandLineTests
     {
         NodeOptions options = Run(value is null ? [] : ["--console", value]);
         (options.Console.ToString(), options.IsConsoleSet).ShouldBe((mode, value is not null));
-        Usage(["--console", "perhaps"]).ShouldContain("on, read-only or off");
+        Usage(["--console", "perhaps"]).ShouldMention("--console", "on", "read-only", "off");
     }
 
     [Theory]

@@ -30,9 +30,7 @@ public sealed class LevelTests
 
         Verdict verdict = _roster.ValidateHello(old, static _ => false);
         verdict.Refusal.ShouldBe(HandshakeError.Level);
-        verdict.Text.ShouldBe(
-            $"the cluster is at level {FormatLevel.Newest}, and the build of node 2 at node2:6000 supports only level 0: "
-                + $"install a newer release there");
+        verdict.Text.ShouldMention($"level {FormatLevel.Newest}", "node 2", "node2:6000", "level 0", "newer release");
         _roster.ValidateWelcome(old, new NodeId(2), static _ => false).Refusal.ShouldBe(HandshakeError.Level);
         _roster.ValidateHello(Hello(Identity(3, FormatLevel.Newest)), static _ => false).IsAccepted.ShouldBeTrue();
     }

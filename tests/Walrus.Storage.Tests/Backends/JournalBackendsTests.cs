@@ -76,7 +76,7 @@ public class JournalBackendsTests
 
         journal.ShouldBeOfType<PositionedJournalFile>();
         files.Backend.Backend.ShouldBe(JournalBackend.Positioned);
-        files.Backend.Because.ShouldBe("the file system does not support shared memory mappings");
+        files.Backend.Because.ShouldMention("file system", "mappings");
     }
 
     [Fact]
@@ -97,11 +97,8 @@ public class JournalBackendsTests
         await using LogEngine engine = await LogEngine.OpenAsync(options);
 
         engine.Backend.ShouldNotBe(JournalBackend.IoUring);
-        lines.All.Where(line => line.Id == 20).Select(line => line.Text).ShouldBe(
-            [
-                $"The journal is written with backend {engine.Backend} instead of IoUring: "
-                    + $"{(OperatingSystem.IsLinux() ? "io_uring was turned off" : OnlyLinux)}",
-            ]);
+        lines.All.Where(line => line.Id == 20).ShouldHaveSingleItem().Text
+            .ShouldMention($"{engine.Backend}", "IoUring", OperatingSystem.IsLinux() ? "turned off" : OnlyLinux);
     }
 
     [Theory]

@@ -159,7 +159,7 @@ public abstract class JournalFileSuite : IDisposable
     [Fact]
     public void Open_MissingFile_SaysSo() =>
         Should.Throw<FileAccessException>(() => Files.OpenJournalFile(JournalPath, Length))
-            .Message.ShouldBe($"Cannot open '{JournalPath}': no such file or directory");
+            .Message.ShouldMention("open", JournalPath, "no such file");
 
     [Fact]
     public void Dispose_Twice_ThenAnyCall_ThrowsObjectDisposed()

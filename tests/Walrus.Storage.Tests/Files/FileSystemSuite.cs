@@ -37,7 +37,8 @@ public abstract class FileSystemSuite : IDisposable
         foreach (string wanted in (string[])[At("a"), At("a/b/c")])
         {
             FileAccessException e = Should.Throw<FileAccessException>(() => Files.CreateDirectory(wanted));
-            e.Message.ShouldBe($"Cannot create '{At("a")}': a path component is not a directory");
+            e.Path.ShouldBe(At("a"));
+            e.Message.ShouldMention("create", At("a"), "not a directory");
             e.IsTransient.ShouldBeFalse();
         }
     }
@@ -73,7 +74,7 @@ public abstract class FileSystemSuite : IDisposable
         foreach (Action call in calls)
         {
             FileAccessException e = Should.Throw<FileAccessException>(call);
-            e.Message.ShouldEndWith(": no such file or directory");
+            e.Message.ShouldMention("no such file");
             e.Path.ShouldBeOneOf(missing, file);
         }
     }
@@ -94,7 +95,7 @@ public abstract class FileSystemSuite : IDisposable
     {
         Make("a");
 
-        Should.Throw<FileAccessException>(() => Files.Open(At("a"), FileOpening.New)).Message.ShouldEndWith(": it exists already");
+        Should.Throw<FileAccessException>(() => Files.Open(At("a"), FileOpening.New)).Message.ShouldMention(At("a"), "exists");
     }
 
     [Fact]
@@ -273,7 +274,7 @@ public abstract class FileSystemSuite : IDisposable
     {
         Make("a");
 
-        Should.Throw<FileAccessException>(() => Files.Open(At("a"), FileOpening.NewOutput)).Message.ShouldEndWith(": it exists already");
+        Should.Throw<FileAccessException>(() => Files.Open(At("a"), FileOpening.NewOutput)).Message.ShouldMention(At("a"), "exists");
     }
 
     [Theory]

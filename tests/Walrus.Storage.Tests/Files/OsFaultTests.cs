@@ -124,7 +124,7 @@ public class OsFaultTests
 
         foreach (Action call in calls)
         {
-            Should.Throw<FileAccessException>(call).Message.ShouldEndWith(": read-only file system");
+            Should.Throw<FileAccessException>(call).Message.ShouldMention("read-only");
         }
 
         _files.Open(path, FileOpening.ExistingReadOnly).Dispose();

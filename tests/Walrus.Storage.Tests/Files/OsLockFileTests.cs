@@ -22,7 +22,8 @@ public sealed class OsLockFileTests : IDisposable
         DirectoryInUseException e = Should.Throw<DirectoryInUseException>(() => OsLockFile.Take(Path));
 
         e.HolderProcessId.ShouldBe(holder.Id);
-        e.Message.ShouldBe($"'{Path}' is in use by process {holder.Id}. Stop it, or choose another data directory.");
+        e.Path.ShouldBe(Path);
+        e.Message.ShouldMention(Path, $"process {holder.Id}");
         holder.Kill();
         OsLockFile.Take(Path).Dispose();
     }
@@ -87,7 +88,7 @@ public sealed class OsLockFileTests : IDisposable
             Overwrite(content);
             DirectoryInUseException e = Should.Throw<DirectoryInUseException>(() => OsLockFile.Take(Path));
             e.HolderProcessId.ShouldBeNull();
-            e.Message.ShouldContain("in use by another process");
+            e.Message.ShouldMention(Path, "another process");
         }
     }
 

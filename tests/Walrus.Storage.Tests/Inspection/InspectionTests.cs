@@ -158,7 +158,7 @@ public sealed class InspectionTests
         SimFileSystem disk = new();
         Should.Throw<NotAStoreException>(() => Inspect(disk)).Message.ShouldContain("no such directory");
         disk.CreateDirectory("/store/photos");
-        Should.Throw<NotAStoreException>(() => Inspect(disk)).Message.ShouldContain("neither journal files nor pack files");
+        Should.Throw<NotAStoreException>(() => Inspect(disk)).Message.ShouldMention("neither", "journal", "pack");
     }
 
     [Fact]

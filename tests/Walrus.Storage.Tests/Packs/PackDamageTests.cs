@@ -53,7 +53,7 @@ public sealed class PackDamageTests
         PackSummary summary = PackSamples.WriteGolden(file);
         StoreIdentity otherStore = Samples.Store with { Id = Guid.Parse("ffffffff-4455-6677-8899-aabbccddeeff") };
         Should.Throw<StoreCorruptException>(() => PackReader.Open(file, otherStore, PackSamples.Id, summary.FileBytes, summary.FooterCrc))
-            .Message.ShouldContain("belongs to store 00112233-4455-6677-8899-aabbccddeeff");
+            .Message.ShouldMention($"store {Samples.Store.Id}", $"{otherStore.Id}");
         Should.Throw<StoreCorruptException>(() => PackReader.Open(file, Samples.Store, new PackId(8), summary.FileBytes, summary.FooterCrc))
             .Message.ShouldContain("id 9; expected 8");
         Should.Throw<StoreCorruptException>(() =>

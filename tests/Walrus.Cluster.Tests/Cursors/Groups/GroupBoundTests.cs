@@ -34,7 +34,7 @@ public sealed class GroupBoundTests
 
         GroupRpcResponse beyond = await Receive(cluster[2], 1);
         beyond.Fate.ShouldBe(CursorStatus.Refused);
-        beyond.Reason.ShouldNotBeNull().ShouldContain("too many entries are in flight");
+        beyond.Reason.ShouldMention("entries", "in flight");
         (await cluster[2].Groups.TakeAsync(Topic, Billing, 1, TimeSpan.Zero, CancellationToken.None)).Fate
             .ShouldBe(CursorStatus.Done, "what is taken for good is in nobody's hands");
         Task<GroupRpcResponse> waiting =
@@ -202,7 +202,7 @@ public sealed class GroupBoundTests
 
         GroupRpcResponse read = await Receive(cluster[2], 1);
         read.Fate.ShouldBe(CursorStatus.Refused);
-        read.Reason.ShouldNotBeNull().ShouldContain($"the topic has {Limits.GroupsPerTopicMax} groups");
+        read.Reason.ShouldMention($"{Limits.GroupsPerTopicMax} groups");
         (await cluster[2].Groups.SeekAsync(Logs, Billing, Offset.Zero, CancellationToken.None)).Fate.ShouldBe(CursorStatus.Refused);
         (await cluster[2].Groups.TakeAsync(Topic, new CursorName("g0"), 1, TimeSpan.Zero, CancellationToken.None)).Fate
             .ShouldBe(CursorStatus.Done);

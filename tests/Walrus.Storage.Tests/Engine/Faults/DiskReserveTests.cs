@@ -29,8 +29,8 @@ public sealed class DiskReserveTests
         essential.ShouldHold(20, Length);
         (await engine.DeleteTopicAsync(TestStore.Topic).Soon()).ShouldBeTrue();
         await UntilTakenAsync(store, (await engine.CreateTopicAsync(new TopicName("next")).Soon()).Partitions[0]);
-        await TendedStore.UntilAsync(
-            () => store.Log.Lines.Contains("Disk space is available again; appends are accepted"), "the log says so");
+        const int SpaceAvailableEvent = 10;
+        await TendedStore.UntilAsync(() => store.Log.Events.Any(logged => logged.Id == SpaceAvailableEvent), "the log says so");
     }
 
     [Fact]

@@ -90,7 +90,9 @@ internal sealed class TendedStore
     /// <summary>A log that remembers its lines.</summary>
     internal sealed class MessageLog : ILoggerFactory, ILogger
     {
-        public ConcurrentQueue<string> Lines { get; } = new();
+        public ConcurrentQueue<(int Id, string Text)> Events { get; } = new();
+
+        public IEnumerable<string> Lines => Events.Select(logged => logged.Text);
 
         public void AddProvider(ILoggerProvider provider) => throw new NotSupportedException();
 
@@ -103,7 +105,7 @@ internal sealed class TendedStore
 
         public void Log<TState>(
             LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
-            Lines.Enqueue(formatter(state, exception));
+            Events.Enqueue((eventId.Id, formatter(state, exception)));
 
         public void Dispose()
         {

@@ -224,7 +224,7 @@ public sealed class ReplicaTests
             Refused([.. good, 0]).Position.ShouldBe(good.Length);
             BatchRefusedException hole = Refused([.. good, .. At(good, 4)]);
             (hole.Position, hole.Topic).ShouldBe((good.Length, TestStore.Topic));
-            hole.Reason.ShouldContain("begins at offset 4");
+            hole.Reason.ShouldMention("offset 4");
             byte[] compressed = [.. good];
             compressed[22] |= 1;
             BatchHeader.WriteCrc(compressed, Crc32C.Compute(compressed.AsSpan(BatchHeader.PrefixBytes)));

@@ -36,7 +36,8 @@ public sealed class ClockTests
         store.Time.JumpWallClock(Year);
         engine = store.Open();
         PartitionLog log = engine.Topics[0].Partitions[0];
-        store.Log.Lines.ShouldContain(line => line.Contains("clock is 365 days after the newest entry", StringComparison.Ordinal));
+        const int ClockDoubtedEvent = 11;
+        store.Log.Events.First(logged => logged.Id == ClockDoubtedEvent).Text.ShouldMention("365 days");
         await log.FillAsync(5, TendedStore.Length, first: 10);
         store.Time.Stall(TimeSpan.FromMinutes(58));
         await StaysAsync(store, engine, log, 0);
