@@ -158,7 +158,7 @@ public sealed class ShellLineParserTests
     [InlineData("HELP ", "P", "PUT")]
     [InlineData("nonsense ", "lo", "")]
     public void Completions_ForAWord_AreWhatMayStandThere(string before, string word, string expected) =>
-        string.Join(',', ShellCompletions.For(before, word, ["other", "logs2", "logs"])).ShouldMention(terms);
+        string.Join(',', ShellCompletions.For(before, word, ["other", "logs2", "logs"])).ShouldBe(expected);
 
     [Theory]
     [InlineData("PUT", "PUT", 0)]

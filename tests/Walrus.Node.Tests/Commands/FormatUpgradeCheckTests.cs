@@ -17,7 +17,7 @@ public sealed class FormatUpgradeCheckTests
             1 => One,
             2 => FormatLevel.First,
             _ => null,
-        }).ShouldMatch(@"^node 2 \(n2\) [^;]*level 0[^;]*; node 3 \(n3\) [^;]*unreachable[^;]*$");
+        }).ShouldNotBeNull().ShouldMatch(@"^node 2 \(n2\) [^;]*level 0[^;]*; node 3 \(n3\) [^;]*unreachable[^;]*$");
         FormatUpgradeCheck.FindObstacle(state, One, static _ => One).ShouldBeNull();
     }
 
