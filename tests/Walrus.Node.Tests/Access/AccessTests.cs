@@ -111,7 +111,8 @@ public sealed class AccessTests : IAsyncLifetime
     {
         Address = _node.Host.Client.ToString(),
         Security = new ClientSecurity { User = user, Password = password },
-        RequestTimeout = TimeSpan.FromMinutes(1),
+        ConnectTimeout = Wait.Timeout,
+        RequestTimeout = Wait.Timeout,
     });
 
     /// <summary>Makes a user whose password is its name.</summary>

@@ -105,6 +105,7 @@ public sealed class CertificateTests : IDisposable
     {
         Address = node.Host.Client.ToString(),
         Security = ClientSecurity.None.WithFiles((trusted ?? _root).File),
-        RequestTimeout = TimeSpan.FromMinutes(1),
+        ConnectTimeout = Wait.Timeout,
+        RequestTimeout = Wait.Timeout,
     });
 }

@@ -13,7 +13,13 @@ namespace Walrus.Node.Tests.Access;
 internal static class SecuredNode
 {
     public static WalrusClient ClientOf(this NodeFixture node, ClientSecurity security) =>
-        new(new WalrusClientOptions { Address = node.Host.Client.ToString(), Security = security, RequestTimeout = Wait.Timeout });
+        new(new WalrusClientOptions
+        {
+            Address = node.Host.Client.ToString(),
+            Security = security,
+            ConnectTimeout = Wait.Timeout, // Includes the TLS handshake and the login, which are slow on a busy machine.
+            RequestTimeout = Wait.Timeout,
+        });
 
     public static WalrusClient ClientOf(this NodeFixture node, string user) =>
         node.ClientOf(new ClientSecurity { User = user, Password = user });

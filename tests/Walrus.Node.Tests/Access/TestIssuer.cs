@@ -11,8 +11,11 @@ namespace Walrus.Node.Tests.Access;
 /// <summary>A service on this machine that makes tokens and shows its keys, as OpenID Connect has it.</summary>
 internal sealed class TestIssuer : IAsyncDisposable
 {
+    // Generating an RSA key takes longer than most tests, so all issuers share two keys.
+    private static readonly RSAParameters FirstKey = NewKey();
+
     private readonly WebApplication _service;
-    private RSA _key = RSA.Create(2048);
+    private RSAParameters _key = FirstKey;
     private string _keyId = "one";
 
     private TestIssuer()
@@ -25,6 +28,9 @@ internal sealed class TestIssuer : IAsyncDisposable
                 context.Request.Path == "/keys" ? Keys : $$"""{"issuer":"{{Address}}","jwks_uri":"{{Address}}/keys"}"""));
     }
 
+    /// <summary>The key that an issuer uses only after <see cref="Rotate"/>.</summary>
+    public static RSAParameters SecondKey { get; } = NewKey();
+
     /// <summary>What a node is told.</summary>
     public TokenOptions Options => new(new Uri(Address), "walrus", "sub", null);
 
@@ -33,8 +39,7 @@ internal sealed class TestIssuer : IAsyncDisposable
     {
         get
         {
-            JsonWebKey key =
-                JsonWebKeyConverter.ConvertFromRSASecurityKey(new RsaSecurityKey(_key.ExportParameters(includePrivateParameters: false)));
+            JsonWebKey key = JsonWebKeyConverter.ConvertFromRSASecurityKey(new RsaSecurityKey(_key));
             return $$"""{"keys":[{"kty":"RSA","use":"sig","kid":"{{_keyId}}","n":"{{key.N}}","e":"{{key.E}}"}]}""";
         }
     }
@@ -50,7 +55,12 @@ internal sealed class TestIssuer : IAsyncDisposable
 
     /// <summary>A token for the user that is good until <paramref name="ends"/>, by default for an hour.</summary>
     public string Make(
-        string user, string audience = "walrus", string claim = "sub", string? issuer = null, DateTime? ends = null, RSA? key = null)
+        string user,
+        string audience = "walrus",
+        string claim = "sub",
+        string? issuer = null,
+        DateTime? ends = null,
+        RSAParameters? key = null)
     {
         return new JsonWebTokenHandler().CreateToken(new SecurityTokenDescriptor
         {
@@ -64,16 +74,14 @@ internal sealed class TestIssuer : IAsyncDisposable
         });
     }
 
-    /// <summary>Replaces the signing key, and withdraws the old one.</summary>
-    public void Rotate(string keyId)
-    {
-        _key.Dispose();
-        (_key, _keyId) = (RSA.Create(2048), keyId);
-    }
+    /// <summary>Replaces the first signing key with the second, and withdraws the first.</summary>
+    public void Rotate(string keyId) => (_key, _keyId) = (SecondKey, keyId);
 
-    public async ValueTask DisposeAsync()
+    public ValueTask DisposeAsync() => _service.DisposeAsync();
+
+    private static RSAParameters NewKey()
     {
-        await _service.DisposeAsync();
-        _key.Dispose();
+        using RSA key = RSA.Create(2048);
+        return key.ExportParameters(includePrivateParameters: true);
     }
 }

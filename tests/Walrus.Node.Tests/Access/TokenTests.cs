@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Http.Headers;
-using System.Security.Cryptography;
 using Confluent.Kafka;
 using Microsoft.Extensions.Logging.Abstractions;
 using Walrus.Broker.Configuration;
@@ -26,6 +25,7 @@ public sealed class TokenTests : IAsyncLifetime
         {
             Address = _node.Host.Client.ToString(),
             Security = new ClientSecurity { User = "admin", Password = "admin" },
+            ConnectTimeout = Wait.Timeout,
         });
         await admin.ChangeAccessAsync(new AccessPatch
         {
@@ -61,12 +61,11 @@ public sealed class TokenTests : IAsyncLifetime
     [InlineData("that is none")]
     public async Task Client_WithATokenThatIsNotGood_IsRefused(string fault)
     {
-        using RSA other = RSA.Create(2048);
         string token = fault switch
         {
             "for another audience" => _issuer.Make("shop", audience: "kafka"),
             "of another issuer" => _issuer.Make("shop", issuer: "http://127.0.0.1:1"),
-            "with another key" => _issuer.Make("shop", key: other),
+            "with another key" => _issuer.Make("shop", key: TestIssuer.SecondKey),
             "that has ended" => _issuer.Make("shop", ends: DateTime.UtcNow.AddHours(-1)),
             "without a user" => _issuer.Make("shop", claim: "name"),
             _ => "shop",
@@ -204,7 +203,8 @@ public sealed class TokenTests : IAsyncLifetime
     {
         Address = _node.Host.Client.ToString(),
         Security = new ClientSecurity { Token = _ => ValueTask.FromResult(token()) },
-        RequestTimeout = TimeSpan.FromMinutes(1),
+        ConnectTimeout = Wait.Timeout,
+        RequestTimeout = Wait.Timeout,
     });
 
     /// <summary>The machine's clock, and how far it is ahead.</summary>
