@@ -29,12 +29,25 @@ public sealed class ClusterMistakeTests(ITestOutputHelper output)
         [Mistake.NobodyAsksAgain] = ("nodes 2 segments 1 entries 1 losses 1", "Progress", 8),
     };
 
+    /// <summary>These take the longest searches. Other mistakes violate the same invariant in fewer steps.</summary>
+    private static readonly Mistake[] Deep =
+        [Mistake.FenceIgnored, Mistake.PromiseIgnored, Mistake.DoubtfulLengthTold, Mistake.FollowedByAnEarlierState];
+
     public static TheoryData<string> Names =>
-        [.. Enum.GetValues<Mistake>().Where(mistake => mistake != Mistake.None).Select(mistake => mistake.ToString())];
+        [.. Enum.GetValues<Mistake>().Except([Mistake.None, .. Deep]).Select(mistake => mistake.ToString())];
+
+    public static TheoryData<string> DeepNames => [.. Deep.Select(mistake => mistake.ToString())];
 
     [Theory]
     [MemberData(nameof(Names))]
-    public void Mistake_InOnePlace_IsFound(string name)
+    public void Mistake_InOnePlace_IsFound(string name) => Find(name);
+
+    [Theory]
+    [MemberData(nameof(DeepNames))]
+    [Trait("Run", "long")]
+    public void Mistake_ThatNeedsALongSearch_IsFound(string name) => Find(name);
+
+    private void Find(string name)
     {
         Mistake mistake = Enum.Parse<Mistake>(name);
         (string setting, string invariant, int steps) = Expected[mistake];

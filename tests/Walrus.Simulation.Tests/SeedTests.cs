@@ -5,8 +5,8 @@ namespace Walrus.Simulation.Tests;
 
 public sealed class SeedTests
 {
-    /// <summary>Seeds run by every test run; <c>make simulate</c> runs more.</summary>
-    private const int SeedCount = 2_000;
+    /// <summary>Seeds of a test run; <c>make simulate</c> runs more.</summary>
+    private static readonly int SeedCount = Seeds.Count(700, all: 2_000);
 
     /// <summary>Seeds that once found something, in the worlds of their day; kept because they are as good as any.</summary>
     public static TheoryData<int> Kept => [123, 1270, 1646, 3621, 25466, 103640, 116270, 156540];

@@ -18,7 +18,7 @@ public sealed class CursorChaosTests
 
     [Fact]
     public void NextAsync_WhileOwnersChangeUnderFaults_HandsOutNoEntryTwiceAndLosesOnlyWhatIsUnknown() =>
-        Seeds.RunSideBySide(Seeds.Count(20, all: 60), seed => FakeCluster.Run(
+        Seeds.RunSideBySide(Seeds.Count(12, all: 60), seed => FakeCluster.Run(
             () => FakeCluster.WithCursors(Nodes),
             async cluster =>
             {

@@ -195,7 +195,7 @@ public sealed class PartitionRouterTests
     /// </summary>
     [Fact]
     public void AppendAsync_UnderFaults_KeepsEachClientsOrderAndStoresNothingTwice() =>
-        Seeds.RunSideBySide(Seeds.Count(12, all: 30), seed => Run(async cluster =>
+        Seeds.RunSideBySide(Seeds.Count(6, all: 30), seed => Run(async cluster =>
         {
             System.Random chance = new(seed);
             foreach (FakeNode node in cluster.Nodes)

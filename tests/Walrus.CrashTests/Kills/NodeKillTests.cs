@@ -18,8 +18,14 @@ public sealed class NodeKillTests
     [Theory]
     [InlineData("each")]
     [InlineData("200ms")]
-    [InlineData("none")]
-    public async Task Node_KilledUnderLoadAgainAndAgain_LosesNothingAcknowledged(string fsync)
+    public Task Node_KilledUnderLoadAgainAndAgain_LosesNothingAcknowledged(string fsync) => KillRepeatedlyAsync(fsync);
+
+    /// <summary>A kill keeps the page cache, so this case differs from "200ms" only in having no background flush.</summary>
+    [Fact]
+    [Trait("Run", "long")]
+    public Task Node_KilledUnderLoadWithoutFlushes_LosesNothingAcknowledged() => KillRepeatedlyAsync("none");
+
+    private static async Task KillRepeatedlyAsync(string fsync)
     {
         using TempDirectory directory = new();
         NodeSettings settings = NodeSettings.SmallJournal(directory.File("data")) with { Fsync = fsync, SegmentEntries = 2_000 };

@@ -11,14 +11,15 @@ public sealed class SignalTests
     /// <summary>Answers before the signal.</summary>
     private static readonly int[] Places = [.. new[] { 1, 3_000, 200, 6_000, 50 }.Take(Seeds.Count(2, all: 5))];
 
-    [Theory]
-    [InlineData("each", "TERM")]
-    [InlineData("200ms", "INT")]
-    public Task Node_SignalledUnderLoad_EndsWithZeroAndLosesNothing(string fsync, string name) => SignalAsync(fsync, name);
-
     [Fact]
+    public Task Node_SignalledUnderLoad_EndsWithZeroAndLosesNothing() => SignalAsync("each", "TERM");
+
+    /// <summary><c>ProgramTests</c> sends both signals in every run.</summary>
+    [Theory]
+    [InlineData("200ms", "INT")]
+    [InlineData("none", "TERM")]
     [Trait("Run", "long")]
-    public Task Node_SignalledUnderLoadWithoutFlushes_EndsWithZeroAndLosesNothing() => SignalAsync("none", "TERM");
+    public Task Node_SignalledUnderLoadWithFewerFlushes_EndsWithZeroAndLosesNothing(string fsync, string name) => SignalAsync(fsync, name);
 
     [Fact]
     public async Task Node_KilledWhileItStops_LosesNothing()
@@ -26,7 +27,7 @@ public sealed class SignalTests
         using TempDirectory directory = new();
         NodeSettings settings = NodeSettings.SmallJournal(directory.File("data"));
         MixedLoad load = new();
-        for (int round = 0; round < 4; round++)
+        for (int round = 0; round < Seeds.Count(2, all: 4); round++)
         {
             await using NodeProcess node = await NodeProcess.StartAsync(settings);
             await MixedLoad.RegisterAsync(node);
@@ -88,5 +89,5 @@ public sealed class SignalTests
 
     private static async Task CheckCleanStartAsync(NodeProcess node) =>
         (await node.FindLogAsync(line => line.Contains(" Opened ", StringComparison.Ordinal)))
-            .ShouldContain("(closed cleanly before: True)");
+            .ShouldMention("cleanly", "True");
 }

@@ -8,7 +8,7 @@ public sealed class StepSimulationTests
     public void Replicas_UnderLossRepetitionReorderingAndCrashes_StayPrefixesAndKeepWhatIsCommitted()
     {
         long acknowledged = 0;
-        Seeds.Run(Seeds.Count(50, all: 150), seed =>
+        Seeds.Run(Seeds.Count(25, all: 150), seed =>
         {
             StepSimulation simulation = new(seed);
             simulation.Run(600);

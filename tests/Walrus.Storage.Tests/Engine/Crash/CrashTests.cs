@@ -29,5 +29,5 @@ public sealed class CrashTests
 
     [Fact]
     public Task Reopen_AfterPowerCutsKillsAndCloses_HoldsWhatWasAcknowledged() =>
-        Seeds.RunSideBySideAsync(Seeds.Count(150, all: 500), seed => new CrashRun(seed).RunAsync());
+        Seeds.RunSideBySideAsync(Seeds.Count(100, all: 500), seed => new CrashRun(seed).RunAsync());
 }

@@ -9,5 +9,5 @@ public sealed class AtLeastOnceCrashTests
 {
     [Fact]
     public Task Reopen_AfterCrashes_RepeatsAtMostTheBoundAndMissesNothing() =>
-        Seeds.RunSideBySideAsync(Seeds.Count(100, all: 300), seed => new AtLeastOnceRun(seed).RunAsync());
+        Seeds.RunSideBySideAsync(Seeds.Count(50, all: 300), seed => new AtLeastOnceRun(seed).RunAsync());
 }

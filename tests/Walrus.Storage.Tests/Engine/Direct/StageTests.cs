@@ -18,7 +18,7 @@ public sealed class StageTests
     [InlineData(true)]
     [InlineData(false)]
     public Task JournalFile_RecordsOfAnySizeDrainedAtAnyTime_ReadsWhatWasWritten(bool isKept) =>
-        Seeds.RunAsync(Seeds.Count(4, all: 10), seed =>
+        Seeds.RunAsync(Seeds.Count(2, all: 10), seed =>
         {
             var random = new Random(seed);
             using var stage = new JournalStage(isKept ? new MemoryJournalFile((int)JournalStage.FileBytes) : null);

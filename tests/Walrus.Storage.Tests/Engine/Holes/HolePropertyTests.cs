@@ -17,7 +17,7 @@ public sealed class HolePropertyTests
     private static readonly ReplicaOrigin Later = new() { MayLeaveOut = true };
 
     [Fact]
-    public Task Log_WithRandomHoles_GivesJustTheEntriesThatAreThere() => Seeds.RunSideBySideAsync(Seeds.Count(20, all: 60), async seed =>
+    public Task Log_WithRandomHoles_GivesJustTheEntriesThatAreThere() => Seeds.RunSideBySideAsync(Seeds.Count(12, all: 60), async seed =>
     {
         Random random = new(seed);
         SortedDictionary<long, string> entries = [];
