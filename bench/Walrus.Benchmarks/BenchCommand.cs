@@ -4,6 +4,7 @@ using Walrus.Benchmarks.Cluster;
 using Walrus.Benchmarks.Consensus;
 using Walrus.Benchmarks.Floors;
 using Walrus.Benchmarks.Kafka;
+using Walrus.Benchmarks.Kafka.Comparison;
 using Walrus.Benchmarks.Sustained;
 using Walrus.Benchmarks.Workloads;
 
@@ -17,7 +18,8 @@ internal static class BenchCommand
         + "grants, older, older-topics, older-produce, older-engine\nPART of kafka-PART: rollovers, kills, restarts\nusage: bench "
         + "[append|sustained|sustained-PART|flush|read|stores|backends|raft|peers|cluster|cluster-PART|"
         + "broker|broker-PART|kafka|kafka-PART|all] [--seconds N] [--dir DIR] [--bytes N] [--store-gb N] [--kills N] "
-        + "[--outage-max-ms N] [--segments N] [--runs N] [--minutes N] [--rdkafka PATH] [--older PATH]";
+        + "[--outage-max-ms N] [--segments N] [--runs N] [--minutes N] [--rdkafka PATH] [--older PATH]\n"
+        + ComparisonOptions.Usage;
 
     public static async Task<int> RunAsync(string[] args)
     {

@@ -2,6 +2,8 @@ using Walrus.Benchmarks;
 using Walrus.Benchmarks.Broker.Floors;
 using Walrus.Benchmarks.Broker.Load;
 using Walrus.Benchmarks.Consensus;
+using Walrus.Benchmarks.Kafka.Comparison;
+using Walrus.Benchmarks.Kafka.Comparison.Clients;
 using Walrus.Benchmarks.Sustained;
 
 return args switch
@@ -11,5 +13,7 @@ return args switch
     [SustainedRun.Command, string run] => SustainedRun.RunHere(run),
     [EchoLine.Kestrel] => await KestrelEcho.RunAsync(),
     [EchoLine.Bulk] => BulkServer.Run(),
+    [LibrdkafkaClient.Command, string port] => LibrdkafkaClient.Run(int.Parse(port)),
+    [ComparisonCommand.Workloads or ComparisonCommand.Partitions, ..] => await ComparisonCommand.RunAsync(args[0], args[1..]),
     _ => await BenchCommand.RunAsync(args),
 };

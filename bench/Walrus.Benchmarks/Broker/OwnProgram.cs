@@ -31,7 +31,8 @@ internal static class OwnProgram
         return (process, new IPEndPoint(IPAddress.Loopback, int.Parse(ready.AsSpan(EchoLine.Ready.Length), CultureInfo.InvariantCulture)));
     }
 
-    private static ChildProcess Start(string[] words)
+    /// <summary>Starts a command; the caller disposes it.</summary>
+    public static ChildProcess Start(string[] words)
     {
         string program = Environment.ProcessPath!;
         string[] before = Path.GetFileNameWithoutExtension(program) == "dotnet" ? [typeof(OwnProgram).Assembly.Location] : [];

@@ -1,0 +1,55 @@
+using System.Buffers.Text;
+using Walrus.Testing.Processes;
+using Walrus.Testing.Programs;
+
+namespace Walrus.Benchmarks.Kafka.Comparison.Brokers;
+
+/// <summary>Apache Kafka nodes that are both broker and controller. They keep Kafka's default of not flushing each write.</summary>
+internal sealed class ApacheKafkaCluster(int count, ComparisonOptions options) : BrokerCluster(count, options)
+{
+    /// <summary>The heap size and collector settings of Kafka's start scripts.</summary>
+    private static readonly string[] BrokerFlags =
+        ["-Xms1g", "-Xmx1g", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20", "-XX:InitiatingHeapOccupancyPercent=35"];
+
+    private readonly int[] _controllerPorts = [.. Enumerable.Range(0, count).Select(static _ => FreePorts.Next())];
+
+    protected override async Task FormAsync(CancellationToken token)
+    {
+        // An ID that starts with a hyphen would be read as an option.
+        string clusterId = Base64Url.EncodeToString([0, .. Guid.NewGuid().ToByteArray()[1..]]);
+        await Task.WhenAll(Nodes.Select(node => FormatAsync(node, clusterId, token)));
+        LaunchAll();
+    }
+
+    protected override ChildProcess StartProcess(int node) =>
+        JavaProcess.Start(Options, [.. BrokerFlags, "kafka.Kafka", PropertiesFile(node)]);
+
+    private async Task FormatAsync(int node, string clusterId, CancellationToken token)
+    {
+        string voters = string.Join(',', Nodes.Select(voter => $"{voter}@127.0.0.1:{_controllerPorts[voter - 1]}"));
+        string properties = $"""
+            node.id={node}
+            process.roles=broker,controller
+            log.dirs={Path.Combine(Folder, $"node-{node}")}
+            listeners=PLAINTEXT://127.0.0.1:{ClientPort(node)},CONTROLLER://127.0.0.1:{_controllerPorts[node - 1]}
+            controller.listener.names=CONTROLLER
+            controller.quorum.voters={voters}
+            min.insync.replicas={(Nodes.Count / 2) + 1}
+            offsets.topic.replication.factor={Nodes.Count}
+            auto.create.topics.enable=false
+            # By default, the files of a deleted topic are removed a minute later, during another workload.
+            log.segment.delete.delay.ms=100
+            """;
+        await File.WriteAllTextAsync(PropertiesFile(node), properties, token);
+        await using ChildProcess tool = JavaProcess.Start(
+            Options,
+            ["-XX:TieredStopAtLevel=1", "kafka.tools.StorageTool", "format", "--cluster-id", clusterId, "--config", PropertiesFile(node)]);
+        Finished end = await tool.FinishAsync().WaitAsync(token);
+        if (end.ExitCode != 0)
+        {
+            throw new InvalidOperationException($"Kafka did not format node {node}. Check KAFKA_LIBS.\n{end.Output}\n{end.Errors}");
+        }
+    }
+
+    private string PropertiesFile(int node) => Path.Combine(Folder, $"node-{node}.properties");
+}

@@ -1,0 +1,115 @@
+using System.ComponentModel;
+using System.Diagnostics;
+using System.Runtime.InteropServices;
+using Confluent.Kafka;
+using Walrus.Benchmarks.Kafka.Comparison.Clients;
+
+namespace Walrus.Benchmarks.Kafka.Comparison;
+
+/// <summary>Runs a benchmark against each broker in alternating order, and prints the medians.</summary>
+internal static class ComparisonCommand
+{
+    public const string Workloads = "kafka-workloads";
+    public const string Partitions = "kafka-partitions";
+
+    /// <summary>Returns 1 if a run or a message failed, and 2 for invalid options.</summary>
+    public static async Task<int> RunAsync(string command, string[] arguments)
+    {
+        ComparisonOptions options;
+        try
+        {
+            options = ComparisonOptions.Parse(arguments, Environment.GetEnvironmentVariable("KAFKA_LIBS"));
+            options = WithoutUnavailable(command, options);
+        }
+        catch (FormatException invalid)
+        {
+            await Console.Error.WriteLineAsync($"{invalid.Message}\n{ComparisonOptions.Usage}");
+            return 2;
+        }
+
+        using CancellationTokenSource stop = new();
+        using PosixSignalRegistration interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
+        using PosixSignalRegistration terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
+        DirectoryInfo directory = Directory.CreateDirectory(Path.Combine(options.Directory, $"walrus-bench-{Guid.NewGuid():N}"));
+        ResultTable results = new(options.Brokers);
+        try
+        {
+            await AlternateAsync(command, options with { Directory = directory.FullName }, results, stop.Token);
+        }
+        catch (Exception error) when (IsRunFailure(error))
+        {
+            results.Fail(stop.IsCancellationRequested ? "The benchmark was interrupted." : error.Message);
+        }
+        finally
+        {
+            directory.Delete(recursive: true);
+        }
+
+        results.Print();
+        return results.HasFailures ? 1 : 0;
+
+        void Stop(PosixSignalContext signal)
+        {
+            signal.Cancel = true;
+            stop.Cancel();
+        }
+    }
+
+    private static ComparisonOptions WithoutUnavailable(string command, ComparisonOptions options)
+    {
+        string?[] missing =
+        [
+            options.OlderProgram is null ? ComparisonOptions.OlderBuild : null,
+            options.KafkaLibs is null ? ComparisonOptions.ApacheKafka : null,
+            options.KafkaLibs is null ? ComparisonOptions.Java : null,
+        ];
+        if (options.KafkaLibs is null)
+        {
+            Console.WriteLine("# Apache Kafka and the Java client are skipped. Set KAFKA_LIBS to the libs directory of Apache Kafka 4.");
+        }
+
+        options = options with
+        {
+            Brokers = [.. options.Brokers.Where(broker => !missing.Contains(broker))],
+            Clients = [.. options.Clients.Where(client => !missing.Contains(client))],
+        };
+        return options.Brokers.Count > 0 && (command == Partitions || options.Clients.Count > 0)
+            ? options
+            : throw new FormatException("No selected broker or client is available. Set KAFKA_LIBS or --older.");
+    }
+
+    private static async Task AlternateAsync(string command, ComparisonOptions options, ResultTable results, CancellationToken token)
+    {
+        Console.WriteLine(
+            $"# {Environment.ProcessorCount} cores, {Environment.OSVersion}, Walrus with --fsync {options.Fsync}, "
+                + $"{options.WarmUp.TotalSeconds} s of warm-up, {options.Time.TotalSeconds} s for each measurement");
+        if (command == Workloads && options.Clients.Contains(ComparisonOptions.Java))
+        {
+            await ClientProcess.CompileJavaAsync(options, token);
+        }
+
+        for (int run = 1; run <= options.Runs; run++)
+        {
+            foreach (string broker in run % 2 == 1 ? options.Brokers : options.Brokers.Reverse())
+            {
+                long start = Stopwatch.GetTimestamp();
+                try
+                {
+                    await (command == Workloads
+                        ? WorkloadBench.MeasureAsync(broker, options, results, token)
+                        : PartitionBench.MeasureAsync(broker, options, results, token));
+                }
+                catch (Exception error) when (IsRunFailure(error) && !token.IsCancellationRequested)
+                {
+                    results.Fail($"Run {run} of {broker} failed: {error.Message}");
+                }
+
+                Console.WriteLine($"# Run {run} of {broker} took {Stopwatch.GetElapsedTime(start).TotalSeconds:N0} s.");
+            }
+        }
+    }
+
+    private static bool IsRunFailure(Exception error) =>
+        error is TimeoutException or OperationCanceledException or InvalidOperationException or IOException or KafkaException
+            or Win32Exception;
+}

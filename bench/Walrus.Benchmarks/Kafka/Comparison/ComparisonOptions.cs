@@ -1,0 +1,111 @@
+using System.Globalization;
+
+namespace Walrus.Benchmarks.Kafka.Comparison;
+
+/// <summary>The command line of <c>kafka-workloads</c> and <c>kafka-partitions</c>.</summary>
+internal sealed record ComparisonOptions
+{
+    public const string Usage = """
+        usage: bench kafka-workloads [--workloads steady,spread,idle,backlog,backlog-one-node] [--clients librdkafka,java]
+                                     [--ramp-up SECONDS] [OPTIONS]
+               bench kafka-partitions [--partitions N] [OPTIONS]
+        OPTIONS: [--brokers walrus,older,kafka] [--walrus PATH] [--older PATH] [--fsync each|none|INTERVAL] [--runs N]
+                 [--seconds SECONDS] [--warm-up SECONDS] [--calm SECONDS] [--timeout SECONDS] [--dir DIR]
+        """;
+
+    public const string ThisBuild = "walrus";
+    public const string OlderBuild = "older";
+    public const string ApacheKafka = "kafka";
+    public const string Librdkafka = "librdkafka";
+    public const string Java = "java";
+
+    private const int SecondsMax = 3_600;
+    private static readonly string[] AllBrokers = [ThisBuild, OlderBuild, ApacheKafka];
+    private static readonly string[] AllClients = [Librdkafka, Java];
+
+    public IReadOnlyList<string> Brokers { get; init; } = AllBrokers;
+
+    public IReadOnlyList<string> Clients { get; init; } = AllClients;
+
+    public IReadOnlyList<string> Workloads { get; init; } =
+        [.. Workload.All.Where(static workload => workload.Nodes > 1).Select(static workload => workload.Name)];
+
+    /// <summary>The executable of this build. Null selects the one in the node project's output folder.</summary>
+    public string? Program { get; init; }
+
+    public string? OlderProgram { get; init; }
+
+    /// <summary>The folder with Apache Kafka's jars.</summary>
+    public string? KafkaLibs { get; init; }
+
+    public string Fsync { get; init; } = "each";
+
+    public int Runs { get; init; } = 3;
+
+    public int Partitions { get; init; } = 3_000;
+
+    /// <summary>The length of a measurement.</summary>
+    public TimeSpan Time { get; init; } = TimeSpan.FromSeconds(5);
+
+    /// <summary>The time that a new cluster gets for JIT compilation.</summary>
+    public TimeSpan WarmUp { get; init; } = TimeSpan.FromSeconds(15);
+
+    /// <summary>The unmeasured start of each workload.</summary>
+    public TimeSpan RampUp { get; init; } = TimeSpan.FromSeconds(2);
+
+    /// <summary>The longest wait for idle brokers before a workload.</summary>
+    public TimeSpan Calm { get; init; } = TimeSpan.FromSeconds(3);
+
+    /// <summary>The longest wait for outstanding acknowledgements or records.</summary>
+    public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(120);
+
+    public string Directory { get; init; } = Path.GetTempPath();
+
+    /// <exception cref="FormatException">An option is unknown or has an invalid value.</exception>
+    public static ComparisonOptions Parse(IEnumerable<string> arguments, string? kafkaLibs)
+    {
+        ComparisonOptions options = new() { KafkaLibs = string.IsNullOrEmpty(kafkaLibs) ? null : Existing("KAFKA_LIBS", kafkaLibs) };
+        foreach (string[] pair in arguments.Chunk(2))
+        {
+            options = pair is [string name, string value]
+                ? options.With(name, value)
+                : throw new FormatException($"{pair[0]} needs a value.");
+        }
+
+        return options;
+    }
+
+    private ComparisonOptions With(string name, string value) => name switch
+    {
+        "--brokers" => this with { Brokers = Subset(name, value, AllBrokers) },
+        "--clients" => this with { Clients = Subset(name, value, AllClients) },
+        "--workloads" => this with { Workloads = Subset(name, value, [.. Workload.All.Select(static workload => workload.Name)]) },
+        "--walrus" => this with { Program = Existing(name, value) },
+        "--older" => this with { OlderProgram = Existing(name, value) },
+        "--dir" => this with { Directory = Existing(name, value) },
+        "--fsync" => this with { Fsync = value },
+        "--runs" => this with { Runs = Number(name, value, 1, 1_000) },
+        "--partitions" => this with { Partitions = Number(name, value, 1, 100_000) },
+        "--seconds" => this with { Time = Seconds(name, value, 1) },
+        "--warm-up" => this with { WarmUp = Seconds(name, value, 0) },
+        "--ramp-up" => this with { RampUp = Seconds(name, value, 0) },
+        "--calm" => this with { Calm = Seconds(name, value, 0) },
+        "--timeout" => this with { Timeout = Seconds(name, value, 1) },
+        _ => throw new FormatException($"{name} is not an option."),
+    };
+
+    private static string[] Subset(string name, string value, string[] known) =>
+        value.Split(',') is var chosen && chosen.All(known.Contains)
+            ? [.. known.Intersect(chosen)]
+            : throw new FormatException($"{name} takes one or more of {string.Join(',', known)}.");
+
+    private static string Existing(string name, string path) =>
+        Path.Exists(path) ? Path.GetFullPath(path) : throw new FormatException($"{name} names '{path}', which does not exist.");
+
+    private static TimeSpan Seconds(string name, string value, int min) => TimeSpan.FromSeconds(Number(name, value, min, SecondsMax));
+
+    private static int Number(string name, string value, int min, int max) =>
+        int.TryParse(value, CultureInfo.InvariantCulture, out int number) && number >= min && number <= max
+            ? number
+            : throw new FormatException($"{name} takes an integer from {min} to {max}.");
+}

@@ -1,0 +1,58 @@
+using Walrus.Benchmarks.Kafka.Comparison.Clients;
+
+namespace Walrus.Benchmarks.Kafka.Comparison;
+
+/// <summary>One producer and at most one consumer on a topic that every node replicates.</summary>
+/// <param name="Name">The name in the options and the results.</param>
+/// <param name="Nodes">The size of the cluster.</param>
+/// <param name="Partitions">The size of the topic.</param>
+/// <param name="Rate">Messages per second. Zero writes as fast as possible.</param>
+/// <param name="Bytes">The size of a message.</param>
+/// <param name="Consumer">When the consumer reads.</param>
+internal sealed record Workload(string Name, int Nodes, int Partitions, int Rate, int Bytes, ConsumerMode Consumer)
+{
+    /// <summary>In the order in which they run. The backlog comes last because it fills the page cache.</summary>
+    public static IReadOnlyList<Workload> All { get; } =
+    [
+        new("steady", Nodes: 3, Partitions: 100, Rate: 2_000, Bytes: 1_024, ConsumerMode.Live),
+        new("spread", Nodes: 3, Partitions: 1_000, Rate: 500, Bytes: 100, ConsumerMode.None),
+        new("idle", Nodes: 3, Partitions: 1_000, Rate: 2, Bytes: 1_024, ConsumerMode.Live),
+        new("backlog", Nodes: 3, Partitions: 16, Rate: 0, Bytes: 1_024, ConsumerMode.Backlog),
+        new("backlog-one-node", Nodes: 1, Partitions: 16, Rate: 0, Bytes: 1_024, ConsumerMode.Backlog),
+    ];
+
+    /// <summary>Workloads with the same number of partitions share a topic, because large topics take long to create.</summary>
+    public string Topic => $"partitions-{Partitions}";
+
+    public static Workload WarmUp(int nodes) => new("warm-up", nodes, Partitions: 12, Rate: 1_500, Bytes: 1_024, ConsumerMode.Live);
+
+    public Figure[] Figures(LoadResult result)
+    {
+        Figure[] cpu = [new("broker cores", result.Writing.BrokerCores), new("client cores", result.Writing.ClientCores)];
+        Figure rate = new("written/s", result.Report.AcknowledgedInWindow / result.Writing.Elapsed.TotalSeconds);
+        Figure[] acknowledgement =
+        [
+            new("acknowledgement p50 ms", result.Report.AcknowledgementMedian),
+            new("acknowledgement p99 ms", result.Report.AcknowledgementP99),
+        ];
+        Figure delivery = new("delivery p50 ms", result.Report.DeliveryMedian);
+        return Consumer switch
+        {
+            ConsumerMode.Backlog =>
+            [
+                rate,
+                new("read/s", result.Report.ReadRate),
+                new("broker cores while writing", result.Writing.BrokerCores),
+                new("client cores while writing", result.Writing.ClientCores),
+                new("broker cores while reading", result.Reading.BrokerCores),
+                new("client cores while reading", result.Reading.ClientCores),
+            ],
+            ConsumerMode.None =>
+                [rate, new("broker CPU ms per message", result.Writing.BrokerCores * 1_000 / rate.Value), acknowledgement[0], .. cpu],
+
+            // A few messages have no meaningful 99th percentile.
+            _ when Rate < 100 => [delivery, .. cpu],
+            _ => [rate, .. acknowledgement, delivery, new("delivery p99 ms", result.Report.DeliveryP99), .. cpu],
+        };
+    }
+}

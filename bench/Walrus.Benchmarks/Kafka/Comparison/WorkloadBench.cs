@@ -1,0 +1,85 @@
+using Walrus.Benchmarks.Kafka.Comparison.Brokers;
+using Walrus.Benchmarks.Kafka.Comparison.Clients;
+
+namespace Walrus.Benchmarks.Kafka.Comparison;
+
+/// <summary>One run of <c>kafka-workloads</c> against one broker.</summary>
+internal sealed class WorkloadBench(string broker, BrokerCluster cluster, ComparisonOptions options, ResultTable results)
+{
+    /// <summary>These limits keep a backlog small enough for the page cache.</summary>
+    private static readonly TimeSpan BacklogTimeMax = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan BacklogRampUpMax = TimeSpan.FromSeconds(2);
+
+    private readonly List<ClientProcess> _clients = [];
+
+    public static async Task MeasureAsync(string broker, ComparisonOptions options, ResultTable results, CancellationToken token)
+    {
+        var bySize = Workload.All.Where(workload => options.Workloads.Contains(workload.Name)).GroupBy(static workload => workload.Nodes);
+        foreach (IGrouping<int, Workload> workloads in bySize)
+        {
+            await using BrokerCluster cluster = await BrokerCluster.StartAsync(broker, workloads.Key, options, token);
+            await new WorkloadBench(broker, cluster, options, results).RunAsync(Workload.WarmUp(workloads.Key), workloads, token);
+        }
+    }
+
+    private async Task RunAsync(Workload warmUp, IEnumerable<Workload> workloads, CancellationToken token)
+    {
+        try
+        {
+            foreach (string client in options.Clients)
+            {
+                _clients.Add(await ClientProcess.StartAsync(client, options, token));
+            }
+
+            await cluster.CreateTopicAsync(warmUp.Topic, warmUp.Partitions, token);
+            LoadRequest request = Request(warmUp, TimeSpan.Zero, options.WarmUp);
+            await Task.WhenAll(_clients.Select(client => client.RunAsync(request, cluster, TimeSpan.Zero, token)));
+            string topic = warmUp.Topic;
+            foreach (Workload workload in workloads)
+            {
+                if (workload.Topic != topic)
+                {
+                    await cluster.DeleteTopicAsync(topic, token);
+                    topic = workload.Topic;
+                    await cluster.CreateTopicAsync(topic, workload.Partitions, token);
+                }
+
+                foreach (ClientProcess client in _clients)
+                {
+                    await MeasureAsync(workload, client, token);
+                }
+            }
+        }
+        finally
+        {
+            foreach (ClientProcess client in _clients)
+            {
+                await client.DisposeAsync();
+            }
+        }
+    }
+
+    private async Task MeasureAsync(Workload workload, ClientProcess client, CancellationToken token)
+    {
+        LoadRequest request = workload.Consumer == ConsumerMode.Backlog
+            ? Request(workload, Min(options.RampUp, BacklogRampUpMax), Min(options.Time, BacklogTimeMax))
+            : Request(workload, options.RampUp, options.Time);
+        LoadResult result = await client.RunAsync(request, cluster, options.Calm, token);
+        string subject = $"{workload.Name}, {client.Name}";
+        results.Add(broker, subject, workload.Figures(result));
+        if (result.Report.Failed != 0 || result.Report.Unread != 0)
+        {
+            results.Fail($"{broker}, {subject}: {result.Report.Failed:N0} messages failed, and {result.Report.Unread:N0} were not read.");
+        }
+    }
+
+    private LoadRequest Request(Workload workload, TimeSpan rampUp, TimeSpan time) =>
+        new(cluster.Servers, workload.Topic, workload.Partitions, workload.Rate, workload.Bytes, workload.Consumer)
+        {
+            RampUp = rampUp,
+            Time = time,
+            Timeout = options.Timeout,
+        };
+
+    private static TimeSpan Min(TimeSpan first, TimeSpan second) => first < second ? first : second;
+}
