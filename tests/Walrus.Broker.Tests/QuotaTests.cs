@@ -1,4 +1,3 @@
-using System.Net;
 using System.Text.Json.Nodes;
 using Walrus.Broker.Tests.Outages;
 using Walrus.Client;
@@ -68,20 +67,7 @@ public sealed class QuotaTests : IAsyncLifetime, IAsyncDisposable
         (await produced).Error().ShouldBe(KafkaError.None);
     }
 
-    private static async Task<JsonNode> CallAsync(KafkaLine line, string api, int version, string fields)
-    {
-        await line.SendAsync(api, version, Fields(fields));
-        return await line.ReceiveAsync();
-    }
-
     private Task SetAsync(UserPatch user) => _client.ChangeAccessAsync(new AccessPatch { Users = [user] });
 
-    private async Task<KafkaLine> LogInAsync()
-    {
-        KafkaLine line = await KafkaLine.ConnectAsync(IPEndPoint.Parse(_broker.Address));
-        await CallAsync(line, "SaslHandshake", 1, "'mechanism':'PLAIN'");
-        string token = Convert.ToHexString(System.Text.Encoding.UTF8.GetBytes($"\0admin\0{Password}"));
-        (await CallAsync(line, "SaslAuthenticate", 1, $"'token':'{token}'")).Error().ShouldBe(KafkaError.None);
-        return line;
-    }
+    private Task<KafkaLine> LogInAsync() => WireCluster.LogInAsync(_broker.Address, "admin", Password);
 }

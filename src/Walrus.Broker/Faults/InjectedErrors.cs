@@ -18,6 +18,14 @@ internal sealed class InjectedErrors
         }
     }
 
+    public bool Contains(ClientRequest request)
+    {
+        lock (_gate)
+        {
+            return _coming.Count > 0 && _coming.Exists(one => one.Request == request);
+        }
+    }
+
     /// <summary>Dequeues the error for a request. Returns null if the request should run normally.</summary>
     public KafkaError? Take(ClientRequest request, string topic)
     {

@@ -20,7 +20,7 @@ internal sealed class LogServices
         Metadata = new MetadataUpdater(proposer, time);
         Topics = new TopicService(view, lookup, Metadata, data.Ends, time);
         Produce = new ProduceService(view, lookup, ResolverFor(ClientRequest.Produce), data.Router, Metadata, time);
-        Fetch = new FetchService(view, FetchResolver, data.Reader, data.Ends);
+        Fetch = new FetchService(view, FetchResolver, data.Reader, data.Ends, new MetadataLease(lookup.TryCatchUpAsync, time), time);
 
         ITopicResolver ResolverFor(ClientRequest request) =>
             injected is null ? lookup : new FaultInjectingResolver(lookup, injected, request);

@@ -26,7 +26,7 @@ internal sealed class CursorHost : IAsyncDisposable
     {
         ILogger logger = loggers.CreateLogger<CursorHost>();
         _parts = new CoordinatorContext(view, reader, new ReadAheadBudget(), time, new CursorLog(logger, view.Own.Node));
-        _parts = ends is null ? _parts : _parts with { IsLed = ends.IsLedAsync };
+        _parts = ends is null ? _parts : _parts with { IsLed = ends.IsLedAsync, FindEnd = ends.FindAsync };
         _owners = new CoordinatorRuntime<CursorTable, CursorCoordinator>(
             CursorTopic.Name,
             new CoordinatorDependencies(view, appender, reader, proposer, time, logger),

@@ -30,9 +30,10 @@ internal sealed class CommittedEnds(IClusterView view, ISegmentPeers peers, Time
     public async ValueTask<Offset?> FindAsync(PartitionId partition, CancellationToken cancellationToken) =>
         (await FindEndsAsync(partition, cancellationToken))?.Committed;
 
-    /// <summary>Like <see cref="FindAsync"/>, and also returns the leader's log end, which includes uncommitted entries.</summary>
+    /// <summary>Like <see cref="FindAsync"/>, and also returns the leader's segment and its log end offset.</summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
-    public async ValueTask<(Offset Committed, Offset LogEnd)?> FindEndsAsync(PartitionId partition, CancellationToken cancellationToken)
+    public async ValueTask<(SegmentNumber Segment, Offset Committed, Offset LogEnd)?> FindEndsAsync(
+        PartitionId partition, CancellationToken cancellationToken)
     {
         using CancellationTokenSource timeout = new(Limits.EndWaitMax, time);
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
@@ -44,14 +45,14 @@ internal sealed class CommittedEnds(IClusterView view, ISegmentPeers peers, Time
                 ClusterMetadata state = view.State;
                 if (state.FindPartition(partition) is not { Last: { } last })
                 {
-                    return (Offset.Zero, Offset.Zero);
+                    return (default, Offset.Zero, Offset.Zero);
                 }
 
                 first ??= last;
                 if (await AskLeaderAsync(partition, last, either.Token) is { } end)
                 {
                     _ = _silent.Remove(last);
-                    return end;
+                    return (last.Number, end.Committed, end.LogEnd);
                 }
 
                 if (_silent.TryGetValue(last, out _))
@@ -82,11 +83,10 @@ internal sealed class CommittedEnds(IClusterView view, ISegmentPeers peers, Time
             return null;
         }
 
-        // A read beyond the end returns only the replica's offsets.
-        ReadRequest beyond = new(new SegmentId(partition, segment.Number), new Offset(Limits.MetadataNumberMax), null, 1);
-        using SegmentChunk? piece = await peers.ReadAsync(segment.Leader.Node, beyond, cancellationToken);
-        return piece?.Header.Fate == ReplicaReadStatus.AtEnd && await _leadership.HoldsAsync(partition, segment, cancellationToken)
-            ? (piece.Header.Committed, piece.Header.End)
-            : null;
+        SegmentId id = new(partition, segment.Number);
+        return await peers.FindEndsAsync(segment.Leader.Node, id, cancellationToken) is { } ends
+            && await _leadership.HoldsAsync(partition, segment, cancellationToken)
+                ? ends
+                : null;
     }
 }

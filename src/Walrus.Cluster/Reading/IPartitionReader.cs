@@ -19,11 +19,8 @@ public interface IPartitionReader
     /// </summary>
     ValueTask<PartitionRead> ReadSegmentAsync(SegmentId segment, Offset from, int bytesMax, CancellationToken cancellationToken);
 
-    /// <summary>
-    /// Waits until a read at <paramref name="from"/> may have a new result, for at most <see cref="Limits.SegmentWaitMax"/>. Wake-ups can
-    /// be spurious.
-    /// </summary>
-    ValueTask WaitAsync(PartitionId partition, Offset from, CancellationToken cancellationToken);
+    /// <summary>Creates an empty watch, with which a reader waits for new records. The caller disposes it.</summary>
+    IPartitionWatch Watch();
 }
 
 /// <summary>The status of a partition read.</summary>

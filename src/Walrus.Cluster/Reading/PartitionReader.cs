@@ -9,9 +9,10 @@ namespace Walrus.Cluster;
 internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, ISegmentReplicas replicas, ReadLog log, TimeProvider time)
     : IPartitionReader
 {
-    private readonly CommittedWait _wait = new(view, peers, replicas, time);
     private readonly LeaderConfirmation _leadership = new(view, peers, time);
     private uint _turn;
+
+    public HighWatermarks Watermarks { get; } = new(view, peers, replicas, time);
 
     /// <inheritdoc/>
     public ValueTask<PartitionRead> ReadAsync(PartitionId partition, Offset from, int bytesMax, CancellationToken cancellationToken) =>
@@ -127,9 +128,11 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
         }
     }
 
+    /// <inheritdoc cref="IPartitionReader.Watch"/>
+    public PartitionWatch Watch() => new(Watermarks, time);
+
     /// <inheritdoc/>
-    public ValueTask WaitAsync(PartitionId partition, Offset from, CancellationToken cancellationToken) =>
-        _wait.UntilAsync(partition, from, cancellationToken);
+    IPartitionWatch IPartitionReader.Watch() => Watch();
 
     private static PartitionRead Ended(PartitionReadStatus fate, Offset start, string? reason = null) => new(fate, [], start, reason);
 

@@ -18,6 +18,9 @@ internal sealed record HostContext(
 {
     public AppendWaiter.Pool Waiters { get; } = new();
 
+    /// <inheritdoc cref="ISegmentReplicas.Observe"/>
+    public required Action<SegmentId> OnMoved { get; init; }
+
     public TimeProvider Time => Options.Time;
 
     /// <summary>The monotonic time for the replication state machines.</summary>

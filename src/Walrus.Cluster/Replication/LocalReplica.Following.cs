@@ -32,7 +32,7 @@ internal sealed partial class LocalReplica
 
         if (hasMoved)
         {
-            Moved.Raise();
+            RaiseMoved();
         }
 
         if (storing > 0)
@@ -128,7 +128,7 @@ internal sealed partial class LocalReplica
         if (isStored)
         {
             parts.Meter.Stored(entries);
-            Moved.Raise();
+            RaiseMoved();
         }
 
         if (owes)

@@ -143,6 +143,13 @@ internal sealed partial class LocalReplica(SegmentId id, Offset start, bool wasL
             ? new SegmentTimes(new EntryTimestamp(first), new EntryTimestamp(last))
             : null;
 
+    /// <summary>Raises <see cref="Moved"/> and calls the host's observers. The caller must hold no replica's or leader's lock.</summary>
+    public void RaiseMoved()
+    {
+        Moved.Raise();
+        parts.OnMoved(id);
+    }
+
     /// <summary>Records the arrival time of an append.</summary>
     public void Arrived()
     {
@@ -287,7 +294,7 @@ internal sealed partial class LocalReplica(SegmentId id, Offset start, bool wasL
 
         LeaderEnded = Leader?.EndAsync() ?? LeaderEnded;
         Volatile.Write(ref _leader, null);
-        Moved.Raise();
+        RaiseMoved();
     }
 
     /// <summary>Marks the replica as deleted and wakes its waiters.</summary>
@@ -295,6 +302,6 @@ internal sealed partial class LocalReplica(SegmentId id, Offset start, bool wasL
     {
         Volatile.Write(ref _isGone, true);
         _ = Leader?.EndAsync();
-        Moved.Raise();
+        RaiseMoved();
     }
 }

@@ -82,6 +82,9 @@ public sealed partial class SegmentHost
     }
 
     /// <inheritdoc/>
+    public void Observe(Action<SegmentId> observer) => _observers += observer;
+
+    /// <inheritdoc/>
     public async ValueTask CommittedBeyondAsync(SegmentId segment, Offset seen, CancellationToken cancellationToken)
     {
         while (FindReplica(segment) is { } copy)
@@ -259,7 +262,7 @@ public sealed partial class SegmentHost
             await _engine.FlushAsync(CancellationToken.None); // Existing records must be durable too.
         }
 
-        copy.Moved.Raise();
+        copy.RaiseMoved();
         return log.End;
     }
 

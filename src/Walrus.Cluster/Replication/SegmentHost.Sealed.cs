@@ -146,7 +146,7 @@ public sealed partial class SegmentHost : ISealedReplicas
 
         await running.Copies.ReplaceAsync(copy, log, CancellationToken.None);
         _scrub.Healed();
-        copy.Moved.Raise();
+        copy.RaiseMoved();
         return true;
     }
 }

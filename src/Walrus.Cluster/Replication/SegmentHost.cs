@@ -27,6 +27,7 @@ public sealed partial class SegmentHost
     private readonly ReplicationMeter _meter;
     private readonly CancellationTokenSource _stop = new();
     private readonly TriggeredLoop _ticks;
+    private Action<SegmentId>? _observers;
     private Running? _running;
     private Task _ticking = Task.CompletedTask;
     private int _isDisposed;
@@ -73,7 +74,10 @@ public sealed partial class SegmentHost
         }
 
         CancellationToken stop = _stop.Token;
-        HostContext parts = new(_engine, _options, _meter, _log, new PeerSenders(network, _log, stop), _ticks, Preparer);
+        HostContext parts = new(_engine, _options, _meter, _log, new PeerSenders(network, _log, stop), _ticks, Preparer)
+        {
+            OnMoved = segment => _observers?.Invoke(segment),
+        };
         SegmentWork work = new(_options.Time, _log, stop);
         ReplicaTable copies = new(parts, work, stop);
         await copies.LoadAsync(BootMark.Of(_options.Fsync, _options.BootId), cancellationToken);

@@ -3,7 +3,7 @@ using Walrus.Peers;
 namespace Walrus.Cluster;
 
 /// <summary>Serves the peer requests on <see cref="ClusterChannels.Reading"/>.</summary>
-internal sealed class ReadService(LocalReplicaReader copies) : IPeerRequestHandler, IDisposable
+internal sealed class ReadService(LocalReplicaReader copies, WatchService watches) : IPeerRequestHandler, IDisposable
 {
     /// <summary>Limits the memory of responses that wait to be sent.</summary>
     private readonly SemaphoreSlim _served = new(Limits.SegmentReadsServedMax);
@@ -19,6 +19,8 @@ internal sealed class ReadService(LocalReplicaReader copies) : IPeerRequestHandl
             SegmentMessages.Read when ReadRequest.TryDecode(payload.Span) is { } read => await ReadAsync(read, cancellationToken),
             SegmentMessages.Wait when WaitRequest.TryDecode(payload.Span) is { } wait =>
                 PeerReply.Answer((await copies.WaitAsync(wait, cancellationToken)).Encode()),
+            SegmentMessages.Watch when WatchRequest.TryDecode(payload.Span) is { } watch =>
+                PeerReply.Answer((await watches.PollAsync(request.From.Node, watch, cancellationToken)).Encode()),
             SegmentMessages.Ages when AgesRequest.TryDecode(payload.Span) is { } ages =>
                 PeerReply.Answer(ReplicaAges.Encode(copies.AgesOf(ages))),
             SegmentMessages.Time when TimeRequest.TryDecode(payload.Span) is { } time =>

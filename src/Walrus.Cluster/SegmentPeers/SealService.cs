@@ -24,6 +24,8 @@ internal sealed partial class SealService(IClusterView view, ISegmentReplicas re
                     SealResponseCodec.Encode(await CompleteAsync(complete, payload[CompleteHeader.Bytes..], cancellationToken)),
                 SegmentMessages.Stand when ConfirmLeaderRequest.TryDecode(payload.Span) is { } stand =>
                     ConfirmLeaderRequest.EncodeAnswer(AcceptsLeader(stand)),
+                SegmentMessages.Status when StatusRequest.TryDecode(payload.Span) is { } entries =>
+                    StatusRequest.EncodeResponse(Array.ConvertAll(entries, StatusOf)),
                 SegmentMessages.Content when ContentRequest.TryDecode(payload.Span) is { } content =>
                     ContentRequest.EncodeAnswer(Describe(content)),
                 SegmentMessages.Copy when CopyRequest.TryDecode(payload.Span) is { } copy =>
@@ -109,6 +111,9 @@ internal sealed partial class SealService(IClusterView view, ISegmentReplicas re
             return new CopyResponse(CopyProgress.NotNow, Offset.Zero);
         }
     }
+
+    private ReplicaStatus StatusOf(ConfirmLeaderRequest request) =>
+        new(AcceptsLeader(request), replicas.Find(request.Segment) is { } extent ? (extent.Committed, extent.End) : null);
 
     [LoggerMessage(
         2200,

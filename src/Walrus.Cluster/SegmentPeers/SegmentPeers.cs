@@ -11,6 +11,8 @@ namespace Walrus.Cluster;
 public sealed class SegmentPeers : ISegmentPeers, IDisposable
 {
     private readonly NodeId _own;
+    private readonly IClusterView _view;
+    private readonly StatusBatcher _statuses;
     private readonly LocalReplicaReader _copies;
     private readonly ReadService _reads;
     private readonly CopyWork _copyWork;
@@ -23,10 +25,12 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
     public SegmentPeers(IClusterView view, ISegmentReplicas replicas, TimeProvider time, ILoggerFactory loggers)
     {
         _own = view.Own.Node;
+        _view = view;
+        _statuses = new StatusBatcher(SendStatusRequestAsync);
         _left = _leaving.Token;
         Log = ReadLog.Of(_own, loggers);
         _copies = new LocalReplicaReader(replicas, Progress, Log, time);
-        _reads = new ReadService(_copies);
+        _reads = new ReadService(_copies, new WatchService(replicas, time));
         Fill = new SegmentFill(
             view, replicas, this, new RepairThrottle(Limits.RepairBytesPerSecond, time), Log, time) { Progress = Progress };
         _copyWork = new CopyWork(replicas, Fill, time);
@@ -52,9 +56,15 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
             SegmentMessages.Size,
             SegmentMessages.Report,
             SegmentMessages.Ages,
-            SegmentMessages.Time);
+            SegmentMessages.Time,
+            SegmentMessages.Watch);
         Register(services, ClusterChannels.Sealing, _seals,
-            SegmentMessages.Seal, SegmentMessages.Complete, SegmentMessages.Copy, SegmentMessages.Stand, SegmentMessages.Content);
+            SegmentMessages.Seal,
+            SegmentMessages.Complete,
+            SegmentMessages.Copy,
+            SegmentMessages.Stand,
+            SegmentMessages.Content,
+            SegmentMessages.Status);
     }
 
     /// <summary>Attaches the network for outbound requests.</summary>
@@ -102,24 +112,26 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
     }
 
     /// <inheritdoc/>
-    async ValueTask<ReplicaReadHeader?> ISegmentPeers.WaitAsync(NodeId node, WaitRequest request, CancellationToken cancellationToken)
+    ValueTask<ReplicaReadHeader?> ISegmentPeers.WaitAsync(NodeId node, WaitRequest request, CancellationToken cancellationToken) =>
+        LongPollAsync(node, SegmentMessages.Wait, request.Encode(), request.MaxWait, ReplicaReadHeader.TryDecode, cancellationToken);
+
+    /// <inheritdoc/>
+    ValueTask<WatchResponse?> ISegmentPeers.WatchAsync(NodeId node, WatchRequest request, CancellationToken cancellationToken) =>
+        LongPollAsync(node, SegmentMessages.Watch, request.Encode(), Limits.SegmentWaitMax, WatchResponse.TryDecode, cancellationToken);
+
+    /// <inheritdoc/>
+    async ValueTask<(Offset Committed, Offset LogEnd)?> ISegmentPeers.FindEndsAsync(
+        NodeId node, SegmentId segment, CancellationToken cancellationToken)
     {
-        if (node == _own)
+        if (IsBatched(node))
         {
-            return await _copies.WaitAsync(request, cancellationToken);
+            return (await _statuses.QueryAsync(node, new ConfirmLeaderRequest(segment, default)).WaitAsync(cancellationToken))?.Ends;
         }
 
-        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _left);
-        try
-        {
-            return await AskAsync(
-                node, ClusterChannels.Reading, SegmentMessages.Wait, request.Encode(), request.MaxWait + Limits.SegmentReadPatience,
-                ReplicaReadHeader.TryDecode, either.Token);
-        }
-        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
-        {
-            return null; // This node is stopping.
-        }
+        // A read beyond the end returns only the replica's offsets.
+        ReadRequest beyond = new(segment, new Offset(Limits.MetadataNumberMax), null, 1);
+        using SegmentChunk? chunk = await ((ISegmentPeers)this).ReadAsync(node, beyond, cancellationToken);
+        return chunk?.Header.Fate == ReplicaReadStatus.AtEnd ? (chunk.Header.Committed, chunk.Header.End) : null;
     }
 
     /// <inheritdoc/>
@@ -148,17 +160,18 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
                 cancellationToken);
 
     /// <inheritdoc/>
-    ValueTask<bool?> ISegmentPeers.ConfirmLeaderAsync(NodeId node, ConfirmLeaderRequest request, CancellationToken cancellationToken) =>
-        node == _own
-            ? new(_seals.AcceptsLeader(request))
-            : AskAsync(
-                node,
-                ClusterChannels.Sealing,
-                SegmentMessages.Stand,
-                request.Encode(),
-                Limits.SegmentReadPatience,
-                ConfirmLeaderRequest.TryDecodeAnswer,
-                cancellationToken);
+    async ValueTask<bool?> ISegmentPeers.ConfirmLeaderAsync(
+        NodeId node, ConfirmLeaderRequest request, CancellationToken cancellationToken) =>
+        node == _own ? _seals.AcceptsLeader(request)
+        : IsBatched(node) ? (await _statuses.QueryAsync(node, request).WaitAsync(cancellationToken))?.AcceptsLeader
+        : await AskAsync(
+            node,
+            ClusterChannels.Sealing,
+            SegmentMessages.Stand,
+            request.Encode(),
+            Limits.SegmentReadPatience,
+            ConfirmLeaderRequest.TryDecodeAnswer,
+            cancellationToken);
 
     /// <inheritdoc/>
     ValueTask<ReplicaStats?> ISegmentPeers.DescribeAsync(NodeId node, ContentRequest request, CancellationToken cancellationToken) =>
@@ -232,6 +245,31 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
         catch (StorageException)
         {
             return null; // Already logged.
+        }
+    }
+
+    private bool IsBatched(NodeId node) => node != _own && _view.State.Level >= FormatLevel.Two;
+
+    private ValueTask<ReplicaStatus[]?> SendStatusRequestAsync(NodeId node, ConfirmLeaderRequest[] entries) => AskAsync(
+        node,
+        ClusterChannels.Sealing,
+        SegmentMessages.Status,
+        StatusRequest.Encode(entries),
+        Limits.SegmentReadPatience,
+        StatusRequest.TryDecodeResponse,
+        CancellationToken.None);
+
+    private async ValueTask<T?> LongPollAsync<T>(
+        NodeId node, ushort kind, byte[] request, TimeSpan wait, Func<ReadOnlySpan<byte>, T?> read, CancellationToken cancellationToken)
+    {
+        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _left);
+        try
+        {
+            return await AskAsync(node, ClusterChannels.Reading, kind, request, wait + Limits.SegmentReadPatience, read, either.Token);
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            return default; // This node is stopping.
         }
     }
 

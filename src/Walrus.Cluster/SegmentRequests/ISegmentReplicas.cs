@@ -23,6 +23,12 @@ public interface ISegmentReplicas
     (Offset Offset, EntryTimestamp Time)? FindTime(SegmentId segment, EntryTimestamp time, Offset end);
 
     /// <summary>
+    /// Registers a callback for every replica whose high watermark may have advanced. It runs on the commit path and must not block. Call
+    /// before the host starts.
+    /// </summary>
+    void Observe(Action<SegmentId> observer);
+
+    /// <summary>
     /// Waits until the high watermark exceeds <paramref name="seen"/>, or the replica is sealed or deleted. Returns immediately without a
     /// local replica.
     /// </summary>

@@ -23,6 +23,9 @@ internal static class SegmentMessages
     /// <summary>On <see cref="ClusterChannels.Reading"/>: <see cref="TimeRequest"/>.</summary>
     public const ushort Time = 6;
 
+    /// <summary>On <see cref="ClusterChannels.Reading"/>: <see cref="WatchRequest"/>.</summary>
+    public const ushort Watch = 7;
+
     /// <summary>On <see cref="ClusterChannels.Sealing"/>: <see cref="SealRequest"/>.</summary>
     public const ushort Seal = 1;
 
@@ -37,6 +40,9 @@ internal static class SegmentMessages
 
     /// <summary>On <see cref="ClusterChannels.Sealing"/>: <see cref="ContentRequest"/>.</summary>
     public const ushort Content = 5;
+
+    /// <summary>On <see cref="ClusterChannels.Sealing"/>: <see cref="StatusRequest"/>.</summary>
+    public const ushort Status = 6;
 
     /// <summary>The request could not be decoded.</summary>
     public static PeerErrorCode Malformed => new(PeerErrorCode.ServicesFrom);

@@ -43,6 +43,18 @@ internal static class SegmentWire
         return writer;
     }
 
+    /// <summary>Allocates a message that is a list of fixed-length entries, and returns a writer after its count.</summary>
+    public static SpanWriter BeginList(byte code, int count, int entryBytes, out byte[] bytes)
+    {
+        SpanWriter writer = Begin(code, HeaderBytes + sizeof(int) + (count * entryBytes), out bytes);
+        writer.Int32(count);
+        return writer;
+    }
+
+    /// <summary>Reads a list's count. Fails the reader and returns 0 if the count exceeds the limit or the remaining bytes.</summary>
+    public static int Count(this ref SpanReader reader, int max, int entryBytes) =>
+        reader.Int32(Math.Min(max, reader.Remaining / entryBytes));
+
     /// <summary>
     /// Decodes the header and returns the reader, which is failed if the version is unknown or the code exceeds <paramref name="codeMax"/>.
     /// </summary>

@@ -23,6 +23,18 @@ public sealed record FetchRequest(
     int SessionEpoch,
     IReadOnlyList<FetchTopic> Topics)
 {
+    /// <summary>The partitions that an incremental request removes from its session.</summary>
+    public IReadOnlyList<(TopicReference Topic, IReadOnlyList<int> Partitions)> Forgotten { get; init; } = [];
+
+    /// <summary>True from version 13, which identifies topics by ID.</summary>
+    public bool UsesTopicIds { get; init; }
+
+    /// <summary>True if the request names only the changes to its session's partitions.</summary>
+    public bool IsIncremental => Session != 0 && SessionEpoch > 0;
+
+    /// <summary>A request that neither opens nor continues a session. An incremental one gets a session ID that is never valid.</summary>
+    public FetchRequest WithoutSession() => IsIncremental ? this with { Session = -1 } : this with { SessionEpoch = -1 };
+
     /// <summary>Decodes the request body.</summary>
     public static FetchRequest Read(ref KafkaReader from)
     {
@@ -34,13 +46,11 @@ public sealed record FetchRequest(
             from.Int8() != 0,
             from.Version >= 7 ? from.Int32() : 0,
             from.Version >= 7 ? from.Int32() : -1,
-            from.Structs(ReadTopic));
-        if (from.Version >= 7)
+            from.Structs(ReadTopic))
         {
-            _ = from.Structs(static (ref KafkaReader at) =>
-                (ReadReference(ref at), at.Values(static (ref KafkaReader inner) => inner.Int32())));
-        }
-
+            Forgotten = from.Version >= 7 ? from.Structs(ReadForgotten) : [],
+            UsesTopicIds = from.Version >= 13,
+        };
         if (from.Version >= 11)
         {
             _ = from.NullableText();
@@ -51,6 +61,9 @@ public sealed record FetchRequest(
     }
 
     private static FetchTopic ReadTopic(ref KafkaReader from) => new(ReadReference(ref from), from.Structs(ReadPartition));
+
+    private static (TopicReference, IReadOnlyList<int>) ReadForgotten(ref KafkaReader from) =>
+        (ReadReference(ref from), from.Values(static (ref KafkaReader inner) => inner.Int32()));
 
     private static TopicReference ReadReference(ref KafkaReader from) =>
         from.Version >= 13 ? new TopicReference(from.Uuid(), null) : new TopicReference(Guid.Empty, from.Text());
@@ -97,6 +110,9 @@ public sealed record FetchResponse(KafkaError Error, IReadOnlyList<FetchedTopic>
     /// <inheritdoc cref="ProduceResponse.HeldBack"/>
     public TimeSpan HeldBack { get; init; }
 
+    /// <summary>The fetch session's ID, or 0 if there is none.</summary>
+    public int Session { get; init; }
+
     private const int DivergingBytes = sizeof(int) + sizeof(long) + 1; // The epoch, the end offset and an empty tag buffer.
 
     /// <inheritdoc/>
@@ -107,7 +123,7 @@ public sealed record FetchResponse(KafkaError Error, IReadOnlyList<FetchedTopic>
         if (to.Version >= 7)
         {
             to.Error(Error);
-            to.Int32(0);
+            to.Int32(Session);
         }
 
         to.Structs(Topics, (at, topic) =>

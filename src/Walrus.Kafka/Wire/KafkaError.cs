@@ -150,6 +150,9 @@ public enum KafkaError : short
     /// <summary>The broker has no such fetch session.</summary>
     FetchSessionNotFound = 70,
 
+    /// <summary>The request's epoch is not the next one of its fetch session.</summary>
+    InvalidFetchSessionEpoch = 71,
+
     /// <summary>The client knows an older leader epoch than the present one.</summary>
     FencedLeaderEpoch = 74,
 
@@ -179,4 +182,7 @@ public enum KafkaError : short
 
     /// <summary>The topic ID is unknown. Clients refresh their metadata.</summary>
     UnknownTopicId = 100,
+
+    /// <summary>A fetch session mixes topic names and topic IDs.</summary>
+    FetchSessionTopicIdError = 106,
 }

@@ -36,8 +36,22 @@ internal static class WireCluster
     public static async Task<JsonNode> CallAsync(this WalrusCluster cluster, int node, string api, int version, string fields)
     {
         using KafkaLine line = await cluster.ConnectAsync(node);
+        return await CallAsync(line, api, version, fields);
+    }
+
+    public static async Task<JsonNode> CallAsync(KafkaLine line, string api, int version, string fields)
+    {
         await line.SendAsync(api, version, Fields(fields));
         return await line.ReceiveAsync();
+    }
+
+    public static async Task<KafkaLine> LogInAsync(string address, string user, string password)
+    {
+        KafkaLine line = await KafkaLine.ConnectAsync(IPEndPoint.Parse(address));
+        await CallAsync(line, "SaslHandshake", 1, "'mechanism':'PLAIN'");
+        string token = Convert.ToHexString(System.Text.Encoding.UTF8.GetBytes($"\0{user}\0{password}"));
+        (await CallAsync(line, "SaslAuthenticate", 1, $"'token':'{token}'")).Error().ShouldBe(KafkaError.None);
+        return line;
     }
 
     public static async Task<string?> CommandAsync(this WalrusCluster cluster, int node, string command)

@@ -19,6 +19,9 @@ internal sealed class InstantPeers : ISegmentPeers
     /// <summary>A replica's response to a search by time; null for none.</summary>
     public Func<NodeId, TimeResponse?> FindTime { get; set; } = static _ => null;
 
+    /// <summary>A replica's response to a long poll; null for none.</summary>
+    public Func<WaitRequest, Task<ReplicaReadHeader?>> LongPoll { get; set; } = static _ => Task.FromResult<ReplicaReadHeader?>(null);
+
     public ValueTask<SealResponse?> SealAsync(NodeId node, SealRequest request, CancellationToken cancellationToken) =>
         new(Promise(node, request));
 
@@ -32,7 +35,16 @@ internal sealed class InstantPeers : ISegmentPeers
         new(Read(node, request));
 
     public ValueTask<ReplicaReadHeader?> WaitAsync(NodeId node, WaitRequest request, CancellationToken cancellationToken) =>
-        new((ReplicaReadHeader?)null);
+        new(LongPoll(request));
+
+    public ValueTask<WatchResponse?> WatchAsync(NodeId node, WatchRequest request, CancellationToken cancellationToken) =>
+        new((WatchResponse?)null);
+
+    public ValueTask<(Offset Committed, Offset LogEnd)?> FindEndsAsync(
+        NodeId node, SegmentId segment, CancellationToken cancellationToken) => new(
+        Read(node, new ReadRequest(segment, new Offset(Limits.MetadataNumberMax), null, 1))?.Header is { Fate: ReplicaReadStatus.AtEnd } end
+            ? (end.Committed, end.End)
+            : null);
 
     public ValueTask<ReplicaAges?> AgesAsync(NodeId node, AgesRequest request, CancellationToken cancellationToken) =>
         new((ReplicaAges?)null);

@@ -182,7 +182,6 @@ public sealed class EntryLookupTests
         public ValueTask<PartitionRead> LendAsync(PartitionId partition, Offset from, int bytesMax, CancellationToken cancellationToken) =>
             throw new NotSupportedException();
 
-        public ValueTask WaitAsync(PartitionId partition, Offset from, CancellationToken cancellationToken) =>
-            throw new NotSupportedException();
+        public IPartitionWatch Watch() => throw new NotSupportedException();
     }
 }

@@ -184,38 +184,6 @@ public sealed class PartitionReaderTests
         read.Entries.ShouldHaveSingleItem().Value.Length.ShouldBe(1_500_000);
     }
 
-    [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
-    [InlineData(4)]
-    public async Task Wait_UntilMoreIsCommittedOnTheLeader_Ends(int node)
-    {
-        await using TestNodes nodes = await ThreeAsync();
-        Task waiting = nodes[node].Reader.WaitAsync(Logs, new Offset(16), CancellationToken.None).AsTask();
-        nodes[1].Replicas.Commit(Id(4), new Offset(17));
-        await waiting.Soon();
-        (await nodes[node].Reader.ReadAsync(Logs, new Offset(16), 1, CancellationToken.None)).Fate.ShouldBe(PartitionReadStatus.Entries);
-    }
-
-    [Fact]
-    public async Task Wait_WhileTheSegmentRollsOver_Ends()
-    {
-        await using TestNodes nodes = await ThreeAsync();
-        Task waiting = nodes[2].Reader.WaitAsync(Logs, new Offset(16), CancellationToken.None).AsTask();
-        nodes.Cluster.Do(Complete(Logs, 4, 4, Life(1), 16, On(2, 3)));
-        await waiting.Soon();
-    }
-
-    [Fact]
-    public async Task Wait_Cancelled_Throws()
-    {
-        await using TestNodes nodes = await ThreeAsync();
-        using CancellationTokenSource stop = new();
-        Task waiting = nodes[2].Reader.WaitAsync(Logs, new Offset(16), stop.Token).AsTask();
-        await stop.CancelAsync();
-        await Should.ThrowAsync<OperationCanceledException>(() => waiting.Soon());
-    }
-
     private static SegmentId Id(int segment) => new(Logs, new SegmentNumber(segment));
 
     private static async Task<List<long>> ReadAllAsync(PartitionReader reader)

@@ -12,6 +12,7 @@ internal sealed class FakeReplicas : ISegmentReplicas, ISealedReplicas, IAsyncDi
     private readonly TempDirectory _directory = new();
     private readonly ConcurrentDictionary<SegmentId, Copy> _copies = new();
     private readonly Lock _gate = new();
+    private Action<SegmentId>? _observers;
     private LogEngine _engine = null!;
     private TaskCompletionSource _more = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -137,7 +138,10 @@ internal sealed class FakeReplicas : ISegmentReplicas, ISealedReplicas, IAsyncDi
         }
 
         more.SetResult();
+        _observers?.Invoke(segment);
     }
+
+    public void Observe(Action<SegmentId> observer) => _observers += observer;
 
     public ReplicaExtent? Find(SegmentId segment) =>
         _copies.TryGetValue(segment, out Copy? copy) ? new ReplicaExtent(copy.Base, copy.Log.End, copy.Committed) : null;

@@ -9,6 +9,7 @@ namespace Walrus.Cluster.Tests.Sealing;
 public sealed class SegmentRequestTests
 {
     private const int CompleteExample = 7;
+    private const int AgesExample = 16;
 
     private static readonly SegmentId Id = new(Partition(7, 1), Segment(3));
 
@@ -45,6 +46,14 @@ public sealed class SegmentRequestTests
             new Offset(200),
             [new StoredAge(new Offset(100), TimeSpan.FromHours(2)), new StoredAge(new Offset(250), TimeSpan.FromSeconds(5))])),
             static bytes => ReplicaAges.TryDecode(bytes) is { } it ? ReplicaAges.Encode(it) : null),
+        (StatusRequest.Encode([new ConfirmLeaderRequest(Id, Epoch(4))]),
+            static bytes => StatusRequest.TryDecode(bytes) is { } it ? StatusRequest.Encode(it) : null),
+        (StatusRequest.EncodeResponse([new ReplicaStatus(true, (new Offset(200), new Offset(300))), new ReplicaStatus(false, null)]),
+            static bytes => StatusRequest.TryDecodeResponse(bytes) is { } it ? StatusRequest.EncodeResponse(it) : null),
+        (new WatchRequest(WatchPurpose.Follower, 9, [new SegmentWatermark(Id, new Offset(200))]).Encode(),
+            static bytes => WatchRequest.TryDecode(bytes)?.Encode()),
+        (new WatchResponse(9, [new SegmentWatermark(Id, new Offset(300))]).Encode(),
+            static bytes => WatchResponse.TryDecode(bytes)?.Encode()),
     ];
 
     [Fact]
@@ -86,7 +95,7 @@ public sealed class SegmentRequestTests
     [Fact]
     public void Ages_TooLargeForADouble_KeepTheirMilliseconds()
     {
-        (byte[] example, Func<byte[], byte[]?> again) = Kinds[^1];
+        (byte[] example, Func<byte[], byte[]?> again) = Kinds[AgesExample];
         byte[] bytes = [.. example];
         bytes[(int)(unchecked((uint)-3) % (uint)bytes.Length)] = 105;
         again(bytes).ShouldBe(bytes);

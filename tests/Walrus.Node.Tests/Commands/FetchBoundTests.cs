@@ -8,7 +8,7 @@ using Walrus.Protocol;
 
 namespace Walrus.Node.Tests.Commands;
 
-/// <summary>Places beyond what nodes ask one another for: no question for them would be understood.</summary>
+/// <summary>An offset that peer requests cannot encode is not sent to a peer.</summary>
 public sealed class FetchBoundTests
 {
     [Theory]
@@ -18,9 +18,9 @@ public sealed class FetchBoundTests
     {
         await using NodeFixture node = await NodeFixture.StartAsync();
         ClusterNode part = node.Part;
-        // Nobody is there to be asked.
-        FetchCommands handler = new(
-            new FetchService(part.View, new TopicLookup(part.View, part.CatchUpAsync, TimeProvider.System), reader: null!, part.Data.Ends));
+        TimeProvider time = TimeProvider.System;
+        TopicLookup topics = new(part.View, part.CatchUpAsync, time);
+        FetchCommands handler = new(new FetchService(part.View, topics, reader: null!, part.Data.Ends, lease: null!, time));
 
         Reply reply = await handler.RunAsync($"FETCH logs 1 {index}");
 

@@ -53,6 +53,21 @@ public sealed class ApiTests : IDisposable
     }
 
     [Fact]
+    public async Task Entries_WithWait_ReturnsTheNextRecordOrAnEmptyPage()
+    {
+        await using NodeFixture node = await NodeFixture.StartAsync();
+        using RawConnection client = await node.ConnectAsync();
+        await client.AskAsync("PUT logs one");
+
+        JsonNode empty = await GetAsync(node, "topics/logs/entries?from=1&wait_ms=20");
+        Task<JsonNode> waiting = GetAsync(node, "topics/logs/entries?from=1&wait_ms=5000");
+        await client.AskAsync("PUT logs two");
+
+        empty["entries"]!.AsArray().ShouldBeEmpty();
+        (await waiting)["entries"]![0]!["value"]!["text"]!.GetValue<string>().ShouldBe("two");
+    }
+
+    [Fact]
     public async Task Groups_OfATopic_AreListedAndMoved()
     {
         await using NodeFixture node = await NodeFixture.StartAsync();

@@ -127,12 +127,12 @@ internal sealed class ConsoleEndpoints(
             Session = session,
             Body = body,
             Left = context.RequestAborted,
+            Stopping = lifetime.ApplicationStopping,
         };
         switch (call)
         {
             case { Method: "GET", Path: ["live"] }:
-                await new LiveStream(_api.Value, login.Value.WatchForEnd(session), time)
-                    .WriteAsync(context, call, lifetime.ApplicationStopping);
+                await new LiveStream(_api.Value, login.Value.WatchForEnd(session), time).WriteAsync(context, call);
                 return true;
             case { Method: "POST", Path: ["login"] }:
                 await WriteAsync(context, await LogInAsync(context, call));

@@ -1,5 +1,6 @@
 using System.Net;
 using Microsoft.AspNetCore.Connections;
+using Walrus.Broker.Frontends.Kafka.Fetching;
 using Walrus.Broker.Frontends.Kafka.Records;
 using Walrus.Broker.Memory;
 using Walrus.Broker.Security;
@@ -33,6 +34,9 @@ internal readonly record struct KafkaCall(
 
     /// <summary>The connection's state for the librdkafka epoch workaround. Null for a request without a connection.</summary>
     public EpochRequestGuard? EpochRequestGuard { get; init; }
+
+    /// <summary>The connection's fetch session. Null for a request without a connection.</summary>
+    public FetchSessionHolder? FetchSession { get; init; }
 
     /// <summary>True if another node forwarded the request. Such a request is not forwarded again.</summary>
     public bool IsRelayed { get; init; }

@@ -22,23 +22,24 @@ internal sealed record KafkaContext(
     public async ValueTask<(TopicMetadata? Topic, KafkaError Error)> FindAsync(
         TopicReference reference, KafkaError whenUncertain = KafkaError.RequestTimedOut, IEnumerable<int>? partitions = null)
     {
-        TopicName name = default;
-        if (reference.Name is { } text && !TopicName.TryParse(text, out name))
+        if (reference.Name is { } text && !TopicName.TryParse(text, out _))
         {
             return (null, KafkaError.UnknownTopicOrPartition);
         }
 
-        if (FindLocally() is { } known && partitions?.Any(partition => partition >= known.Partitions.Length) != true)
+        if (FindLocally(reference) is { } known && partitions?.Any(partition => partition >= known.Partitions.Length) != true)
         {
             return (known, KafkaError.None);
         }
 
         return !await Topics.TryCatchUpAsync() ? (null, whenUncertain)
-            : FindLocally() is { } topic ? (topic, KafkaError.None)
+            : FindLocally(reference) is { } topic ? (topic, KafkaError.None)
             : (null, reference.Name is null ? KafkaError.UnknownTopicId : KafkaError.UnknownTopicOrPartition);
-
-        TopicMetadata? FindLocally() => reference.Name is null ? FindById(reference.Id) : Topics.Find(name);
     }
+
+    /// <summary>Finds a topic by name or ID in the local metadata.</summary>
+    public TopicMetadata? FindLocally(TopicReference reference) =>
+        reference.Name is null ? FindById(reference.Id) : TopicName.TryParse(reference.Name, out TopicName name) ? Topics.Find(name) : null;
 
     /// <summary>Finds a topic by ID in the local metadata.</summary>
     public TopicMetadata? FindById(Guid id) => Topics.Find(id);

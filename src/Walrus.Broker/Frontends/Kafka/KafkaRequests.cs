@@ -1,5 +1,6 @@
 using Walrus.Broker.Frontends.Kafka.Access;
 using Walrus.Broker.Frontends.Kafka.Configs;
+using Walrus.Broker.Frontends.Kafka.Fetching;
 using Walrus.Broker.Frontends.Kafka.Groups;
 using Walrus.Broker.Frontends.Kafka.Records;
 using Walrus.Broker.Frontends.Kafka.Topics;

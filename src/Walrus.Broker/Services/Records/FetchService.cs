@@ -6,30 +6,43 @@ using Walrus.Storage;
 namespace Walrus.Broker.Services;
 
 /// <summary>Reads committed records by offset or timestamp. Reads never change a consumer's position.</summary>
-internal sealed class FetchService(IClusterView view, ITopicResolver resolver, PartitionReader reader, CommittedEnds ends)
+internal sealed class FetchService(
+    IClusterView view, ITopicResolver resolver, PartitionReader reader, CommittedEnds ends, MetadataLease lease, TimeProvider time)
 {
-    private static readonly BrokerError Unconfirmed =
-        BrokerError.Unavailable("the partition's leader did not confirm its high watermark; retry later");
-
     private readonly EntryLookup _entries = new(reader);
 
-    /// <summary>Starts a fetch: checks that the partition exists and returns its confirmed offsets.</summary>
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    public async ValueTask<Result<ConfirmedPartition>> BeginAsync(
-        TopicMetadata topic, int partition, CancellationToken cancellationToken) =>
-        resolver.TryResolve(topic.Name)?.Error is { } error ? error
-        : topic.Find(new PartitionNumber(partition)) is null ? BrokerError.UnknownPartition(topic.Name, partition)
-        : await ConfirmAsync(topic.PartitionId(partition), cancellationToken) is { } confirmed ? confirmed
-        : Unconfirmed;
+    public MetadataLease Lease => lease;
+
+    /// <inheritdoc cref="ITopicResolver.HasInjectedErrors"/>
+    public bool HasInjectedErrors => resolver.HasInjectedErrors;
+
+    /// <summary>Returns the next error that a test has injected for fetches of this topic.</summary>
+    public BrokerError? TakeInjectedError(TopicMetadata topic) => HasInjectedErrors ? resolver.TryResolve(topic.Name)?.Error : null;
+
+    /// <inheritdoc cref="IPartitionReader.Watch"/>
+    public PartitionWatch Watch() => reader.Watch();
 
     /// <summary>The partition's offsets as confirmed by its leader. Null when no leader can confirm them.</summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
-    public async ValueTask<ConfirmedPartition?> ConfirmAsync(PartitionId partition, CancellationToken cancellationToken) =>
-        !(view.State.FindPartition(partition) is { } before && view.IsCutOffFrom(before))
-        && await ends.FindEndsAsync(partition, cancellationToken) is var (committed, logEnd)
-        && view.State.FindPartition(partition) is { } chain
-            ? new ConfirmedPartition(chain, Offset.Max(committed, chain.Last.Base), Offset.Max(logEnd, chain.Last.Base))
-            : null;
+    public async ValueTask<ConfirmedPartition?> ConfirmAsync(PartitionId partition, CancellationToken cancellationToken)
+    {
+        if ((view.State.FindPartition(partition) is { } before && view.IsCutOffFrom(before))
+            || await ends.FindEndsAsync(partition, cancellationToken) is not var (segment, committed, logEnd)
+            || view.State.FindPartition(partition) is not { Last: var last } chain)
+        {
+            return null;
+        }
+
+        // The confirmed segment may have been sealed since.
+        ConfirmedPartition confirmed = segment == last.Number
+            ? new ConfirmedPartition(chain, Offset.Max(committed, last.Base), Offset.Max(logEnd, last.Base))
+            : new ConfirmedPartition(chain, last.Base, last.Base);
+
+        // No later Fetch on this node may report a lower high watermark.
+        reader.Watermarks.ApplyMetadata();
+        reader.Watermarks.Advance(new SegmentId(partition, last.Number), confirmed.HighWatermark);
+        return confirmed;
+    }
 
     public ValueTask<Offset?> FindEndAsync(PartitionId partition, CancellationToken cancellationToken) =>
         ends.FindAsync(partition, cancellationToken);
@@ -37,9 +50,23 @@ internal sealed class FetchService(IClusterView view, ITopicResolver resolver, P
     public ValueTask<TimeSearch> FindTimeAsync(PartitionId partition, EntryTimestamp timestamp, CancellationToken cancellationToken) =>
         reader.FindTimeAsync(partition, timestamp, cancellationToken);
 
-    /// <summary>Long polling: waits until the partition may have a committed record at <paramref name="from"/>.</summary>
-    public Task WaitAsync(PartitionId partition, Offset from, CancellationToken cancellationToken) =>
-        reader.WaitAsync(partition, from, cancellationToken).AsTask();
+    /// <summary>Long polling: returns when the partition has a record at <paramref name="from"/>, on timeout or on cancellation.</summary>
+    public async ValueTask WaitAsync(PartitionId partition, Offset from, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        using PartitionWatch watch = Watch();
+        watch.Add(partition);
+        long began = time.GetTimestamp();
+        for (TimeSpan left = timeout; left > TimeSpan.Zero; left = timeout - time.GetElapsedTime(began))
+        {
+            _ = watch.TakeChanged();
+            if (watch.Find(partition) is not { } tail || tail.HighWatermark > from || cancellationToken.IsCancellationRequested)
+            {
+                return;
+            }
+
+            await watch.WaitAsync(left, cancellationToken);
+        }
+    }
 
     public ValueTask<PartitionRead> ReadAsync(PartitionId partition, Offset from, int bytesMax, CancellationToken cancellationToken) =>
         reader.ReadAsync(partition, from, bytesMax, cancellationToken);

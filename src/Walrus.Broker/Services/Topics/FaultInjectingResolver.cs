@@ -8,6 +8,8 @@ namespace Walrus.Broker.Services;
 /// <summary>Fails produce or fetch operations with the errors that a test has queued. Installed only in test clusters.</summary>
 internal sealed class FaultInjectingResolver(ITopicResolver inner, InjectedErrors errors, ClientRequest request) : ITopicResolver
 {
+    public bool HasInjectedErrors => errors.Contains(request);
+
     public Result<TopicMetadata>? TryResolve(TopicName name) => TakeError(name) ?? inner.TryResolve(name);
 
     public ValueTask<Result<TopicMetadata>> ResolveAsync(TopicName name, TopicId id, int partition = 0, SegmentNumber segment = default) =>

@@ -12,5 +12,8 @@ internal sealed record CoordinatorContext(
     /// <summary>Confirms with a quorum that a partition's leader has not been replaced.</summary>
     public Func<PartitionId, CancellationToken, ValueTask<bool>> IsLed { get; init; } = static (_, _) => new ValueTask<bool>(true);
 
+    /// <inheritdoc cref="CommittedEnds.FindAsync"/>
+    public Func<PartitionId, CancellationToken, ValueTask<Offset?>> FindEnd { get; init; } = static (_, _) => default;
+
     public GroupBudget Groups { get; } = new();
 }

@@ -143,7 +143,7 @@ internal sealed partial class SegmentLeader
     {
         _copy.Arrived();
         _fence.Exit();
-        _copy.Moved.Raise();
+        _copy.RaiseMoved();
         return new AppendOutcome(AppendStatus.Acknowledged, result.First);
     }
 

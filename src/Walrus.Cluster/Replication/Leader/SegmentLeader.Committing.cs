@@ -44,12 +44,12 @@ internal sealed partial class SegmentLeader
 
     private void Finish(AppendWaiter? done, bool hasMoved, int wanted)
     {
-        CompleteAll(done, AppendStatus.Acknowledged);
         if (hasMoved)
         {
-            _copy.Moved.Raise();
+            _copy.RaiseMoved(); // First, so that a Fetch that follows an acknowledgement sees the records.
         }
 
+        CompleteAll(done, AppendStatus.Acknowledged);
         for (int index = 0; wanted != 0; index++, wanted >>= 1)
         {
             if ((wanted & 1) != 0)

@@ -58,7 +58,7 @@ internal sealed partial class SegmentLeader
 
         if (_fence.IsClosed)
         {
-            _copy.Moved.Raise(); // A rollover also waits for follower progress.
+            _copy.RaiseMoved(); // A rollover also waits for follower progress.
         }
 
         if (outcome == FollowerResponseOutcome.Contradiction)

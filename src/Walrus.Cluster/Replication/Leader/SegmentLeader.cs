@@ -151,7 +151,7 @@ internal sealed partial class SegmentLeader
 
         CompleteAll(committed, AppendStatus.Acknowledged);
         CompleteAll(unknown, AppendStatus.Unknown);
-        _copy.Moved.Raise();
+        _copy.RaiseMoved();
         _ = _watch?.CancelAsync();
         return empty;
     }

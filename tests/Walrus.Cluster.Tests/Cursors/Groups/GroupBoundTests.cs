@@ -303,6 +303,24 @@ public sealed class GroupBoundTests
             cluster[2].Groups.ReceiveAsync(wide, Billing, 9, Visibility, TimeSpan.Zero, CancellationToken.None).AsTask();
     });
 
+    [Theory]
+    [InlineData(10)]
+    [InlineData(1_000)]
+    public void ReceiveAsync_OneRecordBesideIdlePartitions_ReadsOnlyItsPartition(int partitions) => Run(async cluster =>
+    {
+        cluster.Create("wide", [.. Enumerable.Repeat(1, partitions)]);
+        TopicId wide = new(3);
+        Task<GroupRpcResponse> waiting =
+            cluster[1].Groups.ReceiveAsync(wide, Billing, 9, Visibility, TimeSpan.FromSeconds(5), CancellationToken.None).AsTask();
+        await Pause(cluster, TimeSpan.FromMilliseconds(200));
+        int reads = cluster[1].Reader.Looks;
+
+        cluster.Put(wide.Of(7), 1);
+
+        (await waiting).Deliveries.ShouldHaveSingleItem().Receipt.Partition.Value.ShouldBe(7);
+        (cluster[1].Reader.Looks - reads).ShouldBe(1);
+    });
+
     [Fact]
     public void Partition_ThatAnnouncesEntriesAndHasNone_IsLookedAtAfterPauses() => Run(async cluster =>
     {

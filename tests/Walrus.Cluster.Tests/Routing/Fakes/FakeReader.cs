@@ -97,24 +97,18 @@ internal sealed class FakeReader(FakeCluster cluster, FakeView view) : IPartitio
             ? new ValueTask<PartitionRead>(Read(segment, metadata, from, bytesMax))
             : End(PartitionReadStatus.Gone);
 
-    /// <summary>True makes reads see nothing, and waits end at once.</summary>
+    /// <summary>True makes reads see nothing, although watches keep reporting changes.</summary>
     public bool Hides { get; set; }
 
     /// <summary>Reads that go on over segments, whatever they saw.</summary>
     public int Looks { get; private set; }
 
-    /// <summary>Counts who waits for entries.</summary>
-    public int Waits { get; private set; }
+    public IPartitionWatch Watch() => new PollingWatch(cluster.Time, StateOf);
 
-    public async ValueTask WaitAsync(PartitionId partition, Offset from, CancellationToken cancellationToken)
-    {
-        Waits++;
-        await Before().WaitAsync(cancellationToken);
-        while ((await ReadChainAsync(partition, from, 1)).Fate == PartitionReadStatus.AtEnd)
-        {
-            await Task.Delay(TimeSpan.FromMilliseconds(20), cluster.Time, cancellationToken);
-        }
-    }
+    /// <summary>A value that changes whenever a real watch would report the partition. With <see cref="Hides"/>, that is always.</summary>
+    private object StateOf(PartitionId partition) => view.State.FindPartition(partition) is { } chain && !Hides
+        ? (chain, cluster.Committed(new SegmentId(partition, chain.Last.Number)).Count())
+        : new object();
 
     private static ValueTask<PartitionRead> End(PartitionReadStatus fate, Offset start = default) =>
         new(new PartitionRead(fate, [], start));

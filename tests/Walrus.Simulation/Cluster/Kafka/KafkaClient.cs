@@ -52,7 +52,7 @@ internal sealed class KafkaClient(ClusterWorld world, KafkaOracle oracle, string
             or KafkaError.UnknownTopicOrPartition or KafkaError.NotCoordinator or KafkaError.CoordinatorNotAvailable);
         if (responses[0].Error() is KafkaError.None)
         {
-            oracle.Served(name);
+            oracle.Served(name, requests[0].Api);
         }
 
         return responses;
@@ -70,6 +70,7 @@ internal sealed class KafkaClient(ClusterWorld world, KafkaOracle oracle, string
         }
 
         long sentAt = world.Loop.Now;
+        bool mustBeCurrent = oracle.MustBeCurrent(requests[0], connection);
         Array.ForEach(requests, oracle.Sending);
         ImmutableArray<JsonObject>? responses = await connection.Node.AskAsync(
             async _ => ImmutableArray.Create(await Task.WhenAll(requests.Select(connection.HandleAsync))), world.Clock, RequestTimeout);
@@ -77,7 +78,9 @@ internal sealed class KafkaClient(ClusterWorld world, KafkaOracle oracle, string
         foreach ((KafkaRequest request, JsonObject response) in requests.Zip(responses ?? []))
         {
             world.Trace?.Note(name, $"{request.Api} at node {connection.Node.Number}: {response.Error()}");
-            oracle.Received(request, sentAt, response);
+            oracle.Received(name, request, sentAt, mustBeCurrent, response);
+            bool isFetched = response.Error() is KafkaError.None or KafkaError.NotLeader;
+            connection.Fetched = request.Api != ApiKey.Fetch ? connection.Fetched : isFetched ? request.Position.Topic : null;
         }
 
         return responses is { } received ? [.. received] : new JsonObject?[requests.Length];

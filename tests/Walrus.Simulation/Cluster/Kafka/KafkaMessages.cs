@@ -6,7 +6,11 @@ using Walrus.Testing;
 namespace Walrus.Simulation.Cluster;
 
 /// <summary>A request, with the field names of docs/internals/formats/kafka-messages.txt.</summary>
-internal sealed record KafkaRequest(ApiKey Api, short Version, JsonObject Fields);
+internal sealed record KafkaRequest(ApiKey Api, short Version, JsonObject Fields)
+{
+    /// <summary>Where a Fetch reads. An incremental one does not repeat it in its fields.</summary>
+    public (string Topic, long Offset) Position { get; init; }
+}
 
 /// <summary>Builds requests and reads responses. Every simulated topic has one partition.</summary>
 internal static class KafkaMessages
@@ -17,7 +21,10 @@ internal static class KafkaMessages
         ["minBytes"] = 1,
         ["maxBytes"] = 4_096,
         ["topics"] = Topics(topic, new JsonObject { ["offset"] = offset, ["maxBytes"] = 4_096 }),
-    });
+    })
+    {
+        Position = (topic, offset),
+    };
 
     public static KafkaRequest LatestOffset(string topic) =>
         new(ApiKey.ListOffsets, 7, new JsonObject { ["topics"] = Topics(topic, new JsonObject { ["time"] = -1 }) });
@@ -44,5 +51,6 @@ internal static class KafkaMessages
 
     /// <summary>The records of a Fetch response.</summary>
     public static IEnumerable<JsonNode> Records(this JsonNode response) =>
-        response.Partition().Items("records").SelectMany(batch => batch.Items("records"));
+        response.Items("topics").SelectMany(topic => topic.Items("partitions")).SelectMany(partition => partition.Items("records"))
+            .SelectMany(batch => batch.Items("records"));
 }

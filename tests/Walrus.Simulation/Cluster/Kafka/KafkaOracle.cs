@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Walrus.Broker.Services;
 using Walrus.Cluster;
 using Walrus.Kafka;
 using Walrus.Testing;
@@ -20,13 +21,32 @@ internal sealed class KafkaOracle(ClusterWorld world)
     private readonly Dictionary<string, Commit> _commits = [];
     private readonly List<(string Topic, long Offset, long SeenAt)> _highWatermarks = [];
     private readonly List<(string Topic, long Offset, long SeenAt)> _producedEnds = [];
+    private readonly Dictionary<(string Client, string Topic), long> _seen = [];
+    private readonly Dictionary<(string Client, string Topic), long> _fetched = [];
     private readonly Dictionary<string, long> _servedAt = [];
     private readonly List<string> _tracked = [];
 
     /// <summary>Subjects a client to <see cref="FailoverMax"/>.</summary>
     public void Track(string client) => _tracked.Add(client);
 
-    public void Served(string client) => _servedAt[client] = world.Loop.Now;
+    /// <summary>A Fetch proves only that its node was current one lease ago.</summary>
+    public void Served(string client, ApiKey api) =>
+        _servedAt[client] = world.Loop.Now - (api == ApiKey.Fetch ? MetadataLease.Duration.Ticks : 0);
+
+    /// <summary>
+    /// Whether the response must have the latest high watermark. A Fetch need not, if it repeats one on a node that does not lead.
+    /// </summary>
+    public bool MustBeCurrent(KafkaRequest request, SimKafkaConnection connection)
+    {
+        if (request.Api != ApiKey.Fetch || connection.Fetched != request.Position.Topic)
+        {
+            return true;
+        }
+
+        PartitionId id = PartitionOf(request.Position.Topic);
+        SegmentMetadata newest = world.Oracle.Metadata.Newest.FindPartition(id)!.Last;
+        return newest.Leader == connection.Node.Life && connection.Node.View.State.FindPartition(id)?.Last.Number == newest.Number;
+    }
 
     public async Task DemandFailoverAsync(TimeSpan cutAfter)
     {
@@ -55,7 +75,7 @@ internal sealed class KafkaOracle(ClusterWorld world)
         }
     }
 
-    public void Received(KafkaRequest request, long sentAt, JsonObject response)
+    public void Received(string client, KafkaRequest request, long sentAt, bool mustBeCurrent, JsonObject response)
     {
         foreach (int code in AllowedKafkaErrors.ErrorsIn(response))
         {
@@ -68,11 +88,14 @@ internal sealed class KafkaOracle(ClusterWorld world)
                 Produced(response.Topic(), response.Partition().Number("base"), ValuesOf(request));
                 break;
             case ApiKey.Fetch:
-                CheckHighWatermark(response.Topic(), response.Partition().Number("highWatermark"), sentAt);
-                CheckRecords(response, request.Fields.Partition().Number("offset"));
+                // A session omits a partition whose high watermark has not changed.
+                (string topic, long offset) = request.Position;
+                long reported = response.Items("topics").Any() ? response.Partition().Number("highWatermark") : _fetched[(client, topic)];
+                CheckHighWatermark(client, topic, _fetched[(client, topic)] = reported, sentAt - (mustBeCurrent ? 0 : FailoverMax.Ticks));
+                CheckRecords(response, offset);
                 break;
             case ApiKey.ListOffsets:
-                CheckHighWatermark(response.Topic(), response.Partition().Number("offset"), sentAt);
+                CheckHighWatermark(client, response.Topic(), response.Partition().Number("offset"), sentAt);
                 break;
             case ApiKey.OffsetCommit:
                 _commits[request.Fields.Partition().Text("metadata")].AcknowledgedAt = world.Loop.Now;
@@ -122,9 +145,12 @@ internal sealed class KafkaOracle(ClusterWorld world)
         }
     }
 
-    private void CheckHighWatermark(string topic, long offset, long sentAt)
+    /// <summary>The offset must cover all that this client has seen, and all that any client had seen at <paramref name="asOf"/>.</summary>
+    private void CheckHighWatermark(string client, string topic, long offset, long asOf)
     {
-        (long known, long produced) = (Highest(_highWatermarks, topic, sentAt), Highest(_producedEnds, topic, sentAt));
+        long known = Math.Max(Highest(_highWatermarks, topic, asOf), _seen.GetValueOrDefault((client, topic)));
+        long produced = Highest(_producedEnds, topic, asOf);
+        _seen[(client, topic)] = offset;
         Demand(offset >= known, "HighWatermarkNeverGoesBack", $"{topic} reported {offset} after {known}.");
         Demand(offset >= produced, "AcknowledgedIsReadable", $"{topic} ends at {offset}, but {produced} records were acknowledged.");
         _highWatermarks.Add((topic, offset, world.Loop.Now));

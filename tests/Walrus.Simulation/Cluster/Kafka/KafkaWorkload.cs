@@ -57,13 +57,24 @@ internal sealed class KafkaWorkload(ClusterWorld world)
         return new KafkaClient(world, _oracle, name);
     }
 
-    /// <summary>A consumer without a group.</summary>
+    /// <summary>A consumer without a group. It uses a fetch session, and names its partition only after its offset has changed.</summary>
     private async Task ReadAsync(string topic)
     {
         KafkaClient client = Tracked($"reader of {topic}");
+        (long session, long epoch, int records) = (0, 0, 0);
         for (long offset = 0; !_isStopped; await client.PauseAsync(300))
         {
-            offset += (await client.SendToLeaderAsync(topic, KafkaMessages.Fetch(topic, offset, waitMs: 500)))[0]?.Records().Count() ?? 0;
+            KafkaRequest fetch = KafkaMessages.Fetch(topic, offset, waitMs: 500);
+            (fetch.Fields["session"], fetch.Fields["sessionEpoch"]) = (session, epoch);
+            if (epoch > 0 && records == 0)
+            {
+                fetch.Fields["topics"] = new JsonArray();
+            }
+
+            JsonObject? response = (await client.SendToLeaderAsync(topic, fetch))[0];
+            session = response?.Number("session") ?? 0;
+            (epoch, records) = (session == 0 ? 0 : epoch + 1, response?.Records().Count() ?? 0);
+            offset += records;
         }
     }
 

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Text.Json.Nodes;
 using Walrus.Broker.Frontends.Kafka;
+using Walrus.Broker.Frontends.Kafka.Fetching;
 using Walrus.Broker.Frontends.Kafka.Records;
 using Walrus.Broker.Security;
 using Walrus.EndToEnd.Tests.Kafka.Recorded;
@@ -14,8 +15,12 @@ internal sealed class SimKafkaConnection(SimNode node, KafkaMistake? mistake)
 {
     private readonly ClientSession _session = new("/simulated", isSecure: false);
     private readonly InFlightBatches _batches = new();
+    private readonly FetchSessionHolder _fetchSession = new();
 
     public SimNode Node => node;
+
+    /// <summary>The topic that this connection is fetching.</summary>
+    public string? Fetched { get; set; }
 
     /// <summary>Whether a handler has closed the connection.</summary>
     public bool IsClosed { get; private set; }
@@ -53,6 +58,7 @@ internal sealed class SimKafkaConnection(SimNode node, KafkaMistake? mistake)
             Frame = frame,
             Session = _session,
             InFlightBatches = _batches,
+            FetchSession = _fetchSession,
         };
     }
 }

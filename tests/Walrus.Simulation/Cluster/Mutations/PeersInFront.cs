@@ -5,7 +5,7 @@ namespace Walrus.Simulation.Cluster;
 /// <summary>Stands before the ways to others' copies, and passes everything on that a mistake does not change.</summary>
 internal class PeersInFront(ISegmentPeers right) : ISegmentPeers
 {
-    public ValueTask<SegmentChunk?> ReadAsync(NodeId node, ReadRequest request, CancellationToken cancellationToken) =>
+    public virtual ValueTask<SegmentChunk?> ReadAsync(NodeId node, ReadRequest request, CancellationToken cancellationToken) =>
         right.ReadAsync(node, request, cancellationToken);
 
     public ValueTask<ReplicaReadHeader?> WaitAsync(NodeId node, WaitRequest request, CancellationToken cancellationToken) =>
@@ -20,7 +20,13 @@ internal class PeersInFront(ISegmentPeers right) : ISegmentPeers
     public ValueTask<TimeResponse?> FindTimeAsync(NodeId node, TimeRequest request, CancellationToken cancellationToken) =>
         right.FindTimeAsync(node, request, cancellationToken);
 
-    public ValueTask<bool?> ConfirmLeaderAsync(NodeId node, ConfirmLeaderRequest request, CancellationToken cancellationToken) =>
+    public virtual ValueTask<WatchResponse?> WatchAsync(NodeId node, WatchRequest request, CancellationToken cancellationToken) =>
+        right.WatchAsync(node, request, cancellationToken);
+
+    public virtual ValueTask<(Offset Committed, Offset LogEnd)?> FindEndsAsync(
+        NodeId node, SegmentId segment, CancellationToken cancellationToken) => right.FindEndsAsync(node, segment, cancellationToken);
+
+    public virtual ValueTask<bool?> ConfirmLeaderAsync(NodeId node, ConfirmLeaderRequest request, CancellationToken cancellationToken) =>
         right.ConfirmLeaderAsync(node, request, cancellationToken);
 
     public virtual ValueTask<SealResponse?> SealAsync(NodeId node, SealRequest request, CancellationToken cancellationToken) =>

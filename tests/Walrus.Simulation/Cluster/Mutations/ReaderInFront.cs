@@ -17,6 +17,5 @@ internal class ReaderInFront(IPartitionReader right) : IPartitionReader
         SegmentId segment, Offset from, int bytesMax, CancellationToken cancellationToken) =>
         right.ReadSegmentAsync(segment, from, bytesMax, cancellationToken);
 
-    public ValueTask WaitAsync(PartitionId partition, Offset from, CancellationToken cancellationToken) =>
-        right.WaitAsync(partition, from, cancellationToken);
+    public IPartitionWatch Watch() => right.Watch();
 }

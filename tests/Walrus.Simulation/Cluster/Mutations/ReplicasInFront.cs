@@ -22,6 +22,8 @@ internal class ReplicasInFront(ISegmentReplicas right) : ISegmentReplicas
     public (Offset Offset, EntryTimestamp Time)? FindTime(SegmentId segment, EntryTimestamp time, Offset end) =>
         right.FindTime(segment, time, end);
 
+    public void Observe(Action<SegmentId> observer) => right.Observe(observer);
+
     public ValueTask CommittedBeyondAsync(SegmentId segment, Offset seen, CancellationToken cancellationToken) =>
         right.CommittedBeyondAsync(segment, seen, cancellationToken);
 

@@ -24,6 +24,9 @@ internal sealed record ApiCall
     /// <summary>Cancelled when the client disconnects.</summary>
     public CancellationToken Left { get; init; }
 
+    /// <summary>Cancelled when the node begins to stop. Ends long polls.</summary>
+    public CancellationToken Stopping { get; init; }
+
     /// <summary>Returns a query parameter, or null if it is missing or empty.</summary>
     public string? Parameter(string name) =>
         Query.TryGetValue(name, out StringValues values) && values.ToString() is { Length: > 0 } word ? word : null;

@@ -14,6 +14,7 @@ namespace Walrus.Broker.Frontends.Http.Api;
 internal sealed class EntryReader(FetchService fetch, ClusterMonitor monitor, TimeProvider time)
 {
     private const int ReadBytes = 256 * 1024;
+    private const int WaitMillisecondsMax = 5_000;
 
     /// <summary>Handles <c>GET topics/NAME/entries</c>.</summary>
     /// <exception cref="ApiException">A parameter is invalid, or the partition is unknown or unavailable.</exception>
@@ -30,6 +31,7 @@ internal sealed class EntryReader(FetchService fetch, ClusterMonitor monitor, Ti
         int valueBytes = call.Number("value_bytes", Limits.PageValueBytesDefault, 0, Limits.PageValueBytesMax);
         byte[]? sought = call.Parameter("contains") is { } text ? Encoding.UTF8.GetBytes(text) : null;
         Offset at = Offset.Max(await PlaceAsync(call, id), partition.Start);
+        await WaitAsync(call, id, at);
         long began = time.GetTimestamp();
         List<ApiEntry> found = [];
         long read = 0;
@@ -73,6 +75,16 @@ internal sealed class EntryReader(FetchService fetch, ClusterMonitor monitor, Ti
         }
 
         return new ApiEntries(number, partition.Start.Value, found, at.Value, read, atEnd);
+    }
+
+    /// <summary>Waits up to <c>wait_ms</c> for a record at the offset.</summary>
+    private async Task WaitAsync(ApiCall call, PartitionId partition, Offset at)
+    {
+        if (call.Number("wait_ms", 0, 0, WaitMillisecondsMax) is > 0 and var wait)
+        {
+            using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(call.Left, call.Stopping);
+            await fetch.WaitAsync(partition, at, TimeSpan.FromMilliseconds(wait), either.Token);
+        }
     }
 
     /// <summary>

@@ -12,8 +12,8 @@ internal sealed class LiveStream(ApiHandler api, Func<bool> hasLoginEnded, TimeP
     /// <summary>The number of idle polls before a keep-alive comment, which stops proxies from closing the stream.</summary>
     private const int SilentTurnsMax = 15;
 
-    /// <summary>Writes until the client leaves, its login ends or <paramref name="stopping"/> is cancelled.</summary>
-    public async Task WriteAsync(HttpContext context, ApiCall call, CancellationToken stopping)
+    /// <summary>Writes until the client leaves, its login ends or the node stops.</summary>
+    public async Task WriteAsync(HttpContext context, ApiCall call)
     {
         string[] asked = [.. call.Query.GetValueOrDefault("of").OfType<string>().Take(Limits.LiveDocumentsMax)];
         ApiCall[] calls =
@@ -23,7 +23,7 @@ internal sealed class LiveStream(ApiHandler api, Func<bool> hasLoginEnded, TimeP
         ];
         ReadOnlyMemory<byte>[] told = new ReadOnlyMemory<byte>[calls.Length];
         bool[] isRefused = new bool[calls.Length]; // Denied documents are not polled again, which would flood the audit log.
-        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, stopping);
+        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(call.Left, call.Stopping);
         context.Response.ContentType = "text/event-stream";
         context.Response.Headers["X-Accel-Buffering"] = "no";
         try

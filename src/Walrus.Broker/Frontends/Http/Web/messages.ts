@@ -443,9 +443,9 @@ export class MessagesPage implements Page {
 
         while (!work.signal.aborted) {
             try {
-                const answer: Entries = await ask<Entries>(this.#question(place, { limit: pageSize, value_bytes: previewBytes }), {
-                    signal: work.signal,
-                });
+                // The first response must not wait, so that an empty partition shows as empty at once.
+                const query = { limit: pageSize, value_bytes: previewBytes, wait_ms: place === "-20" ? 0 : 5000 };
+                const answer: Entries = await ask<Entries>(this.#question(place, query), { signal: work.signal });
                 place = answer.next;
                 this.#problem = "";
                 this.#take(answer);
@@ -459,7 +459,7 @@ export class MessagesPage implements Page {
                 queueMicrotask(() => queueMicrotask(() => list.scrollTo(0, list.scrollHeight)));
             }
 
-            await new Promise(resolve => setTimeout(resolve, this.#atEnd || this.#problem ? 1000 : 0));
+            await new Promise(resolve => setTimeout(resolve, this.#problem ? 1000 : this.#atEnd ? 100 : 0));
         }
     }
 

@@ -38,6 +38,9 @@ internal sealed class KafkaAuthorizer(KafkaDispatcher requests, KafkaContext con
                 return _login.HandleAsync(call);
             case ApiVersionsRequest or UnsupportedApiVersions:
                 return requests.HandleAsync(call);
+            case FetchRequest:
+                call.FetchSession?.CloseUnlessAuthorizedBy(table, session.User, session.Terms.Subject);
+                break;
         }
 
         if (session.NeedsLogin(table))

@@ -53,7 +53,8 @@ internal static class KafkaRequestFilter
                 Topics = [.. response.Topics, .. Errors(denied, static item => new ProducedPartition(item.Partition, TopicDenied))],
             }),
         FetchRequest fetch when Divide(fetch.Topics, topic => ids.Allows(may, Operation.Read, topic.Topic)) is var (rest, denied) =>
-            Filtered<FetchResponse>(fetch with { Topics = rest }, response => response with
+            // A session cannot report denied topics again in later responses, so such a client must send full requests.
+            Filtered<FetchResponse>(fetch.WithoutSession() with { Topics = rest }, response => response with
             {
                 Topics = [.. response.Topics, .. denied.Select(topic => new FetchedTopic(
                     topic.Topic, [.. topic.Partitions.Select(item => new FetchedPartition(item.Partition, ids.ErrorOf(topic.Topic)))]))],

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Threading.Channels;
 using Microsoft.Extensions.Logging;
+using Walrus.Broker.Frontends.Kafka.Fetching;
 using Walrus.Broker.Frontends.Kafka.Records;
 using Walrus.Broker.Memory;
 using Walrus.Broker.Network;
@@ -25,6 +26,7 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
     private readonly ResponseBuffer _responses = new();
     private readonly InFlightBatches _inFlightBatches = new();
     private readonly EpochRequestGuard _epochGuard = new();
+    private readonly FetchSessionHolder _fetchSession = new();
     private readonly KafkaRequestReader _requests;
     private readonly Stream _output;
     private readonly KafkaConnectionServices _services;
@@ -95,6 +97,7 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
         {
             _pending.Writer.Complete();
             await writing;
+            _fetchSession.Close();
             _services.ControlledShutdown.Closed(_session);
             _requests.LetGo();
         }
@@ -172,6 +175,7 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
             Responses = _services.Flow.Memory.Responses,
             InFlightBatches = _inFlightBatches,
             EpochRequestGuard = _epochGuard,
+            FetchSession = _fetchSession,
         };
         Task<KafkaReply> reply = HandleAsync(call, lease);
         Pending pending = new(header, reply, startedAt, isBare);

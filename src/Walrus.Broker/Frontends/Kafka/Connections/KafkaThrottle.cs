@@ -43,6 +43,7 @@ internal sealed class KafkaThrottle(KafkaAuthorizer requests, QuotaTracker quota
         await quotas.WaitAsync(call.Session, QuotaKind.Fetch, either.Token);
         if (quotas.Record(call.Session, QuotaKind.Fetch, 0) is { TotalMilliseconds: >= 1 } throttle)
         {
+            call.FetchSession?.Close(); // The client may assume that this request's changes to its session were applied.
             return new KafkaReply(new FetchResponse(KafkaError.None, [], fetch.IsReadCommitted) { HeldBack = throttle });
         }
 

@@ -27,6 +27,11 @@ internal static class Epochs
             return (epoch, partition.Start);
         }
 
+        if (epoch == NumberOf(partition.Last))
+        {
+            return (epoch, logEnd);
+        }
+
         SegmentMetadata at = partition.First;
         foreach (SegmentMetadata segment in partition.Segments)
         {

@@ -7,6 +7,9 @@ internal sealed partial class ActiveGroup
 {
     private int _turn;
 
+    /// <summary>True if the last search may have missed records. No watch reports those again, so the group polls.</summary>
+    private bool _isIncomplete;
+
     /// <summary>
     /// Tries to deliver records to the waiting consume request <paramref name="head"/>. If there are none, completes the long polls that
     /// have timed out. Returns false if nothing changed, so that the caller should wait before it tries again.
@@ -17,10 +20,12 @@ internal sealed partial class ActiveGroup
         int version;
         int room;
         int freshRoom;
+        bool hasExpired;
         bool isAutoAck = head.Question.Verb == GroupVerb.Take;
         lock (_gate)
         {
             waiting = _waiting.Count;
+            hasExpired = _waiting.Exists(turn => turn.Deadline <= Now);
             version = _deliveries.Version;
             room = isAutoAck
                 ? head.Question.EntriesMax
@@ -32,6 +37,11 @@ internal sealed partial class ActiveGroup
 
         using GroupSearch search = new(_owner.Parts.View.State, room, freshRoom);
         await FindAsync(search);
+        if (hasExpired && search.Found.Count == 0)
+        {
+            await FindSkippedAsync(search);
+        }
+
         if (!isAutoAck && search.Found.Count > 0 && !await _owner.IsStillOwnerAsync())
         {
             // A successor may have acknowledged these records. TAKE needs no check, because its write would fail.
@@ -39,6 +49,7 @@ internal sealed partial class ActiveGroup
             search.Problem = GroupRpcResponse.Unconfirmed.Reason;
         }
 
+        _isIncomplete = search.Problem is not null || freshRoom <= 0;
         lock (_gate)
         {
             if (search.IsGone)
@@ -62,7 +73,9 @@ internal sealed partial class ActiveGroup
                 return true;
             }
 
-            return lost > 0 || CompleteExpiredPolls(waiting, search, freshRoom <= 0);
+            // EMPTY needs every partition's end confirmed. A poll that has expired during this search gets that in the next one.
+            bool isConclusive = search.Skipped.Count == 0 || search.Problem is not null;
+            return lost > 0 || (isConclusive && CompleteExpiredPolls(waiting, search, freshRoom <= 0));
         }
     }
 
@@ -77,6 +90,7 @@ internal sealed partial class ActiveGroup
         }
 
         int partitions = topic.Partitions.Length;
+        _idle.Refresh(partitions);
         int first = (int)((uint)_turn++ % (uint)partitions);
         for (int i = 0; i < partitions && search.Wants(search.Room); i++)
         {
@@ -88,6 +102,18 @@ internal sealed partial class ActiveGroup
             await FindFreshAsync(search, new PartitionNumber((first + i) % partitions));
             search.CompactBuffers();
         }
+    }
+
+    /// <summary>Reads the partitions that were skipped as idle, unless their leaders confirm that they have no new records.</summary>
+    private async Task FindSkippedAsync(GroupSearch search)
+    {
+        foreach (PartitionNumber partition in await _idle.TakeUnconfirmedAsync(search.Skipped, _owner.Over))
+        {
+            await FindFreshAsync(search, partition);
+            search.CompactBuffers();
+        }
+
+        search.Skipped.Clear();
     }
 
     private async Task FindReturnedAsync(GroupSearch search, PartitionNumber partition)
@@ -116,6 +142,11 @@ internal sealed partial class ActiveGroup
         while (search.Wants(search.FreshRoom) && !search.IsGone)
         {
             Offset at = TakeKnown(search, partition, from);
+            if (_idle.EndsAt(partition, at))
+            {
+                search.Skipped.Add(partition);
+                return;
+            }
 
             // Stop reading a partition once it has yielded records.
             if (!search.Wants(search.FreshRoom) || search.Found.Count > before || !await LookAsync(search, partition, at))
@@ -157,6 +188,7 @@ internal sealed partial class ActiveGroup
         FoundEntry found = await _entries.FindAsync(partition, at, search.Holds, _owner.Over);
         if (RewindIfTruncated(partition))
         {
+            Wake(); // The partition must be read again from the new position.
             return false;
         }
 
@@ -176,6 +208,7 @@ internal sealed partial class ActiveGroup
                     Account();
                     return true;
                 case PartitionReadStatus.AtEnd:
+                    _idle.Add(partition, at);
                     return false;
                 case PartitionReadStatus.Gone when _owner.Parts.View.State.FindTopic(_key.Topic) is null:
                     search.IsGone = true;

@@ -14,6 +14,7 @@ internal sealed partial class ActiveGroup
     private readonly GroupKey _key;
     private readonly GroupDeliveries _deliveries;
     private readonly GroupEntries _entries;
+    private readonly IdlePartitions _idle;
     private readonly GroupWriteQueue _moves;
     private TaskCompletionSource _woken = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private TimeSpan _touchedAt;
@@ -27,6 +28,7 @@ internal sealed partial class ActiveGroup
         _key = key;
         _deliveries = deliveries;
         _entries = new GroupEntries(owner, key.Topic);
+        _idle = new IdlePartitions(owner.Parts, key.Topic);
         _moves = new GroupWriteQueue(owner, key);
         _touchedAt = Now;
         Account();
@@ -114,7 +116,7 @@ internal sealed partial class ActiveGroup
                 return false;
             }
 
-            _entries.Clear();
+            ClearCaches();
             _deliveries.Expire(Now);
             bool isOver =
                 _owner.Parts.View.State.FindTopic(_key.Topic) is null || (idle >= Limits.GroupIdleMax && _deliveries.InFlight == 0);
@@ -136,7 +138,7 @@ internal sealed partial class ActiveGroup
             Close();
             if (!_isServed)
             {
-                _entries.Clear();
+                ClearCaches();
             }
 
             Wake();
@@ -183,13 +185,15 @@ internal sealed partial class ActiveGroup
     /// <summary>Serves consume requests until the queue is empty.</summary>
     private async Task RunAsync()
     {
-        bool wasAnnounced = false;
         try
         {
             while (Begin(out Task woken) is { } head)
             {
                 _owner.Over.ThrowIfCancellationRequested();
-                wasAnnounced = !await ServeAsync(head) && await WaitAsync(woken, wasAnnounced);
+                if (!await ServeAsync(head))
+                {
+                    await WaitAsync(woken);
+                }
             }
         }
         catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException && _owner.IsOver)
@@ -220,7 +224,7 @@ internal sealed partial class ActiveGroup
                 _isServed = false;
                 if (_isClosed)
                 {
-                    _entries.Clear();
+                    ClearCaches();
                 }
 
                 return null;
@@ -244,50 +248,40 @@ internal sealed partial class ActiveGroup
         return false;
     }
 
-    /// <summary>
-    /// Waits for new records, a visibility timeout or a long-poll deadline. Returns true if a partition signalled new records.
-    /// </summary>
-    private async Task<bool> WaitAsync(Task woken, bool wasAnnounced)
+    /// <summary>Waits for new records, a visibility timeout or a long-poll deadline.</summary>
+    private async Task WaitAsync(Task woken)
     {
         TimeSpan due;
-        List<(PartitionId Partition, Offset From)> places = [];
+        Task changed = woken;
         lock (_gate)
         {
             if (_waiting.Count == 0)
             {
-                return false;
+                return;
             }
 
             due = _waiting.Min(turn => turn.Deadline);
             due = (_deliveries.NextEnd is { } end && end < due ? end : due) - Now;
-            if (!wasAnnounced
-                && _deliveries.Tracked < Limits.GroupInFlightMax
-                && _owner.Parts.View.State.FindTopic(_key.Topic) is { } topic)
+            if (_deliveries.Tracked < Limits.GroupInFlightMax)
             {
-                places.AddRange(
-                    topic.Partitions.Select((_, number) =>
-                        (topic.PartitionId(number), _deliveries.Of(new PartitionNumber(number)).FreshFrom(Offset.Zero))));
+                changed = _idle.Watch?.Changed ?? woken;
+                due = _isIncomplete && due > Limits.GroupWatchPause ? Limits.GroupWatchPause : due;
             }
         }
 
-        // After a signal that yielded no records, poll with a delay to avoid spinning.
-        due = wasAnnounced && due > Limits.GroupWatchPause ? Limits.GroupWatchPause : due;
         using CancellationTokenSource over = CancellationTokenSource.CreateLinkedTokenSource(_owner.Over);
         Task timer = Task.Delay(
             due > TimeSpan.Zero ? TimeSpan.FromMilliseconds(Math.Ceiling(due.TotalMilliseconds)) : TimeSpan.Zero,
             _owner.Parts.Time,
             over.Token);
-        List<Task> waits =
-            [woken, timer, .. places.Select(place => _owner.Parts.Reader.WaitAsync(place.Partition, place.From, over.Token).AsTask())];
-        Task first = await Task.WhenAny(waits);
+        _ = await Task.WhenAny(woken, timer, changed);
         await over.CancelAsync();
-        foreach (Task wait in waits.Skip(1))
-        {
-            // Ignore failures here. The next read reports them.
-            await wait.Quietly();
-        }
+    }
 
-        return first != woken && first != timer;
+    private void ClearCaches()
+    {
+        _entries.Clear();
+        _idle.Clear();
     }
 
     private void Wake() => _woken.TrySetResult();

@@ -25,6 +25,9 @@ internal sealed class GroupSearch(ClusterMetadata began, int room, int freshRoom
 
     public List<(PartitionNumber Partition, Entry Entry)> Found { get; } = [];
 
+    /// <summary>The partitions that were not read, because they have not changed since they were read to their end.</summary>
+    public List<PartitionNumber> Skipped { get; } = [];
+
     /// <summary>Keeps alive the pooled read buffers that the values of the collected records still point into.</summary>
     public ValueHolds Holds { get; private set; } = new();
 

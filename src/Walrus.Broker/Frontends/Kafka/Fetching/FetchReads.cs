@@ -1,0 +1,266 @@
+using System.Runtime.InteropServices;
+using Walrus.Broker.Frontends.Kafka.Records;
+using Walrus.Broker.Memory;
+using Walrus.Cluster;
+using Walrus.Kafka;
+using Walrus.Storage;
+
+namespace Walrus.Broker.Frontends.Kafka.Fetching;
+
+/// <summary>
+/// Reads the partitions of one Fetch request concurrently, within the request's limits and the node's memory budget. A request that waits
+/// for <c>fetch.min.bytes</c> holds no buffers: it counts the bytes of new records, and reads them again when it is due. Not thread-safe.
+/// </summary>
+internal sealed class FetchReads(KafkaContext context, FetchSession session, KafkaCall call) : IDisposable
+{
+    /// <summary>The first Fetch version that supports zstd.</summary>
+    private const short ZstdFrom = 10;
+
+    /// <summary>A read this close to the high watermark comes from memory, so it runs on the request's thread.</summary>
+    private const int TailRecordsMax = 64;
+
+    /// <summary>Limits the pool threads that one request can block on the disk.</summary>
+    private const int BacklogReadsMax = 4;
+
+    /// <summary>A read that takes longer delays neither the response nor other reads.</summary>
+    private static readonly TimeSpan SlowAfter = TimeSpan.FromMilliseconds(50);
+
+    private readonly FetchRequest _request = (FetchRequest)call.Fields;
+    private readonly List<PendingRead> _sent = [];
+    private MemoryLease? _lease;
+    private long _heldBytes;
+    private long _sentBytes;
+    private int _inFlight;
+    private int _prompt;
+    private bool _isCounting;
+    private bool _isFull;
+
+    /// <summary>The bytes of records in all partitions.</summary>
+    public long FoundBytes { get; private set; }
+
+    /// <summary>True if the request has its minimum bytes, or waiting cannot make its response larger.</summary>
+    public bool IsEnough => FoundBytes >= _request.BytesMin || _isFull;
+
+    /// <summary>True if a read is in flight that is not the retry of a failed one.</summary>
+    public bool HasFirstAttempt { get; private set; }
+
+    /// <summary>The time until all reads in flight count as slow.</summary>
+    public TimeSpan Grace { get; private set; }
+
+    private long ResponseBytesMax => Math.Min(_request.BytesMax, KafkaLimits.FetchBytesMax);
+
+    /// <summary>Collects the finished reads, and starts new ones in the session's order.</summary>
+    public async ValueTask AdvanceAsync()
+    {
+        (FoundBytes, _heldBytes, _inFlight, _prompt, HasFirstAttempt, Grace) = (0, 0, 0, 0, false, TimeSpan.Zero);
+        session.Active.ForEach(Collect);
+
+        // Only earlier partitions reduce a partition's share of the response, even if later ones were ready first.
+        long earlierBytes = 0;
+        foreach (SessionPartition partition in session.Active)
+        {
+            while (NextOffset(partition, earlierBytes) is { } from)
+            {
+                if (_lease is null && call.Responses is { } budget)
+                {
+                    // The first batch is returned whatever its size. Pooled buffers are up to twice as large as their content.
+                    TopicMetadata? topic = context.FindLocally(partition.Topic);
+                    int batchBytes = topic?.Configuration.Kept.MessageBytesMax ?? context.Options.BatchBytesMax;
+                    _lease = await budget.AcquireAsync(batchBytes, 2L * KafkaLimits.FetchBytesMax, call.Left);
+                }
+
+                if (!TryStart(partition, from, earlierBytes + partition.Found.Bytes))
+                {
+                    return;
+                }
+            }
+
+            earlierBytes += partition.Found.Bytes + (GraceOf(partition) > TimeSpan.Zero ? partition.Read!.BytesMax : 0);
+        }
+    }
+
+    /// <summary>Frees the memory of a request that must wait for more records. Returns true if it starts to count them now.</summary>
+    public bool ReleaseWhileWaiting()
+    {
+        if (_inFlight > 0)
+        {
+            return false;
+        }
+
+        bool starts = !_isCounting && FoundBytes > 0;
+        _isCounting |= starts;
+        session.Active.ForEach(Drop);
+        _lease?.Dispose();
+        _lease = null;
+        return starts;
+    }
+
+    /// <summary>Returns true if the request has only counted its records so far, which must now be read.</summary>
+    public bool StopCounting()
+    {
+        foreach (SessionPartition partition in _isCounting ? session.Active : [])
+        {
+            Drop(partition);
+            partition.Found = default;
+        }
+
+        (bool wasCounting, _isCounting) = (_isCounting, false);
+        return wasCounting;
+    }
+
+    /// <summary>Returns a partition's part of the response. Call once for each active partition, in order.</summary>
+    public ReadOnlyMemory<byte> TakeRecords(SessionPartition partition)
+    {
+        if (partition.Read is not { Result: { } result } read)
+        {
+            partition.Read?.Park(call.Responses, context.Time);
+            return default;
+        }
+
+        partition.Read = null;
+        _sent.Add(read);
+        if (partition is not { Rejection: null, Tail: { } tail })
+        {
+            return default;
+        }
+
+        // The first batch of a response may exceed the limits, so that a large batch cannot block a consumer.
+        int bytesMax = (int)Math.Min(ResponseBytesMax - _sentBytes, partition.Request.BytesMax);
+        ReadOnlyMemory<byte> committed = RecordBatches.Until(result.Batches, tail.HighWatermark);
+        ReadOnlyMemory<byte> records = RecordBatches.Within(committed, bytesMax, hasFirst: _sentBytes == 0);
+        _sentBytes += records.Length;
+        RecordBatches.WriteLeaderEpoch(MemoryMarshal.AsMemory(records).Span, Epochs.NumberOf(read.Chain.At(read.From) ?? read.Chain.Last));
+        return records;
+    }
+
+    /// <summary>Reduces the reservation to the buffers that the response holds.</summary>
+    public void EndRequest()
+    {
+        long bytes = _sent.Sum(static read => SizeOf(read.Result!.Value));
+        _lease ??= bytes > 0 ? call.Responses?.Charge(0) : null;
+        _lease?.Resize(bytes);
+    }
+
+    /// <summary>Returns the response's buffers to their pool.</summary>
+    public void Dispose()
+    {
+        _sent.ForEach(static read => read.Release());
+        _lease?.Dispose();
+    }
+
+    private static long SizeOf(in PartitionRead read) => read.Lent?.Bytes ?? read.Batches.Length;
+
+    private static void Drop(SessionPartition partition)
+    {
+        partition.Read?.Release();
+        partition.Read = null;
+    }
+
+    /// <summary>The offset at which the partition must be read now, if any.</summary>
+    private static Offset? NextOffset(SessionPartition partition, long earlierBytes)
+    {
+        if (partition is not { Rejection: null, Read: null, Tail: { } tail }
+            || (partition.Found.Bytes >= partition.Request.BytesMax && earlierBytes + partition.Found.Bytes > 0))
+        {
+            return null;
+        }
+
+        Offset from = partition.Found.Bytes > 0 ? partition.Found.Next : new Offset(partition.Request.Offset);
+        partition.HasFailed &= from < tail.HighWatermark;
+        return from < tail.HighWatermark ? from : null;
+    }
+
+    /// <summary>Starts a read. Returns false if this and all later partitions must wait for other reads or for the next request.</summary>
+    private bool TryStart(SessionPartition partition, Offset from, long reservedBytes)
+    {
+        PartitionTail tail = partition.Tail!.Value;
+        long wanted = Math.Min(partition.Request.BytesMax - partition.Found.Bytes, Limits.SegmentPieceBytesMax);
+        long free = Math.Min(ResponseBytesMax - reservedBytes, _lease?.Bytes - _heldBytes ?? long.MaxValue);
+        bool isBacklog = tail.HighWatermark - from > TailRecordsMax;
+        bool isFirst = reservedBytes == 0 && !(_heldBytes >= _lease?.Bytes);
+        if (_prompt > 0 ? free < wanted || (isBacklog && _prompt >= BacklogReadsMax) : free <= 0 && !isFirst)
+        {
+            _isFull |= _prompt == 0;
+            return false;
+        }
+
+        (PartitionId id, int bytesMax) = (partition.Id!.Value, (int)Math.Max(Math.Min(wanted, free), 1));
+        ValueTask<PartitionRead> read = isBacklog && session.Active.Count > 1 ? new(BackgroundWork.Start(() => Read().AsTask())) : Read();
+        Task<PartitionRead> task = session.WakingAsync(read, new PartitionRead(PartitionReadStatus.Unavailable, [], default));
+        partition.Read = new PendingRead(task, from, tail.Chain, bytesMax, context.Time.GetTimestamp());
+        FoundBytes -= partition.Found.Bytes;
+        Collect(partition);
+        return true;
+
+        ValueTask<PartitionRead> Read() =>
+            context.Services.Fetch.ReadBatchesAsync(id, from, bytesMax, areStored: call.Header.Version >= ZstdFrom, call.Left);
+    }
+
+    /// <summary>Applies the partition's finished read, and adds the partition to the totals.</summary>
+    private void Collect(SessionPartition partition)
+    {
+        if (partition.Read is { IsParked: true } parked && !(parked.TryResume() && IsReusable(parked, partition)))
+        {
+            Drop(partition);
+        }
+
+        if (partition.Read is { } finished && finished.TryFinish())
+        {
+            Apply(partition, finished.Result!.Value);
+        }
+
+        FoundBytes += partition.Found.Bytes;
+        if (partition.Read is { Result: { } held })
+        {
+            _heldBytes += SizeOf(held);
+        }
+        else if (partition.Read is { } read)
+        {
+            _inFlight++;
+            HasFirstAttempt |= !partition.HasFailed;
+            if (GraceOf(partition) is var grace && grace > TimeSpan.Zero)
+            {
+                (_prompt, _heldBytes) = (_prompt + 1, _heldBytes + (2L * read.BytesMax));
+                Grace = grace > Grace ? grace : Grace;
+            }
+        }
+    }
+
+    /// <summary>The time until the partition's read in flight counts as slow. A retry counts as slow at once.</summary>
+    private TimeSpan GraceOf(SessionPartition partition) =>
+        partition is { Read: { Result: null } read, HasFailed: false }
+            ? SlowAfter - context.Time.GetElapsedTime(read.StartedAt)
+            : TimeSpan.Zero;
+
+    /// <summary>A failover can truncate the log, so an earlier request's read is valid only if the last segment is the same.</summary>
+    private bool IsReusable(PendingRead read, SessionPartition partition) =>
+        read.From.Value == partition.Request.Offset
+        && context.View.State.FindPartition(partition.Id!.Value)?.Last.Number == read.Chain.Last.Number;
+
+    private void Apply(SessionPartition partition, PartitionRead read)
+    {
+        if (read.Fate != PartitionReadStatus.Entries)
+        {
+            partition.Reject(read.Fate switch
+            {
+                PartitionReadStatus.OutOfRange => KafkaError.OffsetOutOfRange,
+                PartitionReadStatus.Gone => KafkaError.UnknownTopicOrPartition,
+                _ => KafkaError.NotLeader,
+            });
+            Drop(partition);
+            return;
+        }
+
+        Offset next = default;
+        for (ReadOnlySpan<byte> batches = read.Batches.Span; RecordBatches.TryTake(ref batches, out BatchSummary batch);)
+        {
+            next = batch.Next;
+        }
+
+        (partition.Found, partition.HasFailed) = ((partition.Found.Bytes + read.Batches.Length, next), false);
+        if (_isCounting)
+        {
+            Drop(partition);
+        }
+    }
+}

@@ -1,0 +1,196 @@
+using Walrus.Broker.Services;
+using Walrus.Cluster;
+using Walrus.Kafka;
+
+namespace Walrus.Broker.Frontends.Kafka.Fetching;
+
+/// <summary>
+/// Runs one Fetch request: examines the session's active partitions at each wake-up, until a response is due. Holds the response's record
+/// buffers until it is disposed.
+/// </summary>
+internal sealed class FetchRun(KafkaContext context, FetchSession session, KafkaCall call) : IDisposable
+{
+    /// <summary>How long an empty response with an unavailable partition is delayed. The Java consumer retries without a backoff.</summary>
+    private static readonly TimeSpan UnavailableWaitMax = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>How long a response with records waits for the I/O of other partitions.</summary>
+    private static readonly TimeSpan StragglersWaitMax = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>A long poll wakes up this often to check the <see cref="MetadataLease"/>.</summary>
+    private static readonly TimeSpan WaitSliceMax = TimeSpan.FromSeconds(1);
+
+    private readonly FetchRequest _request = (FetchRequest)call.Fields;
+    private readonly FetchReads _reads = new(context, session, call);
+    private readonly long _began = context.Time.GetTimestamp();
+    private Task<bool>? _catchUp;
+    private long? _readyAt;
+    private bool _isDue;
+
+    /// <summary>Returns the response's topics.</summary>
+    /// <exception cref="OperationCanceledException">The client has disconnected.</exception>
+    public async ValueTask<IReadOnlyList<FetchedTopic>> RunAsync()
+    {
+        Func<PartitionId, Task<ConfirmedPartition?>> confirm = ConfirmAsync;
+        while (true)
+        {
+            call.Left.ThrowIfCancellationRequested();
+            session.Refresh();
+            foreach (SessionPartition partition in session.Active)
+            {
+                if (partition.Rejection is null && Resolve(partition) is { } id)
+                {
+                    partition.Validate(id, session.Watch, confirm);
+                }
+            }
+
+            await _reads.AdvanceAsync();
+            if (NextWait() is not { } wait)
+            {
+                return Respond();
+            }
+
+            if (wait > TimeSpan.Zero)
+            {
+                CancellationToken stop = call.StopWaiting.IsCancellationRequested ? call.Left : call.StopWaiting;
+                await session.Watch.WaitAsync(wait < WaitSliceMax ? wait : WaitSliceMax, stop);
+            }
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Dispose() => _reads.Dispose();
+
+    /// <summary>How long to wait before examining the partitions again. Null if the response must be sent now.</summary>
+    private TimeSpan? NextWait()
+    {
+        (bool hasError, bool hasUnavailable, bool hasUnconfirmed) = (false, false, false);
+        foreach (SessionPartition partition in session.Active)
+        {
+            hasUnavailable |= partition.HasFailed;
+            hasError |= partition.Rejection is not null && !partition.HasFailed;
+            hasUnconfirmed |= partition is { Rejection: null, Tail: null, HasFailed: false };
+        }
+
+        TimeSpan waitMax = hasUnavailable && _request.WaitMax > UnavailableWaitMax ? UnavailableWaitMax : _request.WaitMax;
+        TimeSpan left = waitMax - context.Time.GetElapsedTime(_began);
+        _isDue |= hasError || _reads.IsEnough || session.Requested == 0;
+        _isDue |= left <= TimeSpan.Zero || call.StopWaiting.IsCancellationRequested;
+        if (!_isDue)
+        {
+            // When a read becomes slow, others may start.
+            return _reads.ReleaseWhileWaiting() ? TimeSpan.Zero : _reads.Grace > TimeSpan.Zero && _reads.Grace < left ? _reads.Grace : left;
+        }
+
+        if (_reads.StopCounting())
+        {
+            return TimeSpan.Zero;
+        }
+
+        if (!hasError && _reads.FoundBytes == 0)
+        {
+            // There is nothing else to deliver, and every lookup, confirmation and read has its own timeout.
+            return _reads.Grace > TimeSpan.Zero ? _reads.Grace : hasUnconfirmed || _reads.HasFirstAttempt ? WaitSliceMax : null;
+        }
+
+        TimeSpan grace = StragglersWaitMax - context.Time.GetElapsedTime(_readyAt ??= context.Time.GetTimestamp());
+        grace = hasUnconfirmed || grace < _reads.Grace ? grace : _reads.Grace;
+        return grace > TimeSpan.Zero ? grace : null;
+    }
+
+    /// <summary>Returns the partition's ID. Returns null if it is rejected, or while this node catches up with the metadata.</summary>
+    private PartitionId? Resolve(SessionPartition partition)
+    {
+        Task<bool>? finished = partition.Lookup is { IsCompleted: true } ? partition.Lookup : null;
+        TopicMetadata? topic = context.FindLocally(partition.Topic);
+        int number = partition.Request.Partition;
+        PartitionId? id = number >= 0 && number < topic?.Partitions.Length ? topic.PartitionId(number) : null;
+        if (id != partition.Id)
+        {
+            session.Bind(partition, id);
+        }
+
+        if (topic is not null && context.Services.Fetch.TakeInjectedError(topic) is { } injected)
+        {
+            partition.Reject(injected.KafkaCode ?? KafkaError.NotLeader);
+            partition.HasFailed = false; // The response must not wait, because a test expects this error.
+            return null;
+        }
+
+        bool isInvalid = id is null && (number < 0 || (partition.Topic.Name is { } name && !TopicName.TryParse(name, out _)));
+        partition.Lookup = id is not null || isInvalid || finished is not null ? null
+            : partition.Lookup ?? (_catchUp ??= session.WakingAsync(context.Topics.TryCatchUpAsync(), false));
+        if (id is null && partition.Lookup is null)
+        {
+            partition.Reject(
+                !isInvalid && finished is { IsCompleted: true } && !finished.GetAwaiter().GetResult() ? KafkaError.NotLeader
+                : topic is null && partition.Topic.Name is null ? KafkaError.UnknownTopicId
+                : KafkaError.UnknownTopicOrPartition);
+        }
+
+        return partition.Lookup is { IsCompleted: true } ? Resolve(partition) : id;
+    }
+
+    private Task<ConfirmedPartition?> ConfirmAsync(PartitionId id) =>
+        session.WakingAsync(context.Services.Fetch.ConfirmAsync(id, call.Left), null);
+
+    private List<FetchedTopic> Respond()
+    {
+        List<SessionPartition> changed = [];
+        foreach (SessionPartition partition in session.Active)
+        {
+            FetchedPartition? before = partition.Response;
+            FetchedPartition now = partition.Response = ResponseOf(partition);
+            if (partition.Rejection is not null || !now.Records.IsEmpty || now != before)
+            {
+                changed.Add(partition);
+            }
+        }
+
+        foreach (SessionPartition partition in changed.Where(static partition => !partition.Response!.Records.IsEmpty))
+        {
+            session.MoveToBack(partition);
+        }
+
+        List<FetchedTopic> topics = _request.IsIncremental ? GroupByTopic(changed) : [.. _request.Topics.Select(InRequestOrder)];
+        _reads.EndRequest();
+        session.EndRequest();
+        return topics;
+    }
+
+    private FetchedPartition ResponseOf(SessionPartition partition)
+    {
+        if (partition is { Rejection: null, Tail: null } or { Rejection: null, HasFailed: true })
+        {
+            partition.Reject(KafkaError.NotLeader);
+        }
+
+        ReadOnlyMemory<byte> records = _reads.TakeRecords(partition);
+        return partition.Rejection ?? new FetchedPartition(partition.Request.Partition, KafkaError.None)
+        {
+            HighWatermark = partition.Tail!.Value.HighWatermark.Value,
+            LogStart = partition.Tail.Value.Chain.Start.Value,
+            Records = records,
+        };
+    }
+
+    /// <summary>A full response has every requested partition. One that is requested twice gets its records once.</summary>
+    private FetchedTopic InRequestOrder(FetchTopic topic)
+    {
+        FetchedPartition[] partitions = new FetchedPartition[topic.Partitions.Count];
+        IReadOnlyDictionary<int, SessionPartition> known = session.PartitionsOf(topic.Topic);
+        for (int index = 0; index < partitions.Length; index++)
+        {
+            SessionPartition partition = known[topic.Partitions[index].Partition];
+            partitions[index] = partition.Response!;
+            partition.DropRecords();
+        }
+
+        return new FetchedTopic(topic.Topic, partitions);
+    }
+
+    private static List<FetchedTopic> GroupByTopic(List<SessionPartition> partitions) =>
+    [
+        .. partitions.GroupBy(static partition => partition.Topic, static partition => partition.Response!)
+            .Select(static topic => new FetchedTopic(topic.Key, [.. topic])),
+    ];
+}

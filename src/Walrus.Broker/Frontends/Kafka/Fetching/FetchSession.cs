@@ -1,0 +1,266 @@
+using System.Runtime.InteropServices;
+using Walrus.Broker.Services;
+using Walrus.Cluster;
+using Walrus.Kafka;
+
+namespace Walrus.Broker.Frontends.Kafka.Fetching;
+
+/// <summary>
+/// The partitions that one connection fetches. They stay registered with one watch across requests, also for a client that sends only full
+/// requests. A request examines just the <see cref="Active"/> ones. Not thread-safe.
+/// </summary>
+internal sealed class FetchSession(KafkaContext context, SessionQuota quota) : IDisposable
+{
+    /// <summary>Clients omit a partition while they have its records buffered. It is kept this long, with any I/O in flight.</summary>
+    private static readonly TimeSpan OmittedMin = TimeSpan.FromSeconds(10);
+
+    private readonly Dictionary<TopicReference, Dictionary<int, SessionPartition>> _topics = [];
+    private readonly Dictionary<PartitionId, SessionPartition> _watched = [];
+    private readonly List<SessionPartition> _active = [];
+    private long _expiredAt = context.Time.GetTimestamp();
+    private long _sweptAt = context.Time.GetTimestamp();
+    private long _order;
+    private long _orderAtSweep;
+    private int _count;
+    private int _reserved;
+    private int _epoch;
+    private bool _usesTopicIds;
+    private bool _isSorted;
+
+    /// <summary>The ID that the client knows, or 0 if it uses no session.</summary>
+    public int Id { get; private set; }
+
+    public PartitionWatch Watch { get; } = context.Services.Fetch.Watch();
+
+    /// <summary>The number of partitions that the client currently requests.</summary>
+    public int Requested { get; private set; }
+
+    /// <summary>The partitions that have changed, have records or an error, or await I/O. Sorted by <see cref="Refresh"/>.</summary>
+    public List<SessionPartition> Active => _active;
+
+    /// <summary>Applies a full request, which replaces the requested partitions and the session's ID.</summary>
+    public KafkaError Restart(FetchRequest request, int id)
+    {
+        (Id, _epoch) = (id, 1);
+        if (_usesTopicIds != request.UsesTopicIds)
+        {
+            _usesTopicIds = request.UsesTopicIds;
+            RemoveWhere(static _ => true);
+        }
+
+        long before = _order;
+        if (Update(request, isFull: true) < Requested)
+        {
+            foreach (SessionPartition partition in All.Where(partition => partition.Order <= before))
+            {
+                Omit(partition);
+            }
+        }
+
+        DeactivateOmitted();
+        return KafkaError.None;
+    }
+
+    /// <summary>Applies an incremental request. After an error, nothing has changed.</summary>
+    public KafkaError Continue(FetchRequest request)
+    {
+        KafkaError error = request.Session != Id ? KafkaError.FetchSessionNotFound
+            : request.SessionEpoch != _epoch ? KafkaError.InvalidFetchSessionEpoch
+            : request.UsesTopicIds != _usesTopicIds ? KafkaError.FetchSessionTopicIdError
+            : KafkaError.None;
+        if (error == KafkaError.None)
+        {
+            _epoch = _epoch == int.MaxValue ? 1 : _epoch + 1;
+            _ = Update(request, isFull: false);
+            foreach ((TopicReference topic, IReadOnlyList<int> numbers) in request.Forgotten)
+            {
+                foreach (SessionPartition partition in numbers.Select(PartitionsOf(topic).GetValueOrDefault).OfType<SessionPartition>())
+                {
+                    Omit(partition);
+                }
+            }
+
+            DeactivateOmitted();
+        }
+
+        return error;
+    }
+
+    /// <summary>A topic's partitions by number, including omitted ones.</summary>
+    public IReadOnlyDictionary<int, SessionPartition> PartitionsOf(TopicReference topic) => _topics.GetValueOrDefault(topic) ?? [];
+
+    /// <summary>Wakes the session's request when the operation ends. A cancelled one returns <paramref name="whenCancelled"/>.</summary>
+    public Task<T> WakingAsync<T>(ValueTask<T> operation, T whenCancelled)
+    {
+        Task<T> task = CatchAsync();
+        if (!task.IsCompleted)
+        {
+            _ = WakeAsync();
+        }
+
+        return task;
+
+        async Task<T> CatchAsync()
+        {
+            try
+            {
+                return await operation;
+            }
+            catch (OperationCanceledException)
+            {
+                return whenCancelled;
+            }
+        }
+
+        async Task WakeAsync()
+        {
+            await task.Quietly();
+            Watch.Wake();
+        }
+    }
+
+    /// <summary>Activates the partitions that have changed, or all if their high watermarks may be too stale.</summary>
+    public void Refresh()
+    {
+        foreach (PartitionId id in Watch.TakeChanged())
+        {
+            Activate(_watched.GetValueOrDefault(id));
+        }
+
+        if (!context.Services.Fetch.Lease.Check() && context.Time.GetElapsedTime(_expiredAt) >= MetadataLease.Duration)
+        {
+            _expiredAt = context.Time.GetTimestamp();
+            foreach (SessionPartition partition in All)
+            {
+                partition.RequireConfirmation();
+                Activate(partition);
+            }
+        }
+
+        if (!_isSorted)
+        {
+            _active.Sort(static (left, right) => left.Order.CompareTo(right.Order));
+            _isSorted = true;
+        }
+    }
+
+    /// <summary>Makes the watch report a partition under its current topic ID, or not at all.</summary>
+    public void Bind(SessionPartition partition, PartitionId? id)
+    {
+        if (partition.Id is { } old && _watched.Remove(old))
+        {
+            Watch.Remove(old);
+        }
+
+        partition.Rebind(id);
+        if (id is { } added)
+        {
+            _watched[added] = partition;
+            Watch.Add(added);
+        }
+    }
+
+    /// <summary>Moves a partition that has returned records behind all others, so that full responses starve none.</summary>
+    public void MoveToBack(SessionPartition partition) => (partition.Order, _isSorted) = (++_order, false);
+
+    /// <summary>Deactivates the idle partitions after a response, and regularly removes omitted ones.</summary>
+    public void EndRequest()
+    {
+        _ = _active.RemoveAll(static partition => !(partition.IsActive = partition.EndRequest()));
+        if (context.Time.GetElapsedTime(_sweptAt) >= OmittedMin)
+        {
+            long before = _orderAtSweep;
+            (_sweptAt, _orderAtSweep) = (context.Time.GetTimestamp(), _order);
+            if (_count > Requested)
+            {
+                RemoveWhere(partition => !partition.IsRequested && partition.Order <= before);
+            }
+        }
+    }
+
+    /// <summary>Counts the partitions towards the node's limit. Returns false if the session must be closed.</summary>
+    public bool TryReserve()
+    {
+        bool fits = quota.TryAdd(_count - _reserved);
+        _reserved = fits ? _count : _reserved;
+        return fits;
+    }
+
+    /// <inheritdoc/>
+    public void Dispose()
+    {
+        RemoveWhere(static _ => true);
+        _ = TryReserve();
+        Watch.Dispose();
+    }
+
+    private IEnumerable<SessionPartition> All => _topics.Values.SelectMany(static topic => topic.Values);
+
+    /// <summary>Adds or changes the partitions that a request names. Returns their number.</summary>
+    private int Update(FetchRequest request, bool isFull)
+    {
+        long before = _order;
+        int named = 0;
+        foreach (FetchTopic topic in request.Topics.Where(static topic => topic.Partitions.Count > 0))
+        {
+            Dictionary<int, SessionPartition> known = CollectionsMarshal.GetValueRefOrAddDefault(_topics, topic.Topic, out _) ??= [];
+            for (int index = 0; index < topic.Partitions.Count; index++)
+            {
+                FetchPartition fetch = topic.Partitions[index];
+                ref SessionPartition? slot = ref CollectionsMarshal.GetValueRefOrAddDefault(known, fetch.Partition, out bool exists);
+                SessionPartition partition = slot ??= new SessionPartition(topic.Topic);
+                _count += exists ? 0 : 1;
+                named += partition.Order <= before ? 1 : 0;
+                Requested += partition.IsRequested ? 0 : 1;
+                if (isFull || !partition.IsRequested)
+                {
+                    MoveToBack(partition);
+                }
+
+                if (partition.Update(fetch))
+                {
+                    Activate(partition);
+                }
+            }
+        }
+
+        if (context.Services.Fetch.HasInjectedErrors)
+        {
+            All.ToList().ForEach(Activate);
+        }
+
+        return named;
+    }
+
+    private void DeactivateOmitted() => _active.RemoveAll(static partition => !(partition.IsActive = partition.IsRequested));
+
+    private void Activate(SessionPartition? partition)
+    {
+        if (partition is { IsActive: false, IsRequested: true })
+        {
+            (partition.IsActive, _isSorted) = (true, false);
+            _active.Add(partition);
+        }
+    }
+
+    private void Omit(SessionPartition partition)
+    {
+        Requested -= partition.IsRequested ? 1 : 0;
+        partition.IsRequested = false;
+    }
+
+    private void RemoveWhere(Func<SessionPartition, bool> isRemoved)
+    {
+        foreach (SessionPartition partition in All.Where(isRemoved).ToArray())
+        {
+            Omit(partition);
+            Bind(partition, null);
+            _count--;
+            Dictionary<int, SessionPartition> topic = _topics[partition.Topic];
+            if (topic.Remove(partition.Request.Partition) && topic.Count == 0)
+            {
+                _ = _topics.Remove(partition.Topic);
+            }
+        }
+    }
+}

@@ -1,0 +1,75 @@
+using Walrus.Security;
+
+namespace Walrus.Broker.Frontends.Kafka.Fetching;
+
+/// <summary>Keeps a connection's <see cref="FetchSession"/> between its requests. Thread-safe.</summary>
+internal sealed class FetchSessionHolder
+{
+    /// <summary>An unused session is closed after this time. A consumer that moves to another node often keeps its connection.</summary>
+    private static readonly TimeSpan IdleMax = TimeSpan.FromMinutes(1);
+
+    private readonly Lock _gate = new();
+    private FetchSession? _session;
+    private ITimer? _expiry;
+    private long _keptAt;
+    private (AccessTable? Table, string? User, string? Subject) _authorizedBy;
+
+    /// <summary>Transfers the session, if any, to a request.</summary>
+    public FetchSession? Take()
+    {
+        lock (_gate)
+        {
+            (FetchSession? session, _session) = (_session, null);
+            return session;
+        }
+    }
+
+    public void Keep(FetchSession session, TimeProvider time)
+    {
+        lock (_gate)
+        {
+            (_session, _keptAt) = (session, time.GetTimestamp());
+            _expiry ??= time.CreateTimer(_ => Expire(time), null, IdleMax, Timeout.InfiniteTimeSpan);
+        }
+    }
+
+    /// <summary>
+    /// Closes the session if the grants or the login have changed. An incremental Fetch does not name the topics that it reads, so the
+    /// client must then send a full Fetch, which is authorized.
+    /// </summary>
+    public void CloseUnlessAuthorizedBy(AccessTable table, string? user, string? subject)
+    {
+        if (!ReferenceEquals(_authorizedBy.Table, table) || (_authorizedBy.User, _authorizedBy.Subject) != (user, subject))
+        {
+            _authorizedBy = (table, user, subject);
+            Close();
+        }
+    }
+
+    /// <summary>Closes the session. The next incremental Fetch gets FETCH_SESSION_ID_NOT_FOUND.</summary>
+    public void Close()
+    {
+        lock (_gate)
+        {
+            _expiry?.Dispose();
+            _session?.Dispose();
+            (_expiry, _session) = (null, null);
+        }
+    }
+
+    private void Expire(TimeProvider time)
+    {
+        lock (_gate)
+        {
+            TimeSpan left = IdleMax - time.GetElapsedTime(_keptAt);
+            if (left > TimeSpan.Zero)
+            {
+                _ = _expiry?.Change(left, Timeout.InfiniteTimeSpan);
+            }
+            else
+            {
+                Close();
+            }
+        }
+    }
+}

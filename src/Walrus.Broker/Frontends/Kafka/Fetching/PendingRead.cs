@@ -1,0 +1,113 @@
+using Walrus.Broker.Memory;
+using Walrus.Cluster;
+
+namespace Walrus.Broker.Frontends.Kafka.Fetching;
+
+/// <summary>
+/// A read of one partition, and the owner of its buffer. A slow read outlives its request, so that it delays no other partition and the
+/// connection's next request can use its result.
+/// </summary>
+/// <param name="task">The read.</param>
+/// <param name="from">The first offset.</param>
+/// <param name="chain">The segments when the read started.</param>
+/// <param name="bytesMax">The requested size.</param>
+/// <param name="startedAt">The timestamp of the start.</param>
+internal sealed class PendingRead(Task<PartitionRead> task, Offset from, PartitionMetadata chain, int bytesMax, long startedAt)
+{
+    /// <summary>How long the result of a slow read waits for the next request.</summary>
+    private static readonly TimeSpan ParkedMax = TimeSpan.FromSeconds(2);
+
+    private readonly Lock _gate = new();
+    private MemoryLease? _charge;
+    private bool _hasExpiry;
+    private bool _isReleased;
+
+    public Offset From => from;
+
+    public PartitionMetadata Chain => chain;
+
+    public int BytesMax => bytesMax;
+
+    public long StartedAt => startedAt;
+
+    /// <summary>True from <see cref="Park"/> until <see cref="TryResume"/>.</summary>
+    public bool IsParked { get; private set; }
+
+    /// <summary>The result, once <see cref="TryFinish"/> has seen it.</summary>
+    public PartitionRead? Result { get; private set; }
+
+    /// <summary>Sets <see cref="Result"/> and returns true, once, when the read has finished.</summary>
+    public bool TryFinish()
+    {
+        bool isNew = Result is null && task.IsCompleted;
+        Result = isNew ? task.GetAwaiter().GetResult() : Result;
+        return isNew;
+    }
+
+    /// <summary>Ends the request's ownership of an unfinished read.</summary>
+    public void Park(ByteBudget? budget, TimeProvider time)
+    {
+        lock (_gate)
+        {
+            IsParked = true;
+            if (!_hasExpiry)
+            {
+                _hasExpiry = true;
+                _ = BackgroundWork.Start(() => ExpireAsync(budget, time));
+            }
+        }
+    }
+
+    /// <summary>Transfers a parked read to the current request. Returns false if it has expired.</summary>
+    public bool TryResume()
+    {
+        lock (_gate)
+        {
+            IsParked = false;
+            _charge?.Dispose();
+            return !_isReleased;
+        }
+    }
+
+    /// <summary>Returns the buffer to its pool, now or when the read finishes. Idempotent.</summary>
+    public void Release()
+    {
+        lock (_gate)
+        {
+            _charge?.Dispose();
+            if (!_isReleased)
+            {
+                _isReleased = true;
+                _ = ReleaseAsync();
+            }
+        }
+    }
+
+    private async Task ReleaseAsync()
+    {
+        await task.Quietly();
+        if (task.IsCompletedSuccessfully)
+        {
+            (await task).Lent?.LetGo();
+        }
+    }
+
+    private async Task ExpireAsync(ByteBudget? budget, TimeProvider time)
+    {
+        await task.Quietly();
+        long bytes = task.IsCompletedSuccessfully ? (await task).Lent?.Bytes ?? 0 : 0;
+        lock (_gate)
+        {
+            _charge = IsParked && !_isReleased ? budget?.Charge(bytes) : null;
+        }
+
+        await Task.Delay(ParkedMax, time, CancellationToken.None);
+        lock (_gate)
+        {
+            if (IsParked)
+            {
+                Release();
+            }
+        }
+    }
+}

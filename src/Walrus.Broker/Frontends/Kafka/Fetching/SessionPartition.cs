@@ -1,0 +1,172 @@
+using Walrus.Broker.Frontends.Kafka.Records;
+using Walrus.Broker.Services;
+using Walrus.Cluster;
+using Walrus.Kafka;
+
+namespace Walrus.Broker.Frontends.Kafka.Fetching;
+
+/// <summary>
+/// One partition of a <see cref="FetchSession"/>. Its leader confirms the high watermark once, so that the consumer never sees a lower one
+/// than on another node. After that, the watch's value is served. A position is rejected only by a confirmed log end. Not thread-safe.
+/// </summary>
+internal sealed class SessionPartition(TopicReference topic)
+{
+    private Task<ConfirmedPartition?>? _confirming;
+    private FetchPartition _confirmingFor;
+    private (SegmentNumber Segment, Offset End) _logEnd;
+    private int _leaderFailures;
+    private bool _isConfirmed;
+
+    public TopicReference Topic => topic;
+
+    /// <summary>The client's position and limit.</summary>
+    public FetchPartition Request { get; private set; }
+
+    /// <summary>Null while the partition is unknown.</summary>
+    public PartitionId? Id { get; private set; }
+
+    /// <summary>Partitions are served in ascending order.</summary>
+    public long Order { get; set; }
+
+    /// <summary>False while the client omits the partition.</summary>
+    public bool IsRequested { get; set; }
+
+    /// <summary>True while the partition is in <see cref="FetchSession.Active"/>.</summary>
+    public bool IsActive { get; set; }
+
+    /// <summary>True from a failed or overdue lookup, confirmation or read until one succeeds. Responses do not wait for retries.</summary>
+    public bool HasFailed { get; set; }
+
+    /// <summary>The metadata catch-up that decides whether an unknown partition exists.</summary>
+    public Task<bool>? Lookup { get; set; }
+
+    /// <summary>The offsets to serve. Null until the position is known to be valid.</summary>
+    public PartitionTail? Tail { get; private set; }
+
+    /// <summary>The current request's error or diverging epoch.</summary>
+    public FetchedPartition? Rejection { get; set; }
+
+    /// <summary>The read in flight, or the finished one that the current request holds.</summary>
+    public PendingRead? Read { get; set; }
+
+    /// <summary>The bytes that the current request has found, and the offset that follows them.</summary>
+    public (long Bytes, Offset Next) Found { get; set; }
+
+    /// <summary>The partition's last response. It has no records once the request has ended.</summary>
+    public FetchedPartition? Response { get; set; }
+
+    /// <summary>Applies a request's fields. Returns true if the partition must be examined.</summary>
+    public bool Update(FetchPartition fetch)
+    {
+        bool isChanged = !IsRequested || fetch != Request;
+
+        // The consumer may have read from another node in the meantime.
+        _isConfirmed &= IsRequested && fetch.LeaderEpoch == Request.LeaderEpoch;
+        Response = IsRequested ? Response : null;
+        (Request, IsRequested) = (fetch, true);
+        return isChanged;
+    }
+
+    /// <summary>Forgets the state of the previous topic with this name.</summary>
+    public void Rebind(PartitionId? id)
+    {
+        Read?.Release();
+        (Id, Tail, Read, Found) = (id, null, null, default);
+        (_confirming, _isConfirmed, _logEnd) = (null, false, default);
+    }
+
+    /// <summary>Suspends the partition until its leader has confirmed the high watermark again.</summary>
+    public void RequireConfirmation()
+    {
+        _isConfirmed = false;
+        _confirming = _confirming is { IsCompleted: false } ? _confirming : null;
+    }
+
+    public void Reject(KafkaError error)
+    {
+        Rejection = new FetchedPartition(Request.Partition, error);
+        HasFailed = error == KafkaError.NotLeader;
+    }
+
+    /// <summary>Sets <see cref="Tail"/> or <see cref="Rejection"/>. Sets neither while a confirmation that it needs is in flight.</summary>
+    public void Validate(PartitionId id, PartitionWatch watch, Func<PartitionId, Task<ConfirmedPartition?>> confirm)
+    {
+        Tail = null;
+        while (TakeConfirmation())
+        {
+            if (watch.Find(id) is not { } tail)
+            {
+                Reject(KafkaError.NotLeader); // The topic was deleted just now.
+                return;
+            }
+
+            Offset logEnd = Offset.Max(tail.HighWatermark, _logEnd.Segment == tail.Chain.Last.Number ? _logEnd.End : Offset.Zero);
+            bool isServable = _isConfirmed && Check(Request, new ConfirmedPartition(tail.Chain, tail.HighWatermark, logEnd)) is null;
+            if (_confirming is not null || (isServable && tail.LeaderFailures == _leaderFailures))
+            {
+                Tail = isServable ? tail : null;
+                return;
+            }
+
+            (_confirming, _confirmingFor, _leaderFailures) = (confirm(id), Request, tail.LeaderFailures);
+        }
+    }
+
+    public void DropRecords() => Response = Response is { Records.IsEmpty: false } ? Response with { Records = default } : Response;
+
+    /// <summary>Clears the finished request's state. Returns true if the next request must examine the partition again.</summary>
+    public bool EndRequest()
+    {
+        bool isIdle = Rejection is null && _confirming is null && Read is null && Tail?.HighWatermark.Value <= Request.Offset;
+        DropRecords();
+        (Rejection, Found) = (null, default);
+        return !isIdle;
+    }
+
+    /// <summary>The response for an offset or epoch that does not match the log. Null when the position is valid.</summary>
+    private static FetchedPartition? Check(FetchPartition fetch, ConfirmedPartition known)
+    {
+        PartitionMetadata chain = known.Chain;
+        if (Epochs.Check(chain, fetch.LeaderEpoch) is var error and not KafkaError.None)
+        {
+            return new FetchedPartition(fetch.Partition, error);
+        }
+
+        if (fetch.LastEpoch > Epochs.NumberOf(chain.Last))
+        {
+            return new FetchedPartition(fetch.Partition, KafkaError.OffsetOutOfRange);
+        }
+
+        if (Epochs.FindEnd(chain, fetch.LastEpoch, new Offset(long.MaxValue)) is var (epoch, end)
+            && (end.Value < fetch.Offset || epoch < fetch.LastEpoch))
+        {
+            return WithOffsets(KafkaError.None) with { Diverging = (epoch, end.Value) };
+        }
+
+        return fetch.Offset >= chain.Start.Value && fetch.Offset <= known.LogEnd.Value ? null : WithOffsets(KafkaError.OffsetOutOfRange);
+
+        FetchedPartition WithOffsets(KafkaError code) =>
+            new(fetch.Partition, code) { HighWatermark = known.HighWatermark.Value, LogStart = chain.Start.Value };
+    }
+
+    /// <summary>Applies a finished confirmation. Returns false if it rejects the request.</summary>
+    private bool TakeConfirmation()
+    {
+        if (_confirming is not { IsCompleted: true } finished)
+        {
+            return true;
+        }
+
+        ConfirmedPartition? result = finished.GetAwaiter().GetResult();
+        (_confirming, _isConfirmed) = (null, result is not null);
+        if (result is not { } confirmed)
+        {
+            Reject(KafkaError.NotLeader);
+            return false;
+        }
+
+        (_logEnd, HasFailed) = ((confirmed.Chain.Last.Number, confirmed.LogEnd), false);
+        Rejection = _confirmingFor == Request ? Check(Request, confirmed) : null;
+        return Rejection is null;
+    }
+}

@@ -1,0 +1,40 @@
+namespace Walrus.Cluster;
+
+/// <summary>
+/// A manual-reset event with one waiter. The waiter calls <see cref="Reset"/>, checks its condition and then waits. Thread-safe.
+/// </summary>
+internal sealed class AsyncResetEvent
+{
+    private TaskCompletionSource _source = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>Completes when the event is set.</summary>
+    public Task WhenSet => Volatile.Read(ref _source).Task;
+
+    public void Set()
+    {
+        Interlocked.MemoryBarrier(); // The caller's change must be visible to a waiter that resets the event concurrently.
+        _ = Volatile.Read(ref _source).TrySetResult();
+    }
+
+    public void Reset()
+    {
+        if (WhenSet.IsCompleted)
+        {
+            _ = Interlocked.Exchange(ref _source, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
+        }
+    }
+
+    /// <summary>Waits for the event. The timeout and the token set it instead of throwing, because long polls often end that way.</summary>
+    public async ValueTask WaitAsync(TimeSpan timeout, TimeProvider time, CancellationToken cancellationToken)
+    {
+        if (WhenSet is { IsCompleted: false } set)
+        {
+            TimeSpan due = TimeSpan.FromMilliseconds(Math.Max(0, Math.Ceiling(timeout.TotalMilliseconds)));
+            using ITimer timer = time.CreateTimer(SetState, this, due, Timeout.InfiniteTimeSpan);
+            using CancellationTokenRegistration registration = cancellationToken.UnsafeRegister(SetState, this);
+            await set;
+        }
+    }
+
+    private static void SetState(object? state) => ((AsyncResetEvent)state!).Set();
+}

@@ -1,0 +1,63 @@
+namespace Walrus.Cluster;
+
+/// <summary>
+/// The partitions that a group has read to their end and that have not changed since. The group skips them when it looks for records. Not
+/// thread-safe.
+/// </summary>
+internal sealed class IdlePartitions(CoordinatorContext context, TopicId topic)
+{
+    private readonly Dictionary<PartitionNumber, Offset> _ends = [];
+    private int _watched;
+
+    /// <summary>Reports changes since the last <see cref="Refresh"/>. Null before the first one.</summary>
+    public IPartitionWatch? Watch { get; private set; }
+
+    /// <summary>Forgets the partitions that have changed, and watches new ones. Call before reading.</summary>
+    public void Refresh(int partitions)
+    {
+        Watch ??= context.Reader.Watch();
+        for (; _watched < partitions; _watched++)
+        {
+            Watch.Add(new PartitionId(topic, new PartitionNumber(_watched)));
+        }
+
+        foreach (PartitionId changed in Watch.TakeChanged())
+        {
+            _ = _ends.Remove(changed.Number);
+        }
+    }
+
+    /// <summary>Records that a read at <paramref name="end"/> has found no record.</summary>
+    public void Add(PartitionNumber partition, Offset end) => _ends[partition] = end;
+
+    public bool EndsAt(PartitionNumber partition, Offset offset) => _ends.TryGetValue(partition, out Offset end) && end == offset;
+
+    /// <summary>
+    /// Confirms with their leaders that the partitions are still idle, because a watch can lag. Forgets and returns those for which that
+    /// is not confirmed in time. The queries run concurrently, so that they share peer requests.
+    /// </summary>
+    public async Task<PartitionNumber[]> TakeUnconfirmedAsync(IReadOnlyList<PartitionNumber> partitions, CancellationToken over)
+    {
+        Task<Offset?>[] queries = [.. partitions.Select(number => context.FindEnd(new PartitionId(topic, number), over).AsTask())];
+        await Task.WhenAll(queries).WaitAsync(Limits.PartitionReadPatience, context.Time, over).Quietly();
+        List<PartitionNumber> unconfirmed = [];
+        foreach ((PartitionNumber partition, Task<Offset?> query) in partitions.Zip(queries))
+        {
+            if (!query.IsCompletedSuccessfully || await query is not { } end || !EndsAt(partition, end))
+            {
+                _ = _ends.Remove(partition);
+                unconfirmed.Add(partition);
+            }
+        }
+
+        return [.. unconfirmed];
+    }
+
+    /// <summary>Stops watching until the next <see cref="Refresh"/>.</summary>
+    public void Clear()
+    {
+        Watch?.Dispose();
+        (Watch, _watched) = (null, 0);
+        _ends.Clear();
+    }
+}

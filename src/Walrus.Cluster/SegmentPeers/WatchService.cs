@@ -1,0 +1,114 @@
+using System.Collections.Immutable;
+
+namespace Walrus.Cluster;
+
+/// <summary>Serves <see cref="WatchRequest"/>. Keeps each peer's list, so a poll visits only advanced segments. Thread-safe.</summary>
+internal sealed class WatchService
+{
+    private readonly ISegmentReplicas _replicas;
+    private readonly TimeProvider _time;
+    private ImmutableDictionary<(NodeId, WatchPurpose), WatchList> _byPeer = ImmutableDictionary<(NodeId, WatchPurpose), WatchList>.Empty;
+
+    public WatchService(ISegmentReplicas replicas, TimeProvider time)
+    {
+        _replicas = replicas;
+        _time = time;
+        replicas.Observe(OnMoved);
+    }
+
+    /// <summary>Responds when a segment has advanced, another poll has replaced this one, or after the timeout.</summary>
+    public async ValueTask<WatchResponse> PollAsync(NodeId from, WatchRequest request, CancellationToken cancellationToken)
+    {
+        (NodeId, WatchPurpose) key = (from, request.Purpose);
+        WatchList? list = Volatile.Read(ref _byPeer).GetValueOrDefault(key);
+        if (request.Segments.Length > 0)
+        {
+            WatchList created = new(request);
+            _ = ImmutableInterlocked.Update(ref _byPeer, lists => lists.SetItem(key, created));
+            list?.Changed.Set();
+            list = created;
+        }
+
+        for (long began = _time.GetTimestamp(); list?.Version == request.Version;)
+        {
+            SegmentWatermark[] advanced = list.TakeAdvanced(_replicas);
+            TimeSpan left = Limits.SegmentWaitMax - _time.GetElapsedTime(began);
+            if (Volatile.Read(ref _byPeer)[key] != list)
+            {
+                break;
+            }
+
+            if (advanced.Length > 0 || left <= TimeSpan.Zero || cancellationToken.IsCancellationRequested)
+            {
+                return new WatchResponse(list.Version, advanced);
+            }
+
+            await list.Changed.WaitAsync(left, _time, cancellationToken);
+        }
+
+        return new WatchResponse(0, []);
+    }
+
+    private void OnMoved(SegmentId segment)
+    {
+        if (Volatile.Read(ref _byPeer) is { IsEmpty: false } lists)
+        {
+            foreach ((_, WatchList list) in lists)
+            {
+                list.Mark(segment);
+            }
+        }
+    }
+
+    private sealed class WatchList
+    {
+        private readonly Lock _gate = new();
+        private readonly Dictionary<SegmentId, Offset> _reported = [];
+        private HashSet<SegmentId> _moved = [];
+
+        public WatchList(WatchRequest request)
+        {
+            Version = request.Version;
+            foreach ((SegmentId segment, Offset committed) in request.Segments)
+            {
+                _reported[segment] = committed;
+                _ = _moved.Add(segment);
+            }
+        }
+
+        public long Version { get; }
+
+        public AsyncResetEvent Changed { get; } = new();
+
+        public void Mark(SegmentId segment)
+        {
+            lock (_gate)
+            {
+                if (_reported.ContainsKey(segment) && _moved.Add(segment))
+                {
+                    Changed.Set();
+                }
+            }
+        }
+
+        public SegmentWatermark[] TakeAdvanced(ISegmentReplicas replicas)
+        {
+            HashSet<SegmentId> moved;
+            lock (_gate)
+            {
+                Changed.Reset();
+                (moved, _moved) = (_moved, []);
+            }
+
+            // Replicas take their own locks, so they are read outside of this one.
+            List<SegmentWatermark> advanced = [.. moved.Select(id => new SegmentWatermark(id, replicas.Find(id)?.Committed ?? default))];
+            lock (_gate)
+            {
+                _ = advanced.RemoveAll(entry => entry.Committed <= _reported[entry.Segment]);
+                advanced.ForEach(entry => _reported[entry.Segment] = entry.Committed);
+            }
+
+            return [.. advanced];
+        }
+    }
+}

@@ -1,0 +1,78 @@
+namespace Walrus.Cluster;
+
+/// <summary>Receives the results of polling remote leaders. Never called under a poller's lock.</summary>
+internal interface IWatermarkSink
+{
+    /// <summary>Records a committed offset. Ignores one that is not higher, or not of a watched partition's last segment.</summary>
+    void Advance(SegmentId segment, Offset committed);
+
+    /// <summary>Records that the segment's leader did not respond.</summary>
+    void Fail(SegmentId segment);
+}
+
+/// <summary>Polls the high watermarks of segments that other nodes lead. The caller serializes calls to <see cref="Watch"/>.</summary>
+internal sealed class RemoteWatermarks(ISegmentPeers peers, IWatermarkSink sink, TimeProvider time)
+{
+    private readonly Dictionary<(NodeId, WatchPurpose), LeaderPoll> _polls = [];
+    private int _singlePolls;
+
+    /// <summary>Reports a segment's progress beyond <paramref name="known"/> until the result is disposed.</summary>
+    public IDisposable Watch(NodeId leader, WatchPurpose purpose, SegmentWatermark known, FormatLevel level)
+    {
+        if (!_polls.TryGetValue((leader, purpose), out LeaderPoll? poll))
+        {
+            _polls[(leader, purpose)] = poll = new LeaderPoll(leader, purpose, peers, sink, time);
+        }
+
+        if (level >= FormatLevel.Two && poll.TryAdd(known))
+        {
+            return new Registration(() => poll.Remove(known.Segment));
+        }
+
+        Registration single = new(static () => { });
+        _ = BackgroundWork.Start(() => PollSingleAsync(leader, purpose, known, single));
+        return single;
+    }
+
+    /// <summary>Polls one segment with the request that older builds support.</summary>
+    private async Task PollSingleAsync(NodeId leader, WatchPurpose purpose, SegmentWatermark known, Registration registration)
+    {
+        (SegmentId segment, Offset seen) = known;
+        while (!registration.IsDisposed)
+        {
+            // Long polls compete with reads for request slots. Those beyond the limit return at once.
+            TimeSpan wait = Interlocked.Increment(ref _singlePolls) <= Limits.SegmentWaitsMax ? Limits.SegmentWaitMax : TimeSpan.Zero;
+            ReplicaReadHeader? response = await peers.WaitAsync(leader, new WaitRequest(segment, seen, wait), CancellationToken.None);
+            _ = Interlocked.Decrement(ref _singlePolls);
+            bool hasAdvanced = response?.Committed > seen;
+            if (response is { } header)
+            {
+                seen = Offset.Max(seen, header.Committed);
+                sink.Advance(segment, seen);
+            }
+            else
+            {
+                sink.Fail(segment);
+            }
+
+            TimeSpan pause = purpose == WatchPurpose.Follower ? LeaderPoll.FollowerInterval
+                : response is null ? LeaderPoll.FailureBackoff
+                : hasAdvanced ? TimeSpan.Zero
+                : Limits.SegmentWaitRetry;
+            await Task.Delay(pause, time, CancellationToken.None);
+        }
+    }
+
+    private sealed class Registration(Action remove) : IDisposable
+    {
+        private volatile bool _isDisposed;
+
+        public bool IsDisposed => _isDisposed;
+
+        public void Dispose()
+        {
+            _isDisposed = true;
+            remove();
+        }
+    }
+}
