@@ -14,7 +14,7 @@ public sealed class ClusterMistakeTests(ITestOutputHelper output)
         [Mistake.PromiseIgnored] = ("nodes 3 segments 2 entries 1 seals 1", "SealedLengthCoversEveryAcknowledged", 15),
         [Mistake.AcknowledgedBeforeQuorum] = ("nodes 2 segments 1 entries 1", "AcknowledgedEntriesSurvive", 2),
         [Mistake.UnflushedVouchedFor] = ("nodes 2 segments 1 entries 1", "AcknowledgedEntriesSurvive", 5),
-        [Mistake.CommittedBeyondQuorum] = ("nodes 2 segments 1 entries 2", "AcknowledgedEntriesSurvive", 12),
+        [Mistake.CommittedBeyondQuorum] = ("nodes 2 segments 1 entries 1 timeouts 1", "AcknowledgedEntriesSurvive", 8),
         [Mistake.PromiseNotDurable] = ("nodes 2 coordinators 2 segments 2 entries 1 seals 1 crashes 1", "SealedCountsStable", 7),
         [Mistake.RestartedLeaderGoesOn] = ("nodes 2 coordinators 2 segments 1 entries 2 crashes 1", "SequentialWriteOrder", 5),
         [Mistake.DoubtfulLengthTold] =

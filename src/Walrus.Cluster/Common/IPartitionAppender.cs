@@ -22,6 +22,12 @@ public interface IPartitionAppender
     /// Appends an encoded batch unchanged, deduplicating it if it has a producer ID. The bytes are copied before the task is returned.
     /// </summary>
     ValueTask<AppendOutcome> AppendAsync(PartitionId partition, in BatchAppend append);
+
+    /// <summary>
+    /// Returns a task that completes when an append that is rejected as <see cref="AppendStatus.Unprepared"/> is worth retrying. Call
+    /// before the append. The task is already complete if the partition has no local leader that is initializing.
+    /// </summary>
+    Task WhenInitialized(PartitionId partition) => Task.CompletedTask;
 }
 
 /// <summary>

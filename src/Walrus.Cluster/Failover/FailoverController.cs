@@ -19,7 +19,7 @@ internal sealed class FailoverController : IDisposable
     private readonly SealOperation _run;
     private readonly SegmentJobs _runs;
     private readonly TriggeredLoop _loop;
-    private (ClusterMetadata State, string Silent)? _seen;
+    private readonly FailoverBacklog _backlog = new();
     private bool _isLeading;
 
     /// <summary>
@@ -61,7 +61,7 @@ internal sealed class FailoverController : IDisposable
     private async ValueTask LookAsync(CancellationToken cancellationToken)
     {
         // Collect finished seals before reading the metadata, so that they are not started again.
-        bool hasEnded = await _runs.SweepAsync();
+        _ = await _runs.SweepAsync();
         ClusterMetadata state = _view.State;
         _silence.Look(state);
         if (!_leads())
@@ -70,7 +70,7 @@ internal sealed class FailoverController : IDisposable
             if (_isLeading)
             {
                 _isLeading = false;
-                _seen = null;
+                _backlog.Clear();
                 _log.StoppedLeading(_runs.Count);
                 await _runs.StopAsync();
             }
@@ -84,35 +84,20 @@ internal sealed class FailoverController : IDisposable
             _log.Leads();
         }
 
-        // Scan all partitions only if something relevant changed.
-        string silent = Silent(state);
-        _loop.Interval = silent.Length > 0 || _runs.Resting > 0 ? Limits.FailoverInterval : Limits.FailoverRestInterval;
-        bool isSame =
-            _seen is { } seen && ReferenceEquals(seen.State, state) && string.Equals(seen.Silent, silent, StringComparison.Ordinal);
-        if (isSame && !hasEnded)
-        {
-            return;
-        }
-
-        if (!isSame && !string.Equals(_seen?.Silent, silent, StringComparison.Ordinal))
+        UnreachableNode[] unreachable = FindUnreachable(state);
+        _loop.Interval = unreachable.Length > 0 || _runs.Resting > 0 ? Limits.FailoverInterval : Limits.FailoverRestInterval;
+        if (!_backlog.Unreachable.SequenceEqual(unreachable))
         {
             _placement.Forget();
         }
 
-        _seen = (state, silent);
-        bool isAny = false;
-        foreach (SegmentToSeal wanted in FailoverPolicy.Decide(state, _silence.Of, _silence.IsOverdue))
+        _ = _backlog.Update(state, unreachable);
+        foreach (SegmentToSeal wanted in _backlog.Segments.TakeWhile(_ => _runs.HasRoom))
         {
-            isAny = true;
-            if (!_runs.HasRoom)
-            {
-                return;
-            }
-
             _runs.TryBegin(wanted.Id, stop => _run.RunAsync(wanted, stop));
         }
 
-        if (!isAny && _runs.Count == 0)
+        if (_backlog.Segments.Count == 0 && _runs.Count == 0)
         {
             _log.Rest(
                 state.Nodes.Values.Where(
@@ -121,11 +106,11 @@ internal sealed class FailoverController : IDisposable
         }
     }
 
-    /// <summary>A fingerprint of the unreachable and timed-out nodes, for change detection.</summary>
-    private string Silent(ClusterMetadata state) => string.Join(
-        ' ',
-        from node in state.Nodes.Values
-        let silence = _silence.Of(node.Id)
-        where silence > TimeSpan.Zero
-        select (node.Id, silence >= Limits.LeaderSilenceMax, _silence.IsOverdue(node.Id)));
+    private UnreachableNode[] FindUnreachable(ClusterMetadata state) =>
+    [
+        .. from node in state.Nodes.Values
+           let silence = _silence.Of(node.Id)
+           where silence > TimeSpan.Zero
+           select new UnreachableNode(node.Id, silence >= Limits.LeaderSilenceMax, _silence.IsOverdue(node.Id)),
+    ];
 }

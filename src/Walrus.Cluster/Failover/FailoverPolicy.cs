@@ -15,16 +15,25 @@ public static class FailoverPolicy
     /// <param name="silence">How long a node has been unreachable, or zero.</param>
     /// <param name="isOverdue">Identifies unreachable followers that are no longer waited for.</param>
     public static IEnumerable<SegmentToSeal> Decide(
-        ClusterMetadata state, Func<NodeId, TimeSpan> silence, Func<NodeId, bool>? isOverdue = null)
+        ClusterMetadata state, Func<NodeId, TimeSpan> silence, Func<NodeId, bool>? isOverdue = null) =>
+        Decide(state, state.Partitions().Select(static item => item.Id), silence, isOverdue);
+
+    /// <summary>Checks only <paramref name="partitions"/>, and skips those that were deleted.</summary>
+    internal static IEnumerable<SegmentToSeal> Decide(
+        ClusterMetadata state, IEnumerable<PartitionId> partitions, Func<NodeId, TimeSpan> silence, Func<NodeId, bool>? isOverdue)
     {
         HashSet<NodeId> live =
         [
             .. state.Nodes.Values.Where(node => node.Status != NodeStatus.Removed && silence(node.Id) == TimeSpan.Zero)
             .Select(node => node.Id),
         ];
-        foreach ((PartitionId id, _, PartitionMetadata partition) in state.Partitions())
+        foreach (PartitionId id in partitions)
         {
-            SegmentMetadata last = partition.Last;
+            if (state.FindPartition(id)?.Last is not { } last)
+            {
+                continue;
+            }
+
             int left = last.Replicas.Nodes.Count(node => state.FindNode(node) is { Status: not NodeStatus.Removed });
             SealReason? why = Reason(state, last, silence) ?? (left < last.Replicas.AckQuorum ? SealReason.ReplicasRemoved : null);
             why ??= isOverdue is not null && NeedsOtherFollowers(state, last, live, isOverdue) ? SealReason.FollowersUnreachable : null;

@@ -16,24 +16,42 @@ public sealed class LeaseSet
     /// <summary>
     /// Returns the open segments led by <paramref name="own"/>. Empty if the node was removed or has a newer incarnation.
     /// </summary>
-    public static LeaseSet Of(ClusterMetadata state, NodeIncarnation own)
+    public static LeaseSet Of(ClusterMetadata state, NodeIncarnation own) => Empty.Advance(ClusterMetadata.Empty, state, own).Leases;
+
+    /// <summary>
+    /// Returns the leases in <paramref name="state"/> and their difference to this set, which must be the leases in
+    /// <paramref name="before"/>. Visits only the partitions that have changed.
+    /// </summary>
+    internal (LeaseSet Leases, LeaseDiff Diff) Advance(ClusterMetadata before, ClusterMetadata state, NodeIncarnation own)
     {
-        if (state.FindNode(own.Node) is not { } node || node.Life != own || node.Status == NodeStatus.Removed)
+        if (!MayLead(state, own))
         {
-            return Empty;
+            return (Empty, To(Empty));
         }
 
-        ImmutableSortedDictionary<PartitionId, Lease>.Builder leases = ImmutableSortedDictionary.CreateBuilder<PartitionId, Lease>();
-        foreach ((PartitionId id, _, PartitionMetadata partition) in state.Partitions())
+        ImmutableSortedDictionary<PartitionId, Lease>.Builder leases = Leases.ToBuilder();
+        List<Lease> revoked = [];
+        List<Lease> granted = [];
+        foreach (PartitionId id in state.PartitionsChangedSince(MayLead(before, own) ? before : ClusterMetadata.Empty))
         {
-            SegmentMetadata last = partition.Last;
-            if (last.Status == SegmentStatus.Open && last.Leader == own)
+            Lease? held = Leases.GetValueOrDefault(id);
+            Lease? next = state.FindPartition(id)?.Last is { Status: SegmentStatus.Open } last && last.Leader == own
+                ? new Lease(id, last.Number, last.Epoch, last.Base, last.Replicas)
+                : null;
+            if (held is not null && held != next)
             {
-                leases.Add(id, new Lease(id, last.Number, last.Epoch, last.Base, last.Replicas));
+                revoked.Add(held);
+                _ = leases.Remove(id);
+            }
+
+            if (next is not null && held != next)
+            {
+                granted.Add(next);
+                leases.Add(id, next);
             }
         }
 
-        return new LeaseSet(leases.ToImmutable());
+        return (new LeaseSet(leases.ToImmutable()), new LeaseDiff([.. revoked], [.. granted]));
     }
 
     /// <summary>Returns the difference to <paramref name="next"/>. A partition whose segment changed is both revoked and granted.</summary>
@@ -43,6 +61,9 @@ public sealed class LeaseSet
         ImmutableArray<Lease> granted = [.. next.Leases.Values.Where(lease => Leases.GetValueOrDefault(lease.Partition) != lease)];
         return new LeaseDiff(revoked, granted);
     }
+
+    private static bool MayLead(ClusterMetadata state, NodeIncarnation own) =>
+        state.FindNode(own.Node) is { Status: not NodeStatus.Removed } node && node.Life == own;
 }
 
 /// <summary>

@@ -16,6 +16,8 @@ namespace Walrus.Cluster;
 /// </remarks>
 internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
 {
+    private const int RecoveriesAtOnceMax = 512;
+
     private readonly IClusterView _view;
     private readonly IMetadataProposer _proposer;
     private readonly INodeRpcClient _calls;
@@ -26,6 +28,7 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
     private readonly ProducerMeter _meter;
     private readonly Lock _gate = new();
     private readonly Dictionary<SegmentId, Task> _preparing = [];
+    private readonly RecoveryScheduler _scheduler = new(RecoveriesAtOnceMax);
     private readonly CancellationTokenSource _stop = new();
     private ClusterMetadata _known = ClusterMetadata.Empty;
     private int _isDisposed;
@@ -88,13 +91,18 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
     }
 
     /// <inheritdoc/>
-    void ISequencePreparer.Prepare(SegmentLeader leader)
+    void ISequencePreparer.Prepare(SegmentLeader leader, bool isUrgent)
     {
         lock (_gate)
         {
             if (!_stop.IsCancellationRequested && !_preparing.ContainsKey(leader.Segment))
             {
-                _preparing.Add(leader.Segment, BackgroundWork.Start(() => PrepareAsync(leader, _stop.Token), CancellationToken.None));
+                Task slot = _scheduler.EnterAsync(leader.Segment, isUrgent);
+                _preparing.Add(leader.Segment, BackgroundWork.Start(() => PrepareAsync(leader, slot, _stop.Token), CancellationToken.None));
+            }
+            else if (isUrgent)
+            {
+                _scheduler.Promote(leader.Segment);
             }
         }
     }
@@ -124,13 +132,14 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
         }
     }
 
-    private async Task PrepareAsync(SegmentLeader leader, CancellationToken stop)
+    private async Task PrepareAsync(SegmentLeader leader, Task slot, CancellationToken stop)
     {
         try
         {
-            for (int round = 0; !leader.IsEnded && !await TryPrepareAsync(leader, round, stop); round++)
+            for (int round = 0; !await TryPrepareInSlotAsync(leader, slot, round, stop); round++)
             {
                 await Task.Delay(Limits.ProducerAskPause, _time, stop);
+                slot = _scheduler.EnterAsync(leader.Segment, isUrgent: false);
             }
         }
         catch (OperationCanceledException)
@@ -147,6 +156,20 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
             {
                 _ = _preparing.Remove(leader.Segment);
             }
+        }
+    }
+
+    /// <summary>Holds a slot for one attempt only, so that partitions without a quorum do not block the others.</summary>
+    private async Task<bool> TryPrepareInSlotAsync(SegmentLeader leader, Task slot, int round, CancellationToken stop)
+    {
+        await slot;
+        try
+        {
+            return stop.IsCancellationRequested || leader.IsEnded || await TryPrepareAsync(leader, round, stop);
+        }
+        finally
+        {
+            _scheduler.Exit();
         }
     }
 
@@ -172,7 +195,9 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
             return false;
         }
 
-        bool isKept = await KeepAsync(leader.Lease, ProducerTableCodec.Encode(table, state.Level, ProducerClock.Now(_time)), timeout, stop);
+        // The state at offset 0 is empty and needs no snapshot. Before level 2, a later leader may still require one.
+        bool isKept = (leader.Lease.Base == Offset.Zero && state.Level >= FormatLevel.Two)
+            || await KeepAsync(leader.Lease, ProducerTableCodec.Encode(table, state.Level, ProducerClock.Now(_time)), timeout, stop);
         if (!isKept || await MarkAsync(leader, stop) is not { IsSuccess: true })
         {
             return false;
@@ -204,6 +229,7 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
 
         // An empty segment has no batches, and possibly no replica.
         ProducerStateCoverage known = last.SealedLength == 0 ? ProducerStateCoverage.Batches : ProducerStateCoverage.None;
+        known |= last.Base == Offset.Zero ? ProducerStateCoverage.Base : ProducerStateCoverage.None;
         known |= Take(table, await HereAsync(_service.AnswerAsync(ask, stop)));
         if (known == ProducerStateCoverage.All)
         {

@@ -12,7 +12,7 @@ internal sealed class ProducerStore(LogEngine engine, TimeProvider time)
 {
     private const string Prefix = "__prod.";
     private readonly ConcurrentDictionary<PartitionId, Kept> _kept = new();
-    private readonly AsyncFifoLock[] _turns = [.. Enumerable.Range(0, 64).Select(_ => new AsyncFifoLock())];
+    private readonly AsyncFifoLock[] _turns = [.. Enumerable.Range(0, 4096).Select(_ => new AsyncFifoLock())];
 
     /// <summary>Loads all snapshots. An undecodable snapshot counts as missing, and recovery then queries peers.</summary>
     public void Load()
@@ -61,8 +61,16 @@ internal sealed class ProducerStore(LogEngine engine, TimeProvider time)
                 first ??= appended.First;
             }
 
-            await engine.FlushAsync(CancellationToken.None);
-            _ = await log.TrimAsync(first!.Value, CancellationToken.None);
+            if (log.DurableEnd < log.End)
+            {
+                await engine.FlushAsync(CancellationToken.None);
+            }
+
+            if (first!.Value > log.Start)
+            {
+                _ = await log.TrimAsync(first.Value, CancellationToken.None);
+            }
+
             _kept[partition] = new Kept(segment, state, ProducerClock.ElapsedOf(time));
             return true;
         });

@@ -21,6 +21,8 @@ internal sealed record HostContext(
     /// <inheritdoc cref="ISegmentReplicas.Observe"/>
     public required Action<SegmentId> OnMoved { get; init; }
 
+    public ActiveLeaders Active { get; } = new();
+
     public TimeProvider Time => Options.Time;
 
     /// <summary>The monotonic time for the replication state machines.</summary>

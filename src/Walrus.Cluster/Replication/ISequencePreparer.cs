@@ -8,9 +8,9 @@ internal interface ISequencePreparer
 {
     /// <summary>
     /// Starts recovering the idempotent producers' sequence numbers in the background, unless that is already running. When done, passes
-    /// them to <paramref name="leader"/>, which then accepts idempotent batches.
+    /// them to <paramref name="leader"/>, which then accepts idempotent batches. <paramref name="isUrgent"/> is true if an append waits.
     /// </summary>
-    void Prepare(SegmentLeader leader);
+    void Prepare(SegmentLeader leader, bool isUrgent);
 
     /// <summary>
     /// Checks, with a linearizable read, that no failover has begun to close the leader's segment, so that no other leader can exist.

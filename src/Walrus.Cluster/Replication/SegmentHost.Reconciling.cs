@@ -36,8 +36,7 @@ public sealed partial class SegmentHost
         bool isFirst = before.Cluster == ClusterId.None;
         bool isBegun = IncludesThisIncarnation(before) != IncludesThisIncarnation(state);
         bool isSame = ReferenceEquals(before.Topics, state.Topics) && !isBegun;
-        LeaseSet leases = isSame && ReferenceEquals(before.Nodes, state.Nodes) ? _leases : LeaseSet.Of(state, _own);
-        LeaseDiff diff = _leases.To(leases);
+        (LeaseSet leases, LeaseDiff diff) = _leases.Advance(before, state, _own);
         foreach (Lease lease in diff.Revoked)
         {
             if (_led.TryRemove(lease.Partition, out SegmentLeader? leader))
@@ -57,9 +56,12 @@ public sealed partial class SegmentHost
             DeleteObsoleteReplicas(running, state);
         }
 
-        if (before.Configuration != state.Configuration || !isSame)
+        if (before.Configuration != state.Configuration)
         {
-            SetPolicies(state);
+            foreach (TopicMetadata topic in state.Topics.Values)
+            {
+                SetPolicies(state, topic);
+            }
         }
 
         foreach (Lease lease in diff.Granted)
@@ -81,12 +83,19 @@ public sealed partial class SegmentHost
 
     private void ReconcileTopics(Running running, ClusterMetadata before, ClusterMetadata state)
     {
+        int kept = 0;
         foreach ((TopicId id, TopicMetadata topic) in state.Topics)
         {
             TopicMetadata? known = before.Topics.GetValueOrDefault(id);
+            kept += known is null ? 0 : 1;
             if (ReferenceEquals(known, topic))
             {
                 continue;
+            }
+
+            if (!ReferenceEquals(known?.Configuration, topic.Configuration))
+            {
+                SetPolicies(state, topic);
             }
 
             for (int number = 0; number < topic.Partitions.Length; number++)
@@ -94,18 +103,18 @@ public sealed partial class SegmentHost
                 PartitionMetadata? knownPartition = known?.Find(new PartitionNumber(number));
                 if (!ReferenceEquals(knownPartition, topic.Partitions[number]))
                 {
-                    ReconcilePartition(running, topic, number, knownPartition, IncludesThisIncarnation(state));
+                    ReconcilePartition(running, topic, number, knownPartition, state);
                 }
             }
         }
 
-        if (!before.Topics.Keys.All(state.Topics.ContainsKey))
+        if (kept < before.Topics.Count)
         {
             DeleteObsoleteReplicas(running, state);
         }
     }
 
-    private void ReconcilePartition(Running running, TopicMetadata topic, int number, PartitionMetadata? before, bool mayFollow)
+    private void ReconcilePartition(Running running, TopicMetadata topic, int number, PartitionMetadata? before, ClusterMetadata state)
     {
         PartitionId id = topic.PartitionId(number);
         PartitionMetadata partition = topic.Partitions[number];
@@ -123,7 +132,7 @@ public sealed partial class SegmentHost
         {
             if (!ReferenceEquals(before?.Find(segment.Number), segment))
             {
-                ReconcileSegment(running, topic, new SegmentId(id, segment.Number), segment, mayFollow);
+                ReconcileSegment(running, topic, new SegmentId(id, segment.Number), segment, state);
             }
         }
 
@@ -150,14 +159,15 @@ public sealed partial class SegmentHost
         }
     }
 
-    private void ReconcileSegment(Running running, TopicMetadata topic, SegmentId id, SegmentMetadata segment, bool mayFollow)
+    private void ReconcileSegment(Running running, TopicMetadata topic, SegmentId id, SegmentMetadata segment, ClusterMetadata state)
     {
         bool isHeld = segment.Replicas.Contains(_own.Node);
         if (segment.SealedEnd is { } end)
         {
-            LearnSeal(running, id, end, isHeld, isEmpty: end == segment.Base && !segment.IsSequenced);
+            // Before level 2, a peer may need the replica of an empty segment to recover producer state.
+            LearnSeal(running, id, end, isHeld, isEmpty: end == segment.Base && (!segment.IsSequenced || state.Level >= FormatLevel.Two));
         }
-        else if (isHeld && mayFollow)
+        else if (isHeld && IncludesThisIncarnation(state))
         {
             LocalReplica copy = running.Copies.Make(id, segment.Base, OnLog);
             Follow(
@@ -247,7 +257,7 @@ public sealed partial class SegmentHost
         _led[lease.Partition] = leader;
         if (topic.Find(lease.Partition.Number)?.Find(new SegmentNumber(lease.Segment.Value - 1)) is { IsSequenced: true })
         {
-            Preparer?.Prepare(leader); // Recover eagerly, because the previous segment had idempotent writes.
+            Preparer?.Prepare(leader, isUrgent: false); // Recover eagerly, because the previous segment had idempotent writes.
         }
 
         if (copy.Log is { } log)
@@ -260,14 +270,12 @@ public sealed partial class SegmentHost
         }
     }
 
-    private void SetPolicies(ClusterMetadata state)
+    private void SetPolicies(ClusterMetadata state, TopicMetadata topic)
     {
-        foreach ((PartitionId partition, SegmentLeader leader) in _led)
+        AckPolicy acks = state.SettingsOf(topic).Acks;
+        for (int number = 0; number < topic.Partitions.Length; number++)
         {
-            if (state.FindTopic(partition.Topic) is { } topic)
-            {
-                leader.SetPolicy(state.SettingsOf(topic).Acks);
-            }
+            _led.GetValueOrDefault(topic.PartitionId(number))?.SetPolicy(acks);
         }
     }
 

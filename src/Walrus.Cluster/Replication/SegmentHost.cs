@@ -53,6 +53,9 @@ public sealed partial class SegmentHost
     /// <summary>The high watermarks of the partitions that this node leads.</summary>
     public IEnumerable<(PartitionId Partition, Offset End)> LedEnds => _led.Select(static led => (led.Key, led.Value.Committed));
 
+    /// <inheritdoc cref="ActiveLeaders.Visits"/>
+    internal long LeaderVisits => Volatile.Read(ref _running)?.Parts.Active.Visits ?? 0;
+
     /// <summary>
     /// Registers the replication handlers. Call before the network starts. Messages before <see cref="StartAsync"/> are dropped.
     /// </summary>
@@ -108,6 +111,9 @@ public sealed partial class SegmentHost
         _led.TryGetValue(partition, out SegmentLeader? leader)
             ? leader.AppendAsync(append)
             : new ValueTask<AppendOutcome>(new AppendOutcome(AppendStatus.NotLeader));
+
+    /// <inheritdoc/>
+    public Task WhenInitialized(PartitionId partition) => _led.GetValueOrDefault(partition)?.WhenInitialized() ?? Task.CompletedTask;
 
     /// <summary>
     /// Prepares a rollover: rejects new appends, waits until all records are committed and returns the end offset for
@@ -176,13 +182,17 @@ public sealed partial class SegmentHost
 
     private ValueTask Tick()
     {
-        bool isSoon = false;
-        foreach ((_, SegmentLeader leader) in _led)
+        HostContext parts = _running!.Parts;
+        if (parts.Active.TakeReconnected(parts.Senders.IsConnected))
         {
-            isSoon |= leader.Tick();
+            foreach ((_, SegmentLeader leader) in _led)
+            {
+                leader.ResumeFollowers();
+            }
         }
 
-        ExpireRetainedReplicas(_running!);
+        bool isSoon = parts.Active.Tick();
+        ExpireRetainedReplicas(_running);
         _ticks.Interval = isSoon ? Limits.ReplicationTick : Limits.ReplicationRestInterval;
         return ValueTask.CompletedTask;
     }

@@ -21,6 +21,7 @@ internal sealed class PartitionRouter : IAsyncDisposable
     private readonly RetryQueues<PartitionId> _gates;
     private readonly RetryQueues<PartitionId> _sequencedGates;
     private readonly AppendRuns _runs;
+    private readonly PartitionWatcher _watcher;
     private readonly TaskMap<AppendOutcome, ValueTuple, RoutedAppend> _ends =
         new(static (outcome, _) => RoutedAppend.Of(outcome), Limits.PooledRequestsMax);
 
@@ -38,8 +39,9 @@ internal sealed class PartitionRouter : IAsyncDisposable
         _appender = appender;
         _runs = new AppendRuns(time);
         _log = new RoutingLog(loggers.CreateLogger<PartitionRouter>(), view.Own.Node);
-        _gates = new RetryQueues<PartitionId>(view, calls, ClusterChannels.Appends.Lane, time, _log, Room);
-        _sequencedGates = new RetryQueues<PartitionId>(view, calls, ClusterChannels.Appends.Lane, time, _log, Room);
+        _gates = new(view, calls, ClusterChannels.Appends.Lane, time, _log, Room) { RouteChanged = RouteChangedAsync };
+        _sequencedGates = new(view, calls, ClusterChannels.Appends.Lane, time, _log, Room) { RouteChanged = RouteChangedAsync };
+        _watcher = new PartitionWatcher(view, _gates.Stopping);
         _leaders = new LeaderRequests(calls, _log, _gates.Stopping);
         Service = new AppendService(view, appender, Room, time, _log);
     }
@@ -141,7 +143,8 @@ internal sealed class PartitionRouter : IAsyncDisposable
 
         if (open.Status != SegmentStatus.Open)
         {
-            return new RetryReason(state, $"segment {open.Number} of {state.NameOf(append.Partition)} is being sealed");
+            string reason = $"segment {open.Number} of {state.NameOf(append.Partition)} is being sealed";
+            return new RetryReason(state, reason) { IsSignalled = true };
         }
 
         try
@@ -178,6 +181,8 @@ internal sealed class PartitionRouter : IAsyncDisposable
         return new ValueTask<RoutedAppend>(append.End);
     }
 
+    private Task RouteChangedAsync(PartitionId partition, ClusterMetadata seen) => _watcher.ChangedAsync(partition, seen);
+
     private async Task<RetryReason?> TryHereAsync(ClusterMetadata state, SegmentMetadata open, PendingCall append)
     {
         AppendRun? before = append.HasOwnOrder ? null : _runs.FindBefore(append.Partition, open.Epoch);
@@ -187,7 +192,14 @@ internal sealed class PartitionRouter : IAsyncDisposable
         }
 
         bool mayOvertake = append.MayOvertake;
+        Task initialized = _appender.WhenInitialized(append.Partition);
+        bool isInitializing = !initialized.IsCompleted;
         AppendOutcome outcome = await append.AppendHere(_appender);
+        if (outcome.Fate == AppendStatus.Unprepared && isInitializing)
+        {
+            return Here(state, outcome.Fate) with { Before = initialized, IsSignalled = true };
+        }
+
         return outcome.Fate.IsRefusal() ? Here(state, outcome.Fate) : append.TryComplete(state, mayOvertake, RoutedAppend.Of(outcome));
     }
 

@@ -26,7 +26,7 @@ internal sealed partial class RetryQueues<TKey>
         for (int round = 0; ; round++)
         {
             last = gate.TakeRetryReason() ?? last;
-            await WaitAsync(last, round);
+            round = await WaitAsync(gate.Key, last, round) ? -1 : round;
             if (TakeNext(gate, last) is not { } first)
             {
                 return;
@@ -89,17 +89,22 @@ internal sealed partial class RetryQueues<TKey>
         }
     }
 
-    /// <summary>Waits for the backoff, a metadata change, a reconnect or the completion of earlier requests.</summary>
-    private async Task WaitAsync(RetryReason? retryReason, int round)
+    /// <summary>
+    /// Waits for the backoff, a metadata change, a reconnect or the completion of earlier requests. Returns true if the key's route has
+    /// changed, which resets the backoff.
+    /// </summary>
+    private async Task<bool> WaitAsync(TKey key, RetryReason? retryReason, int round)
     {
         using CancellationTokenSource over = CancellationTokenSource.CreateLinkedTokenSource(Stopping);
-        TimeSpan pause = Limits.RoutePauseMin * (1 << Math.Min(round, 10));
+        TimeSpan pause = retryReason is { IsSignalled: true } ? Limits.RoutePauseMax : Limits.RoutePauseMin * (1 << Math.Min(round, 10));
         Task due = Task.Delay(pause < Limits.RoutePauseMax ? pause : Limits.RoutePauseMax, time, over.Token);
-        Task changed = retryReason is null ? due : view.ChangedAsync(retryReason.Seen, over.Token);
+        Task changed = retryReason is null ? due
+            : RouteChanged?.Invoke(key, retryReason.Seen) ?? view.ChangedAsync(retryReason.Seen, over.Token);
         Task linked = retryReason is { Unlinked.IsNone: false } ? calls.ConnectedAsync(retryReason.Unlinked, lane, over.Token) : due;
-        await Task.WhenAny(due, changed, linked, retryReason?.Before ?? due);
+        Task first = await Task.WhenAny(due, changed, linked, retryReason?.Before ?? due);
         await over.CancelAsync();
         Stopping.ThrowIfCancellationRequested();
+        return RouteChanged is not null && first == changed && first != due;
     }
 
     /// <summary>

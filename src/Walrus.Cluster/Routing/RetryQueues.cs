@@ -25,6 +25,12 @@ internal sealed partial class RetryQueues<TKey>(
     /// <summary>Cancelled at shutdown.</summary>
     public CancellationToken Stopping => _stopping.Token;
 
+    /// <summary>
+    /// Returns a task that completes when the metadata that routes a key differs from the given version. If null, every metadata change
+    /// triggers a retry.
+    /// </summary>
+    public Func<TKey, ClusterMetadata, Task>? RouteChanged { get; init; }
+
     /// <summary>True if the key has a retry queue, which new requests must join. Lock-free while no queue exists.</summary>
     public bool IsClosed(TKey key) => IsBehind(key, call: null);
 

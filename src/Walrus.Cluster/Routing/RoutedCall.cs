@@ -49,8 +49,11 @@ internal abstract class RoutedCall
 /// <param name="Unlinked">The disconnected target, if any. A reconnect triggers a retry.</param>
 internal sealed record RetryReason(ClusterMetadata Seen, string Reason, NodeId Unlinked = default)
 {
-    /// <summary>The earlier requests that this one waits for, if any.</summary>
+    /// <summary>The earlier requests or the leader initialization that this request waits for, if any.</summary>
     public Task? Before { get; init; }
+
+    /// <summary>True if an event signals when a retry can succeed, so that the request needs no short backoff.</summary>
+    public bool IsSignalled { get; init; }
 
     /// <summary>The pipeline of forwarded appends that counts this request as in flight until its retry is queued.</summary>
     public AppendRun? Run { get; init; }

@@ -113,6 +113,39 @@ public sealed record ClusterMetadata
         }
     }
 
+    /// <summary>
+    /// The partitions that were created, changed or deleted since <paramref name="before"/>. Skips the partitions of unchanged topics.
+    /// </summary>
+    internal IEnumerable<PartitionId> PartitionsChangedSince(ClusterMetadata before)
+    {
+        if (ReferenceEquals(before.Topics, Topics))
+        {
+            yield break;
+        }
+
+        int kept = 0;
+        foreach ((TopicId id, TopicMetadata topic) in Topics)
+        {
+            TopicMetadata? known = before.FindTopic(id);
+            kept += known is null ? 0 : 1;
+            for (int number = 0; number < topic.Partitions.Length && !ReferenceEquals(known, topic); number++)
+            {
+                if (!ReferenceEquals(known?.Find(new PartitionNumber(number)), topic.Partitions[number]))
+                {
+                    yield return topic.PartitionId(number);
+                }
+            }
+        }
+
+        foreach (TopicMetadata deleted in kept == before.Topics.Count ? [] : before.Topics.Values.Where(old => !Topics.ContainsKey(old.Id)))
+        {
+            for (int number = 0; number < deleted.Partitions.Length; number++)
+            {
+                yield return deleted.PartitionId(number);
+            }
+        }
+    }
+
     internal ClusterMetadata With(TopicMetadata topic) => this with { Topics = Topics.SetItem(topic.Id, topic) };
 
     internal ClusterMetadata With(NodeMetadata node) => this with { Nodes = Nodes.SetItem(node.Id, node) };

@@ -19,6 +19,7 @@ internal sealed partial class SegmentLeader
         {
             hasMoved = _step!.Grow(_storage!.End, Offset.Max(durable, _parts.DurableEnd(_storage)));
             isOver = _isOver;
+            ScheduleTick();
             if (added is { IsForQuorum: true } && !isOver)
             {
                 _waiting.Enqueue(added, added.Offset.Value);

@@ -9,6 +9,7 @@ internal sealed partial class SegmentLeader
     private readonly CommitTimeoutTracker _commitTimeout;
     private volatile bool _isStuck;
     private volatile bool _isLate;
+    private bool _isTickScheduled;
 
     /// <summary>True if commits have stalled because too few followers store records.</summary>
     public bool IsStuck
@@ -45,6 +46,7 @@ internal sealed partial class SegmentLeader
 
             outcome = _step.Answered(index, life, response, _parts.Now, out hasMoved);
             _isStuck = _step.IsStuck;
+            ScheduleTick();
             done = TakeCommitted();
             wanted = Wanted();
             pauses = _step.Followers[index].State == FollowerState.Paused;
@@ -88,6 +90,7 @@ internal sealed partial class SegmentLeader
             if (_step?.Find(node) is >= 0 and int index)
             {
                 _step.LinkLost(index);
+                _parts.Active.AddDisconnected(node);
             }
         }
     }
@@ -99,37 +102,40 @@ internal sealed partial class SegmentLeader
     /// </summary>
     public bool Tick()
     {
-        if (_step is null || Log is null)
-        {
-            return false;
-        }
-
         int wanted = 0;
+        bool isSoon;
         AppendWaiter? unknown = null;
         lock (_gate)
         {
-            if (!_isOver && _step.Tick(_parts.Now))
+            if (!_isOver && _step!.Tick(_parts.Now))
             {
                 wanted = Wanted();
             }
 
-            _isLate = _commitTimeout.IsOver(_step.Committed, _step.Written, _parts.Now);
+            _isLate = _commitTimeout.IsOver(_step!.Committed, _step.Written, _parts.Now);
             unknown = _isLate ? TakeWaiting() : null;
+            isSoon = !_isOver && _step.WaitsForTime;
+            _isTickScheduled = false;
+            if (isSoon || _step.Committed < _step.Written)
+            {
+                ScheduleTick();
+            }
         }
 
         CompleteAll(unknown, AppendStatus.Unknown);
         Finish(null, hasMoved: false, wanted);
+        return isSoon;
+    }
+
+    /// <summary>Resumes replication to the followers that are connected although this leader considers them disconnected.</summary>
+    public void ResumeFollowers()
+    {
         foreach (FollowerLane lane in _lanes)
         {
-            if (_step.Followers[lane.Index].State == FollowerState.Away)
+            if (Log is not null && _step!.Followers[lane.Index].State == FollowerState.Away)
             {
                 LookForLink(lane, isNew: false);
             }
-        }
-
-        lock (_gate)
-        {
-            return !_isOver && _step.WaitsForTime;
         }
     }
 
@@ -163,6 +169,7 @@ internal sealed partial class SegmentLeader
         {
             if (!_isOver && _step.TrySend(follower, plan, next, bytes, _parts.Now))
             {
+                ScheduleTick();
                 return (new AppendMessage(Segment, Lease.Epoch, plan.Attempt, plan.From, next, plan.Committed, bytes), read);
             }
         }
@@ -237,6 +244,7 @@ internal sealed partial class SegmentLeader
         lock (_gate)
         {
             _step!.Pause(follower, _parts.Now);
+            ScheduleTick();
         }
 
         _parts.Ticks.Trigger();
@@ -248,6 +256,7 @@ internal sealed partial class SegmentLeader
     {
         if (!_parts.Senders.IsConnected(lane.Node))
         {
+            _parts.Active.AddDisconnected(lane.Node);
             return;
         }
 
@@ -259,6 +268,16 @@ internal sealed partial class SegmentLeader
         if (Wants(lane.Index))
         {
             _parts.Senders.Call(lane.Node, lane);
+        }
+    }
+
+    /// <summary>Requests a call of <see cref="Tick"/>, after a change that may have started a timeout. Requires the lock.</summary>
+    private void ScheduleTick()
+    {
+        if (!_isTickScheduled && !_isOver)
+        {
+            _isTickScheduled = true;
+            _parts.Active.Add(this);
         }
     }
 

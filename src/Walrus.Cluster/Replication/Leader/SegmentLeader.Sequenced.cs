@@ -16,8 +16,15 @@ internal sealed partial class SegmentLeader
     /// <summary>
     /// Enables idempotent appends with the producer state at the segment's base offset. Only the first call has an effect.
     /// </summary>
-    public void OpenSequences(ProducerTable table, ProducerMeter meter) =>
-        Interlocked.CompareExchange(ref _sequences, new LeaderSequences(table, _copy.MakeProducers(), meter, _parts.Time), null);
+    public void OpenSequences(ProducerTable table, ProducerMeter meter)
+    {
+        _ = Interlocked.CompareExchange(ref _sequences, new LeaderSequences(table, _copy.MakeProducers(), meter, _parts.Time), null);
+        _initialized.Raise();
+    }
+
+    /// <summary>Completes when the log is created, the producer state is recovered or leadership ends.</summary>
+    public Task WhenInitialized() =>
+        IsEnded || (Log is not null && Volatile.Read(ref _sequences) is not null) ? Task.CompletedTask : _initialized.Next();
 
     /// <summary>See <see cref="IPartitionAppender.AppendAsync(PartitionId, in SequencedEntries)"/>.</summary>
     public ValueTask<AppendOutcome> AppendAsync(in SequencedEntries entries)
@@ -70,7 +77,11 @@ internal sealed partial class SegmentLeader
 
         if (Log is not { } log || Volatile.Read(ref _sequences) is not { } sequences)
         {
-            _parts.Preparer?.Prepare(this);
+            if (Volatile.Read(ref _sequences) is null)
+            {
+                _parts.Preparer?.Prepare(this, isUrgent: true);
+            }
+
             return new ValueTask<AppendOutcome>(new AppendOutcome(AppendStatus.Unprepared));
         }
 

@@ -21,6 +21,7 @@ internal sealed partial class SegmentLeader
     private readonly PriorityQueue<AppendWaiter, long> _waiting = new();
     private readonly WriteFence _fence = new();
     private readonly OpeningQueue _opening = new();
+    private readonly ChangeSignal _initialized = new();
     private readonly CancellationTokenSource? _watch;
     private StorageException? _unopened;
     private PartitionLog? _storage;
@@ -107,6 +108,7 @@ internal sealed partial class SegmentLeader
             Volatile.Write(ref _log, log); // Last: an append that sees it bypasses the queue.
         }
 
+        _initialized.Raise();
         if (_step is not null)
         {
             foreach (FollowerLane lane in _lanes)
@@ -152,6 +154,7 @@ internal sealed partial class SegmentLeader
         CompleteAll(committed, AppendStatus.Acknowledged);
         CompleteAll(unknown, AppendStatus.Unknown);
         _copy.RaiseMoved();
+        _initialized.Raise();
         _ = _watch?.CancelAsync();
         return empty;
     }

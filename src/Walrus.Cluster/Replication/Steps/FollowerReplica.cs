@@ -11,7 +11,7 @@ internal enum TakeOutcome
     /// <summary>Respond without appending.</summary>
     Answer = 1,
 
-    /// <summary>Ignore the message: it is from another leader, or an earlier append failed.</summary>
+    /// <summary>Do not respond: the message only updates the high watermark, is from another leader, or follows a failed append.</summary>
     Drop = 2,
 }
 
@@ -81,6 +81,12 @@ internal sealed class FollowerReplica(NodeIncarnation leader, SegmentEpoch epoch
         Committed = Offset.Max(Committed, message.Committed);
         if (_isBroken)
         {
+            return TakeOutcome.Drop;
+        }
+
+        if (message.Next == message.Base && message.Base == Expected && message.Attempt <= _attempt)
+        {
+            // Only the high watermark has changed. A probe has a new attempt number.
             return TakeOutcome.Drop;
         }
 

@@ -165,7 +165,7 @@ public sealed class LostStoreTests
     {
         public int Asked { get; private set; }
 
-        public void Prepare(SegmentLeader leader)
+        public void Prepare(SegmentLeader leader, bool isUrgent)
         {
             Asked++;
             _ = host.Gaps;

@@ -29,4 +29,21 @@ public sealed class ManyTopicsTests
 
         cluster[1].Host.Open.Count.ShouldBe(Topics / 3);
     }
+
+    [Fact]
+    public async Task Tick_WithIdlePartitions_VisitsOnlyTheOneWithAPendingAppend()
+    {
+        await using HostCluster cluster = await HostCluster.StartAsync();
+        cluster.Isolate(1);
+        cluster.Scene.Does(Scene.Create("idle", [.. Enumerable.Repeat(Scene.On(1, 2, 3), 100)]));
+        cluster.Publish();
+        await cluster.UntilAsync(() => cluster[1].Host.Open.Count == 100, "the logs");
+        Task<AppendOutcome> append = cluster.AppendAsync(1, Scene.Partition(1), 0).AsTask();
+        await cluster.UntilAsync(() => cluster[1].Host.LeaderVisits >= 2, "two ticks");
+        cluster[1].Host.LeaderVisits.ShouldBeLessThan(100);
+
+        cluster.Rejoin(1);
+        await cluster.UntilAsync(() => append.IsCompleted, "the append");
+        (await append).Fate.ShouldBe(AppendStatus.Acknowledged);
+    }
 }

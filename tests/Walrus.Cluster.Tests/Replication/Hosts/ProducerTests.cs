@@ -126,6 +126,22 @@ public sealed class ProducerTests
         (await ProduceAsync(cluster, 1, partition, 3, "d")).ShouldBe(Stored(3));
     }
 
+    [Theory]
+    [InlineData(1, true)]
+    [InlineData(2, false)]
+    public async Task Batch_InTheFirstSegment_NeedsASnapshotOnlyBeforeLevelTwo(int level, bool hasSnapshot)
+    {
+        await using HostCluster cluster = await HostCluster.StartAsync(level: level);
+        PartitionId partition = cluster.Create("orders", 1, 2, 3);
+        (await ProduceAsync(cluster, 1, partition, 0, "a")).ShouldBe(Stored(0));
+        Enumerable.Range(1, 3).Any(node => cluster[node].Engine.FindTopic(new TopicName("__prod.1.0")) is not null).ShouldBe(hasSnapshot);
+
+        cluster.Isolate(1);
+        await FailOverAsync(cluster, partition, 1, On(2, 3), 2, 3);
+        (await ProduceAsync(cluster, 2, partition, 0, "a")).ShouldBe(Stored(0));
+        (await ProduceAsync(cluster, 2, partition, 1, "b")).ShouldBe(Stored(1));
+    }
+
     [Fact]
     public async Task Batch_WhoseLeaderDied_IsStoredOnceWhetherItWasSavedOrNot()
     {

@@ -140,7 +140,7 @@ internal sealed partial class ClusterModel
 
         int follower = leader.Step.Look.Find(message.From.Node);
         FollowerResponse answer = message.Answer;
-        if (_setting.Mistake == Mistake.CommittedBeyondQuorum && answer.Fate == FollowerResponseStatus.Taken)
+        if (_setting.Mistake == Mistake.CommittedBeyondQuorum)
         {
             answer = answer with { Durable = answer.Expected };
         }

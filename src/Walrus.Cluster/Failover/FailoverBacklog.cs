@@ -1,0 +1,59 @@
+namespace Walrus.Cluster;
+
+/// <summary>
+/// The segments that need a failover. Checks only the partitions that have changed, unless the nodes or their liveness have changed too.
+/// No I/O; not thread-safe.
+/// </summary>
+internal sealed class FailoverBacklog
+{
+    private readonly SortedDictionary<PartitionId, SegmentToSeal> _segments = [];
+    private ClusterMetadata _state = ClusterMetadata.Empty;
+
+    /// <summary>The segments, ordered by topic ID and partition.</summary>
+    public IReadOnlyCollection<SegmentToSeal> Segments => _segments.Values;
+
+    /// <summary>The nodes that were unreachable at the last update.</summary>
+    public IReadOnlyList<UnreachableNode> Unreachable { get; private set; } = [];
+
+    /// <summary>Applies new metadata and liveness. Returns the number of partitions that it checked.</summary>
+    public int Update(ClusterMetadata state, IReadOnlyList<UnreachableNode> unreachable)
+    {
+        if (!ReferenceEquals(_state.Nodes, state.Nodes) || !Unreachable.SequenceEqual(unreachable))
+        {
+            Clear();
+        }
+
+        PartitionId[] changed = [.. state.PartitionsChangedSince(_state)];
+        (_state, Unreachable) = (state, unreachable);
+        foreach (PartitionId partition in changed)
+        {
+            _ = _segments.Remove(partition);
+        }
+
+        Dictionary<NodeId, UnreachableNode> nodes = unreachable.ToDictionary(static node => node.Id);
+        foreach (SegmentToSeal wanted in FailoverPolicy.Decide(state, changed, Silence, node => nodes.GetValueOrDefault(node).IsOverdue))
+        {
+            _segments.Add(wanted.Partition, wanted);
+        }
+
+        return changed.Length;
+
+        TimeSpan Silence(NodeId id) => !nodes.TryGetValue(id, out UnreachableNode node) ? TimeSpan.Zero
+            : node.HasFailed ? Limits.LeaderSilenceMax
+            : TimeSpan.FromTicks(1);
+    }
+
+    /// <summary>Discards everything, so that the next update checks all partitions.</summary>
+    public void Clear()
+    {
+        _segments.Clear();
+        _state = ClusterMetadata.Empty;
+        Unreachable = [];
+    }
+}
+
+/// <summary>A node that this node cannot reach.</summary>
+/// <param name="Id">The node.</param>
+/// <param name="HasFailed">True once it has been unreachable for <see cref="Limits.LeaderSilenceMax"/>.</param>
+/// <param name="IsOverdue">See <see cref="FailureDetector.IsOverdue"/>.</param>
+internal readonly record struct UnreachableNode(NodeId Id, bool HasFailed, bool IsOverdue);
