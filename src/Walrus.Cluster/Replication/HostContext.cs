@@ -21,6 +21,9 @@ internal sealed record HostContext(
     /// <inheritdoc cref="ISegmentReplicas.Observe"/>
     public required Action<SegmentId> OnMoved { get; init; }
 
+    /// <summary>True if no reader on the follower waits for the segment's high watermark.</summary>
+    public required Func<NodeId, SegmentId, bool> MayDeferWatermark { get; init; }
+
     public ActiveLeaders Active { get; } = new();
 
     public TimeProvider Time => Options.Time;

@@ -85,6 +85,9 @@ public sealed partial class SegmentHost
     public void Observe(Action<SegmentId> observer) => _observers += observer;
 
     /// <inheritdoc/>
+    public void SetWatchCheck(Func<NodeId, SegmentId, bool> isWatched) => _isWatched = isWatched;
+
+    /// <inheritdoc/>
     public async ValueTask CommittedBeyondAsync(SegmentId segment, Offset seen, CancellationToken cancellationToken)
     {
         while (FindReplica(segment) is { } copy)

@@ -28,6 +28,7 @@ public sealed partial class SegmentHost
     private readonly CancellationTokenSource _stop = new();
     private readonly TriggeredLoop _ticks;
     private Action<SegmentId>? _observers;
+    private Func<NodeId, SegmentId, bool>? _isWatched;
     private Running? _running;
     private Task _ticking = Task.CompletedTask;
     private int _isDisposed;
@@ -80,6 +81,10 @@ public sealed partial class SegmentHost
         HostContext parts = new(_engine, _options, _meter, _log, new PeerSenders(network, _log, stop), _ticks, Preparer)
         {
             OnMoved = segment => _observers?.Invoke(segment),
+
+            // Below level 2, a follower does not report which segments it watches.
+            MayDeferWatermark = (follower, segment) =>
+                Volatile.Read(ref _known).Level >= FormatLevel.Two && _isWatched?.Invoke(follower, segment) == false,
         };
         SegmentWork work = new(_options.Time, _log, stop);
         ReplicaTable copies = new(parts, work, stop);
@@ -191,6 +196,7 @@ public sealed partial class SegmentHost
             }
         }
 
+        parts.Senders.SendDeferred();
         bool isSoon = parts.Active.Tick();
         ExpireRetainedReplicas(_running);
         _ticks.Interval = isSoon ? Limits.ReplicationTick : Limits.ReplicationRestInterval;

@@ -14,6 +14,7 @@ internal sealed class WatchService
         _replicas = replicas;
         _time = time;
         replicas.Observe(OnMoved);
+        replicas.SetWatchCheck(IsWatched);
     }
 
     /// <summary>Responds when a segment has advanced, another poll has replaced this one, or after the timeout.</summary>
@@ -49,6 +50,9 @@ internal sealed class WatchService
         return new WatchResponse(0, []);
     }
 
+    private bool IsWatched(NodeId follower, SegmentId segment) =>
+        Volatile.Read(ref _byPeer).TryGetValue((follower, WatchPurpose.Follower), out WatchList? list) && list.Contains(segment);
+
     private void OnMoved(SegmentId segment)
     {
         if (Volatile.Read(ref _byPeer) is { IsEmpty: false } lists)
@@ -79,6 +83,14 @@ internal sealed class WatchService
         public long Version { get; }
 
         public AsyncResetEvent Changed { get; } = new();
+
+        public bool Contains(SegmentId segment)
+        {
+            lock (_gate)
+            {
+                return _reported.ContainsKey(segment);
+            }
+        }
 
         public void Mark(SegmentId segment)
         {

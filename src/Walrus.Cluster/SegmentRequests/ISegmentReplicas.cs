@@ -29,6 +29,12 @@ public interface ISegmentReplicas
     void Observe(Action<SegmentId> observer);
 
     /// <summary>
+    /// Registers the check for whether a follower has readers that wait for a segment. Other followers may then receive a new high
+    /// watermark later, together with other messages. The check runs on the commit path. Call before the host starts.
+    /// </summary>
+    void SetWatchCheck(Func<NodeId, SegmentId, bool> isWatched);
+
+    /// <summary>
     /// Waits until the high watermark exceeds <paramref name="seen"/>, or the replica is sealed or deleted. Returns immediately without a
     /// local replica.
     /// </summary>

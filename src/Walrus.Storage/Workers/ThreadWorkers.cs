@@ -7,7 +7,7 @@ internal sealed class ThreadWorkers : EngineWorkers
 
     private sealed class ThreadWorker : EngineWorker
     {
-        private readonly ManualResetEventSlim _wake = new();
+        private readonly ManualResetEventSlim _wake = new(initialState: false, spinCount: 0);
         private readonly ManualResetEventSlim _stop = new(initialState: false, spinCount: 0);
         private readonly Func<bool> _round;
         private readonly Thread _thread;

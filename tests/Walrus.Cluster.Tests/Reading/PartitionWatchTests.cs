@@ -31,6 +31,19 @@ public sealed class PartitionWatchTests
     }
 
     [Fact]
+    public async Task Watch_OnAFollower_IsKnownToTheLeader()
+    {
+        await using TestNodes nodes = await StartAsync(level: 2);
+        Func<NodeId, SegmentId, bool> isWatched = nodes[1].Replicas.IsWatched.ShouldNotBeNull();
+        isWatched(Life(2).Node, BusySegment).ShouldBeFalse();
+
+        using PartitionWatch watch = WatchBoth(nodes[2]);
+
+        await Wait.UntilAsync(() => isWatched(Life(2).Node, BusySegment));
+        isWatched(Life(3).Node, BusySegment).ShouldBeFalse();
+    }
+
+    [Fact]
     public async Task Watch_AfterARollover_FollowsTheNewLeader()
     {
         await using TestNodes nodes = await StartAsync(level: 2);

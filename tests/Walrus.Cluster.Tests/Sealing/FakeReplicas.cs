@@ -143,6 +143,10 @@ internal sealed class FakeReplicas : ISegmentReplicas, ISealedReplicas, IAsyncDi
 
     public void Observe(Action<SegmentId> observer) => _observers += observer;
 
+    public void SetWatchCheck(Func<NodeId, SegmentId, bool> isWatched) => IsWatched = isWatched;
+
+    public Func<NodeId, SegmentId, bool>? IsWatched { get; private set; }
+
     public ReplicaExtent? Find(SegmentId segment) =>
         _copies.TryGetValue(segment, out Copy? copy) ? new ReplicaExtent(copy.Base, copy.Log.End, copy.Committed) : null;
 

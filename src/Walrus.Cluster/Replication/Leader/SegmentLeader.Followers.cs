@@ -180,12 +180,12 @@ internal sealed partial class SegmentLeader
 
     public void CountSent(int bytes) => _parts.Meter.Sent(bytes);
 
-    /// <summary>Whether there is something to send to the follower.</summary>
+    /// <summary>True if the follower has an urgent message pending.</summary>
     public bool Wants(int follower)
     {
         lock (_gate)
         {
-            return !_isOver && _step!.Plan(follower) is not null;
+            return (Wanted() & (1 << follower)) != 0;
         }
     }
 
@@ -289,13 +289,26 @@ internal sealed partial class SegmentLeader
         }
     }
 
-    /// <summary>Returns a bit mask of the followers with pending messages. Requires the lock.</summary>
+    /// <summary>Returns a bit mask of the followers with urgent messages, and defers the other messages. Requires the lock.</summary>
     private int Wanted()
     {
         int wanted = 0;
         for (int index = 0; index < _lanes.Length && !_isOver; index++)
         {
-            wanted |= _step!.Plan(index) is null ? 0 : 1 << index;
+            if (_step!.Plan(index) is not { } plan)
+            {
+                continue;
+            }
+
+            FollowerLane lane = _lanes[index];
+            if (!plan.IsEmpty || _step.Followers[index].State == FollowerState.Probing || !_parts.MayDeferWatermark(lane.Node, Segment))
+            {
+                wanted |= 1 << index;
+            }
+            else if (_parts.Senders.TryDefer(lane.Node, lane))
+            {
+                _parts.Ticks.Trigger();
+            }
         }
 
         return wanted;

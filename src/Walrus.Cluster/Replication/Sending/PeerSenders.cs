@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Threading.Channels;
 using Walrus.Peers;
 
@@ -10,7 +11,7 @@ namespace Walrus.Cluster.Replication;
 internal sealed class PeerSenders(PeerNetwork network, ReplicationLog log, CancellationToken stop)
 {
     private readonly Lock _gate = new();
-    private readonly Dictionary<NodeId, Channel<Sendable>> _turns = [];
+    private readonly SortedDictionary<NodeId, Schedule> _schedules = [];
     private readonly List<Task> _loops = [];
 
     /// <summary>True if the connection that carries replication traffic to <paramref name="peer"/> is open.</summary>
@@ -21,7 +22,34 @@ internal sealed class PeerSenders(PeerNetwork network, ReplicationLog log, Cance
     {
         if (item.TryMark())
         {
-            _ = TurnsAt(peer).Writer.TryWrite(item);
+            _ = ScheduleOf(peer).Turns.Writer.TryWrite(item);
+        }
+    }
+
+    /// <summary>
+    /// Schedules <paramref name="item"/> for the next write to the peer, so that it causes no system call and no wake-up of its own. If the
+    /// result is true, the caller must ensure that <see cref="SendDeferred"/> is called soon.
+    /// </summary>
+    public bool TryDefer(NodeId peer, Sendable item)
+    {
+        bool isNew = !item.ExchangeDeferred(true);
+        if (isNew)
+        {
+            ScheduleOf(peer).Deferred.Enqueue(item);
+        }
+
+        return isNew;
+    }
+
+    /// <summary>Schedules the deferred items that no other message has taken along.</summary>
+    public void SendDeferred()
+    {
+        lock (_gate)
+        {
+            foreach (Schedule schedule in _schedules.Values)
+            {
+                schedule.ReleaseDeferred();
+            }
         }
     }
 
@@ -38,29 +66,31 @@ internal sealed class PeerSenders(PeerNetwork network, ReplicationLog log, Cance
         }
     }
 
-    private Channel<Sendable> TurnsAt(NodeId peer)
+    private Schedule ScheduleOf(NodeId peer)
     {
         lock (_gate)
         {
-            return _turns.GetValueOrDefault(peer) ?? Start(peer);
+            return _schedules.TryGetValue(peer, out Schedule? schedule) ? schedule : Start(peer);
         }
     }
 
     /// <summary>Starts the send loop for a peer. This is a separate method so that the caller's fast path allocates no closure.</summary>
-    private Channel<Sendable> Start(NodeId peer)
+    private Schedule Start(NodeId peer)
     {
-        Channel<Sendable> turns = Channel.CreateUnbounded<Sendable>(new UnboundedChannelOptions { SingleReader = true });
-        _turns.Add(peer, turns);
-        _loops.Add(BackgroundWork.Start(() => RunAsync(peer, turns.Reader), CancellationToken.None));
-        return turns;
+        Schedule schedule = new();
+        _schedules.Add(peer, schedule);
+        _loops.Add(BackgroundWork.Start(() => RunAsync(peer, schedule), CancellationToken.None));
+        return schedule;
     }
 
-    private async Task RunAsync(NodeId peer, ChannelReader<Sendable> turns)
+    private async Task RunAsync(NodeId peer, Schedule schedule)
     {
         try
         {
+            ChannelReader<Sendable> turns = schedule.Turns.Reader;
             while (await turns.WaitToReadAsync(stop))
             {
+                schedule.ReleaseDeferred();
                 while (turns.TryRead(out Sendable? item))
                 {
                     item.Unmark();
@@ -90,6 +120,22 @@ internal sealed class PeerSenders(PeerNetwork network, ReplicationLog log, Cance
         catch (Exception defect) when (defect is not OperationCanceledException)
         {
             log.SendingFailed(peer, defect);
+        }
+    }
+
+    private sealed class Schedule
+    {
+        public Channel<Sendable> Turns { get; } = Channel.CreateUnbounded<Sendable>(new UnboundedChannelOptions { SingleReader = true });
+
+        public ConcurrentQueue<Sendable> Deferred { get; } = new();
+
+        public void ReleaseDeferred()
+        {
+            while (Deferred.TryDequeue(out Sendable? item))
+            {
+                _ = item.ExchangeDeferred(false);
+                _ = item.TryMark() && Turns.Writer.TryWrite(item);
+            }
         }
     }
 }

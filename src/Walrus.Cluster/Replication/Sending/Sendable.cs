@@ -6,12 +6,16 @@ namespace Walrus.Cluster.Replication;
 internal abstract class Sendable
 {
     private bool _isWaiting;
+    private bool _isDeferred;
 
     /// <summary>Marks this source as scheduled. Returns false if it already is.</summary>
     public bool TryMark() => !Interlocked.Exchange(ref _isWaiting, true);
 
     /// <summary>Marks this message source as no longer scheduled. Called before sending, so that new work schedules it again.</summary>
     public void Unmark() => Interlocked.Exchange(ref _isWaiting, false);
+
+    /// <summary>Sets whether this source is among the peer's deferred ones. Returns the previous value.</summary>
+    public bool ExchangeDeferred(bool isDeferred) => Interlocked.Exchange(ref _isDeferred, isDeferred);
 
     /// <summary>Sends at most one message, waiting for queue capacity. Returns true if more are pending.</summary>
     public abstract ValueTask<bool> SendAsync(PeerLink link, CancellationToken cancellationToken);

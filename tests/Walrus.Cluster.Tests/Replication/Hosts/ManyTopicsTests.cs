@@ -1,3 +1,4 @@
+using Walrus.Testing;
 using static Walrus.Cluster.Tests.Scene;
 
 namespace Walrus.Cluster.Tests.Replication.Hosts;
@@ -45,5 +46,30 @@ public sealed class ManyTopicsTests
         cluster.Rejoin(1);
         await cluster.UntilAsync(() => append.IsCompleted, "the append");
         (await append).Fate.ShouldBe(AppendStatus.Acknowledged);
+    }
+
+    [Fact]
+    public async Task HighWatermark_OnAFollower_ArrivesAtOnceIfWatched_AndElseWithTheNextMessageOrTick()
+    {
+        await using HostCluster cluster = await HostCluster.StartAsync(level: 2);
+        cluster[1].Host.SetWatchCheck(static (follower, _) => follower == Life(2).Node);
+        SegmentId first = new(cluster.Create("first", 1, 2, 3), SegmentNumber.First);
+        SegmentId second = new(cluster.Create("second", 1, 3), SegmentNumber.First);
+        await cluster.FillAsync(1, first.Partition, 1);
+        await cluster.FillAsync(1, second.Partition, 1);
+        await cluster.UntilAsync(() => Committed(2, first) + Committed(3, first) + Committed(3, second) == 3, "the first records");
+
+        // A tick may be due in the first round. There is none in the second, because the clock does not advance.
+        for (int end = 2; end <= 3; end++)
+        {
+            await cluster.AppendAsync(1, first.Partition, end);
+            await Wait.UntilAsync(() => Committed(2, first) == end && cluster.Extent(3, first).End.Value == end);
+            await cluster.AppendAsync(1, second.Partition, end);
+            await Wait.UntilAsync(() => Committed(3, first) == end);
+        }
+
+        await cluster.UntilAsync(() => Committed(3, second) == 3, "the tick");
+
+        long Committed(int node, SegmentId segment) => cluster[node].Host.Find(segment)?.Committed.Value ?? 0;
     }
 }

@@ -24,6 +24,8 @@ internal class ReplicasInFront(ISegmentReplicas right) : ISegmentReplicas
 
     public void Observe(Action<SegmentId> observer) => right.Observe(observer);
 
+    public void SetWatchCheck(Func<NodeId, SegmentId, bool> isWatched) => right.SetWatchCheck(isWatched);
+
     public ValueTask CommittedBeyondAsync(SegmentId segment, Offset seen, CancellationToken cancellationToken) =>
         right.CommittedBeyondAsync(segment, seen, cancellationToken);
 
