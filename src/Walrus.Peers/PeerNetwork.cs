@@ -151,7 +151,7 @@ public sealed partial class PeerNetwork : IAsyncDisposable
     }
 
     /// <summary>
-    /// Uses the cluster secret in later handshakes. If it is required, closes the connections that were opened without it.
+    /// Uses the cluster secret in later handshakes. If it is required, closes the connections that lack it within 2 s.
     /// </summary>
     public void Authenticate(PeerAuthentication authentication) => _context.Authenticate(authentication);
 

@@ -38,6 +38,12 @@ internal abstract class FrameConnection(IDuplexPipe transport, PeerIdentity peer
     /// <summary>Cancelled once the connection ends.</summary>
     public CancellationToken Closed => _closed.Token;
 
+    /// <summary>Completes once the connection ends.</summary>
+    public Task Ended => _ended.Task;
+
+    /// <summary>True if this node opened the connection and sends its requests.</summary>
+    public virtual bool IsOutbound => false;
+
     /// <summary>The close reason, or None while the connection is open.</summary>
     public LinkEndReason Reason => (LinkEndReason)Volatile.Read(ref _reason);
 

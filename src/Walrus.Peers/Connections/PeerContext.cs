@@ -5,6 +5,9 @@ namespace Walrus.Peers;
 /// <summary>The dependencies shared by all inbound and outbound peer connections.</summary>
 internal sealed record PeerContext(PeerOptions Options, PeerServices Services, TimeProvider Time, ILogger Log) : IDisposable
 {
+    /// <summary>How long an outbound connection without the required proof may finish its requests in flight.</summary>
+    private static readonly TimeSpan DrainMax = TimeSpan.FromSeconds(1);
+
     private PeerAuthentication? _authentication;
 
     public PeerMeter Meter { get; } = PeerMeter.Of(Options.Identity.Node);
@@ -21,7 +24,7 @@ internal sealed record PeerContext(PeerOptions Options, PeerServices Services, T
     public void Authenticate(PeerAuthentication authentication)
     {
         _ = Interlocked.Exchange(ref _authentication, authentication);
-        Live.Close(LinkEndReason.Unauthenticated, LacksRequiredProof);
+        Live.All.FindAll(LacksRequiredProof).ForEach(connection => _ = RetireAsync(connection));
     }
 
     /// <summary>Adds a connection to <see cref="Live"/>. Closes it if the secret became required during its handshake.</summary>
@@ -38,6 +41,18 @@ internal sealed record PeerContext(PeerOptions Options, PeerServices Services, T
     {
         Live.Dispose();
         Meter.Dispose();
+    }
+
+    /// <summary>
+    /// Closes a connection without leaving the outcome of an append unknown. Only the client knows when it has no request in flight, so the
+    /// server gives it time to close first.
+    /// </summary>
+    private async Task RetireAsync(FrameConnection connection)
+    {
+        Task closing = connection.IsOutbound ? connection.DrainAsync() : connection.Ended;
+        await closing.WaitAsync(connection.IsOutbound ? DrainMax : 2 * DrainMax, Time)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        connection.Close(LinkEndReason.Unauthenticated);
     }
 
     private bool LacksRequiredProof(FrameConnection connection) =>

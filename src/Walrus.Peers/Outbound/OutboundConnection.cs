@@ -13,6 +13,8 @@ internal sealed class OutboundConnection(
     private readonly TaskCompletionSource _idle = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private bool _isClosed;
 
+    public override bool IsOutbound => true;
+
     /// <summary>Runs until the connection closes, then fails all pending requests.</summary>
     public override async Task<LinkEndReason> RunAsync()
     {

@@ -51,6 +51,35 @@ public sealed class ShutdownTests
     }
 
     [Fact]
+    public async Task Secret_ThatBecomesRequired_LetsARequestInFlightFinish()
+    {
+        TaskCompletionSource called = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        TaskCompletionSource gate = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using TestNode a = TestNode.InMemory(_memory, TestNode.Options(1), _time);
+        await using TestNode b = TestNode.InMemory(_memory, TestNode.Options(2), _time);
+        b.Services.OnRequest(Normal, Kind, Request(async (_, _) =>
+        {
+            called.SetResult();
+            await gate.Task;
+            return PeerReply.Answer(PeerPayload.Empty);
+        }));
+        a.Network.Start();
+        b.Network.Start();
+        PeerLink link = await a.DialAsync(b);
+        Task<PeerResponse> asking = link.RequestAsync(Normal, Kind, PeerPayload.Empty, Second, CancellationToken.None).AsTask();
+        await called.Task.Soon();
+
+        PeerAuthentication required = new(ClusterSecret.Generate(), IsRequired: true);
+        b.Network.Authenticate(required);
+        a.Network.Authenticate(required);
+        gate.SetResult();
+
+        using PeerResponse response = await asking.Soon();
+        response.Outcome.ShouldBe(PeerOutcome.Answered);
+        await a.Recorder.EndedAsync(PeerLane.Normal);
+    }
+
+    [Fact]
     public async Task Stop_QueuedMessages_AreSentFirst()
     {
         await using TestNode a = TestNode.InMemory(_memory, TestNode.Options(1), _time);
