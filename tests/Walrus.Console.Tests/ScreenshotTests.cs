@@ -24,15 +24,19 @@ public sealed class ScreenshotTests(Scene scene)
         }
 
         await scene.Client.TakeBatchAsync("orders", "search", 1);
-        foreach ((string name, string path, string sign) in new[]
+        foreach ((string name, string path, string[] signs) in new (string, string, string[])[]
         {
-            ("console-cluster", "/", "All segments are fully replicated"),
-            ("console-messages", "/messages?topic=orders&from=0&offset=3", "Copy link"),
-            ("console-groups", "/groups", "search"),
+            ("console-cluster", "/", ["All segments are fully replicated", "orders"]),
+            ("console-messages", "/messages?topic=orders&from=0&offset=3", ["Copy link"]),
+            ("console-groups", "/groups", ["search"]),
         })
         {
             await using Visitor visitor = await scene.VisitAsync(path);
-            await visitor.SeesAsync(sign);
+            foreach (string sign in signs)
+            {
+                await visitor.SeesAsync(sign);
+            }
+
             string file = Path.Combine(readme ?? own.Path, $"{name}.png");
             await visitor.Page.ScreenshotAsync(file, new ScreenshotOptions { Type = ScreenshotType.Png });
             new FileInfo(file).Length.ShouldBeInRange(5_000, BytesMax);
