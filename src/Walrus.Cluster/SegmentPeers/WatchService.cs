@@ -7,7 +7,10 @@ internal sealed class WatchService
 {
     private readonly ISegmentReplicas _replicas;
     private readonly TimeProvider _time;
-    private ImmutableDictionary<(NodeId, WatchPurpose), WatchList> _byPeer = ImmutableDictionary<(NodeId, WatchPurpose), WatchList>.Empty;
+
+    /// <summary>Sorted, because a tuple's hash code differs between processes and the simulator needs a fixed order.</summary>
+    private ImmutableSortedDictionary<(NodeId, WatchPurpose), WatchList> _byPeer =
+        ImmutableSortedDictionary<(NodeId, WatchPurpose), WatchList>.Empty;
 
     public WatchService(ISegmentReplicas replicas, TimeProvider time)
     {

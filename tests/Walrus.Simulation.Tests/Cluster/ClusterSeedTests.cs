@@ -73,6 +73,7 @@ public sealed class ClusterSeedTests
     [InlineData(23)]
     [InlineData(64)]
     [InlineData(KafkaPlan.FirstSeed + 3)]
+    [InlineData(KafkaPlan.FirstSeed + 200_201)]
     [Trait("Run", "long")]
     public async Task Seed_RunAgainInAnotherProcess_BehindOthers_IsTheSame(int seed)
     {
