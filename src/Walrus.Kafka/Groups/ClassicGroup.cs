@@ -27,6 +27,9 @@ internal sealed partial class ClassicGroup(string name, TimeSpan firstDelay, Fun
     // Pending member IDs that were issued with MEMBER_ID_REQUIRED, and their expiry times.
     private readonly Dictionary<string, TimeSpan> _expected = [];
 
+    // The members of the record before Stored. The log still ends with that record if a rollover has rejected the newer one.
+    private IReadOnlyList<StoredMember> _storedBefore = [];
+
     // The deadline of the current rebalance phase.
     private TimeSpan _phaseEnds;
 
@@ -106,15 +109,15 @@ internal sealed partial class ClassicGroup(string name, TimeSpan firstDelay, Fun
     }
 
     /// <summary>
-    /// Returns each member's remaining session time, for transfer to the next coordinator. Includes members that were removed but are still
-    /// in the stored group state.
+    /// Returns each member's remaining session time, for transfer to the next coordinator. Includes members that were removed but may
+    /// still be in the stored group state.
     /// </summary>
     public IEnumerable<MemberSession> Sessions(TimeSpan now) =>
     [
         .. _members.Values.Where(static member => !member.IsWaiting)
             .Select(member => new MemberSession(name, member.Id, member.SilentUntil - Earlier(now, member.SilentUntil))),
-        .. Stored.Members.Where(member => !_members.ContainsKey(member.Id))
-            .Select(member => new MemberSession(name, member.Id, TimeSpan.Zero)),
+        .. Stored.Members.Concat(_storedBefore).Select(static member => member.Id).Except(_members.Keys, StringComparer.Ordinal)
+            .Select(member => new MemberSession(name, member, TimeSpan.Zero)),
     ];
 
     /// <summary>
@@ -238,6 +241,7 @@ internal sealed partial class ClassicGroup(string name, TimeSpan firstDelay, Fun
 
     private void Store(GroupEffects effects)
     {
+        _storedBefore = Stored.Members;
         Stored = new GroupStored(name, ProtocolType, Generation, Protocol, _leader, [.. _members.Values.Select(member => new StoredMember(
             member.Id,
             member.InstanceId,

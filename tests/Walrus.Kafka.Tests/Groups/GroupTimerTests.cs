@@ -70,6 +70,23 @@ public sealed class GroupTimerTests
     }
 
     [Fact]
+    public void Session_WhoseExpiryWasNotStored_StaysExpiredAtTheNextCoordinator()
+    {
+        Bench bench = new Bench().Begin();
+        (_, string dead) = bench.Settle();
+        int stored = bench.Log.Count;
+        bench.Pass(11);
+        MemberSession[] sessions = [.. bench.Table.Sessions(bench.Now)];
+        bench.Log.RemoveRange(stored, bench.Log.Count - stored);
+
+        bench.TakeOver();
+        bench.Table.ContinueSessions(sessions, bench.Now);
+        bench.Pass(0);
+
+        bench.Heartbeat(dead, 2).ShouldBe(KafkaError.UnknownMemberId);
+    }
+
+    [Fact]
     public void Snapshot_DuringARebalance_DoesNotLoseTheRebalance()
     {
         Bench bench = new Bench().Begin();
