@@ -29,14 +29,21 @@ internal static class TailCommand
                 result.GetValue(from),
                 result.GetValue(lines),
                 result.GetValue(follow)),
+            isPartitionGiven: result.GetValue(partition) is not null,
             cancellationToken));
         return command;
     }
 
-    private static async Task<ExitCode> RunAsync(CommandSession session, TailRequest request, CancellationToken cancellationToken)
+    private static async Task<ExitCode> RunAsync(
+        CommandSession session, TailRequest request, bool isPartitionGiven, CancellationToken cancellationToken)
     {
         var extent = await TopicExtent.FindAsync(session.Client, request.Topic, request.Partition, cancellationToken);
         var range = TailRange.Decide(request, extent, LinesDefault);
+        if (!isPartitionGiven && extent.Partitions > 1)
+        {
+            session.Note($"'{request.Topic}' has {extent.Partitions} partitions; showing partition 0. Select another with --partition.");
+        }
+
         if (range.IsPastEnd)
         {
             session.Note($"offset {request.From} is past the end ({extent.End}) of '{request.Topic}'");

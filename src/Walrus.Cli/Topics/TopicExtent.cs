@@ -8,6 +8,9 @@ internal readonly record struct TopicExtent(Offset Start, Offset End)
 {
     public long Count => End - Start;
 
+    /// <summary>The number of partitions in the topic, or 0 if the server does not report it.</summary>
+    public int Partitions { get; init; }
+
     /// <summary>Reads the range from STATE. The original Walrus omits the end offset, so that is found by probing with FETCH.</summary>
     public static async Task<TopicExtent> FindAsync(WalrusClient client, string topic, int partition, CancellationToken cancellationToken)
     {
@@ -18,7 +21,7 @@ internal readonly record struct TopicExtent(Offset Start, Offset End)
             {
                 var told = state.Partitions[partition];
                 return told.EndOffset is { } end
-                    ? new TopicExtent(new Offset(told.StartOffset), new Offset(end))
+                    ? new TopicExtent(new Offset(told.StartOffset), new Offset(end)) { Partitions = state.Partitions.Count }
                     : throw new ServerErrorException(ErrorTexts.EndUnavailable);
             }
 

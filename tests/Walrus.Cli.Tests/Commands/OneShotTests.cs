@@ -245,6 +245,16 @@ public sealed class OneShotTests
     }
 
     [Fact]
+    public async Task Tail_OfSeveralPartitions_SaysWhichOneItShows()
+    {
+        await using var broker = new FakeBroker();
+        broker.Register("orders", 4);
+
+        (await Run(broker, "tail", "orders")).Error.ShouldMention("4", "--partition");
+        (await Run(broker, "tail", "orders", "--partition", "0")).Error.ShouldBeEmpty();
+    }
+
+    [Fact]
     public async Task Tail_WithoutOffset_ShowsTheLastEntriesAcrossSegments()
     {
         await using var broker = new FakeBroker { SegmentEntries = 4 };
