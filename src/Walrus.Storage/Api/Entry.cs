@@ -8,6 +8,9 @@ public sealed record Entry(Offset Offset, EntryTimestamp Timestamp, ReadOnlyMemo
     /// <summary>The key; null when the entry has none.</summary>
     public ReadOnlyMemory<byte>? Key { get; init; }
 
+    /// <summary>True if the value is null. <see cref="Value"/> is then empty.</summary>
+    public bool IsTombstone { get; init; }
+
     /// <summary>The headers in order; empty when the entry has none.</summary>
     public IReadOnlyList<EntryHeader> Headers { get; init; } = [];
 }

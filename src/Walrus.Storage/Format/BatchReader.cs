@@ -67,7 +67,7 @@ internal ref struct BatchReader
             || (offsetDelta != _nextDelta && (offsetDelta < _nextDelta || _read == 0))
             || offsetDelta > Header.LastOffsetDelta
             || !EntryFields.TryReadField(ref rest, out bool hasKey, out ReadOnlySpan<byte> key)
-            || !EntryFields.TryReadField(ref rest, out _, out ReadOnlySpan<byte> value)
+            || !EntryFields.TryReadField(ref rest, out bool hasValue, out ReadOnlySpan<byte> value)
             || !TryReadNumber(ref rest, out long headerCount)
             || headerCount is < 0 or > Limits.EntryHeadersMax
             || (headerCount > 0 || !rest.IsEmpty) && !EntryFields.AreHeaders(rest, (int)headerCount))
@@ -79,7 +79,10 @@ internal ref struct BatchReader
             ? Header.MaxTimestamp
             : new EntryTimestamp(unchecked(Header.BaseTimestamp.UnixMilliseconds + timestampDelta));
         _nextDelta = offsetDelta + 1;
-        _current = new EntryView(Header.BaseOffset + offsetDelta, timestamp, hasKey, key, value, (int)headerCount, rest);
+        _current = new EntryView(Header.BaseOffset + offsetDelta, timestamp, hasKey, key, value, (int)headerCount, rest)
+        {
+            IsTombstone = !hasValue,
+        };
         return true;
     }
 

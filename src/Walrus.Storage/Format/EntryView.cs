@@ -46,6 +46,9 @@ public readonly ref struct EntryView
     /// <summary>The value's bytes. A null value (Kafka's tombstone) reads as empty.</summary>
     public ReadOnlySpan<byte> Value { get; }
 
+    /// <summary>True if the value is null, which is different from an empty one.</summary>
+    public bool IsTombstone { get; internal init; }
+
     /// <summary>How many headers <see cref="ToEntry()"/> will copy.</summary>
     public int HeaderCount { get; }
 
@@ -62,6 +65,7 @@ public readonly ref struct EntryView
     private Entry With(ReadOnlyMemory<byte> value) => new(Offset, Timestamp, value)
     {
         Key = EntryFields.ToOptional(HasKey, Key),
+        IsTombstone = IsTombstone,
         Headers = EntryFields.ToHeaders(_headers, HeaderCount),
     };
 }

@@ -81,8 +81,9 @@ internal sealed record ApiEntries(int Partition, long Start, IReadOnlyList<ApiEn
 /// </summary>
 internal sealed record ApiBytes(string? Text, string? Base64, int Bytes);
 
-/// <summary>A record. <c>Time</c> is its timestamp in Unix milliseconds.</summary>
-internal sealed record ApiEntry(long Offset, long Time, int Segment, ApiBytes? Key, ApiBytes Value, IReadOnlyList<ApiHeader> Headers);
+/// <summary>A record. <c>Time</c> is its timestamp in Unix milliseconds. A tombstone has an empty <c>Value</c>.</summary>
+internal sealed record ApiEntry(
+    long Offset, long Time, int Segment, ApiBytes? Key, ApiBytes Value, IReadOnlyList<ApiHeader> Headers, bool Tombstone);
 
 internal sealed record ApiHeader(string Name, ApiBytes? Value);
 
@@ -93,7 +94,8 @@ internal sealed record NewEntry(
     string? Key = null,
     string? KeyBase64 = null,
     IReadOnlyList<NewHeader>? Headers = null,
-    int? Partition = null);
+    int? Partition = null,
+    bool Tombstone = false);
 
 internal sealed record NewHeader(string Name, string? Value = null, string? ValueBase64 = null);
 

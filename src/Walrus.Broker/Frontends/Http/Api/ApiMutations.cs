@@ -76,7 +76,14 @@ internal sealed class ApiMutations(BrokerServices services, IClusterView view, A
     private async Task<ApiResponse> ProduceAsync(ApiCall call, TopicName name)
     {
         NewEntry entry = call.Read(ApiJson.Plain.NewEntry);
-        BatchRecord record = new(Bytes(entry.Value, entry.ValueBase64) ?? default)
+        ReadOnlyMemory<byte>? value = Bytes(entry.Value, entry.ValueBase64);
+        if (entry.Tombstone && value is not null)
+        {
+            return ApiResponse.Error(400, "a tombstone cannot have a value: omit either the value or tombstone");
+        }
+
+        value ??= entry.Tombstone ? default(ReadOnlyMemory<byte>?) : ReadOnlyMemory<byte>.Empty;
+        BatchRecord record = new(value)
         {
             Timestamp = EntryTimestamp.From(time.GetUtcNow()),
             Key = Bytes(entry.Key, entry.KeyBase64),
@@ -84,9 +91,9 @@ internal sealed class ApiMutations(BrokerServices services, IClusterView view, A
                 .ToArray(),
         };
         bool isValueOnly = view.State.Level == FormatLevel.First;
-        if (isValueOnly && entry is not { Key: null, KeyBase64: null, Headers: null or [] })
+        if (isValueOnly && entry is not { Key: null, KeyBase64: null, Headers: null or [], Tombstone: false })
         {
-            return ApiResponse.Error(400, "keys and headers need a cluster at format level 1: run `walrus-cli cluster level 1`");
+            return ApiResponse.Error(400, "keys, headers and tombstones need format level 1: run `walrus-cli cluster level 1`");
         }
 
         if (authorizer.Authorize(call.Session, RequestKind.Append, name) is { } denied)
@@ -101,7 +108,7 @@ internal sealed class ApiMutations(BrokerServices services, IClusterView view, A
 
         ValueTask<ApiResponse> AppendAsync(Result<TopicMetadata> topic) =>
             topic.Error is { } error ? new(ApiResponse.Of(error))
-            : isValueOnly ? AppendValueAsync(topic.Value, Bytes(entry.Value, entry.ValueBase64) ?? default)
+            : isValueOnly ? AppendValueAsync(topic.Value, value.GetValueOrDefault())
             : AppendBatchAsync(topic.Value, entry.Partition ?? Request.AnyPartition, RecordBatchWriter.Write([record]));
     }
 

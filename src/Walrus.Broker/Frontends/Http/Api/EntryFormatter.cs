@@ -14,7 +14,8 @@ internal static class EntryFormatter
         segment,
         entry.Key is { } key ? Of(key.Span, bytesMax) : null,
         Of(entry.Value.Span, bytesMax),
-        [.. entry.Headers.Select(header => new ApiHeader(header.Name, header.Value is { } value ? Of(value.Span, bytesMax) : null))]);
+        [.. entry.Headers.Select(header => new ApiHeader(header.Name, header.Value is { } value ? Of(value.Span, bytesMax) : null))],
+        entry.IsTombstone);
 
     /// <summary>
     /// Returns valid UTF-8 as text and other bytes as base64. JSON content is not parsed, so large numbers keep their precision.

@@ -86,6 +86,7 @@ export interface Entry {
     segment: number;
     key: Bytes | null;
     value: Bytes;
+    tombstone: boolean;
     headers: { name: string; value: Bytes | null }[];
 }
 export interface Entries {

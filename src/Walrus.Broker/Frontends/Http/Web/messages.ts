@@ -1,7 +1,8 @@
 import { ask, path, type Bytes, type Entries, type Entry, type Failure, type Topic, type Topics } from "./api.js";
 import { h, type Child, type Piece } from "./dom.js";
 import { count, hex, json, number, time } from "./format.js";
-import { field, form, type Frame, type Page } from "./page.js";
+import { field, type Frame, type Page } from "./page.js";
+import { preview, sendForm } from "./send.js";
 
 const pageSize = 100;
 const keptMax = 1000;
@@ -201,10 +202,11 @@ export class MessagesPage implements Page {
     #status(known: Topic | null): Piece {
         const end = known?.partitions[this.#partition]?.end;
         const isBusy = this.#work !== null && !this.#isLive;
+        const scope = (known?.partition_count ?? 1) > 1 ? ` in partition ${this.#partition} only` : "";
         const text =
             this.#problem ||
             (this.#contains !== ""
-                ? `${number(this.#read)} read, ${number(this.#entries.length)} found`
+                ? `${number(this.#read)} read, ${number(this.#entries.length)} found${scope}`
                 : this.#entries.length === 0
                   ? isBusy
                       ? "Reading…"
@@ -242,7 +244,7 @@ export class MessagesPage implements Page {
                         },
                         h("span", { class: "offset" }, number(entry.offset)),
                         entry.key && h("span", { class: "key" }, preview(entry.key)),
-                        h("span", { class: "value" }, preview(entry.value)),
+                        h("span", { class: "value" }, entry.tombstone ? h("em", null, "tombstone") : preview(entry.value)),
                         h("time", null, time(entry.time)),
                     ),
                 ),
@@ -264,7 +266,9 @@ export class MessagesPage implements Page {
         const forms: Form[] = ["json", "text", "hex"];
         const pieces =
             this.#form === "json" && entry.value.text !== null && entry.value.text.length <= colouredChars ? json(entry.value.text) : null;
-        const isCut = entry.value.bytes > shownBytes;
+        const parts = [entry.key, entry.value, ...entry.headers.map(header => header.value)];
+        const isCut = parts.some(part => (part?.bytes ?? 0) > shownBytes);
+        const size = entry.tombstone ? "tombstone" : count(entry.value.bytes, "byte");
         return h(
             "article",
             { class: "card detail", "aria-label": `Message ${entry.offset}` },
@@ -273,7 +277,7 @@ export class MessagesPage implements Page {
                 null,
                 h("button", { class: "quiet back", onclick: () => this.#close() }, "‹ Messages"),
                 h("h2", null, `offset ${number(entry.offset)}`),
-                h("span", { class: "facts" }, `segment ${entry.segment}, ${count(entry.value.bytes, "byte")}`),
+                h("span", { class: "facts" }, `segment ${entry.segment}, ${size}`),
                 h(
                     "div",
                     { class: "choice", role: "group", "aria-label": "Shown as" },
@@ -545,54 +549,13 @@ export class MessagesPage implements Page {
     }
 
     #send(entry: Entry | null): Piece {
-        const isText = entry === null || entry.value.text !== null;
-        const headers = entry?.headers.map(header => `${header.name}: ${header.value?.text ?? ""}`).join("\n") ?? "";
-        return form(
-            entry === null ? "New message" : "Send again",
-            [
-                field("Topic", h("input", { name: "topic", list: "topics", required: true, value: this.#topic, spellcheck: "false" })),
-                field(
-                    "Key",
-                    h("input", { name: "key", value: entry?.key?.text ?? "", spellcheck: "false", autocomplete: "off" }),
-                    "messages of one key stay in order",
-                ),
-                isText
-                    ? field("Value", h("textarea", { name: "value", rows: 10, spellcheck: "false", value: entry?.value.text ?? "" }))
-                    : h("p", null, `The binary value is sent unchanged: ${count(entry.value.bytes, "byte")}.`),
-                field(
-                    "Headers",
-                    h("textarea", { name: "headers", rows: 2, spellcheck: "false", value: headers }),
-                    "one per line, as name: value",
-                ),
-            ],
-            "Send",
-            async values => {
-                const key = String(values.get("key"));
-                const place = await ask<{ partition: number; offset: number }>(path(["topics", String(values.get("topic"))]) + "/entries", {
-                    method: "POST",
-                    body: {
-                        ...(isText ? { value: String(values.get("value")) } : { value_base64: entry.value.base64 }),
-                        ...(key === "" ? {} : { key }),
-                        headers: String(values.get("headers"))
-                            .split("\n")
-                            .filter(line => line.includes(":"))
-                            .map(line => ({
-                                name: line.slice(0, line.indexOf(":")).trim(),
-                                value: line.slice(line.indexOf(":") + 1).trim(),
-                            })),
-                    },
-                });
-                this.frame.tell(place.offset < 0 ? "Sent" : `Sent: partition ${place.partition}, offset ${number(place.offset)}`);
-                if (!this.#isLive && values.get("topic") === this.#topic) {
-                    void this.#load();
-                }
-            },
-            this.frame,
-        );
+        return sendForm(this.frame, this.#topic, entry && { entry, partition: this.#partition }, topic => {
+            if (!this.#isLive && topic === this.#topic) {
+                void this.#load();
+            }
+        });
     }
 }
-
-const preview = (value: Bytes): string => value.text ?? `${count(value.bytes, "byte")} of binary data`;
 
 function data(value: Bytes): Uint8Array {
     return value.text !== null

@@ -1,0 +1,105 @@
+import { ask, path, type Bytes, type Entry } from "./api.js";
+import { h, type Piece } from "./dom.js";
+import { count, number } from "./format.js";
+import { field, form, type Frame } from "./page.js";
+
+type Header = Entry["headers"][number];
+
+/** A stored record that the form starts from. Its fields must not be truncated. */
+export interface Original {
+    entry: Entry;
+    partition: number;
+}
+
+/**
+ * The dialog that produces a record. Form controls cannot hold binary data, null or every kind of line break, so the fields of an original
+ * that the user leaves unchanged are sent from the original's bytes.
+ */
+export function sendForm(frame: Frame, topic: string, original: Original | null, onSent: (topic: string) => void): Piece {
+    const entry = original?.entry;
+    const edited = new Set<string>();
+    const control = (tag: string, name: string, value: Bytes | null | undefined, props: Record<string, unknown>): Piece =>
+        h(tag, {
+            ...props,
+            name,
+            value: value?.text ?? "",
+            placeholder: value?.text === null ? `${preview(value)}, sent unchanged` : null,
+            spellcheck: "false",
+            oninput: () => edited.add(name),
+        });
+
+    return form(
+        entry === undefined ? "New message" : "Send again",
+        [
+            field("Topic", h("input", { name: "topic", list: "topics", required: true, value: topic, spellcheck: "false" })),
+            field(
+                "Partition",
+                h("input", { name: "partition", type: "number", min: "0", value: String(original?.partition ?? "") }),
+                "leave empty to choose by the key's CRC-32C",
+            ),
+            field("Key", control("input", "key", entry?.key, { autocomplete: "off" }), "messages of one key stay in order"),
+            field("Value", control("textarea", "value", entry?.value, { rows: 8 })),
+            h(
+                "label",
+                { class: "check" },
+                h("input", { name: "tombstone", type: "checkbox", checked: entry?.tombstone ?? false }),
+                "Tombstone: send a null value",
+            ),
+            field(
+                "Headers",
+                h("textarea", { name: "headers", rows: 2, spellcheck: "false", value: entry?.headers.map(lineOf).join("\n") ?? "" }),
+                "one per line, as name: value",
+            ),
+        ],
+        "Send",
+        async values => {
+            const text = (name: string): string => String(values.get(name));
+            const isKept = (name: string): boolean => entry !== undefined && !edited.has(name);
+            const key = isKept("key") ? exact("key", entry!.key) : text("key") === "" ? {} : { key: text("key") };
+            const value = isKept("value") ? exact("value", entry!.value) : { value: text("value") };
+            const place = await ask<{ partition: number; offset: number }>(path(["topics", text("topic"), "entries"]), {
+                method: "POST",
+                body: {
+                    ...key,
+                    ...(values.has("tombstone") ? { tombstone: true } : value),
+                    ...(text("partition") === "" ? {} : { partition: Number(text("partition")) }),
+                    headers: parseHeaders(text("headers"), entry?.headers ?? []),
+                },
+            });
+            frame.tell(place.offset < 0 ? "Sent" : `Sent: partition ${place.partition}, offset ${number(place.offset)}`);
+            onSent(text("topic"));
+        },
+        frame,
+    );
+}
+
+export const preview = (value: Bytes): string => value.text ?? `${count(value.bytes, "byte")} of binary data`;
+
+/** The request fields for stored bytes. Null has none. */
+const exact = (name: string, value: Bytes | null): Record<string, string | null> =>
+    value === null ? {} : value.text !== null ? { [name]: value.text } : { [`${name}_base64`]: value.base64 };
+
+const lineOf = (header: Header): string =>
+    `${header.name}: ${header.value === null ? "null" : preview(header.value)}`.replace(/[\r\n]/gu, "↵");
+
+/** A line that still shows one of the original headers stands for that header. */
+function parseHeaders(text: string, originals: Header[]): object[] {
+    const unused = [...originals];
+    return text
+        .split(/\r?\n/u)
+        .filter(line => line.trim() !== "")
+        .map(line => {
+            const index = unused.findIndex(header => lineOf(header) === line);
+            if (index >= 0) {
+                const header = unused.splice(index, 1)[0]!;
+                return { name: header.name, ...exact("value", header.value) };
+            }
+
+            const colon = line.indexOf(":");
+            if (colon < 0) {
+                throw new Error(`The header "${line}" has no colon. Write it as name: value.`);
+            }
+
+            return { name: line.slice(0, colon).trim(), value: line.slice(colon + 1).trim() };
+        });
+}
