@@ -19,6 +19,7 @@ public sealed class WalrusBroker : IAsyncDisposable
         DataDirectory = options.DataDirectory;
         Address = host.Client.ToString();
         NodeAddress = host.Raft.ToString();
+        HttpAddress = host.Http is { } http ? new Uri($"{(options.ClientTls is null ? "http" : "https")}://127.0.0.1:{http.Port}") : null;
     }
 
     /// <summary>The client address, such as <c>127.0.0.1:40123</c>.</summary>
@@ -36,20 +37,29 @@ public sealed class WalrusBroker : IAsyncDisposable
     /// <summary>The peer address. Pass it as <see cref="WalrusBrokerOptions.Join"/> to add another broker to the cluster.</summary>
     public string NodeAddress { get; }
 
+    /// <summary>The URL of the console and the HTTP API. Null without <see cref="WalrusBrokerOptions.HttpPort"/>.</summary>
+    public Uri? HttpAddress { get; }
+
     /// <summary>Starts a broker and waits until it is ready. By default it uses free ports and a temporary directory.</summary>
+    /// <exception cref="ArgumentException">An option is invalid.</exception>
+    /// <exception cref="InvalidOperationException">One of the initial topics or users could not be created.</exception>
     /// <exception cref="IOException">The port is in use, or the directory cannot be opened.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled before the broker was ready.</exception>
     public static async Task<WalrusBroker> StartAsync(WalrusBrokerOptions? options = null, CancellationToken cancellationToken = default)
     {
         options ??= new WalrusBrokerOptions();
         DirectoryInfo? own = options.DataDirectory is null ? Directory.CreateTempSubdirectory("walrus-") : null;
+        NodeHost? host = null;
         try
         {
             NodeOptions node = options.ToNodeOptions(own?.FullName);
-            return new WalrusBroker(await NodeHost.StartAsync(node, TimeProvider.System, cancellationToken), node, own);
+            host = await NodeHost.StartAsync(node, TimeProvider.System, cancellationToken);
+            await InitialResources.CreateAsync(host, options, cancellationToken);
+            return new WalrusBroker(host, node, own);
         }
         catch
         {
+            await (host?.DisposeAsync() ?? default);
             own?.Delete(recursive: true);
             throw;
         }

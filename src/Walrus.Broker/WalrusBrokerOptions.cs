@@ -46,8 +46,34 @@ public sealed record WalrusBrokerOptions
     /// </summary>
     public TimeSpan FirstRebalanceDelay { get; init; } = TimeSpan.Zero;
 
+    /// <summary>The partition count of topics that Kafka clients create without one (<c>num.partitions</c>).</summary>
+    public int DefaultPartitions { get; init; } = 1;
+
+    /// <summary>Whether Kafka clients create a missing topic by using it (<c>auto.create.topics.enable</c>).</summary>
+    public bool AutoCreateTopics { get; init; } = true;
+
+    /// <summary>The maximum size of a record batch or a native request, up to 16 MiB. The default is 1 MiB.</summary>
+    public int MessageBytesMax { get; init; } = Limits.FrameBytesDefault;
+
+    /// <summary>Whether a new cluster starts with the topic <c>logs</c>.</summary>
+    public bool CreateLogsTopic { get; init; } = true;
+
+    /// <summary>The topics to create at startup. Existing topics stay unchanged.</summary>
+    public IReadOnlyList<WalrusTopic> Topics { get; init; } = [];
+
+    /// <summary>The users to create at startup. Existing users stay unchanged. Requires <see cref="AdminPassword"/>.</summary>
+    public IReadOnlyList<WalrusUser> Users { get; init; } = [];
+
+    /// <summary>The port of the console, the HTTP API and the metrics on 127.0.0.1. 0 selects a free port. Null disables HTTP.</summary>
+    public int? HttpPort { get; init; }
+
     internal NodeOptions ToNodeOptions(string? ownDirectory)
     {
+        if (FindProblem() is { } problem)
+        {
+            throw new ArgumentException(problem);
+        }
+
         PeerAddress member = default;
         if (Join is not null && !PeerAddress.TryParse(Join, out member))
         {
@@ -61,7 +87,7 @@ public sealed record WalrusBrokerOptions
             DataDirectory = ownDirectory ?? DataDirectory!,
             Client = new ListenAddress("127.0.0.1", Port),
             Raft = new ListenAddress("127.0.0.1", NodePort),
-            Http = null,
+            Http = HttpPort is { } http ? new ListenAddress("127.0.0.1", http) : null,
             Join = Join is null ? null : member,
             JournalFileBytes = ownDirectory is null ? Limits.JournalFileBytesDefault : SmallJournalFileBytes,
             JournalFiles = ownDirectory is null ? Limits.JournalFilesDefault : Limits.JournalFilesMin,
@@ -70,7 +96,25 @@ public sealed record WalrusBrokerOptions
             ClientTls = files,
             PeerTls = files,
             FirstRebalanceDelay = FirstRebalanceDelay,
+            KafkaPartitions = DefaultPartitions,
+            CreatesTopics = AutoCreateTopics,
+            CreatesLogsTopic = CreateLogsTopic,
+            FrameBytesMax = MessageBytesMax,
             HandlesSignals = false,
         };
     }
+
+    private static string? CheckRange(string name, int value, int min, int max) =>
+        value < min || value > max ? $"{name}: {value} is out of range; use {min} to {max}." : null;
+
+    private static string? CheckTopic(WalrusTopic topic) => TopicName.TryParse(topic.Name, out TopicName name) && !name.IsReserved
+        ? CheckRange($"{nameof(Topics)}, partitions of '{name}'", topic.Partitions, 1, Limits.TopicPartitionsMax)
+        : $"{nameof(Topics)}: '{topic.Name}' is not a valid topic name.";
+
+    private string? FindProblem() =>
+        CheckRange(nameof(DefaultPartitions), DefaultPartitions, 1, Limits.TopicPartitionsMax)
+        ?? CheckRange(nameof(MessageBytesMax), MessageBytesMax, Limits.FrameBytesMin, Limits.FrameBytesMax)
+        ?? CheckRange(nameof(HttpPort), HttpPort ?? 0, 0, ushort.MaxValue)
+        ?? Topics.Select(CheckTopic).FirstOrDefault(static problem => problem is not null)
+        ?? (Users.Count > 0 && AdminPassword is null ? $"{nameof(Users)}: logins are disabled; set {nameof(AdminPassword)} too." : null);
 }

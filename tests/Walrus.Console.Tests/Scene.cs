@@ -27,7 +27,7 @@ public sealed class Scene : IAsyncLifetime, IDisposable
         }
 
         Task<IBrowser> browser = Browser.StartAsync(_folder.File("profile"));
-        Cluster = await WalrusCluster.StartAsync(nodes: 3, hasConsole: true, CancellationToken.None);
+        Cluster = await WalrusCluster.StartAsync(new WalrusBrokerOptions { HttpPort = 0 });
         Client = new WalrusClient(new WalrusClientOptions { Address = Cluster.ConnectionString });
         await Client.RegisterAsync("orders", partitions: 3);
         foreach (string topic in new[] { "payments", "a/b", "тема" })
@@ -62,7 +62,7 @@ public sealed class Scene : IAsyncLifetime, IDisposable
 
     /// <summary>Opens a page of one of the nodes.</summary>
     internal Task<Visitor> VisitAsync(string path, int node = 1, bool isDark = false, int width = 1280) =>
-        VisitAsync(Cluster.ConsoleOf(node), path, isDark, width);
+        VisitAsync(Cluster.HttpAddressOf(node), path, isDark, width);
 }
 
 /// <summary>The tests that share a <see cref="Scene"/>.</summary>

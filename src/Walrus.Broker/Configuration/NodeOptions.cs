@@ -50,6 +50,9 @@ internal sealed record NodeOptions
     /// <summary>Whether Kafka Metadata requests create missing topics (<c>auto.create.topics.enable</c>).</summary>
     public bool CreatesTopics { get; init; } = true;
 
+    /// <summary>Whether a node that bootstraps a cluster creates the topic <c>logs</c>.</summary>
+    public bool CreatesLogsTopic { get; init; } = true;
+
     /// <summary>The default partition count for topics that Kafka clients create (<c>num.partitions</c>).</summary>
     public int KafkaPartitions { get; init; } = 1;
 

@@ -11,9 +11,10 @@ using Walrus.Peers;
 namespace Walrus.Broker;
 
 /// <summary>One node of a <see cref="WalrusCluster"/>, across its restarts.</summary>
-internal sealed class ClusterMember(int node, string directory, LinkSwitch links, InjectedErrors errors, bool hasConsole) : IAsyncDisposable
+internal sealed class ClusterMember(int node, string directory, LinkSwitch links, InjectedErrors errors, WalrusBrokerOptions shared)
+    : IAsyncDisposable
 {
-    private ListenAddress? _http = hasConsole ? new ListenAddress("127.0.0.1", 0) : null;
+    private ListenAddress? _http = shared.HttpPort is { } port ? new ListenAddress("127.0.0.1", port == 0 ? 0 : port + node - 1) : null;
     private readonly RestartableListener _clients = new();
     private volatile NodeHost? _host;
     private NodeFaults _faults = new(node, links, errors);
@@ -49,7 +50,7 @@ internal sealed class ClusterMember(int node, string directory, LinkSwitch links
         await _dying; // The killed instance holds the data directory until it is disposed.
         _faults = new NodeFaults(node, links, errors);
         links.Rejoin(node);
-        WalrusBrokerOptions options = new() { NodeId = node, Join = join };
+        WalrusBrokerOptions options = shared with { NodeId = node, Join = join };
         NodeHost host = await NodeHost.StartAsync(
             options.ToNodeOptions(directory) with
             {
@@ -63,6 +64,9 @@ internal sealed class ClusterMember(int node, string directory, LinkSwitch links
         _http = host.Http is { } http ? new ListenAddress("127.0.0.1", http.Port) : null;
         _clients.Open(host.Client);
     }
+
+    public Task CreateInitialResourcesAsync(CancellationToken cancellationToken) =>
+        InitialResources.CreateAsync(_host!, shared, cancellationToken);
 
     /// <summary>Simulates a crash: disconnects the node's network and disk, then disposes it in the background.</summary>
     public void Kill()

@@ -17,11 +17,11 @@ public sealed class WalrusCluster : IAsyncDisposable
     private readonly InjectedErrors _errors = new();
     private readonly ClusterMember[] _members;
 
-    private WalrusCluster(int nodes, bool hasConsole) =>
+    private WalrusCluster(int nodes, WalrusBrokerOptions options) =>
         _members =
         [
             .. Enumerable.Range(1, nodes)
-            .Select(node => new ClusterMember(node, Path.Combine(_folder.FullName, $"node-{node}"), _links, _errors, hasConsole)),
+            .Select(node => new ClusterMember(node, Path.Combine(_folder.FullName, $"node-{node}"), _links, _errors, options)),
         ];
 
     /// <summary>The comma-separated client addresses, for Kafka's <c>bootstrap.servers</c> or <c>WalrusClientOptions.Address</c>.</summary>
@@ -37,19 +37,37 @@ public sealed class WalrusCluster : IAsyncDisposable
     /// <param name="nodes">The number of nodes, from 1 to 7.</param>
     /// <param name="cancellationToken">Cancels the start.</param>
     public static Task<WalrusCluster> StartAsync(int nodes = 3, CancellationToken cancellationToken = default) =>
-        StartAsync(nodes, hasConsole: false, cancellationToken);
+        StartAsync(new WalrusBrokerOptions(), nodes, cancellationToken);
 
-    internal static async Task<WalrusCluster> StartAsync(int nodes, bool hasConsole, CancellationToken cancellationToken)
+    /// <summary>Starts a cluster whose nodes share <paramref name="options"/>.</summary>
+    /// <param name="options">
+    /// The options that identify one broker must stay unset. A <see cref="WalrusBrokerOptions.HttpPort"/> other than 0 is that of node 1,
+    /// and the other nodes use the following ports.
+    /// </param>
+    /// <param name="nodes">The number of nodes, from 1 to 7.</param>
+    /// <param name="cancellationToken">Cancels the start.</param>
+    /// <exception cref="ArgumentException">An option is invalid.</exception>
+    /// <exception cref="InvalidOperationException">One of the initial topics or users could not be created.</exception>
+    public static async Task<WalrusCluster> StartAsync(
+        WalrusBrokerOptions options, int nodes = 3, CancellationToken cancellationToken = default)
     {
+        if (options is not { DataDirectory: null, Port: 0, NodeId: 1, Join: null, NodePort: 0, CertificatesDirectory: null })
+        {
+            throw new ArgumentException(
+                "DataDirectory, Port, NodeId, Join, NodePort and CertificatesDirectory apply to a single broker; leave them unset.",
+                nameof(options));
+        }
+
         ArgumentOutOfRangeException.ThrowIfLessThan(nodes, 1);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(nodes, Limits.ReplicationFactorMax);
-        WalrusCluster cluster = new(nodes, hasConsole);
+        WalrusCluster cluster = new(nodes, options);
         try
         {
             ClusterMember first = cluster._members[0];
             await first.StartAsync(null, cancellationToken);
             await Task.WhenAll(cluster._members.Skip(1).Select(member => member.StartAsync(first.PeerAddress, cancellationToken)));
             await UntilAsync(() => cluster._members.All(member => first.HasVote(member.Node)), cancellationToken);
+            await first.CreateInitialResourcesAsync(cancellationToken);
             return cluster;
         }
         catch
@@ -62,7 +80,10 @@ public sealed class WalrusCluster : IAsyncDisposable
     /// <summary>Returns a node's client address, whether or not the node is running.</summary>
     public string AddressOf(int node) => Member(node).Address;
 
-    internal Uri ConsoleOf(int node) => Member(node).Console!;
+    /// <summary>Returns the URL of a node's console and HTTP API.</summary>
+    /// <exception cref="InvalidOperationException">The cluster was started without an HTTP port.</exception>
+    public Uri HttpAddressOf(int node) =>
+        Member(node).Console ?? throw new InvalidOperationException("HTTP is disabled; start the cluster with the option HttpPort.");
 
     /// <summary>
     /// Kills a node, like <c>kill -9</c>. Disk writes and responses stop immediately. The port stays bound, and connections to it are

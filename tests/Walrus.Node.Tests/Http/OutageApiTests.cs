@@ -13,8 +13,8 @@ public sealed class OutageApiTests
     public async Task Api_WithoutAMajority_NeverReportsThatNothingIsThere()
     {
         using CancellationTokenSource timeout = new(Wait.Timeout);
-        await using WalrusCluster cluster = await WalrusCluster.StartAsync(nodes: 3, hasConsole: true, timeout.Token);
-        using HttpClient http = new() { BaseAddress = new Uri(cluster.ConsoleOf(3), "/api/v1/") };
+        await using WalrusCluster cluster = await WalrusCluster.StartAsync(new() { HttpPort = 0 }, nodes: 3, timeout.Token);
+        using HttpClient http = new() { BaseAddress = new Uri(cluster.HttpAddressOf(3), "/api/v1/") };
         using HttpResponseMessage created = await http.PostAsJsonAsync("topics", new { name = "orders", partitions = 1 }, timeout.Token);
         created.EnsureSuccessStatusCode();
         (await StatusOfAsync("topics/newer")).ShouldBe(HttpStatusCode.NotFound);

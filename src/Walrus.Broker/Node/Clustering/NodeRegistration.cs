@@ -1,7 +1,7 @@
-using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
 using Walrus.Broker.Configuration;
 using Walrus.Broker.Node.Identity;
+using Walrus.Broker.Security;
 using Walrus.Cluster;
 using Walrus.Security;
 
@@ -33,8 +33,8 @@ internal sealed partial class NodeRegistration(
 
             if (parts.Options.AdminPassword is { } password && view.State.Access == AccessTable.Empty)
             {
-                await ProposeAsync(
-                    new ChangeAccess(0, [new SetUser(Administrator(password)), new SetMode(AccessMode.Required)]), cancellationToken);
+                User administrator = PasswordUsers.Create(parts.Options.AdminUser, password, isAdministrator: true);
+                await ProposeAsync(new ChangeAccess(0, [new SetUser(administrator), new SetMode(AccessMode.Required)]), cancellationToken);
             }
         }
 
@@ -58,7 +58,7 @@ internal sealed partial class NodeRegistration(
         }
 
         await ProposeAsync(new ActivateNode(view.Own), cancellationToken);
-        if (record.Phase == NodePhase.Founding)
+        if (record.Phase == NodePhase.Founding && parts.Options.CreatesLogsTopic)
         {
             await CreateAsync(FirstTopic, 1, TopicConfiguration.Default, cancellationToken);
         }
@@ -80,10 +80,6 @@ internal sealed partial class NodeRegistration(
             await view.ChangedAsync(state, cancellationToken);
         }
     }
-
-    private User Administrator(string password) => ScramMechanisms.All.Aggregate(
-        new User(parts.Options.AdminUser) { IsAdministrator = true },
-        (user, mechanism) => user.With(ScramCredential.Of(mechanism, password, RandomNumberGenerator.GetBytes(ScramCredential.SaltBytes))));
 
     private ClusterConfiguration Defaults() => new(TopicSettings.Default with
     {

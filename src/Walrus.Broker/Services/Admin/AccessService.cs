@@ -19,9 +19,9 @@ internal sealed class AccessService(
 
     /// <summary>
     /// Applies the changes that <paramref name="plan"/> returns for the current metadata. The plan may run repeatedly. Returns null on
-    /// success.
+    /// success. <paramref name="session"/> is null for a change by the embedding process.
     /// </summary>
-    public async Task<BrokerError?> UpdateAsync(ClientSession session, Func<ClusterMetadata, ImmutableArray<AccessChange>> plan)
+    public async Task<BrokerError?> UpdateAsync(ClientSession? session, Func<ClusterMetadata, ImmutableArray<AccessChange>> plan)
     {
         using CancellationTokenSource timeout = metadata.StartTimeout();
         TaskCompletionSource done = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -57,7 +57,7 @@ internal sealed class AccessService(
     /// Whether the changes remove the last administrator password. Only an administrator that has logged in without a password may do
     /// that. The rule is checked before proposing, because replicas of every release must apply a committed command identically.
     /// </summary>
-    private static bool LocksOut(ClientSession session, AccessTable before, ImmutableArray<AccessChange> changes)
+    private static bool LocksOut(ClientSession? session, AccessTable before, ImmutableArray<AccessChange> changes)
     {
         AccessTable after = AccessChanges.Apply(before, before.Version, changes).Table;
         return after.Mode == AccessMode.Required && HasPassword(before) && !HasPassword(after)
