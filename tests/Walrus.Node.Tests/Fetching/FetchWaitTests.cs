@@ -79,6 +79,26 @@ public sealed class FetchWaitTests
     }
 
     [Fact]
+    public async Task Fetch_AfterNotLeader_DoesNotUseTheEarlierConfirmation()
+    {
+        await using FetchRig rig = await StartAsync(2, [On(1, 2), On(2)]);
+        TaskCompletionSource gate = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        rig.Peers.EndResponseGate = gate.Task;
+        rig.Commit(1, end: 1);
+        Task<FetchResponse> first = rig.FetchAsync(Full(LongWait, 0, 0));
+        await Wait.UntilAsync(() => rig.Peers.EndResponses == 1);
+        rig.Time.Advance(TimeSpan.FromMilliseconds(250));
+        (await first).Partitions()[0].Error.ShouldBe(KafkaError.NotLeader);
+        rig.Commit(0, end: 1, nodes: [1]);
+        await Wait.UntilAsync(() => rig.Reader.Watermarks.Find(Partition(1))?.HighWatermark.Value == 1);
+        rig.Commit(0, end: 2, nodes: [1]); // The follower's next poll is a second away.
+
+        gate.SetResult();
+
+        (await rig.FetchAsync(Full(LongWait, 0, 1))).Partitions()[0].HighWatermark.ShouldBe(2);
+    }
+
+    [Fact]
     public async Task Fetch_BesideASilentLeader_IsDelayedOnlyOnce()
     {
         await using FetchRig rig = await StartAsync(1, [On(2), On(1)]);

@@ -8,6 +8,7 @@ internal sealed class ObservedPeers(ISegmentPeers inner, NodeId own) : PeersInFr
 {
     private int _requests;
     private int _polls;
+    private int _endResponses;
     private volatile int _listed;
 
     /// <summary>All requests, before batching.</summary>
@@ -24,6 +25,12 @@ internal sealed class ObservedPeers(ISegmentPeers inner, NodeId own) : PeersInFr
     /// <summary>Queries for a remote leader's end wait for this task.</summary>
     public Task EndGate { get; set; } = Task.CompletedTask;
 
+    /// <summary>The responses to those queries wait for this task.</summary>
+    public Task EndResponseGate { get; set; } = Task.CompletedTask;
+
+    /// <summary>The responses that have reached <see cref="EndResponseGate"/>.</summary>
+    public int EndResponses => Volatile.Read(ref _endResponses);
+
     public override async ValueTask<SegmentChunk?> ReadAsync(NodeId node, ReadRequest request, CancellationToken cancellationToken)
     {
         await PassAsync(node, ReadGate, cancellationToken);
@@ -34,7 +41,14 @@ internal sealed class ObservedPeers(ISegmentPeers inner, NodeId own) : PeersInFr
         NodeId node, SegmentId segment, CancellationToken cancellationToken)
     {
         await PassAsync(node, EndGate, cancellationToken);
-        return await base.FindEndsAsync(node, segment, cancellationToken);
+        (Offset Committed, Offset LogEnd)? ends = await base.FindEndsAsync(node, segment, cancellationToken);
+        if (node != own)
+        {
+            Interlocked.Increment(ref _endResponses);
+            await EndResponseGate.WaitAsync(cancellationToken);
+        }
+
+        return ends;
     }
 
     public override async ValueTask<bool?> ConfirmLeaderAsync(

@@ -60,6 +60,9 @@ public sealed class ClusterSeedTests
     [InlineData(2_028_156)]
     [InlineData(4_011_053)]
     [InlineData(4_050_081)]
+    [InlineData(50_200_217)]
+    [InlineData(50_200_272)]
+    [InlineData(50_200_423)]
     [Trait("Run", "long")]
     public async Task Seed_ThatFoundAFault_EndsWell(int seed) =>
         (await ClusterProgram.Fleet().AskAsync("cluster-work", $"{seed}", "1", "1", nameof(Mistake))).TrimEnd().ShouldEndWith("ok");

@@ -17,6 +17,9 @@ internal sealed class SessionPartition(TopicReference topic)
     private int _leaderFailures;
     private bool _isConfirmed;
 
+    /// <summary>True if the consumer may have read from another node since the confirmation in flight has started.</summary>
+    private bool _isConfirmingTooOld;
+
     public TopicReference Topic => topic;
 
     /// <summary>The client's position and limit.</summary>
@@ -61,7 +64,9 @@ internal sealed class SessionPartition(TopicReference topic)
         bool isChanged = !IsRequested || fetch != Request;
 
         // The consumer may have read from another node in the meantime.
-        _isConfirmed &= IsRequested && fetch.LeaderEpoch == Request.LeaderEpoch;
+        bool mayHaveMoved = !IsRequested || fetch.LeaderEpoch != Request.LeaderEpoch;
+        _isConfirmed &= !mayHaveMoved;
+        _isConfirmingTooOld |= mayHaveMoved;
         Response = IsRequested ? Response : null;
         (Request, IsRequested) = (fetch, true);
         return isChanged;
@@ -109,6 +114,7 @@ internal sealed class SessionPartition(TopicReference topic)
             }
 
             (_confirming, _confirmingFor, _leaderFailures) = (confirm(id), Request, tail.LeaderFailures);
+            _isConfirmingTooOld = false;
         }
     }
 
@@ -119,6 +125,7 @@ internal sealed class SessionPartition(TopicReference topic)
     {
         bool isIdle = Rejection is null && _confirming is null && Read is null && Tail?.HighWatermark.Value <= Request.Offset;
         DropRecords();
+        _isConfirmingTooOld |= HasFailed;
         (Rejection, Found) = (null, default);
         return !isIdle;
     }
@@ -158,7 +165,7 @@ internal sealed class SessionPartition(TopicReference topic)
         }
 
         ConfirmedPartition? result = finished.GetAwaiter().GetResult();
-        (_confirming, _isConfirmed) = (null, result is not null);
+        (_confirming, _isConfirmed) = (null, result is not null && !_isConfirmingTooOld);
         if (result is not { } confirmed)
         {
             Reject(KafkaError.NotLeader);
@@ -166,7 +173,7 @@ internal sealed class SessionPartition(TopicReference topic)
         }
 
         (_logEnd, HasFailed) = ((confirmed.Chain.Last.Number, confirmed.LogEnd), false);
-        Rejection = _confirmingFor == Request ? Check(Request, confirmed) : null;
+        Rejection = _isConfirmed && _confirmingFor == Request ? Check(Request, confirmed) : null;
         return Rejection is null;
     }
 }
