@@ -28,7 +28,7 @@ COMPILE = $(COMPILER) msbuild -restore -maxcpucount -nologo -verbosity:quiet -pr
 
 CLUSTER_TESTS := $(addprefix cluster-test-,logs rollover resilience recovery stress multi-topic topics kills)
 
-.PHONY: help build test test-quick test-all analyze run bench bench-cluster pack standalone simulate simulate-cluster spec screenshots \
+.PHONY: help build compile test test-quick test-all analyze run bench bench-cluster pack standalone simulate simulate-cluster spec screenshots \
     accept-api accept-docs clean cluster-up cluster-bootstrap cluster-down cluster-logs cluster-test $(CLUSTER_TESTS)
 
 help: ## This list
@@ -41,6 +41,9 @@ build: ## Builds out/walrus and out/walrus-cli (Release)
 	@$(COMPILER) publish '$(ROOT)/src/Walrus.Cli' -c $(CONFIGURATION) -o '$(OUT)' $(QUIET) -p:PublishDocumentationFiles=false -p:PublishReferencesDocumentationFiles=false
 	@'$(ROOT)/eng/precompile' '$(OUT)'
 	@echo 'built $(OUT)/walrus and $(OUT)/walrus-cli'
+
+compile: ## Builds and analyzes all projects, tests included
+	@DOTNET_gcConcurrent=0 $(COMPILE) '$(ROOT)/Walrus.slnx'
 
 test: ## Builds, analyzes and runs all tests except the long ones; ARGS go to dotnet test
 	@DOTNET='$(DOTNET)' CONFIGURATION='$(CONFIGURATION)' '$(ROOT)/eng/run-tests' $(ARGS)
