@@ -36,7 +36,12 @@ public sealed class PackageTests : IDisposable
 
         IReadOnlyList<string> install = MarkedText.Block(RepositoryFile.Read("README.md"), "install");
         Finished tool = await RunAsync([install[0], install[1], install[2], "~/walrus/walrus-cli --version", "~/walrus/walrus --version"]);
-        (tool with { Output = tool.Output.Split('\n')[^2] }).ShouldBe(new Finished(0, "walrus 0.1.0", ""), tool.Output);
+        string package = Path.GetFileNameWithoutExtension(Directory.GetFiles(packages, "walrus-cli.*.nupkg").Single());
+
+        // A fourth number marks uncommitted changes, and is not in the assemblies that were built before.
+        string version = string.Join('.', package.Split('.')[1..4]);
+        (tool with { Output = string.Join(", ", tool.Output.Split('\n')[^3..^1]) })
+            .ShouldBe(new Finished(0, $"{version}, walrus {version}", ""), tool.Output);
     }
 
     /// <summary>

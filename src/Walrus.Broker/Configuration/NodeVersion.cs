@@ -4,8 +4,7 @@ namespace Walrus.Broker.Configuration;
 
 internal static class NodeVersion
 {
-    /// <summary>The version, such as <c>0.1.0</c>, without the commit suffix.</summary>
+    /// <summary>The version of the packages, such as <c>0.1.812</c>.</summary>
     public static string Text { get; } =
-        (typeof(NodeVersion).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion ?? "unknown")
-            .Split('+')[0];
+        typeof(NodeVersion).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion ?? "unknown";
 }
