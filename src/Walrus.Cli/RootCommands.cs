@@ -58,6 +58,7 @@ internal static class RootCommands
             RegisterCommand.Create(runner),
             PutCommand.Create(runner),
             GetCommand.Create(runner),
+            ProduceCommand.Create(runner),
             ConsumeCommand.Create(runner),
             FetchCommand.Create(runner),
             StateCommand.Create(runner),
@@ -104,7 +105,7 @@ internal static class RootCommands
         var command = PathOf(result.CommandResult);
         if (result.CommandResult.Command is { Subcommands.Count: > 0 } group && result.UnmatchedTokens is [var word, ..])
         {
-            var nearest = NearestWord.Find(word, group.Subcommands.Select(candidate => candidate.Name).Where(NearestWord.IsHarmless));
+            var nearest = NearestWord.Find(word, group.Subcommands.Select(candidate => candidate.Name).Where(ShellVerbs.IsHarmless));
             return nearest is null
                 ? $"unknown command '{word}': see walrus-cli{command} --help"
                 : $"unknown command '{word}': did you mean{command} {nearest}?";

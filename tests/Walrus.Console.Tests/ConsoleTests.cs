@@ -18,6 +18,7 @@ public sealed class ConsoleTests(Scene scene)
             ("/topics", "тема"),
             ("/topics?name=orders", "a majority of replicas"),
             ("/groups", "billing"),
+            ("/users", "New grant"),
             ("/messages?topic=orders&from=start&offset=0", "Copy link"),
         })
         {
@@ -41,6 +42,7 @@ public sealed class ConsoleTests(Scene scene)
         await visitor.SeesAsync("unreachable");
         await visitor.SeesNoMoreAsync("All segments are fully replicated");
         await visitor.SeesAsync("node-3 is unreachable"); // Among what has happened.
+        await visitor.SeesAsync("under-replicated partition");
         await scene.Client.PutAsync("payments", "while one is away");
         await visitor.SeesAsync("payments");
 
@@ -125,6 +127,9 @@ public sealed class ConsoleTests(Scene scene)
         await visitor.TabToAsync("Reset offsets");
         await visitor.PressAsync("Enter");
         await visitor.SeesAsync("may be redelivered");
+        await visitor.TabToAsync("Preview");
+        await visitor.PressAsync("Enter");
+        await visitor.SeesAsync("New offset");
         await visitor.TabToAsync("Reset");
         await visitor.PressAsync("Enter");
         await visitor.SeesAsync("slow were reset");

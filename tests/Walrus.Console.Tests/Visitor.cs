@@ -84,6 +84,28 @@ internal sealed class Visitor : IAsyncDisposable
         await Page.EvaluateFunctionAsync($"(selector, text) => ({Find})(selector, text).click()", selector, text);
     }
 
+    /// <summary>Sets form controls by name, as if the user had typed the values.</summary>
+    public async Task FillAsync(params (string Name, string Value)[] fields)
+    {
+        foreach ((string name, string value) in fields)
+        {
+            string selector = $"[name=\"{name}\"]";
+            await UntilAsync("selector => document.querySelector(selector) !== null", selector);
+            await Page.EvaluateFunctionAsync(
+                "(selector, value) => { const one = document.querySelector(selector); one.value = value; one.checked = value === 'on'; "
+                    + "one.dispatchEvent(new Event('input')); }",
+                selector,
+                value);
+        }
+    }
+
+    /// <summary>Fills the open dialog, and clicks its submit button with this text.</summary>
+    public async Task SubmitAsync(string button, params (string Name, string Value)[] fields)
+    {
+        await FillAsync(fields);
+        await ClickAsync("dialog button[type=submit]", button);
+    }
+
     /// <summary>Presses keys one after another.</summary>
     public async Task PressAsync(params string[] keys)
     {

@@ -129,6 +129,9 @@ internal sealed record NodeOptions
     /// <summary>The maximum size of a request frame's body, in bytes.</summary>
     public int FrameBytesMax { get; init; } = Limits.FrameBytesDefault;
 
+    /// <summary>Kafka's <c>message.max.bytes</c>, which includes the 12 bytes of a batch's offset and length fields.</summary>
+    public int BatchBytesMax => FrameBytesMax + 12;
+
     /// <summary>The memory budget of all client connections. Null derives it from the heap limit.</summary>
     public long? ClientMemoryBytes { get; init; }
 

@@ -95,7 +95,7 @@ internal static class NodeServices
         {
             CreatesTopics = options.CreatesTopics,
             Partitions = options.KafkaPartitions,
-            BatchBytesMax = options.FrameBytesMax + 12,
+            BatchBytesMax = options.BatchBytesMax,
             FirstRebalanceDelay = options.FirstRebalanceDelay,
             Directory = Path.GetFullPath(store.Directory),
             Advertised = provider.GetRequiredService<ClusterNodeHandle>().Part!.Advertised,

@@ -11,6 +11,9 @@ internal readonly struct Result<T>
 
     public T Value => Error is null ? _value! : throw new InvalidOperationException($"The operation failed: {Error.Message}");
 
+    /// <summary>Converts the value, or passes the error on.</summary>
+    public Result<TResult> Map<TResult>(Func<T, TResult> convert) => Error is null ? convert(_value!) : Error;
+
     public static implicit operator Result<T>(T value) => new(value, null);
 
     public static implicit operator Result<T>(BrokerError error) => new(default, error);

@@ -36,12 +36,7 @@ internal static class AccessMapper
             {
                 IsNew = true,
                 IsAdministrator = user.IsAdministrator,
-                Credentials =
-                [
-                    .. user.Credentials.Select(static key =>
-                        new CredentialDocument(
-                            key.Mechanism.NameOf(), key.Iterations, [.. key.Salt], [.. key.StoredKey], [.. key.ServerKey])),
-                ],
+                Credentials = CredentialsOf(user),
                 SentBytesMax = user.SentBytesMax,
                 ReceivedBytesMax = user.ReceivedBytesMax,
             }),
@@ -49,6 +44,12 @@ internal static class AccessMapper
         Grants = [.. table.Grants.Select(Of)],
         RevokedUsers = table.Revocations.IsEmpty ? null : [.. table.Revocations.Keys.Where(table.IsRevoked)],
     };
+
+    public static CredentialDocument[] CredentialsOf(User user) =>
+    [
+        .. user.Credentials.Select(static key =>
+            new CredentialDocument(key.Mechanism.NameOf(), key.Iterations, [.. key.Salt], [.. key.StoredKey], [.. key.ServerKey])),
+    ];
 
     /// <summary>Converts a patch to changes of <paramref name="table"/>, or returns why the patch is invalid.</summary>
     public static (ImmutableArray<AccessChange> Changes, string? Problem) Read(AccessPatch patch, AccessTable table, FormatLevel level)

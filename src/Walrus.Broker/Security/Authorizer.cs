@@ -21,8 +21,19 @@ internal sealed class Authorizer(Func<AccessTable> newest, bool recovers, AuditL
     /// <summary>The size limit of the client's next request, given the front end's own <paramref name="limit"/>.</summary>
     public int RequestBytesMax(ClientSession session, int limit) => NeedsLogin(session) ? Math.Min(limit, PreLoginBytesMax) : limit;
 
+    /// <inheritdoc cref="Authorize(ClientSession, RequestKind, TopicName, string?)"/>
+    public BrokerError? Authorize(ClientSession session, AdminRequest request, TopicName topic) =>
+        Authorize(session, AdminCommands.KindOf(request), topic, request switch
+        {
+            GroupDetailsRequest describe => describe.Group,
+            ResetOffsetsRequest reset => reset.Group,
+            DeleteGroupRequest delete => delete.Group,
+            DeleteOffsetsRequest delete => delete.Group,
+            _ => null,
+        });
+
     /// <summary>Returns null if the client may perform the operation. Otherwise audits the denial and returns the error.</summary>
-    public BrokerError? Authorize(ClientSession session, RequestKind kind, TopicName name = default, CursorName? group = null)
+    public BrokerError? Authorize(ClientSession session, RequestKind kind, TopicName name = default, string? group = null)
     {
         AccessTable table = Table;
         if ((session.User is null && table.Mode == AccessMode.Open) || MayAll(session))
@@ -45,6 +56,7 @@ internal sealed class Authorizer(Func<AccessTable> newest, bool recovers, AuditL
         string topic = name.Value;
         bool isAllowed = right.Resource switch
         {
+            ResourceKind.Topic when right.IsTopicOptional && topic.Length == 0 => true,
             ResourceKind.Topic => session.May(table, right.Operation, ResourceKind.Topic, topic)
                 || (right.Operation == Operation.Create && session.May(table, Operation.Create, ResourceKind.Cluster, Grant.ClusterName)),
             ResourceKind.Cluster => session.May(table, right.Operation, ResourceKind.Cluster, Grant.ClusterName),
@@ -53,9 +65,9 @@ internal sealed class Authorizer(Func<AccessTable> newest, bool recovers, AuditL
         string? refused = isAllowed ? null : right.Resource == ResourceKind.Topic ? $"{right.Words} topic {topic}" : right.Words;
         if (isAllowed
             && right.GroupOperation != Operation.None
-            && !session.May(table, right.GroupOperation, ResourceKind.Group, group!.Value.Value))
+            && !session.May(table, right.GroupOperation, ResourceKind.Group, group!))
         {
-            refused = $"use group {group.Value.Value}";
+            refused = $"use group {group}";
         }
 
         if (refused is not null)

@@ -14,6 +14,9 @@ namespace Walrus.Broker.Security;
 internal readonly record struct RequestRight(
     Operation Operation, ResourceKind Resource, string Words, Operation GroupOperation = Operation.None)
 {
+    /// <summary>Whether the request may name no topic. Its response then omits the topics that the client may not describe.</summary>
+    public bool IsTopicOptional { get; init; }
+
     public static IReadOnlyDictionary<RequestKind, RequestRight> All { get; } = new Dictionary<RequestKind, RequestRight>
     {
         [RequestKind.Invalid] = default,
@@ -52,6 +55,15 @@ internal readonly record struct RequestRight(
         [RequestKind.Drain] = new(Operation.Alter, ResourceKind.Cluster, "change the cluster"),
         [RequestKind.Undrain] = new(Operation.Alter, ResourceKind.Cluster, "change the cluster"),
         [RequestKind.Remove] = new(Operation.Alter, ResourceKind.Cluster, "change the cluster"),
+        [RequestKind.CreateTopic] = new(Operation.Create, ResourceKind.Topic, "create"),
+        [RequestKind.CreatePartitions] = new(Operation.Alter, ResourceKind.Topic, "add partitions to"),
+        [RequestKind.ListOffsets] = new(Operation.Describe, ResourceKind.Topic, "describe"),
+        [RequestKind.ListGroups] = new(Operation.Describe, ResourceKind.Topic, "describe") { IsTopicOptional = true },
+        [RequestKind.DescribeGroup] =
+            new(Operation.Describe, ResourceKind.Topic, "describe", Operation.Describe) { IsTopicOptional = true },
+        [RequestKind.ResetOffsets] = new(Operation.Read, ResourceKind.Topic, "read", Operation.Read),
+        [RequestKind.DeleteGroup] = new(Operation.Describe, ResourceKind.Topic, "describe", Operation.Delete) { IsTopicOptional = true },
+        [RequestKind.DeleteOffsets] = new(Operation.Read, ResourceKind.Topic, "read", Operation.Delete),
         [RequestKind.Level] = new(Operation.Alter, ResourceKind.Cluster, "change the cluster"),
     };
 }

@@ -14,14 +14,18 @@ internal sealed class BrokerServices
         (IClusterView view, DataPlane data) = (node.View, node.Data);
         TopicLookup lookup = new(view, node.CatchUpAsync, time);
         Log = new LogServices(view, lookup, node.Proposer, data, time, options.Faults?.Errors);
+        KafkaGroupClient kafkaGroups = new(view, data.KafkaRelay, time);
+        Offsets = new OffsetResolver(lookup, data.Ends, data.Reader);
+        Sizes = data.Contents;
         Groups = new GroupAdminService(lookup, data.Groups, data.Ends);
+        ConsumerGroups = new ConsumerGroupService(Log, Offsets, Groups, kafkaGroups, view);
         Deliveries = new DeliveryService(lookup, Log.FetchResolver, data.Cursors, data.Groups, time);
         Access = new AccessService(view, Log.Metadata, node.CatchUpAsync);
         Status = new ClusterStatusService(
             node.Group, view, data.ReportAsync, node.LevelOf) { Warning = () => node.PeerPortWarning.Current };
         Admin = new ClusterAdminService(view, Log.Metadata, HasVote, node.LevelOf, node.Logging.CreateLogger<ClusterAdminService>());
         Backup = new BackupService(view, lookup, data.Reader, time);
-        Restore = new RestoreService(view, lookup, Log.Topics, data);
+        Restore = new RestoreService(view, lookup, Log.Topics, data, kafkaGroups);
         MessageSizes = new MessageSizeLimits(() => view.State, options.FrameBytesMax);
 
         bool HasVote(NodeId member) => GroupMembers.HasVote(node.Group.Status.Members, member);
@@ -29,7 +33,13 @@ internal sealed class BrokerServices
 
     public LogServices Log { get; }
 
+    public OffsetResolver Offsets { get; }
+
+    public SegmentContents Sizes { get; }
+
     public GroupAdminService Groups { get; }
+
+    public ConsumerGroupService ConsumerGroups { get; }
 
     public DeliveryService Deliveries { get; }
 

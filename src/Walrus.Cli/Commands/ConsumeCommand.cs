@@ -1,76 +1,137 @@
 using System.CommandLine;
 using Walrus.Cli.Common;
 using Walrus.Cli.Infrastructure;
+using Walrus.Cli.Records;
 using Walrus.Client;
+using Walrus.Protocol;
 
 namespace Walrus.Cli.Commands;
 
-/// <summary><c>consume TOPIC --group G [--ack] [--follow] [--count N] [--visibility T]</c></summary>
-internal static class ConsumeCommand
+/// <summary><c>consume TOPIC</c>, with or without a native consumer group.</summary>
+internal sealed class ConsumeCommand
 {
     /// <summary>The default visibility timeout.</summary>
     public static readonly TimeSpan VisibilityDefault = TimeSpan.FromSeconds(30);
 
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(200);
 
+    private readonly Argument<string> _topic = Arguments.Topic();
+    private readonly Option<string?> _from = PositionOption.Create("--from", "Without a group, where to begin (default: start)", "-o");
+    private readonly Option<int[]?> _partitions =
+        Arguments.Partitions("Without a group, the partitions to read, such as 0,2 (default: all)");
+    private readonly Option<bool> _follow = new("--follow", "-f") { Description = "Wait for new records instead of stopping at the end" };
+    private readonly Option<long?> _count = Arguments.Number("--count", "Maximum number of records (default: all)", "N", 1, aliases: "-n");
+
+    private readonly Option<string?> _format = new("--format")
+    {
+        Description = $@"How to print each record: {RecordFormat.Syntax} (default: %v\n)",
+        HelpName = "FORMAT",
+    };
+
+    private readonly Option<string?> _group = new("--group", "-g")
+    {
+        Description = "Consume as a member of this native group, which is created if needed (default: no group, and no offset is stored)",
+        HelpName = "GROUP",
+    };
+
+    private readonly Option<bool> _ack = new("--ack")
+    {
+        Description = "With a group, acknowledge each record after printing it, for at-least-once delivery (default: at most once)",
+    };
+
+    private readonly Option<TimeSpan?> _visibility = GlobalOptions.DurationOption(
+        "--visibility", "With --ack, the time after which an unacknowledged record is redelivered (default: 30s)");
+
     public static Command Create(CommandRunner runner)
     {
-        var topic = Arguments.Topic();
-        var group = new Option<string>("--group", "-g")
+        var own = new ConsumeCommand();
+        var command = new Command("consume", "Print the records of a topic")
         {
-            Description = "Consumer group. Created if it does not exist",
-            HelpName = "GROUP",
-            Required = true,
+            own._topic, own._from, own._partitions, own._follow, own._count, own._format, own._group, own._ack, own._visibility,
         };
-        group.Validators.Add(result =>
+        command.Validators.Add(result =>
         {
-            if (result.Tokens.Count > 0)
+            var group = result.GetResult(own._group) is { Tokens: [var name] } ? name.Value : null;
+            Option[] excluded = group is null ? [own._ack, own._visibility] : [own._from, own._partitions];
+            if (excluded.FirstOrDefault(option => result.GetResult(option) is { Implicit: false }) is { } wrong)
             {
-                Arguments.CheckGroup(result.Tokens[0].Value, result.AddError);
+                result.AddError(group is null ? $"{wrong.Name} needs --group" : $"{wrong.Name} excludes --group: use `groups reset`");
+            }
+            else if (group is not null)
+            {
+                Arguments.CheckGroup(group, result.AddError);
             }
         });
-        var ack = new Option<bool>("--ack")
-        {
-            Description = "Acknowledge each entry after printing it, for at-least-once delivery (default: at most once)",
-        };
-        var follow = new Option<bool>("--follow", "-f") { Description = "Wait for new entries instead of stopping at the end" };
-        var count = Arguments.Number("--count", "Maximum number of entries (default: unlimited)", "N", 1, long.MaxValue, "-n");
-        var visibility = GlobalOptions.DurationOption(
-            "--visibility", "With --ack, the time after which an unacknowledged entry is redelivered (default: 30s)");
-        var command =
-            new Command("consume", "Consume entries as a member of a consumer group") { topic, group, ack, follow, count, visibility };
-        runner.BindConnected(command, (session, result, cancellationToken) => RunAsync(
-            session,
-            (result.GetRequiredValue(topic), result.GetRequiredValue(group)),
-            new GroupOptions
-            {
-                Follow = result.GetValue(follow),
-                Visibility = result.GetValue(visibility) ?? VisibilityDefault,
-                BatchEntries = 1,
-            },
-            result.GetValue(ack),
-            result.GetValue(count) ?? long.MaxValue,
-            cancellationToken));
+        runner.BindConnected(command, own.RunAsync);
         return command;
     }
 
-    /// <summary>Flushes each entry before acknowledging it or requesting the next, so that none is lost in a buffer.</summary>
-    private static async Task<ExitCode> RunAsync(
-        CommandSession session,
-        (string Topic, string Group) source,
-        GroupOptions options,
-        bool acknowledges,
-        long wanted,
-        CancellationToken cancellationToken)
+    private Task<ExitCode> RunAsync(CommandSession session, ParseResult result, CancellationToken cancellationToken)
     {
-        options = acknowledges ? options with { BatchEntries = (int)Math.Min(wanted, 16) } : options;
+        var format = result.GetValue(_format) is { } text ? new RecordFormat(text) : null;
+        if (format is not null && session.Settings.Format == OutputFormat.Json)
+        {
+            throw new CliException(ExitCode.Usage, "--format excludes --output json");
+        }
+
+        return result.GetValue(_group) is { } group
+            ? ConsumeInGroupAsync(session, result, group, format, cancellationToken)
+            : ReadAsync(session, result, format, cancellationToken);
+    }
+
+    private async Task<ExitCode> ReadAsync(
+        CommandSession session, ParseResult result, RecordFormat? format, CancellationToken cancellationToken)
+    {
+        var remaining = result.GetValue(_count) ?? long.MaxValue;
+        var from = PositionOption.Read(result, _from, session.Time) ?? new LogPosition(LogPositionKind.Start);
+        var reader = new TopicReader(
+            session, result.GetRequiredValue(_topic), Arguments.PartitionsOf(result, _partitions), result.GetValue(_follow));
+        await foreach (var block in reader.ReadAsync(from, cancellationToken))
+        {
+            foreach (var record in block)
+            {
+                if (format is null)
+                {
+                    session.Results.Record(record.Topic, record.Partition, record.Offset, record.Data);
+                }
+
+                format?.Write(session.Output, record);
+                if (--remaining == 0)
+                {
+                    return ExitCode.Done;
+                }
+            }
+
+            await session.Output.FlushAsync(cancellationToken);
+        }
+
+        return ExitCode.Done;
+    }
+
+    /// <summary>Flushes each record before acknowledging it or requesting the next, so that none is lost in a buffer.</summary>
+    private async Task<ExitCode> ConsumeInGroupAsync(
+        CommandSession session, ParseResult result, string group, RecordFormat? format, CancellationToken cancellationToken)
+    {
+        var (topic, acknowledges, wanted) = (result.GetRequiredValue(_topic), result.GetValue(_ack), result.GetValue(_count));
+        var options = new GroupOptions
+        {
+            Follow = result.GetValue(_follow),
+            Visibility = result.GetValue(_visibility) ?? VisibilityDefault,
+            BatchEntries = acknowledges ? (int)Math.Min(wanted ?? 16, 16) : 1,
+            IsWhole = format is not null || session.Settings.Format == OutputFormat.Json,
+        };
         var deliveries = acknowledges
-            ? session.Client.ReceiveAsync(source.Topic, source.Group, options, cancellationToken)
-            : session.Client.TakeAsync(source.Topic, source.Group, options, cancellationToken);
+            ? session.Client.ReceiveAsync(topic, group, options, cancellationToken)
+            : session.Client.TakeAsync(topic, group, options, cancellationToken);
         var consumed = 0L;
         await foreach (var delivery in deliveries)
         {
-            session.Results.Delivered(source.Topic, delivery.Entry);
+            if (format is null)
+            {
+                session.Results.Delivered(topic, delivery.Entry, delivery.Data);
+            }
+
+            format?.Write(session.Output, new ConsumedRecord(topic, delivery.Partition, delivery.Offset, delivery.Data));
             await session.Output.FlushAsync(cancellationToken);
             if (acknowledges && !await AcknowledgeAsync(session, delivery, options.Visibility, cancellationToken))
             {

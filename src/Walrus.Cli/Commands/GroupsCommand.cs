@@ -3,6 +3,7 @@ using System.CommandLine.Parsing;
 using System.Globalization;
 using System.Text.Json;
 using Walrus.Cli.Common;
+using Walrus.Cli.Groups;
 using Walrus.Cli.Infrastructure;
 using Walrus.Cli.Rendering;
 using Walrus.Client;
@@ -10,71 +11,52 @@ using Walrus.Protocol;
 
 namespace Walrus.Cli.Commands;
 
-/// <summary><c>groups list</c>, <c>groups describe</c>, <c>groups seek</c>, <c>groups delete</c>, <c>groups retry</c></summary>
+/// <summary>The <c>groups</c> commands. The forms with a TOPIC argument prefer the topic's native group.</summary>
 internal static class GroupsCommand
 {
     public static Command Create(CommandRunner runner)
     {
-        var listed = Arguments.Topic();
-        var list = new Command("list", "List a topic's consumer groups") { listed };
-        runner.BindConnected(
-            list, (session, result, cancellationToken) => ListAsync(session, result.GetRequiredValue(listed), cancellationToken));
-        var (describedTopic, described) = (Arguments.Topic(), Arguments.Group());
-        var describe = new Command("describe", "Show a group's offsets and lag") { describedTopic, described };
-        runner.BindConnected(describe, (session, result, cancellationToken) =>
-            DescribeAsync(session, result.GetRequiredValue(describedTopic), result.GetRequiredValue(described), cancellationToken));
-        var (soughtTopic, sought) = (Arguments.Topic(), Arguments.Group());
-        var place =
-            new Argument<(SeekPlace Place, long Offset)>("PLACE") { Description = "start, end, or an offset", CustomParser = ParsePlace };
-        var partition = Arguments.Number(
-            "--partition",
-            "Partition to reset. Required for an offset if the topic has several (default: all)",
-            "P",
-            0,
-            Limits.TopicPartitionsMax - 1,
-            "-p");
-        var seek = new Command(
-            "seek",
-            "Reset a group's offsets and discard its in-flight deliveries. Creates the group if needed")
-            {
-                soughtTopic,
-                sought,
-                place,
-                partition,
-            };
-        runner.BindConnected(seek, (session, result, cancellationToken) => SeekAsync(
-            session,
-            result.GetRequiredValue(soughtTopic),
-            result.GetRequiredValue(sought),
-            result.GetRequiredValue(place),
-            (int?)result.GetValue(partition),
-            cancellationToken));
-        var (deletedTopic, deleted) = (Arguments.Topic(), Arguments.Group());
-        var delete = new Command("delete", "Delete a consumer group") { deletedTopic, deleted };
-        runner.BindConnected(delete, (session, result, cancellationToken) =>
-            DeleteAsync(session, result.GetRequiredValue(deletedTopic), result.GetRequiredValue(deleted), cancellationToken));
-        var (retriedTopic, retried) = (Arguments.Topic(), Arguments.Group());
-        var letters = new Option<string?>("--from") { Description = "Dead-letter topic (default: TOPIC.GROUP.dead)", HelpName = "TOPIC" };
-        var retry = new Command(
-            "retry",
-            "Return a group's dead letters to the topic. Hosted consumers of other groups skip them") { retriedTopic, retried, letters };
-        runner.BindConnected(retry, (session, result, cancellationToken) => RetryAsync(
-            session,
-            result.GetValue(letters) ?? $"{result.GetRequiredValue(retriedTopic)}.{result.GetRequiredValue(retried)}.dead",
-            cancellationToken));
-        return new Command("groups", "Manage native consumer groups") { list, describe, seek, delete, retry };
+        var listed = new Argument<string?>("TOPIC") { Description = "List only the groups of this topic", Arity = ArgumentArity.ZeroOrOne };
+        var list = new Command("list", "List Kafka groups and native groups") { listed };
+        runner.BindConnected(list, (session, result, cancellationToken) => ListAsync(session, result.GetValue(listed), cancellationToken));
+        var describe = CreateForOneGroup(
+            runner,
+            new Command("describe", "Show a group's state, members, assignment and lag"),
+            static (groups, selection, token) => groups.DescribeAsync(selection, token),
+            DescribeAsync);
+        var delete = CreateForOneGroup(
+            runner,
+            new Command("delete", "Delete a consumer group. A Kafka group must have no members"),
+            static (groups, selection, token) => groups.DeleteAsync(selection, token),
+            DeleteAsync);
+        return new Command("groups", "Manage consumer groups")
+        {
+            list, describe, CreateReset(runner), CreateSeek(runner), delete, CreateDeleteOffsets(runner), CreateRetry(runner),
+        };
     }
 
-    public static async Task<ExitCode> ListAsync(CommandSession session, string topic, CancellationToken cancellationToken)
-    {
-        session.Results.Groups(topic, await session.Client.GroupsAsync(topic, cancellationToken));
-        return ExitCode.Done;
-    }
+    public static Task<ExitCode> ListAsync(CommandSession session, string? topic, CancellationToken cancellationToken) =>
+        new GroupOperations(session).ListAsync(topic, cancellationToken);
 
     public static async Task<ExitCode> DescribeAsync(
         CommandSession session, string topic, string group, CancellationToken cancellationToken)
     {
-        var document = await session.Client.GroupAsync(topic, group, cancellationToken);
+        GroupDocument document;
+        try
+        {
+            document = await session.Client.GroupAsync(topic, group, cancellationToken);
+        }
+        catch (ServerErrorException unknown) when (unknown.Code == ServerErrorCode.UnknownGroup)
+        {
+            var groups = new GroupOperations(session);
+            if (!await groups.IsKafkaGroupAsync(topic, group, cancellationToken))
+            {
+                throw;
+            }
+
+            return await groups.DescribeAsync(new GroupSelection(group, GroupKind.Kafka, topic), cancellationToken);
+        }
+
         if (session.Settings.Format == OutputFormat.Json)
         {
             session.Output.WriteLine(JsonSerializer.Serialize(document, ProtocolJson.Default.GroupDocument));
@@ -95,13 +77,41 @@ internal static class GroupsCommand
         int? partition,
         CancellationToken cancellationToken)
     {
-        await session.Client.SeekGroupAsync(topic, group, to.Place, to.Offset, partition, cancellationToken);
+        if (await new GroupOperations(session).IsKafkaGroupAsync(topic, group, cancellationToken))
+        {
+            var position = to.Place switch
+            {
+                SeekPlace.Start => new LogPosition(LogPositionKind.Start),
+                SeekPlace.End => new LogPosition(LogPositionKind.End),
+                _ => new LogPosition(LogPositionKind.Offset, to.Offset),
+            };
+
+            // An offset without a partition is an error here too, unless the topic has only one.
+            var only = partition ?? (to.Place != SeekPlace.Offset ? null
+                : (await session.Client.StateAsync(topic, cancellationToken)).Partitions.Count == 1 ? 0
+                : throw new CliException(ExitCode.Usage, $"topic '{topic}' has several partitions: pass --partition with an offset"));
+            _ = await session.Client.ResetOffsetsAsync(
+                new ResetOffsetsRequest(group, GroupKind.Kafka, topic, position, only is { } one ? [one] : null), cancellationToken);
+        }
+        else
+        {
+            await session.Client.SeekGroupAsync(topic, group, to.Place, to.Offset, partition, cancellationToken);
+        }
+
         session.Results.Done(topic);
         return ExitCode.Done;
     }
 
     public static async Task<ExitCode> DeleteAsync(CommandSession session, string topic, string group, CancellationToken cancellationToken)
     {
+        if (await new GroupOperations(session).IsKafkaGroupAsync(topic, group, cancellationToken))
+        {
+            throw new CliException(
+                ExitCode.Refused,
+                $"'{group}' is a Kafka group: delete it with `groups delete {group}`, or its offsets with "
+                    + $"`groups delete-offsets {group} --topic {topic}`");
+        }
+
         await session.Client.ForgetGroupAsync(topic, group, cancellationToken);
         session.Results.Done(topic);
         return ExitCode.Done;
@@ -157,6 +167,122 @@ internal static class GroupsCommand
             ? (SeekPlace.Offset, offset)
             : null,
     };
+
+    /// <summary>Creates a command that takes <c>GROUP</c> or <c>TOPIC GROUP</c>.</summary>
+    private static Command CreateForOneGroup(
+        CommandRunner runner,
+        Command command,
+        Func<GroupOperations, GroupSelection, CancellationToken, Task<ExitCode>> anyKind,
+        Func<CommandSession, string, string, CancellationToken, Task<ExitCode>> inTopic)
+    {
+        var names = new Argument<string[]>("NAME") { Description = "GROUP, or TOPIC GROUP", Arity = new ArgumentArity(1, 2) };
+        names.Validators.Add(result =>
+        {
+            if (result.Tokens is [var topic, var group])
+            {
+                Arguments.CheckTopic(topic.Value, result.AddError);
+                Arguments.CheckGroup(group.Value, result.AddError);
+            }
+        });
+        var kind = KindOption();
+        command.Add(names);
+        command.Add(kind);
+        runner.BindConnected(command, (session, result, cancellationToken) => result.GetRequiredValue(names) switch
+        {
+            [var topic, var group] when KindOf(result, kind) is null => inTopic(session, topic, group, cancellationToken),
+            var words => anyKind(
+                new GroupOperations(session), new(words[^1], KindOf(result, kind), words.Length == 2 ? words[0] : null), cancellationToken),
+        });
+        return command;
+    }
+
+    private static Command CreateReset(CommandRunner runner)
+    {
+        var (group, kind, to) = (GroupArgument(), KindOption(), PositionOption.Create("--to", "The new position"));
+        var topic = TopicOption("Topic to reset (default: every topic in which the group has offsets)");
+        var partitions = Arguments.Partitions("Partitions to reset, such as 0,2 (default: all)");
+        var dryRun = new Option<bool>("--dry-run") { Description = "Show the new offsets without storing them" };
+        to.Required = true;
+        var reset =
+            new Command(
+                "reset", "Reset a group's offsets. A Kafka group must have no members") { group, to, topic, partitions, dryRun, kind };
+        runner.BindConnected(reset, (session, result, cancellationToken) => new GroupOperations(session).ResetAsync(
+            new GroupSelection(
+                result.GetRequiredValue(group), KindOf(result, kind), result.GetValue(topic), Arguments.PartitionsOf(result, partitions)),
+            PositionOption.Read(result, to, session.Time)!.Value,
+            result.GetValue(dryRun),
+            cancellationToken));
+        return reset;
+    }
+
+    private static Command CreateSeek(CommandRunner runner)
+    {
+        var (topic, group) = (Arguments.Topic(), Arguments.Group());
+        var place =
+            new Argument<(SeekPlace Place, long Offset)>("PLACE") { Description = "start, end, or an offset", CustomParser = ParsePlace };
+        var partition = Arguments.Number(
+            "--partition",
+            "Partition to reset. Required for an offset if the topic has several (default: all)",
+            "P",
+            0,
+            Limits.TopicPartitionsMax - 1,
+            "-p");
+        var seek = new Command("seek", "Reset a group's offsets in one topic. Creates a native group if no group has this name")
+        {
+            topic, group, place, partition,
+        };
+        runner.BindConnected(seek, (session, result, cancellationToken) => SeekAsync(
+            session,
+            result.GetRequiredValue(topic),
+            result.GetRequiredValue(group),
+            result.GetRequiredValue(place),
+            (int?)result.GetValue(partition),
+            cancellationToken));
+        return seek;
+    }
+
+    private static Command CreateDeleteOffsets(CommandRunner runner)
+    {
+        var (group, topic) = (GroupArgument(), TopicOption("The topic. No member of the group may subscribe to it"));
+        var partitions = Arguments.Partitions("Partitions whose offsets to delete, such as 0,2 (default: all)");
+        topic.Required = true;
+        var delete = new Command("delete-offsets", "Delete a Kafka group's offsets in a topic") { group, topic, partitions };
+        runner.BindConnected(delete, async (session, result, cancellationToken) =>
+        {
+            var name = result.GetValue(topic)!;
+            await session.Client.DeleteOffsetsAsync(
+                result.GetRequiredValue(group), name, Arguments.PartitionsOf(result, partitions), cancellationToken);
+            session.Results.Done(name);
+            return ExitCode.Done;
+        });
+        return delete;
+    }
+
+    private static Command CreateRetry(CommandRunner runner)
+    {
+        var (topic, group) = (Arguments.Topic(), Arguments.Group());
+        var letters = new Option<string?>("--from") { Description = "Dead-letter topic (default: TOPIC.GROUP.dead)", HelpName = "TOPIC" };
+        var retry = new Command(
+            "retry",
+            "Return a native group's dead letters to the topic. Hosted consumers of other groups skip them") { topic, group, letters };
+        runner.BindConnected(retry, (session, result, cancellationToken) => RetryAsync(
+            session,
+            result.GetValue(letters) ?? $"{result.GetRequiredValue(topic)}.{result.GetRequiredValue(group)}.dead",
+            cancellationToken));
+        return retry;
+    }
+
+    private static Argument<string> GroupArgument() => new("GROUP") { Description = "The group's name" };
+
+    private static Option<string?> TopicOption(string description) =>
+        new("--topic", "-t") { Description = description, HelpName = "TOPIC" };
+
+    private static Option<string?> KindOption() =>
+        new Option<string?>("--kind") { Description = "The group's kind (default: that of the existing group)", HelpName = "kafka|native" }
+            .AcceptOnlyFromAmong("kafka", "native");
+
+    private static GroupKind? KindOf(ParseResult result, Option<string?> kind) =>
+        result.GetValue(kind) is { } name ? name == "kafka" ? GroupKind.Kafka : GroupKind.Native : null;
 
     private static (SeekPlace Place, long Offset) ParsePlace(ArgumentResult result)
     {

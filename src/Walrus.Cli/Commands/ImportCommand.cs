@@ -9,8 +9,6 @@ namespace Walrus.Cli.Commands;
 /// <summary><c>import FILE|- --topic T</c></summary>
 internal static class ImportCommand
 {
-    private static readonly TimeSpan RetryForDefault = TimeSpan.FromSeconds(30);
-
     public static Command Create(CommandRunner runner)
     {
         var file = new Argument<string>("FILE") { Description = "File to import, or - for standard input" };
@@ -33,17 +31,12 @@ internal static class ImportCommand
             Description = "Path of the state file. Implies --resume (default: FILE.walrus-import)",
             HelpName = "PATH",
         };
-        var retryFor = GlobalOptions.DurationOption("--retry-for", "How long to retry after a connection failure (default: 30s)");
-        var frameBytes = Arguments.Number(
-            "--max-frame-bytes",
-            $"The broker's frame size limit (default: {Limits.FrameBytesDefault})",
-            "BYTES",
-            Limits.NameCharsMax + 16,
-            Limits.FrameBytesMax);
+        var (retryFor, frameBytes, conversion) = (RecordOptions.RetryFor(), RecordOptions.FrameBytes(), new ConversionOptions());
         var quiet = new Option<bool>("--quiet", "-q") { Description = "Suppress progress and the summary" };
         var command = new Command(
             "import",
-            "Append each line of a file as an entry, byte for byte") { file, topic, resume, stateFile, retryFor, frameBytes, quiet };
+            "Append each line or row of a file as a record") { file, topic, resume, stateFile, retryFor, frameBytes, quiet };
+        conversion.AddTo(command);
         runner.Bind(command, (session, result, cancellationToken) => RunAsync(
             session,
             new ImportRequest(
@@ -51,16 +44,21 @@ internal static class ImportCommand
                 result.GetRequiredValue(topic),
                 result.GetValue(resume) || result.GetValue(stateFile) is not null,
                 result.GetValue(stateFile),
-                result.GetValue(retryFor) ?? RetryForDefault,
+                result.GetValue(retryFor) ?? RecordOptions.RetryForDefault,
                 (int)(result.GetValue(frameBytes) ?? Limits.FrameBytesDefault),
                 result.GetValue(quiet)),
+            conversion.Read(result),
             cancellationToken));
         return command;
     }
 
-    private static async Task<ExitCode> RunAsync(CommandSession session, ImportRequest request, CancellationToken cancellationToken)
+    private static async Task<ExitCode> RunAsync(
+        CommandSession session, ImportRequest request, ImportConversion? conversion, CancellationToken cancellationToken)
     {
-        var summary = await new ImportRunner(session, request).RunAsync(cancellationToken);
+        var summary = conversion is null ? await new ImportRunner(session, request).RunAsync(cancellationToken)
+            : request.Resume ? throw new CliException(
+                ExitCode.Usage, "--resume works only for lines that are stored byte for byte: continue a converted import with --skip")
+            : await new RecordImport(session, request, conversion).RunAsync(cancellationToken);
         if (session.Settings.Format == OutputFormat.Json)
         {
             new JsonResults(session.Output).WriteObject(json =>

@@ -2,7 +2,6 @@ using System.CommandLine;
 using System.Text;
 using Walrus.Cli.Common;
 using Walrus.Cli.Infrastructure;
-using Walrus.Cli.Terminal;
 using Walrus.Client;
 
 namespace Walrus.Cli.Commands;
@@ -21,15 +20,7 @@ internal static class PutCommand
             Description = "Value of the entry, or - to read it from standard input",
             Arity = ArgumentArity.ZeroOrOne,
         };
-        var key = new Option<string[]>("--key", "-k")
-        {
-            Description =
-                "Entry key, which selects the partition. With --cert, a --key that names a PEM key is the TLS key (default: none)",
-            HelpName = "KEY",
-            Arity = ArgumentArity.OneOrMore,
-        };
-        var headers =
-            new Option<string[]>("--header", "-H") { Description = "Entry header. Repeatable (default: none)", HelpName = "NAME=VALUE" };
+        var (key, headers) = (RecordOptions.Key(), RecordOptions.Headers());
         var isNull = new Option<bool>("--null") { Description = "Append a tombstone (null value) instead of PAYLOAD" };
         var retryFor = GlobalOptions.DurationOption(
             "--retry-for", "How long to retry with an idempotent producer, which writes no duplicates (default: no retries)");
@@ -38,7 +29,7 @@ internal static class PutCommand
         {
             if (result.GetResult(topic)?.Tokens.Count > 0)
             {
-                Check(result.GetValue(payload), result.GetValue(isNull), result.GetValue(headers) ?? [], result.AddError);
+                Check(result.GetValue(payload), result.GetValue(isNull), result.AddError);
             }
         });
         runner.BindConnected(command, async (session, result, cancellationToken) =>
@@ -50,8 +41,8 @@ internal static class PutCommand
             var entry = new EntryData
             {
                 Value = bytes,
-                Key = KeyOf(result.GetValue(key) ?? [], hasCertificate: session.Settings.Security.Certificate is not null),
-                Headers = [.. (result.GetValue(headers) ?? []).Select(HeaderOf)],
+                Key = RecordOptions.KeyOf(result.GetValue(key), session.Settings),
+                Headers = RecordOptions.HeadersOf(result.GetValue(headers)),
             };
             return await RunAsync(session, result.GetRequiredValue(topic), entry, result.GetValue(retryFor), cancellationToken);
         });
@@ -91,15 +82,7 @@ internal static class PutCommand
         return ExitCode.Done;
     }
 
-    private static ReadOnlyMemory<byte>? KeyOf(string[] keys, bool hasCertificate) =>
-        keys.Where(key => !(hasCertificate && PrivateKeyFile.Exists(key))).ToArray() switch
-        {
-            [] => default(ReadOnlyMemory<byte>?),
-            [var key] => Encoding.UTF8.GetBytes(key),
-            _ => throw new CliException(ExitCode.Usage, "--key: an entry has only one key; pass the option once"),
-        };
-
-    private static void Check(string? payload, bool isNull, string[] headers, Action<string> addError)
+    private static void Check(string? payload, bool isNull, Action<string> addError)
     {
         if (payload is null != isNull)
         {
@@ -108,17 +91,6 @@ internal static class PutCommand
                     ? "'PAYLOAD' and --null exclude each other"
                     : "'PAYLOAD' is missing: pass the entry's value, or - for standard input");
         }
-
-        if (headers.FirstOrDefault(static header => !header.Contains('=')) is { } wrong)
-        {
-            addError($"--header: '{wrong}' is not NAME=VALUE");
-        }
-    }
-
-    private static KeyValuePair<string, ReadOnlyMemory<byte>?> HeaderOf(string text)
-    {
-        var end = text.IndexOf('=');
-        return new(text[..end], Encoding.UTF8.GetBytes(text[(end + 1)..]));
     }
 
     private static async Task<ReadOnlyMemory<byte>> ReadInputAsync(Stream input, CancellationToken cancellationToken)

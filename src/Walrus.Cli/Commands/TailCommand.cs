@@ -41,7 +41,9 @@ internal static class TailCommand
         var range = TailRange.Decide(request, extent, LinesDefault);
         if (!isPartitionGiven && extent.Partitions > 1)
         {
-            session.Note($"'{request.Topic}' has {extent.Partitions} partitions; showing partition 0. Select another with --partition.");
+            session.Note(
+                $"'{request.Topic}' has {extent.Partitions} partitions; showing partition 0. "
+                + $"Select another with --partition, or read all with `consume {request.Topic} --from -10`.");
         }
 
         if (range.IsPastEnd)

@@ -2,13 +2,12 @@ using System.CommandLine;
 using Walrus.Cli.Common;
 using Walrus.Cli.Infrastructure;
 using Walrus.Cli.Rendering;
+using Walrus.Client;
 using Walrus.Protocol;
 
 namespace Walrus.Cli.Commands;
 
-/// <summary>
-/// <c>topics</c>, <c>topics list</c>, <c>topics describe</c>, <c>topics delete</c>, <c>topics trim</c>, <c>topics configure</c>
-/// </summary>
+/// <summary>The <c>topics</c> commands.</summary>
 internal static class TopicsCommand
 {
     public static Command Create(CommandRunner runner)
@@ -16,7 +15,7 @@ internal static class TopicsCommand
         var list = new Command("list", "List the topics");
         runner.BindConnected(list, (session, _, cancellationToken) => RunAsync(session, cancellationToken));
         var described = Arguments.Topic();
-        var describe = new Command("describe", "Show a topic's settings, segments and replicas") { described };
+        var describe = new Command("describe", "Show a topic's settings, partitions and segments") { described };
         runner.BindConnected(
             describe,
             (session, result, cancellationToken) => DescribeAsync(session, result.GetRequiredValue(described), cancellationToken));
@@ -41,7 +40,10 @@ internal static class TopicsCommand
         var configure = new Command("configure", "Change a topic's settings. Omitted settings stay unchanged") { configured, settings };
         runner.BindConnected(configure, (session, result, cancellationToken) =>
             ConfigureAsync(session, result.GetRequiredValue(configured), Arguments.PatchOf(result.GetValue(settings))!, cancellationToken));
-        var command = new Command("topics", "List or manage topics") { list, describe, delete, trim, configure };
+        var command = new Command("topics", "List or manage topics")
+        {
+            list, describe, CreateCreate(runner), CreateAddPartitions(runner), configure, trim, delete,
+        };
         runner.BindConnected(command, (session, _, cancellationToken) => RunAsync(session, cancellationToken));
         return command;
     }
@@ -88,6 +90,51 @@ internal static class TopicsCommand
         }
 
         return ExitCode.Done;
+    }
+
+    private static Command CreateCreate(CommandRunner runner)
+    {
+        var (topic, settings) = (Arguments.Topic(), Arguments.Settings(ArgumentArity.ZeroOrMore));
+        var partitions = Arguments.Number("--partitions", "Number of partitions (default: 1)", "N", 1, Limits.TopicPartitionsMax, "-p");
+        var replicas =
+            Arguments.Number("--replicas", "Replication factor (default: the cluster's)", "N", 1, Limits.ReplicationFactorMax, "-r");
+        var ifNotExists = new Option<bool>("--if-not-exists") { Description = "Succeed without changes if the topic exists" };
+        var create = new Command("create", "Create a topic") { topic, settings, partitions, replicas, ifNotExists };
+        runner.BindConnected(create, async (session, result, cancellationToken) =>
+        {
+            var (name, patch) = (result.GetRequiredValue(topic), Arguments.PatchOf(result.GetValue(settings)));
+            if (result.GetValue(replicas) is { } factor)
+            {
+                patch = (patch ?? new SettingsPatch()) with { ReplicationFactor = new SettingChange<int>((int)factor) };
+            }
+
+            try
+            {
+                await session.Client.CreateTopicAsync(name, (int)(result.GetValue(partitions) ?? 1), patch, cancellationToken);
+            }
+            catch (ServerErrorException exists) when (exists.Code == ServerErrorCode.TopicAlreadyExists && result.GetValue(ifNotExists))
+            {
+                session.Note($"topic '{name}' exists and was not changed");
+            }
+
+            session.Results.Done(name);
+            return ExitCode.Done;
+        });
+        return create;
+    }
+
+    private static Command CreateAddPartitions(CommandRunner runner)
+    {
+        var (topic, total) = (Arguments.Topic(), Arguments.Number("--total", "The new partition count", "N", 1, Limits.TopicPartitionsMax));
+        total.Required = true;
+        var add = new Command("add-partitions", "Raise a topic's partition count. Keys then map to other partitions") { topic, total };
+        runner.BindConnected(add, async (session, result, cancellationToken) =>
+        {
+            await session.Client.CreatePartitionsAsync(result.GetRequiredValue(topic), (int)result.GetValue(total)!, cancellationToken);
+            session.Results.Done(result.GetRequiredValue(topic));
+            return ExitCode.Done;
+        });
+        return add;
     }
 
     /// <summary>Returns the log start offset, or null if the broker does not report it.</summary>

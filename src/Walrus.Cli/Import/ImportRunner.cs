@@ -227,11 +227,11 @@ internal sealed class ImportRunner(CommandSession session, ImportRequest request
                         + $"allows: shorten it, or raise the broker's --max-frame-bytes and pass the same value here");
             case BatchEnd.LineNotUtf8 when form.IsUtf16:
                 throw new CliException(
-                    ExitCode.Refused, "the source is UTF-16, and lines have to be UTF-8: convert it with `iconv -f utf-16 -t utf-8`");
+                    ExitCode.Refused, "the source is UTF-16, and lines have to be UTF-8: pass --encoding utf-16");
             case BatchEnd.LineNotUtf8:
                 throw new CliException(
                     ExitCode.Refused,
-                    $"line {line} is not UTF-8, which the protocol demands: convert the source, such as with `iconv -f latin1 -t utf-8`, "
+                    $"line {line} is not UTF-8, which the protocol demands: name the file's encoding, such as --encoding latin1, "
                         + $"or take that line out");
         }
     }

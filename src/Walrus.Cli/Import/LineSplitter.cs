@@ -9,6 +9,8 @@ internal sealed class LineSplitter
     private const byte Newline = (byte)'\n';
 
     private readonly int _lineBytesMax;
+    private readonly byte _otherNewline;
+    private bool _followsReturn;
     private byte[] _buffer;
     private int _start;
     private int _scanned;
@@ -18,8 +20,10 @@ internal sealed class LineSplitter
 
     /// <summary>A splitter at the start of a source.</summary>
     /// <param name="lineBytesMax">The longest line in bytes, its newline not counted.</param>
-    public LineSplitter(int lineBytesMax)
+    /// <param name="endsAtReturn">Whether CR and CRLF also end a line.</param>
+    public LineSplitter(int lineBytesMax, bool endsAtReturn = false)
     {
+        _otherNewline = endsAtReturn ? (byte)'\r' : Newline;
         ArgumentOutOfRangeException.ThrowIfNegative(lineBytesMax);
         _lineBytesMax = lineBytesMax;
         _buffer = new byte[Limits.LineReadBytes];
@@ -56,7 +60,13 @@ internal sealed class LineSplitter
     public LineStep Next(out ReadOnlyMemory<byte> line)
     {
         line = default;
-        var found = _buffer.AsSpan(_scanned, _end - _scanned).IndexOf(Newline);
+        if (_followsReturn && _start < _end)
+        {
+            var skipped = _buffer[_start] == Newline ? 1 : 0;
+            (_start, _scanned, BytesTaken, _followsReturn) = (_start + skipped, _scanned + skipped, BytesTaken + skipped, false);
+        }
+
+        var found = _buffer.AsSpan(_scanned, _end - _scanned).IndexOfAny(Newline, _otherNewline);
         var lineEnd = found >= 0 ? _scanned + found : _end;
         if (lineEnd - _start > _lineBytesMax)
         {
@@ -79,6 +89,7 @@ internal sealed class LineSplitter
 
         line = _buffer.AsMemory(_start, lineEnd - _start);
         var next = found >= 0 ? lineEnd + 1 : lineEnd;
+        _followsReturn = found >= 0 && _buffer[lineEnd] != Newline;
         BytesTaken += next - _start;
         _start = next;
         _scanned = next;

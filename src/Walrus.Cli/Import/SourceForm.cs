@@ -12,23 +12,22 @@ internal readonly record struct SourceForm(bool IsUtf16, bool HasMark, bool Ends
         {
             if (IsUtf16)
             {
-                yield return "the source looks like UTF-16, and its bytes are stored as they are: "
-                    + "convert it first with `iconv -f utf-16 -t utf-8`";
+                yield return "the source looks like UTF-16, and its bytes are stored as they are: --encoding utf-16 converts it";
                 yield break;
             }
 
             if (HasMark)
             {
-                yield return "the source begins with a byte order mark, which is stored in the first entry: `tail -c +4` takes it off";
+                yield return "the source begins with a byte order mark, which is stored in the first entry: --crlf removes it";
             }
 
             if (HasReturnWithin)
             {
-                yield return @"line 1 holds \r, and only \n ends a line: if \r is to end lines, convert the source with `tr '\r' '\n'`";
+                yield return @"line 1 holds \r, and only \n ends a line: with --crlf, \r ends a line too";
             }
             else if (EndsWithReturn)
             {
-                yield return @"line 1 ends with \r\n, and each \r is stored in its entry: `tr -d '\r'` takes them out";
+                yield return @"line 1 ends with \r\n, and each \r is stored in its entry: --crlf removes them";
             }
         }
     }

@@ -68,19 +68,35 @@ internal static class Arguments
     {
         Description = description,
         HelpName = helpName,
-        CustomParser = result => ParseNumber(result, name, min, max),
+        CustomParser = result => ParseNumber(result, result.Tokens[0].Value, name, min, max),
     };
+
+    /// <summary>Creates <c>--partition</c>, which takes numbers that are separated by commas and can be repeated.</summary>
+    public static Option<int[]?> Partitions(string description) => new("--partition", "-p")
+    {
+        Description = description,
+        HelpName = "P,...",
+        Arity = ArgumentArity.OneOrMore,
+        CustomParser = result =>
+        [
+            .. result.Tokens.SelectMany(static token => token.Value.Split(',', StringSplitOptions.TrimEntries))
+                .Select(text => (int)(ParseNumber(result, text, "--partition", 0, Limits.TopicPartitionsMax - 1) ?? 0)),
+        ],
+    };
+
+    /// <summary>Returns the listed partitions, or null if the option is not given.</summary>
+    public static int[]? PartitionsOf(ParseResult result, Option<int[]?> option) =>
+        result.GetValue(option) is [_, ..] listed ? listed : null;
 
     /// <summary>Creates a numeric argument with range validation.</summary>
     public static Argument<long> Place(string name, string description, long min, long max) => new(name)
     {
         Description = description,
-        CustomParser = result => ParseNumber(result, name, min, max) ?? min, // With an error noted, the value is not used.
+        CustomParser = result => ParseNumber(result, result.Tokens[0].Value, name, min, max) ?? min, // Unused after an error.
     };
 
-    private static long? ParseNumber(ArgumentResult result, string name, long min, long max)
+    private static long? ParseNumber(ArgumentResult result, string text, string name, long min, long max)
     {
-        var text = result.Tokens[0].Value;
         if (long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number)
             && number >= min
             && number <= max)

@@ -1,6 +1,8 @@
 using Walrus.Cli.Common;
 using Walrus.Cli.Infrastructure;
 using Walrus.Cli.Terminal;
+using Walrus.Client;
+using Walrus.Protocol;
 using Walrus.Storage;
 
 namespace Walrus.Cli.Inspect;
@@ -44,7 +46,7 @@ internal sealed class StoreExporter(CommandSession session, string topic, string
                 if (entry.Offset >= _next[part.Partition] && (part.Next is not { } limit || entry.Offset < limit))
                 {
                     NoteHole(part.Partition, entry.Offset);
-                    results.Stored(part.Partition, entry.Offset.Value, entry.Value);
+                    results.Record(topic, part.Partition, entry.Offset.Value, DataOf(entry));
                     _next[part.Partition] = entry.Offset.Next;
                     written++;
                     await output.FlushIfFullAsync(cancellationToken);
@@ -60,6 +62,14 @@ internal sealed class StoreExporter(CommandSession session, string topic, string
 
         return written;
     }
+
+    private static EntryData DataOf(Entry entry) => EntryData.Of(
+        new BatchRecord(entry.IsTombstone ? default(ReadOnlyMemory<byte>?) : entry.Value)
+        {
+            Key = entry.Key,
+            Headers = [.. entry.Headers.Select(static header => KeyValuePair.Create(header.Name, header.Value))],
+            Timestamp = entry.Timestamp,
+        });
 
     private void NoteHole(int partition, Offset to)
     {

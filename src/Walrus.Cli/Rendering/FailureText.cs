@@ -75,7 +75,7 @@ internal static class FailureText
     private static string Advice(ServerErrorException error) => error switch
     {
         BrokerTooOldException => string.Empty,
-        UnknownTopicException unknown => $": create it with `register {unknown.Topic}`, or list the topics with `topics`",
+        UnknownTopicException unknown => $": create it with `topics create {unknown.Topic}`, or list the topics with `topics`",
         { Code: ServerErrorCode.UnknownNode } => ": list the nodes with `cluster status`",
         { Code: ServerErrorCode.InvalidFrameLength } => ": send a smaller entry, or raise the broker's --max-frame-bytes",
         { Code: ServerErrorCode.UnknownCommand } => ": the broker does not support this command; it may be an older version",

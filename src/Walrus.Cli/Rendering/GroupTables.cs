@@ -1,10 +1,11 @@
 using System.Globalization;
+using System.Text.Json;
 using Spectre.Console;
 using Walrus.Protocol;
 
 namespace Walrus.Cli.Rendering;
 
-/// <summary>Formats a GROUP response as a table.</summary>
+/// <summary>Formats consumer groups as tables and JSON fields.</summary>
 internal static class GroupTables
 {
     /// <summary>Formats a consumer group as a summary line and a table with one row per partition.</summary>
@@ -26,4 +27,95 @@ internal static class GroupTables
             + $"{Quantity.Count(group.Partitions.Sum(partition => partition.Lag))} behind";
         return $"{render.Markup(title)}\n{render.Render(table)}";
     }
+
+    public static string Of(IEnumerable<GroupSummaryDocument> groups, SpectreText render)
+    {
+        var table = render.Table("group", "kind", "state", "members", "topics");
+        foreach (var group in groups)
+        {
+            table.AddRow(
+                $"[cyan]{Text(group.Group)}[/]", NameOf(group.Kind), Text(group.State), Cell(group.Members),
+                Text(string.Join(", ", group.Topics)));
+        }
+
+        return render.Render(table);
+    }
+
+    /// <summary>Formats a summary line, a table of the members, and a table with one row per partition.</summary>
+    public static string Of(GroupDetailDocument group, SpectreText render)
+    {
+        var members = render.Table("member", "client", "instance", "host", "partitions");
+        var assigned = group.Offsets.ToLookup(static row => row.MemberId, StringComparer.Ordinal);
+        foreach (var member in group.Members)
+        {
+            members.AddRow(
+                Text(member.MemberId), Text(member.ClientId), Text(member.InstanceId), Text(member.Host),
+                Cell(assigned[member.MemberId].Count()));
+        }
+
+        var offsets = render.Table("topic", "partition", "offset", "end", "lag", "member");
+        foreach (var row in group.Offsets)
+        {
+            offsets.AddRow(Text(row.Topic), Cell(row.Partition), Cell(row.Offset), Cell(row.End), Cell(row.Lag), Text(row.MemberId));
+        }
+
+        string?[] facts =
+        [
+            NameOf(group.Kind), group.State, group.Assignor is null ? null : $"assignor {group.Assignor}",
+            $"lag {Quantity.Count(group.Offsets.Sum(static row => row.Lag ?? 0))}",
+        ];
+        var title = $"[bold]group[/] [cyan]{Text(group.Group)}[/]: {Text(string.Join(", ", facts.OfType<string>()))}";
+        return $"{render.Markup(title)}\n{(group.Members.Count > 0 ? render.Render(members) + "\n" : "")}{render.Render(offsets)}";
+    }
+
+    /// <summary>Formats the result of a reset.</summary>
+    public static string Of(IEnumerable<(string Topic, PartitionOffsetDocument Offsets)> rows, SpectreText render)
+    {
+        var table = render.Table("topic", "partition", "previous", "offset", "lag");
+        foreach (var (topic, row) in rows)
+        {
+            table.AddRow(Text(topic), Cell(row.Partition), Cell(row.Previous), Cell(row.Offset), Cell(row.End - row.Offset));
+        }
+
+        return render.Render(table);
+    }
+
+    public static void Write(Utf8JsonWriter json, GroupSummaryDocument group, string? topic)
+    {
+        if (topic is not null)
+        {
+            json.WriteString("topic"u8, topic);
+        }
+
+        json.WriteString("group"u8, group.Group);
+        json.WriteString("kind"u8, NameOf(group.Kind));
+        json.WriteString("state"u8, group.State);
+        JsonResults.WriteNumber(json, "members", group.Members);
+        json.WriteStartArray("topics"u8);
+        foreach (var name in group.Topics)
+        {
+            json.WriteStringValue(name);
+        }
+
+        json.WriteEndArray();
+    }
+
+    public static void Write(Utf8JsonWriter json, string topic, PartitionOffsetDocument reset, bool isDryRun)
+    {
+        json.WriteString("topic"u8, topic);
+        json.WriteNumber("partition"u8, reset.Partition);
+        JsonResults.WriteNumber(json, "previous", reset.Previous);
+        json.WriteNumber("offset"u8, reset.Offset);
+        json.WriteNumber("end"u8, reset.End);
+        json.WriteBoolean("dry_run"u8, isDryRun);
+    }
+
+    private static string NameOf(GroupKind kind) => kind == GroupKind.Kafka ? "kafka" : "native";
+
+    private static string Cell(long? number) => number?.ToString(CultureInfo.InvariantCulture) ?? "-";
+
+    /// <summary>Kafka clients choose group and client IDs freely, so control characters must not reach the terminal.</summary>
+    private static string Text(string? text) => string.IsNullOrEmpty(text) ? "-" : Printable(text).EscapeMarkup();
+
+    public static string Printable(string text) => string.Concat(text.Select(static letter => char.IsControl(letter) ? '\uFFFD' : letter));
 }

@@ -27,16 +27,14 @@ internal interface IResults
     /// <summary>Writes one entry of a sequential read. This is the hot path.</summary>
     void Entry(LogEntry entry);
 
-    /// <summary>Writes a record that was read directly from a data directory, without a broker.</summary>
-    void Stored(int partition, long offset, ReadOnlyMemory<byte> payload);
+    /// <summary>Writes a record that was read by offset.</summary>
+    void Record(string topic, int partition, long offset, EntryData data);
 
-    /// <summary>Writes a consumer group delivery.</summary>
-    void Delivered(string topic, DeliveredEntry entry);
+    /// <summary>Writes a consumer group delivery. <paramref name="data"/> is null if only the value was requested.</summary>
+    void Delivered(string topic, DeliveredEntry entry, EntryData? data = null);
 
     /// <summary>Writes the result of ACK, RELEASE or EXTEND.</summary>
     void Settled(SettledReceipts settled);
-
-    void Groups(string topic, IReadOnlyList<string> groups);
 
     void Topics(IReadOnlyList<TopicSummary> topics);
 }

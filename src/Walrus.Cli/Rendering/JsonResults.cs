@@ -52,7 +52,11 @@ internal sealed class JsonResults : IResults
     });
 
     /// <inheritdoc/>
-    public void Fetched(LogEntry entry) => Entry(entry);
+    public void Fetched(LogEntry entry) => WriteObject(json =>
+    {
+        WritePlace(json, entry.Partition, entry.Segment, entry.Index);
+        WriteValue(json, entry.Payload);
+    });
 
     /// <inheritdoc/>
     public void NotFetched(int segment, long index, int partition) => WriteObject(json =>
@@ -66,22 +70,24 @@ internal sealed class JsonResults : IResults
     {
         _json.WriteStartObject();
         WritePlace(_json, entry.Partition, entry.Segment, entry.Index);
+        _json.WriteNumber("offset"u8, entry.Offset);
         WriteData(_json, entry.Data);
         EndLine();
     }
 
     /// <inheritdoc/>
-    public void Stored(int partition, long offset, ReadOnlyMemory<byte> payload)
+    public void Record(string topic, int partition, long offset, EntryData data)
     {
         _json.WriteStartObject();
+        _json.WriteString("topic"u8, topic);
         _json.WriteNumber("partition"u8, partition);
         _json.WriteNumber("offset"u8, offset);
-        WriteValue(_json, payload);
+        WriteData(_json, data);
         EndLine();
     }
 
     /// <inheritdoc/>
-    public void Delivered(string topic, DeliveredEntry entry) => WriteObject(json =>
+    public void Delivered(string topic, DeliveredEntry entry, EntryData? data = null) => WriteObject(json =>
     {
         json.WriteString("topic"u8, topic);
         json.WriteNumber("partition"u8, entry.Partition);
@@ -92,7 +98,14 @@ internal sealed class JsonResults : IResults
             json.WriteString("receipt"u8, entry.Receipt);
         }
 
-        WriteValue(json, entry.Payload);
+        if (data is null)
+        {
+            WriteValue(json, entry.Payload);
+        }
+        else
+        {
+            WriteData(json, data);
+        }
     });
 
     /// <inheritdoc/>
@@ -108,19 +121,6 @@ internal sealed class JsonResults : IResults
 
         json.WriteEndArray();
     });
-
-    /// <inheritdoc/>
-    public void Groups(string topic, IReadOnlyList<string> groups)
-    {
-        foreach (var group in groups)
-        {
-            WriteObject(json =>
-            {
-                json.WriteString("topic"u8, topic);
-                json.WriteString("group"u8, group);
-            });
-        }
-    }
 
     /// <inheritdoc/>
     public void Topics(IReadOnlyList<TopicSummary> topics)
@@ -143,6 +143,19 @@ internal sealed class JsonResults : IResults
         EndLine();
     }
 
+    /// <summary>Writes a number or null.</summary>
+    public static void WriteNumber(Utf8JsonWriter json, string name, long? value)
+    {
+        if (value is { } number)
+        {
+            json.WriteNumber(name, number);
+        }
+        else
+        {
+            json.WriteNull(name);
+        }
+    }
+
     private static void WritePlace(Utf8JsonWriter json, int partition, int segment, long index)
     {
         json.WriteNumber("partition"u8, partition);
@@ -153,25 +166,18 @@ internal sealed class JsonResults : IResults
     private static void WriteData(Utf8JsonWriter json, EntryData data)
     {
         WriteValue(json, data.Value);
-        if (data.Key is not null)
+        WriteBytes(json, "key", data.Key);
+        json.WriteStartArray("headers"u8);
+        foreach (var (name, value) in data.Headers)
         {
-            WriteBytes(json, "key", data.Key);
+            json.WriteStartObject();
+            json.WriteString("name"u8, name);
+            WriteBytes(json, "value", value);
+            json.WriteEndObject();
         }
 
-        if (data.Headers.Count > 0)
-        {
-            json.WriteStartArray("headers"u8);
-            foreach (var (name, value) in data.Headers)
-            {
-                json.WriteStartObject();
-                json.WriteString("name"u8, name);
-                WriteBytes(json, "value", value);
-                json.WriteEndObject();
-            }
-
-            json.WriteEndArray();
-        }
-
+        json.WriteEndArray();
+        WriteNumber(json, "timestamp", data.Timestamp?.UnixMilliseconds);
         if (data.Time is { } time)
         {
             json.WriteString("time"u8, time);

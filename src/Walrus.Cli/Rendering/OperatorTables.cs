@@ -47,12 +47,21 @@ internal static class OperatorTables
         return string.Concat(lines.Select(line => render.Markup(line) + "\n")) + render.Render(table) + last;
     }
 
-    /// <summary>Formats a topic's settings, followed by a table with one row per segment.</summary>
+    /// <summary>Formats a topic's settings, followed by a table of its partitions and a table of their segments.</summary>
     public static string Of(DescriptionDocument topic, SpectreText render)
     {
         var table = render.Table("partition", "segment", "state", "base", "entries", "leader", "replicas", "epoch");
-        foreach (var partition in topic.Partitions)
+        var partitions = render.Table("partition", "start", "end", "size", "leader", "replicas");
+        foreach (var partition in topic.Partitions.Where(static partition => partition.Segments.Count > 0))
         {
+            var open = partition.Segments[^1];
+            partitions.AddRow(
+                Cell(partition.Partition),
+                Quantity.Count(partition.Start ?? partition.Segments[0].Base),
+                (partition.End ?? (open.Base + open.Count)) is { } end ? Quantity.Count(end) : "?",
+                partition.Bytes is { } bytes ? Quantity.Bytes(bytes) : "?",
+                Cell(open.Leader),
+                List(open.Replicas));
             foreach (var segment in partition.Segments)
             {
                 table.AddRow(
@@ -69,7 +78,7 @@ internal static class OperatorTables
 
         var title = $"[bold]topic[/] [cyan]{topic.Name.EscapeMarkup()}[/], id {topic.Id}, {Parts(topic.Partitions.Count, "partition")}, "
             + Parts(topic.Partitions.Sum(partition => partition.Segments.Count), "segment");
-        return $"{render.Markup(title)}\n{SettingsTable.Of(topic.Settings, topic.OwnSettings, render)}\n{render.Render(table)}";
+        return string.Join('\n', render.Markup(title), SettingsTable.Of(topic, render), render.Render(partitions), render.Render(table));
     }
 
     private static string[] RepairLine(ClusterRepairDocument? repair) => repair is null

@@ -11,17 +11,23 @@ internal static class SettingsTable
     private const string NoBound = "none";
 
     /// <summary>Formats a topic's settings and marks its overrides.</summary>
-    public static string Of(SettingsDocument settings, OwnSettingsDocument own, SpectreText render)
+    public static string Of(DescriptionDocument topic, SpectreText render)
     {
+        var (settings, own) = (topic.Settings, topic.OwnSettings);
         bool[] isOwn =
         [
             own.ReplicationFactor is not null, own.Acks is not null, own.SegmentEntries is not null, own.SegmentBytes is not null,
-            own.RetentionAge is not null, own.RetentionBytes is not null,
+            own.RetentionAge is not null, own.RetentionBytes is not null, own.Partitioner is not null,
         ];
         var table = render.Table("setting", "value", "from");
         foreach (var ((name, value), place) in Values(settings).Select((pair, place) => (pair, place)))
         {
             table.AddRow(name, value, isOwn[place] ? "[cyan]topic[/]" : "[dim]default[/]");
+        }
+
+        foreach (var (name, value) in topic.Configs ?? new Dictionary<string, string>(StringComparer.Ordinal))
+        {
+            table.AddRow(name.EscapeMarkup(), value.EscapeMarkup(), "[cyan]topic[/]");
         }
 
         return render.Render(table);
@@ -47,5 +53,6 @@ internal static class SettingsTable
         (SettingNames.SegmentBytes, UnitText.Size(settings.SegmentBytes)),
         (SettingNames.RetentionAge, settings.RetentionAge == 0 ? NoBound : UnitText.Time(settings.RetentionAge)),
         (SettingNames.RetentionBytes, settings.RetentionBytes == 0 ? NoBound : UnitText.Size(settings.RetentionBytes)),
+        (SettingNames.Partitioner, settings.Partitioner?.EscapeMarkup() ?? Partitioners.NameOf(Partitioner.Crc32C)),
     ];
 }

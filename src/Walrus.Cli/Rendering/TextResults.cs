@@ -44,10 +44,10 @@ internal sealed class TextResults(ByteOutput output, Action<string> notes, Spect
     public void Entry(LogEntry entry) => output.WriteLine(entry.Payload.Span);
 
     /// <inheritdoc/>
-    public void Stored(int partition, long offset, ReadOnlyMemory<byte> payload) => output.WriteLine(payload.Span);
+    public void Record(string topic, int partition, long offset, EntryData data) => output.WriteLine(data.Value.GetValueOrDefault().Span);
 
     /// <inheritdoc/>
-    public void Delivered(string topic, DeliveredEntry entry) => output.WriteLine(entry.Payload.Span);
+    public void Delivered(string topic, DeliveredEntry entry, EntryData? data = null) => output.WriteLine(entry.Payload.Span);
 
     /// <inheritdoc/>
     public void Settled(SettledReceipts settled)
@@ -60,25 +60,11 @@ internal sealed class TextResults(ByteOutput output, Action<string> notes, Spect
     }
 
     /// <inheritdoc/>
-    public void Groups(string topic, IReadOnlyList<string> groups)
-    {
-        if (groups.Count == 0)
-        {
-            notes($"'{topic}' has no consumer groups: `consume {topic} --group NAME` creates one");
-        }
-
-        foreach (var group in groups)
-        {
-            output.WriteLine(render.Markup($"[cyan]{group.EscapeMarkup()}[/]"));
-        }
-    }
-
-    /// <inheritdoc/>
     public void Topics(IReadOnlyList<TopicSummary> topics)
     {
         if (topics.Count == 0)
         {
-            notes("no topics yet: create one with `register TOPIC`");
+            notes("no topics yet: create one with `topics create TOPIC`");
             return;
         }
 

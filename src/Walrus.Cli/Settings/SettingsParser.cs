@@ -9,7 +9,8 @@ internal static class SettingsParser
 {
     /// <summary>The syntax summary for help and error messages.</summary>
     public const string Usage = "replication_factor=N, acks=none|leader|quorum, segment_entries=N, segment_bytes=SIZE, "
-        + "retention_age=TIME|none, retention_bytes=SIZE|none; each also =default";
+        + "retention_age=TIME|none, retention_bytes=SIZE|none, partitioner=crc32c|murmur2|crc32, "
+        + "or a Kafka setting such as retention.ms=7d or cleanup.policy=compact; each also =default";
 
     private const string DefaultWord = "default";
     private const string NoneWord = "none";
@@ -41,6 +42,12 @@ internal static class SettingsParser
     /// <summary>Returns an error message, or null on success.</summary>
     private static string? Add(string word, string name, string value, ref SettingsPatch patch)
     {
+        if (word.Contains('=', StringComparison.Ordinal) && SettingNames.IsKafkaName(name))
+        {
+            patch = patch.WithConfig(name, value == DefaultWord ? null : WithoutUnit(name, value));
+            return null;
+        }
+
         if (!word.Contains('=', StringComparison.Ordinal) || !SettingNames.All.Contains(name, StringComparer.Ordinal))
         {
             return $"'{(word.Length > 60 ? word[..60] + "..." : word)}' is not a valid setting: {Usage}";
@@ -56,6 +63,14 @@ internal static class SettingsParser
 
             patch = patch with { Acks = new SettingChange<AckMode>(value == DefaultWord ? null : mode) };
             return null;
+        }
+
+        if (name == SettingNames.Partitioner)
+        {
+            patch = patch with { Partitioner = new SettingChange<Partitioner>(Partitioners.Find(value)) };
+            return patch.Partitioner.Value is null && value != DefaultWord
+                ? $"partitioner: '{value}' must be 'crc32c', 'murmur2', 'crc32' or 'default'"
+                : null;
         }
 
         if (!TryNumber(name, value, out var number))
@@ -75,6 +90,13 @@ internal static class SettingsParser
         };
         return null;
     }
+
+    /// <summary>Converts a value with a unit to the plain number that Kafka's setting takes. The broker validates the result.</summary>
+    private static string WithoutUnit(string name, string value) =>
+        (name.EndsWith(".ms", StringComparison.Ordinal) && UnitText.TryTime(value, out var number))
+        || (name.EndsWith(".bytes", StringComparison.Ordinal) && UnitText.TrySize(value, out number))
+            ? number.ToString(CultureInfo.InvariantCulture)
+            : value;
 
     /// <summary>Parses a numeric setting. <c>default</c> yields null, and <c>none</c> yields 0 (unlimited).</summary>
     private static bool TryNumber(string name, string value, out long? number)

@@ -44,7 +44,7 @@ internal static partial class ShellLineParser
 
     public static string UnknownWord(string word)
     {
-        var nearest = NearestWord.Find(word, ShellVerbs.All.Select(info => info.Word).Where(NearestWord.IsHarmless));
+        var nearest = NearestWord.Find(word, ShellVerbs.All.Select(info => info.Word).Where(ShellVerbs.IsHarmless));
         var shown = word.Length > 40 ? word[..40] + "..." : word;
         return nearest is null
             ? $"unknown command '{shown}': HELP lists the commands"

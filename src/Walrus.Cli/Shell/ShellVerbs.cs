@@ -8,6 +8,10 @@ internal sealed record ShellVerbInfo(ShellVerb Verb, string Word, string Usage, 
 /// <summary>The table of the shell's commands.</summary>
 internal static class ShellVerbs
 {
+    /// <summary>False for destructive commands, which are never suggested as a correction.</summary>
+    public static bool IsHarmless(string word) =>
+        word.ToUpperInvariant() is not ("TRIM" or "DELETE" or "DELETE-OFFSETS" or "REMOVE" or "FORGET");
+
     /// <summary>All commands, in help order.</summary>
     public static IReadOnlyList<ShellVerbInfo> All { get; } =
     [

@@ -9,7 +9,7 @@ internal static class DefaultsChange
     public static async Task ApplyAsync(
         WalrusClient client, SettingsPatch change, Action<string> report, CancellationToken cancellationToken)
     {
-        if (change.RetentionAge.Value > TimeSpan.Zero || change.RetentionBytes.Value > 0)
+        if (change.RetentionAge.Value > TimeSpan.Zero || change.RetentionBytes.Value > 0 || change.Configs is not null)
         {
             try
             {

@@ -33,6 +33,9 @@ public sealed class EntryData
     /// </summary>
     public DateTimeOffset? Time { get; init; }
 
+    /// <summary>The stored timestamp of an entry that was read. Unlike <see cref="Time"/>, it can lie outside the calendar.</summary>
+    internal EntryTimestamp? Timestamp { get; private init; }
+
     /// <summary>The value as UTF-8; null when there is none.</summary>
     public string? Text => Value is { } value ? Encoding.UTF8.GetString(value.Span) : null;
 
@@ -56,6 +59,7 @@ public sealed class EntryData
         Key = record.Key,
         Headers = record.Headers ?? [],
         Time = TimeOf(record.Timestamp),
+        Timestamp = record.Timestamp,
     };
 
     internal BatchRecord ToRecord(DateTimeOffset now) =>

@@ -4,15 +4,11 @@ namespace Walrus.Client;
 public readonly record struct PutTarget
 {
     private readonly int _partitionPlusOne;
-    private readonly uint _hash;
-    private readonly bool _isKeyed;
 
-    private PutTarget(int partitionPlusOne, uint hash, bool isKeyed)
-    {
-        _partitionPlusOne = partitionPlusOne;
-        _hash = hash;
-        _isKeyed = isKeyed;
-    }
+    // The topic's partitioner is not known yet when the target is created, and copying the key would allocate.
+    private readonly (uint Crc32C, uint Murmur2, uint Crc32)? _hashes;
+
+    private PutTarget(int partitionPlusOne, (uint, uint, uint)? hashes) => (_partitionPlusOne, _hashes) = (partitionPlusOne, hashes);
 
     /// <summary>Selects partitions round-robin.</summary>
     public static PutTarget InTurn => default;
@@ -22,15 +18,25 @@ public readonly record struct PutTarget
     {
         ArgumentOutOfRangeException.ThrowIfNegative(partition);
         ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual(partition, Limits.TopicPartitionsMax);
-        return new PutTarget(partition + 1, 0, isKeyed: false);
+        return new PutTarget(partition + 1, null);
     }
 
-    /// <summary>Equal keys go to the same partition: CRC-32C of the key, modulo the partitions. The key is not stored.</summary>
-    public static PutTarget ByKey(ReadOnlySpan<byte> key) => new(0, Crc32C.Compute(key), isKeyed: true);
+    /// <summary>Selects the partition with the topic's <see cref="Partitioner"/>. The key is not stored.</summary>
+    public static PutTarget ByKey(ReadOnlySpan<byte> key) => new(
+        0, (Crc32C.Compute(key), Partitioners.Hash(Partitioner.Murmur2, key), Partitioners.Hash(Partitioner.Crc32, key)));
 
     /// <summary>Returns the partition. <paramref name="turn"/> is the round-robin counter.</summary>
-    internal int Choose(int partitions, ref uint turn) =>
-        _partitionPlusOne > 0 ? _partitionPlusOne - 1
-        : _isKeyed ? (int)(_hash % (uint)partitions)
-        : (int)(turn++ % (uint)partitions);
+    internal int Choose(int partitions, Partitioner partitioner, ref uint turn)
+    {
+        if (_partitionPlusOne > 0)
+        {
+            return _partitionPlusOne - 1;
+        }
+
+        uint number = _hashes is not { } hashes ? turn++
+            : partitioner == Partitioner.Murmur2 ? hashes.Murmur2
+            : partitioner == Partitioner.Crc32 ? hashes.Crc32
+            : hashes.Crc32C;
+        return (int)(number % (uint)partitions);
+    }
 }

@@ -23,6 +23,9 @@ public sealed record TopicState
     /// <summary>All partitions in order. Empty if the broker does not report them.</summary>
     public required IReadOnlyList<PartitionState> Partitions { get; init; }
 
+    /// <summary>The hash function that maps keys to partitions.</summary>
+    public Partitioner Partitioner { get; init; }
+
     /// <summary>
     /// Distinguishes a recreated topic from its predecessor. <see cref="TopicId.None"/> if the broker does not report it.
     /// </summary>
@@ -37,6 +40,7 @@ public sealed record TopicState
         SegmentLeaders = document.SegmentLeaders,
         Partitions = document.Partitions is null ? [] : [.. document.Partitions.Select(PartitionState.From)],
         Id = new TopicId(document.Id ?? 0),
+        Partitioner = Partitioners.Find(document.Partitioner) ?? Partitioner.Crc32C,
     };
 }
 

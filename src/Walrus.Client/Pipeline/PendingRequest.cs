@@ -40,7 +40,8 @@ internal abstract class PendingRequest
     /// <summary>True if the request is idempotent and can be resent after a connection failure.</summary>
     public bool IsRepeatable =>
         Kind is not (RequestKind.Put or RequestKind.Produce or RequestKind.Append or RequestKind.Get or RequestKind.Take
-            or RequestKind.Delete or RequestKind.Seek or RequestKind.Forget);
+            or RequestKind.Delete or RequestKind.Seek or RequestKind.Forget or RequestKind.CreateTopic or RequestKind.CreatePartitions
+            or RequestKind.ResetOffsets or RequestKind.DeleteGroup or RequestKind.DeleteOffsets);
 
     /// <summary>True when nothing is left to write.</summary>
     public abstract bool IsWritten { get; }

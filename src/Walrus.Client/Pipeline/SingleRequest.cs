@@ -216,7 +216,7 @@ internal sealed class SingleRequest :
                 break;
             case RequestKind.Produce when !LentFrame.IsEmpty:
                 break;
-            case RequestKind.Produce or RequestKind.Append or RequestKind.SetAccess or RequestKind.Save or RequestKind.Restore:
+            case RequestKind.Produce or RequestKind.Append or RequestKind.SetAccess or RequestKind.Save or >= RequestKind.Restore:
                 _payload.Span.CopyTo(output.GetSpan(_payload.Length));
                 output.Advance(_payload.Length);
                 break;

@@ -10,6 +10,7 @@ internal sealed class TopicRoute
     private ProducerLane[] _lanes = [];
     private bool _isKnown;
     private bool _isLooking;
+    private Partitioner _partitioner;
     private uint _turn;
 
     public TopicRoute(ProducerParts parts, TopicName topic)
@@ -52,7 +53,7 @@ internal sealed class TopicRoute
 
     private void Dispatch(ProducerItem item)
     {
-        int partition = item.Target.Choose(_lanes.Length, ref _turn);
+        int partition = item.Target.Choose(_lanes.Length, _partitioner, ref _turn);
         if (partition < _lanes.Length)
         {
             _lanes[partition].Add(item);
@@ -75,7 +76,7 @@ internal sealed class TopicRoute
                 {
                     await server.ConnectAsync(_parts.Stop).ConfigureAwait(false);
                     TopicState state = await server.StateAsync(_topic.Value, _parts.Stop).ConfigureAwait(false);
-                    Open(Math.Max(1, state.Partitions.Count));
+                    Open(Math.Max(1, state.Partitions.Count), state.Partitioner);
                     return;
                 }
                 catch (WalrusException cause)
@@ -102,7 +103,7 @@ internal sealed class TopicRoute
         }
     }
 
-    private void Open(int partitions)
+    private void Open(int partitions, Partitioner partitioner)
     {
         lock (_gate)
         {
@@ -113,6 +114,7 @@ internal sealed class TopicRoute
                 .. Enumerable.Range(0, partitions).Skip(_lanes.Length)
                 .Select(partition => new ProducerLane(_parts, _topic, partition, Forget)),
             ];
+            _partitioner = partitioner;
             _isKnown = true;
             _isLooking = false;
             while (_early.TryDequeue(out ProducerItem? item))

@@ -31,6 +31,27 @@ internal sealed class SegmentContents(IClusterView view, ISegmentPeers peers, Ti
         return Describe(command, segment.Base, [.. responses.OfType<ReplicaStats>()]);
     }
 
+    /// <summary>Returns the size of one replica of a partition in bytes, or null if a segment's size cannot be determined.</summary>
+    public async Task<long?> MeasureAsync(PartitionId id, PartitionMetadata partition)
+    {
+        long? bytes = 0;
+        foreach (SegmentMetadata segment in partition.Segments)
+        {
+            ReplicaStats? replica = null;
+            NodeId node = segment.IsSealed ? segment.Replicas.Nodes.FirstOrDefault(view.IsLive) : segment.Leader.Node;
+            if (segment.KnownBytes is null && view.State.Level > FormatLevel.First && view.IsLive(node))
+            {
+                ContentRequest request = new(new SegmentId(id, segment.Number));
+                _ = await time.WithinAsync(
+                    Limits.EndWaitMax, async token => replica = await peers.DescribeAsync(node, request, token), CancellationToken.None);
+            }
+
+            bytes += segment.KnownBytes ?? replica?.Bytes;
+        }
+
+        return bytes;
+    }
+
     /// <summary>
     /// Takes size and record count from a complete replica. Uses the median of the times, to tolerate one wrong clock; with an even count,
     /// the later time, which retains data longer.

@@ -3,7 +3,6 @@ namespace Walrus.Kafka.Groups;
 /// <content>The handlers of client requests.</content>
 public sealed partial class GroupTable
 {
-    private const string ConsumerType = "consumer";
     private const short AsksTwiceFrom = 4;
 
     /// <summary>Handles JoinGroup. The response may be emitted by a later call.</summary>
@@ -116,7 +115,7 @@ public sealed partial class GroupTable
         string group, IReadOnlyList<(string Topic, PositionKey Key)> positions, GroupEffects effects, out KafkaError error)
     {
         error = !_groups.TryGetValue(group, out Entry? entry) ? KafkaError.GroupIdNotFound
-            : entry.Group.HasMembers && entry.Group.ProtocolType != ConsumerType ? KafkaError.NonEmptyGroup
+            : entry.Group.HasMembers && entry.Group.ProtocolType != ConsumerProtocol.Type ? KafkaError.NonEmptyGroup
             : KafkaError.None;
         if (error != KafkaError.None)
         {
@@ -126,7 +125,7 @@ public sealed partial class GroupTable
         HashSet<string> read =
         [
             .. entry!.Group.Members.SelectMany(member =>
-                Subscription.TopicsOf(member.MetadataFor(entry.Group.Protocol ?? member.Protocols[0].Name))),
+                ConsumerProtocol.SubscriptionOf(member.MetadataFor(entry.Group.Protocol ?? member.Protocols[0].Name))),
         ];
         PositionKey[] free = [.. positions.Where(position => !read.Contains(position.Topic)).Select(position => position.Key)];
         PositionsForgotten record = new(group, free);
@@ -186,17 +185,4 @@ public sealed partial class GroupTable
     /// <summary>Lists this coordinator's groups.</summary>
     public IEnumerable<ListedGroup> List() =>
         _groups.Values.Select(entry => new ListedGroup(entry.Name, entry.Group.ProtocolType, entry.Group.Phase.ToString()));
-}
-
-/// <summary>Parses the subscription metadata of the <c>consumer</c> protocol type.</summary>
-internal static class Subscription
-{
-    /// <summary>Returns the subscribed topics, or none if the metadata is malformed.</summary>
-    public static string[] TopicsOf(ReadOnlyMemory<byte> metadata)
-    {
-        KafkaReader from = new(metadata, version: 0, isFlexible: false);
-        _ = from.Int16();
-        string[] topics = from.Values(static (ref KafkaReader at) => at.Text());
-        return from.IsBroken ? [] : topics;
-    }
 }

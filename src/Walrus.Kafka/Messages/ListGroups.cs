@@ -23,6 +23,10 @@ public sealed record ListGroupsResponse(KafkaError Error, IReadOnlyList<ListedGr
     /// <summary>The group type of the classic rebalance protocol.</summary>
     public const string ClassicType = "classic";
 
+    /// <summary>Decodes the response body. Supports only version 0.</summary>
+    public static ListGroupsResponse Read(ref KafkaReader from) =>
+        new((KafkaError)from.Int16(), from.Structs(static (ref KafkaReader at) => new ListedGroup(at.Text(), at.Text(), State: "")));
+
     /// <inheritdoc/>
     public void Write(KafkaWriter to)
     {

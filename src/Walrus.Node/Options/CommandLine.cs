@@ -9,7 +9,7 @@ namespace Walrus.Node.Options;
 /// <summary>Parses command-line arguments and environment variables into node options.</summary>
 internal static class CommandLine
 {
-    /// <summary>Parses the configuration. Flags take precedence over environment variables.</summary>
+    /// <summary>Parses the configuration. See <see cref="SettingMerge"/> for the precedence.</summary>
     public static OptionsOutcome Parse(IReadOnlyList<string> args, IReadOnlyDictionary<string, string> environment, string version)
     {
         Flags flags = new();
@@ -25,7 +25,7 @@ internal static class CommandLine
             root.Options.Add(option);
         }
 
-        ParseResult parsed = root.Parse(args, new ParserConfiguration { ResponseFileTokenReplacer = null, EnablePosixBundling = false });
+        ParseResult parsed = ParseArguments(args);
         if (parsed.Action is HelpAction help)
         {
             StringWriter text = new();
@@ -44,17 +44,29 @@ internal static class CommandLine
             return new OptionsOutcome.Print($"walrus {version}");
         }
 
+        SettingMerge merge = new(flags, ParseArguments);
+        List<string> external = [];
+        if (merge.AddArguments(parsed, environment, external) is { } invalid)
+        {
+            return new OptionsOutcome.UsageError(OneLine(invalid));
+        }
+
+        parsed = ParseArguments([.. external, .. args]);
+        NodeOptions defaults = new() { Warnings = [.. SettingSources.FindMisspelt(environment, merge.Names)] };
         string? password = environment.GetValueOrDefault("WALRUS_ADMIN_PASSWORD");
-        string? problem = Contradiction(parsed, flags)
+        string? problem = (parsed.Errors is [var repeated, ..] ? OneLine(repeated.Message) : Contradiction(parsed, flags))
             ?? (parsed.GetValue(flags.AdminPasswordFile) is { } file ? SecretFile.Read("--admin-password-file", file, out password) : null);
         return problem is not null
             ? new OptionsOutcome.UsageError(problem)
-            : flags.Listeners.Apply(parsed, Combine(parsed, flags, EnvironmentSettings.Apply(new NodeOptions(), environment)) with
+            : flags.Listeners.Apply(parsed, Combine(parsed, flags, EnvironmentSettings.Apply(defaults, environment)) with
             {
                 AdminUser = parsed.GetValue(flags.AdminUser)!,
                 AdminPassword = password,
                 RecoversAccess = parsed.GetValue(flags.RecoverAccess),
             });
+
+        ParseResult ParseArguments(IReadOnlyList<string> words) =>
+            root.Parse(words, new ParserConfiguration { ResponseFileTokenReplacer = null, EnablePosixBundling = false });
     }
 
     /// <summary>Returns an error for an invalid combination of flags, otherwise null.</summary>

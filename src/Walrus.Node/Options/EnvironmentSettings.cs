@@ -6,8 +6,8 @@ using Walrus.Storage;
 namespace Walrus.Node.Options;
 
 /// <summary>
-/// Applies environment variables to the options. Unlike an invalid flag, an invalid variable only logs a warning, so that a leftover in a
-/// unit file cannot prevent startup.
+/// Applies the environment variables that are not flags. An invalid one only logs a warning, so that a leftover in a unit file cannot
+/// prevent startup.
 /// </summary>
 internal static class EnvironmentSettings
 {
@@ -28,7 +28,6 @@ internal static class EnvironmentSettings
             SegmentEntriesMax = segmentEntries ?? Limits.SegmentEntriesDefault,
             IsSegmentEntriesSet = segmentEntries is not null,
             MonitorInterval = monitorCheck is { } milliseconds ? TimeSpan.FromMilliseconds(milliseconds) : Limits.MonitorIntervalDefault,
-            DataDirectory = Text(environment, "WALRUS_DATA_DIR") ?? options.DataDirectory,
             InstanceKey = Text(environment, "WALRUS_INSTANCE_KEY"),
             MayUseIoUring = !DisablesIoUring(environment, warnings),
             PackCompression = Compression(environment, warnings),

@@ -36,7 +36,10 @@ internal sealed class Flags
         "a whole number from 1",
         TryNodeId);
 
-    public Option<string?> DataDirectory { get; } = OptionalPath("--data-dir", "Data directory (default: WALRUS_DATA_DIR, or ./data).");
+    public Option<string?> ConfigFile { get; } =
+        OptionalPath("--config", "Configuration file with lines such as client-port = 9092. Flags and environment variables override it.");
+
+    public Option<string?> DataDirectory { get; } = OptionalPath("--data-dir", "Data directory (default: ./data).");
 
     public Option<int> RaftPort { get; } = Port("--raft-port", "Port for connections from other nodes. 0 selects a free port.", 6000);
 
@@ -230,7 +233,7 @@ internal sealed class Flags
     public Option<PackCompression?> PackCompression { get; } = Flag<PackCompression?>(
         "--pack-compression",
         "none|auto|CODEC[:LEVEL]",
-        "Compression of long-term data files: none, auto, zstd, lz4, gzip or brotli (default: WALRUS_PACK_COMPRESSION, or none).",
+        "Compression of long-term data files: none, auto, zstd, lz4, gzip or brotli (default: none).",
         null, PackCompressionRule, Storage.PackCompression.TryParse!);
 
     public Option<string?> LogFile { get; } = OptionalPath("--log-file", "Appends the log to this file, in addition to stderr.");
@@ -278,6 +281,7 @@ internal sealed class Flags
 
     public IEnumerable<Option> All =>
     [
+        ConfigFile,
         NodeId, DataDirectory, ClientHost, ClientPort, HttpHost, HttpPort, NoHttp, Console, Fsync, FrameBytesMax, ConnectionsMax, FrameIdle,
         JournalFileBytes, JournalFiles, PackCompression, JournalBackend, LogFile, LogFormat, NodeName, RaftHost, RaftPort,
         RaftAdvertiseHost, ClientAdvertiseHost, ClientAdvertise, Kafka, KafkaPort, KafkaCreateTopics, KafkaPartitions, Join, InitialPeers,

@@ -90,5 +90,6 @@ internal static class CommandWords
         : word.SequenceEqual(Access) ? RequestKind.Access
         : word.SequenceEqual(Save) ? RequestKind.Save
         : word.SequenceEqual(Restore) ? RequestKind.Restore
-        : GroupKinds.Find(word);
+        : GroupKinds.Find(word) is not RequestKind.Invalid and var group ? group
+        : AdminCommands.Find(word);
 }

@@ -122,4 +122,28 @@ public enum RequestKind
 
     /// <summary><c>RESTORE json</c>: restores a topic definition or consumer offsets.</summary>
     Restore,
+
+    /// <summary><c>CREATE-TOPIC json</c>: see <see cref="CreateTopicRequest"/>.</summary>
+    CreateTopic,
+
+    /// <summary><c>CREATE-PARTITIONS json</c>: see <see cref="PartitionCountRequest"/>.</summary>
+    CreatePartitions,
+
+    /// <summary><c>LIST-OFFSETS json</c>: see <see cref="TopicOffsetsRequest"/>.</summary>
+    ListOffsets,
+
+    /// <summary><c>LIST-GROUPS [json]</c>: see <see cref="GroupListRequest"/>.</summary>
+    ListGroups,
+
+    /// <summary><c>DESCRIBE-GROUP json</c>: see <see cref="GroupDetailsRequest"/>.</summary>
+    DescribeGroup,
+
+    /// <summary><c>RESET-OFFSETS json</c>: see <see cref="ResetOffsetsRequest"/>.</summary>
+    ResetOffsets,
+
+    /// <summary><c>DELETE-GROUP json</c>: see <see cref="DeleteGroupRequest"/>.</summary>
+    DeleteGroup,
+
+    /// <summary><c>DELETE-OFFSETS json</c>: see <see cref="DeleteOffsetsRequest"/>.</summary>
+    DeleteOffsets,
 }

@@ -31,7 +31,7 @@ public static class RequestKinds
         RequestKind.Produce => "PRODUCE",
         RequestKind.Append => "APPEND",
         RequestKind.Read => "READ",
-        _ => GroupKinds.WordOf(kind)
+        _ => GroupKinds.WordOf(kind) ?? AdminCommands.WordOf(kind)
             ?? throw new ArgumentOutOfRangeException(nameof(kind), kind, "This request kind has no command name in the native protocol."),
     };
 }

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Walrus.Protocol;
 
 /// <summary>The DESCRIBE response: a topic's committed metadata.</summary>
@@ -15,6 +17,10 @@ public sealed record DescriptionDocument
     /// <summary>The settings that override the cluster defaults.</summary>
     public required OwnSettingsDocument OwnSettings { get; init; }
 
+    /// <summary>The Kafka settings that the topic sets and <see cref="Settings"/> has no field for. Null if there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyDictionary<string, string>? Configs { get; init; }
+
     /// <summary>Its partitions, in order, from 0.</summary>
     public required IReadOnlyList<DescribedPartitionDocument> Partitions { get; init; }
 }
@@ -22,7 +28,20 @@ public sealed record DescriptionDocument
 /// <summary>One partition.</summary>
 /// <param name="Partition">The zero-based number.</param>
 /// <param name="Segments">Its segments, ascending; the last one takes entries.</param>
-public sealed record DescribedPartitionDocument(int Partition, IReadOnlyList<DescribedSegmentDocument> Segments);
+public sealed record DescribedPartitionDocument(int Partition, IReadOnlyList<DescribedSegmentDocument> Segments)
+{
+    /// <summary>The log start offset. Null from older brokers.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Start { get; init; }
+
+    /// <summary>The high watermark. Null while the partition has no leader.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? End { get; init; }
+
+    /// <summary>The size of one replica in bytes. Null if the size of a segment is unknown.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Bytes { get; init; }
+}
 
 /// <summary>One segment.</summary>
 public sealed record DescribedSegmentDocument

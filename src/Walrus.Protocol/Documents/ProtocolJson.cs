@@ -22,4 +22,7 @@ namespace Walrus.Protocol;
 [JsonSerializable(typeof(SavedClusterDocument))]
 [JsonSerializable(typeof(PositionsDocument))]
 [JsonSerializable(typeof(RestorePatch))]
+[JsonSerializable(typeof(GroupListDocument))]
+[JsonSerializable(typeof(GroupDetailsDocument))]
+[JsonSerializable(typeof(OffsetsDocument))]
 public sealed partial class ProtocolJson : JsonSerializerContext;

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Walrus.Protocol;
 
 /// <summary>The settings in effect for a topic, or the cluster's defaults. Names and units: <see cref="SettingNames"/>.</summary>
@@ -8,7 +10,12 @@ namespace Walrus.Protocol;
 /// <param name="RetentionAge">Milliseconds for which entries are kept; 0 is unlimited.</param>
 /// <param name="RetentionBytes">Bytes of a partition that are kept; 0 for all.</param>
 public sealed record SettingsDocument(
-    int ReplicationFactor, string Acks, long SegmentEntries, long SegmentBytes, long RetentionAge, long RetentionBytes);
+    int ReplicationFactor, string Acks, long SegmentEntries, long SegmentBytes, long RetentionAge, long RetentionBytes)
+{
+    /// <summary>The name of the <see cref="Walrus.Partitioner"/>. Null means <c>crc32c</c>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Partitioner { get; init; }
+}
 
 /// <summary>A topic's own settings; null where it follows the cluster's default.</summary>
 /// <param name="ReplicationFactor">Replicas of each new segment.</param>
@@ -18,4 +25,9 @@ public sealed record SettingsDocument(
 /// <param name="RetentionAge">Milliseconds for which entries are kept; 0 is unlimited.</param>
 /// <param name="RetentionBytes">Bytes of a partition that are kept; 0 for all.</param>
 public sealed record OwnSettingsDocument(
-    int? ReplicationFactor, string? Acks, long? SegmentEntries, long? SegmentBytes, long? RetentionAge, long? RetentionBytes);
+    int? ReplicationFactor, string? Acks, long? SegmentEntries, long? SegmentBytes, long? RetentionAge, long? RetentionBytes)
+{
+    /// <summary>The name of the <see cref="Walrus.Partitioner"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Partitioner { get; init; }
+}

@@ -30,6 +30,10 @@ public sealed record StateDocument
     /// <summary>The topic id, which changes when a topic is recreated. Null from brokers without this extension.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Id { get; init; }
+
+    /// <summary>The name of the topic's <see cref="Walrus.Partitioner"/>. Null means <c>crc32c</c>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Partitioner { get; init; }
 }
 
 /// <summary>One partition of a topic in the response to STATE.</summary>

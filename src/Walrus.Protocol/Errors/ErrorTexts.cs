@@ -65,6 +65,9 @@ public static class ErrorTexts
     /// <summary>The request needs a partition's end while its leader is gone: nothing was done, and a later retry may succeed.</summary>
     public const string EndUnavailable = "unavailable: nobody can tell at the moment where the partition ends";
 
+    /// <summary>The leading words of the error with which CREATE-TOPIC rejects an existing topic.</summary>
+    public const string TopicExists = "topic already exists";
+
     private const string OutcomeUnknownStart = "outcome unknown";
 
     /// <summary>The frame's declared <paramref name="length"/> exceeds the broker's limit of <paramref name="max"/> bytes.</summary>

@@ -26,6 +26,9 @@ public static class GroupErrors
     /// <summary>SEEK to an offset needs a partition, because the topic has several.</summary>
     public const string SeekRequiresPartition = "SEEK to an offset requires a partition";
 
+    /// <summary>The leading words of the error for a change that needs a Kafka group without members.</summary>
+    public const string NotEmpty = "group is not empty";
+
     /// <summary>The group argument is missing.</summary>
     public static string RequiresGroup(RequestKind kind) => $"{RequestKinds.WordOf(kind)} requires a group";
 

@@ -65,4 +65,10 @@ public enum ServerErrorCode
 
     /// <summary>The partition is at its limit of active producers. Only version 0.1 returns this error.</summary>
     TooManyProducers = 20,
+
+    /// <summary>The topic to create exists.</summary>
+    TopicAlreadyExists,
+
+    /// <summary>The Kafka group has members, so its offsets cannot be changed.</summary>
+    GroupNotEmpty,
 }

@@ -15,7 +15,10 @@ public static class ServerErrors
             "outcome unknown" when ProducerTexts.IsUnknownProducer(message) => ServerErrorCode.UnknownProducer,
             "outcome unknown" => ServerErrorCode.OutcomeUnknown,
             "unavailable" => ServerErrorCode.Unavailable,
-            "invalid access" or "invalid settings" or "invalid restore" or "invalid batch" => ServerErrorCode.InvalidRequest,
+            "invalid access" or "invalid settings" or "invalid restore" or "invalid batch" or "invalid request" =>
+                ServerErrorCode.InvalidRequest,
+            ErrorTexts.TopicExists => ServerErrorCode.TopicAlreadyExists,
+            GroupErrors.NotEmpty => ServerErrorCode.GroupNotEmpty,
             ErrorTexts.InvalidFrameLength => ServerErrorCode.InvalidFrameLength,
             AccessErrors.NotAuthenticated => ServerErrorCode.NotAuthenticated,
             _ when message.Contains(" may not ", StringComparison.Ordinal) => ServerErrorCode.AccessDenied,

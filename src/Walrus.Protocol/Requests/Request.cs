@@ -77,6 +77,9 @@ public readonly struct Request
     /// <summary>The argument of RESTORE. Otherwise null.</summary>
     public RestorePatch? Restore { get; init; }
 
+    /// <summary>The argument of one of the <see cref="AdminCommands"/>. Otherwise null.</summary>
+    public AdminRequest? Admin { get; init; }
+
     /// <summary>REMOVE: whether to remove the node without draining it.</summary>
     public bool IsForced { get; init; }
 

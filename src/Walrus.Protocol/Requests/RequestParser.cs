@@ -68,6 +68,11 @@ public static partial class RequestParser
             return kind == RequestKind.Auth ? ParseAuth(arguments) : ParseAccess(arguments);
         }
 
+        if (AdminCommands.Contains(kind))
+        {
+            return ParseAdmin(kind, body.Slice(head.Length - rest.Length));
+        }
+
         if (kind is RequestKind.Save or RequestKind.Restore)
         {
             return kind == RequestKind.Restore ? ParseRestore(body.Slice(head.Length - rest.Length)) : ParseSave(rest);

@@ -103,6 +103,14 @@ public static partial class RequestWriter
     public static void WriteRestore(IBufferWriter<byte> output, RestorePatch patch) =>
         WriteWords(output, CommandWords.Restore, JsonSerializer.SerializeToUtf8Bytes(patch, ProtocolJson.Default.RestorePatch), []);
 
+    /// <summary>Writes one of the <see cref="AdminCommands"/>.</summary>
+    public static void WriteAdmin(IBufferWriter<byte> output, AdminRequest request)
+    {
+        RequestKind kind = AdminCommands.KindOf(request);
+        byte[] json = JsonSerializer.SerializeToUtf8Bytes(request, AdminCommands.ArgumentOf(kind));
+        WriteWords(output, Encoding.ASCII.GetBytes(RequestKinds.WordOf(kind)), json, []);
+    }
+
     private static void WriteNode(IBufferWriter<byte> output, ReadOnlySpan<byte> word, NodeId node, ReadOnlySpan<byte> further)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(node.Value, 1, nameof(node));

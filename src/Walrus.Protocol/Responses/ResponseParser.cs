@@ -46,6 +46,7 @@ public static class ResponseParser
             RequestKind.State or RequestKind.Metrics or RequestKind.Topics or RequestKind.Cluster or RequestKind.Describe
                 or RequestKind.Defaults or RequestKind.Access or RequestKind.Save or RequestKind.Group or RequestKind.Groups =>
                     ParseJson(body, head),
+            _ when AdminCommands.Contains(asked) => ParseJson(body, head),
             _ => throw new ArgumentOutOfRangeException(nameof(asked), asked, "Unknown kind of request."),
         };
     }

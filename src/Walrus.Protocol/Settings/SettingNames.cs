@@ -21,9 +21,15 @@ public static class SettingNames
     /// <summary>The name of the setting for the retention size per partition, in bytes. 0 is unlimited.</summary>
     public const string RetentionBytes = "retention_bytes";
 
+    /// <summary>The hash function that maps keys to partitions: <c>crc32c</c>, <c>murmur2</c> or <c>crc32</c>.</summary>
+    public const string Partitioner = "partitioner";
+
     /// <summary>All setting names, in display order.</summary>
     public static IReadOnlyList<string> All { get; } =
-        [ReplicationFactor, Acks, SegmentEntries, SegmentBytes, RetentionAge, RetentionBytes];
+        [ReplicationFactor, Acks, SegmentEntries, SegmentBytes, RetentionAge, RetentionBytes, Partitioner];
+
+    /// <summary>Whether the name has the form of a Kafka topic setting. Only the broker knows whether that setting exists.</summary>
+    public static bool IsKafkaName(string name) => name is "preallocate" || name?.Contains('.', StringComparison.Ordinal) == true;
 
     /// <summary>Returns the mode's name on the wire.</summary>
     public static string WordOf(AckMode mode) => mode switch

@@ -1,9 +1,13 @@
+using System.Collections.Immutable;
+using System.Text.Json.Serialization;
+
 namespace Walrus.Protocol;
 
 /// <summary>
 /// A change of a topic's settings, or of the cluster's defaults: what is not given stays as it is. As JSON:
 /// <see cref="SettingsPatchJson"/>.
 /// </summary>
+[JsonConverter(typeof(SettingsPatchConverter))]
 public sealed record SettingsPatch
 {
     /// <summary>The number of replicas of each new segment, from 1 to <see cref="Limits.ReplicationFactorMax"/>.</summary>
@@ -28,6 +32,12 @@ public sealed record SettingsPatch
     /// </summary>
     public SettingChange<long> RetentionBytes { get; init; }
 
+    /// <summary>The hash function that maps keys to partitions. Needs format level 2.</summary>
+    public SettingChange<Partitioner> Partitioner { get; init; }
+
+    /// <summary>Settings by their Kafka names, such as <c>retention.ms</c>, or null. A null value restores the default.</summary>
+    public ImmutableSortedDictionary<string, string?>? Configs { get; init; }
+
     /// <summary>Validates the change without applying it.</summary>
     public bool IsDryRun { get; init; }
 
@@ -41,6 +51,10 @@ public sealed record SettingsPatch
         ?? Outside(SettingNames.SegmentBytes, SegmentBytes.Value, 1, Limits.MetadataNumberMax)
         ?? Outside(SettingNames.RetentionAge, RetentionAge.Value?.TotalMilliseconds, 0, Limits.RetentionAgeMax.TotalMilliseconds)
         ?? Outside(SettingNames.RetentionBytes, RetentionBytes.Value, 0, Limits.MetadataNumberMax);
+
+    /// <summary>Adds a setting to <see cref="Configs"/>.</summary>
+    public SettingsPatch WithConfig(string name, string? value) =>
+        this with { Configs = (Configs ?? ImmutableSortedDictionary.Create<string, string?>(StringComparer.Ordinal)).SetItem(name, value) };
 
     private static string? Outside(string name, double? value, double min, double max) =>
         value < min || value > max ? RangeText(name, (long)min, (long)max) : null;

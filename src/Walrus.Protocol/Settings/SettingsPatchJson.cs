@@ -1,6 +1,8 @@
 using System.Buffers;
 using System.Diagnostics.CodeAnalysis;
+using System.Text;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 
 namespace Walrus.Protocol;
 
@@ -31,6 +33,16 @@ public static class SettingsPatchJson
             WriteNumber(json, SettingNames.SegmentBytes, patch.SegmentBytes.IsGiven, patch.SegmentBytes.Value);
             WriteNumber(json, SettingNames.RetentionAge, patch.RetentionAge.IsGiven, (long?)patch.RetentionAge.Value?.TotalMilliseconds);
             WriteNumber(json, SettingNames.RetentionBytes, patch.RetentionBytes.IsGiven, patch.RetentionBytes.Value);
+            if (patch.Partitioner.IsGiven)
+            {
+                json.WriteString(SettingNames.Partitioner, patch.Partitioner.Value is { } hash ? Partitioners.NameOf(hash) : null);
+            }
+
+            foreach ((string name, string? value) in patch.Configs ?? Enumerable.Empty<KeyValuePair<string, string?>>())
+            {
+                json.WriteString(name, value);
+            }
+
             if (patch.IsDryRun)
             {
                 json.WriteBoolean(DryRun, value: true);
@@ -91,9 +103,8 @@ public static class SettingsPatchJson
             reader.Read();
             if (With(patch, name, ref reader) is not { } changed)
             {
-                return SettingNames.All.Contains(name, StringComparer.Ordinal)
-                    ? $"{name} must be {(name == SettingNames.Acks ? "\"none\", \"leader\" or \"quorum\"" : "a whole number")}, "
-                        + $"or null for the default"
+                return SettingNames.All.Contains(name, StringComparer.Ordinal) || SettingNames.IsKafkaName(name)
+                    ? $"{Shown(name)} must be {RuleOf(name)}, or null for the default"
                     : $"unknown setting {Shown(name)}";
             }
 
@@ -121,6 +132,17 @@ public static class SettingsPatchJson
                 : null;
         }
 
+        if (name == SettingNames.Partitioner)
+        {
+            Partitioner? partitioner = reader.TokenType == JsonTokenType.String ? Partitioners.Find(reader.GetString()) : null;
+            return isNull || partitioner is not null ? patch with { Partitioner = new SettingChange<Partitioner>(partitioner) } : null;
+        }
+
+        if (SettingNames.IsKafkaName(name))
+        {
+            return WithConfig(patch, name, ref reader);
+        }
+
         long number = 0;
         if (!isNull && (reader.TokenType != JsonTokenType.Number || !reader.TryGetInt64(out number)))
         {
@@ -142,6 +164,21 @@ public static class SettingsPatchJson
         };
     }
 
+    private static SettingsPatch? WithConfig(SettingsPatch patch, string name, ref Utf8JsonReader reader) => reader.TokenType switch
+    {
+        JsonTokenType.String or JsonTokenType.Null => patch.WithConfig(name, reader.GetString()),
+        JsonTokenType.Number or JsonTokenType.True or JsonTokenType.False =>
+            patch.WithConfig(name, Encoding.UTF8.GetString(reader.HasValueSequence ? reader.ValueSequence.ToArray() : reader.ValueSpan)),
+        _ => null,
+    };
+
+    private static string RuleOf(string name) => name switch
+    {
+        SettingNames.Acks => "\"none\", \"leader\" or \"quorum\"",
+        SettingNames.Partitioner => "\"crc32c\", \"murmur2\" or \"crc32\"",
+        _ => SettingNames.IsKafkaName(name) ? "a string, a number or a boolean" : "a whole number",
+    };
+
     /// <summary>Saturates on overflow, so that range validation rejects the value.</summary>
     private static TimeSpan Milliseconds(long number) =>
         number > TimeSpan.MaxValue.TotalMilliseconds / 2 ? TimeSpan.MaxValue
@@ -161,5 +198,25 @@ public static class SettingsPatchJson
         {
             json.WriteNull(name);
         }
+    }
+}
+
+/// <summary>Converts a <see cref="SettingsPatch"/> within another JSON document.</summary>
+public sealed class SettingsPatchConverter : JsonConverter<SettingsPatch>
+{
+    /// <inheritdoc/>
+    public override SettingsPatch Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
+    {
+        using JsonDocument json = JsonDocument.ParseValue(ref reader);
+        return json.RootElement is { ValueKind: JsonValueKind.Object } root && root.GetPropertyCount() == 0 ? new SettingsPatch()
+            : SettingsPatchJson.TryRead(new(Encoding.UTF8.GetBytes(json.RootElement.GetRawText())), out var patch, out var error) ? patch
+            : throw new JsonException(error);
+    }
+
+    /// <inheritdoc/>
+    public override void Write(Utf8JsonWriter writer, SettingsPatch value, JsonSerializerOptions options)
+    {
+        ArgumentNullException.ThrowIfNull(writer);
+        writer.WriteRawValue(SettingsPatchJson.Write(value));
     }
 }

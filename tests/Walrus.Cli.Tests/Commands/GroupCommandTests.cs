@@ -31,6 +31,11 @@ public sealed class GroupCommandTests
         {
             Answers = request =>
             {
+                if (IsNewer(request))
+                {
+                    return "ERR unknown command";
+                }
+
                 Remember(asked, request);
                 return request.StartsWith("RECEIVE", StringComparison.Ordinal) ? "OK 2\n0 5 1 0.5.1.9 1\na\n1 6 2 1.6.1.9 1\nb\n"
                     : request == "ACK logs billing 0.5.1.9" ? "OK 1" : "OK 0 1.6.1.9";
@@ -42,8 +47,8 @@ public sealed class GroupCommandTests
         code.ShouldBe(0);
         output.ShouldBe(
             """
-            {"topic":"logs","partition":0,"offset":5,"count":1,"receipt":"0.5.1.9","value":"a"}
-            {"topic":"logs","partition":1,"offset":6,"count":2,"receipt":"1.6.1.9","value":"b"}
+            {"topic":"logs","partition":0,"offset":5,"count":1,"receipt":"0.5.1.9","value":"a","key":null,"headers":[],"timestamp":null}
+            {"topic":"logs","partition":1,"offset":6,"count":2,"receipt":"1.6.1.9","value":"b","key":null,"headers":[],"timestamp":null}
 
             """.ReplaceLineEndings("\n"));
         error.ShouldMention("offset 6", "partition 1", "redelivered");
@@ -73,6 +78,11 @@ public sealed class GroupCommandTests
         {
             Answers = request =>
             {
+                if (IsNewer(request))
+                {
+                    return "ERR unknown command";
+                }
+
                 Remember(asked, request);
                 return request == "GROUPS logs" ? """{"topic":"logs","groups":["a","b"]}"""
                     : request == "GROUPS none" ? """{"topic":"none","groups":[]}"""
@@ -81,8 +91,11 @@ public sealed class GroupCommandTests
         };
 
         (await Run(broker, "groups", "list", "logs")).Out.ShouldBe("a\nb\n");
-        (await Run(broker, "groups", "list", "logs", "--output", "json")).Out
-            .ShouldBe("{\"topic\":\"logs\",\"group\":\"a\"}\n{\"topic\":\"logs\",\"group\":\"b\"}\n");
+        (await Run(broker, "groups", "list", "logs", "--output", "json")).Out.ShouldBe("""
+            {"topic":"logs","group":"a","kind":"native","state":null,"members":null,"topics":["logs"]}
+            {"topic":"logs","group":"b","kind":"native","state":null,"members":null,"topics":["logs"]}
+
+            """.ReplaceLineEndings("\n"));
         (await Run(broker, "groups", "list", "none")).Error.ShouldMention("'none'", "no", "groups");
         (await Run(broker, "groups", "seek", "logs", "a", "start")).Out.ShouldBe("OK\n");
         (await Run(broker, "groups", "seek", "logs", "a", "17", "--partition", "2")).Out.ShouldBe("OK\n");
@@ -92,7 +105,11 @@ public sealed class GroupCommandTests
     }
 
     [Theory]
-    [InlineData("consume", "logs")]
+    [InlineData("consume", "logs", "--ack")]
+    [InlineData("consume", "logs", "--group", "g", "--from", "start")]
+    [InlineData("consume", "logs", "--from", "@yesterday")]
+    [InlineData("consume", "logs", "--format", "%x")]
+    [InlineData("groups", "reset", "g")]
     [InlineData("consume", "logs", "--group", "a b")]
     [InlineData("groups", "seek", "logs", "g", "middle")]
     [InlineData("groups", "describe", "logs", "a b")]
@@ -112,6 +129,11 @@ public sealed class GroupCommandTests
         {
             Answers = request =>
             {
+                if (IsNewer(request))
+                {
+                    return "ERR unknown command";
+                }
+
                 Remember(asked, request);
                 return request.Split(' ')[0] switch
                 {
@@ -152,6 +174,9 @@ public sealed class GroupCommandTests
     [InlineData("SEEK logs g middle", "does not take", "SEEK <topic> <group> start|end|<offset> [partition]")]
     public void ShellLine_ThatMakesNoSense_SaysWhatItTakes(string line, string problem, string usage) =>
         Walrus.Cli.Shell.ShellLineParser.Parse(line).Error.ShouldMention(problem, usage);
+
+    /// <summary>The scripted broker lacks the commands of later releases, so these tests also cover the CLI's fallback.</summary>
+    private static bool IsNewer(string request) => request.Split(' ')[0] is "READ" or "LIST-GROUPS" or "DESCRIBE-GROUP";
 
     private static int Remember(List<string> asked, string request)
     {

@@ -68,7 +68,7 @@ public sealed class OneShotTests
         var result = await Run(broker, "put", "nope", "x");
 
         (result.Code, result.Out).ShouldBe((1, string.Empty));
-        result.Error.ShouldMention("ERR unknown topic nope", "`register nope`", "`topics`");
+        result.Error.ShouldMention("ERR unknown topic nope", "`topics create nope`", "`topics`");
     }
 
     [Fact]
@@ -236,7 +236,7 @@ public sealed class OneShotTests
     public async Task TopicsAndMetrics_Text_AreTables()
     {
         await using var broker = new FakeBroker();
-        (await Run(broker, "topics")).ShouldBe((0, string.Empty, "no topics yet: create one with `register TOPIC`\n"));
+        (await Run(broker, "topics")).ShouldBe((0, string.Empty, "no topics yet: create one with `topics create TOPIC`\n"));
         broker.Register("b", 4);
         broker.Register("a");
 

@@ -151,6 +151,10 @@ public sealed class OperatorCommandTests
             segment_bytes       1GiB     default
             retention_age       7d       topic
             retention_bytes     none     topic
+            partitioner         crc32c   default
+
+            PARTITION  START  END  SIZE  LEADER  REPLICAS
+            0          0      ?    ?     2       1, 2
 
             PARTITION  SEGMENT  STATE   BASE       ENTRIES    LEADER  REPLICAS  EPOCH
             0          1        sealed  0          1,000,000  1       1, 2, 3   1
@@ -181,6 +185,7 @@ public sealed class OperatorCommandTests
             segment_bytes       1000
             retention_age       none
             retention_bytes     1KiB
+            partitioner         crc32c
 
             """.ReplaceLineEndings("\n"));
         (await Run(broker, "cluster", "defaults", "--output", "json")).Out.ShouldBe(Defaults + "\n");

@@ -72,7 +72,7 @@ public sealed class ImportTests
             await OneShotTests.Run(broker, "import", Write(directory, "in", Encoding.Unicode.GetBytes("\uFEFFa\r\n")), "--topic", "logs");
 
         code.ShouldBe(1);
-        error.ShouldContain("iconv -f utf-16 -t utf-8");
+        error.ShouldContain("--encoding utf-16");
     }
 
     [Fact]
@@ -346,9 +346,12 @@ public sealed class ImportTests
 
         (await OneShotTests.Run(broker, "export", "logs")).Out.ShouldBe("a\nc\nb\nB\n");
         (await OneShotTests.Run(broker, "export", "logs", "-", "--output", "json")).Out.ShouldBe(
-            "{\"partition\":0,\"segment\":1,\"index\":0,\"value\":\"a\"}\n"
-            + "{\"partition\":0,\"segment\":1,\"index\":1,\"value\":\"c\"}\n"
-            + "{\"partition\":1,\"segment\":1,\"index\":0,\"value\":\"b\\nB\"}\n");
+            """
+            {"partition":0,"segment":1,"index":0,"offset":0,"value":"a","key":null,"headers":[],"timestamp":null}
+            {"partition":0,"segment":1,"index":1,"offset":1,"value":"c","key":null,"headers":[],"timestamp":null}
+            {"partition":1,"segment":1,"index":0,"offset":0,"value":"b\nB","key":null,"headers":[],"timestamp":null}
+
+            """.ReplaceLineEndings("\n"));
     }
 
     [Fact]

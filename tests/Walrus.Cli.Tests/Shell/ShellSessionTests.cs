@@ -80,7 +80,7 @@ public sealed class ShellSessionTests
         result.Code.ShouldBe(1);
         result.Out.ShouldBe("OK\n");
         result.Error.ShouldBe(
-            "walrus-cli: ERR unknown topic nope: create it with `register nope`, or list the topics with `topics`\n"
+            "walrus-cli: ERR unknown topic nope: create it with `topics create nope`, or list the topics with `topics`\n"
             + "walrus-cli: unknown command 'PTU': did you mean PUT?\n");
     }
 

@@ -90,7 +90,7 @@ public sealed class RightTests
         Request request = new() { Kind = kind, Topic = new TopicName(Topic), Group = new GroupRequest { Group = new CursorName(Group) } };
         bool IsAllowed(AccessTable table) =>
             new Authorizer(() => table, recovers: false, new AuditLog(NullLoggerFactory.Instance))
-                .Authorize(Client(), request.Kind, request.Topic, request.Group?.Group) is null;
+                .Authorize(Client(), request.Kind, request.Topic, request.Group?.Group.Value) is null;
         Grant[] needed =
         [
             .. right.Operation == Operation.None

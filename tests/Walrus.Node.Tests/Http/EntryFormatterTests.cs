@@ -37,6 +37,6 @@ public sealed class EntryFormatterTests
             Key = "key-1"u8.ToArray(),
             Headers = [new EntryHeader("empty", null), new EntryHeader("trace", "t-7"u8.ToArray())],
         };
-        EntryFormatter.Contains(entry, Encoding.UTF8.GetBytes(sought)).ShouldBe(isThere);
+        new EntryFilter(sought).Matches(entry).ShouldBe(isThere);
     }
 }

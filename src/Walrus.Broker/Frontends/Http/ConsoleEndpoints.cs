@@ -159,8 +159,7 @@ internal sealed class ConsoleEndpoints(
         {
             LoginDocument claim = call.Read(ApiJson.Plain.LoginDocument);
             return !call.Session.IsSecure
-                ? ApiResponse.Error(
-                    403, "Passwords are accepted only over TLS or from localhost: start the node with --certs-dir (docs/security.md)")
+                ? ApiResponse.Error(403, ApiMutations.PasswordNeedsTls)
                 : await login.Value.TryEnterAsync(context, claim.User, claim.Password) ? ApiResponse.Done
                 : ApiResponse.Error(401, "wrong name or password");
         }

@@ -1,4 +1,3 @@
-using Walrus.Broker.Frontends.Kafka.Configs;
 using Walrus.Broker.Node.Clustering;
 using Walrus.Broker.Node.Links;
 using Walrus.Broker.Services;

@@ -49,7 +49,7 @@ internal static class KafkaRequests
             Relaying(new GroupOffsetsHandler(context, context.Data.KafkaGroups)),
             Relaying(new GroupsHandler(context.Data.KafkaGroups)),
         ], KafkaAuthorizer.Keys);
-        context.Data.KafkaRelay.Serve(new RelayTarget(dispatcher, context.Time));
+        context.Data.KafkaRelay.Serve(new RelayTarget(dispatcher));
         return dispatcher;
 
         RelayingHandler Relaying(IKafkaHandler here) => new(here, context, shutdown);

@@ -10,6 +10,9 @@ internal sealed record NodeStats
     /// <summary>Triples of topic ID, partition and high watermark, for each partition that the node leads.</summary>
     public required IReadOnlyList<long> Ends { get; init; }
 
+    /// <summary>The size in bytes of the open segment of each partition in <see cref="Ends"/>. Null from older builds.</summary>
+    public IReadOnlyList<long>? OpenBytes { get; init; }
+
     /// <summary>The consumer groups that the node coordinates.</summary>
     public required IReadOnlyList<GroupStats> Groups { get; init; }
 

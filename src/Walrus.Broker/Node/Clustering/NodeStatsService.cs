@@ -51,11 +51,13 @@ internal sealed class NodeStatsService(IClusterView view, DataPlane data, string
     {
         ClusterMetadata state = view.State;
         List<long> ends = [];
+        List<long> openBytes = [];
         foreach ((PartitionId partition, Offset end) in data.Segments.LedEnds)
         {
-            if (state.FindTopic(partition.Topic) is { IsInternal: false })
+            if (state.FindTopic(partition.Topic) is { IsInternal: false } topic && topic.Find(partition.Number) is { } chain)
             {
                 ends.AddRange([partition.Topic.Value, partition.Number.Value, end.Value]);
+                openBytes.Add(data.Segments.BytesOf(new SegmentId(partition, chain.Last.Number)));
             }
         }
 
@@ -63,10 +65,11 @@ internal sealed class NodeStatsService(IClusterView view, DataPlane data, string
         return new NodeStats
         {
             Ends = ends,
+            OpenBytes = openBytes,
             Groups =
             [
                 .. data.OwnedGroups.Where(group => state.FindTopic(group.Topic) is not null).Select(Describe),
-                .. data.KafkaGroups.Serving.SelectMany(static groups => Describe(groups.Records())),
+                .. data.KafkaGroups.Serving.SelectMany(groups => Describe(groups.Records(), state)),
             ],
             DiskFree = disk?.AvailableFreeSpace,
             DiskSize = disk?.TotalSize,
@@ -85,22 +88,28 @@ internal sealed class NodeStatsService(IClusterView view, DataPlane data, string
                 new[] { place.Partition.Value, place.Position.Value, place.DoneAbove, place.InFlight }),
         ]);
 
-    /// <summary>Returns one item for each Kafka group and topic.</summary>
-    private static IEnumerable<GroupStats> Describe(IReadOnlyList<GroupRecord> records)
+    /// <summary>Returns one item for each Kafka group and each topic in which it has offsets or assigned partitions.</summary>
+    private static IEnumerable<GroupStats> Describe(IReadOnlyList<GroupRecord> records, ClusterMetadata state)
     {
-        Dictionary<string, int> members = records.OfType<GroupStored>()
-            .ToDictionary(static group => group.Group, static group => group.Members.Count, StringComparer.Ordinal);
-        foreach (PositionsStored group in records.OfType<PositionsStored>())
+        foreach (IGrouping<string, GroupRecord> group in records.GroupBy(static record => record.Group, StringComparer.Ordinal))
         {
-            foreach (IGrouping<TopicId, KeyValuePair<PositionKey, GroupPosition>> topic in
-                group.Positions.Where(static position => position.Value.Offset >= 0).GroupBy(static position => position.Key.Topic))
+            GroupStored stored = group.OfType<GroupStored>().First();
+            ILookup<TopicId, KeyValuePair<PositionKey, GroupPosition>> offsets = group.OfType<PositionsStored>()
+                .SelectMany(static record => record.Positions)
+                .Where(static position => position.Value.Offset >= 0)
+                .ToLookup(static position => position.Key.Topic);
+            IEnumerable<TopicId> assigned = stored.Members
+                .SelectMany(member => ConsumerProtocol.AssignmentOf(stored.ProtocolType, member.Assignment))
+                .Select(topic => TopicName.TryParse(topic.Topic, out TopicName name) ? state.FindTopic(name)?.Id : null)
+                .OfType<TopicId>();
+            foreach (TopicId topic in offsets.Select(static topic => topic.Key).Union(assigned))
             {
                 yield return new GroupStats(
-                    group.Group,
-                    topic.Key.Value,
+                    group.Key,
+                    topic.Value,
                     IsKafka: true,
-                    members.GetValueOrDefault(group.Group),
-                    [.. topic.SelectMany(static position => new[] { position.Key.Partition, position.Value.Offset, 0, 0 })]);
+                    stored.Members.Count,
+                    [.. offsets[topic].SelectMany(static position => new[] { position.Key.Partition, position.Value.Offset, 0, 0 })]);
             }
         }
     }

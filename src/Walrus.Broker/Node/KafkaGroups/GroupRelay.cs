@@ -1,7 +1,5 @@
 using System.Text;
-using Walrus.Broker.Results;
 using Walrus.Cluster;
-using Walrus.Kafka;
 using Walrus.Peers;
 
 namespace Walrus.Broker.Node.KafkaGroups;
@@ -43,9 +41,9 @@ internal sealed class GroupRelay(INodeRpcClient calls) : IPeerRequestHandler
         }
     }
 
-    /// <inheritdoc cref="IRelayTarget.CommitAsync"/>
-    public ValueTask<BrokerError?> CommitAsync(string group, IReadOnlyList<TopicItems<CommittedPosition>> positions) =>
-        Volatile.Read(ref _target)?.CommitAsync(group, positions) ?? new(BrokerError.Unavailable("this node is still starting"));
+    /// <summary>See <see cref="IRelayTarget.ExecuteAsync"/>. Returns null while this node is starting.</summary>
+    public async ValueTask<ReadOnlyMemory<byte>?> ExecuteAsync(ReadOnlyMemory<byte> frame) =>
+        Volatile.Read(ref _target) is { } target ? await target.ExecuteAsync(frame) : default(ReadOnlyMemory<byte>?);
 
     public ValueTask<PeerReply> HandleAsync(PeerMessage request, CancellationToken cancellationToken) =>
         Volatile.Read(ref _target)?.HandleAsync(request, cancellationToken)

@@ -1,5 +1,3 @@
-using Walrus.Broker.Results;
-using Walrus.Kafka;
 using Walrus.Peers;
 
 namespace Walrus.Broker.Node.KafkaGroups;
@@ -7,6 +5,6 @@ namespace Walrus.Broker.Node.KafkaGroups;
 /// <summary>Executes Kafka group requests on this node. The Kafka front end implements it.</summary>
 internal interface IRelayTarget : IPeerRequestHandler
 {
-    /// <summary>Commits offsets without being a group member, at whichever node coordinates the group.</summary>
-    ValueTask<BrokerError?> CommitAsync(string group, IReadOnlyList<TopicItems<CommittedPosition>> positions);
+    /// <summary>Executes a request that this node originates, at whichever node coordinates the group. Returns the response body.</summary>
+    ValueTask<ReadOnlyMemory<byte>> ExecuteAsync(ReadOnlyMemory<byte> frame);
 }

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Walrus.Broker.Results;
 using Walrus.Broker.Security;
 using Walrus.Cluster;
+using Walrus.Protocol;
 using Walrus.Security;
 
 namespace Walrus.Broker.Services;
@@ -16,6 +17,23 @@ internal sealed class AccessService(
     private static readonly BrokerError TimedOut = BrokerError.OutcomeUnknown("the metadata leader did not respond in time");
 
     private Task _previous = Task.CompletedTask;
+
+    /// <summary>Applies a patch from the native protocol or the HTTP API, and audits it.</summary>
+    public async ValueTask<BrokerError?> ApplyAsync(ClientSession session, AccessPatch patch, AuditLog audit)
+    {
+        string? problem = null;
+        BrokerError? error = await UpdateAsync(session, state =>
+        {
+            (ImmutableArray<AccessChange> changes, problem) = AccessMapper.Read(patch, state.Access, state.Level);
+            return problem is null ? changes : [];
+        });
+        if (problem is null && error is null)
+        {
+            audit.Changed(session, AccessMapper.Describe(patch));
+        }
+
+        return problem is null ? error : BrokerError.Invalid(AccessErrors.InvalidAccess(problem));
+    }
 
     /// <summary>
     /// Applies the changes that <paramref name="plan"/> returns for the current metadata. The plan may run repeatedly. Returns null on

@@ -44,7 +44,13 @@ internal sealed partial class ClusterAdminService(
     public async ValueTask<Result<string[]>> SetDefaultsAsync(SettingsPatch patch)
     {
         ClusterMetadata state = view.State;
-        TopicSettings settings = SettingsMapper.Apply(patch, state.Configuration.TopicDefaults);
+        Result<TopicSettings> changed = SettingsMapper.Apply(patch, state.Configuration.TopicDefaults);
+        if (changed.Error is { } invalid)
+        {
+            return invalid;
+        }
+
+        TopicSettings settings = changed.Value;
         string[] shortened =
         [
             .. state.Topics.Values

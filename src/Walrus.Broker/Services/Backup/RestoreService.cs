@@ -11,7 +11,8 @@ using Walrus.Storage;
 namespace Walrus.Broker.Services;
 
 /// <summary>Recreates topics and consumers' offsets from a backup. The records are restored through ordinary appends.</summary>
-internal sealed class RestoreService(IClusterView view, TopicLookup topics, TopicService topicService, DataPlane data)
+internal sealed class RestoreService(
+    IClusterView view, TopicLookup topics, TopicService topicService, DataPlane data, KafkaGroupClient kafkaGroups)
 {
     public async ValueTask<BrokerError?> RestoreAsync(RestorePatch patch) =>
         (patch.Topic is null ? null : await RestoreTopicAsync(patch.Topic))
@@ -36,7 +37,7 @@ internal sealed class RestoreService(IClusterView view, TopicLookup topics, Topi
         }
 
         TopicConfiguration configuration =
-            SettingsMapper.Apply(settings, TopicConfiguration.Default, view.State.Configuration.TopicDefaults) with { Kept = kept };
+            SettingsMapper.Apply(settings, TopicConfiguration.Default, view.State.Configuration.TopicDefaults).Value with { Kept = kept };
         if (topic.Starts.Count == 0)
         {
             TopicSearch search = await topics.FindAsync(name);
@@ -104,7 +105,7 @@ internal sealed class RestoreService(IClusterView view, TopicLookup topics, Topi
                     topic.Key,
                     [.. topic.Select(static commit => new CommittedPosition(commit.Partition, commit.Position, -1, commit.Metadata))])),
             ];
-            if (await data.KafkaRelay.CommitAsync(group.Key, items) is { } problem)
+            if (await kafkaGroups.CommitAsync(group.Key, items) is { } problem)
             {
                 return problem;
             }

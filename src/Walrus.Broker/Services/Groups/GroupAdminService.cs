@@ -7,6 +7,10 @@ namespace Walrus.Broker.Services;
 /// <summary>Lists, describes, seeks and deletes native consumer groups.</summary>
 internal sealed class GroupAdminService(TopicLookup topics, ConsumerGroups groups, CommittedEnds ends)
 {
+    /// <summary>Parses the name of a native group. Fails for reserved names.</summary>
+    public static bool TryParseName(string text, out CursorName name) =>
+        CursorName.TryParse(text, out name) && !text.StartsWith("__walrus_", StringComparison.Ordinal) && !text.Any(char.IsWhiteSpace);
+
     /// <summary>Rejects a group name that the cluster's format level cannot store.</summary>
     public static BrokerError? CheckName(CursorName group, FormatLevel level) =>
         group is { Value.Length: > 0, IsPlain: false } && level == FormatLevel.First
@@ -128,15 +132,16 @@ internal sealed class GroupAdminService(TopicLookup topics, ConsumerGroups group
             };
         }
 
-        return await MoveAsync(topic, first, positions, group.Group);
+        return await MoveAsync(topic, group.Group, [.. positions.Select((offset, index) => (first + index, offset))]);
     }
 
-    private async ValueTask<BrokerError?> MoveAsync(TopicMetadata topic, int first, Offset[] positions, CursorName group)
+    /// <summary>Sets the group's position in each listed partition, one after another.</summary>
+    public async ValueTask<BrokerError?> MoveAsync(TopicMetadata topic, CursorName group, (int Partition, Offset Offset)[] positions)
     {
         for (int index = 0; index < positions.Length; index++)
         {
-            GroupRpcResponse change =
-                await groups.SeekAsync(topic.PartitionId(first + index), group, positions[index], CancellationToken.None);
+            (int partition, Offset offset) = positions[index];
+            GroupRpcResponse change = await groups.SeekAsync(topic.PartitionId(partition), group, offset, CancellationToken.None);
             if (change.Fate != CursorStatus.Done)
             {
                 bool isPartDone = index > 0 && change.Fate == CursorStatus.Unavailable;

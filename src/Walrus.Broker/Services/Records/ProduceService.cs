@@ -106,11 +106,10 @@ internal sealed class ProduceService(
     /// <summary>Whether clients of the partition should use another node; see <see cref="Reachability.IsCutOffFrom"/>.</summary>
     public bool IsCutOffFrom(PartitionId partition) => view.State.FindPartition(partition) is { } chain && view.IsCutOffFrom(chain);
 
-    /// <summary>
-    /// Partitions by the CRC-32C of the first record's key, like <c>PutTarget.ByKey</c> in the client. Without a key, uses round-robin.
-    /// </summary>
+    /// <summary>Hashes the first record's key with the topic's partitioner. Without a key, uses round-robin.</summary>
     private int Choose(TopicMetadata topic, ReadOnlyMemory<byte> batch) =>
         topic.Partitions.Length == 1 ? 0
-        : RecordBatchReader.TryRead(batch) is [{ Key: { } key }, ..] ? (int)(Crc32C.Compute(key.Span) % (uint)topic.Partitions.Length)
+        : RecordBatchReader.TryRead(batch) is [{ Key: { } key }, ..]
+            ? (int)(Partitioners.Hash(view.State.SettingsOf(topic).Partitioner, key.Span) % (uint)topic.Partitions.Length)
         : _batchRotation.Next(topic);
 }

@@ -1,4 +1,6 @@
+using Walrus.Broker.Results;
 using Walrus.Cluster;
+using Walrus.Kafka;
 using Walrus.Protocol;
 
 namespace Walrus.Broker.Services;
@@ -13,7 +15,10 @@ internal static class SettingsMapper
         settings.SegmentEntriesMax,
         settings.SegmentBytesMax,
         (long)(settings.Retention.AgeMax?.TotalMilliseconds ?? 0),
-        settings.Retention.BytesMax ?? 0);
+        settings.Retention.BytesMax ?? 0)
+    {
+        Partitioner = settings.Partitioner == Partitioner.Crc32C ? null : Partitioners.NameOf(settings.Partitioner),
+    };
 
     /// <summary>Converts the settings that a topic overrides.</summary>
     public static OwnSettingsDocument Of(TopicConfiguration own) => new(
@@ -22,7 +27,21 @@ internal static class SettingsMapper
         own.SegmentEntriesMax,
         own.SegmentBytesMax,
         own.Sets(RetentionLimits.Age) ? (long)(own.Retention!.AgeMax?.TotalMilliseconds ?? 0) : null,
-        own.Sets(RetentionLimits.Bytes) ? own.Retention!.BytesMax ?? 0 : null);
+        own.Sets(RetentionLimits.Bytes) ? own.Retention!.BytesMax ?? 0 : null)
+    {
+        Partitioner = own.Kept.Find(ExtraTopicSettings.PartitionerName),
+    };
+
+    /// <summary>Returns the Kafka settings that a topic sets and the settings documents have no field for, or null.</summary>
+    public static SortedDictionary<string, string>? ConfigsOf(TopicConfiguration own) =>
+        own.Kept.Names.Where(static name => TopicConfig.All.ContainsKey(name) && !HasClusterDefault(name))
+            .ToDictionary(static name => name, name => own.Kept.Find(name)!, StringComparer.Ordinal) is { Count: > 0 } configs
+            ? new(configs, StringComparer.Ordinal)
+            : null;
+
+    /// <summary>Whether a Kafka setting is another name for one of the settings that the cluster has a default for.</summary>
+    public static bool HasClusterDefault(string name) =>
+        name is TopicConfig.RetentionMs or TopicConfig.RetentionBytes or TopicConfig.SegmentBytes;
 
     /// <summary>
     /// Converts a topic's setting overrides for the DESCRIBE response. For compatibility with released clients, it reports both retention
@@ -32,10 +51,10 @@ internal static class SettingsMapper
         Of(own.Retention is null ? own : own with { Retention = own.RetentionOver(defaults.Retention), InheritedRetention = default });
 
     /// <summary>Converts the cluster's default topic settings to an overrides document in which every setting is present.</summary>
-    public static OwnSettingsDocument OwnOf(TopicSettings settings) => Of(AllSet(settings));
+    public static OwnSettingsDocument OwnOf(TopicSettings settings) => Of(settings.AsOverrides());
 
     /// <summary>A topic's configuration after a change.</summary>
-    public static TopicConfiguration Apply(SettingsPatch patch, TopicConfiguration own, TopicSettings defaults)
+    public static Result<TopicConfiguration> Apply(SettingsPatch patch, TopicConfiguration own, TopicSettings defaults)
     {
         if (patch.RetentionAge is { IsGiven: true, Value: var age })
         {
@@ -48,27 +67,34 @@ internal static class SettingsMapper
             own = own.WithRetention(RetentionLimits.Bytes, bytes is null ? null : new(null, bytes == 0 ? null : bytes), defaults.Retention);
         }
 
-        return own with
+        if (own.Kept.With(patch.Partitioner.Over(own.Kept.Partitioner)) is not { } kept)
+        {
+            return Invalid($"the topic's settings would exceed {Limits.KeptSettingsCharsMax} characters");
+        }
+
+        own = own with
         {
             ReplicationFactor = patch.ReplicationFactor.Over(own.ReplicationFactor),
             Acks = (AckPolicy?)patch.Acks.Over((AckMode?)own.Acks),
             SegmentEntriesMax = patch.SegmentEntries.Over(own.SegmentEntriesMax),
             SegmentBytesMax = patch.SegmentBytes.Over(own.SegmentBytesMax),
+            Kept = kept,
         };
+        ConfigOutcome outcome = new TopicConfigs(defaults).Change(own, [.. patch.Configs?.Select(ChangeOf) ?? []], replacesAll: false);
+        return outcome.Configuration is { } configuration ? configuration : Invalid(outcome.Reason!);
     }
 
     /// <summary>The cluster's defaults after a change. Null resets a setting to the value of a new cluster.</summary>
-    public static TopicSettings Apply(SettingsPatch patch, TopicSettings present) =>
-        Apply(patch, AllSet(present), TopicSettings.Default).OverDefaults(TopicSettings.Default);
+    public static Result<TopicSettings> Apply(SettingsPatch patch, TopicSettings present) =>
+        patch.Configs?.Keys.FirstOrDefault(static name => !HasClusterDefault(name)) is { } other
+            ? Invalid(
+                TopicConfig.All.ContainsKey(other) ? $"{other} has no cluster default; set it on each topic" : $"unknown setting {other}")
+            : Apply(patch, present.AsOverrides(), TopicSettings.Default).Map(static all => all.OverDefaults(TopicSettings.Default));
 
-    private static TopicConfiguration AllSet(TopicSettings settings) => new()
-    {
-        ReplicationFactor = settings.ReplicationFactor,
-        Acks = settings.Acks,
-        SegmentEntriesMax = settings.SegmentEntriesMax,
-        SegmentBytesMax = settings.SegmentBytesMax,
-        Retention = settings.Retention,
-    };
+    private static ConfigChange ChangeOf(KeyValuePair<string, string?> config) =>
+        new(config.Key, config.Value is null ? ConfigOperation.Delete : ConfigOperation.Set, config.Value);
+
+    private static BrokerError Invalid(string reason) => BrokerError.Invalid(ErrorTexts.InvalidSettings(reason));
 
     private static string WordOf(AckPolicy acks) => SettingNames.WordOf((AckMode)acks);
 }

@@ -38,10 +38,35 @@ internal sealed class TopicService(IClusterView view, TopicLookup topics, Metada
             return null;
         }
 
-        return KafkaNames.IsReserved(name.Value)
-            ? BrokerError.Invalid(
-                $"{ErrorTexts.InvalidTopicName(Encoding.UTF8.GetBytes(name.Value))}: {KafkaNames.ReservedReason(name.Value)}")
-            : (await CreateAsync(new TopicDefinition(name, partitions))).Error;
+        return CheckName(name) ?? (await CreateAsync(new TopicDefinition(name, partitions))).Error;
+    }
+
+    /// <summary>Creates a topic with settings. Fails if the topic exists.</summary>
+    public async ValueTask<BrokerError?> CreateAsync(TopicName name, int partitions, SettingsPatch settings)
+    {
+        BrokerError exists = BrokerError.Invalid($"{ErrorTexts.TopicExists}: {name}");
+        int nodes = view.State.Nodes.Values.Count(static node => node.Status == NodeStatus.Alive);
+        Result<TopicConfiguration> configuration =
+            SettingsMapper.Apply(settings, TopicConfiguration.Default, view.State.Configuration.TopicDefaults);
+        BrokerError? error = partitions is < 1 or > Limits.TopicPartitionsMax ? BrokerError.Invalid(ErrorTexts.InvalidPartitionCount)
+            : settings.ReplicationFactor.Value > nodes ? BrokerError.Invalid(
+                ErrorTexts.InvalidSettings($"the replication factor must not exceed the number of active nodes, which is {nodes}"))
+            : (await topics.CatchUpAndFindAsync(name)).Topic is not null ? exists
+            : CheckName(name) ?? configuration.Error;
+        Result<TopicCreationResult> created = error ?? await CreateAsync(
+            new TopicDefinition(name, partitions) { Configuration = configuration.Value, IsDryRun = settings.IsDryRun });
+        return created.Error ?? (created.Value.AlreadyExisted ? exists : null);
+    }
+
+    /// <summary>Raises a topic's partition count to <paramref name="total"/>.</summary>
+    public async ValueTask<BrokerError?> GrowAsync(TopicName name, int total)
+    {
+        TopicSearch search = await topics.CatchUpAndFindAsync(name);
+        return search.Topic is not { } topic ? search.Error
+            : total <= topic.Partitions.Length || total > Limits.TopicPartitionsMax ? BrokerError.Invalid(
+                $"{ErrorTexts.InvalidPartitionCount}: topic {name} has {topic.Partitions.Length}; "
+                    + $"the new total must be higher, and at most {Limits.TopicPartitionsMax}")
+            : await AddPartitionsAsync(topic, total - topic.Partitions.Length, requested: null);
     }
 
     public async ValueTask<Result<TopicCreationResult>> CreateAsync(TopicDefinition topic)
@@ -102,8 +127,8 @@ internal sealed class TopicService(IClusterView view, TopicLookup topics, Metada
             return search.Error;
         }
 
-        TopicConfiguration configuration = SettingsMapper.Apply(patch, topic.Configuration, view.State.Configuration.TopicDefaults);
-        return patch.IsDryRun ? null : await ConfigureAsync(topic, configuration);
+        Result<TopicConfiguration> configuration = SettingsMapper.Apply(patch, topic.Configuration, view.State.Configuration.TopicDefaults);
+        return configuration.Error ?? (patch.IsDryRun ? null : await ConfigureAsync(topic, configuration.Value));
     }
 
     /// <summary>Replaces a topic's configuration. Fails if the configuration has changed since <paramref name="topic"/> was read.</summary>
@@ -150,6 +175,10 @@ internal sealed class TopicService(IClusterView view, TopicLookup topics, Metada
             : await metadata.ChangeAsync(new TrimSegments(id, new SegmentNumber(first.Value - 1)));
         return error is null ? new TrimOutcome(partition, index > 0 || segment.Base > partition.Start) : error;
     }
+
+    private static BrokerError? CheckName(TopicName name) => KafkaNames.IsReserved(name.Value)
+        ? BrokerError.Invalid($"{ErrorTexts.InvalidTopicName(Encoding.UTF8.GetBytes(name.Value))}: {KafkaNames.ReservedReason(name.Value)}")
+        : null;
 
     /// <summary>Trims within a segment, but never beyond the high watermark.</summary>
     private async ValueTask<BrokerError?> TrimAsync(PartitionId partition, SegmentMetadata segment, long index)

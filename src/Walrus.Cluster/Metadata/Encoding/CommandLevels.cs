@@ -7,7 +7,7 @@ public static class CommandLevels
     public static FormatLevel LevelOf(MetadataCommand command) => command switch
     {
         CreateSecret or ConfirmSecret or SetListeners => FormatLevel.Two,
-        _ when WithoutInheritance(command) is not null => FormatLevel.Two,
+        _ when SetsPartitioner(command) || WithoutInheritance(command) is not null => FormatLevel.Two,
         ChangeAccess access when access.Changes.Any(static change => change is Security.RevokeUser) => FormatLevel.Two,
         AdvanceStarts or AddPartitions or ChangeAccess or ContinueSegment => FormatLevel.One,
         CompleteSeal { Holes: > 0 } or CompleteSeal { Spare: not null } or CreateTopic { Starts.IsEmpty: false } => FormatLevel.One,
@@ -22,6 +22,7 @@ public static class CommandLevels
     public static MetadataCommand? Fit(MetadataCommand command, FormatLevel level) =>
         Brings(command) > FormatLevel.Newest ? null
         : LevelOf(command) <= level ? command
+        : SetsPartitioner(command) ? null
         : WithoutInheritance(command) is { } older ? Fit(older, level)
         : WithoutFacts(command);
 
@@ -41,6 +42,12 @@ public static class CommandLevels
         command.Length > 1
         && ((CommandKind)command[0] == CommandKind.RaiseLevel
             || ((CommandKind)command[0] == CommandKind.BootstrapCluster && command[1] > 1));
+
+    /// <summary>Level 1 builds would store a partitioner, but hash keys with CRC-32C.</summary>
+    private static bool SetsPartitioner(MetadataCommand command) => command
+        is CreateTopic { Configuration.Kept.Partitioner: not null }
+        or ConfigureTopic { Configuration.Kept.Partitioner: not null }
+        or SetClusterConfiguration { Configuration.TopicDefaults.Partitioner: not Partitioner.Crc32C };
 
     private static bool Keeps(MetadataCommand command) =>
         (command is CreateTopic create && create.Configuration.Kept != ExtraTopicSettings.None)

@@ -14,14 +14,7 @@ internal static class ConfigurationCodec
     private const byte HasRetentionBytes = 2;
     private const byte AllBounds = 3;
 
-    public static MetadataWriter Write(this MetadataWriter into, TopicSettings settings) => into.Write(new TopicConfiguration
-    {
-        ReplicationFactor = settings.ReplicationFactor,
-        Acks = settings.Acks,
-        SegmentEntriesMax = settings.SegmentEntriesMax,
-        SegmentBytesMax = settings.SegmentBytesMax,
-        Retention = settings.Retention,
-    });
+    public static MetadataWriter Write(this MetadataWriter into, TopicSettings settings) => into.Write(settings.AsOverrides());
 
     /// <summary>
     /// Reads a topic's effective settings, which are encoded like a <see cref="TopicConfiguration"/> with every field present.
@@ -35,7 +28,7 @@ internal static class ConfigurationCodec
             ReplicationFactor: { } copies, Acks: { } acks, SegmentEntriesMax: { } entries, SegmentBytesMax: { } bytes,
             Retention: { } retention,
         }
-            ? new TopicSettings(copies, acks, entries, bytes, retention)
+            ? new TopicSettings(copies, acks, entries, bytes, retention) { Partitioner = all.Kept.Partitioner ?? default }
             : from.Checked(TopicSettings.Default, isSound: false);
     }
 

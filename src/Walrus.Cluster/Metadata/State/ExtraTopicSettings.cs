@@ -14,6 +14,9 @@ public sealed record ExtraTopicSettings
     /// <summary>The largest record batch that the topic accepts.</summary>
     public const string MaxMessageBytes = "max.message.bytes";
 
+    /// <summary>The <see cref="Walrus.Partitioner"/>. Kafka has no such setting, so its admin API neither shows nor resets it.</summary>
+    public const string PartitionerName = "partitioner";
+
     private const char EndOfName = '=';
     private const char EndOfSetting = '\n';
 
@@ -26,6 +29,7 @@ public sealed record ExtraTopicSettings
         string[] policy = (Find(CleanupPolicy) ?? "delete").Split(',', StringSplitOptions.TrimEntries);
         KeepsEverything = !policy.Contains("delete", StringComparer.Ordinal);
         IsCompacted = policy.Contains("compact", StringComparer.Ordinal);
+        Partitioner = Partitioners.Find(Find(PartitionerName));
         MessageBytesMax = int.TryParse(Find(MaxMessageBytes), CultureInfo.InvariantCulture, out int bytes) ? bytes : null;
     }
 
@@ -43,6 +47,9 @@ public sealed record ExtraTopicSettings
 
     /// <summary>The value of <see cref="MaxMessageBytes"/>, or null if the topic does not set it.</summary>
     public int? MessageBytesMax { get; }
+
+    /// <summary>The topic's partitioner, or null if the topic does not set it.</summary>
+    public Partitioner? Partitioner { get; }
 
     /// <summary>The names of the stored settings.</summary>
     public IEnumerable<string> Names => _values.Keys;
@@ -87,6 +94,10 @@ public sealed record ExtraTopicSettings
         IEnumerable<KeyValuePair<string, string>> others = _values.Where(setting => setting.Key != name);
         return TryCreate(value is null ? others : others.Append(KeyValuePair.Create(name, value)));
     }
+
+    /// <summary>Sets the partitioner, or removes it for null. Returns null if the settings become too long.</summary>
+    public ExtraTopicSettings? With(Partitioner? partitioner) =>
+        With(PartitionerName, partitioner is { } known ? Partitioners.NameOf(known) : null);
 
     /// <summary>Returns a setting's value, or null if it is not set.</summary>
     public string? Find(string name) => _values.GetValueOrDefault(name);

@@ -68,6 +68,9 @@ public sealed record SegmentMetadata
 
     /// <summary>The record count of a sealed segment, or 0 if unsealed.</summary>
     public long SealedEntries => SealedLength - Holes;
+
+    /// <summary>The size of one replica in bytes. Null unless the segment is sealed and its size was recorded.</summary>
+    public long? KnownBytes => IsSealed && SealedLength == 0 ? 0 : Facts.Bytes;
 }
 
 /// <summary>Leader and replicas of a new segment. The leader is one of the replicas.</summary>

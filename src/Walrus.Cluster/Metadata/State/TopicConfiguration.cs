@@ -43,7 +43,10 @@ public sealed record TopicConfiguration
         Acks ?? defaults.Acks,
         SegmentEntriesMax ?? defaults.SegmentEntriesMax,
         SegmentBytesMax ?? defaults.SegmentBytesMax,
-        Kept.KeepsEverything ? RetentionBounds.Keep : RetentionOver(defaults.Retention));
+        Kept.KeepsEverything ? RetentionBounds.Keep : RetentionOver(defaults.Retention))
+    {
+        Partitioner = Kept.Partitioner ?? defaults.Partitioner,
+    };
 
     /// <summary>True if the topic sets this limit itself, even to the value of the default.</summary>
     public bool Sets(RetentionLimits limit) => Retention is not null && (InheritedRetention & limit) == RetentionLimits.None;
@@ -148,6 +151,20 @@ public sealed record TopicSettings(
             Limits.SegmentEntriesDefault,
             Limits.SegmentBytesDefault,
             RetentionBounds.Keep);
+
+    /// <summary>The hash function that maps keys to partitions.</summary>
+    public Partitioner Partitioner { get; init; }
+
+    /// <summary>Returns overrides that set every one of these settings, except for a partitioner that has its default.</summary>
+    public TopicConfiguration AsOverrides() => new()
+    {
+        ReplicationFactor = ReplicationFactor,
+        Acks = Acks,
+        SegmentEntriesMax = SegmentEntriesMax,
+        SegmentBytesMax = SegmentBytesMax,
+        Retention = Retention,
+        Kept = ExtraTopicSettings.None.With(Partitioner == Partitioner.Crc32C ? null : Partitioner)!,
+    };
 
     /// <summary>True if all values are in range.</summary>
     public bool IsValid =>

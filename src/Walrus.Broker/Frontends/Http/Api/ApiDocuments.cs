@@ -48,6 +48,12 @@ internal sealed record ApiTopic
     /// <summary>The size of one replica of all sealed segments, in bytes.</summary>
     public required long SealedBytes { get; init; }
 
+    /// <summary>The size of one replica of all segments, in bytes. Null if a segment's size is unknown.</summary>
+    public required long? Bytes { get; init; }
+
+    /// <summary>The number of partitions that have a segment with too few reachable replicas.</summary>
+    public required int UnderReplicated { get; init; }
+
     /// <summary>Records produced per second. Null until two samples exist.</summary>
     public required double? Rate { get; init; }
 
@@ -61,12 +67,18 @@ internal sealed record ApiTopic
 
     /// <summary>The settings that override the cluster defaults. Null in topic lists.</summary>
     public OwnSettingsDocument? OwnSettings { get; init; }
+
+    /// <summary>The Kafka settings that <see cref="Settings"/> has no field for. Null in topic lists.</summary>
+    public IReadOnlyList<ApiConfig>? Configs { get; init; }
 }
+
+/// <summary>A Kafka topic setting. <c>Own</c> is true if the topic overrides the default.</summary>
+internal sealed record ApiConfig(string Name, string? Value, bool Own);
 
 /// <summary>
 /// A partition with its log start offset, high watermark and newest segments. <c>Earlier</c> counts the omitted older segments.
 /// </summary>
-internal sealed record ApiPartition(int Partition, long Start, long End, int Earlier, IReadOnlyList<ApiSegment> Segments);
+internal sealed record ApiPartition(int Partition, long Start, long End, int Earlier, IReadOnlyList<ApiSegment> Segments, long? Bytes);
 
 /// <summary>A segment. <c>Status</c> is open, sealing or sealed. <c>Entries</c> is the number of offsets that the segment spans.</summary>
 internal sealed record ApiSegment(int Segment, string Status, long Base, long Entries, long Leader, IReadOnlyList<long> Replicas);
@@ -106,6 +118,9 @@ internal sealed record NewTopicDocument(string Name, int Partitions = 1);
 
 /// <summary>A seek request. <c>Place</c> is <c>start</c>, <c>end</c> or an offset. A null partition means all partitions.</summary>
 internal sealed record SeekDocument(string Place, int? Partition = null);
+
+/// <summary>Creates a user, or changes its password if <c>IsNew</c> is false.</summary>
+internal sealed record PasswordDocument(string Name, string Password, bool IsNew = true, bool? IsAdministrator = null);
 
 /// <summary>A request to start or stop draining a node.</summary>
 internal sealed record DrainDocument(bool Draining);
@@ -150,6 +165,7 @@ internal sealed record ApiEvent(long At, string Kind, string Text, long? Node, s
 [JsonSerializable(typeof(RecordPositionDocument))]
 [JsonSerializable(typeof(NewTopicDocument))]
 [JsonSerializable(typeof(SeekDocument))]
+[JsonSerializable(typeof(PasswordDocument))]
 [JsonSerializable(typeof(DrainDocument))]
 [JsonSerializable(typeof(ApiGroups))]
 [JsonSerializable(typeof(ApiEvents))]

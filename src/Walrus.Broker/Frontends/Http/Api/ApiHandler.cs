@@ -16,7 +16,7 @@ internal sealed class ApiHandler(
     ClusterNode runtime, SecurityContext security, BrokerServices services, ClusterMonitor monitor, NodeOptions options, TimeProvider time)
 {
     private readonly EntryReader _entries = new(services.Log.Fetch, monitor, time);
-    private readonly ApiMutations _mutations = new(services, runtime.View, security.Authorizer, time);
+    private readonly ApiMutations _mutations = new(services, runtime.View, security.Authorizer, security.Audit, time);
 
     /// <summary>Handles a request. Failures are returned as error responses.</summary>
     /// <exception cref="OperationCanceledException">The client disconnected.</exception>
@@ -50,37 +50,35 @@ internal sealed class ApiHandler(
                 return ApiResponse.Of(EventFormatter.Of(runtime.Timeline.Events, runtime.View.State), ApiJson.Plain.ApiEvents);
             case ["topics"]:
                 Check(call, RequestKind.Topics);
-                ClusterSample sample = await monitor.GetSampleAsync();
-                int limit = call.Number("limit", Limits.PageItemsDefault, 1, Limits.PageItemsMax);
-                ILookup<TopicId, GroupSample> groups = Visible(call, sample).ToLookup(static group => group.Key.Topic);
-                int partitions = call.Number("partitions", Limits.PagePartitionsMax, 0, Limits.PagePartitionsMax);
-                ApiTopics page = TopicFormatter.Page(
-                    runtime.View.State,
-                    sample,
-                    topic => security.Authorizer.Shows(call.Session, topic),
-                    call.Parameter("find"),
-                    call.Parameter("after"),
-                    limit, partitions, topic => groups[topic].Count());
+                ApiTopics page = (await FormatterAsync(call)).Page(call, topic => security.Authorizer.Shows(call.Session, topic));
                 return ApiResponse.Of(page with { Complete = runtime.View.HasMajority }, ApiJson.Plain.ApiTopics);
             case ["topics", var name]:
                 TopicMetadata one = await FindAsync(call, name, RequestKind.Describe);
-                ClusterSample now = await monitor.GetSampleAsync();
+                TopicFormatter formatter = await FormatterAsync(call);
                 return ApiResponse.Of(
-                    TopicFormatter.One(
-                        runtime.View.State,
-                        now,
-                        runtime.View.State.FindTopic(one.Id) ?? one,
-                        Visible(call, now).Count(group => group.Key.Topic == one.Id)),
-                    ApiJson.Plain.ApiTopic);
+                    formatter.One(runtime.View.State.FindTopic(one.Id) ?? one, options.BatchBytesMax), ApiJson.Plain.ApiTopic);
             case ["topics", var name, "entries"]:
                 return ApiResponse.Of(
                     await _entries.ReadAsync(call, await FindAsync(call, name, RequestKind.Fetch)), ApiJson.Plain.ApiEntries);
             case ["groups"]:
                 Check(call, RequestKind.Topics); // Needs only a login: the list is filtered.
                 return ApiResponse.Of(ListGroups(call, await monitor.GetSampleAsync()), ApiJson.Plain.ApiGroups);
+            case ["groups", var group]:
+                TopicName only = call.Parameter("topic") is { } named ? Named(named) : default;
+                return await _mutations.ExecuteAsync(call, new GroupDetailsRequest(group), only);
+            case ["access"]:
+                Check(call, RequestKind.Access);
+                return ApiResponse.Of(AccessMapper.Of(runtime.View.State.Access), ProtocolJson.Default.AccessDocument);
             default:
                 return null;
         }
+    }
+
+    private async Task<TopicFormatter> FormatterAsync(ApiCall call)
+    {
+        ClusterSample sample = await monitor.GetSampleAsync();
+        ILookup<TopicId, GroupSample> groups = Visible(call, sample).ToLookup(static group => group.Key.Topic);
+        return new TopicFormatter(runtime.View.State, sample, topic => groups[topic].Count());
     }
 
     private SessionDocument DescribeSession(ClientSession session)

@@ -11,8 +11,13 @@ using Walrus.Protocol;
 namespace Walrus.Broker.Frontends.Http.Api;
 
 /// <summary>The API routes that change state. Each route validates its input, authorizes the user and calls a service.</summary>
-internal sealed class ApiMutations(BrokerServices services, IClusterView view, Authorizer authorizer, TimeProvider time)
+internal sealed class ApiMutations(BrokerServices services, IClusterView view, Authorizer authorizer, AuditLog audit, TimeProvider time)
 {
+    public const string PasswordNeedsTls =
+        "Passwords are accepted only over TLS or from localhost: start the node with --certs-dir (docs/security.md)";
+
+    private readonly AdminRequestRouter _admin = new(services, authorizer);
+
     /// <summary>Executes a request. Returns null if no route matches.</summary>
     public async Task<ApiResponse?> HandleAsync(ApiCall call) => (call.Method, call.Path) switch
     {
@@ -24,8 +29,56 @@ internal sealed class ApiMutations(BrokerServices services, IClusterView view, A
         ("DELETE", ["topics", var name, "groups", var group]) =>
             ApiResponse.Of(await DeleteGroupAsync(call, ParseTopic(name), ParseGroup(group))),
         ("POST", ["nodes", var node]) => ApiResponse.Of(await DrainAsync(call, node)),
+        ("POST", ["admin", var command]) => await ExecuteAsync(call, command),
+        ("PATCH", ["access"]) => ApiResponse.Of(await ChangeAccessAsync(call)),
+        ("POST", ["users"]) => ApiResponse.Of(await SetPasswordAsync(call)),
         _ => null,
     };
+
+    /// <summary>Authorizes and executes an administrative request.</summary>
+    public async Task<ApiResponse> ExecuteAsync(ApiCall call, AdminRequest request, TopicName topic)
+    {
+        Result<byte[]> json = authorizer.Authorize(call.Session, request, topic) ?? await _admin.ExecuteAsync(call.Session, request, topic);
+        return json.Error is { } error ? ApiResponse.Of(error) : new ApiResponse(200, json.Value);
+    }
+
+    private async Task<ApiResponse?> ExecuteAsync(ApiCall call, string command)
+    {
+        RequestKind kind =
+            AdminCommands.Kinds.FirstOrDefault(one => command.Equals(RequestKinds.WordOf(one), StringComparison.OrdinalIgnoreCase));
+        if (kind == RequestKind.Invalid)
+        {
+            return null;
+        }
+
+        Request request = RequestParser.ParseAdmin(kind, new ReadOnlySequence<byte>(call.Body));
+        return request.Admin is { } admin ? await ExecuteAsync(call, admin, request.Topic) : ApiResponse.Error(400, request.Error!);
+    }
+
+    private async ValueTask<BrokerError?> ChangeAccessAsync(ApiCall call) => authorizer.Authorize(call.Session, RequestKind.SetAccess)
+        ?? await services.Access.ApplyAsync(call.Session, call.Read(ProtocolJson.Default.AccessPatch), audit);
+
+    /// <summary>Derives the credentials on the node, because browsers offer no cryptography to pages that are served without TLS.</summary>
+    private async ValueTask<BrokerError?> SetPasswordAsync(ApiCall call)
+    {
+        PasswordDocument user = call.Read(ApiJson.Plain.PasswordDocument);
+        BrokerError? error = authorizer.Authorize(call.Session, RequestKind.SetAccess)
+            ?? (!call.Session.IsSecure ? new BrokerError(BrokerErrorCode.Forbidden, PasswordNeedsTls)
+                : user.Password.Length == 0 ? BrokerError.Invalid("the password must not be empty")
+                : null);
+        if (error is not null)
+        {
+            return error;
+        }
+
+        UserPatch patch = new(user.Name)
+        {
+            IsNew = user.IsNew,
+            IsAdministrator = user.IsAdministrator,
+            Credentials = AccessMapper.CredentialsOf(PasswordUsers.Create(user.Name, user.Password, isAdministrator: false)),
+        };
+        return await services.Access.ApplyAsync(call.Session, new AccessPatch { Users = [patch] }, audit);
+    }
 
     private async ValueTask<BrokerError?> CreateTopicAsync(ApiCall call)
     {
@@ -131,7 +184,7 @@ internal sealed class ApiMutations(BrokerServices services, IClusterView view, A
     }
 
     private BrokerError? Authorize(ApiCall call, RequestKind kind, TopicName topic, CursorName group) =>
-        authorizer.Authorize(call.Session, kind, topic, group) ?? GroupAdminService.CheckName(group, view.State.Level);
+        authorizer.Authorize(call.Session, kind, topic, group.Value) ?? GroupAdminService.CheckName(group, view.State.Level);
 
     private static ApiResponse Encode(TopicMetadata topic, in RoutedAppend result, RecordPositionDocument position) =>
         result.Fate == RoutingOutcome.Acknowledged
@@ -144,9 +197,7 @@ internal sealed class ApiMutations(BrokerServices services, IClusterView view, A
             : throw new ApiException(400, ErrorTexts.InvalidTopicName(Encoding.UTF8.GetBytes(name)));
 
     private static CursorName ParseGroup(string name) =>
-        CursorName.TryParse(name, out CursorName group)
-            && !name.StartsWith("__walrus_", StringComparison.Ordinal)
-            && !name.Any(char.IsWhiteSpace)
+        GroupAdminService.TryParseName(name, out CursorName group)
             ? group
             : throw new ApiException(400, GroupErrors.InvalidGroupName(name));
 

@@ -4,7 +4,7 @@ using Walrus.Storage;
 
 namespace Walrus.Broker.Frontends.Http.Api;
 
-/// <summary>Converts records to API documents, and searches their content.</summary>
+/// <summary>Converts records to API documents.</summary>
 internal static class EntryFormatter
 {
     /// <summary>Converts a record, truncating each field to <paramref name="bytesMax"/> bytes.</summary>
@@ -27,26 +27,6 @@ internal static class EntryFormatter
         return Utf8.IsValid(whole)
             ? new ApiBytes(Encoding.UTF8.GetString(whole), null, bytes.Length)
             : new ApiBytes(null, Convert.ToBase64String(shown), bytes.Length);
-    }
-
-    /// <summary>Whether the record's value, key or headers contain the byte sequence.</summary>
-    public static bool Contains(Entry entry, ReadOnlySpan<byte> sought)
-    {
-        if (entry.Value.Span.IndexOf(sought) >= 0 || (entry.Key is { } key && key.Span.IndexOf(sought) >= 0))
-        {
-            return true;
-        }
-
-        foreach (EntryHeader header in entry.Headers)
-        {
-            if (Encoding.UTF8.GetBytes(header.Name).AsSpan().IndexOf(sought) >= 0
-                || (header.Value is { } value && value.Span.IndexOf(sought) >= 0))
-            {
-                return true;
-            }
-        }
-
-        return false;
     }
 
     /// <summary>Removes a trailing UTF-8 character that the truncation has split.</summary>

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text;
 using Walrus.Broker.Frontends.Http.Monitoring;
 using Walrus.Broker.Services;
 using Walrus.Cluster;
@@ -29,7 +28,7 @@ internal sealed class EntryReader(FetchService fetch, ClusterMonitor monitor, Ti
         PartitionId id = topic.PartitionId(number);
         int limit = call.Number("limit", Limits.PageItemsDefault, 1, Limits.PageItemsMax);
         int valueBytes = call.Number("value_bytes", Limits.PageValueBytesDefault, 0, Limits.PageValueBytesMax);
-        byte[]? sought = call.Parameter("contains") is { } text ? Encoding.UTF8.GetBytes(text) : null;
+        EntryFilter filter = EntryFilter.Of(call);
         Offset at = Offset.Max(await PlaceAsync(call, id), partition.Start);
         await WaitAsync(call, id, at);
         long began = time.GetTimestamp();
@@ -60,7 +59,7 @@ internal sealed class EntryReader(FetchService fetch, ClusterMonitor monitor, Ti
             {
                 read++;
                 at = entry.Offset.Next;
-                if (sought is not null && !EntryFormatter.Contains(entry, sought))
+                if (!filter.Matches(entry))
                 {
                     continue;
                 }

@@ -4,46 +4,60 @@ using Walrus.Cluster;
 
 namespace Walrus.Broker.Frontends.Http.Api;
 
-/// <summary>Converts topic metadata to API documents.</summary>
-internal static class TopicFormatter
+/// <summary>
+/// Converts topic metadata to API documents. The metadata is current, but the offsets and sizes of <paramref name="sample"/> may be a
+/// second old. <paramref name="groups"/> counts a topic's visible consumer groups.
+/// </summary>
+internal sealed class TopicFormatter(ClusterMetadata state, ClusterSample sample, Func<TopicId, int> groups)
 {
-    /// <summary>
-    /// Returns one page of the topics that pass <paramref name="shows"/> and whose names contain <paramref name="find"/>, sorted by name.
-    /// The metadata is current, but the offsets in <paramref name="sample"/> may be a second old.
-    /// </summary>
-    public static ApiTopics Page(
-        ClusterMetadata state,
-        ClusterSample sample,
-        Func<TopicName, bool> shows,
-        string? find,
-        string? after,
-        int limit,
-        int partitionsMax,
-        Func<TopicId, int> groups)
+    private readonly int _activeNodes = Math.Max(1, state.Nodes.Values.Count(static node => node.Status == NodeStatus.Alive));
+
+    /// <summary>Handles <c>GET topics</c>, for the topics that pass <paramref name="shows"/>.</summary>
+    public ApiTopics Page(ApiCall call, Func<TopicName, bool> shows)
     {
-        TopicMetadata[] all =
-        [
-            .. state.Topics.Values
-                .Where(topic =>
-                    !topic.IsInternal
-                        && (find is null || topic.Name.Value.Contains(find, StringComparison.OrdinalIgnoreCase))
-                        && shows(topic.Name))
-                .OrderBy(static topic => topic.Name.Value, StringComparer.Ordinal),
-        ];
+        (string? find, string? after) = (call.Parameter("find"), call.Parameter("after"));
+        IEnumerable<TopicMetadata> matches = state.Topics.Values
+            .Where(topic => !topic.IsInternal && (find is null || topic.Name.Value.Contains(find, StringComparison.OrdinalIgnoreCase)))
+            .Where(topic => shows(topic.Name))
+            .OrderBy(static topic => topic.Name.Value, StringComparer.Ordinal);
+        TopicMetadata[] all = call.Parameter("order") switch
+        {
+            null or "name" => [.. matches],
+            "activity" when after is null => [.. matches.OrderByDescending(ActivityOf)],
+            _ => throw new ApiException(400, "order: use 'name', or 'activity' without the parameter 'after'"),
+        };
         TopicMetadata[] rest = after is null ? all : [.. all.SkipWhile(topic => string.CompareOrdinal(topic.Name.Value, after) <= 0)];
-        ApiTopic[] page = [.. rest.Take(limit).Select(topic => Of(sample, topic, groups(topic.Id), partitionsMax))];
+        int partitionsMax = call.Number("partitions", Limits.PagePartitionsMax, 0, Limits.PagePartitionsMax);
+        ApiTopic[] page =
+            [.. rest.Take(call.Number("limit", Limits.PageItemsDefault, 1, Limits.PageItemsMax)).Select(topic => Of(topic, partitionsMax))];
         return new ApiTopics(page, all.Length, rest.Length > page.Length && page.Length > 0 ? page[^1].Name : null);
     }
 
-    /// <summary>One topic with its settings.</summary>
-    public static ApiTopic One(ClusterMetadata state, ClusterSample sample, TopicMetadata topic, int groups) =>
-        Of(sample, topic, groups, int.MaxValue) with
-        {
-            Settings = SettingsMapper.Of(state.SettingsOf(topic)),
-            OwnSettings = SettingsMapper.Of(topic.Configuration),
-        };
+    /// <summary>One topic with its settings. <paramref name="messageBytesMax"/> is this node's default for that setting.</summary>
+    public ApiTopic One(TopicMetadata topic, int messageBytesMax) => Of(topic, int.MaxValue) with
+    {
+        Settings = SettingsMapper.Of(state.SettingsOf(topic)),
+        OwnSettings = SettingsMapper.Of(topic.Configuration),
+        Configs =
+        [
+            .. new TopicConfigs(state.Configuration.TopicDefaults, messageBytesMax).Describe(topic.Configuration)
+                .Where(static config => !SettingsMapper.HasClusterDefault(config.Name))
+                .Select(static config => new ApiConfig(config.Name, config.Value, config.Source == Walrus.Kafka.ConfigSource.Topic)),
+        ],
+    };
 
-    private static ApiTopic Of(ClusterSample sample, TopicMetadata topic, int groups, int partitionsMax) => new()
+    /// <summary>Only a rate's order of magnitude counts, so that a live list does not keep changing its order.</summary>
+    private (bool IsUnhealthy, double Magnitude, bool HasRecords) ActivityOf(TopicMetadata topic) =>
+        (UnderReplicated(topic) > 0, Math.Ceiling(Math.Log10(1 + (sample.RateOf(topic.Id) ?? 0))), sample.SumOf(topic.Id) > 0);
+
+    private int UnderReplicated(TopicMetadata topic)
+    {
+        int wanted = Math.Min(state.SettingsOf(topic).ReplicationFactor, _activeNodes);
+        return topic.Partitions.Count(partition =>
+            partition.Segments.Any(segment => segment.Replicas.Nodes.Count(sample.Nodes.ContainsKey) < wanted));
+    }
+
+    private ApiTopic Of(TopicMetadata topic, int partitionsMax) => new()
     {
         Name = topic.Name.Value,
         Id = topic.Id.Value,
@@ -51,20 +65,20 @@ internal static class TopicFormatter
         Entries = topic.Partitions.Select((partition, number) => Math.Max(0, sample.EndOf(topic.PartitionId(number)) - partition.Start))
             .Sum(),
         SealedBytes = topic.Partitions.Sum(static partition => partition.Segments.Sum(static segment => segment.Facts.Bytes ?? 0)),
+        Bytes = topic.Partitions.Select((partition, number) => sample.BytesOf(topic.PartitionId(number), partition))
+            .Aggregate(static (sum, bytes) => sum + bytes),
+        UnderReplicated = UnderReplicated(topic),
         Rate = sample.RateOf(topic.Id) is { } rate ? Math.Round(rate, 1) : null,
-        Groups = groups,
-        Partitions =
-        [
-            .. topic.Partitions.Take(partitionsMax)
-            .Select((partition, number) => Of(number, partition, Offset.Max(sample.EndOf(topic.PartitionId(number)), partition.Last.Base))),
-        ],
+        Groups = groups(topic.Id),
+        Partitions = [.. topic.Partitions.Take(partitionsMax).Select((partition, number) => Of(topic.PartitionId(number), partition))],
     };
 
-    private static ApiPartition Of(int number, PartitionMetadata partition, Offset end)
+    private ApiPartition Of(PartitionId id, PartitionMetadata partition)
     {
+        Offset end = Offset.Max(sample.EndOf(id), partition.Last.Base);
         int earlier = Math.Max(0, partition.Segments.Count - Limits.PageSegmentsMax);
         return new ApiPartition(
-            number,
+            id.Number.Value,
             partition.Start.Value,
             Math.Max(end.Value, partition.Start.Value),
             earlier,
@@ -74,7 +88,8 @@ internal static class TopicFormatter
                 segment.Base.Value,
                 (segment.SealedEnd ?? end) - segment.Base,
                 segment.Leader.Node.Value,
-                [.. segment.Replicas.Nodes.Select(static node => node.Value)]))]);
+                [.. segment.Replicas.Nodes.Select(static node => node.Value)]))],
+            sample.BytesOf(id, partition));
     }
 
     private static string StatusOf(SegmentStatus status) => status switch

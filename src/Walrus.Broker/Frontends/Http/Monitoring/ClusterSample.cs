@@ -30,6 +30,7 @@ internal sealed class ClusterSample
     private const double RateShare = 0.4;
 
     private readonly FrozenDictionary<PartitionId, Offset> _ends;
+    private readonly Dictionary<PartitionId, long> _openBytes = [];
     private readonly FrozenDictionary<TopicId, double> _rates;
     private readonly FrozenDictionary<TopicId, long> _sums;
 
@@ -44,6 +45,14 @@ internal sealed class ClusterSample
         State = state;
         Nodes = nodes;
         _ends = ends.ToFrozenDictionary();
+        foreach (NodeStats node in nodes.Values)
+        {
+            foreach ((long[] led, long bytes) in node.Ends.Chunk(EndNumbers).Zip(node.OpenBytes ?? []))
+            {
+                _openBytes[new PartitionId(new TopicId(led[0]), new PartitionNumber((int)led[1]))] = bytes;
+            }
+        }
+
         _sums = ends.GroupBy(static end => end.Key.Topic)
             .ToFrozenDictionary(static topic => topic.Key, static topic => topic.Sum(static end => end.Value.Value));
         double seconds = before is null ? 0 : (at - before.At).TotalSeconds;
@@ -116,6 +125,14 @@ internal sealed class ClusterSample
 
     /// <summary>Returns the partition's high watermark.</summary>
     public Offset EndOf(PartitionId partition) => _ends.GetValueOrDefault(partition);
+
+    /// <summary>Returns the size of one replica of the partition in bytes, or null if a segment's size is unknown.</summary>
+    public long? BytesOf(PartitionId id, PartitionMetadata partition) => partition.Segments.Aggregate<SegmentMetadata, long?>(
+        0,
+        (sum, segment) => sum + (segment.IsSealed ? segment.KnownBytes
+            : _openBytes.TryGetValue(id, out long bytes) ? bytes
+            : EndOf(id) <= segment.Base ? 0
+            : null));
 
     /// <summary>Returns the sum of a topic's high watermarks.</summary>
     public long SumOf(TopicId topic) => _sums.GetValueOrDefault(topic);

@@ -55,6 +55,7 @@ export interface Partition {
     end: number;
     earlier: number;
     segments: Segment[];
+    bytes: number | null;
 }
 export type Settings = Record<string, number | string | null>;
 export interface Topic {
@@ -62,12 +63,14 @@ export interface Topic {
     id: number;
     partition_count: number;
     entries: number;
-    sealed_bytes: number;
+    bytes: number | null;
+    under_replicated: number;
     rate: number | null;
     groups: number;
     partitions: Partition[];
     settings: Settings | null;
     own_settings: Settings | null;
+    configs: { name: string; value: string | null; own: boolean }[] | null;
 }
 export interface Topics {
     topics: Topic[];
@@ -121,6 +124,48 @@ export interface Groups {
     times: number[];
     complete: boolean;
 }
+export interface GroupOffset {
+    partition: number;
+    offset: number | null;
+    end: number | null;
+    lag: number | null;
+    member_id: string | null;
+}
+export interface GroupDetail {
+    group: string;
+    kind: string;
+    state: string | null;
+    assignor: string | null;
+    members: { member_id: string; instance_id: string | null; client_id: string; host: string }[];
+    offsets: GroupOffset[];
+}
+export interface GroupDetails {
+    groups: GroupDetail[];
+}
+export interface Offsets {
+    partitions: { partition: number; offset: number; end: number; previous: number | null }[];
+}
+export interface User {
+    name: string;
+    is_administrator: boolean;
+    mechanisms: string[];
+    sent_bytes_max: number | null;
+    received_bytes_max: number | null;
+}
+export interface Grant {
+    user: string;
+    operation: string;
+    resource: string;
+    name: string;
+    is_prefix: boolean;
+    host: string;
+    is_denied: boolean;
+}
+export interface Access {
+    mode: string;
+    users: User[];
+    grants: Grant[];
+}
 export interface Events {
     events: { at: number; kind: string; text: string; node: number | null; topic: string | null; count: number }[];
 }
@@ -165,6 +210,9 @@ export async function ask<T>(what: string, options: { method?: string; body?: un
 
     return answer as T;
 }
+
+/** Executes an administrative command of the native protocol. */
+export const admin = <T>(command: string, body: object): Promise<T> => ask<T>(`admin/${command}`, { method: "POST", body });
 
 /**
  * Subscribes to changes of API documents, and reconnects automatically. Hidden tabs disconnect, because a browser allows only six

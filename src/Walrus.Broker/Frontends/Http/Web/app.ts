@@ -5,12 +5,14 @@ import { GroupsPage } from "./groups.js";
 import { MessagesPage } from "./messages.js";
 import { field, link, type Frame, type Page } from "./page.js";
 import { TopicPage, TopicsPage } from "./topics.js";
+import { UsersPage } from "./users.js";
 
 const pages: [string, string][] = [
     ["/", "Cluster"],
     ["/topics", "Topics"],
     ["/messages", "Messages"],
     ["/groups", "Groups"],
+    ["/users", "Users"],
 ];
 
 let session: Session | null = null;
@@ -49,11 +51,17 @@ const frame: Frame = {
         dialog = content;
         draw();
         const element = document.querySelector("dialog");
-        if (content !== null && element?.open === false) {
-            element.showModal();
-            element.querySelector<HTMLElement>("input, select, textarea, button")?.focus();
-        } else if (content === null) {
+        if (content === null) {
             element?.close();
+        } else {
+            // The content is rendered in a microtask, and can take the focus only afterwards.
+            queueMicrotask(() => {
+                if (element?.open === false) {
+                    element.showModal();
+                }
+
+                element?.querySelector<HTMLElement>("input, select, textarea, button")?.focus();
+            });
         }
     },
     go: to => {
@@ -106,7 +114,12 @@ function view(): Child[] {
             { id: "main", tabindex: "-1", key: "main" },
             page && session && h("div", { class: "page", key: opened }, page.view(documents)),
         ),
-        h("dialog", { key: "dialog", onclose: () => frame.ask(null) }, dialog),
+        h(
+            "dialog",
+            { key: "dialog", onclose: () => frame.ask(null) },
+            dialog,
+            dialog && told?.isBad && h("p", { class: "problem", role: "alert" }, told.text),
+        ),
         h("p", { key: "told", class: `told${told?.isBad ? " bad" : ""}${told ? "" : " gone"}`, role: "status" }, told?.text ?? ""),
     ];
 }
@@ -155,16 +168,13 @@ function leave(): void {
 function open(isNew: boolean): void {
     page?.leave?.();
     const query = new URLSearchParams(location.search);
-    page =
-        location.pathname === "/messages"
-            ? new MessagesPage(frame, query)
-            : location.pathname === "/groups"
-              ? new GroupsPage(frame, query)
-              : location.pathname === "/topics"
-                ? query.has("name")
-                    ? new TopicPage(frame, query.get("name")!)
-                    : new TopicsPage(frame, query)
-                : new ClusterPage(frame);
+    const create: Record<string, () => Page> = {
+        "/messages": () => new MessagesPage(frame, query),
+        "/groups": () => new GroupsPage(frame, query),
+        "/topics": () => (query.has("name") ? new TopicPage(frame, query.get("name")!) : new TopicsPage(frame, query)),
+        "/users": () => new UsersPage(frame),
+    };
+    page = create[location.pathname]?.() ?? new ClusterPage(frame);
     followed = "";
     opened++;
     frame.refresh();

@@ -17,7 +17,7 @@ export class ClusterPage implements Page {
     constructor(private readonly frame: Frame) {}
 
     documents(): string[] {
-        return ["cluster", path(["topics"], { find: this.#find, limit: this.#limit }), "events"];
+        return ["cluster", path(["topics"], { find: this.#find, limit: this.#limit, order: "activity" }), "events"];
     }
 
     view([cluster, topics, events]: [Cluster | Failure | undefined, Topics | undefined, Events | undefined]): Child {
@@ -177,11 +177,14 @@ export class ClusterPage implements Page {
                             "h3",
                             null,
                             link(topicLink(topic.name), null, topic.name),
+                            topic.under_replicated > 0 &&
+                                h("span", { class: "state bad" }, count(topic.under_replicated, "under-replicated partition")),
                             h(
                                 "span",
                                 { class: "facts" },
                                 [
                                     count(topic.entries, "entry", "entries"),
+                                    bytes(topic.bytes),
                                     rate(topic.rate),
                                     topic.groups > 0 && count(topic.groups, "group"),
                                 ]

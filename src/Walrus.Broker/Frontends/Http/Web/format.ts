@@ -12,7 +12,11 @@ export function rate(value: number | null): string {
     return value === null ? "" : value === 0 ? "quiet" : `${value < 10 ? value.toFixed(1) : number(Math.round(value))}/s`;
 }
 
-export function bytes(value: number): string {
+export function bytes(value: number | null): string {
+    if (value === null) {
+        return "unknown size";
+    }
+
     const units = ["bytes", "KB", "MB", "GB", "TB", "PB"];
     let unit = 0;
     while (value >= 1000 && unit < units.length - 1) {
@@ -40,6 +44,9 @@ export function time(milliseconds: number): string {
     const at = new Date(milliseconds);
     return Number.isNaN(at.getTime()) ? String(milliseconds) : (at.toDateString() === new Date().toDateString() ? clock : day).format(at);
 }
+
+/** Formats a time for a datetime-local input. */
+export const localTime = (at: number): string => new Date(at - new Date(at).getTimezoneOffset() * 60_000).toISOString().slice(0, 19);
 
 export interface Token {
     kind: string;

@@ -1,8 +1,10 @@
-import { ask, path, type Entries, type Failure, type Group, type Groups } from "./api.js";
+import { admin, ask, path, type Failure, type Group, type GroupDetail, type GroupDetails, type Groups } from "./api.js";
 import { chart, spark } from "./chart.js";
 import { h, type Child, type Piece } from "./dom.js";
 import { count, duration, number } from "./format.js";
-import { field, form, incomplete, link, messagesLink, topicLink, type Frame, type Page } from "./page.js";
+import { deleteForm, resetForm } from "./offsets.js";
+import { incomplete, link, messagesLink, topicLink, type Frame, type Page } from "./page.js";
+import { table } from "./table.js";
 
 const linesMax = 5;
 const keyOf = (group: Group): string => `${group.topic} ${group.group} ${group.kafka}`;
@@ -11,7 +13,8 @@ const keyOf = (group: Group): string => `${group.topic} ${group.group} ${group.k
 export class GroupsPage implements Page {
     readonly title = "Groups";
     #find: string;
-    #open: string | null = null;
+    #open: Group | null = null;
+    #details: GroupDetails | Failure | undefined;
     #limit = 50;
 
     constructor(
@@ -22,10 +25,14 @@ export class GroupsPage implements Page {
     }
 
     documents(): string[] {
-        return [path(["groups"], { find: this.#find, limit: this.#limit, points: 120 })];
+        return [
+            path(["groups"], { find: this.#find, limit: this.#limit, points: 120 }),
+            ...(this.#open === null ? [] : [path(["groups", this.#open.group], { topic: this.#open.topic })]),
+        ];
     }
 
-    view([groups]: [Groups | Failure | undefined]): Child {
+    view([groups, details]: [Groups | Failure | undefined, GroupDetails | Failure | undefined]): Child {
+        this.#details = details;
         if (groups === undefined || "error" in groups) {
             return h("p", { class: "wait" }, groups?.error ?? "Loading consumer groups…");
         }
@@ -85,6 +92,7 @@ export class GroupsPage implements Page {
                                 null,
                                 h("th", null, "Group"),
                                 h("th", null, "Topic"),
+                                h("th", { class: "wide" }, "Kind"),
                                 h("th", { class: "wide" }, "Last hour"),
                                 h("th", { class: "number" }, "Lag"),
                                 h("th", { class: "number" }, "Behind"),
@@ -145,7 +153,7 @@ export class GroupsPage implements Page {
     #row(group: Group, index: number, times: number[]): Child {
         const now = Date.now();
         const key = keyOf(group);
-        const isOpen = this.#open === key;
+        const isOpen = this.#open !== null && keyOf(this.#open) === key;
         return [
             h(
                 "tr",
@@ -159,7 +167,7 @@ export class GroupsPage implements Page {
                             class: "row",
                             "aria-expanded": String(isOpen),
                             onclick: () => {
-                                this.#open = isOpen ? null : key;
+                                this.#open = isOpen ? null : group;
                                 this.frame.refresh();
                             },
                         },
@@ -168,6 +176,7 @@ export class GroupsPage implements Page {
                     ),
                 ),
                 h("td", null, link(topicLink(group.topic), null, group.topic)),
+                h("td", { class: "wide" }, group.kafka ? "Kafka" : "native"),
                 h("td", { class: `wide line-${index}` }, spark([...group.history, group.lag])),
                 h("td", { class: "number strong" }, number(group.lag)),
                 h(
@@ -178,150 +187,61 @@ export class GroupsPage implements Page {
                 h("td", { class: "number wide" }, group.kafka ? "—" : number(group.in_flight)),
                 h("td", { class: "number wide" }, group.members === null ? "—" : number(group.members)),
             ),
-            isOpen && h("tr", { key: `${key} partitions`, class: "inner" }, h("td", { colspan: 7 }, this.#partitions(group))),
+            isOpen && h("tr", { key: `${key} partitions`, class: "inner" }, h("td", { colspan: 8 }, this.#expanded(group))),
         ];
     }
 
-    #partitions(group: Group): Child {
-        return [
-            h(
-                "table",
-                null,
-                h(
-                    "thead",
-                    null,
-                    h(
-                        "tr",
-                        null,
-                        ["Partition", "Position", "End", "Lag", "In flight"].map(name => h("th", { class: "number" }, name)),
-                    ),
-                ),
-                h(
-                    "tbody",
-                    null,
-                    group.partitions.map(at =>
-                        h(
-                            "tr",
-                            { key: at.partition },
-                            h("td", { class: "number" }, at.partition),
-                            h(
-                                "td",
-                                { class: "number" },
-                                link(
-                                    messagesLink(group.topic, at.partition, at.position),
-                                    { title: "Show the next message of the group" },
-                                    number(at.position),
-                                ),
-                            ),
-                            h("td", { class: "number" }, number(at.end)),
-                            h("td", { class: "number" }, number(at.lag)),
-                            h("td", { class: "number" }, group.kafka ? "—" : number(at.in_flight)),
-                        ),
-                    ),
-                ),
-            ),
-            this.frame.session.may_change &&
-                h(
-                    "p",
-                    { class: "actions" },
-                    group.kafka
-                        ? h("small", null, "To reset the offsets of a Kafka group, use kafka-consumer-groups --reset-offsets.")
-                        : h("button", { onclick: () => this.frame.ask(this.#move(group)) }, "Reset offsets…"),
-                ),
-        ];
-    }
-
-    #move(group: Group): Piece {
-        const places = [
-            ["end", "the end: skip what is left"],
-            ["start", "the start: read everything again"],
-            ["time", "a time"],
-            ["offset", "an offset"],
-        ];
-        const now = group.partitions
-            .map(at => `${at.partition}: ${number(at.position)}`)
-            .slice(0, 8)
-            .join(", ");
-        return form(
-            `Reset the offsets of ${group.group}`,
-            [
-                h(
-                    "p",
-                    null,
-                    `The group is at ${group.partitions.length === 1 ? `offset ${number(group.partitions[0]!.position)}` : now} ` +
-                        `of ${group.topic}. In-flight messages may be redelivered.`,
-                ),
-                field(
-                    "Partitions",
-                    h(
-                        "select",
-                        { name: "partition" },
-                        h("option", { value: "" }, "all"),
-                        group.partitions.map(at => h("option", { value: at.partition }, at.partition)),
-                    ),
-                ),
-                field(
-                    "To",
-                    h(
-                        "select",
-                        { name: "place" },
-                        places.map(([value, text]) => h("option", { value }, text)),
-                    ),
-                ),
-                field(
-                    "Time",
-                    h("input", { name: "time", type: "datetime-local", step: "1", value: local(Date.now() - 3_600_000) }),
-                    "used with “a time”",
-                ),
-                field(
-                    "Offset",
-                    h("input", {
-                        name: "offset",
-                        inputmode: "numeric",
-                        pattern: "[0-9]*",
-                        value: String(Math.min(...group.partitions.map(at => at.position))),
-                    }),
-                    "used with “an offset”",
-                ),
-            ],
-            "Reset",
-            values => this.#moveTo(group, values),
-            this.frame,
-        );
-    }
-
-    async #moveTo(group: Group, values: FormData): Promise<void> {
-        const place = String(values.get("place"));
-        const chosen = values.get("partition") === "" ? null : Number(values.get("partition"));
-        const to = path(["topics", group.topic, "groups", group.group]);
-        if (place === "end" || place === "start") {
-            await ask(to, { method: "POST", body: { place, partition: chosen } });
-        } else {
-            for (const { partition } of group.partitions.filter(at => chosen === null || at.partition === chosen)) {
-                await ask(to, {
-                    method: "POST",
-                    body: {
-                        place:
-                            place === "offset"
-                                ? String(values.get("offset"))
-                                : await this.#placeAt(group.topic, partition, String(values.get("time"))),
-                        partition,
-                    },
-                });
-            }
+    #expanded(group: Group): Child {
+        const details = this.#details;
+        const isSame = (one: GroupDetail): boolean => one.group === group.group && (one.kind === "kafka") === group.kafka;
+        const detail = details && "groups" in details ? details.groups.find(isSame) : undefined;
+        if (detail === undefined) {
+            return h("p", { class: "wait" }, details && "error" in details ? details.error : "Loading the group…");
         }
 
-        this.frame.tell(`The offsets of ${group.group} were reset`);
+        const optional = (value: number | null): string => (value === null ? "—" : number(value));
+        const clientOf = (id: string | null): string => detail.members.find(member => member.member_id === id)?.client_id ?? "—";
+        const partitionsOf = (id: string): number[] => detail.offsets.filter(at => at.member_id === id).map(at => at.partition);
+        return [
+            group.kafka && h("p", { class: "facts" }, detail.state, detail.assignor && `, ${detail.assignor} assignor`),
+            detail.members.length > 0 &&
+                table(detail.members, member => member.member_id, [
+                    ["Client", "strong", member => member.client_id],
+                    ["Member", "wide", member => member.instance_id ?? member.member_id],
+                    ["Host", "", member => member.host],
+                    ["Assigned partitions", "", member => partitionsOf(member.member_id).join(", ") || "none"],
+                ]),
+            table(detail.offsets, at => at.partition, [
+                ["Partition", "number", at => at.partition],
+                ["Offset", "number", at => link(messagesLink(group.topic, at.partition, at.offset), null, optional(at.offset))],
+                ["End", "number", at => optional(at.end)],
+                ["Lag", "number", at => optional(at.lag)],
+                group.kafka
+                    ? ["Client", "", at => clientOf(at.member_id)]
+                    : ["In flight", "number", at => number(group.partitions[at.partition]?.in_flight ?? 0)],
+            ]),
+            this.frame.session.may_change && this.#actions(group, detail),
+        ];
     }
 
-    /** Finds the offset of the first record at or after a time. */
-    async #placeAt(topic: string, partition: number, time: string): Promise<string> {
-        const found = await ask<Entries>(
-            path(["topics", topic, "entries"], { partition, time: new Date(time).getTime(), limit: 1, value_bytes: 0 }),
+    #actions(group: Group, detail: GroupDetail): Piece {
+        const button = (text: string, classes: string, dialog: () => Piece): Piece =>
+            h("button", { class: classes, onclick: () => this.frame.ask(dialog()) }, text);
+        const deleteOffsets = (): Promise<unknown> => admin("delete-offsets", { group: group.group, topic: group.topic });
+        const deleteGroup = (): Promise<unknown> =>
+            group.kafka
+                ? admin("delete-group", { group: group.group })
+                : ask(path(["topics", group.topic, "groups", group.group]), { method: "DELETE" });
+        const partitions = detail.offsets.map(at => at.partition);
+        return h(
+            "p",
+            { class: "actions" },
+            button("Reset offsets…", "", () => resetForm(this.frame, group, partitions)),
+            group.kafka &&
+                button("Delete offsets…", "danger quiet", () =>
+                    deleteForm(this.frame, `Delete the offsets of ${group.group} in ${group.topic}?`, deleteOffsets),
+                ),
+            button("Delete group…", "danger quiet", () => deleteForm(this.frame, `Delete the group ${group.group}?`, deleteGroup)),
         );
-        return String(found.entries[0]?.offset ?? found.next);
     }
 }
-
-/** Formats a time for a datetime-local input. */
-const local = (at: number): string => new Date(at - new Date(at).getTimezoneOffset() * 60_000).toISOString().slice(0, 19);

@@ -1,5 +1,5 @@
 import { h, type Child, type Piece } from "./dom.js";
-import type { Node, Partition, Segment, Session } from "./api.js";
+import { path, type Node, type Partition, type Segment, type Session } from "./api.js";
 import { count, number } from "./format.js";
 
 /** The services that the application shell provides to a page. */
@@ -30,8 +30,8 @@ export const link = (to: string, props: Record<string, unknown> | null, ...conte
 
 export const topicLink = (topic: string): string => `/topics?name=${encodeURIComponent(topic)}`;
 
-export const messagesLink = (topic: string, partition = 0, from: string | number = ""): string =>
-    `/messages?topic=${encodeURIComponent(topic)}&partition=${partition}${from === "" ? "" : `&from=${from}`}`;
+export const messagesLink = (topic: string, partition: number | null = null, from: number | null = null): string =>
+    `/${path(["messages"], { topic, partition, from })}`;
 
 /** Returns the CSS class for a node's colour. For accessibility, always show the node's number too. */
 export const colour = (node: number): string => `node-${(node - 1) % 8}`;
@@ -90,24 +90,33 @@ export const incomplete = (items: string): Piece =>
 export const field = (name: string, input: Piece, hint?: string): Piece =>
     h("label", { class: "field" }, h("span", null, name), input, hint ? h("small", null, hint) : null);
 
-/** A form dialog with Cancel and submit buttons. */
+/** A drop-down list of labelled values, followed by values that are their own labels. */
+export const select = (props: Record<string, unknown>, labelled: Record<string, string>, plain: string[] = []): Piece =>
+    h(
+        "select",
+        props,
+        [...Object.entries(labelled), ...plain.map(value => [value, value])].map(([value, text]) => h("option", { value }, text)),
+    );
+
+/** A form dialog with Cancel and submit buttons. If `submit` returns another dialog, that one replaces it. */
 export function form(
     title: string,
     content: Child,
     action: string,
-    submit: (values: FormData) => Promise<void>,
+    submit: (values: FormData) => Promise<Piece | void>,
     frame: Frame,
     isDangerous = false,
 ): Piece {
     return h(
         "form",
         {
+            key: title,
             method: "dialog",
             onsubmit: (event: SubmitEvent) => {
                 event.preventDefault();
                 const target = event.target as HTMLFormElement;
                 submit(new FormData(target)).then(
-                    () => frame.ask(null),
+                    next => frame.ask(next ?? null),
                     (problem: Error) => frame.tell(problem.message, true),
                 );
             },

@@ -1,8 +1,10 @@
-import { ask, path, type Bytes, type Entry } from "./api.js";
+import { ask, path, type Bytes, type Entry, type Topic } from "./api.js";
 import { h, type Piece } from "./dom.js";
 import { count, number } from "./format.js";
 import { field, form, type Frame } from "./page.js";
+import { partitionerOf } from "./settings.js";
 
+type Sent = (topic: string) => void;
 type Header = Entry["headers"][number];
 
 /** A stored record that the form starts from. Its fields must not be truncated. */
@@ -15,7 +17,7 @@ export interface Original {
  * The dialog that produces a record. Form controls cannot hold binary data, null or every kind of line break, so the fields of an original
  * that the user leaves unchanged are sent from the original's bytes.
  */
-export function sendForm(frame: Frame, topic: string, original: Original | null, onSent: (topic: string) => void): Piece {
+export function sendForm(frame: Frame, topic: string, known: Topic | null, original: Original | null, onSent: Sent): Piece {
     const entry = original?.entry;
     const edited = new Set<string>();
     const control = (tag: string, name: string, value: Bytes | null | undefined, props: Record<string, unknown>): Piece =>
@@ -35,7 +37,7 @@ export function sendForm(frame: Frame, topic: string, original: Original | null,
             field(
                 "Partition",
                 h("input", { name: "partition", type: "number", min: "0", value: String(original?.partition ?? "") }),
-                "leave empty to choose by the key's CRC-32C",
+                `leave empty to hash the key with the topic's partitioner${known ? `: ${partitionerOf(known)}` : ""}`,
             ),
             field("Key", control("input", "key", entry?.key, { autocomplete: "off" }), "messages of one key stay in order"),
             field("Value", control("textarea", "value", entry?.value, { rows: 8 })),

@@ -1,7 +1,9 @@
-import { ask, path, type Cluster, type Failure, type Groups, type Settings, type Topic, type Topics } from "./api.js";
+import { admin, ask, path, type Cluster, type Failure, type Groups, type Node, type Topic, type Topics } from "./api.js";
 import { h, type Child, type Piece } from "./dom.js";
-import { bytes, count, duration, number, rate } from "./format.js";
+import { bytes, count, number, rate } from "./format.js";
 import { field, form, incomplete, link, messagesLink, ribbon, topicLink, type Frame, type Page } from "./page.js";
+import { settingsForm, settingsView } from "./settings.js";
+import { scrolling, table } from "./table.js";
 
 /** The topic list. */
 export class TopicsPage implements Page {
@@ -61,7 +63,7 @@ export class TopicsPage implements Page {
                                   h("th", null, "Topic"),
                                   h("th", { class: "number wide" }, "Partitions"),
                                   h("th", { class: "number" }, "Entries"),
-                                  h("th", { class: "number wide" }, "Sealed"),
+                                  h("th", { class: "number wide" }, "Size"),
                                   h("th", { class: "number" }, "Rate"),
                                   h("th", { class: "number wide" }, "Groups"),
                               ),
@@ -76,7 +78,7 @@ export class TopicsPage implements Page {
                                       h("td", null, link(topicLink(topic.name), null, topic.name)),
                                       h("td", { class: "number wide" }, number(topic.partition_count)),
                                       h("td", { class: "number" }, number(topic.entries)),
-                                      h("td", { class: "number wide" }, bytes(topic.sealed_bytes)),
+                                      h("td", { class: "number wide" }, bytes(topic.bytes)),
                                       h("td", { class: "number" }, rate(topic.rate)),
                                       h(
                                           "td",
@@ -115,26 +117,13 @@ export class TopicsPage implements Page {
             "Create",
             async values => {
                 const name = String(values.get("name"));
-                await ask("topics", { method: "POST", body: { name, partitions: Number(values.get("partitions")) } });
+                await admin("create-topic", { topic: name, partitions: Number(values.get("partitions")) });
                 this.frame.go(topicLink(name));
             },
             this.frame,
         );
     }
 }
-
-const names: [string, string, (value: number | string) => string][] = [
-    ["replication_factor", "Replication factor", value => String(value)],
-    [
-        "acks",
-        "Acknowledged by",
-        value => ({ none: "nobody", leader: "the leader", quorum: "a majority of replicas" })[String(value)] ?? String(value),
-    ],
-    ["segment_entries", "Segment rolls over after", value => count(Number(value), "entry", "entries")],
-    ["segment_bytes", "or after", value => bytes(Number(value))],
-    ["retention_age", "Retention time", value => (Number(value) === 0 ? "ever" : duration(Number(value)))],
-    ["retention_bytes", "Retention bytes per partition", value => (Number(value) === 0 ? "all" : bytes(Number(value)))],
-];
 
 /** The details and settings of one topic. */
 export class TopicPage implements Page {
@@ -162,61 +151,23 @@ export class TopicPage implements Page {
                 "div",
                 { class: "verdict" },
                 h("h1", null, topic.name),
-                h(
-                    "p",
-                    null,
-                    [
-                        count(topic.entries, "entry", "entries"),
-                        rate(topic.rate),
-                        topic.sealed_bytes > 0 && `${bytes(topic.sealed_bytes)} sealed`,
-                    ]
-                        .filter(Boolean)
-                        .join(", "),
-                ),
+                h("p", null, [count(topic.entries, "entry", "entries"), bytes(topic.bytes), rate(topic.rate)].filter(Boolean).join(", ")),
                 h(
                     "div",
                     { class: "actions" },
                     link(messagesLink(topic.name), { class: "button primary" }, "Messages"),
                     this.frame.session.may_change && [
-                        h(
-                            "button",
-                            { onclick: () => this.frame.ask(this.#configure(topic.own_settings ?? {}, topic.settings ?? {})) },
-                            "Settings…",
-                        ),
+                        h("button", { onclick: () => this.frame.ask(settingsForm(this.frame, topic)) }, "Settings…"),
+                        h("button", { onclick: () => this.frame.ask(this.#grow(topic)) }, "Add partitions…"),
                         h("button", { class: "danger quiet", onclick: () => this.frame.ask(this.#delete(topic)) }, "Delete…"),
                     ],
                 ),
             ),
-            h(
-                "section",
-                { class: "card chain" },
-                topic.partitions.map(partition => ribbon(topic.name, partition, nodes, null, this.frame.go)),
-            ),
+            scrolling("Partitions", this.#partitions(topic, nodes)),
             h(
                 "div",
                 { class: "columns" },
-                h(
-                    "section",
-                    null,
-                    h("h2", null, "Settings"),
-                    h(
-                        "dl",
-                        { class: "card" },
-                        names.map(([name, text, say]) =>
-                            h(
-                                "div",
-                                null,
-                                h("dt", null, text),
-                                h(
-                                    "dd",
-                                    null,
-                                    say(topic.settings?.[name] ?? 0),
-                                    topic.own_settings?.[name] == null && h("small", null, "default"),
-                                ),
-                            ),
-                        ),
-                    ),
-                ),
+                h("section", null, h("h2", null, "Settings"), settingsView(topic)),
                 h(
                     "section",
                     null,
@@ -240,79 +191,29 @@ export class TopicPage implements Page {
         ];
     }
 
-    #configure(own: Settings, all: Settings): Piece {
+    #partitions(topic: Topic, nodes: Node[]): Piece {
+        const name = (id: number | undefined): string => nodes.find(node => node.id === id)?.name ?? `node ${id}`;
+        return table(topic.partitions, partition => partition.partition, [
+            ["Partition", "number", partition => link(messagesLink(topic.name, partition.partition), null, partition.partition)],
+            ["Start", "number", partition => number(partition.start)],
+            ["End", "number", partition => number(partition.end)],
+            ["Size", "number", partition => bytes(partition.bytes)],
+            ["Leader", "nowrap", partition => name(partition.segments.at(-1)?.leader)],
+            ["Replicas", "nowrap wide", partition => partition.segments.at(-1)?.replicas.join(", ")],
+            ["Segments", "segments wide", partition => ribbon(topic.name, partition, nodes, null, this.frame.go)],
+        ]);
+    }
+
+    #grow(topic: Topic): Piece {
+        const least = topic.partition_count + 1;
         return form(
-            `Settings of ${this.name}`,
+            `Add partitions to ${topic.name}`,
             [
-                h("p", null, "An empty field uses the cluster default."),
-                field(
-                    "Replication factor",
-                    h("input", {
-                        name: "replication_factor",
-                        type: "number",
-                        min: 1,
-                        max: 7,
-                        value: own["replication_factor"] ?? "",
-                        placeholder: all["replication_factor"],
-                    }),
-                ),
-                field(
-                    "Acknowledged by",
-                    h(
-                        "select",
-                        { name: "acks", value: own["acks"] ?? "" },
-                        [
-                            ["", "default"],
-                            ["quorum", "a majority of replicas"],
-                            ["leader", "the leader"],
-                            ["none", "nobody"],
-                        ].map(([value, text]) => h("option", { value }, text)),
-                    ),
-                ),
-                field(
-                    "Entries per segment",
-                    h("input", {
-                        name: "segment_entries",
-                        type: "number",
-                        min: 1,
-                        value: own["segment_entries"] ?? "",
-                        placeholder: all["segment_entries"],
-                    }),
-                ),
-                field(
-                    "Retention time (ms)",
-                    h("input", {
-                        name: "retention_age",
-                        type: "number",
-                        min: 0,
-                        value: own["retention_age"] ?? "",
-                        placeholder: all["retention_age"],
-                    }),
-                    "0 means unlimited",
-                ),
-                field(
-                    "Retention bytes per partition",
-                    h("input", {
-                        name: "retention_bytes",
-                        type: "number",
-                        min: 0,
-                        value: own["retention_bytes"] ?? "",
-                        placeholder: all["retention_bytes"],
-                    }),
-                    "0 means unlimited",
-                ),
+                h("p", null, "Keys will map to other partitions than before. Partitions cannot be removed."),
+                field("New total", h("input", { name: "total", type: "number", min: least, max: 1024, value: least, required: true })),
             ],
-            "Save",
-            async values => {
-                const changed = Object.fromEntries(
-                    [...values]
-                        .map(([name, value]) => [name, value === "" ? null : name === "acks" ? value : Number(value)] as const)
-                        .filter(([name, value]) => value !== (own[name] ?? null)),
-                );
-                if (Object.keys(changed).length > 0) {
-                    await ask(path(["topics", this.name]), { method: "PATCH", body: changed });
-                }
-            },
+            "Add",
+            async values => void (await admin("create-partitions", { topic: topic.name, partitions: Number(values.get("total")) })),
             this.frame,
         );
     }

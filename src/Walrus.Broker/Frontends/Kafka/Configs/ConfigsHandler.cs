@@ -1,5 +1,6 @@
 using System.Globalization;
 using Walrus.Broker.Results;
+using Walrus.Broker.Services;
 using Walrus.Cluster;
 using Walrus.Kafka;
 

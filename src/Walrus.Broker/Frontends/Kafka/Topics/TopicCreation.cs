@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Walrus.Broker.Frontends.Kafka.Configs;
 using Walrus.Broker.Results;
 using Walrus.Broker.Services;
 using Walrus.Cluster;

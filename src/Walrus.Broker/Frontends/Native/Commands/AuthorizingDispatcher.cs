@@ -1,4 +1,5 @@
 using System.Text;
+using Walrus.Broker.Results;
 using Walrus.Broker.Security;
 using Walrus.Protocol;
 using Walrus.Security;
@@ -16,7 +17,10 @@ internal sealed class AuthorizingDispatcher(CommandDispatcher commands, Security
     /// <summary>Dispatches a request, or returns an authentication or authorization error.</summary>
     public ValueTask<Reply> DispatchAsync(ClientSession session, in Request request, CancellationToken left)
     {
-        if (security.Authorizer.Authorize(session, request.Kind, request.Topic, request.Group?.Group) is { } refusal)
+        BrokerError? refusal = request.Admin is { } admin
+            ? security.Authorizer.Authorize(session, admin, request.Topic)
+            : security.Authorizer.Authorize(session, request.Kind, request.Topic, request.Group?.Group.Value);
+        if (refusal is not null)
         {
             return new ValueTask<Reply>(Reply.Of(refusal));
         }

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text;
+using Walrus.Broker.Results;
 using Walrus.Broker.Security;
 using Walrus.Broker.Services;
 using Walrus.Cluster;
@@ -8,7 +9,7 @@ using Walrus.Protocol;
 namespace Walrus.Broker.Frontends.Native.Commands;
 
 /// <summary>The commands that administer and describe topics.</summary>
-internal sealed class TopicCommands(TopicService topics, IClusterView view, Authorizer authorizer) : ICommandHandler
+internal sealed class TopicCommands(TopicService topics, SegmentContents sizes, IClusterView view, Authorizer authorizer) : ICommandHandler
 {
     public IEnumerable<RequestKind> Kinds =>
     [
@@ -23,8 +24,8 @@ internal sealed class TopicCommands(TopicService topics, IClusterView view, Auth
         RequestKind.Delete => Reply.OfAsync(topics.DeleteAsync(request.Topic)),
         RequestKind.Trim => TrimAsync(request),
         RequestKind.Topics => ListAsync(session),
-        RequestKind.State => Reply.OfAsync(topics.DescribeAsync(request.Topic), static found => EncodeState(found.Topic, found.Ends)),
-        RequestKind.Describe => Reply.OfAsync(topics.DescribeAsync(request.Topic), found => EncodeDescription(found.Topic, found.Ends)),
+        RequestKind.State => Reply.OfAsync(topics.DescribeAsync(request.Topic), found => EncodeState(found.Topic, found.Ends)),
+        RequestKind.Describe => DescribeAsync(request.Topic),
         _ => throw new UnreachableException(),
     };
 
@@ -51,7 +52,7 @@ internal sealed class TopicCommands(TopicService topics, IClusterView view, Auth
                 + $"is beyond so many bytes, also of the open segment, and DELETE {name} all of it"));
     }
 
-    private static Reply EncodeState(TopicMetadata topic, Offset?[] endOffsets)
+    private Reply EncodeState(TopicMetadata topic, Offset?[] endOffsets)
     {
         PartitionDocument[] partitions = [.. topic.Partitions.Select((chain, number) => Describe(number, chain, endOffsets[number]))];
         PartitionDocument first = partitions[0];
@@ -65,6 +66,7 @@ internal sealed class TopicCommands(TopicService topics, IClusterView view, Auth
                 topic.Partitions[0].Segments.ToDictionary(segment => segment.Number.Value, segment => segment.Leader.Node.Value)),
             Partitions = partitions,
             Id = topic.Id.Value,
+            Partitioner = SettingsMapper.Of(view.State.SettingsOf(topic)).Partitioner,
         };
         return Reply.Json(document, ProtocolJson.Default.StateDocument);
     }
@@ -86,16 +88,31 @@ internal sealed class TopicCommands(TopicService topics, IClusterView view, Auth
         };
     }
 
-    private Reply EncodeDescription(TopicMetadata topic, Offset?[] endOffsets)
+    private async ValueTask<Reply> DescribeAsync(TopicName name)
     {
+        Result<(TopicMetadata Topic, Offset?[] Ends)> found = await topics.DescribeAsync(name);
+        if (found.Error is { } error)
+        {
+            return Reply.Of(error);
+        }
+
+        (TopicMetadata topic, Offset?[] endOffsets) = found.Value;
+        long?[] bytes =
+            await Task.WhenAll(topic.Partitions.Select((chain, number) => sizes.MeasureAsync(topic.PartitionId(number), chain)));
         DescriptionDocument document = new()
         {
             Name = topic.Name.Value,
             Id = topic.Id.Value,
             Settings = SettingsMapper.Of(view.State.SettingsOf(topic)),
             OwnSettings = SettingsMapper.Described(topic.Configuration, view.State.Configuration.TopicDefaults),
+            Configs = SettingsMapper.ConfigsOf(topic.Configuration),
             Partitions = [.. topic.Partitions.Select((partition, number) =>
-                new DescribedPartitionDocument(number, [.. partition.Segments.Select(segment => Describe(segment, endOffsets[number]))]))],
+                new DescribedPartitionDocument(number, [.. partition.Segments.Select(segment => Describe(segment, endOffsets[number]))])
+                {
+                    Start = partition.Start.Value,
+                    End = endOffsets[number]?.Value,
+                    Bytes = bytes[number],
+                })],
         };
         return Reply.Json(document, ProtocolJson.Default.DescriptionDocument);
     }

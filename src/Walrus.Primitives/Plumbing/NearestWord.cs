@@ -1,24 +1,24 @@
-namespace Walrus.Cli.Shell;
+using System.ComponentModel;
 
-/// <summary>Suggests corrections for mistyped commands.</summary>
-internal static class NearestWord
+namespace Walrus;
+
+/// <summary>Suggests corrections for mistyped commands and settings.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public static class NearestWord
 {
     /// <summary>The maximum edit distance of a suggestion.</summary>
     private const int EditsMax = 2;
-
-    /// <summary>False for destructive commands, which are never suggested.</summary>
-    public static bool IsHarmless(string word) => word.ToUpperInvariant() is not ("TRIM" or "DELETE" or "REMOVE" or "FORGET");
 
     /// <summary>Returns the closest word by case-insensitive edit distance, or null.</summary>
     public static string? Find(string word, IEnumerable<string> words)
     {
         string? nearest = null;
-        var fewest = EditsMax + 1;
-        foreach (var candidate in words)
+        int fewest = EditsMax + 1;
+        foreach (string candidate in words)
         {
             // Short words allow fewer edits.
-            var allowed = Math.Min(EditsMax, candidate.Length / 2);
-            var edits = Edits(word, candidate);
+            int allowed = Math.Min(EditsMax, candidate.Length / 2);
+            int edits = Edits(word, candidate);
             if (edits <= allowed && edits < fewest)
             {
                 fewest = edits;
@@ -40,23 +40,23 @@ internal static class NearestWord
             return EditsMax + 1;
         }
 
-        var rows = new int[left.Length + 1, right.Length + 1];
-        for (var i = 0; i <= left.Length; i++)
+        int[,] rows = new int[left.Length + 1, right.Length + 1];
+        for (int i = 0; i <= left.Length; i++)
         {
             rows[i, 0] = i;
         }
 
-        for (var j = 0; j <= right.Length; j++)
+        for (int j = 0; j <= right.Length; j++)
         {
             rows[0, j] = j;
         }
 
-        for (var i = 1; i <= left.Length; i++)
+        for (int i = 1; i <= left.Length; i++)
         {
-            for (var j = 1; j <= right.Length; j++)
+            for (int j = 1; j <= right.Length; j++)
             {
-                var change = Same(left[i - 1], right[j - 1]) ? 0 : 1;
-                var edits = Math.Min(Math.Min(rows[i - 1, j] + 1, rows[i, j - 1] + 1), rows[i - 1, j - 1] + change);
+                int change = Same(left[i - 1], right[j - 1]) ? 0 : 1;
+                int edits = Math.Min(Math.Min(rows[i - 1, j] + 1, rows[i, j - 1] + 1), rows[i - 1, j - 1] + change);
                 if (i > 1 && j > 1 && Same(left[i - 1], right[j - 2]) && Same(left[i - 2], right[j - 1]))
                 {
                     edits = Math.Min(edits, rows[i - 2, j - 2] + 1);

@@ -1,9 +1,8 @@
 using System.Globalization;
-using Walrus.Broker.Services;
 using Walrus.Cluster;
 using Walrus.Kafka;
 
-namespace Walrus.Broker.Frontends.Kafka.Configs;
+namespace Walrus.Broker.Services;
 
 /// <summary>The definition of a Kafka topic setting.</summary>
 /// <param name="Name">Kafka's name.</param>

@@ -1,11 +1,10 @@
 using System.Diagnostics;
-using Walrus.Testing.Processes;
-using Walrus.Testing.Programs;
+using Walrus.Testing.Assertions;
 
-namespace Walrus.Broker.Tests;
+namespace Walrus.Testing.Programs;
 
 /// <summary>Runs the program <c>walrus-cli</c>.</summary>
-internal static class WalrusCli
+public static class WalrusCli
 {
     /// <summary>What it prints; the test fails when it does not end with 0.</summary>
     public static Task<string> RunAsync(params IEnumerable<string> arguments) => RunAsync(default, arguments);
@@ -14,16 +13,16 @@ internal static class WalrusCli
     public static async Task<string> RunAsync(ReadOnlyMemory<byte> input, IEnumerable<string> arguments)
     {
         (int code, string output, string errors) = await EndAsync(input, arguments);
-        code.ShouldBe(0, errors);
-        return output;
+        return code == 0 ? output : throw new InvalidOperationException($"walrus-cli exited with {code}: {errors}");
     }
 
     /// <summary>What it says when it fails, without the program's name; the test fails when it ends with 0.</summary>
     public static async Task<string> FailAsync(params IEnumerable<string> arguments)
     {
         (int code, _, string errors) = await EndAsync(default, arguments);
-        code.ShouldNotBe(0);
-        return errors.TrimEnd().Replace("walrus-cli: ", "", StringComparison.Ordinal);
+        return code != 0
+            ? errors.TrimEnd().Replace("walrus-cli: ", "", StringComparison.Ordinal)
+            : throw new InvalidOperationException("walrus-cli was expected to fail, but exited with 0.");
     }
 
     private static async Task<(int Code, string Output, string Errors)> EndAsync(ReadOnlyMemory<byte> input, IEnumerable<string> arguments)

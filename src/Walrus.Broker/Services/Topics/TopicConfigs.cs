@@ -2,7 +2,7 @@ using System.Globalization;
 using Walrus.Cluster;
 using Walrus.Kafka;
 
-namespace Walrus.Broker.Frontends.Kafka.Configs;
+namespace Walrus.Broker.Services;
 
 /// <summary>The result of a config change: the new configuration, or an error code and message.</summary>
 internal readonly record struct ConfigOutcome(TopicConfiguration? Configuration, KafkaError Error, string? Reason = null)
@@ -13,7 +13,7 @@ internal readonly record struct ConfigOutcome(TopicConfiguration? Configuration,
 /// <summary>Translates between Kafka's topic settings and <see cref="TopicConfiguration"/>. Pure.</summary>
 /// <param name="defaults">The cluster's defaults.</param>
 /// <param name="messageBytesMax">This node's default for <c>max.message.bytes</c>.</param>
-internal sealed class TopicConfigs(TopicSettings defaults, int messageBytesMax)
+internal sealed class TopicConfigs(TopicSettings defaults, int messageBytesMax = Limits.FrameBytesDefault)
 {
     private const long Unlimited = -1;
 
@@ -34,7 +34,7 @@ internal sealed class TopicConfigs(TopicSettings defaults, int messageBytesMax)
                 Retention = null,
                 InheritedRetention = RetentionLimits.None,
                 SegmentBytesMax = null,
-                Kept = ExtraTopicSettings.None,
+                Kept = ExtraTopicSettings.None.With(own.Kept.Partitioner)!,
             }
             : own;
         foreach (ConfigChange change in changes)

@@ -1,0 +1,75 @@
+import { admin, type Group, type Offsets } from "./api.js";
+import { h, type Piece } from "./dom.js";
+import { localTime, number } from "./format.js";
+import { field, form, select, type Frame } from "./page.js";
+import { scrolling, table } from "./table.js";
+
+const kindOf = (group: Group): string => (group.kafka ? "kafka" : "native");
+
+/** The dialog that resets a group's offsets in one topic. It shows a preview before it changes anything. */
+export function resetForm(frame: Frame, group: Group, partitions: number[]): Piece {
+    const places = { end: "the end: skip what is left", start: "the start: read everything again", time: "a time", offset: "an offset" };
+    return form(
+        `Reset the offsets of ${group.group} in ${group.topic}`,
+        [
+            h("p", null, group.kafka ? "The group's consumers must be stopped." : "In-flight messages may be redelivered."),
+            field("Partitions", select({ name: "partition" }, { "": "all" }, partitions.map(String))),
+            field("To", select({ name: "place" }, places)),
+            field(
+                "Time",
+                h("input", { name: "time", type: "datetime-local", step: "1", required: true, value: localTime(Date.now() - 3_600_000) }),
+                "used with “a time”",
+            ),
+            field("Offset", h("input", { name: "offset", type: "number", min: 0, required: true, value: 0 }), "used with “an offset”"),
+        ],
+        "Preview",
+        async values => {
+            const text = (name: string): string => String(values.get(name));
+            const request = {
+                group: group.group,
+                kind: kindOf(group),
+                topic: group.topic,
+                to: { time: `@${new Date(text("time")).getTime()}`, offset: text("offset") }[text("place")] ?? text("place"),
+                partitions: text("partition") === "" ? null : [Number(text("partition"))],
+            };
+            return previewForm(frame, group, request, await admin<Offsets>("reset-offsets", { ...request, dry_run: true }));
+        },
+        frame,
+    );
+}
+
+function previewForm(frame: Frame, group: Group, request: object, preview: Offsets): Piece {
+    return form(
+        `Reset the offsets of ${group.group}?`,
+        scrolling(
+            "New offsets",
+            table(preview.partitions, row => row.partition, [
+                ["Partition", "number", row => row.partition],
+                ["Now", "number", row => (row.previous === null ? "—" : number(row.previous))],
+                ["New offset", "number strong", row => number(row.offset)],
+                ["New lag", "number", row => number(row.end - row.offset)],
+            ]),
+        ),
+        "Reset",
+        async () => {
+            await admin("reset-offsets", request);
+            frame.tell(`The offsets of ${group.group} were reset`);
+        },
+        frame,
+        true,
+    );
+}
+
+/** A confirmation dialog for a request that deletes something of a group. */
+export const deleteForm = (frame: Frame, title: string, send: () => Promise<unknown>): Piece =>
+    form(
+        title,
+        h("p", null, "Consumers that start later will not find these offsets."),
+        "Delete permanently",
+        async () => {
+            await send();
+            frame.tell("Deleted");
+        },
+        frame,
+        true,
+    );

@@ -1,0 +1,121 @@
+import { ask, path, type Topic } from "./api.js";
+import { h, type Child, type Piece } from "./dom.js";
+import { field, form, select, type Frame } from "./page.js";
+
+type Units = Record<string, bigint>;
+
+const times: Units = { d: 86_400_000n, h: 3_600_000n, min: 60_000n, s: 1_000n, ms: 1n };
+const sizes: Units = { TiB: 1n << 40n, GiB: 1n << 30n, MiB: 1n << 20n, KiB: 1n << 10n, bytes: 1n };
+const longMax = "9223372036854775807";
+
+interface Setting {
+    name: string;
+    label: string;
+    value: string;
+    isOwn: boolean;
+    choices?: Record<string, string> | undefined;
+}
+
+const labels: Record<string, string> = {
+    replication_factor: "Replication factor",
+    acks: "Acknowledged by",
+    partitioner: "Partitioner",
+    retention_age: "Retention time",
+    retention_bytes: "Retention size per partition",
+    segment_entries: "Records per segment",
+    segment_bytes: "Segment size",
+};
+
+const choices: Record<string, Record<string, string>> = {
+    acks: { quorum: "a majority of replicas", leader: "the leader", none: "nobody" },
+    partitioner: { crc32c: "CRC-32C", murmur2: "Murmur2, like Java clients", crc32: "CRC-32, like Confluent.Kafka" },
+};
+
+export const partitionerOf = (topic: Topic): string => choices["partitioner"]![String(topic.settings?.["partitioner"] ?? "crc32c")]!;
+
+const unitsOf = (name: string): Units | null => (/(\.ms|_age)$/u.test(name) ? times : /[._]bytes$/u.test(name) ? sizes : null);
+
+/** The value that means "no limit" for a setting. */
+const unlimitedOf = (name: string): string => (name.startsWith("retention_") ? "0" : longMax);
+
+/** Formats a value in the largest unit that represents it exactly, so that `parse` restores it. */
+function show({ name, value }: Setting): string {
+    const units = Object.entries(unitsOf(name) ?? {});
+    const unit = /^[1-9]\d*$/u.test(value) ? units.find(([, factor]) => BigInt(value) % factor === 0n) : undefined;
+    return value === unlimitedOf(name) ? "unlimited" : unit ? `${BigInt(value) / unit[1]} ${unit[0]}` : value;
+}
+
+/** Converts text such as "7 d" to the setting's plain value. The broker validates the result. */
+function parse(name: string, text: string): string | number {
+    const [, digits, word] = /^(\d+)\s*([a-z]+)$/iu.exec(text) ?? [];
+    const factor = Object.entries(unitsOf(name) ?? {}).find(([unit]) => unit.toLowerCase() === word?.toLowerCase())?.[1];
+    const plain = text === "unlimited" ? unlimitedOf(name) : factor ? String(BigInt(digits!) * factor) : text;
+    return name in labels && /^\d+$/u.test(plain) ? Number(plain) : plain;
+}
+
+/** The settings that Walrus defines, and then those with Kafka's names. */
+function settingsOf(topic: Topic): [Setting[], Setting[]] {
+    return [
+        Object.entries(labels).map(([name, label]) => ({
+            name,
+            label,
+            value: String(topic.settings?.[name] ?? "crc32c"), // Only the partitioner is omitted when it has its default.
+            isOwn: topic.own_settings?.[name] != null,
+            choices: choices[name],
+        })),
+        (topic.configs ?? []).map(({ name, value, own }) => ({ name, label: name, value: value ?? "", isOwn: own })),
+    ];
+}
+
+/** Renders the common settings and those that the topic sets. The others are collapsed. */
+function grouped(topic: Topic, render: (settings: Setting[]) => Child): Child {
+    const [common, kafka] = settingsOf(topic);
+    return [
+        render([...common, ...kafka.filter(setting => setting.isOwn)]),
+        h("details", null, h("summary", null, "Other Kafka settings"), render(kafka.filter(setting => !setting.isOwn))),
+    ];
+}
+
+export const settingsView = (topic: Topic): Child =>
+    grouped(topic, settings =>
+        h(
+            "dl",
+            { class: "card" },
+            settings.map(setting =>
+                h(
+                    "div",
+                    { key: setting.name },
+                    h("dt", null, setting.label),
+                    h("dd", null, setting.choices?.[setting.value] ?? show(setting), !setting.isOwn && h("small", null, "default")),
+                ),
+            ),
+        ),
+    );
+
+export function settingsForm(frame: Frame, topic: Topic): Piece {
+    const initial = (setting: Setting): string => (setting.isOwn ? show(setting) : "");
+    const control = (setting: Setting): Piece =>
+        setting.choices
+            ? select({ name: setting.name, value: initial(setting) }, { "": "default", ...setting.choices })
+            : h("input", { name: setting.name, value: initial(setting), placeholder: show(setting), autocomplete: "off" });
+    return form(
+        `Settings of ${topic.name}`,
+        [
+            h("p", null, "An empty field uses the default. Units: ms, s, min, h, d; KiB, MiB, GiB, TiB; or “unlimited”."),
+            grouped(topic, settings => settings.map(setting => field(setting.label, control(setting)))),
+        ],
+        "Save",
+        async values => {
+            const changed = settingsOf(topic)
+                .flat()
+                .map(setting => [setting, String(values.get(setting.name)).trim()] as const)
+                .filter(([setting, text]) => text !== initial(setting))
+                .map(([{ name }, text]) => [name, text === "" ? null : parse(name, text)] as const);
+            if (changed.length > 0) {
+                await ask(path(["topics", topic.name]), { method: "PATCH", body: Object.fromEntries(changed) });
+                frame.tell("The settings were saved");
+            }
+        },
+        frame,
+    );
+}

@@ -1,0 +1,20 @@
+import { h, type Child, type Piece } from "./dom.js";
+
+/** A column's heading, its CSS classes and its cell. */
+export type Column<T> = [heading: string, classes: string, cell: (row: T) => Child];
+
+export const table = <T>(rows: readonly T[], keyOf: (row: T) => string | number, columns: Column<T>[]): Piece =>
+    h(
+        "table",
+        null,
+        h("thead", null, h("tr", null, ...columns.map(([heading, classes]) => h("th", { class: classes }, heading)))),
+        h(
+            "tbody",
+            null,
+            rows.map(row => h("tr", { key: keyOf(row) }, ...columns.map(([, classes, cell]) => h("td", { class: classes }, cell(row))))),
+        ),
+    );
+
+/** A card that scrolls sideways. It takes the focus, so that the keyboard can scroll it. */
+export const scrolling = (label: string, content: Piece): Piece =>
+    h("div", { class: "card table", tabindex: "0", role: "group", "aria-label": label }, content);

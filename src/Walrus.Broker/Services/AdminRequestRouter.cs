@@ -1,0 +1,48 @@
+using System.Diagnostics;
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+using Walrus.Broker.Results;
+using Walrus.Broker.Security;
+using Walrus.Protocol;
+
+namespace Walrus.Broker.Services;
+
+/// <summary>
+/// Passes an authorized <see cref="AdminRequest"/> to its service and encodes the result as JSON, which the native protocol and the HTTP
+/// API both return. The authorizer only filters lists.
+/// </summary>
+internal sealed class AdminRequestRouter(BrokerServices services, Authorizer authorizer)
+{
+    /// <summary>Executes a request. <paramref name="topic"/> is its validated topic, or <c>default</c> if it names none.</summary>
+    public async ValueTask<Result<byte[]>> ExecuteAsync(ClientSession session, AdminRequest request, TopicName topic)
+    {
+        TopicName? filter = topic.Value.Length == 0 ? null : topic;
+        ConsumerGroupService groups = services.ConsumerGroups;
+        return request switch
+        {
+            CreateTopicRequest create => Encode(await services.Log.Topics.CreateAsync(topic, create.Partitions, create.Settings ?? new())),
+            PartitionCountRequest grow => Encode(await services.Log.Topics.GrowAsync(topic, grow.Partitions)),
+            TopicOffsetsRequest list => Encode(
+                (await services.Offsets.ResolveAsync(topic, list.To, list.Partitions))
+                    .Map(static found => new OffsetsDocument(found.Offsets)),
+                ProtocolJson.Default.OffsetsDocument),
+            GroupListRequest => Encode(
+                (await groups.ListAsync(filter, Shows))
+                    .Map(all => new GroupListDocument([.. all.Where(group => authorizer.ShowsGroup(session, group.Group))])),
+                ProtocolJson.Default.GroupListDocument),
+            GroupDetailsRequest describe =>
+                Encode(await groups.DescribeAsync(describe.Group, filter, Shows), ProtocolJson.Default.GroupDetailsDocument),
+            ResetOffsetsRequest reset => Encode(await groups.ResetAsync(topic, reset), ProtocolJson.Default.OffsetsDocument),
+            DeleteGroupRequest delete => Encode(await groups.DeleteKafkaGroupAsync(delete.Group)),
+            DeleteOffsetsRequest delete => Encode(await groups.DeleteOffsetsAsync(topic, delete)),
+            _ => throw new UnreachableException(),
+        };
+
+        bool Shows(TopicName name) => authorizer.Shows(session, name);
+    }
+
+    private static Result<byte[]> Encode(BrokerError? error) => error is null ? "{}"u8.ToArray() : error;
+
+    private static Result<byte[]> Encode<T>(Result<T> result, JsonTypeInfo<T> type) =>
+        result.Map(document => JsonSerializer.SerializeToUtf8Bytes(document, type));
+}

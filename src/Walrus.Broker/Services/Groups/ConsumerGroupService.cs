@@ -1,0 +1,211 @@
+using Walrus.Broker.Results;
+using Walrus.Cluster;
+using Walrus.Kafka;
+using Walrus.Kafka.Groups;
+using Walrus.Protocol;
+
+namespace Walrus.Broker.Services;
+
+/// <summary>Lists, describes, resets and deletes consumer groups of both kinds.</summary>
+internal sealed class ConsumerGroupService(
+    LogServices log, OffsetResolver offsets, GroupAdminService native, KafkaGroupClient kafka, IClusterView view)
+{
+    private const string UnknownState = "Dead";
+    private const int ConcurrentRequests = 16;
+
+    /// <summary>
+    /// Lists the groups, or those that read <paramref name="only"/>. Topics that fail <paramref name="shows"/> are left out, with their
+    /// native groups.
+    /// </summary>
+    public async ValueTask<Result<GroupSummaryDocument[]>> ListAsync(TopicName? only, Func<TopicName, bool> shows)
+    {
+        Result<TopicMetadata[]> topics = await SelectTopicsAsync(only, shows);
+        Result<string[]> names = topics.Error ?? (kafka.HasGroups ? await kafka.ListAsync() : Array.Empty<string>());
+        if (names.Error is { } error)
+        {
+            return error;
+        }
+
+        Result<GroupSummaryDocument[]> ofKafka = await CollectAsync<string, GroupSummaryDocument>(names.Value, async name =>
+            (await DescribeKafkaAsync(name, shows)).Map(found => found.Select(Summarize)
+                .Where(group => only is not { } topic || group.Topics.Contains(topic.Value, StringComparer.Ordinal)).ToArray()));
+        Result<GroupSummaryDocument[]> ofTopics = ofKafka.Error ?? await CollectAsync<TopicMetadata, GroupSummaryDocument>(
+            topics.Value,
+            async topic => (await native.ListAsync(topic.Name)).Map(found => found
+                .Select(group => new GroupSummaryDocument(group.Value, GroupKind.Native, null, null, [topic.Name.Value])).ToArray()));
+        return ofTopics.Map(found => ofKafka.Value.Concat(found).OrderBy(static group => group.Group, StringComparer.Ordinal).ToArray());
+    }
+
+    /// <summary>Describes every group of this name. The filters are those of <see cref="ListAsync"/>.</summary>
+    public async ValueTask<Result<GroupDetailsDocument>> DescribeAsync(string group, TopicName? only, Func<TopicName, bool> shows)
+    {
+        Result<TopicMetadata[]> topics = await SelectTopicsAsync(only, shows);
+        Result<GroupDetailDocument[]> ofKafka =
+            topics.Error ?? await DescribeKafkaAsync(group, topic => (only is null || topic == only) && shows(topic));
+        if (ofKafka.Error is { } error)
+        {
+            return error;
+        }
+
+        GroupDetailDocument[] withLag = await Task.WhenAll(ofKafka.Value.Select(async found =>
+            found with { Offsets = await Task.WhenAll(found.Offsets.Select(AddLagAsync)) }));
+        bool mayBeNative = GroupAdminService.TryParseName(group, out CursorName name)
+            && GroupAdminService.CheckName(name, view.State.Level) is null;
+        Result<GroupDetailDocument[]> ofTopics = await CollectAsync<TopicMetadata, GroupDetailDocument>(
+            mayBeNative ? topics.Value : [], topic => DescribeNativeAsync(topic.Name, name));
+        return ofTopics.Map(found => new GroupDetailsDocument([.. withLag, .. found]));
+    }
+
+    public async ValueTask<Result<OffsetsDocument>> ResetAsync(TopicName topic, ResetOffsetsRequest request)
+    {
+        CursorName name = default;
+        if (request.Kind == GroupKind.Native ? !GroupAdminService.TryParseName(request.Group, out name) : !IsKafkaName(request.Group))
+        {
+            return BrokerError.Invalid(GroupErrors.InvalidGroupName(request.Group));
+        }
+
+        Result<(TopicMetadata Topic, PartitionOffsetDocument[] Offsets)> targets = GroupAdminService.CheckName(name, view.State.Level)
+            ?? await offsets.ResolveAsync(topic, request.To, request.Partitions);
+        Result<GroupDetailDocument[]> current = targets.Error ?? (request.Kind == GroupKind.Native
+            ? await DescribeNativeAsync(topic, name)
+            : await DescribeKafkaAsync(request.Group, other => other == topic));
+        BrokerError? error = current.Error
+            ?? (current.Value is [{ Members.Count: > 0 }] ? KafkaGroupClient.ErrorOf(request.Group, KafkaError.NonEmptyGroup)
+                : request.DryRun ? null
+                : request.Kind == GroupKind.Native
+                    ? await native.MoveAsync(targets.Value.Topic, name, [.. targets.Value.Offsets.Select(MoveOf)])
+                : await kafka.CommitAsync(request.Group, [new(topic.Value, [.. targets.Value.Offsets.Select(CommitOf)])]));
+        if (error is not null)
+        {
+            return error;
+        }
+
+        Dictionary<int, long?> previous =
+            current.Value.SelectMany(static group => group.Offsets).ToDictionary(static at => at.Partition, static at => at.Offset);
+        return new OffsetsDocument(
+            [.. targets.Value.Offsets.Select(at => at with { Previous = previous.GetValueOrDefault(at.Partition) })]);
+
+        static (int, Offset) MoveOf(PartitionOffsetDocument target) => (target.Partition, new Offset(target.Offset));
+
+        static CommittedPosition CommitOf(PartitionOffsetDocument target) => new(target.Partition, target.Offset, -1, "");
+    }
+
+    public async ValueTask<BrokerError?> DeleteKafkaGroupAsync(string group) =>
+        await CheckKafkaGroupsAsync(group) ?? await kafka.DeleteAsync(group);
+
+    public async ValueTask<BrokerError?> DeleteOffsetsAsync(TopicName topic, DeleteOffsetsRequest request)
+    {
+        Result<(TopicMetadata Topic, int[] Partitions)> selected = await offsets.SelectAsync(topic, request.Partitions);
+        return selected.Error
+            ?? await CheckKafkaGroupsAsync(request.Group)
+            ?? await kafka.DeleteOffsetsAsync(request.Group, new TopicItems<int>(topic.Value, selected.Value.Partitions));
+    }
+
+    private async ValueTask<BrokerError?> CheckKafkaGroupsAsync(string group) => await log.Lookup.CatchUpAsync()
+        ?? (kafka.HasGroups && IsKafkaName(group) ? null : KafkaGroupClient.ErrorOf(group, KafkaError.GroupIdNotFound));
+
+    /// <summary>Kafka encodes the length of a group ID in 16 bits.</summary>
+    private static bool IsKafkaName(string group) => System.Text.Encoding.UTF8.GetByteCount(group) is > 0 and <= short.MaxValue;
+
+    private static GroupSummaryDocument Summarize(GroupDetailDocument group) =>
+        new(group.Group, group.Kind, group.State, group.Members.Count,
+            [.. group.Offsets.Select(static at => at.Topic).Distinct(StringComparer.Ordinal)]);
+
+    /// <summary>Runs a query for each item, a few at a time, and concatenates the results. Stops at the first error.</summary>
+    private static async ValueTask<Result<TResult[]>> CollectAsync<TItem, TResult>(
+        IEnumerable<TItem> items, Func<TItem, Task<Result<TResult[]>>> query)
+    {
+        List<TResult> all = [];
+        foreach (TItem[] chunk in items.Chunk(ConcurrentRequests))
+        {
+            foreach (Result<TResult[]> result in await Task.WhenAll(chunk.Select(query)))
+            {
+                if (result.Error is { } error)
+                {
+                    return error;
+                }
+
+                all.AddRange(result.Value);
+            }
+        }
+
+        return all.ToArray();
+    }
+
+    private async ValueTask<Result<TopicMetadata[]>> SelectTopicsAsync(TopicName? only, Func<TopicName, bool> shows)
+    {
+        Result<TopicMetadata[]> topics =
+            (await log.Topics.ListAsync())
+                .Map(all => all.Where(topic => (only is null || topic.Name == only) && shows(topic.Name)).ToArray());
+        return only is { } name && topics is { Error: null, Value: [] } ? BrokerError.UnknownTopic(name) : topics;
+    }
+
+    /// <summary>Returns the native group, or nothing if the topic has none of that name.</summary>
+    private async Task<Result<GroupDetailDocument[]>> DescribeNativeAsync(TopicName topic, CursorName group)
+    {
+        Result<GroupDocument> found = await native.DescribeAsync(topic, group);
+        return found.Error?.Code == BrokerErrorCode.NotFound ? Array.Empty<GroupDetailDocument>() : found.Map<GroupDetailDocument[]>(one =>
+        [
+            new(group.Value, GroupKind.Native, State: null, Assignor: null, Members: [],
+                [.. one.Partitions.Select(at => new GroupOffsetDocument(topic.Value, at.Partition, at.Position, at.End, at.Lag, null))]),
+        ]);
+    }
+
+    /// <summary>Returns the Kafka group without lag, or nothing if it does not exist.</summary>
+    private async Task<Result<GroupDetailDocument[]>> DescribeKafkaAsync(string name, Func<TopicName, bool> shows)
+    {
+        if (await CheckKafkaGroupsAsync(name) is { } absent)
+        {
+            return absent.Code == BrokerErrorCode.NotFound ? Array.Empty<GroupDetailDocument>() : absent;
+        }
+
+        Result<DescribedGroup> described = await kafka.DescribeAsync(name);
+        Result<GroupPositions> committed = described.Error ?? await kafka.FetchOffsetsAsync(name);
+        return committed.Map<GroupDetailDocument[]>(
+            positions => described.Value.State == UnknownState ? [] : [Describe(described.Value, positions, shows)]);
+    }
+
+    private static GroupDetailDocument Describe(DescribedGroup group, GroupPositions committed, Func<TopicName, bool> shows)
+    {
+        Dictionary<(string Topic, int Partition), GroupOffsetDocument> rows = [];
+        foreach ((string topic, IReadOnlyList<CommittedPosition> positions) in committed.Topics)
+        {
+            foreach (CommittedPosition at in positions.Where(static at => at.Offset >= 0))
+            {
+                rows[(topic, at.Partition)] = new(topic, at.Partition, at.Offset, End: null, Lag: null, MemberId: null);
+            }
+        }
+
+        foreach (DescribedMember member in group.Members)
+        {
+            foreach ((string Topic, int Partition) key in ConsumerProtocol.AssignmentOf(group.ProtocolType, member.Assignment)
+                .SelectMany(static topic => topic.Partitions, static (topic, partition) => (topic.Topic, partition)))
+            {
+                rows[key] = new(key.Topic, key.Partition, rows.GetValueOrDefault(key)?.Offset, End: null, Lag: null, member.MemberId);
+            }
+        }
+
+        return new GroupDetailDocument(
+            group.Group,
+            GroupKind.Kafka,
+            group.State,
+            group.Protocol.Length == 0 ? null : group.Protocol,
+            [.. group.Members.Select(static one => new GroupMemberDocument(one.MemberId, one.InstanceId, one.ClientId, one.Host))],
+            [
+                .. rows.Values.Where(row => TopicName.TryParse(row.Topic, out TopicName topic) && !topic.IsReserved && shows(topic))
+                    .OrderBy(static row => row.Topic, StringComparer.Ordinal).ThenBy(static row => row.Partition),
+            ]);
+    }
+
+    private async Task<GroupOffsetDocument> AddLagAsync(GroupOffsetDocument row)
+    {
+        if (log.Lookup.Find(new TopicName(row.Topic)) is not { } topic || (uint)row.Partition >= topic.Partitions.Length
+            || await log.Fetch.FindEndAsync(topic.PartitionId(row.Partition), CancellationToken.None) is not { Value: var end })
+        {
+            return row;
+        }
+
+        long start = topic.Partitions[row.Partition].Start.Value;
+        return row with { End = end, Lag = row.Offset is { } offset ? Math.Max(0, end - Math.Max(offset, start)) : null };
+    }
+}

@@ -1,0 +1,69 @@
+using Walrus.Broker.Results;
+using Walrus.Cluster;
+using Walrus.Protocol;
+
+namespace Walrus.Broker.Services;
+
+/// <summary>Resolves a <see cref="LogPosition"/> to offsets.</summary>
+internal sealed class OffsetResolver(TopicLookup topics, CommittedEnds ends, PartitionReader reader)
+{
+    /// <summary>Finds a topic, and validates and sorts a list of its partitions. Null selects all.</summary>
+    public async ValueTask<Result<(TopicMetadata Topic, int[] Partitions)>> SelectAsync(TopicName name, IReadOnlyList<int>? partitions)
+    {
+        if (partitions is [] || partitions?.Min() < 0)
+        {
+            return BrokerError.Invalid("invalid request: list at least one partition and no negative one, or omit the list to select all");
+        }
+
+        // Partitions may have been added through another node.
+        if (partitions is null && await topics.CatchUpAsync() is { } stale)
+        {
+            return stale;
+        }
+
+        Result<TopicMetadata> topic = await topics.ResolveAsync(name, TopicId.None, partitions?.Max() ?? 0);
+        return topic.Error is { } error
+            ? error
+            : (topic.Value, (partitions?.Distinct().Order() ?? Enumerable.Range(0, topic.Value.Partitions.Length)).ToArray());
+    }
+
+    /// <summary>Returns the offsets, clamped to each partition's range. Fails unless all of them can be resolved.</summary>
+    public async ValueTask<Result<(TopicMetadata Topic, PartitionOffsetDocument[] Offsets)>> ResolveAsync(
+        TopicName name, LogPosition position, IReadOnlyList<int>? partitions)
+    {
+        Result<(TopicMetadata Topic, int[] Partitions)> selected = await SelectAsync(name, partitions);
+        if (selected.Error is { } error)
+        {
+            return error;
+        }
+
+        (TopicMetadata topic, int[] numbers) = selected.Value;
+        PartitionOffsetDocument?[] offsets = await Task.WhenAll(numbers.Select(number => ResolveAsync(topic, number, position)));
+        return offsets.Contains(null) ? BrokerError.EndUnavailable : (topic, offsets.OfType<PartitionOffsetDocument>().ToArray());
+    }
+
+    private async Task<PartitionOffsetDocument?> ResolveAsync(TopicMetadata topic, int number, LogPosition position)
+    {
+        // The end is read first, so that a record that arrives during a search by time is not skipped.
+        if (await ends.FindAsync(topic.PartitionId(number), CancellationToken.None) is not { } committed)
+        {
+            return null;
+        }
+
+        long start = topic.Partitions[number].Start.Value;
+        long end = Math.Max(start, committed.Value);
+        long? offset = position.Kind switch
+        {
+            LogPositionKind.Start => start,
+            LogPositionKind.End => end - position.Value,
+            LogPositionKind.Offset => position.Value,
+            _ => await reader.FindTimeAsync(topic.PartitionId(number), new EntryTimestamp(position.Value), CancellationToken.None) switch
+            {
+                { Fate: PartitionReadStatus.Entries } match => match.Offset.Value,
+                { Fate: PartitionReadStatus.AtEnd } => end,
+                _ => null,
+            },
+        };
+        return offset is { } found ? new PartitionOffsetDocument(number, Math.Clamp(found, start, end), end) : null;
+    }
+}

@@ -1,0 +1,105 @@
+using System.CommandLine;
+using System.Text;
+using Walrus.Cli.Common;
+using Walrus.Cli.Import;
+using Walrus.Cli.Infrastructure;
+using Walrus.Cli.Rendering;
+using Walrus.Client;
+using Walrus.Protocol;
+
+namespace Walrus.Cli.Commands;
+
+/// <summary><c>produce TOPIC</c></summary>
+internal sealed class ProduceCommand
+{
+    private readonly Argument<string> _topic = Arguments.Topic();
+    private readonly Option<string[]> _key = RecordOptions.Key();
+    private readonly Option<string[]> _headers = RecordOptions.Headers();
+    private readonly Option<TimeSpan?> _retryFor = RecordOptions.RetryFor();
+    private readonly Option<long?> _frameBytes = RecordOptions.FrameBytes();
+    private readonly Option<bool> _quiet = new("--quiet", "-q") { Description = "Do not print each record's partition and offset" };
+
+    private readonly Option<string?> _delimiter = new("--key-delimiter", "-K")
+    {
+        Description = @"Split each line into key and value at the first occurrence of this text. \t is a tab (default: no split)",
+        HelpName = "TEXT",
+    };
+
+    private readonly Option<bool> _tombstone = new("--tombstone", "-Z") { Description = "Send an empty value as a tombstone (null)" };
+
+    private readonly Option<long?> _partition = Arguments.Number(
+        "--partition", "Partition number (default: by key, or round-robin without a key)", "P", 0, Limits.TopicPartitionsMax - 1, "-p");
+
+    public static Command Create(CommandRunner runner)
+    {
+        var own = new ProduceCommand();
+        var command = new Command("produce", "Produce each line of standard input as a record")
+        {
+            own._topic, own._key, own._delimiter, own._headers, own._partition, own._tombstone, own._retryFor, own._frameBytes, own._quiet,
+        };
+        runner.BindConnected(command, own.RunAsync);
+        return command;
+    }
+
+    private async Task<ExitCode> RunAsync(CommandSession session, ParseResult result, CancellationToken cancellationToken)
+    {
+        var topic = result.GetRequiredValue(_topic);
+        var convert = Converter(session, result);
+        var frameBytes = (int)(result.GetValue(_frameBytes) ?? Limits.FrameBytesDefault);
+        var isQuiet = result.GetValue(_quiet);
+        var json = session.Settings.Format == OutputFormat.Json ? new JsonResults(session.Output) : null;
+        var state = await session.Client.StateAsync(topic, cancellationToken);
+        await using var sender = new RecordSender(session, topic, result.GetValue(_retryFor) ?? RecordOptions.RetryForDefault, frameBytes);
+        try
+        {
+            await sender.SendAsync(
+                token => InputLines.ReadBinaryAsync(session.Context.Console.Input, frameBytes, token).Select(convert),
+                state,
+                (produced, hasMore) => isQuiet ? ValueTask.CompletedTask : ReportAsync(produced, hasMore),
+                cancellationToken);
+        }
+        catch (Exception exception) when (sender.Explain(exception, static count => $"produced: {Quantity.Lines(count)}") is { } failure)
+        {
+            throw new CliException(failure.Code, failure.Message, exception);
+        }
+
+        return ExitCode.Done;
+
+        ValueTask ReportAsync(ProducedEntry produced, bool hasMore)
+        {
+            if (json is null)
+            {
+                session.Output.WriteLine($"Produced to partition {produced.Partition} at offset {produced.Offset}");
+            }
+
+            json?.WriteObject(fields =>
+            {
+                fields.WriteString("topic"u8, topic);
+                fields.WriteNumber("partition"u8, produced.Partition);
+                fields.WriteNumber("offset"u8, produced.Offset);
+            });
+            return hasMore ? session.Output.FlushIfFullAsync(cancellationToken) : new(session.Output.FlushAsync(cancellationToken));
+        }
+    }
+
+    private Func<InputLine, InputRecord> Converter(CommandSession session, ParseResult result)
+    {
+        var fixedKey = RecordOptions.KeyOf(result.GetValue(_key), session.Settings);
+        var headers = RecordOptions.HeadersOf(result.GetValue(_headers));
+        var (partition, sendsTombstones) = ((int?)result.GetValue(_partition), result.GetValue(_tombstone));
+        var delimiter = result.GetValue(_delimiter) is { } text ? Encoding.UTF8.GetBytes(text == @"\t" ? "\t" : text) : null;
+        if (delimiter is [] || (delimiter is not null && fixedKey is not null))
+        {
+            throw new CliException(ExitCode.Usage, "--key-delimiter must not be empty, and excludes --key");
+        }
+
+        return line =>
+        {
+            var (key, value) = delimiter is not null && line.Bytes.Span.IndexOf(delimiter) is >= 0 and var at
+                ? (line.Bytes[..at], line.Bytes[(at + delimiter.Length)..])
+                : (fixedKey, line.Bytes);
+            var record = new BatchRecord(sendsTombstones && value.IsEmpty ? default(ReadOnlyMemory<byte>?) : value);
+            return new InputRecord(line, record with { Key = key, Headers = headers }, partition);
+        };
+    }
+}

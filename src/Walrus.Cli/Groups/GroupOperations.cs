@@ -1,0 +1,170 @@
+using System.Text.Json;
+using Walrus.Cli.Common;
+using Walrus.Cli.Infrastructure;
+using Walrus.Cli.Rendering;
+using Walrus.Client;
+using Walrus.Protocol;
+
+namespace Walrus.Cli.Groups;
+
+/// <summary>The group that a command changes. A null kind, topic or partition list is not restricted.</summary>
+internal sealed record GroupSelection(string Group, GroupKind? Kind, string? Topic, IReadOnlyList<int>? Partitions = null);
+
+/// <summary>Lists, describes, resets and deletes consumer groups of both kinds.</summary>
+internal sealed class GroupOperations(CommandSession session)
+{
+    private bool IsJson => session.Settings.Format == OutputFormat.Json;
+
+    public async Task<ExitCode> ListAsync(string? topic, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<GroupSummaryDocument> groups;
+        try
+        {
+            groups = await session.Client.ListGroupsAsync(topic, cancellationToken);
+        }
+        catch (ServerErrorException old) when (old.Code == ServerErrorCode.UnknownCommand && topic is not null)
+        {
+            groups = [.. (await session.Client.GroupsAsync(topic, cancellationToken))
+                .Select(name => new GroupSummaryDocument(name, GroupKind.Native, State: null, Members: null, [topic]))];
+        }
+
+        if (IsJson)
+        {
+            var json = new JsonResults(session.Output);
+            foreach (var group in groups)
+            {
+                json.WriteObject(fields => GroupTables.Write(fields, group, topic));
+            }
+        }
+        else if (groups.Count == 0)
+        {
+            session.Note($"{(topic is null ? "the cluster" : $"'{topic}'")} has no consumer groups: a group's first consumer creates it");
+        }
+        else
+        {
+            // Scripts rely on one name per line.
+            session.Output.Write(topic is not null && !session.Context.Console.Facts.OutputIsTerminal
+                ? string.Concat(groups.Select(static group => GroupTables.Printable(group.Group) + "\n"))
+                : GroupTables.Of(groups, session.OutputText));
+        }
+
+        return ExitCode.Done;
+    }
+
+    public async Task<ExitCode> DescribeAsync(GroupSelection selection, CancellationToken cancellationToken)
+    {
+        var groups = await FindAsync(selection, cancellationToken);
+        foreach (var (index, group) in (groups.Length > 0 ? groups : throw Unknown(selection)).Index())
+        {
+            session.Output.Write(IsJson
+                ? JsonSerializer.Serialize(group, ProtocolJson.Default.GroupDetailDocument) + "\n"
+                : (index > 0 ? "\n" : "") + GroupTables.Of(group, session.OutputText));
+        }
+
+        return ExitCode.Done;
+    }
+
+    /// <summary>Resets the offsets in the selected topic, or in every topic in which the group has some.</summary>
+    public async Task<ExitCode> ResetAsync(GroupSelection selection, LogPosition to, bool isDryRun, CancellationToken cancellationToken)
+    {
+        var groups = await FindAsync(selection, cancellationToken);
+        var kind = KindOf(selection, groups);
+        string[] topics = selection.Topic is { } only ? [only] : TopicsOf(selection, groups);
+        List<(string Topic, PartitionOffsetDocument Offsets)> rows = [];
+        try
+        {
+            foreach (var topic in topics)
+            {
+                var request = new ResetOffsetsRequest(selection.Group, kind, topic, to, selection.Partitions, isDryRun);
+                rows.AddRange((await session.Client.ResetOffsetsAsync(request, cancellationToken)).Select(offsets => (topic, offsets)));
+            }
+        }
+        finally
+        {
+            // After a failure, the rows show which topics were already reset.
+            WriteReset(rows, isDryRun);
+        }
+
+        return ExitCode.Done;
+    }
+
+    /// <summary>Deletes the Kafka group, or the native group of the selected topic.</summary>
+    public async Task<ExitCode> DeleteAsync(GroupSelection selection, CancellationToken cancellationToken)
+    {
+        var groups = await FindAsync(selection, cancellationToken);
+        await ((groups.Length > 0 ? KindOf(selection, groups) : throw Unknown(selection)) == GroupKind.Kafka
+            ? session.Client.DeleteKafkaGroupAsync(selection.Group, cancellationToken)
+            : session.Client.ForgetGroupAsync(TopicsOf(selection, groups)[0], selection.Group, cancellationToken));
+        session.Results.ClusterDone();
+        return ExitCode.Done;
+    }
+
+    /// <summary>
+    /// Whether the name refers to a Kafka group and not to a native group of the topic. False on a broker that cannot tell. If both exist,
+    /// the native group is meant.
+    /// </summary>
+    public async Task<bool> IsKafkaGroupAsync(string topic, string group, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var groups = await session.Client.DescribeGroupAsync(group, topic, cancellationToken);
+            if (groups.Count > 1)
+            {
+                session.Note(
+                    $"'{group}' names a native group and a Kafka group. Only the native one is changed; for the other, use --kind");
+            }
+
+            return groups is [{ Kind: GroupKind.Kafka }];
+        }
+        catch (ServerErrorException old) when (old.Code == ServerErrorCode.UnknownCommand)
+        {
+            return false;
+        }
+    }
+
+    private static GroupKind KindOf(GroupSelection selection, GroupDetailDocument[] groups) =>
+        selection.Kind ?? groups.Select(static group => group.Kind).Distinct().ToArray() switch
+        {
+            [var kind] => kind,
+            [] => throw new CliException(
+                ExitCode.Refused, $"{Unknown(selection).Message}, or create it by passing --topic and --kind kafka or --kind native"),
+            _ => throw new CliException(
+                ExitCode.Usage, $"'{selection.Group}' names a Kafka group and a native group: pass --kind kafka or --kind native"),
+        };
+
+    private static string[] TopicsOf(GroupSelection selection, GroupDetailDocument[] groups)
+    {
+        string[] topics =
+            [.. groups.SelectMany(static group => group.Offsets, static (_, offsets) => offsets.Topic).Distinct(StringComparer.Ordinal)];
+        return topics.Length == 0 ? throw new CliException(ExitCode.Usage, $"group '{selection.Group}' has no offsets: pass --topic")
+            : groups.Length > 1 ? throw new CliException(
+                ExitCode.Usage, $"the topics {string.Join(", ", topics)} each have a native group '{selection.Group}': name the topic")
+            : topics;
+    }
+
+    private static CliException Unknown(GroupSelection selection) =>
+        new(ExitCode.Refused, $"group '{selection.Group}' does not exist: list the groups with `groups list`");
+
+    private async Task<GroupDetailDocument[]> FindAsync(GroupSelection selection, CancellationToken cancellationToken) =>
+    [
+        .. (await session.Client.DescribeGroupAsync(selection.Group, selection.Topic, cancellationToken))
+            .Where(group => selection.Kind is null || group.Kind == selection.Kind),
+    ];
+
+    private void WriteReset(List<(string Topic, PartitionOffsetDocument Offsets)> rows, bool isDryRun)
+    {
+        if (IsJson)
+        {
+            var json = new JsonResults(session.Output);
+            rows.ForEach(row => json.WriteObject(fields => GroupTables.Write(fields, row.Topic, row.Offsets, isDryRun)));
+        }
+        else if (rows.Count > 0)
+        {
+            session.Output.Write(GroupTables.Of(rows, session.OutputText));
+            if (isDryRun)
+            {
+                session.Note("dry run: no offset was changed");
+            }
+        }
+    }
+}

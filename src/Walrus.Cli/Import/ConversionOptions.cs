@@ -1,0 +1,71 @@
+using System.CommandLine;
+using Walrus.Cli.Common;
+using Walrus.Cli.Infrastructure;
+
+namespace Walrus.Cli.Import;
+
+/// <summary>The options of <c>import</c> that make it convert its input.</summary>
+internal sealed class ConversionOptions
+{
+    private readonly Option<string?> _format = new("--format")
+    {
+        Description = "lines stores each line; csv stores each row as a JSON object; json reads the output of `export --output json` "
+            + "(default: lines)",
+        HelpName = "lines|csv|json",
+    };
+
+    private readonly Option<string?> _keyField = new("--key-field")
+    {
+        Description = "Take the key from this CSV column, or from this field of each JSON line, such as customer.id (default: no key)",
+        HelpName = "NAME",
+    };
+
+    private readonly Option<bool> _crlf = new("--crlf")
+    {
+        Description = "End lines at CRLF and CR too, and remove a byte order mark. Every other conversion option implies this",
+    };
+
+    private readonly Option<string?> _encoding = new("--encoding")
+    {
+        Description = "The file's encoding, such as utf-16 or windows-1252 (default: UTF-8)",
+        HelpName = "NAME",
+    };
+
+    private readonly Option<bool> _repartition = new("--repartition")
+    {
+        Description = "With --format json, choose partitions by key instead of keeping the exported ones",
+    };
+
+    private readonly Option<long?> _skip = Arguments.Number("--skip", "Skip this many records of a converted import (default: 0)", "N", 0);
+
+    public void AddTo(Command command)
+    {
+        _format.AcceptOnlyFromAmong("lines", "csv", "json");
+        foreach (var option in new Option[] { _format, _keyField, _crlf, _encoding, _repartition, _skip })
+        {
+            command.Add(option);
+        }
+    }
+
+    /// <summary>Returns null if the lines are to be stored byte for byte.</summary>
+    /// <exception cref="CliException">The options contradict each other.</exception>
+    public ImportConversion? Read(ParseResult result)
+    {
+        var conversion = new ImportConversion(
+            result.GetValue(_format) ?? "lines",
+            result.GetValue(_keyField),
+            result.GetValue(_encoding) is { } name ? InputLines.FindEncoding(name) : null,
+            result.GetValue(_skip) ?? 0,
+            result.GetValue(_repartition));
+        return conversion switch
+        {
+            { Format: "json", KeyField: not null } => throw Usage("--key-field excludes --format json, whose records have their own keys"),
+            { Format: not "json", Repartitions: true } => throw Usage("--repartition needs --format json"),
+            { Format: "lines", KeyField: null, Encoding: null } when !result.GetValue(_crlf) =>
+                conversion.Skip == 0 ? null : throw Usage("--skip needs a conversion option: continue other imports with --resume"),
+            _ => conversion,
+        };
+    }
+
+    private static CliException Usage(string message) => new(ExitCode.Usage, message);
+}

@@ -1,0 +1,85 @@
+using System.Text;
+using Walrus.Cli.Infrastructure;
+using Walrus.Cli.Rendering;
+using Walrus.Client;
+using Walrus.Protocol;
+
+namespace Walrus.Cli.Import;
+
+/// <summary>How <c>import</c> converts its input. <paramref name="Format"/> is <c>lines</c>, <c>csv</c> or <c>json</c>.</summary>
+internal sealed record ImportConversion(string Format, string? KeyField, Encoding? Encoding, long Skip, bool Repartitions);
+
+/// <summary>Imports text that needs conversion: CSV, exported JSON, keyed lines, or another encoding or line ending.</summary>
+internal sealed class RecordImport(CommandSession session, ImportRequest request, ImportConversion conversion)
+{
+    /// <summary>JSON escapes a control character in six bytes.</summary>
+    private const int JsonExpansionMax = 6;
+
+    public async Task<ImportSummary> RunAsync(CancellationToken cancellationToken)
+    {
+        await using var source = await ImportSource.OpenAsync(request.Path, session.Context.Console, cancellationToken);
+        await session.Client.ConnectAsync(cancellationToken);
+        var isNew = await CreateTopicAsync(cancellationToken);
+        var state = await session.Client.StateAsync(request.Topic, cancellationToken);
+        var started = session.Time.GetTimestamp();
+        var display = new ImportDisplay(session.Context.Console, new ProgressMeter(null, 0, 0), request.Quiet);
+        await using var sender =
+            new RecordSender(session, request.Topic, request.RetryFor, request.FrameBytesMax) { AddsPartitions = isNew };
+        try
+        {
+            await sender.SendAsync(token => Read(source.Stream, token), state, Report, cancellationToken);
+        }
+        catch (Exception exception) when (sender.Explain(exception, Progress) is { } failure)
+        {
+            throw new CliException(failure.Code, failure.Message, exception);
+        }
+        finally
+        {
+            display.Close();
+        }
+
+        return new ImportSummary(
+            sender.Acknowledged, sender.Bytes, sender.Acknowledged, session.Time.GetElapsedTime(started), WasComplete: false);
+
+        ValueTask Report(ProducedEntry produced, bool hasMore)
+        {
+            display.Update(session.Time.GetElapsedTime(started), sender.Acknowledged, sender.Bytes);
+            return ValueTask.CompletedTask;
+        }
+    }
+
+    private string Progress(long acknowledged) => conversion.Skip + acknowledged is > 0 and var stored
+        ? $"records imported so far: {Quantity.Count(stored)}, continue with --skip {stored}"
+        : "no record is acknowledged";
+
+    /// <summary>Returns true if the topic did not exist. Needs the create grant only in that case.</summary>
+    private async Task<bool> CreateTopicAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            _ = await session.Client.StateAsync(request.Topic, cancellationToken);
+            return false;
+        }
+        catch (UnknownTopicException)
+        {
+            await session.Client.RegisterAsync(request.Topic, cancellationToken: cancellationToken);
+            return true;
+        }
+    }
+
+    private IAsyncEnumerable<InputRecord> Read(Stream input, CancellationToken cancellationToken)
+    {
+        var lineBytesMax = request.FrameBytesMax * (conversion.Format == "json" ? JsonExpansionMax : 1);
+        var lines = InputLines.ReadTextAsync(input, conversion.Encoding, lineBytesMax, cancellationToken);
+        var records = conversion switch
+        {
+            { Format: "csv" } => new CsvRecords(conversion.KeyField, lineBytesMax).ReadAsync(lines, cancellationToken),
+            { Format: "json" } => lines.Where(static line => !line.IsBlank).Select(JsonRecords.ReadExported),
+            { KeyField: { } path } => lines.Where(static line => !line.IsBlank).Select(line => JsonRecords.ReadKeyed(line, path)),
+            _ => lines.Select(static line => new InputRecord(line, new BatchRecord(line.Bytes))),
+        };
+        var seen = 0L;
+        return records.Where(_ => ++seen > conversion.Skip)
+            .Select(record => conversion.Repartitions ? record with { Partition = null } : record);
+    }
+}

@@ -1,0 +1,159 @@
+using System.Threading.Channels;
+using Walrus.Cli.Common;
+using Walrus.Cli.Infrastructure;
+using Walrus.Cli.Rendering;
+using Walrus.Client;
+using Walrus.Protocol;
+
+namespace Walrus.Cli.Import;
+
+/// <summary>Sends records with an idempotent producer while the input is still being read, and reports them in input order.</summary>
+internal sealed class RecordSender(CommandSession session, string topic, TimeSpan retryFor, int frameBytesMax) : IAsyncDisposable
+{
+    private readonly Channel<Task<ProducedEntry>> _inFlight = Channel.CreateBounded<Task<ProducedEntry>>(Limits.ImportWindowLines);
+    private WalrusProducer? _producer;
+
+    /// <summary>The number of leading records that the broker has acknowledged.</summary>
+    public long Acknowledged { get; private set; }
+
+    /// <summary>The input bytes of the records that were sent.</summary>
+    public long Bytes { get; private set; }
+
+    /// <summary>True after a failure that leaves it unknown which of the later records are stored.</summary>
+    public bool MayHaveStoredMore { get; private set; }
+
+    /// <summary>Whether a record for a partition that does not exist adds partitions to the topic.</summary>
+    public bool AddsPartitions { get; init; }
+
+    /// <summary>Sends all records. After an invalid record, it waits for the earlier ones and then throws.</summary>
+    /// <param name="records">The input.</param>
+    /// <param name="state">The topic's state.</param>
+    /// <param name="report">Receives each acknowledgement, and whether further ones are already pending.</param>
+    /// <param name="cancellationToken">Stops sending. Records in flight may still be stored.</param>
+    public async Task SendAsync(
+        Func<CancellationToken, IAsyncEnumerable<InputRecord>> records,
+        TopicState state,
+        Func<ProducedEntry, bool, ValueTask> report,
+        CancellationToken cancellationToken)
+    {
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var sending = PutAllAsync(records(stop.Token), state, stop.Token);
+        try
+        {
+            MayHaveStoredMore = true;
+            await foreach (var put in _inFlight.Reader.ReadAllAsync(cancellationToken))
+            {
+                var produced = await put.WaitAsync(cancellationToken);
+                Acknowledged++;
+                await report(produced, _inFlight.Reader.Count > 0);
+            }
+
+            cancellationToken.ThrowIfCancellationRequested();
+            MayHaveStoredMore = false;
+        }
+        catch
+        {
+            await stop.CancelAsync();
+            await sending.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            throw;
+        }
+
+        await sending;
+    }
+
+    /// <summary>Adds the progress to the message of a failure.</summary>
+    public (ExitCode Code, string Message)? Explain(Exception exception, Func<long, string> progress)
+    {
+        var failure = exception is OperationCanceledException
+            ? (ExitCode.Interrupted, "interrupted")
+            : FailureText.Describe(exception, session.Settings.Address);
+        var uncertain = MayHaveStoredMore ? "; later records may be stored too" : "";
+        return failure is var (code, message) ? (code, $"{message}; {progress(Acknowledged)}{uncertain}") : null;
+    }
+
+    /// <inheritdoc/>
+    public ValueTask DisposeAsync() => _producer?.DisposeAsync() ?? ValueTask.CompletedTask;
+
+    private async Task PutAllAsync(IAsyncEnumerable<InputRecord> records, TopicState state, CancellationToken cancellationToken)
+    {
+        var (partitions, unflushed, hasNamedPartitioner) = (Math.Max(1, state.Partitions.Count), 0L, false);
+        try
+        {
+            await Task.Yield();
+            await foreach (var input in records.WithCancellation(cancellationToken))
+            {
+                if (input.Partition >= partitions)
+                {
+                    partitions = await GrowAsync(input, partitions, cancellationToken);
+                }
+
+                if (input is { Partition: null, Record.Key: not null } && partitions > 1 && !hasNamedPartitioner)
+                {
+                    hasNamedPartitioner = true;
+                    session.Note($"keys are hashed with the topic's partitioner, {Partitioners.NameOf(state.Partitioner)}");
+                }
+
+                // The wait for room comes first, so that every record that is sent is also reported.
+                _ = await _inFlight.Writer.WaitToWriteAsync(cancellationToken);
+                _ = _inFlight.Writer.TryWrite(Put(input));
+                Bytes += input.Line.Bytes.Length + 1;
+                unflushed += RecordBatchWriter.RecordBytesMax(input.Record);
+                if (unflushed >= Limits.ImportWindowBytes)
+                {
+                    await _producer!.FlushAsync(cancellationToken);
+                    unflushed = 0;
+                }
+            }
+        }
+        finally
+        {
+            _inFlight.Writer.Complete();
+        }
+    }
+
+    private Task<ProducedEntry> Put(InputRecord input)
+    {
+        if (_producer is null)
+        {
+            var options = session.ProducerOptions(retryFor);
+            (options.StopAtFailure, options.MaxFrameBytes) = (true, frameBytesMax);
+            _producer = new WalrusProducer(options);
+        }
+
+        var target = input.Partition is { } partition ? PutTarget.Partition(partition)
+            : input.Record.Key is { } key ? PutTarget.ByKey(key.Span)
+            : PutTarget.InTurn;
+        var timestamp = new EntryTimestamp(input.Timestamp ?? session.Time.GetUtcNow().ToUnixTimeMilliseconds());
+        try
+        {
+            return _producer.PutRecordAsync(topic, input.Record with { Timestamp = timestamp }, target, CancellationToken.None);
+        }
+        catch (ArgumentException)
+        {
+            throw input.Line.Invalid(
+                $"does not fit in a request of {frameBytesMax} bytes: raise the topic's max.message.bytes, and pass it as "
+                    + "--max-frame-bytes");
+        }
+    }
+
+    /// <summary>Adds partitions up to that of the record. A new producer then learns the new count.</summary>
+    private async Task<int> GrowAsync(InputRecord input, int present, CancellationToken cancellationToken)
+    {
+        var total = input.Partition!.Value + 1;
+        if (!AddsPartitions)
+        {
+            throw input.Line.Invalid(
+                $"is for partition {total - 1}, but topic '{topic}' has {present}: add partitions with `topics add-partitions`");
+        }
+
+        if (_producer is { } producer)
+        {
+            await producer.FlushAsync(cancellationToken);
+            _producer = null;
+            await producer.DisposeAsync();
+        }
+
+        await session.Client.CreatePartitionsAsync(topic, total, cancellationToken);
+        return total;
+    }
+}

@@ -1,0 +1,118 @@
+using System.Runtime.CompilerServices;
+using Walrus.Cli.Infrastructure;
+using Walrus.Client;
+using Walrus.Protocol;
+
+namespace Walrus.Cli.Records;
+
+/// <summary>
+/// Reads several partitions without a consumer group. One STATE request per round shows which partitions have new records, so an idle
+/// partition costs no request of its own.
+/// </summary>
+internal sealed class TopicReader(CommandSession session, string topic, IReadOnlyList<int>? partitions, bool follows)
+{
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan RetryFor = TimeSpan.FromMinutes(2);
+
+    private readonly Dictionary<int, long> _next = [];
+    private TopicId _id;
+
+    /// <summary>
+    /// Returns blocks of records. Without following, it ends at the high watermarks that the partitions had at the start.
+    /// </summary>
+    public async IAsyncEnumerable<IEnumerable<ConsumedRecord>> ReadAsync(
+        LogPosition from, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        _id = (await session.Client.StateAsync(topic, cancellationToken)).Id;
+        Dictionary<int, long> ends = [];
+        foreach (var partition in await session.Client.ListOffsetsAsync(topic, from, partitions, cancellationToken))
+        {
+            (_next[partition.Partition], ends[partition.Partition]) = (partition.Offset, partition.End);
+        }
+
+        while (true)
+        {
+            foreach (var (partition, end) in ends)
+            {
+                while (_next[partition] < end
+                    && await RetryAsync(() => ReadBlockAsync(partition, end, cancellationToken), cancellationToken) is { } block)
+                {
+                    yield return block;
+                }
+            }
+
+            if (!follows)
+            {
+                yield break;
+            }
+
+            await Task.Delay(PollInterval, session.Time, cancellationToken);
+            ends = await RetryAsync(() => RefreshAsync(cancellationToken), cancellationToken);
+        }
+    }
+
+    /// <summary>Returns the high watermarks. Picks up new partitions, and skips records that retention has deleted.</summary>
+    private async Task<Dictionary<int, long>> RefreshAsync(CancellationToken cancellationToken)
+    {
+        var state = await session.Client.StateAsync(topic, cancellationToken);
+        if (state.Id != _id)
+        {
+            throw new UnknownTopicException(topic);
+        }
+
+        Dictionary<int, long> ends = [];
+        foreach (var partition in state.Partitions.Where(partition => partitions?.Contains(partition.Partition) != false))
+        {
+            var next = _next.GetValueOrDefault(partition.Partition);
+            if (next < partition.StartOffset)
+            {
+                session.Note(
+                    $"offsets {next} to {partition.StartOffset - 1} of partition {partition.Partition} were deleted before they were read");
+            }
+
+            _next[partition.Partition] = Math.Max(next, partition.StartOffset);
+            ends[partition.Partition] = partition.EndOffset ?? 0;
+        }
+
+        return ends;
+    }
+
+    private async Task<IEnumerable<ConsumedRecord>?> ReadBlockAsync(int partition, long end, CancellationToken cancellationToken)
+    {
+        var from = _next[partition];
+        try
+        {
+            if (await ((IReadRequests)session.Client).ReadBlockAsync(
+                new TopicName(topic), _id, segment: default, from, partition, Limits.ClientReadBlockBytesMax, cancellationToken)
+                is not (_, var records))
+            {
+                return null;
+            }
+
+            _next[partition] = Math.Min(end, records[^1].Offset.Value + 1);
+            return records.Where(record => record.Offset.Value >= from && record.Offset.Value < end)
+                .Select(record => new ConsumedRecord(topic, partition, record.Offset.Value, EntryData.Of(record)));
+        }
+        catch (ServerErrorException error) when (error.Code == ServerErrorCode.UnknownSegment)
+        {
+            _ = await RefreshAsync(cancellationToken);
+            return _next[partition] > from ? [] : throw new ServerErrorException(error.Message);
+        }
+    }
+
+    private async Task<T> RetryAsync<T>(Func<Task<T>> request, CancellationToken cancellationToken)
+    {
+        var began = session.Time.GetTimestamp();
+        while (true)
+        {
+            try
+            {
+                return await request();
+            }
+            catch (WalrusException failure) when (follows && failure.IsTransient && session.Time.GetElapsedTime(began) < RetryFor)
+            {
+                await Task.Delay(PollInterval, session.Time, cancellationToken);
+            }
+        }
+    }
+}

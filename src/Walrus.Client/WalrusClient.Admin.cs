@@ -1,0 +1,71 @@
+using System.Buffers;
+using Walrus.Protocol;
+
+namespace Walrus.Client;
+
+public sealed partial class WalrusClient
+{
+    /// <summary>Creates a topic. Fails with <see cref="ServerErrorCode.TopicAlreadyExists"/> if it exists.</summary>
+    /// <exception cref="WalrusException">The request failed.</exception>
+    public Task CreateTopicAsync(
+        string topic, int partitions = 1, SettingsPatch? settings = null, CancellationToken cancellationToken = default) =>
+        AdminAsync(new CreateTopicRequest(topic, partitions, settings), cancellationToken);
+
+    /// <summary>Raises a topic's partition count to <paramref name="total"/>. Keys then map to other partitions.</summary>
+    /// <exception cref="WalrusException">The request failed.</exception>
+    public Task CreatePartitionsAsync(string topic, int total, CancellationToken cancellationToken = default) =>
+        AdminAsync(new PartitionCountRequest(topic, total), cancellationToken);
+
+    /// <summary>Resolves a position to an offset in each of <paramref name="partitions"/>, or in all partitions for null.</summary>
+    /// <exception cref="WalrusException">The request failed.</exception>
+    public async Task<IReadOnlyList<PartitionOffsetDocument>> ListOffsetsAsync(
+        string topic, LogPosition position, IReadOnlyList<int>? partitions = null, CancellationToken cancellationToken = default) =>
+        ParseDocument(
+            await AdminAsync(new TopicOffsetsRequest(topic, position, partitions), cancellationToken).ConfigureAwait(false),
+            ProtocolJson.Default.OffsetsDocument).Partitions;
+
+    /// <summary>Lists the Kafka groups and native groups of the cluster, or those that read <paramref name="topic"/>.</summary>
+    /// <exception cref="WalrusException">The request failed.</exception>
+    public async Task<IReadOnlyList<GroupSummaryDocument>> ListGroupsAsync(
+        string? topic = null, CancellationToken cancellationToken = default) =>
+        ParseDocument(
+            await AdminAsync(new GroupListRequest(topic), cancellationToken).ConfigureAwait(false),
+            ProtocolJson.Default.GroupListDocument).Groups;
+
+    /// <summary>
+    /// Describes every group of this name, of both kinds. The result is empty if there is none. <paramref name="topic"/> limits the
+    /// offsets to one topic.
+    /// </summary>
+    /// <exception cref="WalrusException">The request failed.</exception>
+    public async Task<IReadOnlyList<GroupDetailDocument>> DescribeGroupAsync(
+        string group, string? topic = null, CancellationToken cancellationToken = default) =>
+        ParseDocument(
+            await AdminAsync(new GroupDetailsRequest(group, topic), cancellationToken).ConfigureAwait(false),
+            ProtocolJson.Default.GroupDetailsDocument).Groups;
+
+    /// <summary>Sets a group's offsets. Fails with <see cref="ServerErrorCode.GroupNotEmpty"/> if a Kafka group has members.</summary>
+    /// <exception cref="WalrusException">The request failed.</exception>
+    public async Task<IReadOnlyList<PartitionOffsetDocument>> ResetOffsetsAsync(
+        ResetOffsetsRequest request, CancellationToken cancellationToken = default) =>
+        ParseDocument(await AdminAsync(request, cancellationToken).ConfigureAwait(false), ProtocolJson.Default.OffsetsDocument).Partitions;
+
+    /// <summary>Deletes a Kafka group without members. <see cref="ForgetGroupAsync"/> deletes a native group.</summary>
+    /// <exception cref="WalrusException">The request failed.</exception>
+    public Task DeleteKafkaGroupAsync(string group, CancellationToken cancellationToken = default) =>
+        AdminAsync(new DeleteGroupRequest(group), cancellationToken);
+
+    /// <summary>Deletes a Kafka group's offsets in <paramref name="partitions"/>, or in all partitions of the topic for null.</summary>
+    /// <exception cref="WalrusException">The request failed.</exception>
+    public Task DeleteOffsetsAsync(
+        string group, string topic, IReadOnlyList<int>? partitions = null, CancellationToken cancellationToken = default) =>
+        AdminAsync(new DeleteOffsetsRequest(group, topic, partitions), cancellationToken);
+
+    private Task<byte[]> AdminAsync(AdminRequest request, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(request);
+        ArrayBufferWriter<byte> frame = new();
+        RequestWriter.WriteAdmin(frame, request);
+        return Submit(_pipeline.Rent().AsFrame(AdminCommands.KindOf(request), default, frame.WrittenMemory), cancellationToken)
+            .AsJsonTask().AsTask();
+    }
+}

@@ -1,0 +1,107 @@
+using System.Text;
+
+namespace Walrus.Node.Options;
+
+/// <summary>A flag's value from the environment or the configuration file. <paramref name="Origin"/> names the variable or line.</summary>
+internal sealed record ExternalSetting(string Flag, string Value, string Origin);
+
+/// <summary>Reads flags from environment variables and from the configuration file.</summary>
+internal static class SettingSources
+{
+    private const int FileBytesMax = 1024 * 1024;
+
+    /// <summary>Returns the name of a flag's environment variable, such as <c>WALRUS_CLIENT_PORT</c>.</summary>
+    public static string VariableOf(string flag) => "WALRUS_" + flag[2..].ToUpperInvariant().Replace('-', '_');
+
+    /// <summary>
+    /// Returns the flag's setting from the environment, or null. Kubernetes sets NAME_PORT=tcp://HOST:PORT for every service, so a service
+    /// named walrus-client must not count as a setting.
+    /// </summary>
+    public static ExternalSetting? Find(IReadOnlyDictionary<string, string> environment, string flag) =>
+        environment.GetValueOrDefault(VariableOf(flag))?.Trim() is { Length: > 0 } value
+        && !(flag.EndsWith("-port", StringComparison.Ordinal) && value.Contains("://", StringComparison.Ordinal))
+            ? new ExternalSetting(flag, value, VariableOf(flag))
+            : null;
+
+    /// <summary>Warns of variables whose names are close to that of a flag. Other tools use variables with the same prefix.</summary>
+    public static IEnumerable<string> FindMisspelt(IReadOnlyDictionary<string, string> environment, IReadOnlyCollection<string> flags) =>
+        from name in environment.Keys.Order(StringComparer.Ordinal)
+        where name.StartsWith("WALRUS_", StringComparison.Ordinal)
+        let flag = FlagOf(name["WALRUS_".Length..])
+        let nearest = flag.Length < 8 || flags.Contains(flag) ? null : NearestWord.Find(flag, flags)
+        where nearest is not null
+        select $"{name} is not a setting and is ignored. Did you mean {VariableOf(nearest)}?";
+
+    /// <summary>Reads a file of <c>name = value</c> lines. Returns an error message, or null on success.</summary>
+    public static string? ReadFile(string path, IReadOnlyCollection<string> flags, List<ExternalSetting> settings)
+    {
+        char[] text = new char[FileBytesMax + 1];
+        try
+        {
+            using StreamReader reader = new(path, new UTF8Encoding(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true));
+            int length = reader.ReadBlock(text);
+            return length > FileBytesMax ? $"{path}: the configuration file is larger than {FileBytesMax} bytes."
+                : text.AsSpan(0, length).Contains('\0') ? NotUtf8(path)
+                : Parse(new string(text, 0, length), path, flags, settings);
+        }
+        catch (DecoderFallbackException)
+        {
+            return NotUtf8(path);
+        }
+        catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
+        {
+            return $"--config: {fault.Message}";
+        }
+    }
+
+    /// <summary>Parses the text of a configuration file. Returns an error message, or null on success.</summary>
+    public static string? Parse(string text, string path, IReadOnlyCollection<string> flags, List<ExternalSetting> settings)
+    {
+        foreach ((int index, string raw) in text.Split(["\r\n", "\r", "\n"], StringSplitOptions.TrimEntries).Index())
+        {
+            string origin = $"{path}:{index + 1}";
+            if (raw is "" or ['#' or ';', ..])
+            {
+                continue;
+            }
+
+            if (raw.Split('=', 2, StringSplitOptions.TrimEntries) is not [[_, ..] name, var rest])
+            {
+                return $"{origin}: the line is not a setting. Write it as name = value, or begin a comment with #.";
+            }
+
+            string flag = FlagOf(name);
+            if (!flags.Contains(flag))
+            {
+                return $"{origin}: '{name}' is not a setting. "
+                    + (NearestWord.Find(flag, flags) is { } nearest ? $"Did you mean '{nearest[2..]}'?" : "walrus --help lists them.");
+            }
+
+            if (ValueOf(rest) is not { Length: > 0 } value)
+            {
+                return $"{origin}: '{name}' has no value, or a quote that is not closed. Use straight quotes, or remove the line.";
+            }
+
+            settings.Add(new ExternalSetting(flag, value, origin));
+        }
+
+        return null;
+    }
+
+    private static string NotUtf8(string path) => $"{path}: the configuration file is not UTF-8; save it with that encoding.";
+
+    private static string FlagOf(string name) => "--" + name.TrimStart('-').ToLowerInvariant().Replace('_', '-').Replace('.', '-');
+
+    /// <summary>Removes quotes and a trailing comment. A <c>#</c> begins a comment only after white space.</summary>
+    private static string? ValueOf(string text)
+    {
+        if (text is ['"' or '\'', ..])
+        {
+            int end = text.IndexOf(text[0], 1);
+            return end > 0 && text[(end + 1)..].TrimStart() is "" or ['#', ..] ? text[1..end] : null;
+        }
+
+        int comment = text.Replace('\t', ' ').IndexOf(" #", StringComparison.Ordinal);
+        return text is ['#' or '“' or '‘', ..] ? null : comment < 0 ? text : text[..comment].TrimEnd();
+    }
+}

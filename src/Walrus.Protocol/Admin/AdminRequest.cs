@@ -1,0 +1,50 @@
+namespace Walrus.Protocol;
+
+/// <summary>The JSON argument of an administrative command. See <see cref="AdminCommands"/>.</summary>
+public abstract record AdminRequest;
+
+/// <summary><c>CREATE-TOPIC</c>: creates a topic, and fails if it exists.</summary>
+/// <param name="Topic">The topic's name.</param>
+/// <param name="Partitions">The partition count.</param>
+/// <param name="Settings">The settings that override the cluster defaults.</param>
+public sealed record CreateTopicRequest(string Topic, int Partitions = 1, SettingsPatch? Settings = null) : AdminRequest;
+
+/// <summary><c>CREATE-PARTITIONS</c>: raises a topic's partition count to <paramref name="Partitions"/>.</summary>
+/// <param name="Topic">The topic's name.</param>
+/// <param name="Partitions">The new total.</param>
+public sealed record PartitionCountRequest(string Topic, int Partitions) : AdminRequest;
+
+/// <summary><c>LIST-OFFSETS</c>: resolves a position to an offset in each partition.</summary>
+/// <param name="Topic">The topic's name.</param>
+/// <param name="To">The position.</param>
+/// <param name="Partitions">The partitions, or null for all.</param>
+public sealed record TopicOffsetsRequest(string Topic, LogPosition To, IReadOnlyList<int>? Partitions = null) : AdminRequest;
+
+/// <summary><c>LIST-GROUPS</c>: lists Kafka groups and native groups.</summary>
+/// <param name="Topic">If set, only the groups that read this topic.</param>
+public sealed record GroupListRequest(string? Topic = null) : AdminRequest;
+
+/// <summary><c>DESCRIBE-GROUP</c>: describes every group of this name.</summary>
+/// <param name="Group">The group's name.</param>
+/// <param name="Topic">If set, only the offsets in this topic.</param>
+public sealed record GroupDetailsRequest(string Group, string? Topic = null) : AdminRequest;
+
+/// <summary><c>RESET-OFFSETS</c>: sets a group's offsets in one topic. Creates the group if needed.</summary>
+/// <param name="Group">The group's name.</param>
+/// <param name="Kind">The group's kind.</param>
+/// <param name="Topic">The topic's name.</param>
+/// <param name="To">The new position.</param>
+/// <param name="Partitions">The partitions, or null for all.</param>
+/// <param name="DryRun">Whether to return the new offsets without storing them.</param>
+public sealed record ResetOffsetsRequest(
+    string Group, GroupKind Kind, string Topic, LogPosition To, IReadOnlyList<int>? Partitions = null, bool DryRun = false) : AdminRequest;
+
+/// <summary><c>DELETE-GROUP</c>: deletes a Kafka group that has no members.</summary>
+/// <param name="Group">The group's name.</param>
+public sealed record DeleteGroupRequest(string Group) : AdminRequest;
+
+/// <summary><c>DELETE-OFFSETS</c>: deletes a Kafka group's offsets in a topic that no member subscribes to.</summary>
+/// <param name="Group">The group's name.</param>
+/// <param name="Topic">The topic's name.</param>
+/// <param name="Partitions">The partitions, or null for all.</param>
+public sealed record DeleteOffsetsRequest(string Group, string Topic, IReadOnlyList<int>? Partitions = null) : AdminRequest;

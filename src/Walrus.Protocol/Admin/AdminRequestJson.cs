@@ -1,0 +1,21 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace Walrus.Protocol;
+
+/// <summary>Rejects unknown fields: a misspelt <c>dry_run</c> or <c>partitions</c> must not widen a change.</summary>
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,
+    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
+    UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
+    RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true)]
+[JsonSerializable(typeof(CreateTopicRequest))]
+[JsonSerializable(typeof(PartitionCountRequest))]
+[JsonSerializable(typeof(TopicOffsetsRequest))]
+[JsonSerializable(typeof(GroupListRequest))]
+[JsonSerializable(typeof(GroupDetailsRequest))]
+[JsonSerializable(typeof(ResetOffsetsRequest))]
+[JsonSerializable(typeof(DeleteGroupRequest))]
+[JsonSerializable(typeof(DeleteOffsetsRequest))]
+internal sealed partial class AdminRequestJson : JsonSerializerContext;

@@ -1,0 +1,68 @@
+using System.Globalization;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace Walrus.Protocol;
+
+/// <summary>How a <see cref="LogPosition"/> is resolved.</summary>
+public enum LogPositionKind
+{
+    /// <summary>The log start offset.</summary>
+    Start,
+
+    /// <summary>The high watermark, minus <see cref="LogPosition.Value"/> offsets.</summary>
+    End,
+
+    /// <summary>The offset <see cref="LogPosition.Value"/>.</summary>
+    Offset,
+
+    /// <summary>The first record whose timestamp is at least <see cref="LogPosition.Value"/>, in Unix milliseconds.</summary>
+    Time,
+}
+
+/// <summary>A position in a partition. As text: <c>start</c>, <c>end</c>, <c>42</c>, <c>-10</c> or <c>@1767225600000</c>.</summary>
+/// <param name="Kind">How the position is resolved.</param>
+/// <param name="Value">The distance from the end, the offset or the timestamp. Never negative.</param>
+[JsonConverter(typeof(LogPositionConverter))]
+public readonly record struct LogPosition(LogPositionKind Kind, long Value = 0)
+{
+    /// <summary>Parses the text form. Returns null if it is invalid.</summary>
+    public static LogPosition? Parse(string? text) => text switch
+    {
+        "start" => new(LogPositionKind.Start),
+        "end" => new(LogPositionKind.End),
+        ['-', .. var distance] => Of(LogPositionKind.End, distance),
+        ['@', .. var timestamp] => Of(LogPositionKind.Time, timestamp),
+        _ => Of(LogPositionKind.Offset, text),
+    };
+
+    /// <summary>Returns the text form.</summary>
+    public override string ToString() => Kind switch
+    {
+        LogPositionKind.Start => "start",
+        LogPositionKind.End => Value == 0 ? "end" : $"-{Value}",
+        LogPositionKind.Time => $"@{Value}",
+        _ => Value.ToString(CultureInfo.InvariantCulture),
+    };
+
+    private static LogPosition? Of(LogPositionKind kind, string? digits) =>
+        long.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out long value) && value <= Limits.MetadataNumberMax
+            ? new LogPosition(kind, value)
+            : null;
+}
+
+/// <summary>Converts a <see cref="LogPosition"/> to and from a JSON string.</summary>
+public sealed class LogPositionConverter : JsonConverter<LogPosition>
+{
+    /// <inheritdoc/>
+    public override LogPosition Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+        LogPosition.Parse(reader.GetString())
+        ?? throw new JsonException("a position must be start, end, an offset, -N for a distance from the end, or @ and a Unix time in ms");
+
+    /// <inheritdoc/>
+    public override void Write(Utf8JsonWriter writer, LogPosition value, JsonSerializerOptions options)
+    {
+        ArgumentNullException.ThrowIfNull(writer);
+        writer.WriteStringValue(value.ToString());
+    }
+}

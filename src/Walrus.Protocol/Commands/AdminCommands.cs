@@ -1,0 +1,46 @@
+using System.Text.Json.Serialization.Metadata;
+
+namespace Walrus.Protocol;
+
+/// <summary>The commands whose only argument is a JSON object. Each one responds with a JSON object, which is empty for a change.</summary>
+public static class AdminCommands
+{
+    private static readonly (RequestKind Kind, string Word, Type Argument)[] All =
+    [
+        (RequestKind.CreateTopic, "CREATE-TOPIC", typeof(CreateTopicRequest)),
+        (RequestKind.CreatePartitions, "CREATE-PARTITIONS", typeof(PartitionCountRequest)),
+        (RequestKind.ListOffsets, "LIST-OFFSETS", typeof(TopicOffsetsRequest)),
+        (RequestKind.ListGroups, "LIST-GROUPS", typeof(GroupListRequest)),
+        (RequestKind.DescribeGroup, "DESCRIBE-GROUP", typeof(GroupDetailsRequest)),
+        (RequestKind.ResetOffsets, "RESET-OFFSETS", typeof(ResetOffsetsRequest)),
+        (RequestKind.DeleteGroup, "DELETE-GROUP", typeof(DeleteGroupRequest)),
+        (RequestKind.DeleteOffsets, "DELETE-OFFSETS", typeof(DeleteOffsetsRequest)),
+    ];
+
+    /// <summary>The kinds of these commands.</summary>
+    public static IEnumerable<RequestKind> Kinds => All.Select(static command => command.Kind);
+
+    /// <summary>Returns the command that takes this argument.</summary>
+    public static RequestKind KindOf(AdminRequest request) => All.First(command => command.Argument == request.GetType()).Kind;
+
+    internal static bool Contains(RequestKind kind) => kind >= RequestKind.CreateTopic && kind <= All[^1].Kind;
+
+    internal static string? WordOf(RequestKind kind) => Contains(kind) ? All[kind - RequestKind.CreateTopic].Word : null;
+
+    internal static JsonTypeInfo ArgumentOf(RequestKind kind) =>
+        AdminRequestJson.Default.GetTypeInfo(All[kind - RequestKind.CreateTopic].Argument)!;
+
+    /// <summary>Returns the command for a keyword, or <see cref="RequestKind.Invalid"/>.</summary>
+    internal static RequestKind Find(ReadOnlySpan<byte> word)
+    {
+        foreach ((RequestKind kind, string text, _) in All)
+        {
+            if (System.Text.Ascii.Equals(word, text))
+            {
+                return kind;
+            }
+        }
+
+        return RequestKind.Invalid;
+    }
+}

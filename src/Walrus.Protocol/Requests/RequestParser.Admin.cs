@@ -1,0 +1,50 @@
+using System.Buffers;
+using System.Text;
+using System.Text.Json;
+
+namespace Walrus.Protocol;
+
+public static partial class RequestParser
+{
+    private const int AdminBytesMax = 64 * 1024;
+
+    /// <summary>Parses the JSON argument of one of the <see cref="AdminCommands"/>. Never throws on malformed input.</summary>
+    public static Request ParseAdmin(RequestKind kind, in ReadOnlySequence<byte> json)
+    {
+        if (json.Length > AdminBytesMax)
+        {
+            return InvalidAdmin(kind, $"the argument is longer than {AdminBytesMax} bytes");
+        }
+
+        AdminRequest? request;
+        try
+        {
+            request = (AdminRequest?)JsonSerializer.Deserialize(json.IsEmpty ? "{}"u8 : json.ToArray(), AdminCommands.ArgumentOf(kind));
+        }
+        catch (JsonException fault)
+        {
+            return InvalidAdmin(kind, fault.Message);
+        }
+
+        TopicName topic = default;
+        return request is null ? InvalidAdmin(kind, "the argument must be a JSON object")
+            : TopicOf(request) is { } name && (!TopicName.TryParse(name, out topic) || topic.IsReserved)
+                ? Request.Refused(ErrorTexts.InvalidTopicName(Encoding.UTF8.GetBytes(name)))
+            : new Request { Kind = kind, Topic = topic, Admin = request };
+    }
+
+    private static string? TopicOf(AdminRequest request) => request switch
+    {
+        CreateTopicRequest create => create.Topic,
+        PartitionCountRequest grow => grow.Topic,
+        TopicOffsetsRequest offsets => offsets.Topic,
+        GroupListRequest list => list.Topic,
+        GroupDetailsRequest describe => describe.Topic,
+        ResetOffsetsRequest reset => reset.Topic,
+        DeleteOffsetsRequest delete => delete.Topic,
+        _ => null,
+    };
+
+    private static Request InvalidAdmin(RequestKind kind, string reason) =>
+        Request.Refused($"invalid request: {RequestKinds.WordOf(kind)}: {reason}");
+}

@@ -1,0 +1,51 @@
+using System.Buffers;
+using System.Text;
+
+namespace Walrus.Protocol.Tests;
+
+public sealed class AdminRequestTests
+{
+    private static readonly (RequestKind Kind, string Json)[] Valid =
+    [
+        (RequestKind.CreateTopic, """{"topic":"a","partitions":3,"settings":{"acks":"leader","configs":{"segment.ms":"5"}}}"""),
+        (RequestKind.CreatePartitions, """{"topic":"a","partitions":3}"""),
+        (RequestKind.ListOffsets, """{"topic":"a","to":"@17","partitions":[0,1]}"""),
+        (RequestKind.ListGroups, "{}"),
+        (RequestKind.DescribeGroup, """{"group":"g","topic":"a"}"""),
+        (RequestKind.ResetOffsets, """{"group":"g","kind":"kafka","topic":"a","to":"-5","dry_run":true}"""),
+        (RequestKind.DeleteGroup, """{"group":"g"}"""),
+        (RequestKind.DeleteOffsets, """{"group":"g","topic":"a","partitions":[2]}"""),
+    ];
+
+    private static readonly string[] Fragments = ["null", "[]", "{}", "\"\"", "-1", "1e99", "true", "\"", ",", "\\ud800", "99999999999"];
+
+    [Fact]
+    public void Parse_OfEachCommand_Succeeds()
+    {
+        Valid.Select(static command => command.Kind).ShouldBe(AdminCommands.Kinds);
+        Valid.ShouldAllBe(command => Parse(command.Kind, Encoding.UTF8.GetBytes(command.Json)).Kind == command.Kind);
+    }
+
+    [Fact]
+    public void Parse_OfDamagedArguments_ReturnsARequestOrAnError()
+    {
+        Random random = new(47);
+        for (int round = 0; round < 5_000; round++)
+        {
+            (RequestKind kind, string json) = Valid[random.Next(Valid.Length)];
+            int start = random.Next(json.Length);
+            int end = Math.Min(json.Length, start + random.Next(9));
+            byte[] bytes = Encoding.UTF8.GetBytes(json[..start] + Fragments[random.Next(Fragments.Length)] + json[end..]);
+            if (random.Next(8) == 0)
+            {
+                bytes[random.Next(bytes.Length)] = (byte)random.Next(256);
+            }
+
+            Request request = Parse(kind, bytes);
+
+            (request.Kind == RequestKind.Invalid || AdminCommands.KindOf(request.Admin!) == kind).ShouldBeTrue(Convert.ToHexString(bytes));
+        }
+    }
+
+    private static Request Parse(RequestKind kind, byte[] json) => RequestParser.ParseAdmin(kind, new ReadOnlySequence<byte>(json));
+}
