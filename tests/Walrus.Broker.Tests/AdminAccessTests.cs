@@ -4,31 +4,22 @@ using Walrus.Protocol;
 namespace Walrus.Broker.Tests;
 
 /// <summary>The native admin commands, sent by a user with grants on some topics and one group.</summary>
-public sealed class AdminAccessTests(SecureBroker broker) : IClassFixture<SecureBroker>, IAsyncLifetime
+public sealed class AdminAccessTests(SecureBroker broker) : IClassFixture<SecureBroker>
 {
     private static readonly LogPosition Start = new(LogPositionKind.Start);
-
-    private readonly WalrusClient _shop = new(new WalrusClientOptions
-    {
-        Address = $"walrus://shop:{Uri.EscapeDataString(SecureBroker.Password)}@{broker.Address}"
-            + $"?ca={Uri.EscapeDataString(broker.Authority)}",
-    });
-
-    public Task InitializeAsync() => Task.CompletedTask;
-
-    public async Task DisposeAsync() => await _shop.DisposeAsync();
 
     [Fact]
     public async Task Groups_WithOffsetsInOtherTopics_ShowOnlyWhatIsGranted()
     {
-        await _shop.CreateTopicAsync("orders");
+        await using WalrusClient shop = Connect();
+        await shop.CreateTopicAsync("orders");
         await broker.AdministerAsync("topics", "create", "salaries");
-        await _shop.ResetOffsetsAsync(new ResetOffsetsRequest("billing", GroupKind.Kafka, "orders", Start));
+        await shop.ResetOffsetsAsync(new ResetOffsetsRequest("billing", GroupKind.Kafka, "orders", Start));
         await broker.AdministerAsync("groups", "reset", "billing", "--topic", "salaries", "--to", "start", "--kind", "kafka");
         await broker.AdministerAsync("groups", "reset", "payroll", "--topic", "orders", "--to", "start", "--kind", "kafka");
 
-        GroupSummaryDocument listed = (await _shop.ListGroupsAsync()).ShouldHaveSingleItem();
-        GroupDetailDocument described = (await _shop.DescribeGroupAsync("billing")).ShouldHaveSingleItem();
+        GroupSummaryDocument listed = (await shop.ListGroupsAsync()).ShouldHaveSingleItem();
+        GroupDetailDocument described = (await shop.DescribeGroupAsync("billing")).ShouldHaveSingleItem();
 
         listed.Group.ShouldBe("billing");
         listed.Topics.ShouldBe(["orders"]);
@@ -38,17 +29,18 @@ public sealed class AdminAccessTests(SecureBroker broker) : IClassFixture<Secure
     [Fact]
     public async Task AdminCommands_WithoutAGrant_AreDenied()
     {
+        await using WalrusClient shop = Connect();
         Func<Task>[] requests =
         [
-            () => _shop.CreateTopicAsync("salaries"),
-            () => _shop.CreatePartitionsAsync("orders", 2),
-            () => _shop.ListOffsetsAsync("salaries", Start),
-            () => _shop.ListGroupsAsync("salaries"),
-            () => _shop.DescribeGroupAsync("payroll"),
-            () => _shop.ResetOffsetsAsync(new ResetOffsetsRequest("payroll", GroupKind.Kafka, "orders", Start)),
-            () => _shop.ResetOffsetsAsync(new ResetOffsetsRequest("billing", GroupKind.Kafka, "salaries", Start)),
-            () => _shop.DeleteKafkaGroupAsync("billing"),
-            () => _shop.DeleteOffsetsAsync("billing", "orders"),
+            () => shop.CreateTopicAsync("salaries"),
+            () => shop.CreatePartitionsAsync("orders", 2),
+            () => shop.ListOffsetsAsync("salaries", Start),
+            () => shop.ListGroupsAsync("salaries"),
+            () => shop.DescribeGroupAsync("payroll"),
+            () => shop.ResetOffsetsAsync(new ResetOffsetsRequest("payroll", GroupKind.Kafka, "orders", Start)),
+            () => shop.ResetOffsetsAsync(new ResetOffsetsRequest("billing", GroupKind.Kafka, "salaries", Start)),
+            () => shop.DeleteKafkaGroupAsync("billing"),
+            () => shop.DeleteOffsetsAsync("billing", "orders"),
         ];
 
         foreach (Func<Task> request in requests)
@@ -56,4 +48,10 @@ public sealed class AdminAccessTests(SecureBroker broker) : IClassFixture<Secure
             (await Should.ThrowAsync<ServerErrorException>(request)).Code.ShouldBe(ServerErrorCode.AccessDenied);
         }
     }
+
+    private WalrusClient Connect() => new(new WalrusClientOptions
+    {
+        Address = $"walrus://shop:{Uri.EscapeDataString(SecureBroker.Password)}@{broker.Address}"
+            + $"?ca={Uri.EscapeDataString(broker.Authority)}",
+    });
 }

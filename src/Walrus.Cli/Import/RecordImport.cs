@@ -1,4 +1,5 @@
 using System.Text;
+using Walrus.Cli.Common;
 using Walrus.Cli.Infrastructure;
 using Walrus.Cli.Rendering;
 using Walrus.Client;

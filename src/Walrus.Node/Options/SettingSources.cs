@@ -28,7 +28,7 @@ internal static class SettingSources
         from name in environment.Keys.Order(StringComparer.Ordinal)
         where name.StartsWith("WALRUS_", StringComparison.Ordinal)
         let flag = FlagOf(name["WALRUS_".Length..])
-        let nearest = flag.Length < 8 || flags.Contains(flag) ? null : NearestWord.Find(flag, flags)
+        let nearest = flag.Length < 8 || flags.Contains(flag, StringComparer.Ordinal) ? null : NearestWord.Find(flag, flags)
         where nearest is not null
         select $"{name} is not a setting and is ignored. Did you mean {VariableOf(nearest)}?";
 
@@ -71,7 +71,7 @@ internal static class SettingSources
             }
 
             string flag = FlagOf(name);
-            if (!flags.Contains(flag))
+            if (!flags.Contains(flag, StringComparer.Ordinal))
             {
                 return $"{origin}: '{name}' is not a setting. "
                     + (NearestWord.Find(flag, flags) is { } nearest ? $"Did you mean '{nearest[2..]}'?" : "walrus --help lists them.");
