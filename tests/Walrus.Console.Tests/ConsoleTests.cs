@@ -124,6 +124,7 @@ public sealed class ConsoleTests(Scene scene)
         await visitor.SeesAsync("slow");
         await visitor.TabToAsync("slow");
         await visitor.PressAsync("Enter");
+        await visitor.SeesAsync("Reset offsets");
         await visitor.TabToAsync("Reset offsets");
         await visitor.PressAsync("Enter");
         await visitor.SeesAsync("may be redelivered");

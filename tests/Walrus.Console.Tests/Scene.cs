@@ -30,7 +30,8 @@ public sealed class Scene : IAsyncLifetime, IDisposable
         Cluster = await WalrusCluster.StartAsync(new WalrusBrokerOptions { HttpPort = 0 });
         Client = new WalrusClient(new WalrusClientOptions { Address = Cluster.ConnectionString });
         await Client.RegisterAsync("orders", partitions: 3);
-        foreach (string topic in new[] { "payments", "a/b", "тема" })
+        foreach (
+            string topic in ScreenshotTests.Folder is null ? ["payments", "a/b", "тема"] : (string[])["payments", "shipments", "customers"])
         {
             await Client.RegisterAsync(topic);
         }

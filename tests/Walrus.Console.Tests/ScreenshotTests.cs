@@ -9,15 +9,17 @@ namespace Walrus.Console.Tests;
 [Collection(SceneCollection.Name)]
 public sealed class ScreenshotTests(Scene scene)
 {
-    private const string FolderVariable = "WALRUS_SCREENSHOTS";
     private const int BytesMax = 150_000;
+
+    /// <summary>Where <c>make screenshots</c> wants the pictures, or null in a test run.</summary>
+    public static string? Folder => Environment.GetEnvironmentVariable("WALRUS_SCREENSHOTS");
 
     [SkippableFact]
     public async Task Screenshots_OfTheReadme_AreSmall()
     {
         Skip.If(Browser.Missing is not null, Browser.Missing);
         using TempDirectory own = new();
-        string? readme = Environment.GetEnvironmentVariable(FolderVariable);
+        string? readme = Folder;
         if (readme is not null)
         {
             await WorkAsync();
@@ -58,6 +60,7 @@ public sealed class ScreenshotTests(Scene scene)
             await Task.WhenAll(
                 Enumerable.Range(0, 20 + chance.Next(20)).Select(number => scene.Client.PutAsync("orders", Order(chance)).AsTask()));
             await scene.Client.PutAsync("payments", Order(chance));
+            await scene.Client.PutAsync(second % 3 == 0 ? "customers" : "shipments", Order(chance));
             await scene.Client.TakeBatchAsync("orders", "billing", 100);
             await scene.Client.TakeBatchAsync("orders", "mail", second < Seconds / 2 ? 8 : 60);
             await scene.Client.TakeBatchAsync("orders", "search", second < Seconds / 3 ? 40 : 14);

@@ -7,7 +7,7 @@ public sealed class AdminRequestTests
 {
     private static readonly (RequestKind Kind, string Json)[] Valid =
     [
-        (RequestKind.CreateTopic, """{"topic":"a","partitions":3,"settings":{"acks":"leader","configs":{"segment.ms":"5"}}}"""),
+        (RequestKind.CreateTopic, """{"topic":"a","partitions":3,"settings":{"acks":"leader","segment.ms":"5"}}"""),
         (RequestKind.CreatePartitions, """{"topic":"a","partitions":3}"""),
         (RequestKind.ListOffsets, """{"topic":"a","to":"@17","partitions":[0,1]}"""),
         (RequestKind.ListGroups, "{}"),

@@ -33,6 +33,7 @@ public sealed partial class CommandLineTests : IDisposable
         Skeleton(alone.Errors).ShouldBe(Skeleton(string.Join('\n', steps[0].Expected)));
 
         await File.WriteAllLinesAsync(Path.Combine(_sandbox.Folder, "access.log"), Enumerable.Range(0, 2_000).Select(i => $"line {i}"));
+        await File.WriteAllLinesAsync(Path.Combine(_sandbox.Folder, "customers.csv"), ["id,name", "7,Walrus"]);
         using System.Diagnostics.Process broker = _sandbox.Start(Path.Combine(_sandbox.Folder, "out", "walrus"));
         try
         {

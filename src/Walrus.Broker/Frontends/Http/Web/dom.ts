@@ -55,7 +55,10 @@ function update(parent: Element, children: (Piece | string)[]): void {
         if (node === at) {
             at = at.nextSibling;
         } else {
+            // Moving an element removes the focus from it, as when a live list changes its order.
+            const focused = node.contains(document.activeElement) ? (document.activeElement as HTMLElement) : null;
             parent.insertBefore(node, at);
+            focused?.focus({ preventScroll: true });
         }
 
         if (typeof child !== "string") {
