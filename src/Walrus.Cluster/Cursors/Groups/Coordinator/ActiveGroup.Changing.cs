@@ -79,13 +79,14 @@ internal sealed partial class ActiveGroup
     private void Acknowledge(ClusterMetadata state, AckedRuns done, QueuedGroupRequest turn, GroupRpcResponse response)
     {
         ImmutableArray<AckedPart> parts = done.ToParts(partition => Renew(state, partition, out _));
-        _moves.Write(new GroupAcknowledged(_owner.Segment, _key, parts), turn, response);
         bool wasFull = _deliveries.Tracked >= Limits.GroupInFlightMax;
         foreach (AckedPart part in parts)
         {
             _deliveries.Acknowledge(part);
         }
 
+        parts = [.. parts.Select(part => part.WidenedTo(_deliveries.Of(part.Partition).Acked))];
+        _moves.Write(new GroupAcknowledged(_owner.Segment, _key, parts), turn, response);
         Account();
         if (wasFull)
         {

@@ -126,7 +126,7 @@ internal sealed partial class ActiveGroup
 
         foreach (Offset at in returned)
         {
-            if (!search.Wants(search.Room) || !await LookAsync(search, partition, at) || search.IsGone)
+            if (!search.Wants(search.Room) || await LookAsync(search, partition, at, isRedelivery: true) is null || search.IsGone)
             {
                 return;
             }
@@ -149,12 +149,13 @@ internal sealed partial class ActiveGroup
             }
 
             // Stop reading a partition once it has yielded records.
-            if (!search.Wants(search.FreshRoom) || search.Found.Count > before || !await LookAsync(search, partition, at))
+            if (!search.Wants(search.FreshRoom) || search.Found.Count > before
+                || await LookAsync(search, partition, at, isRedelivery: false) is not { } next)
             {
                 return;
             }
 
-            from = at.Next;
+            from = next;
         }
     }
 
@@ -182,14 +183,17 @@ internal sealed partial class ActiveGroup
         }
     }
 
-    /// <summary>Reads one record, skipping trimmed offsets. Returns false if the partition has nothing more to deliver now.</summary>
-    private async Task<bool> LookAsync(GroupSearch search, PartitionNumber partition, Offset at)
+    /// <summary>
+    /// Reads one record, skipping trimmed and compacted offsets. Returns the offset at which to continue, or null if the partition has
+    /// nothing more to deliver now.
+    /// </summary>
+    private async Task<Offset?> LookAsync(GroupSearch search, PartitionNumber partition, Offset at, bool isRedelivery)
     {
         FoundEntry found = await _entries.FindAsync(partition, at, search.Holds, _owner.Over);
         if (RewindIfTruncated(partition))
         {
             Wake(); // The partition must be read again from the new position.
-            return false;
+            return null;
         }
 
         lock (_gate)
@@ -197,25 +201,26 @@ internal sealed partial class ActiveGroup
             switch (found.Fate)
             {
                 case PartitionReadStatus.Entries:
-                    if (_deliveries.Of(partition).Reach(at, found.Entry!.Offset))
+                    // If compaction has removed a record that awaited redelivery, the search for new records finds its successor.
+                    if (_deliveries.Of(partition).Reach(at, found.Entry!.Offset) && (!isRedelivery || found.Entry.Offset == at))
                     {
                         search.Add(partition, found.Entry);
                     }
 
-                    return true;
+                    return found.Entry.Offset.Next;
                 case PartitionReadStatus.OutOfRange when found.Start > at:
                     _deliveries.Of(partition).TrimTo(found.Start);
                     Account();
-                    return true;
+                    return at.Next;
                 case PartitionReadStatus.AtEnd:
                     _idle.Add(partition, at);
-                    return false;
+                    return null;
                 case PartitionReadStatus.Gone when _owner.Parts.View.State.FindTopic(_key.Topic) is null:
                     search.IsGone = true;
-                    return false;
+                    return null;
                 default:
                     search.Problem = found.Reason ?? $"partition {partition} could not be read at offset {at}";
-                    return false;
+                    return null;
             }
         }
     }

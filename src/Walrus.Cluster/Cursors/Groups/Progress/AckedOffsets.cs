@@ -17,6 +17,10 @@ internal sealed class AckedOffsets(Offset start)
     /// <summary>The acknowledged ranges above the position: sorted, non-empty and non-adjacent.</summary>
     public IReadOnlyList<OffsetRange> Above => _above;
 
+    /// <summary>Returns the range of <see cref="Above"/> that contains an offset, or null.</summary>
+    public OffsetRange? RangeAround(Offset at) =>
+        FirstEndingBeyond(at) is var index && index < _above.Count && _above[index].From <= at ? _above[index] : null;
+
     public long CountAbove => _above.Sum(static range => range.To - range.From);
 
     public AckedOffsets Copy() => new(Position) { _above = [.. _above] };

@@ -22,6 +22,13 @@ internal readonly record struct AckedPart(
         progress.Newest = Newest.Value > progress.Newest.Value ? Newest : progress.Newest;
     }
 
+    /// <summary>
+    /// Adds the adjoining offsets of <paramref name="all"/>, which already includes this part. Offsets without a record are never
+    /// acknowledged, so the stored ranges of a compacted topic would otherwise not merge.
+    /// </summary>
+    public AckedPart WidenedTo(AckedOffsets all) =>
+        Of(Partition, all.Position, Ranges.Select(range => all.RangeAround(range.From)).OfType<OffsetRange>(), Newest);
+
     /// <summary>Creates an instance from ranges sorted by start, merging those that overlap or touch.</summary>
     public static AckedPart Of(PartitionNumber partition, Offset position, IEnumerable<OffsetRange> ranges, SegmentNumber newest)
     {
