@@ -136,7 +136,7 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
     {
         try
         {
-            for (int round = 0; !await TryPrepareInSlotAsync(leader, slot, round, stop); round++)
+            for (Recovery recovery = new(); !await TryPrepareInSlotAsync(leader, slot, recovery, stop); recovery.Round++)
             {
                 await Task.Delay(Limits.ProducerAskPause, _time, stop);
                 slot = _scheduler.EnterAsync(leader.Segment, isUrgent: false);
@@ -160,12 +160,12 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
     }
 
     /// <summary>Holds a slot for one attempt only, so that partitions without a quorum do not block the others.</summary>
-    private async Task<bool> TryPrepareInSlotAsync(SegmentLeader leader, Task slot, int round, CancellationToken stop)
+    private async Task<bool> TryPrepareInSlotAsync(SegmentLeader leader, Task slot, Recovery recovery, CancellationToken stop)
     {
         await slot;
         try
         {
-            return stop.IsCancellationRequested || leader.IsEnded || await TryPrepareAsync(leader, round, stop);
+            return stop.IsCancellationRequested || leader.IsEnded || await TryPrepareAsync(leader, recovery, stop);
         }
         finally
         {
@@ -174,7 +174,7 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
     }
 
     /// <summary>Makes one recovery attempt. Returns false if a retry is needed.</summary>
-    private async Task<bool> TryPrepareAsync(SegmentLeader leader, int round, CancellationToken stop)
+    private async Task<bool> TryPrepareAsync(SegmentLeader leader, Recovery recovery, CancellationToken stop)
     {
         ClusterMetadata state = _view.State;
         if (state.FindPartition(leader.Lease.Partition) is not { } partition || partition.Last.Number != leader.Lease.Segment)
@@ -183,11 +183,12 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
         }
 
         SegmentMetadata? last = partition.Witness;
-        TimeSpan timeout = Limits.ProducerAskPatience * Math.Min(round + 1, Limits.ProducerAsksGrowing);
-        ProducerTable? table = last is null ? new ProducerTable() : await RecoverStateAsync(state, leader.Segment, last, timeout, stop);
+        TimeSpan timeout = Limits.ProducerAskPatience * Math.Min(recovery.Round + 1, Limits.ProducerAsksGrowing);
+        ProducerTable? table = recovery.Table ??=
+            last is null ? new ProducerTable() : await RecoverStateAsync(state, leader.Segment, last, timeout, stop);
         if (table is null)
         {
-            if (round == 0)
+            if (recovery.Round == 0)
             {
                 _log.Waiting(leader.Segment, last!.Number);
             }
@@ -328,5 +329,17 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
             timeout,
             stop);
         return response.Fate == NodeResponseStatus.Answered && response.Payload.Span is [1];
+    }
+
+    /// <summary>The state that one segment's recovery attempts share.</summary>
+    private sealed class Recovery
+    {
+        public int Round { get; set; }
+
+        /// <summary>
+        /// The recovered state. It must not be recovered again: after a mark that timed out but committed, retention or compaction can
+        /// remove the segment that it came from.
+        /// </summary>
+        public ProducerTable? Table { get; set; }
     }
 }
