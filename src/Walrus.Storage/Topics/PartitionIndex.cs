@@ -137,8 +137,8 @@ internal sealed class PartitionIndex(PartitionId partition, Offset start, Offset
         TimedAt is not { } at || (ulong)(now.UnixMilliseconds - at.UnixMilliseconds) >= _timeStep;
 
     /// <summary>Records the append time of entries starting at <paramref name="from"/>. Requires the journal write lock.</summary>
-    public void Stored(Offset from, long time) =>
-        ImmutableInterlocked.Update(ref _times, static (present, mark) => present.With(mark.From, mark.Time), (From: from, Time: time));
+    public void Stored(Offset from, long time, long? copiedAge = null) => ImmutableInterlocked.Update(
+        ref _times, static (present, mark) => present.With(mark.From, mark.Time, mark.Age), (From: from, Time: time, Age: copiedAge));
 
     /// <summary>Clamps the recorded append times after the store's retention clock was set back to <paramref name="now"/>.</summary>
     public void SetBack(long now) => ImmutableInterlocked.Update(ref _times, static (present, latest) => present.NotAfter(latest), now);

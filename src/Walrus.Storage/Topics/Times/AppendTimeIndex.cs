@@ -21,7 +21,11 @@ internal sealed class AppendTimeIndex
     /// <summary>
     /// Adds a range that starts at <paramref name="from"/> and <paramref name="time"/>, and merges older ranges of similar age.
     /// </summary>
-    public AppendTimeIndex With(Offset from, long time)
+    /// <remarks>
+    /// A range copied from another log (<paramref name="copiedAge"/>) has lost its begin, and is assumed to be as wide as possible.
+    /// Otherwise each compaction pass would merge the oldest range into the next one again, and its entries would never expire.
+    /// </remarks>
+    public AppendTimeIndex With(Offset from, long time, long? copiedAge = null)
     {
         var spans = new List<AppendTimeRange>(_spans.Length + 1);
         foreach (AppendTimeRange span in CutTo(from)._spans)
@@ -36,7 +40,8 @@ internal sealed class AppendTimeIndex
             }
         }
 
-        spans.Add(new AppendTimeRange(from, time, time));
+        long begin = copiedAge is not { } age ? time : spans is [.., var previous] ? Math.Min(previous.Last, time) : time - age;
+        spans.Add(new AppendTimeRange(from, begin, time));
         return new AppendTimeIndex([.. spans]).Within(Limits.StoredSpansMax);
     }
 

@@ -38,17 +38,19 @@ internal sealed class AppendTimeRecorder(StoreClock clock)
     /// <summary>Records the original age of replicated entries starting at <paramref name="from"/>. The space must be reserved.</summary>
     public void Mark(JournalWriter writer, PartitionIndex index, Offset from, TimeSpan age)
     {
-        Write(writer, index, from, clock.Now - (long)age.TotalMilliseconds);
+        // An age is that of a range's end. Storing it as the start would make the entries a step younger with each copy.
+        long ageMs = (long)(age + Limits.StoredTimeStep).TotalMilliseconds;
+        Write(writer, index, from, clock.Now - ageMs, copiedAge: ageMs);
         index.TimedAt = null; // The next local append needs its own time record.
     }
 
-    private void Write(JournalWriter writer, PartitionIndex index, Offset from, long time)
+    private void Write(JournalWriter writer, PartitionIndex index, Offset from, long time, long? copiedAge = null)
     {
         if (writer.Level >= StoreLevels.Times)
         {
             writer.AppendControl(RecordKind.Stored, index.Partition, new AppendTimeBody(from, time, clock.Instant));
         }
 
-        index.Stored(from, time);
+        index.Stored(from, time, copiedAge);
     }
 }
