@@ -13,26 +13,18 @@ public sealed class ReleasedStoreTests
     public static IReadOnlyDictionary<string, int> Clusters { get; } =
         new Dictionary<string, int>(StringComparer.Ordinal) { ["one"] = 1, ["three"] = 3 };
 
-    public static TheoryData<string, string> Stores
-    {
-        get
-        {
-            TheoryData<string, string> stores = [];
-            foreach (string build in StoreArchive.Builds)
-            {
-                foreach (string name in Clusters.Keys)
-                {
-                    stores.Add(build, name);
-                }
-            }
-
-            return stores;
-        }
-    }
+    public static TheoryData<string> Builds => [.. StoreArchive.Builds];
 
     [Theory]
-    [MemberData(nameof(Stores))]
-    public async Task Store_OfAReleasedBuild_OpensWithEverythingInIt_AndGoesOn(string build, string name)
+    [MemberData(nameof(Builds))]
+    public Task Store_OfAReleasedBuild_OpensWithEverythingInIt_AndGoesOn(string build) => CheckAsync(build, "one");
+
+    [Theory]
+    [MemberData(nameof(Builds))]
+    [Trait("Run", "long")]
+    public Task Cluster_OfAReleasedBuild_OpensWithEverythingInIt_AndGoesOn(string build) => CheckAsync(build, "three");
+
+    private static async Task CheckAsync(string build, string name)
     {
         string path = Path.Combine(StoreArchive.Folder, build, name);
         await using TestCluster cluster = await OpenAsync($"{path}.tar.gz", Clusters[name], null);
