@@ -39,6 +39,7 @@ public sealed class ScreenshotTests(Scene scene)
                 await visitor.SeesAsync(sign);
             }
 
+            await visitor.Page.SetViewportAsync(new ViewPortOptions { Width = 1280, Height = 750 });
             string file = Path.Combine(readme ?? own.Path, $"{name}.png");
             await visitor.Page.ScreenshotAsync(file, new ScreenshotOptions { Type = ScreenshotType.Png });
             new FileInfo(file).Length.ShouldBeInRange(5_000, BytesMax);
