@@ -20,6 +20,7 @@ public sealed class RestorePropertyTests
         RoundTripAsync([.. Enumerable.Range(0, Seeds).Select(static seed => Generate(new Random(seed)))]);
 
     [Fact]
+    [Trait("Run", "long")]
     public Task Restore_OfCompressedRecordsFarAboveTheMessageLimit_ReturnsThem() => RoundTripAsync(
     [
         .. new[] { 2_200_000, Limits.BatchBytesMax - 80 }.Select(static bytes =>

@@ -29,6 +29,7 @@ public sealed class ClusterExplorationTests(ITestOutputHelper output)
     /// </summary>
     [Theory]
     [MemberData(nameof(Names))]
+    [Trait("Run", "long")]
     public void States_AllOfThem_KeepEveryInvariantAndRecover(string name)
     {
         (string setting, int states, int depth) = Explorations.All.GetValueOrDefault(name, (name, 0, 0));

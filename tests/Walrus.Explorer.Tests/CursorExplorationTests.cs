@@ -10,6 +10,7 @@ public sealed class CursorExplorationTests(ITestOutputHelper output)
     [Theory]
     [InlineData(3, 1, 3, 1, 171_071, 37)]
     [InlineData(1, 2, 2, 0, 146_391, 31)]
+    [Trait("Run", "long")]
     public void Cursor_WhoseOwnerChanges_HandsOutEachEntryOnce(int entries, int changes, int calls, int failures, int states, int depth)
     {
         Exploration found = Explore(new CursorModel(entries, changes, calls, failures));

@@ -19,6 +19,7 @@ public sealed class PackageTests : IDisposable
     public void Dispose() => _sandbox.Dispose();
 
     [Fact]
+    [Trait("Run", "long")]
     public async Task Packages_OfTheReadme_RunAProgramAndAToolElsewhere()
     {
         string packages = Path.Combine(_sandbox.Folder, "out", "packages");

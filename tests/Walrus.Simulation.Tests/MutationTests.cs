@@ -20,6 +20,7 @@ public sealed class MutationTests
 
     [Theory]
     [MemberData(nameof(Names))]
+    [Trait("Run", "long")]
     public void Mutation_OfTheRulesOrTheOwner_IsFound(string name)
     {
         Mutation mutation = MutationList.All.Single(item => item.Name == name);

@@ -40,6 +40,7 @@ public sealed class SeedTests
     }
 
     [Fact]
+    [Trait("Run", "long")]
     public void Stories_OfTheFirstSeeds_TellWhatBefallsDisks()
     {
         List<string> missing =

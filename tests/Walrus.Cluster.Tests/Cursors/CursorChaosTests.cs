@@ -17,6 +17,7 @@ public sealed class CursorChaosTests
     private static readonly PartitionId Moves = Partition(2);
 
     [Fact]
+    [Trait("Run", "long")]
     public void NextAsync_WhileOwnersChangeUnderFaults_HandsOutNoEntryTwiceAndLosesOnlyWhatIsUnknown() =>
         Seeds.RunSideBySide(Seeds.Count(12, all: 60), seed => FakeCluster.Run(
             () => FakeCluster.WithCursors(Nodes),

@@ -185,6 +185,7 @@ public sealed class FullDiskTests
     }
 
     [SkippableFact]
+    [Trait("Run", "long")]
     public async Task Stop_OnAFullDisk_EndsAndLosesNothing()
     {
         using TempMount? mount = TempMount.TryCreate("tmpfs", "size=16m", out string reason);

@@ -26,6 +26,7 @@ public sealed class ImportKillTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [Fact]
+    [Trait("Run", "long")]
     public async Task Importer_KilledAgainAndAgain_ResumedUntilDone_ByteForByte()
     {
         await using NodeProcess node = await NodeProcess.StartAsync(Settings());

@@ -22,6 +22,7 @@ public sealed class SignalTests
     public Task Node_SignalledUnderLoadWithFewerFlushes_EndsWithZeroAndLosesNothing(string fsync, string name) => SignalAsync(fsync, name);
 
     [Fact]
+    [Trait("Run", "long")]
     public async Task Node_KilledWhileItStops_LosesNothing()
     {
         using TempDirectory directory = new();

@@ -32,6 +32,7 @@ public sealed class ConfluentTests
     }
 
     [Fact]
+    [Trait("Run", "long")]
     public async Task Group_OfThreeWhoseMemberDies_ReadsEverythingAllTheSame()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(3);

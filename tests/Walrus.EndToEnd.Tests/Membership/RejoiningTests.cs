@@ -16,6 +16,7 @@ public sealed class RejoiningTests
     private const string Topic = "events";
 
     [Fact]
+    [Trait("Run", "long")]
     public async Task Node_WhoseDirectoryWasDeleted_ComesBackWithTheSameFlags_AndTheClusterIsAtFullStrengthAgain()
     {
         await using TestCluster cluster = await StartAsync();

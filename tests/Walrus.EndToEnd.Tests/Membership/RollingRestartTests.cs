@@ -8,6 +8,7 @@ namespace Walrus.EndToEnd.Tests.Membership;
 public sealed class RollingRestartTests
 {
     [Fact]
+    [Trait("Run", "long")]
     public async Task Writers_OfAClusterThatIsRestartedNodeByNode_SeeNoFailedPut()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(3);

@@ -211,6 +211,7 @@ public sealed class GroupBoundTests
     });
 
     [Fact]
+    [Trait("Run", "long")]
     public void Waits_AtAnotherNode_BeyondTheBound_AreAnsweredAtOnce() => Run(async cluster =>
     {
         Task<GroupRpcResponse>[] waiting =
@@ -252,6 +253,7 @@ public sealed class GroupBoundTests
     /// its consumers do: a node that was away with the only copy of two partitions kept everybody from what all others had.
     /// </summary>
     [Fact]
+    [Trait("Run", "long")]
     public void Partitions_ThatCannotBeRead_HoldUpNoOthers() => Run(async cluster =>
     {
         cluster.Create("wide", 1, 1, 1);
