@@ -14,6 +14,7 @@ return args switch
     [EchoLine.Kestrel] => await KestrelEcho.RunAsync(),
     [EchoLine.Bulk] => BulkServer.Run(),
     [LibrdkafkaClient.Command, string port] => LibrdkafkaClient.Run(int.Parse(port)),
-    [ComparisonCommand.Workloads or ComparisonCommand.Partitions, ..] => await ComparisonCommand.RunAsync(args[0], args[1..]),
+    [ComparisonCommand.Workloads or ComparisonCommand.Partitions or ComparisonCommand.Compaction, ..] =>
+        await ComparisonCommand.RunAsync(args[0], args[1..]),
     _ => await BenchCommand.RunAsync(args),
 };

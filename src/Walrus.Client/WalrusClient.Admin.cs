@@ -60,6 +60,17 @@ public sealed partial class WalrusClient
         string group, string topic, IReadOnlyList<int>? partitions = null, CancellationToken cancellationToken = default) =>
         AdminAsync(new DeleteOffsetsRequest(group, topic, partitions), cancellationToken);
 
+    /// <summary>
+    /// Requests compaction of a topic's current records, and returns each partition's end offset. The passes run in the background:
+    /// <see cref="DescribeAsync"/> shows when <see cref="CompactionDocument.CleanEnd"/> has reached these offsets.
+    /// </summary>
+    /// <exception cref="WalrusException">The request failed.</exception>
+    public async Task<IReadOnlyList<PartitionOffsetDocument>> CompactTopicAsync(
+        string topic, CancellationToken cancellationToken = default) =>
+        ParseDocument(
+            await AdminAsync(new CompactTopicRequest(topic), cancellationToken).ConfigureAwait(false),
+            ProtocolJson.Default.OffsetsDocument).Partitions;
+
     private Task<byte[]> AdminAsync(AdminRequest request, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(request);

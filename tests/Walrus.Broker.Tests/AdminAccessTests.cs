@@ -34,6 +34,7 @@ public sealed class AdminAccessTests(SecureBroker broker) : IClassFixture<Secure
         [
             () => shop.CreateTopicAsync("salaries"),
             () => shop.CreatePartitionsAsync("orders", 2),
+            () => shop.CompactTopicAsync("orders"),
             () => shop.ListOffsetsAsync("salaries", Start),
             () => shop.ListGroupsAsync("salaries"),
             () => shop.DescribeGroupAsync("payroll"),

@@ -101,6 +101,27 @@ public sealed class ConsoleTests(Scene scene)
     }
 
     [SkippableFact]
+    public async Task CompactedTopic_CompactedOnRequest_ShowsThePassAndTheRemainingRecord()
+    {
+        Skip.If(Browser.Missing is not null, Browser.Missing);
+        await scene.Client.CreateTopicAsync("prices", settings: new Protocol.SettingsPatch().WithConfig("cleanup.policy", "compact"));
+        await scene.Client.PutAsync("prices", new Client.EntryData("outdated") { Key = "herring"u8.ToArray() });
+        await scene.Client.PutAsync("prices", new Client.EntryData("current") { Key = "herring"u8.ToArray() });
+        await using Visitor visitor = await scene.VisitAsync("/topics?name=prices");
+        await visitor.SeesAsync("none yet");
+
+        await visitor.ClickAsync("button", "Compact now");
+        await visitor.SubmitAsync("Compact");
+
+        await visitor.SeesAsync("1 entry");
+        await visitor.SeesNoMoreAsync("none yet");
+        (await visitor.FindBarriersAsync()).ShouldBeEmpty();
+        await visitor.ClickAsync("a.button", "Messages");
+        await visitor.SeesAsync("current");
+        (await visitor.TextAsync()).ShouldNotContain("outdated");
+    }
+
+    [SkippableFact]
     public async Task Search_ForAText_FindsTheMessage()
     {
         Skip.If(Browser.Missing is not null, Browser.Missing);

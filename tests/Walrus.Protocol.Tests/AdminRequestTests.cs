@@ -15,6 +15,7 @@ public sealed class AdminRequestTests
         (RequestKind.ResetOffsets, """{"group":"g","kind":"kafka","topic":"a","to":"-5","dry_run":true}"""),
         (RequestKind.DeleteGroup, """{"group":"g"}"""),
         (RequestKind.DeleteOffsets, """{"group":"g","topic":"a","partitions":[2]}"""),
+        (RequestKind.Compact, """{"topic":"a"}"""),
     ];
 
     private static readonly string[] Fragments = ["null", "[]", "{}", "\"\"", "-1", "1e99", "true", "\"", ",", "\\ud800", "99999999999"];

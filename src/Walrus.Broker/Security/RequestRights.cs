@@ -64,6 +64,7 @@ internal readonly record struct RequestRight(
         [RequestKind.ResetOffsets] = new(Operation.Read, ResourceKind.Topic, "read", Operation.Read),
         [RequestKind.DeleteGroup] = new(Operation.Describe, ResourceKind.Topic, "describe", Operation.Delete) { IsTopicOptional = true },
         [RequestKind.DeleteOffsets] = new(Operation.Read, ResourceKind.Topic, "read", Operation.Delete),
+        [RequestKind.Compact] = new(Operation.Alter, ResourceKind.Topic, "compact"),
         [RequestKind.Level] = new(Operation.Alter, ResourceKind.Cluster, "change the cluster"),
     };
 }

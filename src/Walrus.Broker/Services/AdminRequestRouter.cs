@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Walrus.Broker.Results;
 using Walrus.Broker.Security;
+using Walrus.Cluster;
 using Walrus.Protocol;
 
 namespace Walrus.Broker.Services;
@@ -35,10 +36,19 @@ internal sealed class AdminRequestRouter(BrokerServices services, Authorizer aut
             ResetOffsetsRequest reset => Encode(await groups.ResetAsync(topic, reset), ProtocolJson.Default.OffsetsDocument),
             DeleteGroupRequest delete => Encode(await groups.DeleteKafkaGroupAsync(delete.Group)),
             DeleteOffsetsRequest delete => Encode(await groups.DeleteOffsetsAsync(topic, delete)),
+            CompactTopicRequest => Encode(await CompactAsync(topic), ProtocolJson.Default.OffsetsDocument),
             _ => throw new UnreachableException(),
         };
 
         bool Shows(TopicName name) => authorizer.Shows(session, name);
+    }
+
+    private async ValueTask<Result<OffsetsDocument>> CompactAsync(TopicName name)
+    {
+        Result<(TopicMetadata Topic, PartitionOffsetDocument[] Offsets)> ends =
+            await services.Offsets.ResolveAsync(name, new LogPosition(LogPositionKind.End), partitions: null);
+        return (ends.Error ?? await services.Log.Topics.CompactAsync(ends.Value.Topic, ends.Value.Offsets.Select(static at => at.End)))
+            is { } error ? error : new OffsetsDocument(ends.Value.Offsets);
     }
 
     private static Result<byte[]> Encode(BrokerError? error) => error is null ? "{}"u8.ToArray() : error;

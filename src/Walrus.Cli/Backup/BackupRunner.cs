@@ -132,6 +132,12 @@ internal sealed class BackupRunner(RetryingClient retrying, BackupFolder folder,
             {
                 var place = new Place(topic, partition.Number, missing.Segment, partition.BaseOf(missing.Segment), at);
                 var step = await retrying.RetryAsync(client => StepAsync(client, place, cancellationToken), cancellationToken);
+                if (step.Compacted is { } compacted)
+                {
+                    // Start again, because the copied files could hold values whose tombstones are now gone.
+                    return await CopyAsync(topic, compacted, cancellationToken);
+                }
+
                 if (step.Run is { } run)
                 {
                     runs.Add(run);
@@ -167,8 +173,16 @@ internal sealed class BackupRunner(RetryingClient retrying, BackupFolder folder,
             return new Step(run, Start: 0);
         }
 
-        var start = (await client.KnownStateAsync(place.Topic.Name, cancellationToken)).Partitions[place.Partition].StartOffset;
-        var segments = (await client.DescribeAsync(place.Topic.Name, cancellationToken)).Partitions[place.Partition].Segments;
+        var state = (await client.KnownStateAsync(place.Topic.Name, cancellationToken)).Partitions[place.Partition];
+        var described = (await client.DescribeAsync(place.Topic.Name, cancellationToken)).Partitions[place.Partition];
+        var (start, segments) = (state.StartOffset, described.Segments);
+        if (described.Compaction?.LastPass?.Segment > place.Segment.Number)
+        {
+            BackupRun[] there =
+                [.. folder.FilesOf(place.Topic.Uuid).Where(file => file.Partition == place.Partition).Select(file => file.Run)];
+            return new Step(Run: null, start) { Compacted = PartitionExtent.Of(state, segments, there) };
+        }
+
         return start > place.First || segments.Any(next => next.Segment > place.Segment.Number && next.Base <= place.First)
             ? new Step(Run: null, start)
             : throw new RequestTimeoutException(
@@ -242,7 +256,11 @@ internal sealed class BackupRunner(RetryingClient retrying, BackupFolder folder,
     private sealed record Place(SavedTopicDocument Topic, int Partition, WantedSegment Segment, long Base, long First);
 
     /// <summary>The copied file, or the current log start offset if nothing was copied.</summary>
-    private sealed record Step(BackupRun? Run, long Start);
+    private sealed record Step(BackupRun? Run, long Start)
+    {
+        /// <summary>The partition's new extent, if compaction has replaced the segment.</summary>
+        public PartitionExtent? Compacted { get; init; }
+    }
 
     /// <summary>A topic to back up, with the offset range and copy plan of each partition.</summary>
     private sealed record Extent(SavedTopicDocument Saved, IReadOnlyList<PartitionExtent> Partitions)
@@ -257,7 +275,8 @@ internal sealed class BackupRunner(RetryingClient retrying, BackupFolder folder,
         public static PartitionExtent Of(
             PartitionState partition, IReadOnlyList<DescribedSegmentDocument> segments, IReadOnlyCollection<BackupRun> there)
         {
-            var end = partition.EndOffset!.Value;
+            // A compaction between STATE and DESCRIBE can have removed records in favour of ones beyond the reported end.
+            var end = Math.Max(partition.EndOffset!.Value, segments[^1].Base);
 
             // A segment ends where the next begins. Entries after the recorded end are left for the next backup.
             var wanted = segments.Select((segment, index) => new WantedSegment(

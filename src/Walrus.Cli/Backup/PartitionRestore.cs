@@ -4,8 +4,11 @@ using Walrus.Protocol;
 
 namespace Walrus.Cli.Backup;
 
-/// <summary>Appends one partition of a backup to a topic, as an idempotent producer, and checks every offset.</summary>
-internal sealed class PartitionRestore(BackupFolder folder, BackupTopic topic, BackupPartition partition, TopicName target)
+/// <summary>
+/// Appends one partition of a backup to a topic, as an idempotent producer, and checks every offset. For <paramref name="maySkip"/>, see
+/// <see cref="BatchRegrouper.MaySkip"/>.
+/// </summary>
+internal sealed class PartitionRestore(BackupFolder folder, BackupTopic topic, BackupPartition partition, TopicName target, bool maySkip)
 {
     private const int BatchBytes = 512 * 1024;
 
@@ -16,7 +19,7 @@ internal sealed class PartitionRestore(BackupFolder folder, BackupTopic topic, B
     /// placeholder record there lets the first batch span the gap.
     /// </summary>
     /// <exception cref="BackupException">The first file is corrupt.</exception>
-    public long FirstOffset => _firstOffset ??= StartsInGap() ? partition.Start - 1 : partition.Start;
+    public long FirstOffset => _firstOffset ??= !maySkip && StartsInGap() ? partition.Start - 1 : partition.Start;
 
     /// <summary>True if an interrupted restore could have left this state. Retention may have trimmed a complete partition.</summary>
     public bool CanResume(PartitionState state) => state.StartOffset == FirstOffset
@@ -32,6 +35,7 @@ internal sealed class PartitionRestore(BackupFolder folder, BackupTopic topic, B
         var batches = new BatchRegrouper(from, partition.End, new ProducerStamp(grant.Id, grant.Epoch, SequenceNumber.First), BatchBytes)
         {
             NeedsPlaceholder = from < partition.Start,
+            MaySkip = maySkip,
         };
         foreach (var (batch, _) in Read(from))
         {
@@ -98,7 +102,7 @@ internal sealed class PartitionRestore(BackupFolder folder, BackupTopic topic, B
                     + "stop other producers of this topic, delete it and restore it again");
             }
 
-            progress.Add(batch.End - Math.Max(batch.First, partition.Start), batch.Bytes.Length);
+            progress.Add(batch.End - Math.Max(batch.First - batch.Skipped, partition.Start), batch.Bytes.Length);
         }
     }
 

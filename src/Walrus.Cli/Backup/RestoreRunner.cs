@@ -20,6 +20,9 @@ internal sealed class RestoreRunner(RetryingClient retrying, BackupFolder folder
     /// <summary>The Kafka settings during a restore. Backups hold decompressed batches, which may exceed the topic's own limit.</summary>
     private static readonly string AnyBatch = $"max.message.bytes={Limits.BatchBytesMax}\nmessage.timestamp.after.max.ms={long.MaxValue}\n";
 
+    /// <summary>Only backups from format level 2 can hold compacted topics. Older ones also restore into older clusters.</summary>
+    private bool _maySkip;
+
     /// <summary>Restores topics, then consumer offsets, then cluster-wide settings.</summary>
     public async Task<IReadOnlyList<BackupTopic>> RunAsync(RestoreRequest request, CancellationToken cancellationToken)
     {
@@ -30,6 +33,7 @@ internal sealed class RestoreRunner(RetryingClient retrying, BackupFolder folder
             throw new BackupException($"the backup has no topic '{missing}': `backup list` shows what it has") { IsUsage = true };
         }
 
+        _maySkip = request.Backup.Cluster.Level >= 2;
         var present = new Dictionary<string, Present>(StringComparer.Ordinal);
         foreach (var topic in topics)
         {
@@ -107,7 +111,7 @@ internal sealed class RestoreRunner(RetryingClient retrying, BackupFolder folder
     }
 
     private PartitionRestore[] PartitionsOf(BackupTopic topic, string name) =>
-        [.. topic.Partitions.Select(partition => new PartitionRestore(folder, topic, partition, new TopicName(name)))];
+        [.. topic.Partitions.Select(partition => new PartitionRestore(folder, topic, partition, new TopicName(name), _maySkip))];
 
     /// <summary>Restores consumer offsets, clamped to the end of each partition.</summary>
     private async Task PlaceAsync(RestoreRequest request, BackupTopic[] topics, CancellationToken cancellationToken)

@@ -109,6 +109,12 @@ internal static class ClusterCommand
     /// <summary>Shows or raises the format level.</summary>
     public static async Task<ExitCode> LevelAsync(CommandSession session, int? target, CancellationToken cancellationToken)
     {
+        var cluster = await session.Client.ClusterAsync(cancellationToken);
+        if (cluster.Level == 1 && (target ?? LevelText.Possible(cluster)) >= 2)
+        {
+            await ListCompactedTopicsAsync(session, cancellationToken);
+        }
+
         if (target is { } level)
         {
             await session.Client.RaiseLevelAsync(level, cancellationToken);
@@ -116,7 +122,20 @@ internal static class ClusterCommand
             return ExitCode.Done;
         }
 
-        session.Output.WriteLine(LevelText.Of(await session.Client.ClusterAsync(cancellationToken), session.Settings.Format));
+        session.Output.WriteLine(LevelText.Of(cluster, session.Settings.Format));
         return ExitCode.Done;
+    }
+
+    /// <summary>Names the topics that keep every record at format level 1 and lose superseded ones at level 2.</summary>
+    private static async Task ListCompactedTopicsAsync(CommandSession session, CancellationToken cancellationToken)
+    {
+        var names = from topic in (await session.Client.SaveAsync(cancellationToken)).Topics
+                    where topic.Kept.Split('\n').Any(static line => line.Split('=', ',') is ["cleanup.policy", .. var policies]
+                        && policies.Contains("compact", StringComparer.Ordinal))
+                    select topic.Name;
+        if (string.Join(", ", names) is { Length: > 0 } list)
+        {
+            session.Note($"level 2 enables log compaction, which permanently deletes superseded records in these topics: {list}");
+        }
     }
 }

@@ -42,7 +42,7 @@ internal static class TopicsCommand
             ConfigureAsync(session, result.GetRequiredValue(configured), Arguments.PatchOf(result.GetValue(settings))!, cancellationToken));
         var command = new Command("topics", "List or manage topics")
         {
-            list, describe, CreateCreate(runner), CreateAddPartitions(runner), configure, trim, delete,
+            list, describe, CreateCreate(runner), CreateAddPartitions(runner), configure, CompactCommand.Create(runner), trim, delete,
         };
         runner.BindConnected(command, (session, _, cancellationToken) => RunAsync(session, cancellationToken));
         return command;

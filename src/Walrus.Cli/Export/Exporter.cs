@@ -48,6 +48,11 @@ internal sealed class Exporter(CommandSession session, string topic)
         var options = new ReadOptions { Partition = partition, ReadAhead = Limits.ClientReadAheadEntriesMax };
         await foreach (var entry in session.Client.ReadAsync(topic, ReadFrom.Offset(extent.Start.Value), options, cancellationToken))
         {
+            if (entry.Offset >= extent.End.Value)
+            {
+                return written; // Compaction has removed the last records meanwhile.
+            }
+
             results.Entry(entry);
             await output.FlushIfFullAsync(cancellationToken);
             written++;

@@ -28,7 +28,7 @@ internal sealed class StoreExporter(CommandSession session, string topic, string
                 $"the store in {directory} has no topic '{topic}': `walrus-cli inspect {directory}` lists those that it has");
         }
 
-        foreach (var part in parts)
+        foreach (var part in parts.OrderBy(static part => part.Start))
         {
             _ = _next.TryAdd(part.Partition, part.Start);
         }
@@ -45,7 +45,9 @@ internal sealed class StoreExporter(CommandSession session, string topic, string
             {
                 if (entry.Offset >= _next[part.Partition] && (part.Next is not { } limit || entry.Offset < limit))
                 {
-                    NoteHole(part.Partition, entry.Offset);
+                    var expected = _next[part.Partition];
+                    var isDamaged = part.Missing.Any(lost => lost.From < entry.Offset && expected < lost.To);
+                    NoteHole(part.Partition, isDamaged ? entry.Offset : part.Start);
                     results.Record(topic, part.Partition, entry.Offset.Value, DataOf(entry));
                     _next[part.Partition] = entry.Offset.Next;
                     written++;

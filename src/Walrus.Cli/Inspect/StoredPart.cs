@@ -14,8 +14,13 @@ internal sealed record StoredPart(TopicName Topic, int Within, int Partition, lo
 {
     private const string Segments = "__seg.";
 
-    /// <summary>The next segment's start offset, or null. This segment's entries from that offset were never committed.</summary>
+    /// <summary>
+    /// The lowest start offset of a later segment, or null. This segment's entries from there on were never committed, or are compacted.
+    /// </summary>
     public Offset? Next { get; private init; }
+
+    /// <summary>The ranges that corruption has destroyed. Other offsets without an entry were removed by compaction.</summary>
+    public IReadOnlyList<OffsetRange> Missing { get; private init; } = [];
 
     /// <summary>
     /// Finds a storage topic, or all segments under <c>__seg.TOPIC</c> or <c>__seg.TOPIC.PARTITION</c>, ordered by partition and offset.
@@ -29,7 +34,10 @@ internal sealed record StoredPart(TopicName Topic, int Within, int Partition, lo
             return
             [
                 .. whole.Partitions.Select(partition =>
-                    new StoredPart(whole.Name, partition.Number, partition.Number, Segment: 0, partition.Start, partition.End)),
+                    new StoredPart(whole.Name, partition.Number, partition.Number, Segment: 0, partition.Start, partition.End)
+                    {
+                        Missing = partition.Missing,
+                    }),
             ];
         }
 
@@ -46,11 +54,22 @@ internal sealed record StoredPart(TopicName Topic, int Within, int Partition, lo
             .ThenBy(part => part.Start)
             .ThenByDescending(part => part.Topic.Value, StringComparer.Ordinal)
             .ToList();
-        return [
-            .. parts.Select((part, i) =>
-                parts.Skip(i + 1).FirstOrDefault(next => next.Partition != part.Partition || next.Segment != part.Segment) is { } next
-                && next.Partition == part.Partition ? part with { Next = next.Start } : part)];
+        parts =
+            [.. parts.Where((part, i) => !part.IsUnfinishedCompaction(parts.ElementAtOrDefault(i - 1), parts.ElementAtOrDefault(i + 1)))];
+        return
+        [
+            .. parts.Select((part, i) => part with
+            {
+                Next = parts.Skip(i + 1).Where(next => next.Partition == part.Partition && next.Segment != part.Segment)
+                    .Min(static next => (Offset?)next.Start),
+            }),
+        ];
     }
+
+    /// <summary>True if this part restarts earlier offsets and ends early, while its neighbours adjoin without it.</summary>
+    private bool IsUnfinishedCompaction(StoredPart? previous, StoredPart? next) =>
+        previous?.Partition == Partition && next?.Partition == Partition && previous.Segment != Segment
+        && Start <= previous.Start && End < previous.End && next.Start == previous.End;
 
     private static StoredPart? OfSegment(TopicInspection topic)
     {
@@ -59,6 +78,9 @@ internal sealed record StoredPart(TopicName Topic, int Within, int Partition, lo
             && int.TryParse(numbers[1], NumberStyles.None, CultureInfo.InvariantCulture, out var partition)
             && long.TryParse(numbers[2], NumberStyles.None, CultureInfo.InvariantCulture, out var segment)
             ? new StoredPart(topic.Name, Within: 0, partition, segment, topic.Partitions[0].Start, topic.Partitions[0].End)
+            {
+                Missing = topic.Partitions[0].Missing,
+            }
             : null;
     }
 }

@@ -20,7 +20,7 @@ internal static class LevelText
         : null;
 
     /// <summary>The highest level that all members support, or the active level if a member is unreachable.</summary>
-    private static int Possible(ClusterDocument cluster)
+    public static int Possible(ClusterDocument cluster)
     {
         int inForce = cluster.Level ?? 0;
         int lowest =

@@ -78,7 +78,28 @@ internal static class OperatorTables
 
         var title = $"[bold]topic[/] [cyan]{topic.Name.EscapeMarkup()}[/], id {topic.Id}, {Parts(topic.Partitions.Count, "partition")}, "
             + Parts(topic.Partitions.Sum(partition => partition.Segments.Count), "segment");
-        return string.Join('\n', render.Markup(title), SettingsTable.Of(topic, render), render.Render(partitions), render.Render(table));
+        return string.Join(
+            '\n', [render.Markup(title), SettingsTable.Of(topic, render), render.Render(partitions), .. Passes(topic, render),
+                render.Render(table)]);
+    }
+
+    /// <summary>Formats the last compaction pass of each partition, if the topic is compacted.</summary>
+    private static string[] Passes(DescriptionDocument topic, SpectreText render)
+    {
+        var table = render.Table("partition", "compacted up to", "last pass", "duration", "kept", "removed", "running on");
+        foreach (var (partition, compaction) in topic.Partitions.Select(static partition => (partition.Partition, partition.Compaction)))
+        {
+            string[] pass = compaction?.LastPass is { } last
+                ?
+                [
+                    DateTimeOffset.FromUnixTimeMilliseconds(last.FinishedAt).ToString("u", CultureInfo.InvariantCulture),
+                    Quantity.Duration(TimeSpan.FromMilliseconds(last.DurationMs)), Quantity.Count(last.Kept), Quantity.Count(last.Removed),
+                ]
+                : ["none yet", "", "", ""];
+            table.AddRow([Cell(partition), Quantity.Count(compaction?.CleanEnd ?? 0), .. pass, $"{compaction?.RunningOn}"]);
+        }
+
+        return topic.Partitions.Any(static partition => partition.Compaction is not null) ? [render.Render(table)] : [];
     }
 
     private static string[] RepairLine(ClusterRepairDocument? repair) => repair is null

@@ -63,6 +63,9 @@ public sealed record PartitionState(
     long? EndOffset,
     IReadOnlyDictionary<int, long> SealedSegments)
 {
+    /// <summary>The end offset of the segment into which compaction has merged earlier segments, or null.</summary>
+    internal long? CompactedEnd { get; private init; }
+
     internal static PartitionState From(PartitionDocument document) => new(
         document.Partition,
         document.CurrentSegment,
@@ -70,5 +73,5 @@ public sealed record PartitionState(
         document.LastSealedEntryOffset,
         document.StartOffset,
         document.EndOffset,
-        document.SealedSegments);
+        document.SealedSegments) { CompactedEnd = document.CompactedEnd };
 }

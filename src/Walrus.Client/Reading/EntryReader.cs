@@ -271,8 +271,10 @@ internal sealed class EntryReader
     {
         long offset = before.OffsetOf(_at)
             ?? throw unknown ?? new ServerErrorException(ErrorTexts.UnknownSegment(_topic, new SegmentNumber(_at.Segment)));
-        // Continue if the deleted segment was fully read; otherwise Resolve throws. The offset exceeds the log start if entries
-        // that were already read were truncated.
-        MoveTo(map.Resolve(ReadFrom.Offset(_isReached ? Math.Min(offset, map.StartOffset) : offset)));
+
+        // Continue if the segment was fully read or merged by compaction; otherwise Resolve throws. The offset exceeds the end of the
+        // removed segments if entries that were already read were truncated.
+        long removedEnd = Math.Max(map.CompactedEnd ?? 0, map.StartOffset);
+        MoveTo(map.Resolve(ReadFrom.Offset(_isReached ? Math.Min(offset, removedEnd) : offset)));
     }
 }

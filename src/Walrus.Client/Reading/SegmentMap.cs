@@ -28,6 +28,9 @@ internal sealed class SegmentMap
     /// <summary>The first offset that can be read.</summary>
     public long StartOffset => _startOffset ?? First().Offset;
 
+    /// <inheritdoc cref="PartitionState.CompactedEnd"/>
+    public long? CompactedEnd { get; private init; }
+
     /// <summary>Takes one partition out of a topic's state.</summary>
     /// <exception cref="ServerErrorException">The topic has no such partition.</exception>
     /// <exception cref="NotSupportedException">The broker reports partition 0 only.</exception>
@@ -37,7 +40,10 @@ internal sealed class SegmentMap
         {
             PartitionState found = state.Partitions[partition];
             return new SegmentMap(
-                found.CurrentSegment, found.LastSealedEntryOffset, found.SealedSegments, found.StartOffset, found.EndOffset);
+                found.CurrentSegment, found.LastSealedEntryOffset, found.SealedSegments, found.StartOffset, found.EndOffset)
+            {
+                CompactedEnd = found.CompactedEnd,
+            };
         }
 
         if (state.Partitions.Count > 0)

@@ -9,10 +9,22 @@ namespace Walrus.Cluster;
 internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, ISegmentReplicas replicas, ReadLog log, TimeProvider time)
     : IPartitionReader
 {
+    public const string StaleMetadata = "this node cannot reach the metadata leader, which reads of a compacted topic require";
+
     private readonly LeaderConfirmation _leadership = new(view, peers, time);
     private uint _turn;
 
     public HighWatermarks Watermarks { get; } = new(view, peers, replicas, time);
+
+    /// <summary>Proves that this node's metadata is recent. If null, it is assumed to be.</summary>
+    public MetadataLease? Lease { get; init; }
+
+    /// <summary>
+    /// False for a compacted topic while this node's metadata may be stale. Its replicas could then return an old value whose tombstone
+    /// the other nodes have already removed.
+    /// </summary>
+    public ValueTask<bool> MayServeAsync(TopicId topic) =>
+        Lease is not null && view.State.Compacts(topic) ? Lease.EnsureAsync() : new(true);
 
     /// <inheritdoc/>
     public ValueTask<PartitionRead> ReadAsync(PartitionId partition, Offset from, int bytesMax, CancellationToken cancellationToken) =>
@@ -145,6 +157,11 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
         long began = time.GetTimestamp();
         while (true)
         {
+            if (!await MayServeAsync(partition.Topic))
+            {
+                return Ended(PartitionReadStatus.Unavailable, Offset.Zero, StaleMetadata);
+            }
+
             ClusterMetadata state = view.State;
             if (state.FindPartition(partition) is not { } chain)
             {
@@ -169,6 +186,11 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
             }
 
             PartitionRead read = await ReadAsync(partition, chain, segment, place, cancellationToken);
+            if (read.Fate == PartitionReadStatus.Unavailable && segment.IsSealed && Lease is not null && state.Compacts(partition.Topic))
+            {
+                await Lease.RenewAsync(); // The replicas may have deleted the segment after a pass that this node has not seen yet.
+            }
+
             bool hasMoved = !ReferenceEquals(view.State.FindPartition(partition), chain);
             if (read.Fate != PartitionReadStatus.Unavailable
                 || (!hasMoved && segment.IsSealed)

@@ -148,7 +148,7 @@ public sealed partial class SegmentHost
     /// <inheritdoc/>
     public async ValueTask<Offset> FillAsync(SegmentId segment, Offset expected, CopiedBatches batches, CancellationToken cancellationToken)
     {
-        if (Volatile.Read(ref _running) is not { } running || FindSegment(segment) is not { SealedEnd: { } end } metadata)
+        if (Volatile.Read(ref _running) is not { } running || FindSegment(segment) is not { SealedEnd: { } end, IsSlot: false } metadata)
         {
             return Offset.Zero; // Not sealed locally, or deleted. The unexpected end offset makes the caller stop.
         }
@@ -184,7 +184,7 @@ public sealed partial class SegmentHost
     private LocalReplica? FindReplica(SegmentId segment) => Volatile.Read(ref _running)?.Copies.Find(segment);
 
     private SegmentMetadata? FindSegment(SegmentId segment) =>
-        Volatile.Read(ref _known).FindPartition(segment.Partition)?.Find(segment.Number);
+        Volatile.Read(ref _known).FindPartition(segment.Partition)?.FindStored(segment.Number);
 
     private async Task<SealResponse> SealAsync(LocalReplica copy, SegmentEpoch epoch, CancellationToken cancellationToken)
     {

@@ -22,6 +22,10 @@ public sealed partial class SegmentHost
     public void KeepDuringCopy(SegmentId segment) => _kept[segment] = _options.Time.GetTimestamp();
 
     /// <inheritdoc/>
+    public bool IsPendingOutput(SegmentId segment) =>
+        Volatile.Read(ref _known).FindPartition(segment.Partition)?.PendingOutput?.Number == segment.Number;
+
+    /// <inheritdoc/>
     public long BytesOf(SegmentId segment) => FindReplica(segment)?.Log?.Statistics.Bytes ?? 0;
 
     /// <inheritdoc/>
@@ -86,7 +90,17 @@ public sealed partial class SegmentHost
     /// <summary>Deletes a sealed replica that is neither assigned to this node nor in its grace period.</summary>
     private void DeleteUnlessNeeded(Running running, LocalReplica copy)
     {
-        if (!IsKept(copy) && FindSegment(copy.Id) is { IsSealed: true } known && !known.Replicas.Contains(_own.Node))
+        if (IsKept(copy) || Volatile.Read(ref _known).FindPartition(copy.Id.Partition) is not { } partition)
+        {
+            return;
+        }
+
+        SegmentMetadata? known = partition.FindStored(copy.Id.Number);
+        if (known is { IsSlot: true })
+        {
+            DeleteAbortedOutput(running, copy.Id, partition);
+        }
+        else if (copy.Id.Number.Value < partition.First.Number.Value || (known?.IsSealed == true && !known.Replicas.Contains(_own.Node)))
         {
             running.Copies.Delete(copy, "the metadata does not assign this replica to this node");
         }

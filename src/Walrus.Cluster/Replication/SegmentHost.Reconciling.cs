@@ -130,13 +130,30 @@ public sealed partial class SegmentHost
 
         foreach (SegmentMetadata segment in partition.Segments)
         {
-            if (!ReferenceEquals(before?.Find(segment.Number), segment))
+            if (segment.IsSlot)
+            {
+                DeleteAbortedOutput(running, new SegmentId(id, segment.Number), partition);
+            }
+            else if (!ReferenceEquals(before?.Find(segment.Number), segment))
             {
                 ReconcileSegment(running, topic, new SegmentId(id, segment.Number), segment, state);
             }
         }
 
         TrimFront(running, id, partition);
+    }
+
+    /// <summary>
+    /// Deletes a slot's replica if its compaction pass was cancelled. An unused slot proves nothing: a restarted node replays old metadata,
+    /// and the replica may be the output of a pass that has since completed.
+    /// </summary>
+    private static void DeleteAbortedOutput(Running running, SegmentId slot, PartitionMetadata partition)
+    {
+        if (running.Copies.Find(slot) is { } copy && partition.FindStored(slot.Number) is { IsSlot: true } empty
+            && !partition.IsUnused(empty))
+        {
+            running.Copies.Delete(copy, "its compaction pass was cancelled");
+        }
     }
 
     /// <summary>
@@ -255,9 +272,12 @@ public sealed partial class SegmentHost
         }
 
         _led[lease.Partition] = leader;
-        if (topic.Find(lease.Partition.Number)?.Find(new SegmentNumber(lease.Segment.Value - 1)) is { IsSequenced: true })
+        PartitionMetadata? partition = topic.Find(lease.Partition.Number);
+        SegmentMetadata? previous = partition?.Find(new SegmentNumber(lease.Segment.Value - 1));
+        if (previous is { IsSequenced: true } || (previous is { IsSlot: true } && partition!.Witness is not null))
         {
-            Preparer?.Prepare(leader, isUrgent: false); // Recover eagerly, because the previous segment had idempotent writes.
+            // Recover eagerly: idempotent writes are likely, and compaction waits for the new producer snapshot.
+            Preparer?.Prepare(leader, isUrgent: false);
         }
 
         if (copy.Log is { } log)

@@ -63,6 +63,11 @@ public sealed partial class SegmentHost : ISealedReplicas
             return SealedPiece.Gone;
         }
 
+        if (from is null && log.End == end)
+        {
+            CheckRecordCount(segment, log);
+        }
+
         Offset at = from ?? log.Start;
         if (log.End < end)
         {
@@ -129,6 +134,18 @@ public sealed partial class SegmentHost : ISealedReplicas
 
         copy.IsLastResort = true;
         return true;
+    }
+
+    /// <summary>Checksums cannot reveal a missing batch in a compacted segment, whose offsets have gaps anyway.</summary>
+    private void CheckRecordCount(SegmentId segment, PartitionLog log)
+    {
+        if (Volatile.Read(ref _known).FindPartition(segment.Partition) is { CompactedEnd: not null, Trimmed: 0, First: var compacted }
+            && compacted.Number == segment.Number
+            && log.Statistics.Entries is var records && records != compacted.SealedEntries)
+        {
+            throw new StoreCorruptException(
+                log.Topic.Value, 0, $"the replica has {records} records, but compaction wrote {compacted.SealedEntries}");
+        }
     }
 
     private async Task<bool> ReplaceAsync(Running running, LocalReplica copy)

@@ -23,6 +23,9 @@ public enum RolloverReason
 
     /// <summary>A follower's disk is full, and a node with free space can replace it.</summary>
     FollowerFull = 6,
+
+    /// <summary>Log compaction needs the segment to be sealed.</summary>
+    Compaction = 7,
 }
 
 /// <summary>A segment that its leader should roll over now, with the reason and the next segment's placement.</summary>

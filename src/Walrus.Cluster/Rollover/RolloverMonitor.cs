@@ -85,14 +85,38 @@ internal sealed partial class RolloverMonitor(
         return RollAsync(decisions.ToImmutable(), IsOther, cancellationToken);
     }
 
-    private static SegmentAssignment? Next(ClusterMetadata state, PartitionId partition, SegmentNumber number, ref PlacementFacts placement)
+    /// <summary>Rolls over segments for log compaction. Their leadership stays on this node.</summary>
+    public Task RollInPlaceAsync(IReadOnlyCollection<OpenSegmentFacts> segments, CancellationToken cancellationToken)
+    {
+        if (segments.Count == 0)
+        {
+            return Task.CompletedTask;
+        }
+
+        ClusterMetadata state = view.State;
+        PlacementFacts placement = PlacementFacts.From(state, view.CanLead, view.IsFull);
+        ImmutableArray<RolloverDecision>.Builder decisions = ImmutableArray.CreateBuilder<RolloverDecision>();
+        foreach (OpenSegmentFacts facts in segments)
+        {
+            if (Next(state, facts.Partition, facts.Segment, ref placement, keepsLeader: true) is { } next)
+            {
+                decisions.Add(new RolloverDecision(facts.Partition, facts.Segment, facts.Epoch, RolloverReason.Compaction, next));
+            }
+        }
+
+        return RollAsync(decisions.ToImmutable(), view.CanLead, cancellationToken);
+    }
+
+    private static SegmentAssignment? Next(
+        ClusterMetadata state, PartitionId partition, SegmentNumber number, ref PlacementFacts placement, bool keepsLeader = false)
     {
         if (state.FindTopic(partition.Topic) is not { } topic || topic.Find(partition.Number)?.Find(number) is not { } segment)
         {
             return null;
         }
 
-        SegmentAssignment? next = SegmentPlacement.AfterRollover(placement, segment, state.SettingsOf(topic).ReplicationFactor);
+        SegmentAssignment? next =
+            SegmentPlacement.AfterRollover(placement, segment, state.SettingsOf(topic).ReplicationFactor, keepsLeader);
         placement = next is null ? placement : placement.Without(segment).With(next);
         return next;
     }
@@ -116,7 +140,7 @@ internal sealed partial class RolloverMonitor(
                 },
                 async (decision, token) =>
                 {
-                    if (await RollAsync(decision, mayLead, token) is { } successor && !IsAboutSize(decision.Reason))
+                    if (await RollAsync(decision, mayLead, token) is { } successor && !IsRoutine(decision.Reason))
                     {
                         moved.Enqueue((decision.Reason, successor));
                     }
@@ -141,7 +165,8 @@ internal sealed partial class RolloverMonitor(
         return successors.Length == 1 ? $"1 segment continues on {nodes}" : $"{successors.Length} segments continue on {nodes}";
     }
 
-    private static bool IsAboutSize(RolloverReason reason) => reason is RolloverReason.Entries or RolloverReason.Bytes;
+    private static bool IsRoutine(RolloverReason reason) =>
+        reason is RolloverReason.Entries or RolloverReason.Bytes or RolloverReason.Compaction;
 
     private static string WordsFor(RolloverReason reason) => reason switch
     {
@@ -204,7 +229,7 @@ internal sealed partial class RolloverMonitor(
             ProposalOutcome outcome = await proposer.ProposeAsync(command with { Next = next }, cancellationToken);
             if (outcome.IsSuccess || outcome.Result is { Segment.IsSealed: true })
             {
-                LogLevel level = IsAboutSize(decision.Reason) ? LogLevel.Information : LogLevel.Debug;
+                LogLevel level = IsRoutine(decision.Reason) ? LogLevel.Information : LogLevel.Debug;
                 LogRolled(level, segment, end, decision.Reason, next.Leader);
                 return next.Leader.Node;
             }

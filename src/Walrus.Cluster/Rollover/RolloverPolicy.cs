@@ -172,4 +172,7 @@ public readonly record struct OpenSegmentFacts(PartitionId Partition, SegmentNum
     /// overtake those still queued at the old one, and no node could detect that.
     /// </summary>
     internal bool NeedsStableLeader { get; init; }
+
+    /// <summary>The arrival time of the first record, or null if the segment is empty.</summary>
+    internal EntryTimestamp? FirstAppend { get; init; }
 }

@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using Walrus.Storage;
 
 namespace Walrus.Cluster;
@@ -11,6 +12,9 @@ internal static class BatchRequestCodec
     private const int FlagsAt = AcksAt + sizeof(byte);
     private const byte TakesUnknownFlag = 1;
 
+    /// <summary>From format level 2: the batch's base offset field holds <see cref="ReadyBatch.Gap"/>.</summary>
+    private const byte GapFlag = 2;
+
     /// <summary>Bytes before the batch.</summary>
     public const int HeadBytes = FlagsAt + sizeof(byte);
 
@@ -18,7 +22,7 @@ internal static class BatchRequestCodec
     {
         AppendRequestCodec.Write(into, header);
         into[AcksAt] = (byte)append.Acks;
-        into[FlagsAt] = append.TakesUnknownProducers ? TakesUnknownFlag : (byte)0;
+        into[FlagsAt] = (byte)((append.TakesUnknownProducers ? TakesUnknownFlag : 0) | (append.Batch.Gap > 0 ? GapFlag : 0));
     }
 
     /// <summary>Returns false if the request is malformed. The batch is a slice of <paramref name="request"/>.</summary>
@@ -29,13 +33,17 @@ internal static class BatchRequestCodec
         if (!AppendRequestCodec.TryRead(bytes, out header)
             || bytes.Length < HeadBytes
             || bytes[AcksAt] > (byte)AckPolicy.Quorum
-            || bytes[FlagsAt] > TakesUnknownFlag
+            || bytes[FlagsAt] > (TakesUnknownFlag | GapFlag)
             || !ReadyBatch.TryTrust(request[HeadBytes..], out ReadyBatch batch))
         {
             return false;
         }
 
-        append = new BatchAppend(batch, (AckPolicy)bytes[AcksAt]) { TakesUnknownProducers = bytes[FlagsAt] == TakesUnknownFlag };
+        long gap = (bytes[FlagsAt] & GapFlag) != 0 ? BinaryPrimitives.ReadInt64BigEndian(batch.Bytes.Span) : 0;
+        append = new BatchAppend(batch with { Gap = gap }, (AckPolicy)bytes[AcksAt])
+        {
+            TakesUnknownProducers = (bytes[FlagsAt] & TakesUnknownFlag) != 0,
+        };
         return true;
     }
 }

@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using Walrus.Peers;
 using Walrus.Storage;
 
@@ -12,8 +13,9 @@ internal sealed class PendingBatch : PendingCall
         : base(router, partition, BatchRequestCodec.HeadBytes, append.Batch.Bytes.Length, append.Batch.Producer?.Id)
     {
         append.Batch.Bytes.Span.CopyTo(Values.Span);
+        BinaryPrimitives.WriteInt64BigEndian(Values.Span, append.Batch.Gap); // The leader overwrites the base offset.
         _ = ReadyBatch.TryTrust(Values, out ReadyBatch own);
-        _append = append with { Batch = own };
+        _append = append with { Batch = own with { Gap = append.Batch.Gap } };
     }
 
     /// <summary>

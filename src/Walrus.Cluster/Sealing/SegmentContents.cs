@@ -12,6 +12,17 @@ internal sealed class SegmentContents(IClusterView view, ISegmentPeers peers, Ti
     /// </summary>
     public async ValueTask<CompleteSeal> DescribeAsync(CompleteSeal command, CancellationToken cancellationToken)
     {
+        command = await QueryAsync(command, cancellationToken);
+
+        // Compaction needs an upper bound of the arrival times, also of earlier segments whose times are unknown.
+        EntryTimestamp now = new(Math.Max(time.GetUtcNow().ToUnixTimeMilliseconds(), 0));
+        return command.Facts.Times is null && view.State.Compacts(command.Partition.Topic)
+            ? command with { Facts = new SealedSegmentStats(command.Facts.Bytes, new SegmentTimes(now, now)) }
+            : command;
+    }
+
+    private async ValueTask<CompleteSeal> QueryAsync(CompleteSeal command, CancellationToken cancellationToken)
+    {
         ClusterMetadata state = view.State;
         if (state.Level == FormatLevel.First
             || state.FindPartition(command.Partition)?.Find(command.Segment) is not { } segment

@@ -16,20 +16,37 @@ internal static class OriginalAges
     public static async ValueTask<IReadOnlyList<StoredAge>?> AskAsync(
         IClusterView view, ISegmentPeers peers, SegmentId id, CancellationToken cancellationToken)
     {
-        if (view.State.FindPartition(id.Partition)?.Find(id.Number) is not { IsSealed: true } segment)
+        PartitionMetadata? partition = view.State.FindPartition(id.Partition);
+        if (partition?.FindStored(id.Number) is not { IsSealed: true } segment)
         {
             return null;
         }
 
+        // A compaction worker has already merged the ages of two replicas.
+        return partition.PendingOutput?.Number == id.Number
+            ? await QueryAsync(peers, id, [partition.Compaction.Pending!.Worker.Node], replicas: 1, cancellationToken)
+            : await QueryAsync(
+                peers, id, segment.Replicas.Nodes.Where(node => node != view.Own.Node && view.IsLive(node)), segment.Replicas.Count,
+                cancellationToken);
+    }
+
+    /// <summary>Returns the part of a list of record ages that covers the offsets from <paramref name="start"/> on.</summary>
+    public static IEnumerable<StoredAge> From(IReadOnlyList<StoredAge> ages, Offset start) =>
+        ages.Where((_, i) => i + 1 >= ages.Count || ages[i + 1].From > start);
+
+    /// <summary>Queries <paramref name="nodes"/> until two have responded, or the segment's only replica. Returns null otherwise.</summary>
+    public static async ValueTask<IReadOnlyList<StoredAge>?> QueryAsync(
+        ISegmentPeers peers, SegmentId id, IEnumerable<NodeId> nodes, int replicas, CancellationToken cancellationToken)
+    {
         List<IReadOnlyList<StoredAge>> reported = [];
-        foreach (NodeId node in segment.Replicas.Nodes.Where(node => node != view.Own.Node && view.IsLive(node)))
+        foreach (NodeId node in nodes)
         {
             if (await peers.AgesAsync(node, new AgesRequest(id, 0), cancellationToken) is { Ages.IsEmpty: false } copy)
             {
                 reported.Add(copy.Ages);
             }
 
-            if (reported.Count == Math.Min(2, segment.Replicas.Count))
+            if (reported.Count == Math.Min(2, replicas))
             {
                 return Younger(reported[0], reported[^1]);
             }

@@ -88,7 +88,8 @@ internal sealed partial class SealService(IClusterView view, ISegmentReplicas re
     /// <summary>Copies a segment to this node for one time slice.</summary>
     public async ValueTask<CopyResponse> CopyAsync(CopyRequest request, CancellationToken cancellationToken)
     {
-        if (view.State.FindPartition(request.Segment.Partition)?.Find(request.Segment.Number) is not { } segment
+        // A slot looks empty until this node learns of the pass that filled it.
+        if (view.State.FindPartition(request.Segment.Partition)?.FindStored(request.Segment.Number) is not { IsSlot: false } segment
             || segment.SealedEnd != request.SealedEnd)
         {
             return new CopyResponse(CopyProgress.NotNow, Offset.Zero);

@@ -54,7 +54,8 @@ internal sealed class SegmentFill(
             }
 
             await pace.WaitAsync(piece.Batches.Length, cancellationToken);
-            Offset next = await store(segment, end, new CopiedBatches(piece.Batches, From(ages, end)), cancellationToken);
+            CopiedBatches batches = new(piece.Batches, ages is null ? null : [.. OriginalAges.From(ages, end)]);
+            Offset next = await store(segment, end, batches, cancellationToken);
             Progress.Copied(piece.Batches.Length);
             if (next <= end)
             {
@@ -66,12 +67,6 @@ internal sealed class SegmentFill(
 
         return new CopyResponse(CopyProgress.Whole, end);
     }
-
-    /// <summary>
-    /// Returns the part of a list of record ages (used for retention) that covers the offsets from <paramref name="end"/> on.
-    /// </summary>
-    private static IReadOnlyList<StoredAge>? From(IReadOnlyList<StoredAge>? ages, Offset end) =>
-        ages is null ? null : [.. ages.Where((age, i) => i + 1 >= ages.Count || ages[i + 1].From > end)];
 
     private bool IsSound(NodeId source, SegmentId segment, Offset from, SegmentChunk piece)
     {

@@ -88,6 +88,9 @@ public interface ISegmentReplicas
     /// </summary>
     void KeepDuringCopy(SegmentId segment);
 
+    /// <summary>True if the last reconciliation saw a compaction pass that writes this segment.</summary>
+    bool IsPendingOutput(SegmentId segment);
+
     /// <summary>Returns the local replica's statistics, or null.</summary>
     ReplicaStats? Describe(SegmentId segment);
 

@@ -48,3 +48,6 @@ public sealed record DeleteGroupRequest(string Group) : AdminRequest;
 /// <param name="Topic">The topic's name.</param>
 /// <param name="Partitions">The partitions, or null for all.</param>
 public sealed record DeleteOffsetsRequest(string Group, string Topic, IReadOnlyList<int>? Partitions = null) : AdminRequest;
+
+/// <summary>Requests compaction of a topic's current records, regardless of <c>min.cleanable.dirty.ratio</c>.</summary>
+public sealed record CompactTopicRequest(string Topic) : AdminRequest;

@@ -18,4 +18,5 @@ namespace Walrus.Protocol;
 [JsonSerializable(typeof(ResetOffsetsRequest))]
 [JsonSerializable(typeof(DeleteGroupRequest))]
 [JsonSerializable(typeof(DeleteOffsetsRequest))]
+[JsonSerializable(typeof(CompactTopicRequest))]
 internal sealed partial class AdminRequestJson : JsonSerializerContext;

@@ -3,12 +3,12 @@ using System.Buffers.Binary;
 
 namespace Walrus.Protocol;
 
-/// <summary>A batch for APPEND, with the offsets that its records must get.</summary>
-internal readonly record struct RegroupedBatch(byte[] Bytes, long First, long End, int Count);
+/// <summary>A batch for APPEND, with the offsets that its records must get and the number of unused offsets before them.</summary>
+internal readonly record struct RegroupedBatch(byte[] Bytes, long First, long End, long Skipped);
 
 /// <summary>
 /// Regroups stored records into batches that, appended in order, reproduce their offsets. Keys, values and headers are copied as bytes,
-/// and each record keeps its timestamp and timestamp type. A broker accepts offset gaps only inside a batch, so no batch ends at a gap.
+/// and each record keeps its timestamp and timestamp type.
 /// </summary>
 /// <param name="next">The log end offset of the target partition. Earlier records are skipped.</param>
 /// <param name="end">Records from this offset on are skipped.</param>
@@ -18,6 +18,7 @@ internal sealed class BatchRegrouper(long next, long end, ProducerStamp producer
 {
     private readonly ArrayBufferWriter<byte> _records = new();
     private long _first;
+    private long _skipped;
     private long _baseTime;
     private long _maxTime;
     private long? _appendTime;
@@ -34,6 +35,11 @@ internal sealed class BatchRegrouper(long next, long end, ProducerStamp producer
     /// </summary>
     public bool NeedsPlaceholder { get; set; }
 
+    /// <summary>
+    /// Whether a batch may follow an offset gap, which requires format level 2. Otherwise each gap must lie inside a batch.
+    /// </summary>
+    public bool MaySkip { get; init; }
+
     /// <summary>Adds the records of one uncompressed batch that <see cref="RecordBatchReader"/> accepts.</summary>
     /// <returns>False if it follows a gap that no batch can span.</returns>
     public bool TryAdd(ReadOnlySpan<byte> batch)
@@ -44,7 +50,7 @@ internal sealed class BatchRegrouper(long next, long end, ProducerStamp producer
         long? appendTime = (attributes & RecordBatchWriter.AppendTimeBit) != 0 ? header.Latest.UnixMilliseconds : null;
 
         // A batch with gaps may be impossible to split, so it must not grow by being joined to others.
-        bool prefersNewBatch = header.End - header.Base > header.Count;
+        bool prefersNewBatch = !MaySkip && header.End - header.Base > header.Count;
         for (ReadOnlySpan<byte> rest = batch[RecordBatchWriter.HeaderBytes..]; !rest.IsEmpty;)
         {
             int length = (int)ReadNumber(ref rest);
@@ -59,15 +65,16 @@ internal sealed class BatchRegrouper(long next, long end, ProducerStamp producer
             }
 
             bool fits = appendTime == _appendTime && offset - _first < int.MaxValue;
-            if (offset == _next && (prefersNewBatch || !fits || _records.WrittenCount + length > batchBytes))
+            if ((MaySkip || offset == _next) && (prefersNewBatch || !fits || _records.WrittenCount + length > batchBytes))
             {
                 Flush();
             }
 
             if (_count == 0)
             {
-                (_first, _baseTime, _maxTime, _appendTime) = (_next, baseTime, long.MinValue, appendTime);
-                fits = offset == _next || (NeedsPlaceholder && offset - _next < int.MaxValue);
+                _skipped = MaySkip ? offset - _next : 0;
+                (_first, _baseTime, _maxTime, _appendTime) = (_next + _skipped, baseTime, long.MinValue, appendTime);
+                fits = offset == _first || (NeedsPlaceholder && offset - _next < int.MaxValue);
             }
 
             if (!fits)
@@ -103,7 +110,8 @@ internal sealed class BatchRegrouper(long next, long end, ProducerStamp producer
         }
 
         RecordBatchWriter.WriteHeader(batch, _count, (int)(_next - _first - 1), _baseTime, _appendTime ?? _maxTime, _producer);
-        Completed.Enqueue(new RegroupedBatch(batch, _first, _next, _count));
+        BinaryPrimitives.WriteInt64BigEndian(batch, _skipped);
+        Completed.Enqueue(new RegroupedBatch(batch, _first, _next, _skipped));
         _producer = _producer with { First = _producer.First + _count };
         _records.ResetWrittenCount();
         _count = 0;

@@ -15,6 +15,7 @@ public static class AdminCommands
         (RequestKind.ResetOffsets, "RESET-OFFSETS", typeof(ResetOffsetsRequest)),
         (RequestKind.DeleteGroup, "DELETE-GROUP", typeof(DeleteGroupRequest)),
         (RequestKind.DeleteOffsets, "DELETE-OFFSETS", typeof(DeleteOffsetsRequest)),
+        (RequestKind.Compact, "COMPACT", typeof(CompactTopicRequest)),
     ];
 
     /// <summary>The kinds of these commands.</summary>

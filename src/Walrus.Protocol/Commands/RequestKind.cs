@@ -146,4 +146,7 @@ public enum RequestKind
 
     /// <summary><c>DELETE-OFFSETS json</c>: see <see cref="DeleteOffsetsRequest"/>.</summary>
     DeleteOffsets,
+
+    /// <summary><c>COMPACT json</c>: see <see cref="CompactTopicRequest"/>.</summary>
+    Compact,
 }

@@ -41,6 +41,10 @@ public sealed record DescribedPartitionDocument(int Partition, IReadOnlyList<Des
     /// <summary>The size of one replica in bytes. Null if the size of a segment is unknown.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Bytes { get; init; }
+
+    /// <summary>The progress of log compaction. Null unless the partition is or was compacted.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public CompactionDocument? Compaction { get; init; }
 }
 
 /// <summary>One segment.</summary>

@@ -61,6 +61,10 @@ public sealed record PartitionDocument
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? EndOffset { get; init; }
 
+    /// <summary>The end offset of the first segment if compaction has merged earlier segments into it. Otherwise absent.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? CompactedEnd { get; init; }
+
     /// <summary>Segment number to entry count, for each sealed segment.</summary>
     public required IReadOnlyDictionary<int, long> SealedSegments { get; init; }
 }

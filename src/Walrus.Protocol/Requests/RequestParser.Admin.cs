@@ -42,6 +42,7 @@ public static partial class RequestParser
         GroupDetailsRequest describe => describe.Topic,
         ResetOffsetsRequest reset => reset.Topic,
         DeleteOffsetsRequest delete => delete.Topic,
+        CompactTopicRequest compact => compact.Topic,
         _ => null,
     };
 

@@ -36,6 +36,9 @@ public readonly struct ReadyBatch
     /// </summary>
     public IBatchMemory? Memory { get; init; }
 
+    /// <summary>The number of offsets to leave unused before the batch, to restore a compacted log. Requires format level 1.</summary>
+    public long Gap { get; init; }
+
     /// <summary>The number of entries.</summary>
     public int Count { get; }
 

@@ -49,7 +49,10 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
     /// True while time-based retention is suspended, because the system clock was far ahead of the newest stored entry when the store
     /// opened and may be wrong.
     /// </summary>
-    internal bool DoubtsClock => _context.Times.Clock.IsDoubted;
+    public bool DoubtsClock => _context.Times.Clock.IsDoubted;
+
+    /// <summary>The number of bytes that can be written before the store rejects appends for lack of disk space.</summary>
+    public long SpareBytes => Math.Max(_context.Reserve.SpareBytes, 0);
 
     /// <summary>A snapshot of the list of all topics, ordered by name.</summary>
     public IReadOnlyList<Topic> Topics => _context.Catalog.Topics;

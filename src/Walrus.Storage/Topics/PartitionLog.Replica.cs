@@ -82,6 +82,13 @@ public sealed partial class PartitionLog
     public ValueTask<AppendResult> AppendAsync(in ReadyBatch batch)
     {
         ThrowIfNotAppendable();
+        if (batch.Gap < 0
+            || (batch.Gap > 0 && (_context.Writer.Level < StoreLevels.Holes || batch.Gap > Limits.StartOffsetMax - End.Value)))
+        {
+            throw new BatchRefusedException(
+                Topic, 0, $"a gap of {batch.Gap} offsets is out of range or needs store level {StoreLevels.Holes}");
+        }
+
         return Submit(
             _context.Writer.Level < StoreLevels.Compression
                 && BatchHeader.TryRead(batch.Bytes.Span, out BatchHeader header)

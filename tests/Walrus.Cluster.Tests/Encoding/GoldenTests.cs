@@ -68,6 +68,12 @@ public sealed class GoldenTests
         new CreateSecret(ClusterSecret.From([.. Enumerable.Repeat((byte)'s', ClusterSecret.Length)])!),
         new ConfirmSecret(new NodeId(2)),
         new SetListeners(Life(2), new AdvertisedListeners([new AdvertisedListener("host", new NodeAddress("a", 9091))])),
+        new BeginCompaction(Partition(1), Segment(4), Life(2), Nodes(1, 2)),
+        new AbortCompaction(Partition(1), Segment(4)),
+        new CompleteCompaction(
+            Partition(1), new(Segment(4), new Offset(20), new(1_000), TimeSpan.FromMilliseconds(9), 2, 18), 100, new Offset(10), true),
+        new StartTombstoneRetention(Partition(1), Segment(4), new EntryTimestamp(1_000)),
+        new RequestCompaction(new TopicId(1), [new Offset(20), Offset.Zero]),
     ];
 
     private static Grant Write =>

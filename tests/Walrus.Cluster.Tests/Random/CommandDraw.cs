@@ -11,7 +11,7 @@ internal sealed class CommandDraw(System.Random random)
     private static readonly long[] Odd = [0, 1, 2, 127, 128, 1L << 40, Limits.MetadataNumberMax - 1, Limits.MetadataNumberMax];
 
     /// <summary>One command for <paramref name="state"/>.</summary>
-    public MetadataCommand Next(ClusterMetadata state) => random.Next(28) switch
+    public MetadataCommand Next(ClusterMetadata state) => random.Next(32) switch
     {
         0 => new BootstrapCluster(Chance(90) ? Home : new ClusterId(new Guid(7, 7, 7, new byte[8])), Configuration()),
         1 => new SetClusterConfiguration(Version(state.ConfigurationVersion), Configuration()),
@@ -37,6 +37,7 @@ internal sealed class CommandDraw(System.Random random)
             _ => new SetListeners(
                 AnyLife(state), new([.. Names.Take(random.Next(3)).Select(name => new AdvertisedListener(name, new(name, 1)))])),
         },
+        >= 28 => Compaction(state),
         21 => new RaiseLevel(new FormatLevel(random.Next(1, FormatLevel.Newest.Value + 1)), new Guid(random.Next(), 0, 0, new byte[8])),
         _ => new TrimSegments(AnyPartition(state), AnySegment(state, AnyPartition(state))),
     };
@@ -86,6 +87,26 @@ internal sealed class CommandDraw(System.Random random)
         .. Enumerable.Range(0, random.Next(1, 4)).Select(_ => AnyPartition(state)).Distinct().Order().Select(id => new PartitionStart(
             id, new Offset(Math.Clamp((state.FindPartition(id)?.Last.Base.Value ?? 0) + random.Next(-8, 6), 0, Limits.MetadataNumberMax)))),
     ]);
+
+    private MetadataCommand Compaction(ClusterMetadata state)
+    {
+        PartitionId id = state.Partitions().Where(static item => item.Partition.Segments.Exists(static segment => segment.IsSlot))
+            .Select(static item => item.Id).FirstOrDefault(AnyPartition(state));
+        PartitionMetadata? partition = state.FindPartition(id);
+        SegmentNumber used = Chance(80) ? partition?.Compaction.LastSlot ?? default : AnySegment(state, id);
+        Offset end = new(Math.Max(0, (partition?.Find(used)?.Base.Value ?? 0) - random.Next(-1, 3)));
+        SegmentAssignment worker =
+            partition is not null && Chance(80) ? new(partition.Last.Leader, partition.Last.Replicas) : Assignment(state);
+        return random.Next(9) switch
+        {
+            0 => new AbortCompaction(id, used),
+            1 => new StartTombstoneRetention(id, used, new EntryTimestamp(random.Next(1_000))),
+            2 => new RequestCompaction(id.Topic, [end]),
+            < 6 => new BeginCompaction(id, new SegmentNumber(Math.Max(0, AnySegment(state, id).Value - 1)), worker.Leader, worker.Replicas),
+            _ => new CompleteCompaction(
+                id, new CompactionResult(used, end, default, default, random.Next(3), 1), 100, Chance(50) ? end : default, Chance(50)),
+        };
+    }
 
     private SealedSegmentStats Facts()
     {

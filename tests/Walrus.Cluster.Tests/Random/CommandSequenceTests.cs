@@ -49,7 +49,7 @@ public sealed class CommandSequenceTests
     {
         System.Random random = new(seed);
         CommandDraw draw = new(random);
-        Scene scene = seed % 3 == 0 ? new Scene() : Scene.Of(3);
+        Scene scene = (seed % 3) switch { 0 => new Scene(), 1 => Scene.Of(3), _ => Compaction.CompactedScene.Create() };
         for (int i = 0; i < Commands; i++)
         {
             // Now and then an old command comes again: a proposer that did not hear the answer.

@@ -247,6 +247,8 @@ internal sealed class FakeReplicas : ISegmentReplicas, ISealedReplicas, IAsyncDi
         }
     }
 
+    public bool IsPendingOutput(SegmentId segment) => false;
+
     public void KeepDuringCopy(SegmentId segment) => Kept.AddOrUpdate(segment, 1, static (_, count) => count + 1);
 
     public ReplicaStats? Describe(SegmentId segment) => _copies.TryGetValue(segment, out Copy? copy)

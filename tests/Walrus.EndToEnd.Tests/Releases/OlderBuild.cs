@@ -14,7 +14,7 @@ public abstract class OlderBuild(string commit) : IAsyncLifetime, IDisposable
 
     private readonly TempDirectory _directory = new();
 
-    /// <summary>The executable.</summary>
+    /// <summary>The broker's executable. The CLI is beside it.</summary>
     public string Program { get; private set; } = "";
 
     public async Task InitializeAsync()
@@ -28,19 +28,13 @@ public abstract class OlderBuild(string commit) : IAsyncLifetime, IDisposable
         string tree = _directory.File("tree");
         string output = _directory.File("out");
         await RunAsync("git", "-C", RepositoryFile.PathOf("."), "worktree", "add", "--detach", tree, commit);
-        await RunAsync(
-            "dotnet",
-            "publish",
-            Path.Combine(tree, "src", "Walrus.Node"),
-            "-c",
-            "Release",
-            "-o",
-            output,
-            "--nologo",
-            "-v",
-            "quiet",
-            "-p:RunAnalyzers=false",
-            "--disable-build-servers");
+        foreach (string project in (string[])["Walrus.Node", "Walrus.Cli"])
+        {
+            await RunAsync(
+                "dotnet", "publish", Path.Combine(tree, "src", project), "-c", "Release", "-o", output, "--nologo", "-v", "quiet",
+                "-p:RunAnalyzers=false", "--disable-build-servers");
+        }
+
         Program = Path.Combine(output, "walrus");
     }
 

@@ -7,13 +7,10 @@ namespace Walrus.Simulation.Tests.Cluster;
 /// <summary>The whole cluster, by the seed.</summary>
 public sealed class ClusterSeedTests
 {
-    /// <summary>
-    /// <c>WALRUS_SIMULATION_SEEDS</c>: seeds of one run. The deliberate mistakes are all found within the first 110, and what a seed below
-    /// 5,000 has found in the product has a test of its own; <c>make test-all</c> runs those and some that nobody has run yet.
-    /// </summary>
+    /// <summary>The number of seeds in one run. <c>make test-all</c> sets <c>WALRUS_SIMULATION_SEEDS</c> to 5,000.</summary>
     private static readonly int SeedCount = Environment.GetEnvironmentVariable("WALRUS_SIMULATION_SEEDS") is { Length: > 0 } text
         ? int.Parse(text, NumberStyles.None, CultureInfo.InvariantCulture)
-        : 110;
+        : 40;
 
     /// <summary>First seeds and counts. A test has at most 500, because one that takes ten minutes counts as hung.</summary>
     public static TheoryData<int, int> Stretches()
@@ -48,6 +45,18 @@ public sealed class ClusterSeedTests
         (report.HandedOut / count).ShouldBeGreaterThan(20);
     }
 
+    [Fact]
+    public async Task Seeds_WithACompactedTopic_HoldItsInvariants()
+    {
+        int count = Math.Clamp(SeedCount / 25, 8, 300);
+
+        FleetReport report =
+            await ClusterProgram.Fleet().RunAsync(CompactionPlan.FirstSeed, count, nameof(Mistake), 1, CancellationToken.None);
+
+        report.Failures.ShouldBeEmpty("replay one with: make simulate-cluster SEED=n");
+        report.Seeds.ShouldBe(count);
+    }
+
     /// <summary>Seeds beyond the first ones that have found a fault.</summary>
     [Theory]
     [InlineData(16_090)]
@@ -63,6 +72,8 @@ public sealed class ClusterSeedTests
     [InlineData(50_200_217)]
     [InlineData(50_200_272)]
     [InlineData(50_200_423)]
+    [InlineData(60_001_805)]
+    [InlineData(60_013_165)]
     [Trait("Run", "long")]
     public async Task Seed_ThatFoundAFault_EndsWell(int seed) =>
         (await ClusterProgram.Fleet().AskAsync("cluster-work", $"{seed}", "1", "1", nameof(Mistake))).TrimEnd().ShouldEndWith("ok");

@@ -25,6 +25,9 @@ public static class WalrusCli
             : throw new InvalidOperationException("walrus-cli was expected to fail, but exited with 0.");
     }
 
+    /// <summary>Returns what it writes to standard error.</summary>
+    public static async Task<string> NotesAsync(params IEnumerable<string> arguments) => (await EndAsync(default, arguments)).Errors;
+
     private static async Task<(int Code, string Output, string Errors)> EndAsync(ReadOnlyMemory<byte> input, IEnumerable<string> arguments)
     {
         using Process process =

@@ -11,6 +11,7 @@ internal static class ComparisonCommand
 {
     public const string Workloads = "kafka-workloads";
     public const string Partitions = "kafka-partitions";
+    public const string Compaction = "kafka-compaction";
 
     /// <summary>Returns 1 if a run or a message failed, and 2 for invalid options.</summary>
     public static async Task<int> RunAsync(string command, string[] arguments)
@@ -57,6 +58,11 @@ internal static class ComparisonCommand
 
     private static ComparisonOptions WithoutUnavailable(string command, ComparisonOptions options)
     {
+        if (command == Compaction)
+        {
+            return options with { Brokers = [ComparisonOptions.ThisBuild] }; // It uses the native protocol to request a pass.
+        }
+
         string?[] missing =
         [
             options.OlderProgram is null ? ComparisonOptions.OlderBuild : null,
@@ -95,8 +101,8 @@ internal static class ComparisonCommand
                 long start = Stopwatch.GetTimestamp();
                 try
                 {
-                    await (command == Workloads
-                        ? WorkloadBench.MeasureAsync(broker, options, results, token)
+                    await (command == Workloads ? WorkloadBench.MeasureAsync(broker, options, results, token)
+                        : command == Compaction ? CompactionBench.MeasureAsync(broker, options, results, token)
                         : PartitionBench.MeasureAsync(broker, options, results, token));
                 }
                 catch (Exception error) when (IsRunFailure(error) && !token.IsCancellationRequested)

@@ -26,6 +26,7 @@ internal sealed partial class ClusterNode : IAsyncDisposable
     private readonly MetadataFeed _feed = new();
     private readonly RaftClient _raft;
     private readonly RolloverMonitor _rollover;
+    private readonly LogCompactor _compactor;
     private readonly EvictionMonitor _eviction;
     private readonly FullDisks _disks;
     private NodeRecordUpdater? _records;
@@ -45,7 +46,9 @@ internal sealed partial class ClusterNode : IAsyncDisposable
         (parts.Logging as NameResolvingLoggerFactory)?.Follow(View);
         _raft = new RaftClient(ClusterChannels.Proposals, new MetadataResultCodec(), parts.Time);
         Proposer = new RaftProposer(_raft, _feed);
-        Data = new DataPlane(parts, View, Proposer, replacesStore: record.StoreNumber > 0, () => _group is { Status.IsLeader: true });
+        MetadataLease lease = MetadataLease.Over(View, CatchUpAsync, parts.Time);
+        Data =
+            new DataPlane(parts, View, Proposer, replacesStore: record.StoreNumber > 0, () => _group is { Status.IsLeader: true }, lease);
         Figures = new NodeStatsService(View, Data, parts.Directory, parts.Time);
         PeerPortWarning = new PeerPortWarning(View, parts.Options, parts.Logging.CreateLogger<PeerPortWarning>());
         Timeline = new Timeline(_feed, parts.Time);
@@ -56,6 +59,12 @@ internal sealed partial class ClusterNode : IAsyncDisposable
             Contents = Data.Contents,
             EntriesMaxHere = parts.Options.IsSegmentEntriesSet ? parts.Options.SegmentEntriesMax : null,
         };
+        CompactionOptions compaction = new() { SpareBytes = () => parts.Engine.SpareBytes, DoubtsClock = () => parts.Engine.DoubtsClock };
+        _compactor = new LogCompactor(
+            new CompactionDependencies(View, Proposer, Data.Reader, Data.Segments, Data.Peers, compaction, parts.Time),
+            Data.Segments,
+            _rollover,
+            parts.Logging);
     }
 
     /// <summary>This node's view of the cluster metadata and of peer liveness.</summary>
@@ -173,6 +182,7 @@ internal sealed partial class ClusterNode : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _loops.DisposeAsync();
+        _compactor.Dispose();
         await Data.DisposeAsync();
         if (_network is not null)
         {
@@ -340,6 +350,7 @@ internal sealed partial class ClusterNode : IAsyncDisposable
         _loops.Run("metadata reconciliation", reconciler.RunAsync);
         _loops.Run("the store format upgrade", new StoreFormatUpgrader(View, _parts.Engine).RunAsync);
         _loops.Run("the rollover monitor", _rollover.RunAsync);
+        _loops.Run("log compaction", _compactor.RunAsync);
         _loops.Run("disk-full reporting", _disks.RunAsync);
         _loops.Run("Raft membership reconciliation", members.RunAsync);
         ListenerPublisher listeners = new(View, Proposer, Advertised.Listeners, _parts.Logging.CreateLogger<ListenerPublisher>());

@@ -20,7 +20,8 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
     /// Creates the components without starting them. <paramref name="replacesStore"/> is true if this store replaces a lost one.
     /// <paramref name="leads"/> reports whether this node is the metadata leader.
     /// </summary>
-    public DataPlane(NodeDependencies parts, IClusterView view, IMetadataProposer proposer, bool replacesStore, Func<bool> leads)
+    public DataPlane(
+        NodeDependencies parts, IClusterView view, IMetadataProposer proposer, bool replacesStore, Func<bool> leads, MetadataLease lease)
     {
         Segments = new SegmentHost(parts.Engine, view.Own, new SegmentHostOptions
         {
@@ -34,7 +35,7 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
         _producers = new ProducerHost(parts.Engine, Segments, view, proposer, _calls, parts.Time, parts.Logging);
         Router = new PartitionRouter(view, Segments, parts.Engine.WaitForRoomAsync, _calls, parts.Time, parts.Logging);
         _peers = new SegmentPeers(view, Segments, parts.Time, parts.Logging);
-        Reader = new PartitionReader(view, _peers, Segments, _peers.Log, parts.Time);
+        Reader = new PartitionReader(view, _peers, Segments, _peers.Log, parts.Time) { Lease = lease };
         Ends = new CommittedEnds(view, _peers, parts.Time);
         Contents = new SegmentContents(view, _peers, parts.Time);
         _maintenance = new SegmentMaintenance(parts, view, proposer, (Segments, _peers), leads);
@@ -82,6 +83,9 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
 
     /// <summary>Forwards Kafka group requests to remote coordinators.</summary>
     public GroupRelay KafkaRelay { get; }
+
+    /// <summary>Sends requests about segments to their replicas.</summary>
+    public ISegmentPeers Peers => _peers;
 
     public void RegisterWith(PeerServices services)
     {

@@ -115,6 +115,11 @@ internal sealed class FetchService(
             return (Offset.Zero, null);
         }
 
+        if (!await reader.MayServeAsync(partition.Topic))
+        {
+            return BrokerError.Unavailable(PartitionReader.StaleMetadata); // The cache below would bypass the reader's check.
+        }
+
         EntryRead read = await _entries.FindAsync(partition, segment, from, CancellationToken.None);
         return ErrorOf(read.Fate, read.Reason, at, partition) is { } error
             ? error

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Buffers.Binary;
 using Walrus.Broker.Results;
 using Walrus.Cluster;
 using Walrus.Protocol;
@@ -13,6 +14,9 @@ namespace Walrus.Broker.Services;
 internal sealed class ProduceService(
     IClusterView view, TopicLookup topics, ITopicResolver resolver, PartitionRouter router, MetadataUpdater metadata, TimeProvider time)
 {
+    /// <summary>The largest number of offsets that a native APPEND may skip.</summary>
+    private const long MaxGap = 1L << 40;
+
     private static readonly TimeSpan CutOffCheckInterval = TimeSpan.FromMilliseconds(500);
 
     private readonly BatchValidator _validator = new(new BatchIntake(), time);
@@ -72,6 +76,12 @@ internal sealed class ProduceService(
             return BrokerError.UnknownPartition(topic.Name, partition);
         }
 
+        long gap = batch.Length >= sizeof(long) ? BinaryPrimitives.ReadInt64BigEndian(batch.Span) : 0;
+        if (gap is > 0 and <= MaxGap && view.State.Level >= FormatLevel.Two)
+        {
+            batch = (byte[])[.. new byte[sizeof(long)], .. batch.Span[sizeof(long)..]]; // Validation requires base offset 0.
+        }
+
         BatchValidation validation = Validate(topic, batch, int.MaxValue); // The front end has enforced the frame size limit.
         if (validation.Reason is { } reason)
         {
@@ -79,7 +89,7 @@ internal sealed class ProduceService(
         }
 
         int chosen = partition == Request.AnyPartition ? Choose(topic, validation.Batch.Bytes) : partition;
-        return (topic.PartitionId(chosen), new BatchAppend(validation.Batch, AckPolicy.Quorum));
+        return (topic.PartitionId(chosen), new BatchAppend(validation.Batch with { Gap = gap }, AckPolicy.Quorum));
     }
 
     public ValueTask<RoutedAppend> AppendBatchAsync(PartitionId partition, in BatchAppend append) => router.AppendAsync(partition, append);

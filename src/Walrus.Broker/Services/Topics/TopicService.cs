@@ -143,6 +143,12 @@ internal sealed class TopicService(IClusterView view, TopicLookup topics, Metada
 
     public ValueTask<BrokerError?> DeleteAsync(TopicMetadata topic) => metadata.ChangeAsync(new DeleteTopic(topic.Id));
 
+    /// <summary>Requests compaction up to each partition's offset in <paramref name="highWatermarks"/>.</summary>
+    public ValueTask<BrokerError?> CompactAsync(TopicMetadata topic, IEnumerable<long> highWatermarks) =>
+        !topic.Configuration.Kept.IsCompacted
+            ? new(BrokerError.Invalid($"invalid request: topic {topic.Name} is not compacted; set cleanup.policy=compact first"))
+            : metadata.ChangeAsync(new RequestCompaction(topic.Id, [.. highWatermarks.Select(static end => new Offset(end))]));
+
     /// <summary>Advances log start offsets. The caller must have checked them against the high watermarks.</summary>
     public ValueTask<BrokerError?> DeleteRecordsAsync(ImmutableArray<PartitionStart> starts) =>
         metadata.ChangeAsync(new AdvanceStarts(starts));

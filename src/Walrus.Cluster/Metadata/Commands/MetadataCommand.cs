@@ -32,4 +32,9 @@ internal enum CommandKind : byte
     MarkSequenced = 36,
     AdvanceStarts = 37,
     ContinueSegment = 38,
+    BeginCompaction = 39,
+    AbortCompaction = 40,
+    CompleteCompaction = 41,
+    StartTombstoneRetention = 42,
+    RequestCompaction = 43,
 }

@@ -41,6 +41,15 @@ public static partial class CommandCodec
             new SegmentEpoch(from.Number()),
             from.ReadNodeIncarnation(),
             from.ReadNodeIncarnation()),
+        CommandKind.BeginCompaction =>
+            new BeginCompaction(from.ReadPartitionId(), from.ReadSegmentNumber(), from.ReadNodeIncarnation(), from.ReadReplicas()),
+        CommandKind.AbortCompaction => new AbortCompaction(from.ReadPartitionId(), from.ReadSegmentNumber()),
+        CommandKind.CompleteCompaction => new CompleteCompaction(
+            from.ReadPartitionId(), from.ReadCompactionResult(), from.Number(), new Offset(from.Number()), from.Flag()),
+        CommandKind.StartTombstoneRetention =>
+            new StartTombstoneRetention(from.ReadPartitionId(), from.ReadSegmentNumber(), new EntryTimestamp(from.Number())),
+        CommandKind.RequestCompaction => new RequestCompaction(
+            new TopicId(from.Number()), from.List(Limits.TopicPartitionsMax, static (ref from) => new Offset(from.Number()))),
         _ => null,
     };
 

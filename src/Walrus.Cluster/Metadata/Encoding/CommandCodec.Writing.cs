@@ -35,6 +35,18 @@ public static partial class CommandCodec
         MarkSequenced mark => into.Begin(CommandKind.MarkSequenced, mark).Number(mark.Epoch.Value).Write(mark.Leader),
         ContinueSegment next =>
             into.Begin(CommandKind.ContinueSegment, next).Number(next.Epoch.Value).Write(next.Coordinator).Write(next.Leader),
+        BeginCompaction begin => into.Begin(CommandKind.BeginCompaction, begin).Write(begin.Worker).Write(begin.Replicas),
+        AbortCompaction abort => into.Begin(CommandKind.AbortCompaction, abort),
+        CompleteCompaction complete => into.Begin(CommandKind.CompleteCompaction)
+            .Write(complete.Partition)
+            .Write(complete.Result)
+            .Number(complete.Bytes)
+            .Number(complete.TombstonesEnd.Value)
+            .Flag(complete.KeepsTombstoneTime),
+        StartTombstoneRetention start => into.Begin(CommandKind.StartTombstoneRetention, start).Number(start.Now.UnixMilliseconds),
+        RequestCompaction request => into.Begin(CommandKind.RequestCompaction)
+            .Number(request.Topic.Value)
+            .List(request.Ends, static (into, end) => into.Number(end.Value)),
         _ => throw new ArgumentException($"{command.GetType().Name} has no encoding.", nameof(command)),
     };
 

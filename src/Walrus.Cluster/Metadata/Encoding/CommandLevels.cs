@@ -7,6 +7,7 @@ public static class CommandLevels
     public static FormatLevel LevelOf(MetadataCommand command) => command switch
     {
         CreateSecret or ConfirmSecret or SetListeners => FormatLevel.Two,
+        BeginCompaction or AbortCompaction or CompleteCompaction or StartTombstoneRetention or RequestCompaction => FormatLevel.Two,
         _ when SetsPartitioner(command) || WithoutInheritance(command) is not null => FormatLevel.Two,
         ChangeAccess access when access.Changes.Any(static change => change is Security.RevokeUser) => FormatLevel.Two,
         AdvanceStarts or AddPartitions or ChangeAccess or ContinueSegment => FormatLevel.One,

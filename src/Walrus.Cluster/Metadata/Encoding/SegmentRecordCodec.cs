@@ -12,7 +12,7 @@ internal static class SegmentRecordCodec
     private const byte HasHoles = 0x10;
     private const byte HasFacts = 0x20;
     private const byte HasGap = 0x40;
-    private const byte AllFlags = 0x7F;
+    private const byte IsSlot = 0x80;
 
     /// <summary>
     /// A flag that means that the segment's replica set is encoded next. Without it, the segment has the previous segment's replicas.
@@ -34,7 +34,8 @@ internal static class SegmentRecordCodec
             | (leaderEpoch is null ? 0 : HasLeaderEpoch)
             | (holes is null ? 0 : HasHoles)
             | (segment.Facts.IsUnknown ? 0 : HasFacts)
-            | (gap is null ? 0 : HasGap)));
+            | (gap is null ? 0 : HasGap)
+            | (segment.IsSlot ? IsSlot : 0)));
         into.NumberIfAny(gap);
         into.Number(segment.Serial.Value - (before?.Serial.Value ?? 0));
         into.Number(segment.Epoch.Value - (before?.Epoch.Value ?? 0));
@@ -82,7 +83,7 @@ internal static class SegmentRecordCodec
         SealedSegmentStats facts = (flags & HasFacts) != 0 ? from.ReadFacts(LastOf(before)) : SealedSegmentStats.Unknown;
 
         // Enforce the canonical form: an optional field must differ from its default.
-        bool isSound = (flags & ~AllFlags) == 0 && status <= SegmentStatus.Sealed && places <= OnNodes
+        bool isSound = status <= SegmentStatus.Sealed && places <= OnNodes
             && (flags & HasLeaderEpoch) != 0 == (leaderEpoch != usual)
             && (flags & HasGap) != 0 == (gap > 0) && (gap == 0 || before is not null)
             && (flags & HasHoles) != 0 == (holes > 0)
@@ -106,6 +107,7 @@ internal static class SegmentRecordCodec
             Facts = facts,
             Coordinator = coordinator,
             IsSequenced = (flags & IsSequenced) != 0,
+            IsSlot = (flags & IsSlot) != 0,
         };
     }
 

@@ -39,7 +39,7 @@ public static partial class SnapshotCodec
 
         Dictionary<ReplicaSet, ReplicaSet> sets = [];
         ImmutableArray<NodeMetadata> nodes = from.List(Limits.ClusterNodesMax, (ref from) => ReadNode(state.Level, ref from));
-        ImmutableArray<TopicMetadata> topics = from.List(Limits.ClusterTopicsMax, (ref from) => ReadTopic(version, ref from, sets));
+        ImmutableArray<TopicMetadata> topics = from.List(Limits.ClusterTopicsMax, (ref from) => ReadTopic(state.Level, ref from, sets));
         from.Require(nodes.AscendBy(static node => node.Id) && topics.AscendBy(static topic => topic.Id));
         ProducerId nextProducer = from.IsAtEnd || version != First ? state.NextProducer : ReadNextProducer(ref from);
         AccessTable access = from.IsAtEnd || version == First ? AccessTable.Empty : from.ReadAccess();
@@ -97,27 +97,27 @@ public static partial class SnapshotCodec
         };
     }
 
-    private static TopicMetadata ReadTopic(byte version, ref MetadataReader from, Dictionary<ReplicaSet, ReplicaSet> sets) => new()
+    private static TopicMetadata ReadTopic(FormatLevel level, ref MetadataReader from, Dictionary<ReplicaSet, ReplicaSet> sets) => new()
     {
         Id = new TopicId(from.Number()),
-        Uuid = version == First ? TopicUuid.None : from.ReadTopicUuid(),
+        Uuid = level == FormatLevel.First ? TopicUuid.None : from.ReadTopicUuid(),
         Name = from.ReadTopicName(),
         ConfigurationVersion = new ConfigurationVersion(from.Number()),
         Configuration = from.ReadConfiguration(),
-        Partitions = from.List(Limits.TopicPartitionsMax, (ref from) => ReadPartition(version, ref from, sets)),
+        Partitions = from.List(Limits.TopicPartitionsMax, (ref from) => ReadPartition(level, ref from, sets)),
     };
 
     /// <summary>Derives each segment's number and base offset from its predecessor. Only the last segment may be unsealed.</summary>
-    private static PartitionMetadata ReadPartition(byte version, ref MetadataReader from, Dictionary<ReplicaSet, ReplicaSet> sets)
+    private static PartitionMetadata ReadPartition(FormatLevel level, ref MetadataReader from, Dictionary<ReplicaSet, ReplicaSet> sets)
     {
         SegmentNumber number = from.ReadSegmentNumber();
         Offset start = new(from.Number());
-        long trimmed = version == First ? 0 : from.Number();
+        long trimmed = level == FormatLevel.First ? 0 : from.Number();
         int count = from.Count(Limits.ClusterSegmentsMax);
         from.Require(count > 0 && number.Value + (long)count <= Limits.SegmentNumberMax + 1L);
         List<SegmentMetadata> segments = new(count);
         while (segments.Count < count
-            && (version == First
+            && (level == FormatLevel.First
                 ? from.ReadSegment(number, start)
                 : from.ReadRecord(number, start, segments.LastOrDefault())) is { } segment)
         {
@@ -129,6 +129,10 @@ public static partial class SnapshotCodec
             start = segment.Base + segment.SealedLength;
         }
 
-        return new PartitionMetadata([.. segments]) { Trimmed = trimmed };
+        return new PartitionMetadata([.. segments])
+        {
+            Trimmed = trimmed,
+            Compaction = level >= FormatLevel.Two ? from.ReadCompaction() : CompactionState.None,
+        };
     }
 }

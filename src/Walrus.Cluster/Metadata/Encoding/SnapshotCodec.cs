@@ -57,7 +57,7 @@ public static partial class SnapshotCodec
         }
 
         writer.List(state.Nodes.Values, (into, node) => Write(into, node, state.Level));
-        writer.List(state.Topics.Values, (into, topic) => Write(into, topic, isFirst));
+        writer.List(state.Topics.Values, (into, topic) => Write(into, topic, state.Level));
 
         // An optional trailer, present only if the access table is not empty.
         if (!isFirst && state.Access != AccessTable.Empty)
@@ -101,10 +101,10 @@ public static partial class SnapshotCodec
         return level >= FormatLevel.Two ? into.Write(node.Listeners).Flag(node.LacksSecret) : into;
     }
 
-    private static MetadataWriter Write(MetadataWriter into, TopicMetadata topic, bool isFirst)
+    private static MetadataWriter Write(MetadataWriter into, TopicMetadata topic, FormatLevel level)
     {
         into.Number(topic.Id.Value);
-        if (!isFirst)
+        if (level > FormatLevel.First)
         {
             into.Guid(topic.Uuid.Value);
         }
@@ -112,14 +112,14 @@ public static partial class SnapshotCodec
         return into.Name(topic.Name.Value)
             .Number(topic.ConfigurationVersion.Value)
             .Write(topic.Configuration)
-            .List(topic.Partitions, (into, partition) => Write(into, partition, isFirst));
+            .List(topic.Partitions, (into, partition) => Write(into, partition, level));
     }
 
-    private static MetadataWriter Write(MetadataWriter into, PartitionMetadata partition, bool isFirst)
+    private static MetadataWriter Write(MetadataWriter into, PartitionMetadata partition, FormatLevel level)
     {
         into.Number(partition.First.Number.Value);
         into.Number(partition.First.Base.Value);
-        if (isFirst)
+        if (level == FormatLevel.First)
         {
             return into.List(partition.Segments, SegmentCodec.WriteSegment);
         }
@@ -133,6 +133,6 @@ public static partial class SnapshotCodec
             before = segment;
         }
 
-        return into;
+        return level >= FormatLevel.Two ? into.Write(partition.Compaction) : into;
     }
 }

@@ -55,6 +55,9 @@ public sealed record SegmentSealed(PartitionId Partition, SegmentMetadata Segmen
 /// <summary>A sealed segment's replica set changed.</summary>
 public sealed record ReplicasChanged(PartitionId Partition, SegmentNumber Segment, ReplicaSet Before, ReplicaSet After) : MetadataEvent;
 
+/// <summary>A compaction pass replaced the segments before its slot.</summary>
+public sealed record PartitionCompacted(PartitionId Partition, CompactionResult Result) : MetadataEvent;
+
 /// <summary>A log start offset advanced into a segment. Follows any <see cref="SegmentsTrimmed"/> event.</summary>
 public sealed record StartAdvanced(PartitionId Partition, Offset Start) : MetadataEvent;
 

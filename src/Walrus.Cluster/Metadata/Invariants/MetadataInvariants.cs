@@ -19,6 +19,10 @@ public static class MetadataInvariants
         foreach ((PartitionId id, _, PartitionMetadata partition) in state.Partitions())
         {
             CheckChain(state, id, partition, found);
+            if (!IsCompactionValid(state, partition))
+            {
+                found.Add($"CompactionConsistency: partition {id} has an invalid slot or pending pass");
+            }
         }
 
         return found.ToImmutable();
@@ -154,6 +158,14 @@ public static class MetadataInvariants
             found.Add($"OneOpenSegment: {id} has none");
         }
     }
+
+    private static bool IsCompactionValid(ClusterMetadata state, PartitionMetadata partition) =>
+        partition.Segments.TrueForAll(segment =>
+            !segment.IsSlot || (state.Level >= FormatLevel.Two && segment is { IsSealed: true, SealedLength: 0, IsSequenced: false }))
+        && partition.Compaction.LastSlot.Value < partition.Last.Number.Value
+        && (partition.PendingOutput is not { } output
+            || (partition.Find(output.Number)!.IsSlot && output.SealedLength > 0 && output.Base <= partition.Start
+                && IsKnown(state, output)));
 
     /// <summary>True if the segment has exactly the fields that the format level can store.</summary>
     private static bool IsOfLevel(ClusterMetadata state, SegmentMetadata segment) => state.Level == FormatLevel.First

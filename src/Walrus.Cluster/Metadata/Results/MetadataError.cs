@@ -123,4 +123,10 @@ public enum MetadataError
 
     /// <summary>The new replica set contains none of the current replicas.</summary>
     ReplicasDisjoint = 58,
+
+    /// <summary>The topic's cleanup policy does not include <c>compact</c>.</summary>
+    NotCompacted = 59,
+
+    /// <summary>The segment is not a slot that this compaction pass may write.</summary>
+    SlotUnavailable = 60,
 }

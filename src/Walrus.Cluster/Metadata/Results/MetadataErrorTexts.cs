@@ -52,6 +52,8 @@ public static class MetadataErrorTexts
         MetadataError.LeaderNotReplica => $"leader {result.Node} is not among the replicas",
         MetadataError.ReplicasChanged => $"the segment's replicas have changed to {result.Segment?.Replicas}",
         MetadataError.ReplicasDisjoint => "the reassignment would remove every replica that has the segment's data",
+        MetadataError.NotCompacted => "the topic's cleanup.policy does not include compact",
+        MetadataError.SlotUnavailable => "the compaction pass was cancelled or replaced",
         _ => "it was refused",
     };
 }

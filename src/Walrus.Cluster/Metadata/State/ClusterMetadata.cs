@@ -101,6 +101,12 @@ public sealed record ClusterMetadata
             : settings;
     }
 
+    /// <summary>True if the topic's policy includes <c>compact</c>, and the format level supports log compaction.</summary>
+    public bool Compacts(TopicMetadata topic) => Level >= FormatLevel.Two && topic.Configuration.Kept.IsCompacted;
+
+    /// <inheritdoc cref="Compacts(TopicMetadata)"/>
+    public bool Compacts(TopicId topic) => FindTopic(topic) is { } found && Compacts(found);
+
     /// <summary>All partitions with their topics, by topic id and number.</summary>
     public IEnumerable<(PartitionId Id, TopicMetadata Topic, PartitionMetadata Partition)> Partitions()
     {

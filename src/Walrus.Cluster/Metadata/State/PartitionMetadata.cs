@@ -17,6 +17,27 @@ public sealed record PartitionMetadata(ImmutableList<SegmentMetadata> Segments)
     /// <summary>The log start offset. Never decreases.</summary>
     public Offset Start => First.Base + Trimmed;
 
+    /// <summary>The progress of log compaction.</summary>
+    public CompactionState Compaction { get; init; } = CompactionState.None;
+
+    /// <summary>The end offset of the first segment if compaction wrote it, and otherwise null.</summary>
+    public Offset? CompactedEnd => Compaction.Last?.Segment == First.Number ? First.SealedEnd : null;
+
+    /// <summary>The segment that a running compaction pass is writing, or null. Readers still see its empty slot.</summary>
+    internal SegmentMetadata? PendingOutput => Compaction.Pending is { } pass && Find(Compaction.LastSlot) is { } slot
+        ? slot with { IsSlot = false, Base = pass.Base, SealedLength = slot.Base - pass.Base, Replicas = pass.Replicas }
+        : null;
+
+    /// <summary>Like <see cref="Find"/>, but returns <see cref="PendingOutput"/> in place of its slot.</summary>
+    internal SegmentMetadata? FindStored(SegmentNumber number) => (number == Compaction.LastSlot ? PendingOutput : null) ?? Find(number);
+
+    /// <summary>True for a slot that a later pass may still use.</summary>
+    internal bool IsUnused(SegmentMetadata segment) => segment.IsSlot && segment.Number.Value > Compaction.LastSlot.Value;
+
+    /// <summary>True for an unused slot that follows records, none of which are needed to recover producer state.</summary>
+    internal bool CanCompactInto(SegmentMetadata slot) =>
+        IsUnused(slot) && slot.Base > Start && (Last.IsSequenced || Witness is not { } needed || needed.Number.Value > slot.Number.Value);
+
     /// <summary>The segment of that number; null when it is trimmed or not there yet.</summary>
     public SegmentMetadata? Find(SegmentNumber number)
     {
@@ -58,8 +79,9 @@ public sealed record PartitionMetadata(ImmutableList<SegmentMetadata> Segments)
     /// </summary>
     public Offset? FindTruncation(Offset place, SegmentNumber newest)
     {
-        SegmentMetadata? behind = newest.Value < First.Number.Value ? First : Find(newest.Next);
-        return newest.Value > 0 && behind is { } next && next.Base < place ? next.Base : null;
+        // A segment that compaction has merged ended somewhere in the first segment.
+        Offset? end = newest.Value < First.Number.Value ? CompactedEnd ?? First.Base : Find(newest.Next)?.Base;
+        return newest.Value > 0 && end < place ? end : null;
     }
 
     /// <summary>

@@ -60,6 +60,11 @@ public sealed record SegmentMetadata
     /// <summary>True if the segment may contain idempotent batches. Set before the first one, and never cleared.</summary>
     public bool IsSequenced { get; init; }
 
+    /// <summary>
+    /// True for an empty sealed segment that was never open. It reserves a segment number for the output of a compaction pass.
+    /// </summary>
+    public bool IsSlot { get; init; }
+
     /// <summary>True once the length is fixed.</summary>
     public bool IsSealed => Status == SegmentStatus.Sealed;
 

@@ -40,6 +40,7 @@ public static class MetadataRules
             SegmentCommand named => OnPartition(state, named.Partition, partition => OnSegment(state, named, partition, bounds)),
             TrimSegments trim => OnPartition(state, trim.Partition, partition => SegmentTransitions.Trim(state, trim, partition)),
             AdvanceStarts advance => StartTransition.Advance(state, advance),
+            RequestCompaction request => CompactionTransitions.Request(state, request),
             ReserveProducers reserve => ProducerTransitions.Reserve(state, reserve),
             _ => MetadataTransition.Refused(state, MetadataError.UnknownCommand),
         };
@@ -68,6 +69,10 @@ public static class MetadataRules
             ContinueSegment next => SealTransitions.Continue(state, next, partition, segment),
             SetReplicas replicas => SegmentTransitions.SetReplicas(state, replicas, partition, segment),
             MarkSequenced mark => ProducerTransitions.Mark(state, mark, partition, segment),
+            BeginCompaction begin => CompactionTransitions.Begin(state, begin, partition, segment),
+            AbortCompaction abort => CompactionTransitions.Abort(state, abort, partition),
+            CompleteCompaction complete => CompactionTransitions.Complete(state, complete, partition),
+            StartTombstoneRetention start => CompactionTransitions.StartRetention(state, start, partition),
             _ => MetadataTransition.Refused(state, MetadataError.UnknownCommand),
         };
     }

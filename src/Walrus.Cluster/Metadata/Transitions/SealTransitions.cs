@@ -157,24 +157,28 @@ internal static class SealTransitions
             Facts = command.Facts,
             Coordinator = NodeIncarnation.None,
         };
+        // A failover can end below the log start offset. Trimmed offsets must not be reused.
+        Offset next = Offset.Max(command.End, partition.Start);
+        SegmentMetadata[] slots = state.Compacts(command.Partition.Topic) && HasNumbersForSlot(done)
+            ? [SlotAfter(done, next, state.NextSerial)]
+            : [];
+        SegmentMetadata previous = slots.LastOrDefault(done);
         SegmentMetadata opened = new()
         {
-            Number = segment.Number.Next,
-            Serial = state.NextSerial,
+            Number = previous.Number.Next,
+            Serial = state.NextSerial.After(slots.Length),
             LeaderEpoch = segment.LeaderEpoch.Next,
-            Epoch = segment.Epoch.Next,
+            Epoch = previous.Epoch.Next,
             Leader = command.Next.Leader,
 
             // Share the instance if the set is unchanged, to save memory.
             Replicas = command.Next.Replicas.Equals(segment.Replicas) ? segment.Replicas : command.Next.Replicas,
-
-            // A failover can end below the log start offset. Trimmed offsets must not be reused.
-            Base = Offset.Max(command.End, partition.Start),
+            Base = next,
         };
-        PartitionMetadata rolled = partition with { Segments = partition.Segments.SetItem(partition.Segments.Count - 1, done).Add(opened) };
+        PartitionMetadata rolled = partition with { Segments = partition.With(done).Segments.AddRange(slots).Add(opened) };
         PartitionMetadata left = rolled.Tidied(); // The sealed segment may lie entirely below the log start offset.
         return new MetadataTransition(
-            state.With(command.Partition, left) with { NextSerial = state.NextSerial.After(1) },
+            state.With(command.Partition, left) with { NextSerial = opened.Serial.After(1) },
             Answer(MetadataOutcome.Done, done, opened),
             [
                 new SegmentSealed(command.Partition, done, segment.Status == SegmentStatus.Open),
@@ -182,6 +186,22 @@ internal static class SealTransitions
                 new SegmentOpened(command.Partition, opened),
             ]);
     }
+
+    private static bool HasNumbersForSlot(SegmentMetadata segment) =>
+        segment.Number.Value < Limits.SegmentNumberMax - 1 && segment.Epoch.Value < Limits.MetadataNumberMax - 1;
+
+    private static SegmentMetadata SlotAfter(SegmentMetadata segment, Offset offset, SegmentSerial serial) => new()
+    {
+        Number = segment.Number.Next,
+        Serial = serial,
+        LeaderEpoch = segment.LeaderEpoch,
+        Epoch = segment.Epoch.Next,
+        Leader = segment.Leader,
+        Replicas = segment.Replicas,
+        Status = SegmentStatus.Sealed,
+        Base = offset,
+        IsSlot = true,
+    };
 
     private static MetadataResult Answer(MetadataOutcome outcome, SegmentMetadata segment, SegmentMetadata open) =>
         new(outcome) { Segment = segment, Open = open };

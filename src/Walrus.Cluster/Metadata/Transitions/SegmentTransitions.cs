@@ -7,6 +7,7 @@ internal static class SegmentTransitions
         ClusterMetadata state, SetReplicas command, PartitionMetadata partition, SegmentMetadata segment)
     {
         MetadataResult? unchanged = !segment.IsSealed ? MetadataResult.Refuse(MetadataError.SegmentNotSealed)
+            : segment.IsSlot ? MetadataResult.Refuse(MetadataError.InvalidValue)
             : segment.Replicas.Equals(command.Replicas) ? new MetadataResult(MetadataOutcome.AlreadyApplied)
             : !segment.Replicas.Equals(command.Expected) ? MetadataResult.Refuse(MetadataError.ReplicasChanged)
             : !command.Replicas.Overlaps(command.Expected) ? MetadataResult.Refuse(MetadataError.ReplicasDisjoint)
@@ -17,6 +18,13 @@ internal static class SegmentTransitions
         }
 
         SegmentMetadata changed = segment with { Replicas = command.Replicas };
+
+        // A slot moves with its predecessor. Its own reassignment would copy nothing, and could commit after a pass has filled it.
+        if (partition.Find(segment.Number.Next) is { IsSlot: true } slot)
+        {
+            partition = partition.With(slot with { Replicas = command.Replicas });
+        }
+
         return MetadataTransition.Done(
             state.With(command.Partition, partition.With(changed)),
             new MetadataResult(MetadataOutcome.Done) { Segment = changed },
@@ -37,6 +45,7 @@ internal static class SegmentTransitions
             return MetadataTransition.Unchanged(state, unchanged);
         }
 
+        through += partition.Find(command.Through.Next) is { IsSlot: true } ? 1 : 0;
         PartitionMetadata rest =
             partition with { Segments = partition.Segments.RemoveRange(0, through - partition.First.Number.Value + 1) };
         rest = (rest with { Trimmed = Math.Max(0, partition.Start - rest.First.Base) }).Tidied();

@@ -85,6 +85,7 @@ internal sealed partial class SegmentLeader
         {
             IsStuck = IsStuck && Committed < end,
             NeedsStableLeader = _needsStableLeader,
+            FirstAppend = _copy.Times?.First,
 
             // A replica with a replaced disk cannot count towards a seal quorum if the leader fails.
             HasReplicaLostItsStore = Stores.Any(had => now.FindNode(had.Node)?.StoreNumber > had.Store),

@@ -29,7 +29,7 @@ internal sealed class BatchAppendCommand(EngineContext context) : PooledAppend<A
             return true;
         }
 
-        _first = Log.Index.Next;
+        _first = Log.Index.Next + _batch.Gap;
         if (TryReserve(writer, BudgetBytes, _first))
         {
             Span<byte> batch = MemoryMarshal.AsMemory(_batch.Bytes).Span;

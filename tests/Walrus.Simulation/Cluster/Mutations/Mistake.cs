@@ -29,6 +29,9 @@ internal class Mistake
     /// <summary>Whether a node with a new disk is the member of the metadata group that it was with the lost one.</summary>
     public virtual bool KeepsMembership => false;
 
+    /// <summary>Whether a node reads compacted topics without checking that its metadata is recent.</summary>
+    public virtual bool ReadsWithoutLease => false;
+
     /// <summary>Where the search for it begins.</summary>
     public virtual int FirstSeed => 1;
 
@@ -61,6 +64,8 @@ internal class Mistake
     public virtual ISegmentReplicas ReadReplicas(ISegmentReplicas right, NodeSetting node) => right;
 
     public virtual ISegmentPeers Peers(ISegmentPeers right, NodeSetting node) => right;
+
+    public virtual IClusterView ProducerView(IClusterView right) => right;
 
     public virtual ClusterMetadata Believed(ClusterMetadata right, NodeSetting node) => right;
 }

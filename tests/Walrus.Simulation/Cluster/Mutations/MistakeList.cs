@@ -55,6 +55,10 @@ internal static class MistakeList
         new IgnoresAcksAll(),
         new IgnoresSequenceNumbers(),
         new ReversesBatches(),
+        new SwapsBeforeReplication(),
+        new RemovesTombstonesEarly(),
+        new ServesStaleCompactedReplicas(),
+        new CompactsProducerState(),
     ];
 
     /// <summary>The seeds that found those that take more than ten: a search begins there, and then goes on from 1.</summary>
@@ -75,6 +79,7 @@ internal static class MistakeList
         [nameof(NamesItselfCoordinator)] = KafkaPlan.FirstSeed + 4,
         [nameof(GuessesHighWatermark)] = KafkaPlan.FirstSeed + 4,
         [nameof(RestartsSessionsAtRollover)] = KafkaPlan.FirstSeed + 1,
+        [nameof(ServesStaleCompactedReplicas)] = CompactionPlan.FirstSeed + 88,
     };
 
     /// <summary>The seeds to try, the best first.</summary>

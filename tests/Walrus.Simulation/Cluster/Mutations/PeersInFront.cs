@@ -14,7 +14,7 @@ internal class PeersInFront(ISegmentPeers right) : ISegmentPeers
     public ValueTask<ReplicaAges?> AgesAsync(NodeId node, AgesRequest request, CancellationToken cancellationToken) =>
         right.AgesAsync(node, request, cancellationToken);
 
-    public ValueTask<ReplicaStats?> DescribeAsync(NodeId node, ContentRequest request, CancellationToken cancellationToken) =>
+    public virtual ValueTask<ReplicaStats?> DescribeAsync(NodeId node, ContentRequest request, CancellationToken cancellationToken) =>
         right.DescribeAsync(node, request, cancellationToken);
 
     public ValueTask<TimeResponse?> FindTimeAsync(NodeId node, TimeRequest request, CancellationToken cancellationToken) =>

@@ -45,6 +45,8 @@ internal class ReplicasInFront(ISegmentReplicas right) : ISegmentReplicas
 
     public void KeepDuringCopy(SegmentId segment) => right.KeepDuringCopy(segment);
 
+    public bool IsPendingOutput(SegmentId segment) => right.IsPendingOutput(segment);
+
     public ReplicaStats? Describe(SegmentId segment) => right.Describe(segment);
 
     public virtual ReplicaAges? AgesOf(SegmentId segment, long bytesKept) => right.AgesOf(segment, bytesKept);

@@ -23,6 +23,7 @@ internal sealed class NodeData
     private readonly RolloverMonitor _rollover;
     private readonly PeerRpcClient _calls = new();
     private readonly Scrubber? _scrubber;
+    private readonly LogCompactor? _compactor;
 
     public NodeData(SimNode node, NodeSetting setting, Func<bool> leads)
     {
@@ -39,7 +40,7 @@ internal sealed class NodeData
             Time = time,
             Logging = logs,
         });
-        _producers = new ProducerHost(node.Engine, Segments, view, node.Proposer, _calls, time, logs);
+        _producers = new ProducerHost(node.Engine, Segments, mistake.ProducerView(view), node.Proposer, _calls, time, logs);
         IPartitionAppender appender = mistake.Appender(Segments, setting);
         Router = setting.World.Plan.HasPipelining
             ? new PartitionRouter(
@@ -52,7 +53,11 @@ internal sealed class NodeData
             : new PartitionRouter(view, appender, node.Engine.WaitForRoomAsync, mistake.Calls(_calls), time, logs);
         _peers = new SegmentPeers(view, mistake.SealedReplicas(Segments, setting), time, logs);
         ISegmentPeers others = mistake.Peers(_peers, setting);
-        Reader = mistake.Reader(new PartitionReader(view, _peers, mistake.ReadReplicas(Segments, setting), _peers.Log, time), setting);
+        PartitionReader reader = new(view, _peers, mistake.ReadReplicas(Segments, setting), _peers.Log, time)
+        {
+            Lease = mistake.ReadsWithoutLease ? null : MetadataLease.Over(view, node.CatchUpAsync, time),
+        };
+        Reader = mistake.Reader(reader, setting);
         _failover = new FailoverController(view, node.Proposer, others, leads, time, logs);
         ISealedReplicas copies = mistake.SealedCopies(Segments);
         _gaps = new GapFiller(view, Segments, copies, _peers.Fill, time, logs);
@@ -78,6 +83,9 @@ internal sealed class NodeData
             Contents = new SegmentContents(view, others, time),
             EntriesMaxHere = setting.World.Plan.SegmentEntries,
         };
+        _compactor = setting.World.Plan.Compaction?.OptionsFor(node) is { } options
+            ? new LogCompactor(new(view, node.Proposer, reader, Segments, others, options, time), Segments, _rollover, logs)
+            : null;
         Kafka = setting.World.Plan.Kafka == KafkaScenario.None ? null : new NodeKafka(node, this, _peers, _calls, mistake as KafkaMistake);
     }
 
@@ -142,6 +150,7 @@ internal sealed class NodeData
         BackgroundWork.Start(() => _repair.RunAsync(stop), CancellationToken.None),
         BackgroundWork.Start(() => _retention.RunAsync(stop), CancellationToken.None),
         BackgroundWork.Start(() => _rollover.RunAsync(stop), CancellationToken.None),
+        .. _compactor is null ? Array.Empty<Task>() : [BackgroundWork.Start(() => _compactor.RunAsync(stop), CancellationToken.None)],
         .. _scrubber is null ? Array.Empty<Task>() : [BackgroundWork.Start(() => _scrubber.RunAsync(stop), CancellationToken.None)],
     ];
 }

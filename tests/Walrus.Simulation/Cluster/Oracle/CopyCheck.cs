@@ -19,6 +19,7 @@ internal sealed class CopyCheck(ClusterWorld world)
                     segment.Replicas.Nodes.All(node =>
                         Copies(node).Find(new SegmentId(partition, segment.Number))?.End == segment.SealedEnd))
             && Enumerable.Range(1, known.First.Number.Value - 1)
+                .Concat(known.Segments.Where(segment => segment.IsSlot).Select(slot => slot.Number.Value))
                 .All(gone =>
                     world.Up.Values.All(node => node.Data.Segments.Find(new SegmentId(partition, new SegmentNumber(gone))) is null));
     }

@@ -15,6 +15,9 @@ internal sealed class MetadataOracle(SimLoop loop, RetentionOracle retention, Cl
     /// <summary>Hears what has happened when the first node learns it, before that one acts on it.</summary>
     public Action<MetadataEvent>? Learned { get; set; }
 
+    /// <summary>Called when the first node applies a completed compaction pass.</summary>
+    public Action<PartitionCompacted>? Compacted { get; set; }
+
     /// <summary>Changes of who holds a segment that nobody has looked at yet.</summary>
     public Queue<ReplicasChanged> Moves { get; } = new();
 
@@ -56,7 +59,11 @@ internal sealed class MetadataOracle(SimLoop loop, RetentionOracle retention, Cl
                 foreach (MetadataEvent item in events)
                 {
                     Learned?.Invoke(item);
-                    if (item is ReplicasChanged move)
+                    if (item is PartitionCompacted swap)
+                    {
+                        Compacted?.Invoke(swap);
+                    }
+                    else if (item is ReplicasChanged move)
                     {
                         Moves.Enqueue(move);
                     }

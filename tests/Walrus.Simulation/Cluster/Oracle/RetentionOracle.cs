@@ -32,7 +32,8 @@ internal sealed class RetentionOracle(ClusterPlan plan, SimLoop loop, EntryOracl
 
         foreach ((PartitionId id, TopicMetadata topic, PartitionMetadata was) in before.Partitions())
         {
-            if (!topic.IsInternal && after.FindPartition(id) is { } left && left.First.Number != was.First.Number)
+            if (!topic.IsInternal && after.FindPartition(id) is { } left && left.First.Number != was.First.Number
+                && !plan.Topics.Any(planned => planned.Name == topic.Name && planned.Configuration.Kept.IsCompacted))
             {
                 Judge(id, BoundsOf(topic), was, left);
             }

@@ -66,7 +66,9 @@ internal static class StepInvariants
             found.Add($"StartNeverBack: {id} began at {old.Start} and begins at {partition.Start}");
         }
 
-        if (partition.First.Number.Value < old.First.Number.Value || partition.First.Number.Value > old.Last.Number.Value + 1
+        // A seal in a compacted topic also adds a slot.
+        int added = topic.Configuration.Kept.IsCompacted ? 2 : 1;
+        if (partition.First.Number.Value < old.First.Number.Value || partition.First.Number.Value > old.Last.Number.Value + added
             || partition.Last.Number.Value < old.Last.Number.Value || partition.Last.Epoch < old.Last.Epoch)
         {
             found.Add($"EpochsNeverDecrease: the chain of {id} went back");
@@ -76,7 +78,11 @@ internal static class StepInvariants
         {
             if (partition.Find(segment.Number) is { } now && !ReferenceEquals(now, segment))
             {
-                CheckSegment(id, segment, now, found);
+                // A slot becomes the output of its pass, which starts earlier and ends at the same offset.
+                bool isFilled = segment.IsSlot && partition.CompactedEnd == segment.Base && ReferenceEquals(now, partition.First);
+                SegmentMetadata filled =
+                    segment with { Base = now.Base, SealedLength = now.SealedLength, Holes = now.Holes, Facts = now.Facts };
+                CheckSegment(id, isFilled ? filled : segment, now, found);
             }
         }
     }

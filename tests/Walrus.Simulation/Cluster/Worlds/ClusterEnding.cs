@@ -8,7 +8,7 @@ namespace Walrus.Simulation.Cluster;
 /// After everything was healed: every partition takes entries through every node, has all its copies, and is the same for everybody; then
 /// it is judged.
 /// </summary>
-internal sealed class ClusterEnding(ClusterWorld world, ClusterClients clients, GroupClients? groups)
+internal sealed class ClusterEnding(ClusterWorld world, ClusterClients clients, GroupClients? groups, CompactionWorkload? compaction)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
@@ -19,6 +19,7 @@ internal sealed class ClusterEnding(ClusterWorld world, ClusterClients clients, 
         MemberEnding? members = world.Plan.HasMemberChanges ? new MemberEnding(world) : null;
         await (members?.DemandAsync() ?? Task.CompletedTask);
         await world.UntilAsync(() => world.AreAllUp, "all nodes to take part", Patience);
+        await (compaction?.StopAsync() ?? Task.CompletedTask);
         if (world.Plan.Disks.IsAnythingTrimmed)
         {
             RetentionEnd retention = new(world);

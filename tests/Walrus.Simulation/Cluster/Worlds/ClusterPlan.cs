@@ -61,6 +61,9 @@ internal sealed record ClusterPlan
     /// <summary>Whether Kafka clients run in place of the native ones, and what happens to them.</summary>
     public KafkaScenario Kafka { get; init; }
 
+    /// <summary>Set if the first topic is compacted. Its clients then run in place of the native ones.</summary>
+    public CompactionPlan? Compaction { get; init; }
+
     /// <summary>The plan of a seed.</summary>
     public static ClusterPlan Of(int seed)
     {
@@ -115,7 +118,7 @@ internal sealed record ClusterPlan
                 .OrderBy(fault => fault.At).Select((fault, i) => fault with { Number = i + 1 }),
             ],
         };
-        return isKafka ? KafkaPlan.From(plan) : plan;
+        return isKafka ? KafkaPlan.From(plan) : CompactionPlan.Includes(seed) ? CompactionPlan.From(plan) : plan;
     }
 
     /// <param name="name">Its name.</param>

@@ -274,19 +274,21 @@ internal sealed class ClusterWorld : IDisposable
             TimeSpan.FromSeconds(30));
         Partitions =
         [
-            .. Plan.Topics.Where(topic => !topic.Name.IsReserved)
+            .. Plan.Topics.Where(topic => !topic.Name.IsReserved && !topic.Configuration.Kept.IsCompacted)
             .Select(topic => Oracle.Metadata.Newest.FindTopic(topic.Name)!.PartitionId(0)),
         ];
         ClusterClients clients = new(this);
         GroupClients? groups = Plan.HasGroups ? new GroupClients(this) : null;
         FaultPerformer faults = new(this, new DiskFaults(this, _machines, _casualties), _scheduler);
         KafkaWorkload? kafka = Plan.Kafka == KafkaScenario.None ? null : new KafkaWorkload(this);
-        if (kafka is null)
+        CompactionWorkload? compaction = Plan.Compaction is null ? null : new CompactionWorkload(this);
+        if (kafka is null && compaction is null)
         {
             clients.Start();
         }
 
         kafka?.Start();
+        compaction?.Start();
         groups?.Start();
         faults.Start();
         _ = WatchAsync();
@@ -297,7 +299,7 @@ internal sealed class ClusterWorld : IDisposable
         await (groups?.StopAsync() ?? Task.CompletedTask);
         await (kafka?.StopAsync() ?? Task.CompletedTask);
         await faults.ChangesEnded;
-        await new ClusterEnding(this, clients, groups).DemandAsync();
+        await new ClusterEnding(this, clients, groups, compaction).DemandAsync();
     }
 
     /// <summary>Looks on while clients and faults are at work.</summary>

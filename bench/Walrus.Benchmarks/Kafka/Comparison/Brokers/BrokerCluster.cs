@@ -37,6 +37,10 @@ internal abstract class BrokerCluster : IAsyncDisposable
 
     protected string Folder { get; }
 
+    /// <summary>Returns the total size of the matching files of the node that has the most.</summary>
+    public long LargestBytesOf(string pattern) => new DirectoryInfo(Folder).EnumerateDirectories()
+        .Max(node => node.EnumerateFiles(pattern, SearchOption.AllDirectories).Sum(static file => file.Exists ? file.Length : 0));
+
     /// <summary>Returns when the metadata lists every node.</summary>
     public static async Task<BrokerCluster> StartAsync(string broker, int count, ComparisonOptions options, CancellationToken token)
     {

@@ -78,7 +78,8 @@ internal sealed record ApiConfig(string Name, string? Value, bool Own);
 /// <summary>
 /// A partition with its log start offset, high watermark and newest segments. <c>Earlier</c> counts the omitted older segments.
 /// </summary>
-internal sealed record ApiPartition(int Partition, long Start, long End, int Earlier, IReadOnlyList<ApiSegment> Segments, long? Bytes);
+internal sealed record ApiPartition(
+    int Partition, long Start, long End, int Earlier, IReadOnlyList<ApiSegment> Segments, long? Bytes, CompactionDocument? Compaction);
 
 /// <summary>A segment. <c>Status</c> is open, sealing or sealed. <c>Entries</c> is the number of offsets that the segment spans.</summary>
 internal sealed record ApiSegment(int Segment, string Status, long Base, long Entries, long Leader, IReadOnlyList<long> Replicas);

@@ -62,8 +62,7 @@ internal sealed class TopicFormatter(ClusterMetadata state, ClusterSample sample
         Name = topic.Name.Value,
         Id = topic.Id.Value,
         PartitionCount = topic.Partitions.Length,
-        Entries = topic.Partitions.Select((partition, number) => Math.Max(0, sample.EndOf(topic.PartitionId(number)) - partition.Start))
-            .Sum(),
+        Entries = topic.Partitions.Select((partition, number) => RecordsOf(topic.PartitionId(number), partition)).Sum(),
         SealedBytes = topic.Partitions.Sum(static partition => partition.Segments.Sum(static segment => segment.Facts.Bytes ?? 0)),
         Bytes = topic.Partitions.Select((partition, number) => sample.BytesOf(topic.PartitionId(number), partition))
             .Aggregate(static (sum, bytes) => sum + bytes),
@@ -72,6 +71,11 @@ internal sealed class TopicFormatter(ClusterMetadata state, ClusterSample sample
         Groups = groups(topic.Id),
         Partitions = [.. topic.Partitions.Take(partitionsMax).Select((partition, number) => Of(topic.PartitionId(number), partition))],
     };
+
+    /// <summary>An estimate if retention has deleted a part of the compacted segment.</summary>
+    private long RecordsOf(PartitionId id, PartitionMetadata partition) => partition.CompactedEnd is { } end && end > partition.Start
+        ? Math.Min(partition.First.SealedEntries, end - partition.Start) + Math.Max(0, sample.EndOf(id) - end)
+        : Math.Max(0, sample.EndOf(id) - partition.Start);
 
     private ApiPartition Of(PartitionId id, PartitionMetadata partition)
     {
@@ -89,7 +93,8 @@ internal sealed class TopicFormatter(ClusterMetadata state, ClusterSample sample
                 (segment.SealedEnd ?? end) - segment.Base,
                 segment.Leader.Node.Value,
                 [.. segment.Replicas.Nodes.Select(static node => node.Value)]))],
-            sample.BytesOf(id, partition));
+            sample.BytesOf(id, partition),
+            CompactionMapper.Of(partition, state.Compacts(id.Topic)));
     }
 
     private static string StatusOf(SegmentStatus status) => status switch

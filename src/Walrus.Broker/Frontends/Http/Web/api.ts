@@ -56,6 +56,12 @@ export interface Partition {
     earlier: number;
     segments: Segment[];
     bytes: number | null;
+    compaction: Compaction | null;
+}
+export interface Compaction {
+    clean_end: number;
+    running_on?: number;
+    last_pass?: { finished_at: number; duration_ms: number; kept: number; removed: number };
 }
 export type Settings = Record<string, number | string | null>;
 export interface Topic {

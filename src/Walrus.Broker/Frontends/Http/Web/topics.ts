@@ -1,4 +1,5 @@
 import { admin, ask, path, type Cluster, type Failure, type Groups, type Node, type Topic, type Topics } from "./api.js";
+import { compactionView } from "./compaction.js";
 import { h, type Child, type Piece } from "./dom.js";
 import { bytes, count, number, rate } from "./format.js";
 import { field, form, incomplete, link, messagesLink, ribbon, topicLink, type Frame, type Page } from "./page.js";
@@ -164,6 +165,7 @@ export class TopicPage implements Page {
                 ),
             ),
             scrolling("Partitions", this.#partitions(topic, nodes)),
+            compactionView(this.frame, topic),
             h(
                 "div",
                 { class: "columns" },

@@ -13,7 +13,7 @@ internal static class Epochs
 
     /// <summary>
     /// Returns the largest epoch not above <paramref name="epoch"/>, with its end offset. An epoch older than all retained segments ends at
-    /// the log start offset. Returns null for a negative or future epoch.
+    /// the log start offset, or at the end of the segment that compaction merged it into. Returns null for a negative or future epoch.
     /// </summary>
     public static (int Epoch, Offset End)? FindEnd(PartitionMetadata partition, int epoch, Offset logEnd)
     {
@@ -24,7 +24,7 @@ internal static class Epochs
 
         if (epoch < NumberOf(partition.First))
         {
-            return (epoch, partition.Start);
+            return (epoch, Offset.Max(partition.CompactedEnd ?? Offset.Zero, partition.Start));
         }
 
         if (epoch == NumberOf(partition.Last))

@@ -82,6 +82,7 @@ internal sealed class TopicCommands(TopicService topics, SegmentContents sizes, 
             LastSealedEntryOffset = open.Base.Value,
             StartOffset = chain.Start.Value,
             EndOffset = end?.Value,
+            CompactedEnd = chain.CompactedEnd?.Value,
             SealedSegments = new SortedDictionary<int, long>(
                 chain.Segments.Where(segment => segment.SealedEnd > chain.Start || segment.SealedLength == 0 && segment.IsSealed)
                     .ToDictionary(segment => segment.Number.Value, segment => segment.SealedLength)),
@@ -112,6 +113,7 @@ internal sealed class TopicCommands(TopicService topics, SegmentContents sizes, 
                     Start = partition.Start.Value,
                     End = endOffsets[number]?.Value,
                     Bytes = bytes[number],
+                    Compaction = CompactionMapper.Of(partition, view.State.Compacts(topic)),
                 })],
         };
         return Reply.Json(document, ProtocolJson.Default.DescriptionDocument);

@@ -1,8 +1,8 @@
-namespace Walrus.Broker.Services;
+namespace Walrus.Cluster;
 
 /// <summary>
-/// Bounds how long a node serves high watermarks without learning of a failover. While consumers fetch, the node regularly catches up with
-/// the metadata leader. That is one request for all partitions and clients. Thread-safe.
+/// Bounds how long a node serves reads without learning of a failover or a compaction. While consumers read, the node regularly catches up
+/// with the metadata leader. That is one request for all partitions and clients. Thread-safe.
 /// </summary>
 internal sealed class MetadataLease(Func<ValueTask<bool>> catchUp, TimeProvider time)
 {
@@ -14,6 +14,17 @@ internal sealed class MetadataLease(Func<ValueTask<bool>> catchUp, TimeProvider 
     private readonly Lock _gate = new();
     private long? _confirmedAt;
     private long? _attemptedAt;
+
+    /// <summary>Creates a lease whose renewals time out, and fail at once without a majority.</summary>
+    public static MetadataLease Over(IClusterView view, Func<CancellationToken, ValueTask<bool>> catchUp, TimeProvider time) => new(
+        async () =>
+        {
+            bool isCurrent = false;
+            _ = view.HasMajority
+                && await time.WithinAsync(Limits.TopicLookupMax, async token => isCurrent = await catchUp(token), CancellationToken.None);
+            return isCurrent;
+        },
+        time);
 
     /// <summary>True if this node has applied every metadata change older than <see cref="Duration"/>. Starts a due renewal.</summary>
     public bool Check()
@@ -30,6 +41,21 @@ internal sealed class MetadataLease(Func<ValueTask<bool>> catchUp, TimeProvider 
             return _confirmedAt is { } confirmed && time.GetElapsedTime(confirmed, now) < Duration;
         }
     }
+
+    /// <summary>Like <see cref="Check"/>, but waits for a renewal if the lease has expired.</summary>
+    public async ValueTask<bool> EnsureAsync()
+    {
+        if (Check())
+        {
+            return true;
+        }
+
+        await RenewAsync();
+        return Check();
+    }
+
+    /// <summary>Catches up with the metadata leader now.</summary>
+    public Task RenewAsync() => RenewAsync(time.GetTimestamp());
 
     private async Task RenewAsync(long began)
     {

@@ -1,0 +1,125 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using Confluent.Kafka;
+using Walrus.Benchmarks.Kafka.Comparison.Brokers;
+using Walrus.Client;
+using Walrus.Protocol;
+
+namespace Walrus.Benchmarks.Kafka.Comparison;
+
+/// <summary>One run of <c>kafka-compaction</c>: fills a partition, then compacts it while a producer writes to another topic.</summary>
+internal sealed class CompactionBench(
+    BrokerCluster cluster, WalrusClient client, IProducer<byte[], byte[]> producer, ComparisonOptions options)
+{
+    private const int Records = 10_000_000;
+    private const int KeyBytes = 16;
+    private const int ValueBytes = 100;
+    private const string MinLag = "min.compaction.lag.ms";
+    private const string Probes = "probes";
+    private const double Mebibyte = 1024 * 1024;
+
+    private static readonly TimeSpan ProbeInterval = TimeSpan.FromMilliseconds(5);
+
+    public static async Task MeasureAsync(string broker, ComparisonOptions options, ResultTable results, CancellationToken token)
+    {
+        foreach (int keys in (int[])[100_000, Records])
+        {
+            await using BrokerCluster cluster = await BrokerCluster.StartAsync(broker, 3, options, token);
+            await using WalrusClient client = new(new WalrusClientOptions { Address = cluster.Servers.Split(',')[0] });
+            ProducerConfig config =
+                new() { BootstrapServers = cluster.Servers, EnableIdempotence = true, SocketNagleDisable = true, LingerMs = 1 };
+            using IProducer<byte[], byte[]> producer = new ProducerBuilder<byte[], byte[]>(config).Build();
+            await new CompactionBench(cluster, client, producer, options)
+                .RunAsync(keys, figure => results.Add(broker, $"{keys:N0} keys", figure), token);
+        }
+    }
+
+    private async Task RunAsync(int keys, Action<Figure> report, CancellationToken token)
+    {
+        // The lag holds the passes back until the partition is full, so that they can be timed on their own.
+        SettingsPatch settings = new SettingsPatch().WithConfig("cleanup.policy", "compact").WithConfig(MinLag, "86400000");
+        await client.CreateTopicAsync("table", 1, settings, token);
+        await cluster.CreateTopicAsync(Probes, 1, token);
+        await FillAsync(keys, token);
+        await cluster.WaitForCalmAsync(options.WarmUp, token);
+        report(new Figure("largest pack files of a node before, MiB", cluster.LargestBytesOf("*.pack") / Mebibyte));
+        report(new Figure("largest anonymous memory of a node before, MiB", cluster.LargestAnonymousBytes / Mebibyte));
+
+        await client.ConfigureAsync("table", new SettingsPatch().WithConfig(MinLag, "0"), token);
+        Task<(TimeSpan Time, long Memory, int Passes)> compaction = CompactAsync(token);
+        report(new Figure("producer p99 during the passes, ms", await ProbeAsync(compaction)));
+        (TimeSpan time, long memory, int passes) = await compaction;
+        report(new Figure("passes", passes));
+        report(new Figure("seconds until compacted", time.TotalSeconds));
+        report(
+            new Figure("MB of keys and values compacted per second", (double)Records * (KeyBytes + ValueBytes) / 1e6 / time.TotalSeconds));
+        report(new Figure("largest anonymous memory of a node meanwhile, MiB", memory / Mebibyte));
+
+        // Space is reclaimed in the background.
+        await Task.Delay(options.WarmUp, token);
+        report(new Figure("producer p99 without a pass, ms", await ProbeAsync(Task.Delay(options.Time, token))));
+        report(new Figure("partition size after, MiB", ((await client.DescribeAsync("table", token)).Partitions[0].Bytes ?? 0) / Mebibyte));
+        report(new Figure("live keys and values, MiB", (double)keys * (KeyBytes + ValueBytes) / Mebibyte));
+        report(new Figure("largest pack files of a node after, MiB", cluster.LargestBytesOf("*.pack") / Mebibyte));
+        report(new Figure("largest data directory of a node after, MiB", cluster.LargestBytesOf("*") / Mebibyte));
+    }
+
+    private async Task FillAsync(int keys, CancellationToken token)
+    {
+        Random random = new(1);
+        Message<byte[], byte[]> message = new() { Key = new byte[KeyBytes], Value = new byte[ValueBytes] };
+        for (int record = 0; record < Records; record++)
+        {
+            BitConverter.TryWriteBytes(message.Key, record % keys * 0x9E3779B97F4A7C1);
+            random.NextBytes(message.Value); // Incompressible, so that sizes on disk compare with the live data.
+            producer.Produce("table", message);
+            if (record % 50_000 == 0)
+            {
+                producer.Flush(token);
+            }
+        }
+
+        producer.Flush(token);
+        if ((await client.DescribeAsync("table", token)).Partitions[0].End is var end && end != Records)
+        {
+            throw new InvalidOperationException($"Only {end} of {Records} records were stored.");
+        }
+    }
+
+    private async Task<(TimeSpan Time, long Memory, int Passes)> CompactAsync(CancellationToken token)
+    {
+        (long start, long memory) = (Stopwatch.GetTimestamp(), 0);
+        HashSet<int> outputs = [];
+        await client.CompactTopicAsync("table", token);
+        for (long cleanEnd = 0; cleanEnd < Records; await Task.Delay(100, token))
+        {
+            CompactionDocument progress = (await client.DescribeAsync("table", token)).Partitions[0].Compaction!;
+            (cleanEnd, memory) = (progress.CleanEnd, Math.Max(memory, cluster.LargestAnonymousBytes));
+            outputs.UnionWith(progress.LastPass is { } pass ? [pass.Segment] : []);
+            if (Stopwatch.GetElapsedTime(start) > 5 * options.Timeout)
+            {
+                throw new TimeoutException($"Compaction reached only offset {cleanEnd}. Raise --timeout.");
+            }
+        }
+
+        return (Stopwatch.GetElapsedTime(start), memory, outputs.Count);
+    }
+
+    /// <summary>
+    /// Sends records at a fixed rate until <paramref name="until"/> completes, and returns their 99th percentile latency.
+    /// </summary>
+    private async Task<double> ProbeAsync(Task until)
+    {
+        ConcurrentBag<double> latencies = [];
+        using PeriodicTimer timer = new(ProbeInterval);
+        while (!until.IsCompleted && await timer.WaitForNextTickAsync())
+        {
+            long sent = Stopwatch.GetTimestamp();
+            producer.Produce(
+                Probes, new() { Value = new byte[ValueBytes] }, _ => latencies.Add(Stopwatch.GetElapsedTime(sent).TotalMilliseconds));
+        }
+
+        producer.Flush(options.Timeout);
+        return latencies.Order().ElementAtOrDefault(latencies.Count * 99 / 100);
+    }
+}

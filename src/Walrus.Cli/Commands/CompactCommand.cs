@@ -1,0 +1,59 @@
+using System.CommandLine;
+using Walrus.Cli.Common;
+using Walrus.Cli.Infrastructure;
+using Walrus.Protocol;
+
+namespace Walrus.Cli.Commands;
+
+/// <summary>The <c>topics compact</c> command.</summary>
+internal static class CompactCommand
+{
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan HintAfter = TimeSpan.FromSeconds(30);
+
+    public static Command Create(CommandRunner runner)
+    {
+        var topic = Arguments.Topic();
+        var noWait = new Option<bool>("--no-wait") { Description = "Return as soon as the request is stored" };
+        var command = new Command("compact", "Compact a topic's current records now, and wait until that is done") { topic, noWait };
+        runner.BindConnected(command, async (session, result, cancellationToken) =>
+        {
+            var name = result.GetRequiredValue(topic);
+            var ends = await session.Client.CompactTopicAsync(name, cancellationToken);
+            if (!result.GetValue(noWait))
+            {
+                await WaitAsync(session, name, ends, TimeProvider.System, cancellationToken);
+            }
+
+            session.Results.Done(name);
+            return ExitCode.Done;
+        });
+        return command;
+    }
+
+    private static async Task WaitAsync(
+        CommandSession session, string topic, IReadOnlyList<PartitionOffsetDocument> ends, TimeProvider time, CancellationToken token)
+    {
+        var (startedAt, hasHinted) = (time.GetTimestamp(), false);
+        while (true)
+        {
+            var partitions = (await session.Client.DescribeAsync(topic, token)).Partitions;
+            var left = partitions.Zip(ends).Count(static pair =>
+                Math.Max(pair.First.Compaction?.CleanEnd ?? 0, pair.First.Start ?? 0) < pair.Second.End);
+            if (left == 0)
+            {
+                return;
+            }
+
+            if (!hasHinted && time.GetElapsedTime(startedAt) >= HintAfter)
+            {
+                hasHinted = true;
+                session.Note(
+                    $"{left} of {ends.Count} partitions are not compacted yet. Records wait for min.compaction.lag.ms, and a node logs a "
+                        + "warning if a pass cannot run. Compaction continues if you stop this command");
+            }
+
+            await Task.Delay(PollInterval, time, token);
+        }
+    }
+}

@@ -1,0 +1,23 @@
+namespace Walrus.Cluster;
+
+/// <summary>The components that log compaction uses.</summary>
+internal sealed record CompactionDependencies(
+    IClusterView View,
+    IMetadataProposer Proposer,
+    PartitionReader Reader,
+    ISegmentReplicas Replicas,
+    ISegmentPeers Peers,
+    CompactionOptions Options,
+    TimeProvider Time)
+{
+    public EntryTimestamp Now => new(Math.Max(Time.GetUtcNow().ToUnixTimeMilliseconds(), 0));
+
+    /// <summary>Returns a partition's policy at this moment, or null if it is deleted or not compacted.</summary>
+    public CompactionPolicy? PolicyOf(PartitionId id)
+    {
+        ClusterMetadata state = View.State;
+        return state.FindTopic(id.Topic) is { } topic && state.Compacts(topic) && topic.Find(id.Number) is { } partition
+            ? new CompactionPolicy(partition, CompactionSettings.Of(topic.Configuration.Kept), Options.MinAge, Now, !Options.DoubtsClock())
+            : null;
+    }
+}

@@ -1,0 +1,29 @@
+namespace Walrus.Cluster;
+
+/// <summary>The limits of log compaction on one node. Only tests change them.</summary>
+internal sealed record CompactionOptions
+{
+    /// <summary>The time between checks of the partitions that this node leads.</summary>
+    public TimeSpan Interval { get; init; } = TimeSpan.FromSeconds(1);
+
+    /// <summary>
+    /// The lower bound of <c>segment.ms</c> and <c>min.compaction.lag.ms</c>. It limits metadata changes, and lets consumers that keep up
+    /// see every record.
+    /// </summary>
+    public TimeSpan MinAge { get; init; } = TimeSpan.FromSeconds(5);
+
+    /// <summary>The limit of the read rate, in uncompressed bytes.</summary>
+    public long BytesPerSecond { get; init; } = 128L * 1024 * 1024;
+
+    /// <summary>The number of distinct keys that one pass can deduplicate. Each takes 32 bytes of memory.</summary>
+    public int MaxKeys { get; init; } = 2 * 1024 * 1024;
+
+    /// <summary>The size of one read, and of one write of the output.</summary>
+    public int ChunkBytes { get; init; } = Limits.SegmentPieceBytesMax;
+
+    /// <summary>Returns the free disk space that a pass may use.</summary>
+    public required Func<long> SpareBytes { get; init; }
+
+    /// <summary>Returns true while the node's clock may be wrong. Tombstones do not expire then.</summary>
+    public required Func<bool> DoubtsClock { get; init; }
+}

@@ -1,0 +1,130 @@
+using System.Buffers;
+using Walrus.Storage;
+
+namespace Walrus.Cluster;
+
+/// <summary>Writes the output of a pass to the local replica of its slot, and then has the other replicas copy it.</summary>
+internal sealed class CompactionOutput
+{
+    private readonly CompactionDependencies _parts;
+    private readonly SegmentId _id;
+    private readonly SegmentMetadata _segment;
+    private readonly List<StoredAge> _ages = [];
+    private readonly ArrayBufferWriter<byte> _buffer = new();
+    private readonly RepairThrottle _throttle;
+    private long _agesReadAt;
+    private Offset _end;
+
+    private CompactionOutput(CompactionDependencies parts, PartitionId partition, SegmentMetadata segment)
+    {
+        (_parts, _id, _segment, _end) = (parts, new SegmentId(partition, segment.Number), segment, segment.Base);
+        _throttle = new RepairThrottle(Limits.RepairBytesPerSecond, parts.Time); // The output shares the journal with producers.
+    }
+
+    /// <summary>The size of the local replica.</summary>
+    public long Bytes => _parts.Replicas.BytesOf(_id);
+
+    private bool IsPending => _parts.View.State.FindPartition(_id.Partition)?.PendingOutput?.Number == _id.Number;
+
+    /// <summary>Prepares the pending output. It inherits the inputs' record ages, or every pass would restart their retention.</summary>
+    public static async Task<CompactionOutput> OpenAsync(
+        CompactionDependencies parts, PartitionId id, PartitionMetadata partition, CancellationToken cancellationToken)
+    {
+        CompactionOutput output = new(parts, id, partition.PendingOutput!);
+        Offset end = output._segment.SealedEnd!.Value;
+        foreach (SegmentMetadata input in partition.Segments.Where(input => input.SealedLength > 0 && input.Base < end))
+        {
+            IReadOnlyList<StoredAge> ages = await OriginalAges.QueryAsync(
+                parts.Peers, new SegmentId(id, input.Number), input.Replicas.Nodes.Where(parts.View.IsLive), input.Replicas.Count,
+                cancellationToken) ?? [default];
+            output._ages.AddRange(ages.Select((age, index) => index == 0 ? age with { From = input.Base } : age));
+        }
+
+        output._agesReadAt = parts.Time.GetTimestamp();
+
+        // The replica host applies metadata shortly after the view does.
+        while (output.IsPending && !parts.Replicas.IsPendingOutput(output._id))
+        {
+            await Task.Delay(Limits.ReadPause, parts.Time, cancellationToken);
+        }
+
+        return output;
+    }
+
+    /// <summary>Buffers or appends batches. Returns false if the pass was cancelled.</summary>
+    public async ValueTask<bool> WriteAsync(ReadOnlyMemory<byte> batches, CancellationToken cancellationToken)
+    {
+        if (_buffer.WrittenCount + batches.Length > _parts.Options.ChunkBytes && !await FlushAsync(cancellationToken))
+        {
+            return false;
+        }
+
+        _buffer.Write(batches.Span);
+        return IsPending;
+    }
+
+    /// <summary>Flushes the local replica. Returns true if it is complete.</summary>
+    public async ValueTask<bool> FinishAsync(CancellationToken cancellationToken) =>
+        await FlushAsync(cancellationToken) && _end == _segment.SealedEnd;
+
+    /// <summary>
+    /// Copies the output to the replicas that can store it. Returns null if an ack quorum then has all <paramref name="records"/> flushed,
+    /// and otherwise the reason. The remaining replicas are filled by ordinary repair.
+    /// </summary>
+    public async Task<string?> ReplicateAsync(long records, Func<NodeId, bool> canStore, CancellationToken cancellationToken)
+    {
+        NodeId[] nodes = [.. _segment.Replicas.Nodes.Where(canStore)];
+        bool[] copied = await Task.WhenAll(nodes.Select(node => CopyAsync(node, cancellationToken)));
+
+        // Check all replicas again at the end, because a disk may have failed while another was copying.
+        int complete = 0;
+        foreach (NodeId node in nodes.Where((_, index) => copied[index]))
+        {
+            ReplicaStats? replica = await _parts.Peers.DescribeAsync(node, new ContentRequest(_id), cancellationToken);
+            complete += replica?.End == _end && replica.Value.Entries == records ? 1 : 0;
+        }
+
+        return complete >= _segment.Replicas.AckQuorum
+            ? null
+            : $"only {complete} of {_segment.Replicas.Count} replicas stored the output, and {_segment.Replicas.AckQuorum} are needed";
+    }
+
+    private async Task<bool> CopyAsync(NodeId node, CancellationToken cancellationToken)
+    {
+        const int MaxAttempts = 10;
+        for (int failures = 0; failures < MaxAttempts && IsPending && _parts.View.IsLive(node);)
+        {
+            CopyResponse? response =
+                await _parts.Peers.CopyAsync(node, new CopyRequest(_id, _parts.View.Own.Node, _end), cancellationToken);
+            if (response?.Progress == CopyProgress.Whole)
+            {
+                return true;
+            }
+
+            if (response?.Progress != CopyProgress.UnderWay)
+            {
+                // The node may not have applied BeginCompaction yet.
+                await Task.Delay(Limits.ReadPause * ++failures, _parts.Time, cancellationToken);
+            }
+        }
+
+        return false;
+    }
+
+    private async ValueTask<bool> FlushAsync(CancellationToken cancellationToken)
+    {
+        if (_buffer.WrittenCount == 0)
+        {
+            return true;
+        }
+
+        TimeSpan elapsed = _parts.Time.GetElapsedTime(_agesReadAt);
+        StoredAge[] ages = [.. OriginalAges.From(_ages, _end).Select(age => age with { Age = age.Age + elapsed })];
+        _parts.Replicas.KeepDuringCopy(_id);
+        Offset before = _end;
+        _end = await _parts.Replicas.FillAsync(_id, before, new CopiedBatches(_buffer.WrittenMemory, ages), cancellationToken);
+        await _throttle.WaitAsync(_buffer.WrittenCount, cancellationToken);
+        _buffer.ResetWrittenCount();
+        return _end > before;
+    }
+}

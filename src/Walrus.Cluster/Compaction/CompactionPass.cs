@@ -1,0 +1,196 @@
+using System.Buffers;
+using System.Globalization;
+using Walrus.Storage;
+
+namespace Walrus.Cluster;
+
+/// <summary>
+/// One compaction of one partition: indexes the dirty keys, writes the remaining records to a slot, replicates it and replaces the input
+/// segments. Methods that return a string return the reason for a failure, or null. A failure leaves the inputs unchanged.
+/// </summary>
+internal sealed class CompactionPass(CompactionDependencies parts, KeyOffsetMap keys, CompactionLog log, PartitionId id)
+{
+    private const string Obsolete = "the partition changed during the pass";
+
+    private readonly long _startedAt = parts.Time.GetTimestamp();
+    private readonly RepairThrottle _throttle = new(parts.Options.BytesPerSecond, parts.Time);
+    private Offset _cleanEnd;
+
+    /// <summary>The approximate size of the records that remain of the dirty range.</summary>
+    private long _dirtyBytesKept;
+
+    /// <summary>True once the pass has tried to reserve a slot. A failure before that leaves nothing behind.</summary>
+    public bool HasUsedSlot { get; private set; }
+
+    /// <summary>Runs the pass that <paramref name="policy"/> has found due.</summary>
+    /// <exception cref="StorageException">The output cannot be written.</exception>
+    /// <exception cref="InvalidDataException">An input batch is malformed.</exception>
+    public async Task<string?> RunAsync(CompactionPolicy policy, CancellationToken cancellationToken)
+    {
+        if ((CheckResources(policy.Partition) ?? await IndexAsync(policy, cancellationToken)) is { } notIndexed)
+        {
+            return notIndexed;
+        }
+
+        if (parts.PolicyOf(id) is not { } current || current.FindSlot(_cleanEnd) is not { } slot)
+        {
+            return Obsolete;
+        }
+
+        if (CheckResources(current.Partition) is { } lacking)
+        {
+            return lacking;
+        }
+
+        HasUsedSlot = true;
+        BeginCompaction begin = new(id, slot.Number, parts.View.Own, current.Partition.Last.Replicas);
+        return await ProposeAsync(begin, cancellationToken) ?? await RewriteAsync(slot.Number, cancellationToken);
+    }
+
+    /// <summary>Checks that this node has space for the output, and that enough replicas can store it.</summary>
+    private string? CheckResources(PartitionMetadata partition)
+    {
+        ReplicaSet replicas = partition.Last.Replicas;
+        long needed = _dirtyBytesKept + (partition.CompactedEnd is null ? 0 : partition.First.KnownBytes ?? 0);
+        long spare = Math.Max(parts.Options.SpareBytes(), 0);
+        return spare <= needed
+            ? string.Create(
+                CultureInfo.InvariantCulture,
+                $"the output needs about {needed} bytes, but the disk has {spare} to spare; free disk space or enlarge the disk")
+            : replicas.Nodes.Count(CanStore) < replicas.AckQuorum ? "too few replicas are reachable and have free disk space"
+            : null;
+    }
+
+    private bool CanStore(NodeId node) => parts.View.IsLive(node) && !parts.View.IsFull(node);
+
+    /// <summary>Fills the key map from the dirty range, until the range ends or the map is full.</summary>
+    private async Task<string?> IndexAsync(CompactionPolicy policy, CancellationToken cancellationToken)
+    {
+        (Offset start, _cleanEnd) = (policy.DirtyStart, policy.DirtyEnd);
+        (long records, long keyless, long bytes) = (0, 0, 0);
+        keys.Reset(_cleanEnd - start);
+        string? failure = await ReadAsync(start, _cleanEnd, Index, cancellationToken);
+        _dirtyBytesKept = (long)((double)bytes * (keys.Count + keyless) / Math.Max(records, 1));
+        return failure;
+
+        ValueTask<bool> Index(ReadOnlyMemory<byte> batches)
+        {
+            bytes += batches.Length;
+            return new(BatchFilter.Scan(batches.Span, Add));
+        }
+
+        bool Add(in EntryView record)
+        {
+            (records, keyless) = (records + 1, keyless + (record.HasKey ? 0 : 1));
+            bool fits = !record.HasKey || keys.TrySet(record.Key, record.Offset);
+            _cleanEnd = fits ? _cleanEnd : record.Offset;
+            return fits;
+        }
+    }
+
+    private async Task<string?> RewriteAsync(SegmentNumber slot, CancellationToken cancellationToken)
+    {
+        // No other pass can complete while this one is pending, so the tombstone range is stable from here on.
+        if (parts.PolicyOf(id) is not { Partition: { PendingOutput: { SealedEnd: { } end } output } partition } policy
+            || output.Number != slot)
+        {
+            return Obsolete;
+        }
+
+        Offset cleanEnd = Offset.Max(_cleanEnd, partition.Compaction.CleanEnd);
+        RecordSelector selector = new(keys, cleanEnd, end, partition.Compaction.Tombstones, policy.AreTombstonesExpired);
+        CompactionOutput writer = await CompactionOutput.OpenAsync(parts, id, partition, cancellationToken);
+        using BatchFilter filter = new();
+        ArrayBufferWriter<byte> kept = new();
+        string? failure = await ReadAsync(output.Base, end, CopyAsync, cancellationToken);
+        if (failure is not null || !await writer.FinishAsync(cancellationToken))
+        {
+            return failure ?? Obsolete;
+        }
+
+        if (await writer.ReplicateAsync(selector.Kept, CanStore, cancellationToken) is { } notReplicated)
+        {
+            return notReplicated;
+        }
+
+        CompactionResult result = new(slot, cleanEnd, parts.Now, parts.Time.GetElapsedTime(_startedAt), selector.Kept, selector.Removed);
+        CompleteCompaction complete = new(id, result, writer.Bytes, selector.TombstonesEnd, selector.KeepsEarlierTombstones);
+        failure = await ProposeAsync(complete, cancellationToken);
+        if (failure is null)
+        {
+            log.Completed(id, result);
+        }
+
+        return failure;
+
+        ValueTask<bool> CopyAsync(ReadOnlyMemory<byte> batches)
+        {
+            kept.ResetWrittenCount();
+            filter.Filter(batches.Span, selector.Keeps, kept);
+            return writer.WriteAsync(kept.WrittenMemory, cancellationToken);
+        }
+    }
+
+    /// <summary>Passes an offset range to <paramref name="consume"/> at the limited rate, until it returns false.</summary>
+    private async Task<string?> ReadAsync(
+        Offset from, Offset end, Func<ReadOnlyMemory<byte>, ValueTask<bool>> consume, CancellationToken cancellationToken)
+    {
+        while (from < end)
+        {
+            PartitionRead read = await parts.Reader.ReadBatchesAsync(id, from, parts.Options.ChunkBytes, false, cancellationToken);
+            if (read.Fate == PartitionReadStatus.OutOfRange)
+            {
+                from = read.Start; // Retention has deleted the records before it.
+                continue;
+            }
+
+            if (read.Fate != PartitionReadStatus.Entries)
+            {
+                return read.Reason ?? Obsolete;
+            }
+
+            ReadOnlyMemory<byte> batches = RecordBatches.Until(read.Batches, end);
+            try
+            {
+                from = EndOf(read.Batches.Span);
+                if (!await consume(batches))
+                {
+                    return null;
+                }
+            }
+            finally
+            {
+                read.Lent?.LetGo();
+            }
+
+            log.Read(batches.Length);
+            await _throttle.WaitAsync(batches.Length, cancellationToken);
+            await Task.Yield(); // Local reads complete synchronously and would otherwise hold a pool thread for the whole pass.
+        }
+
+        return null;
+    }
+
+    private static Offset EndOf(ReadOnlySpan<byte> batches)
+    {
+        Offset end = default;
+        while (RecordBatches.TryTake(ref batches, out BatchSummary batch))
+        {
+            end = batch.Next;
+        }
+
+        return end;
+    }
+
+    /// <summary>Proposes an idempotent command until its outcome is known.</summary>
+    private async Task<string?> ProposeAsync(MetadataCommand command, CancellationToken cancellationToken)
+    {
+        ProposalOutcome outcome;
+        while ((outcome = await parts.Proposer.ProposeAsync(command, cancellationToken)).Fate == ProposalStatus.Unknown)
+        {
+            await Task.Delay(Limits.RolloverRetryPause, parts.Time, cancellationToken);
+        }
+
+        return outcome.IsSuccess ? null : outcome.Describe();
+    }
+}

@@ -1,0 +1,74 @@
+using System.IO.Hashing;
+
+namespace Walrus.Cluster;
+
+/// <summary>
+/// Maps keys to their latest offsets in bounded memory, by storing 128-bit hashes in place of the keys. The table is reused between
+/// passes. Not thread-safe.
+/// </summary>
+internal sealed class KeyOffsetMap(int maxKeys)
+{
+    private Slot[] _slots = [];
+    private int _size;
+    private int _capacity;
+
+    /// <summary>The number of distinct keys.</summary>
+    public int Count { get; private set; }
+
+    /// <summary>Empties the map and sizes it for up to <paramref name="records"/> keys.</summary>
+    public void Reset(long records)
+    {
+        _capacity = (int)Math.Clamp(records, 1, maxKeys);
+        _size = SizeFor(_capacity);
+        Count = 0;
+        if (_slots.Length < _size)
+        {
+            // Growing in large steps keeps the garbage small compared with the final table.
+            _slots = new Slot[_capacity > maxKeys / 8 ? SizeFor(maxKeys) : 2 * _size];
+        }
+        else
+        {
+            Array.Clear(_slots, 0, _size);
+        }
+    }
+
+    /// <summary>Records a key's offset. Returns false if the key is new and the map is full.</summary>
+    public bool TrySet(ReadOnlySpan<byte> key, Offset offset)
+    {
+        UInt128 hash = XxHash128.HashToUInt128(key);
+        ref Slot slot = ref SlotOf(hash);
+        if (slot.IsEmpty && Count == _capacity)
+        {
+            return false;
+        }
+
+        Count += slot.IsEmpty ? 1 : 0;
+        slot = new Slot((ulong)(hash >> 64), (ulong)hash, offset.Value + 1);
+        return true;
+    }
+
+    /// <summary>True if the map has a later offset for the key.</summary>
+    public bool IsSuperseded(ReadOnlySpan<byte> key, Offset offset) =>
+        SlotOf(XxHash128.HashToUInt128(key)).OffsetPlusOne > offset.Value + 1;
+
+    /// <summary>A quarter of the table stays empty, which keeps linear probing short.</summary>
+    private static int SizeFor(int keys) => keys + (keys / 3) + 1;
+
+    private ref Slot SlotOf(UInt128 hash)
+    {
+        (ulong high, ulong low) = ((ulong)(hash >> 64), (ulong)hash);
+        int index = (int)Math.BigMul(low, (ulong)_size, out _);
+        while (_slots[index] is { IsEmpty: false } slot && (slot.High != high || slot.Low != low))
+        {
+            index = index + 1 == _size ? 0 : index + 1;
+        }
+
+        return ref _slots[index];
+    }
+
+    /// <summary>Two halves take 24 bytes with the offset. A <see cref="UInt128"/> would be padded to 32.</summary>
+    private readonly record struct Slot(ulong High, ulong Low, long OffsetPlusOne)
+    {
+        public bool IsEmpty => OffsetPlusOne == 0;
+    }
+}

@@ -1,0 +1,164 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Logging;
+using Walrus.Storage;
+
+namespace Walrus.Cluster;
+
+/// <summary>Compacts the partitions that this node leads, one pass at a time (docs/internals/decisions/0032-log-compaction.md).</summary>
+internal sealed class LogCompactor : IDisposable
+{
+    /// <summary>Each failed pass that used a slot leaves two empty segments in the metadata until a pass succeeds.</summary>
+    private static readonly TimeSpan MaxBackoffAfterSlot = TimeSpan.FromHours(1);
+
+    private static readonly TimeSpan MaxBackoff = TimeSpan.FromMinutes(1);
+
+    private readonly CompactionDependencies _parts;
+    private readonly ILedSegments _led;
+    private readonly RolloverMonitor _rollover;
+    private readonly CompactionLog _log;
+    private readonly KeyOffsetMap _keys;
+    private readonly TriggeredLoop _loop;
+    private readonly ConcurrentDictionary<PartitionId, (long At, TimeSpan Backoff)> _failed = new();
+    private (PartitionId Partition, Task Task)? _pass;
+    private PartitionId _previous;
+    private ClusterMetadata? _withoutPendingPasses;
+
+    public LogCompactor(CompactionDependencies parts, ILedSegments led, RolloverMonitor rollover, ILoggerFactory loggers)
+    {
+        (_parts, _led, _rollover) = (parts, led, rollover);
+        _log = new CompactionLog(loggers.CreateLogger<LogCompactor>(), parts.View.Own.Node, () => _failed.Count);
+        _keys = new KeyOffsetMap(parts.Options.MaxKeys);
+        _loop = new TriggeredLoop(parts.Options.Interval, parts.Time);
+    }
+
+    /// <summary>Runs until cancelled, then waits for the pass to stop. Unexpected exceptions are logged and rethrown.</summary>
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        using CancellationTokenSource stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        try
+        {
+            await _loop.RunAsync(CheckAsync, _parts.Options.Interval / 20, stop.Token).ReportingDefectsAsync(_log.Died, cancellationToken);
+        }
+        finally
+        {
+            await stop.CancelAsync();
+            await (_pass?.Task ?? Task.CompletedTask).Quietly();
+        }
+    }
+
+    /// <summary>Call only after <see cref="RunAsync"/> has completed.</summary>
+    public void Dispose() => _log.Dispose();
+
+    private async ValueTask CheckAsync(CancellationToken cancellationToken)
+    {
+        if (_pass is { Task.IsCompleted: true } finished)
+        {
+            _pass = null;
+            await finished.Task;
+        }
+
+        ClusterMetadata state = _parts.View.State;
+        await AbortOrphansAsync(state, cancellationToken);
+        OpenSegmentFacts[] led =
+            state.Topics.Values.Any(state.Compacts) ? [.. _led.Open.Where(open => state.Compacts(open.Partition.Topic))] : [];
+        Array.ForEach([.. _failed.Keys.Except(led.Select(static open => open.Partition))], id => _failed.TryRemove(id, out _));
+
+        // Continue after the last compacted partition, so that a busy one cannot starve the others.
+        List<OpenSegmentFacts> rolls = [];
+        List<MetadataCommand> commands = [];
+        foreach (OpenSegmentFacts open in led.OrderBy(open => (open.Partition.CompareTo(_previous) <= 0, open.Partition)))
+        {
+            if (_parts.PolicyOf(open.Partition) is not { } policy || policy.Partition.Last.Number != open.Segment
+                || IsBackingOff(open.Partition))
+            {
+                continue;
+            }
+
+            switch (policy.Decide(open, worker => IsRunning(worker, open.Partition)))
+            {
+                case CompactionStep.Abort:
+                    commands.Add(new AbortCompaction(open.Partition, policy.Partition.Compaction.LastSlot));
+                    break;
+                case CompactionStep.StartTombstoneRetention:
+                    commands.Add(new StartTombstoneRetention(open.Partition, policy.Partition.First.Number, policy.Now));
+                    break;
+                case CompactionStep.Roll:
+                    rolls.Add(open);
+                    break;
+                case CompactionStep.Compact when _pass is null:
+                    Start(open.Partition, policy, cancellationToken);
+                    break;
+            }
+        }
+
+        // A command that fails is decided again at the next check.
+        await Task.WhenAll(commands.Select(command => _parts.Proposer.ProposeAsync(command, cancellationToken).AsTask()));
+        await _rollover.RollInPlaceAsync(rolls, cancellationToken);
+    }
+
+    /// <summary>
+    /// Cancels the passes that no leader would cancel: this node's failed ones, which look alive to other nodes, and those of topics that
+    /// are no longer compacted.
+    /// </summary>
+    private async Task AbortOrphansAsync(ClusterMetadata state, CancellationToken cancellationToken)
+    {
+        if (ReferenceEquals(state, _withoutPendingPasses))
+        {
+            return;
+        }
+
+        NodeId own = _parts.View.Own.Node;
+        _withoutPendingPasses = state;
+        foreach ((PartitionId id, TopicMetadata topic, PartitionMetadata partition) in state.Partitions())
+        {
+            if (partition.PendingOutput is not { } output)
+            {
+                continue;
+            }
+
+            _withoutPendingPasses = null;
+            if (_pass?.Partition != id
+                && (partition.Compaction.Pending!.Worker.Node == own || (!state.Compacts(topic) && partition.Last.Leader.Node == own)))
+            {
+                _ = await _parts.Proposer.ProposeAsync(new AbortCompaction(id, output.Number), cancellationToken);
+            }
+        }
+    }
+
+    private bool IsRunning(NodeIncarnation worker, PartitionId partition) => worker.Node == _parts.View.Own.Node
+        ? _pass?.Partition == partition
+        : _parts.View.State.FindNode(worker.Node)?.Life == worker && _parts.View.IsLive(worker.Node);
+
+    private bool IsBackingOff(PartitionId partition) =>
+        _failed.TryGetValue(partition, out (long At, TimeSpan Backoff) failure) && _parts.Time.GetElapsedTime(failure.At) < failure.Backoff;
+
+    private void Start(PartitionId partition, CompactionPolicy policy, CancellationToken cancellationToken)
+    {
+        Task pass = BackgroundWork.Start(() => CompactAsync(partition, policy, cancellationToken), CancellationToken.None);
+        (_pass, _previous) = ((partition, pass), partition);
+        _ = pass.ContinueWith(_ => _loop.Trigger(), CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Current);
+    }
+
+    private async Task CompactAsync(PartitionId partition, CompactionPolicy policy, CancellationToken cancellationToken)
+    {
+        CompactionPass pass = new(_parts, _keys, _log, partition);
+        string? failure;
+        try
+        {
+            failure = await pass.RunAsync(policy, cancellationToken);
+        }
+        catch (Exception exception) when (exception is StorageException or InvalidDataException)
+        {
+            failure = exception.Message;
+        }
+
+        TimeSpan previous =
+            _failed.TryRemove(partition, out (long At, TimeSpan Backoff) earlier) ? earlier.Backoff : _parts.Options.Interval;
+        if (failure is not null && _parts.PolicyOf(partition) is not null)
+        {
+            TimeSpan backoff = new(Math.Min(2 * previous.Ticks, (pass.HasUsedSlot ? MaxBackoffAfterSlot : MaxBackoff).Ticks));
+            _failed[partition] = (_parts.Time.GetTimestamp(), backoff);
+            _log.Failed(partition, failure, backoff);
+        }
+    }
+}

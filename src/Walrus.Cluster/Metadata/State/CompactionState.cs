@@ -1,0 +1,50 @@
+namespace Walrus.Cluster;
+
+/// <summary>A partition's log compaction progress (docs/internals/decisions/0032-log-compaction.md).</summary>
+public sealed record CompactionState
+{
+    /// <summary>The state of a partition that was never compacted.</summary>
+    public static CompactionState None { get; } = new();
+
+    /// <summary>The slot of the latest pass. A slot is used at most once, so a segment number always identifies the same records.</summary>
+    public SegmentNumber LastSlot { get; init; }
+
+    /// <summary>The pass that is writing <see cref="LastSlot"/>, or null.</summary>
+    public PendingCompaction? Pending { get; init; }
+
+    /// <summary>The latest completed pass, or null.</summary>
+    public CompactionResult? Last { get; init; }
+
+    /// <summary>An operator has requested compaction of the records below this offset, regardless of the dirty ratio.</summary>
+    public Offset RequestedEnd { get; init; }
+
+    /// <summary>The oldest removable tombstones, or null if the compacted records have none.</summary>
+    public TombstoneRange? Tombstones { get; init; }
+
+    /// <summary>Each key occurs at most once below this offset.</summary>
+    public Offset CleanEnd => Last?.CleanEnd ?? Offset.Zero;
+}
+
+/// <summary>A running compaction pass.</summary>
+/// <param name="Worker">The node that writes the output. The pass ends with this incarnation.</param>
+/// <param name="Base">The output's base offset: the log start offset when the pass began.</param>
+/// <param name="Replicas">The output's replicas.</param>
+public sealed record PendingCompaction(NodeIncarnation Worker, Offset Base, ReplicaSet Replicas);
+
+/// <summary>The outcome of a compaction pass.</summary>
+/// <param name="Segment">The segment that the pass wrote.</param>
+/// <param name="CleanEnd">Each key occurs at most once below this offset.</param>
+/// <param name="FinishedAt">The worker's clock at the end of the pass.</param>
+/// <param name="Duration">How long the pass took, in whole milliseconds.</param>
+/// <param name="Kept">The number of records in the output.</param>
+/// <param name="Removed">The number of records that the pass removed.</param>
+public sealed record CompactionResult(
+    SegmentNumber Segment, Offset CleanEnd, EntryTimestamp FinishedAt, TimeSpan Duration, long Kept, long Removed);
+
+/// <summary>The tombstones below <paramref name="End"/>, whose keys have no older records.</summary>
+/// <param name="End">The exclusive end offset.</param>
+/// <param name="Since">
+/// When <c>delete.retention.ms</c> started for them. Null until a node has read its clock after the pass committed, because a time from
+/// before the commit could shorten the retention.
+/// </param>
+public sealed record TombstoneRange(Offset End, EntryTimestamp? Since);

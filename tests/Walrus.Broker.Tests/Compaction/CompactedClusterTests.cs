@@ -1,0 +1,73 @@
+using Walrus.Client;
+using static Walrus.Broker.Tests.Compaction.Table;
+
+namespace Walrus.Broker.Tests.Compaction;
+
+public sealed class CompactedClusterTests
+{
+    [Fact]
+    public async Task Replica_AwayLongerThanDeleteRetention_DoesNotReviveTheKey()
+    {
+        await using WalrusCluster cluster = await WalrusCluster.StartAsync();
+        await using WalrusClient client = Connect(cluster.AddressOf(1));
+        await client.CreateTableAsync("delete.retention.ms=0");
+        await client.WriteAsync("a=1", "b=1");
+        await client.CompactAsync();
+        await cluster.WaitForCopiesAsync();
+
+        cluster.Kill(3);
+        await client.WriteAsync("a", "c=1");
+        await client.CompactAsync();
+        await client.WaitForAsync(static partition => partition.Compaction!.LastPass!.Kept == 2);
+        await cluster.RestartAsync(3);
+
+        await using WalrusClient returned = Connect(cluster.AddressOf(3));
+        (await returned.ScanAsync()).ShouldBe(["1:b=1", "3:c=1"]);
+        await cluster.WaitForCopiesAsync();
+        cluster.Kill(1);
+        Consume(cluster.AddressOf(3), from: 0).ShouldBe(["1:b=1", "3:c=1"]);
+    }
+
+    [Fact]
+    public async Task Pass_OnAFullDisk_WaitsAndReportsIt_ThenRuns()
+    {
+        await using WalrusCluster cluster = await WalrusCluster.StartAsync(new WalrusBrokerOptions { HttpPort = 0 }, nodes: 1);
+        await using WalrusClient client = Connect(cluster.AddressOf(1));
+        using HttpClient http = new() { BaseAddress = cluster.HttpAddressOf(1) };
+        await client.CreateTableAsync("min.compaction.lag.ms=3600000");
+        await client.WriteAsync("a=1", "a=2");
+        await client.CompactTopicAsync(Topic);
+        await client.WaitForAsync(static partition => partition.Segments.Count > 1);
+
+        cluster.FillDisk(1);
+        await client.ConfigureAsync(Topic, new Protocol.SettingsPatch().WithConfig("min.compaction.lag.ms", "0"));
+        await Wait.UntilAsync(async () => (await http.GetStringAsync("metrics")).Split('\n')
+            .Any(static line =>
+                line.StartsWith("walrus_compaction_blocked", StringComparison.Ordinal) && line.EndsWith(" 1", StringComparison.Ordinal)));
+
+        (await client.ScanAsync()).ShouldBe(["0:a=1", "1:a=2"]);
+        cluster.EmptyDisk(1);
+        await client.CompactAsync();
+        (await client.ScanAsync()).ShouldBe(["1:a=2"]);
+    }
+
+    [Fact]
+    [Trait("Run", "long")]
+    public async Task Retention_OfCompactedRecords_CountsFromTheirArrival()
+    {
+        await using WalrusCluster cluster = await WalrusCluster.StartAsync();
+        await using WalrusClient client = Connect(cluster.AddressOf(1));
+        await client.CreateTableAsync("cleanup.policy=compact,delete", "retention.ms=10000");
+        await client.WriteAsync("old=1");
+
+        // If a pass reset the ages, these frequent passes would keep the first record forever.
+        await Wait.UntilAsync(async () =>
+        {
+            await client.WriteAsync("busy=1");
+            await client.CompactAsync();
+            return (await client.DescribeAsync(Topic)).Partitions[0].Start > 0;
+        });
+
+        (await client.ScanAsync()).ShouldHaveSingleItem().ShouldEndWith(":busy=1");
+    }
+}
