@@ -45,9 +45,8 @@ internal sealed class StoreExporter(CommandSession session, string topic, string
             {
                 if (entry.Offset >= _next[part.Partition] && (part.Next is not { } limit || entry.Offset < limit))
                 {
-                    var expected = _next[part.Partition];
-                    var isDamaged = part.Missing.Any(lost => lost.From < entry.Offset && expected < lost.To);
-                    NoteHole(part.Partition, isDamaged ? entry.Offset : part.Start);
+                    // In an intact segment, offsets without an entry were removed by compaction.
+                    NoteHole(part.Partition, store.IsIntact && entry.Offset < part.End ? part.Start : entry.Offset);
                     results.Record(topic, part.Partition, entry.Offset.Value, DataOf(entry));
                     _next[part.Partition] = entry.Offset.Next;
                     written++;

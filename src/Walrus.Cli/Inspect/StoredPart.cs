@@ -19,9 +19,6 @@ internal sealed record StoredPart(TopicName Topic, int Within, int Partition, lo
     /// </summary>
     public Offset? Next { get; private init; }
 
-    /// <summary>The ranges that corruption has destroyed. Other offsets without an entry were removed by compaction.</summary>
-    public IReadOnlyList<OffsetRange> Missing { get; private init; } = [];
-
     /// <summary>
     /// Finds a storage topic, or all segments under <c>__seg.TOPIC</c> or <c>__seg.TOPIC.PARTITION</c>, ordered by partition and offset.
     /// Each segment is a storage topic <c>__seg.TOPIC.PARTITION.SEGMENT</c>. A further suffix marks a replacement replica, which sorts
@@ -34,10 +31,7 @@ internal sealed record StoredPart(TopicName Topic, int Within, int Partition, lo
             return
             [
                 .. whole.Partitions.Select(partition =>
-                    new StoredPart(whole.Name, partition.Number, partition.Number, Segment: 0, partition.Start, partition.End)
-                    {
-                        Missing = partition.Missing,
-                    }),
+                    new StoredPart(whole.Name, partition.Number, partition.Number, Segment: 0, partition.Start, partition.End)),
             ];
         }
 
@@ -78,9 +72,6 @@ internal sealed record StoredPart(TopicName Topic, int Within, int Partition, lo
             && int.TryParse(numbers[1], NumberStyles.None, CultureInfo.InvariantCulture, out var partition)
             && long.TryParse(numbers[2], NumberStyles.None, CultureInfo.InvariantCulture, out var segment)
             ? new StoredPart(topic.Name, Within: 0, partition, segment, topic.Partitions[0].Start, topic.Partitions[0].End)
-            {
-                Missing = topic.Partitions[0].Missing,
-            }
             : null;
     }
 }
