@@ -92,6 +92,11 @@ internal sealed class FetchRun(KafkaContext context, FetchSession session, Kafka
             return _reads.Grace > TimeSpan.Zero ? _reads.Grace : hasUnconfirmed || _reads.HasFirstAttempt ? WaitSliceMax : null;
         }
 
+        if (_catchUp is { IsCompleted: false } && context.View.State.Nodes.Count == 1)
+        {
+            return WaitSliceMax; // A single node waits for no peer, so the exact error is worth the wait.
+        }
+
         TimeSpan grace = StragglersWaitMax - context.Time.GetElapsedTime(_readyAt ??= context.Time.GetTimestamp());
         grace = hasUnconfirmed || grace < _reads.Grace ? grace : _reads.Grace;
         return grace > TimeSpan.Zero ? grace : null;
