@@ -7,6 +7,10 @@ namespace Walrus.Testing.Faults;
 /// <param name="Only">Restricts the fault to some calls.</param>
 internal sealed record FaultPlan(InjectedFault Fault, int FromCall, bool Persistent = false, Func<IoCall, bool>? Only = null)
 {
+    /// <summary>Fails the next flush of a journal file in use. The engine also flushes spare files, in the background.</summary>
+    public static FaultPlan NextJournalFlush(FaultFileSystem files) =>
+        new(InjectedFault.FlushFailure, files.CallCount + 1, Only: static call => call.Path.EndsWith(".wal", StringComparison.Ordinal));
+
     /// <summary>Whether <paramref name="call"/> fails, when <paramref name="failedBefore"/> calls have.</summary>
     public bool Strikes(IoCall call, int failedBefore) =>
         call.Number >= FromCall && (Persistent || failedBefore == 0) && CanMeet(Fault, call.Kind) && (Only?.Invoke(call) ?? true);

@@ -165,7 +165,7 @@ public sealed class DirectAppendTests
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await using LogEngine held = engine;
         await log.FillAsync(5, 100);
-        files.Fail(new FaultPlan(InjectedFault.FlushFailure, files.CallCount + 1));
+        files.Fail(FaultPlan.NextJournalFlush(files));
         await Should.ThrowAsync<FlushFailedException>(async () => await engine.FlushAsync().Soon());
         Should.Throw<EngineFailedException>(() => log.Append(new byte[5]));
         log.ShouldHold(5, 100);

@@ -21,7 +21,7 @@ public sealed class FailureTests
         (SimFileSystem disk, FaultFileSystem files, LogEngine engine, PartitionLog log, ManualTime _) =
             await OpenAsync(FsyncSchedule.SyncEach, linksFlush: linksFlush);
         await log.FillAsync(10, Length);
-        files.Fail(new FaultPlan(InjectedFault.FlushFailure, files.CallCount + 1));
+        files.Fail(FaultPlan.NextJournalFlush(files));
         Task[] waits =
         [
             log.WaitForAsync(new Offset(10), Visibility.Durable).AsTask(),
@@ -84,7 +84,7 @@ public sealed class FailureTests
         (SimFileSystem disk, FaultFileSystem files, LogEngine engine, PartitionLog log, ManualTime _) =
             await OpenAsync(FsyncSchedule.SyncEach, linksFlush: linksFlush);
         await log.FillAsync(10, Length);
-        files.Fail(new FaultPlan(InjectedFault.FlushFailure, files.CallCount + 1));
+        files.Fail(FaultPlan.NextJournalFlush(files));
         await Should.ThrowAsync<FlushFailedException>(async () => await log.AppendAsync(TestLog.Value(10, Length)).Soon());
 
         SimFileSystem afterKill = disk.Kill();
@@ -108,7 +108,7 @@ public sealed class FailureTests
         PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Soon()).Partitions[0];
         _ = await log.AppendAsync(new byte[5]).Soon();
         Task wait = log.WaitForAsync(Offset.Zero, Visibility.Durable).AsTask();
-        files.Fail(new FaultPlan(InjectedFault.FlushFailure, files.CallCount + 1));
+        files.Fail(FaultPlan.NextJournalFlush(files));
         time.Advance(TimeSpan.FromMilliseconds(100));
         await Should.ThrowAsync<EngineFailedException>(() => wait.Soon());
         engine.State.ShouldBe(EngineState.Failed);
