@@ -65,6 +65,7 @@ internal static class RootCommands
             MetricsCommand.Create(runner),
             TopicsCommand.Create(runner),
             GroupsCommand.Create(runner),
+            TransactionsCommand.Create(runner),
             ClusterCommand.Create(runner),
             NodeCommand.Create(runner),
             UsersCommand.Create(runner),

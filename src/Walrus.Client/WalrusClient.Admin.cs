@@ -71,6 +71,19 @@ public sealed partial class WalrusClient
             await AdminAsync(new CompactTopicRequest(topic), cancellationToken).ConfigureAwait(false),
             ProtocolJson.Default.OffsetsDocument).Partitions;
 
+    /// <summary>Describes the Kafka transactions that are unfinished, or those that <paramref name="request"/> selects.</summary>
+    /// <exception cref="WalrusException">The request failed.</exception>
+    public async Task<IReadOnlyList<TransactionDocument>> ListTransactionsAsync(
+        TransactionListRequest? request = null, CancellationToken cancellationToken = default) =>
+        ParseDocument(
+            await AdminAsync(request ?? new TransactionListRequest(), cancellationToken).ConfigureAwait(false),
+            ProtocolJson.Default.TransactionListDocument).Transactions;
+
+    /// <summary>Aborts the open transaction of a Kafka producer, and fences that producer.</summary>
+    /// <exception cref="WalrusException">The request failed, or the ID has no open transaction.</exception>
+    public Task AbortTransactionAsync(string transactionalId, CancellationToken cancellationToken = default) =>
+        AdminAsync(new AbortTransactionRequest(transactionalId), cancellationToken);
+
     private Task<byte[]> AdminAsync(AdminRequest request, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(request);

@@ -82,19 +82,15 @@ public sealed partial class WalrusClient
         }
     }
 
-    /// <summary>
-    /// Returns the records from a position and the segment's base offset, or null at the segment's end. Segment 0 addresses the whole
-    /// partition.
-    /// </summary>
+    /// <summary>Returns the records from a position, or null at the segment's end.</summary>
     /// <exception cref="BrokerTooOldException">The broker does not support READ.</exception>
     /// <exception cref="WalrusException">The request failed.</exception>
-    async Task<(Offset Base, IReadOnlyList<BatchRecord> Records)?> IReadRequests.ReadBlockAsync(
-        TopicName topic, TopicId id, SegmentNumber segment, long index, int partition, int bytesMax, CancellationToken cancellationToken)
+    async Task<ReadBlock?> IReadRequests.ReadBlockAsync(BlockRequest request, CancellationToken cancellationToken)
     {
-        FetchedEntry? read = await Submit(_pipeline.Rent().AsRead(topic, id, segment, index, partition, bytesMax), cancellationToken)
-            .AsFetchedTask().ConfigureAwait(false);
-        return read is not { } answer ? null
-            : RecordBatchReader.TryRead(answer.Payload) is { Count: > 0 } records ? (new Offset(answer.Next), records)
+        FetchedEntry? read = await Submit(_pipeline.Rent().AsRead(request), cancellationToken).AsFetchedTask().ConfigureAwait(false);
+        return read is not { } response ? null
+            : RecordBatchReader.TryRead(response.Payload, out Offset next) is { } records && next > Offset.Zero
+                ? new ReadBlock(new Offset(response.Next), records, next)
             : throw new ProtocolViolationException("The broker's response to READ is malformed.");
     }
 

@@ -34,11 +34,8 @@ public sealed partial class WalrusClient
     /// <summary>
     /// Returns raw record batches from a segment position, or null at the segment's end. The first batch may start before the position.
     /// </summary>
-    internal async Task<ReadOnlyMemory<byte>?> ReadBatchesAsync(
-        TopicName topic, TopicId id, int partition, SegmentNumber segment, long index, int bytesMax, CancellationToken cancellationToken) =>
-        await Submit(
-            _pipeline.Rent().AsRead(topic, id, segment, index, partition, bytesMax),
-            cancellationToken).AsFetchedTask().ConfigureAwait(false) is { } read ? read.Payload : null;
+    internal async Task<ReadOnlyMemory<byte>?> ReadBatchesAsync(BlockRequest request, CancellationToken cancellationToken) =>
+        (await Submit(_pipeline.Rent().AsRead(request), cancellationToken).AsFetchedTask().ConfigureAwait(false))?.Payload;
 
     private async Task<byte[]> SaveAsync(int? share, CancellationToken cancellationToken)
     {

@@ -38,6 +38,21 @@ public static class KafkaLimits
     /// <summary>The number of offsets per group log record when a commit or snapshot is split.</summary>
     public const int PositionsInRecordMax = 1_000;
 
+    /// <summary>The maximum number of partitions and groups in one transaction.</summary>
+    public const int TransactionPartitionsMax = 100_000;
+
+    /// <summary>The maximum number of groups in one transaction.</summary>
+    public const int TransactionGroupsMax = 100;
+
+    /// <summary>Above this number of transactional IDs, a coordinator expires the one that has been idle longest.</summary>
+    public const int TransactionalIdsPerCoordinatorMax = 50_000;
+
+    /// <summary>The same limit for the total length of a coordinator's transactional IDs.</summary>
+    internal const int TransactionalIdCharsMax = 4 * 1024 * 1024;
+
+    /// <summary>How long an idle transactional ID is kept: Kafka's <c>transactional.id.expiration.ms</c>.</summary>
+    public static readonly TimeSpan TransactionalIdKept = TimeSpan.FromDays(7);
+
     /// <summary>
     /// How long an empty, inactive group keeps its offsets: Kafka's <c>offsets.retention.minutes</c>. The period restarts when the
     /// coordinator moves.

@@ -3,6 +3,12 @@ namespace Walrus;
 /// <content>Limits for idempotent producers.</content>
 public static partial class Limits
 {
+    /// <summary>The longest timeout that a transactional producer may request: Kafka's <c>transaction.max.timeout.ms</c>.</summary>
+    public static readonly TimeSpan TransactionTimeoutMax = TimeSpan.FromMinutes(15);
+
+    /// <summary>A transaction that is idle this long has outlived every timeout, so its coordinator may have lost it.</summary>
+    public static readonly TimeSpan TransactionAbandonedAfter = TimeSpan.FromMinutes(16);
+
     /// <summary>
     /// Sequence ranges retained per producer and partition. Twice the in-flight limit, because failover may truncate that many batches.
     /// </summary>

@@ -8,4 +8,7 @@ public enum ClientRequest
 
     /// <summary>A request that reads records.</summary>
     Fetch = 1,
+
+    /// <summary>A request that commits a Kafka transaction.</summary>
+    Commit = 2,
 }

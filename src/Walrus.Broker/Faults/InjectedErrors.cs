@@ -9,7 +9,7 @@ internal sealed class InjectedErrors
     private readonly Lock _gate = new();
     private readonly List<(ClientRequest Request, string Topic, KafkaError Error)> _coming = [];
 
-    /// <summary>Queues an error for the next request of this type and topic.</summary>
+    /// <summary>Queues an error for the next request of this type and topic. A commit has a transactional ID instead.</summary>
     public void Add(ClientRequest request, string topic, KafkaError error)
     {
         lock (_gate)

@@ -87,6 +87,10 @@ internal sealed class Authorizer(Func<AccessTable> newest, bool recovers, AuditL
     /// <summary>Whether the client may see a consumer group in lists. Accepts any Kafka group ID.</summary>
     public bool ShowsGroup(ClientSession session, string group) => ShowsCluster(session) || session.Sees(Table, ResourceKind.Group, group);
 
+    /// <summary>Whether the client may see a transactional ID in lists.</summary>
+    public bool ShowsTransaction(ClientSession session, string id) =>
+        MayAll(session) || session.Sees(Table, ResourceKind.TransactionalId, id);
+
     /// <summary>Whether the client may describe the cluster. As in Kafka, that includes listing all groups.</summary>
     public bool ShowsCluster(ClientSession session) => MayAll(session) || session.Sees(Table, ResourceKind.Cluster, Grant.ClusterName);
 

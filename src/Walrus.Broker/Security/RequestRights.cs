@@ -65,6 +65,8 @@ internal readonly record struct RequestRight(
         [RequestKind.DeleteGroup] = new(Operation.Describe, ResourceKind.Topic, "describe", Operation.Delete) { IsTopicOptional = true },
         [RequestKind.DeleteOffsets] = new(Operation.Read, ResourceKind.Topic, "read", Operation.Delete),
         [RequestKind.Compact] = new(Operation.Alter, ResourceKind.Topic, "compact"),
+        [RequestKind.ListTransactions] = default, // The response is filtered instead.
+        [RequestKind.AbortTransaction] = new(Operation.Alter, ResourceKind.Cluster, "abort transactions"),
         [RequestKind.Level] = new(Operation.Alter, ResourceKind.Cluster, "change the cluster"),
     };
 }

@@ -37,6 +37,10 @@ internal sealed class AdminRequestRouter(BrokerServices services, Authorizer aut
             DeleteGroupRequest delete => Encode(await groups.DeleteKafkaGroupAsync(delete.Group)),
             DeleteOffsetsRequest delete => Encode(await groups.DeleteOffsetsAsync(topic, delete)),
             CompactTopicRequest => Encode(await CompactAsync(topic), ProtocolJson.Default.OffsetsDocument),
+            TransactionListRequest list => Encode(
+                await services.Transactions.ListAsync(list, id => authorizer.ShowsTransaction(session, id), Shows),
+                ProtocolJson.Default.TransactionListDocument),
+            AbortTransactionRequest abort => Encode(await services.Transactions.AbortAsync(abort.TransactionalId)),
             _ => throw new UnreachableException(),
         };
 

@@ -14,10 +14,12 @@ internal sealed class BrokerServices
         (IClusterView view, DataPlane data) = (node.View, node.Data);
         TopicLookup lookup = new(view, node.CatchUpAsync, time);
         Log = new LogServices(view, lookup, node.Proposer, data, time, options.Faults?.Errors);
-        KafkaGroupClient kafkaGroups = new(view, data.KafkaRelay, time);
+        InternalKafkaClient kafka = new(view, data.KafkaRelay, time);
+        KafkaGroupClient kafkaGroups = new(view, kafka);
+        Transactions = new TransactionAdminService(view, lookup, kafka, time);
         Offsets = new OffsetResolver(lookup, data.Ends, data.Reader);
         Sizes = data.Contents;
-        Groups = new GroupAdminService(lookup, data.Groups, data.Ends);
+        Groups = new GroupAdminService(lookup, data.Groups, data.Ends, data.Committed);
         ConsumerGroups = new ConsumerGroupService(Log, Offsets, Groups, kafkaGroups, view);
         Deliveries = new DeliveryService(lookup, Log.FetchResolver, data.Cursors, data.Groups, time);
         Access = new AccessService(view, Log.Metadata, node.CatchUpAsync);
@@ -40,6 +42,8 @@ internal sealed class BrokerServices
     public GroupAdminService Groups { get; }
 
     public ConsumerGroupService ConsumerGroups { get; }
+
+    public TransactionAdminService Transactions { get; }
 
     public DeliveryService Deliveries { get; }
 

@@ -1,12 +1,15 @@
 using Walrus.Broker.Faults;
 using Walrus.Broker.Node.Clustering;
 using Walrus.Cluster;
+using Walrus.Kafka;
 
 namespace Walrus.Broker.Services;
 
 /// <summary>The topic, produce and fetch services. They need no real node, so the cluster simulator runs them too.</summary>
 internal sealed class LogServices
 {
+    private readonly InjectedErrors? _injected;
+
     public LogServices(
         IClusterView view,
         TopicLookup lookup,
@@ -15,12 +18,13 @@ internal sealed class LogServices
         TimeProvider time,
         InjectedErrors? injected = null)
     {
-        Lookup = lookup;
+        (Lookup, _injected) = (lookup, injected);
         FetchResolver = ResolverFor(ClientRequest.Fetch);
         Metadata = new MetadataUpdater(proposer, time);
         Topics = new TopicService(view, lookup, Metadata, data.Ends, time);
         Produce = new ProduceService(view, lookup, ResolverFor(ClientRequest.Produce), data.Router, Metadata, time);
-        Fetch = new FetchService(view, FetchResolver, data.Reader, data.Ends, new MetadataLease(lookup.TryCatchUpAsync, time), time);
+        Transactional = new TransactionalAppender(Produce, join => data.Transactions.SendAsync(join));
+        Fetch = new FetchService(view, FetchResolver, data, new MetadataLease(lookup.TryCatchUpAsync, time), time);
 
         ITopicResolver ResolverFor(ClientRequest request) =>
             injected is null ? lookup : new FaultInjectingResolver(lookup, injected, request);
@@ -36,5 +40,10 @@ internal sealed class LogServices
 
     public ProduceService Produce { get; }
 
+    public TransactionalAppender Transactional { get; }
+
     public FetchService Fetch { get; }
+
+    /// <summary>Returns the next error that a test has injected for commits of this transactional ID.</summary>
+    public KafkaError? TakeInjectedCommitError(string transactionalId) => _injected?.Take(ClientRequest.Commit, transactionalId);
 }

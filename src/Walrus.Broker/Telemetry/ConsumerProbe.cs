@@ -7,9 +7,8 @@ using Walrus.Kafka.Groups;
 namespace Walrus.Broker.Telemetry;
 
 /// <summary>
-/// Exports topic end offsets and consumer lag. Each node reports only the partitions that it leads and the groups that it coordinates, so
-/// the values can be summed across nodes. Lag needs remote offsets: a collector that does not await <see cref="RefreshAsync"/> gets cached
-/// values.
+/// Exports topic end offsets, consumer lag and transaction age. Each node reports only what it leads or coordinates, so the values can be
+/// combined across nodes. Lag needs remote offsets: a collector that does not await <see cref="RefreshAsync"/> gets cached values.
 /// </summary>
 internal sealed class ConsumerProbe
 {
@@ -31,6 +30,8 @@ internal sealed class ConsumerProbe
             "walrus.topic.end.offset", Ends, "{entries}", "Sum of the end offsets of a topic's partitions that this node leads.");
         meter.CreateObservableGauge(
             "walrus.group.lag", Lags, "{entries}", "Consumer lag in records, by group and topic, reported by the group's coordinator.");
+        meter.CreateObservableGauge(
+            "walrus.transaction.oldest.age", OldestAge, "s", "Age of the oldest unfinished transaction that this node coordinates, or 0.");
     }
 
     /// <summary>Recomputes the lag of the local groups. Concurrent callers share one refresh.</summary>
@@ -40,6 +41,13 @@ internal sealed class ConsumerProbe
         {
             return _refreshing = _refreshing.IsCompleted ? LookAsync() : _refreshing;
         }
+    }
+
+    private double OldestAge()
+    {
+        long now = _time.GetUtcNow().ToUnixTimeMilliseconds();
+        long oldest = _cluster.Part?.Data.Transactions.Coordinators.Unfinished.Min(static state => (long?)state.StartTime) ?? now;
+        return Math.Max(0, now - oldest) / 1000.0;
     }
 
     private IEnumerable<Measurement<long>> Ends()
@@ -132,7 +140,9 @@ internal sealed class ConsumerProbe
                     return; // Omit the group instead of reporting a partial lag.
                 }
 
-                lag += Math.Max(0, known - Offset.Max(place.Position, partition.Start) - place.DoneAbove);
+                Offset position = Offset.Max(place.Position, partition.Start);
+                long behind = known - await runtime.Data.Committed.SkipHiddenAsync(id, position, known);
+                lag += Math.Max(0, Math.Min(behind, known - position - place.DoneAbove));
             }
 
             found.Add((group, topic.Name.Value, lag));

@@ -121,5 +121,13 @@ internal sealed class ClusterMember(int node, string directory, LinkSwitch links
         await _clients.DisposeAsync();
     }
 
+    public async Task AbortTransactionAsync(string transactionalId)
+    {
+        if (await _host!.Services.GetRequiredService<Lazy<BrokerServices>>().Value.Transactions.AbortAsync(transactionalId) is { } error)
+        {
+            throw new InvalidOperationException(error.Message);
+        }
+    }
+
     private ClusterNode? Part => _host?.Services.GetRequiredService<ClusterNodeHandle>().Part;
 }

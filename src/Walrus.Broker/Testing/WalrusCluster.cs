@@ -129,13 +129,21 @@ public sealed class WalrusCluster : IAsyncDisposable
     public void EmptyDisk(int node) => Member(node).IsDiskFull = false;
 
     /// <summary>
-    /// Fails the next produce or fetch request for a topic, on any node, without executing it. Repeated calls queue further errors.
+    /// Fails the next produce, fetch or commit request, on any node, without executing it. Repeated calls queue further errors.
     /// </summary>
     /// <param name="request">The type of request to fail.</param>
-    /// <param name="topic">The topic name.</param>
-    /// <param name="error">The error for a Kafka client. A native client gets a corresponding error message.</param>
+    /// <param name="topic">The topic name, or for <see cref="ClientRequest.Commit"/> the transactional ID.</param>
+    /// <param name="error">
+    /// The error for a Kafka client. A native client gets a corresponding error message. <see cref="KafkaError.TransactionAbortable"/>
+    /// makes a producer abort its transaction.
+    /// </param>
     public void AnswerNext(ClientRequest request, string topic, KafkaError error) =>
-        _errors.Add(request, new TopicName(topic).Value, error);
+        _errors.Add(request, request == ClientRequest.Commit ? topic : new TopicName(topic).Value, error);
+
+    /// <summary>Aborts a producer's open transaction and fences the producer, as the start of another instance does.</summary>
+    /// <exception cref="InvalidOperationException">The ID has no open transaction, or its coordinator is unavailable.</exception>
+    public Task AbortTransactionAsync(string transactionalId) =>
+        _members.First(static member => member.IsRunning).AbortTransactionAsync(transactionalId);
 
     /// <summary>Waits until a running node leads the partition, and returns that node's number.</summary>
     /// <exception cref="OperationCanceledException">The token was cancelled before the partition had a leader.</exception>

@@ -93,7 +93,7 @@ internal sealed class BackupRunner(RetryingClient retrying, BackupFolder folder,
                 [
                     .. state.Partitions.Zip(
                         description.Partitions,
-                        (partition, chain) => PartitionExtent.Of(partition, chain.Segments, [.. there[partition.Partition]])),
+                        (partition, chain) => PartitionExtent.Of(partition, chain, [.. there[partition.Partition]])),
                 ]);
         }
         catch (UnknownTopicException)
@@ -130,7 +130,8 @@ internal sealed class BackupRunner(RetryingClient retrying, BackupFolder folder,
             var at = Math.Max(missing.First, start);
             while (at < Math.Min(missing.Segment.End, end))
             {
-                var place = new Place(topic, partition.Number, missing.Segment, partition.BaseOf(missing.Segment), at);
+                var place =
+                    new Place(topic, partition.Number, missing.Segment, partition.BaseOf(missing.Segment), at, partition.HasTransactions);
                 var step = await retrying.RetryAsync(client => StepAsync(client, place, cancellationToken), cancellationToken);
                 if (step.Compacted is { } compacted)
                 {
@@ -180,7 +181,7 @@ internal sealed class BackupRunner(RetryingClient retrying, BackupFolder folder,
         {
             BackupRun[] there =
                 [.. folder.FilesOf(place.Topic.Uuid).Where(file => file.Partition == place.Partition).Select(file => file.Run)];
-            return new Step(Run: null, start) { Compacted = PartitionExtent.Of(state, segments, there) };
+            return new Step(Run: null, start) { Compacted = PartitionExtent.Of(state, described, there) };
         }
 
         return start > place.First || segments.Any(next => next.Segment > place.Segment.Number && next.Base <= place.First)
@@ -236,16 +237,15 @@ internal sealed class BackupRunner(RetryingClient retrying, BackupFolder folder,
     {
         try
         {
-            return await retrying.RetryAsync(
-                client => client.ReadBatchesAsync(
-                    new TopicName(place.Topic.Name),
-                    new TopicId(place.Topic.Id),
-                    place.Partition,
-                    new SegmentNumber(place.Segment.Number),
-                    offset - place.Base,
-                    Limits.SegmentPieceBytesMax,
-                    cancellationToken),
-                cancellationToken);
+            var request = new BlockRequest(
+                new TopicName(place.Topic.Name),
+                new TopicId(place.Topic.Id),
+                place.Partition,
+                new SegmentNumber(place.Segment.Number),
+                offset - place.Base,
+                Limits.SegmentPieceBytesMax,
+                place.HasTransactions);
+            return await retrying.RetryAsync(client => client.ReadBatchesAsync(request, cancellationToken), cancellationToken);
         }
         catch (ServerErrorException gone) when (gone.Code == ServerErrorCode.UnknownSegment)
         {
@@ -253,7 +253,8 @@ internal sealed class BackupRunner(RetryingClient retrying, BackupFolder folder,
         }
     }
 
-    private sealed record Place(SavedTopicDocument Topic, int Partition, WantedSegment Segment, long Base, long First);
+    private sealed record Place(
+        SavedTopicDocument Topic, int Partition, WantedSegment Segment, long Base, long First, bool HasTransactions);
 
     /// <summary>The copied file, or the current log start offset if nothing was copied.</summary>
     private sealed record Step(BackupRun? Run, long Start)
@@ -272,11 +273,17 @@ internal sealed class BackupRunner(RetryingClient retrying, BackupFolder folder,
     private sealed record PartitionExtent(
         int Number, long Start, long End, IReadOnlyList<DescribedSegmentDocument> Segments, BackupPlan Plan)
     {
+        public bool HasTransactions { get; private init; }
+
         public static PartitionExtent Of(
-            PartitionState partition, IReadOnlyList<DescribedSegmentDocument> segments, IReadOnlyCollection<BackupRun> there)
+            PartitionState partition, DescribedPartitionDocument described, IReadOnlyCollection<BackupRun> there)
         {
+            var segments = described.Segments;
+
             // A compaction between STATE and DESCRIBE can have removed records in favour of ones beyond the reported end.
-            var end = Math.Max(partition.EndOffset!.Value, segments[^1].Base);
+            var end = partition.StableOffset is { } stable
+                ? Math.Max(stable, described.Compaction?.CleanEnd ?? 0)
+                : Math.Max(partition.EndOffset!.Value, segments[^1].Base);
 
             // A segment ends where the next begins. Entries after the recorded end are left for the next backup.
             var wanted = segments.Select((segment, index) => new WantedSegment(
@@ -284,7 +291,10 @@ internal sealed class BackupRunner(RetryingClient retrying, BackupFolder folder,
                 segment.Epoch,
                 Math.Max(segment.Base, partition.StartOffset),
                 Math.Min(index + 1 < segments.Count ? segments[index + 1].Base : end, end)));
-            return new PartitionExtent(partition.Partition, partition.StartOffset, end, segments, BackupPlan.Of(wanted, there));
+            return new PartitionExtent(partition.Partition, partition.StartOffset, end, segments, BackupPlan.Of(wanted, there))
+            {
+                HasTransactions = partition.StableOffset is not null,
+            };
         }
 
         public long BaseOf(WantedSegment segment) => Segments.First(item => item.Segment == segment.Number).Base;

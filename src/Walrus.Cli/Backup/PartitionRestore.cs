@@ -41,15 +41,17 @@ internal sealed class PartitionRestore(BackupFolder folder, BackupTopic topic, B
         {
             if (!batches.TryAdd(batch.Span))
             {
-                throw new BackupException(
-                    $"partition {partition.Partition} of topic '{topic.Saved.Name}' has an offset gap that this version cannot restore: "
-                    + "use the walrus-cli that wrote the backup");
+                throw GapError();
             }
 
             await SendAsync(Limits.ProducerBatchesInFlightMax);
         }
 
-        batches.Flush();
+        if (!batches.TryFinish())
+        {
+            throw GapError();
+        }
+
         await SendAsync(1);
         if (FirstOffset < partition.Start)
         {
@@ -64,6 +66,10 @@ internal sealed class PartitionRestore(BackupFolder folder, BackupTopic topic, B
             }
         }
     }
+
+    private BackupException GapError() => new(
+        $"partition {partition.Partition} of topic '{topic.Saved.Name}' has an offset gap that cannot be restored: "
+        + (maySkip ? "use the walrus-cli that wrote the backup" : "raise the cluster to format level 2 with `cluster level 2`"));
 
     private bool StartsInGap() => partition.Start > 0 && Read(partition.Start)
         .SelectMany(static batch => batch.Records)

@@ -58,27 +58,39 @@ internal static class TailCommand
 
         var options = new ReadOptions { Partition = request.Partition, Follow = request.Follow };
         var shown = 0L;
-        await foreach (var entry in session.Client.ReadAsync(request.Topic, ReadFrom.Offset(range.First.Value), options, cancellationToken))
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        await using var entries =
+            session.Client.ReadAsync(request.Topic, ReadFrom.Offset(range.First.Value), options, stop.Token).GetAsyncEnumerator(stop.Token);
+        while (shown < range.Count && await NextAsync())
         {
-            session.Results.Entry(entry);
+            session.Results.Entry(entries.Current);
             shown++;
-
-            // Buffer old entries, but flush new entries immediately.
-            if (entry.Offset + 1 >= extent.End.Value)
-            {
-                await session.Output.FlushAsync(cancellationToken);
-            }
-            else
-            {
-                await session.Output.FlushIfFullAsync(cancellationToken);
-            }
-
-            if (shown == range.Count || (!request.Follow && entry.Offset + 1 >= extent.End.Value))
+            if (!request.Follow && entries.Current.Offset + 1 >= extent.End.Value)
             {
                 break;
             }
         }
 
         return ExitCode.Done;
+
+        // Output is flushed before every wait, because the partition's last offsets may belong to transaction markers.
+        async Task<bool> NextAsync()
+        {
+            var next = entries.MoveNextAsync().AsTask();
+            try
+            {
+                await (next.IsCompleted
+                    ? session.Output.FlushIfFullAsync(cancellationToken) : new(session.Output.FlushAsync(cancellationToken)));
+            }
+            catch (Exception)
+            {
+                // An enumerator cannot be disposed while it is reading.
+                await stop.CancelAsync();
+                await ((Task)next).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                throw;
+            }
+
+            return await next;
+        }
     }
 }

@@ -21,7 +21,7 @@ internal sealed class Exporter(CommandSession session, string topic)
         for (var partition = 0; partition < partitions; partition++)
         {
             // Reuse one STATE response, which can approach a megabyte for a thousand partitions.
-            extents[partition] = partition < state.Partitions.Count && state.Partitions[partition].EndOffset is { } end
+            extents[partition] = partition < state.Partitions.Count && state.Partitions[partition].ReadableEnd is { } end
                 ? new TopicExtent(new Offset(state.Partitions[partition].StartOffset), new Offset(end))
                 : await TopicExtent.FindAsync(session.Client, topic, partition, cancellationToken);
         }
@@ -62,7 +62,9 @@ internal sealed class Exporter(CommandSession session, string topic)
             }
         }
 
-        throw new CliException(
+        // The last offsets may belong to transaction markers.
+        var state = await session.Client.StateAsync(topic, cancellationToken);
+        return state.Partitions.ElementAtOrDefault(partition)?.StableOffset >= extent.End.Value ? written : throw new CliException(
             ExitCode.Refused,
             $"partition {partition} of topic '{topic}' ended after {written} of {extent.Count} entries: entries were removed meanwhile, "
                 + $"export again");

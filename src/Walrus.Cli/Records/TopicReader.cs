@@ -16,14 +16,16 @@ internal sealed class TopicReader(CommandSession session, string topic, IReadOnl
 
     private readonly Dictionary<int, long> _next = [];
     private TopicId _id;
+    private bool _hasTransactions;
 
     /// <summary>
-    /// Returns blocks of records. Without following, it ends at the high watermarks that the partitions had at the start.
+    /// Returns blocks of records. Without following, it ends at the last stable offsets that the partitions had at the start.
     /// </summary>
     public async IAsyncEnumerable<IEnumerable<ConsumedRecord>> ReadAsync(
         LogPosition from, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        _id = (await session.Client.StateAsync(topic, cancellationToken)).Id;
+        var state = await session.Client.StateAsync(topic, cancellationToken);
+        (_id, _hasTransactions) = (state.Id, state.HasTransactions);
         Dictionary<int, long> ends = [];
         foreach (var partition in await session.Client.ListOffsetsAsync(topic, from, partitions, cancellationToken))
         {
@@ -51,7 +53,7 @@ internal sealed class TopicReader(CommandSession session, string topic, IReadOnl
         }
     }
 
-    /// <summary>Returns the high watermarks. Picks up new partitions, and skips records that retention has deleted.</summary>
+    /// <summary>Returns the last stable offsets. Picks up new partitions, and skips records that retention has deleted.</summary>
     private async Task<Dictionary<int, long>> RefreshAsync(CancellationToken cancellationToken)
     {
         var state = await session.Client.StateAsync(topic, cancellationToken);
@@ -60,6 +62,7 @@ internal sealed class TopicReader(CommandSession session, string topic, IReadOnl
             throw new UnknownTopicException(topic);
         }
 
+        _hasTransactions = state.HasTransactions;
         Dictionary<int, long> ends = [];
         foreach (var partition in state.Partitions.Where(partition => partitions?.Contains(partition.Partition) != false))
         {
@@ -71,7 +74,7 @@ internal sealed class TopicReader(CommandSession session, string topic, IReadOnl
             }
 
             _next[partition.Partition] = Math.Max(next, partition.StartOffset);
-            ends[partition.Partition] = partition.EndOffset ?? 0;
+            ends[partition.Partition] = partition.ReadableEnd ?? 0;
         }
 
         return ends;
@@ -82,14 +85,14 @@ internal sealed class TopicReader(CommandSession session, string topic, IReadOnl
         var from = _next[partition];
         try
         {
-            if (await ((IReadRequests)session.Client).ReadBlockAsync(
-                new TopicName(topic), _id, segment: default, from, partition, Limits.ClientReadBlockBytesMax, cancellationToken)
-                is not (_, var records))
+            var request = new BlockRequest(
+                new TopicName(topic), _id, partition, Segment: default, from, Limits.ClientReadBlockBytesMax, _hasTransactions);
+            if (await ((IReadRequests)session.Client).ReadBlockAsync(request, cancellationToken) is not (_, var records, var next))
             {
                 return null;
             }
 
-            _next[partition] = Math.Min(end, records[^1].Offset.Value + 1);
+            _next[partition] = Math.Min(end, next.Value);
             return records.Where(record => record.Offset.Value >= from && record.Offset.Value < end)
                 .Select(record => new ConsumedRecord(topic, partition, record.Offset.Value, EntryData.Of(record)));
         }

@@ -112,10 +112,10 @@ internal static class GroupTables
 
     private static string NameOf(GroupKind kind) => kind == GroupKind.Kafka ? "kafka" : "native";
 
-    private static string Cell(long? number) => number?.ToString(CultureInfo.InvariantCulture) ?? "-";
+    public static string Cell(long? number) => number?.ToString(CultureInfo.InvariantCulture) ?? "-";
 
     /// <summary>Kafka clients choose group and client IDs freely, so control characters must not reach the terminal.</summary>
-    private static string Text(string? text) => string.IsNullOrEmpty(text) ? "-" : Printable(text).EscapeMarkup();
+    public static string Text(string? text) => string.IsNullOrEmpty(text) ? "-" : Printable(text).EscapeMarkup();
 
     public static string Printable(string text) => string.Concat(text.Select(static letter => char.IsControl(letter) ? '\uFFFD' : letter));
 }

@@ -20,7 +20,7 @@ internal readonly record struct TopicExtent(Offset Start, Offset End)
             if (partition < state.Partitions.Count)
             {
                 var told = state.Partitions[partition];
-                return told.EndOffset is { } end
+                return told.ReadableEnd is { } end
                     ? new TopicExtent(new Offset(told.StartOffset), new Offset(end)) { Partitions = state.Partitions.Count }
                     : throw new ServerErrorException(ErrorTexts.EndUnavailable);
             }

@@ -31,5 +31,6 @@ public class ServerErrorException : WalrusException
             : new ServerErrorException(message);
 
     /// <summary>True if the cluster is temporarily unavailable or the broker is at its connection limit.</summary>
-    public override bool IsTransient => Code is ServerErrorCode.Unavailable or ServerErrorCode.TooManyConnections;
+    public override bool IsTransient =>
+        Code is ServerErrorCode.Unavailable or ServerErrorCode.TooManyConnections or ServerErrorCode.OpenTransaction;
 }

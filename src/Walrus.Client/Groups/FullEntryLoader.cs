@@ -57,14 +57,8 @@ internal static class FullEntryLoader
     {
         try
         {
-            return (await client.ReadBlockAsync(
-                topic,
-                TopicId.None,
-                new SegmentNumber(0),
-                first.Offset,
-                first.Partition,
-                bytes,
-                cancellationToken).ConfigureAwait(false))?.Records ?? [];
+            BlockRequest request = new(topic, TopicId.None, first.Partition, new SegmentNumber(0), first.Offset, bytes);
+            return (await client.ReadBlockAsync(request, cancellationToken).ConfigureAwait(false))?.Records ?? [];
         }
         catch (ServerErrorException refused) when (refused.Code == ServerErrorCode.UnknownSegment)
         {

@@ -31,6 +31,9 @@ public sealed record TopicState
     /// </summary>
     internal TopicId Id { get; init; }
 
+    /// <summary>Whether offsets may belong to transaction markers. Only then is the broker known to accept READ with SKIP.</summary>
+    internal bool HasTransactions => Partitions.Any(static partition => partition.StableOffset is not null);
+
     internal static TopicState From(StateDocument document) => new()
     {
         CurrentSegment = document.CurrentSegment,
@@ -63,6 +66,15 @@ public sealed record PartitionState(
     long? EndOffset,
     IReadOnlyDictionary<int, long> SealedSegments)
 {
+    /// <summary>
+    /// The offset at which reads stop: the first offset of the oldest open Kafka transaction. Null if the end offset is null, or if the
+    /// cluster has never had a transactional producer.
+    /// </summary>
+    public long? StableOffset { get; init; }
+
+    /// <summary>The offset at which reads stop now, or null if it is unknown.</summary>
+    internal long? ReadableEnd => StableOffset ?? EndOffset;
+
     /// <summary>The end offset of the segment into which compaction has merged earlier segments, or null.</summary>
     internal long? CompactedEnd { get; private init; }
 
@@ -73,5 +85,5 @@ public sealed record PartitionState(
         document.LastSealedEntryOffset,
         document.StartOffset,
         document.EndOffset,
-        document.SealedSegments) { CompactedEnd = document.CompactedEnd };
+        document.SealedSegments) { CompactedEnd = document.CompactedEnd, StableOffset = document.StableOffset };
 }

@@ -31,6 +31,7 @@ internal sealed class SingleRequest :
     private int _segmentOrPartitions;
     private int _partition;
     private int _bytesMax;
+    private bool _skipsHidden;
     private TopicId _topicId;
     private bool _isForced;
     private GroupRequest? _group;
@@ -79,11 +80,11 @@ internal sealed class SingleRequest :
         return As(kind, topic);
     }
 
-    public SingleRequest AsRead(TopicName topic, TopicId id, SegmentNumber segment, long index, int partition, int bytesMax)
+    public SingleRequest AsRead(in BlockRequest request)
     {
-        _bytesMax = bytesMax;
-        _ = AsFetch(topic, id, segment, index, partition);
-        return As(RequestKind.Read, topic);
+        (_bytesMax, _skipsHidden) = (request.BytesMax, request.SkipsHidden);
+        _ = AsFetch(request.Topic, request.Id, request.Segment, request.Index, request.Partition);
+        return As(RequestKind.Read, request.Topic);
     }
 
     public SingleRequest AsFetch(TopicName topic, TopicId id, SegmentNumber segment, long index, int partition)
@@ -227,7 +228,8 @@ internal sealed class SingleRequest :
                 RequestWriter.WriteFetch(output, Topic, new SegmentNumber(_segmentOrPartitions), _index, _partition, _topicId);
                 break;
             case RequestKind.Read:
-                RequestWriter.WriteRead(output, Topic, _partition, new SegmentNumber(_segmentOrPartitions), _index, _bytesMax, _topicId);
+                RequestWriter.WriteRead(
+                    output, Topic, _partition, new SegmentNumber(_segmentOrPartitions), _index, _bytesMax, _topicId, _skipsHidden);
                 break;
             case RequestKind.Register:
                 RequestWriter.WriteRegister(output, Topic, _segmentOrPartitions);

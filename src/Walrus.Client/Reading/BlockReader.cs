@@ -8,9 +8,17 @@ internal sealed class BlockReader(IReadRequests client, TopicName topic, int par
     private const int BytesFirst = 64 * 1024; // Start small for tailing readers. The size doubles with each read.
 
     private readonly Queue<FoundEntry> _found = new();
-    private Task<(Offset Base, IReadOnlyList<BatchRecord> Records)?>? _coming;
+    private Task<ReadBlock?>? _coming;
     private int _segment;
     private int _bytes = BytesFirst;
+
+    /// <inheritdoc cref="TopicState.HasTransactions"/>
+    public bool SkipsHidden { get; set; }
+
+    /// <summary>
+    /// The index after the last block. It exceeds the last entry's if transaction markers or aborted records follow that.
+    /// </summary>
+    public long Reached { get; private set; }
 
     /// <summary>Returns the segment's first entry at or after <paramref name="at"/>, or null.</summary>
     /// <exception cref="BrokerTooOldException">The broker does not support READ.</exception>
@@ -33,9 +41,9 @@ internal sealed class BlockReader(IReadRequests client, TopicName topic, int par
                 }
             }
 
-            Task<(Offset, IReadOnlyList<BatchRecord>)?> coming = _coming ?? AskAsync(id, at.Index, cancellationToken);
+            Task<ReadBlock?> coming = _coming ?? AskAsync(id, at.Index, cancellationToken);
             _coming = null;
-            if (await coming.ConfigureAwait(false) is not var (segmentBase, records))
+            if (await coming.ConfigureAwait(false) is not var (segmentBase, records, end))
             {
                 return null;
             }
@@ -45,7 +53,7 @@ internal sealed class BlockReader(IReadRequests client, TopicName topic, int par
                 _found.Enqueue(FoundEntry.Of(record.Offset - segmentBase, record));
             }
 
-            long next = records[^1].Offset - segmentBase + 1;
+            long next = end - segmentBase;
             if (next <= at.Index)
             {
                 throw new ProtocolViolationException(
@@ -53,6 +61,7 @@ internal sealed class BlockReader(IReadRequests client, TopicName topic, int par
             }
 
             _bytes = Math.Min(_bytes * 2, Limits.ClientReadBlockBytesMax);
+            Reached = next;
             _coming = AskAsync(id, next, cancellationToken);
         }
     }
@@ -61,6 +70,7 @@ internal sealed class BlockReader(IReadRequests client, TopicName topic, int par
     public async ValueTask DropAsync()
     {
         _found.Clear();
+        Reached = 0;
         if (_coming is { } coming)
         {
             _coming = null;
@@ -68,7 +78,7 @@ internal sealed class BlockReader(IReadRequests client, TopicName topic, int par
         }
     }
 
-    private Task<(Offset Base, IReadOnlyList<BatchRecord> Records)?> AskAsync(
-        TopicId id, long index, CancellationToken cancellationToken) =>
-        client.ReadBlockAsync(topic, id, new SegmentNumber(_segment), index, partition, _bytes, cancellationToken);
+    private Task<ReadBlock?> AskAsync(TopicId id, long index, CancellationToken cancellationToken) =>
+        client.ReadBlockAsync(
+            new BlockRequest(topic, id, partition, new SegmentNumber(_segment), index, _bytes, SkipsHidden), cancellationToken);
 }

@@ -23,6 +23,7 @@ internal sealed class EntryReader
     private TopicId _id;
     private SegmentPosition _at;
     private bool _isReached; // True if all wanted entries before the current position were read.
+    private bool _isAtOpenTransaction;
     private long _nextAsked;
 
     public EntryReader(IReadRequests client, TopicName topic, ReadOptions options, TimeProvider time)
@@ -76,7 +77,7 @@ internal sealed class EntryReader
                     continue;
                 }
 
-                await DiscardPrefetchedAsync().ConfigureAwait(false);
+                await SkipHiddenAsync().ConfigureAwait(false);
                 SegmentMap before = map;
                 map = await MapAsync(cancellationToken).ConfigureAwait(false);
                 if (IsRemoved(map) || (unknown is not null && map.OffsetOf(_at) < map.StartOffset))
@@ -118,6 +119,7 @@ internal sealed class EntryReader
         }
 
         _id = state.Id;
+        _blocks?.SkipsHidden = state.HasTransactions;
         return SegmentMap.Of(_topic, state, _options.Partition);
     }
 
@@ -169,6 +171,7 @@ internal sealed class EntryReader
     private async ValueTask<(FoundEntry? Found, ServerErrorException? Unknown)> TakeAsync(
         long segmentEnd, CancellationToken cancellationToken)
     {
+        _isAtOpenTransaction = false;
         while (true)
         {
             try
@@ -189,6 +192,11 @@ internal sealed class EntryReader
             catch (ServerErrorException error) when (error.Code == ServerErrorCode.UnknownSegment)
             {
                 return (null, error);
+            }
+            catch (ServerErrorException error) when (error.Code == ServerErrorCode.OpenTransaction)
+            {
+                _isAtOpenTransaction = true;
+                return (null, null);
             }
             catch (WalrusException failure) when (MayPass(failure))
             {
@@ -218,6 +226,17 @@ internal sealed class EntryReader
         {
             await DiscardPrefetchedAsync().ConfigureAwait(false);
         }
+    }
+
+    /// <summary>After the last entry, moves past the transaction markers and aborted records that follow it.</summary>
+    private ValueTask SkipHiddenAsync()
+    {
+        if (_blocks?.Reached > _at.Index)
+        {
+            (_at, _isReached) = (_at with { Index = _blocks.Reached }, true);
+        }
+
+        return DiscardPrefetchedAsync();
     }
 
     /// <summary>Discards prefetched entries and their errors. A persistent error recurs on the next read.</summary>
@@ -252,7 +271,7 @@ internal sealed class EntryReader
             return false;
         }
 
-        if (map.CountOf(_at.Segment) is { } count)
+        if (!_isAtOpenTransaction && map.CountOf(_at.Segment) is { } count)
         {
             // The segment may have grown between the EMPTY response and its sealing. A second EMPTY is a protocol error.
             bool isRepeated = emptyAt == _at;

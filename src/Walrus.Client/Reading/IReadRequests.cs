@@ -1,5 +1,3 @@
-using Walrus.Protocol;
-
 namespace Walrus.Client;
 
 /// <summary>The individual broker requests that the streaming readers need from the client.</summary>
@@ -14,6 +12,5 @@ internal interface IReadRequests
     ValueTask<FetchedEntry?> FetchAsync(
         TopicName topic, TopicId id, SegmentNumber segment, long index, int partition, CancellationToken cancellationToken);
 
-    Task<(Offset Base, IReadOnlyList<BatchRecord> Records)?> ReadBlockAsync(
-        TopicName topic, TopicId id, SegmentNumber segment, long index, int partition, int bytesMax, CancellationToken cancellationToken);
+    Task<ReadBlock?> ReadBlockAsync(BlockRequest request, CancellationToken cancellationToken);
 }

@@ -40,7 +40,7 @@ internal sealed class SegmentMap
         {
             PartitionState found = state.Partitions[partition];
             return new SegmentMap(
-                found.CurrentSegment, found.LastSealedEntryOffset, found.SealedSegments, found.StartOffset, found.EndOffset)
+                found.CurrentSegment, found.LastSealedEntryOffset, found.SealedSegments, found.StartOffset, found.ReadableEnd)
             {
                 CompactedEnd = found.CompactedEnd,
             };

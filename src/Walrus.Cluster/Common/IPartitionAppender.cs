@@ -32,6 +32,7 @@ public interface IPartitionAppender
 
 /// <summary>
 /// An encoded batch to append. <paramref name="Acks"/> can weaken the topic's <see cref="AckPolicy"/>, but not strengthen it.
+/// Transactional batches and markers always wait for a quorum.
 /// </summary>
 public readonly record struct BatchAppend(ReadyBatch Batch, AckPolicy Acks)
 {
@@ -40,6 +41,12 @@ public readonly record struct BatchAppend(ReadyBatch Batch, AckPolicy Acks)
     /// can then be stored twice.
     /// </summary>
     public bool TakesUnknownProducers { get; init; }
+
+    /// <summary>
+    /// For a transactional batch: the number of the transaction that the coordinator has confirmed for this partition, or 0. Only a
+    /// transaction's first batch needs it.
+    /// </summary>
+    public long Transaction { get; init; }
 
     /// <summary>True for a Kafka client of this node. Such clients follow leader changes by themselves. Not sent to peers.</summary>
     internal bool IsFromKafka { get; init; }
@@ -88,6 +95,12 @@ public enum AppendStatus
     /// expired.
     /// </summary>
     UnknownProducer = 10,
+
+    /// <summary>Rejected: the batch would start a transaction. Repeat it with <see cref="BatchAppend.Transaction"/>.</summary>
+    Unverified = 11,
+
+    /// <summary>Rejected: the batch's transaction has ended.</summary>
+    TransactionEnded = 12,
 }
 
 /// <summary>

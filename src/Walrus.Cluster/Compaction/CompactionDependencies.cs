@@ -4,7 +4,7 @@ namespace Walrus.Cluster;
 internal sealed record CompactionDependencies(
     IClusterView View,
     IMetadataProposer Proposer,
-    PartitionReader Reader,
+    CommittedReader Reader,
     ISegmentReplicas Replicas,
     ISegmentPeers Peers,
     CompactionOptions Options,
@@ -18,6 +18,10 @@ internal sealed record CompactionDependencies(
         ClusterMetadata state = View.State;
         return state.FindTopic(id.Topic) is { } topic && state.Compacts(topic) && topic.Find(id.Number) is { } partition
             ? new CompactionPolicy(partition, CompactionSettings.Of(topic.Configuration.Kept), Options.MinAge, Now, !Options.DoubtsClock())
+            {
+                StableEnd =
+                    state.HasTransactions() ? Replicas.FindStableEnd(new SegmentId(id, partition.Last.Number)) ?? Offset.Zero : null,
+            }
             : null;
     }
 }

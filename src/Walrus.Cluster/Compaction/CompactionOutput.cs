@@ -14,6 +14,7 @@ internal sealed class CompactionOutput
     private readonly RepairThrottle _throttle;
     private long _agesReadAt;
     private Offset _end;
+    private Offset _buffered;
 
     private CompactionOutput(CompactionDependencies parts, PartitionId partition, SegmentMetadata segment)
     {
@@ -23,6 +24,9 @@ internal sealed class CompactionOutput
 
     /// <summary>The size of the local replica.</summary>
     public long Bytes => _parts.Replicas.BytesOf(_id);
+
+    /// <summary>1 if a placeholder stands for a final marker or aborted record, because a sealed segment must end with a record.</summary>
+    public int Placeholders { get; private set; }
 
     private bool IsPending => _parts.View.State.FindPartition(_id.Partition)?.PendingOutput?.Number == _id.Number;
 
@@ -60,12 +64,22 @@ internal sealed class CompactionOutput
         }
 
         _buffer.Write(batches.Span);
+        _buffered = Offset.Max(_buffered, RecordBatches.NextOf(batches.Span));
         return IsPending;
     }
 
     /// <summary>Flushes the local replica. Returns true if it is complete.</summary>
-    public async ValueTask<bool> FinishAsync(CancellationToken cancellationToken) =>
-        await FlushAsync(cancellationToken) && _end == _segment.SealedEnd;
+    public async ValueTask<bool> FinishAsync(CancellationToken cancellationToken)
+    {
+        Offset end = _segment.SealedEnd!.Value;
+        if (_buffered < end && _parts.View.State.FindPartition(_id.Partition)?.Start < end)
+        {
+            Placeholders = 1;
+            _buffer.Write(ControlBatches.Placeholder(new Offset(end.Value - 1), default));
+        }
+
+        return await FlushAsync(cancellationToken) && _end == end;
+    }
 
     /// <summary>
     /// Copies the output to the replicas that can store it. Returns null if an ack quorum then has all <paramref name="records"/> flushed,

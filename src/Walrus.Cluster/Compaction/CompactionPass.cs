@@ -108,12 +108,13 @@ internal sealed class CompactionPass(CompactionDependencies parts, KeyOffsetMap 
             return failure ?? Obsolete;
         }
 
-        if (await writer.ReplicateAsync(selector.Kept, CanStore, cancellationToken) is { } notReplicated)
+        long records = selector.Kept + writer.Placeholders;
+        if (await writer.ReplicateAsync(records, CanStore, cancellationToken) is { } notReplicated)
         {
             return notReplicated;
         }
 
-        CompactionResult result = new(slot, cleanEnd, parts.Now, parts.Time.GetElapsedTime(_startedAt), selector.Kept, selector.Removed);
+        CompactionResult result = new(slot, cleanEnd, parts.Now, parts.Time.GetElapsedTime(_startedAt), records, selector.Removed);
         CompleteCompaction complete = new(id, result, writer.Bytes, selector.TombstonesEnd, selector.KeepsEarlierTombstones);
         failure = await ProposeAsync(complete, cancellationToken);
         if (failure is null)
@@ -137,7 +138,7 @@ internal sealed class CompactionPass(CompactionDependencies parts, KeyOffsetMap 
     {
         while (from < end)
         {
-            PartitionRead read = await parts.Reader.ReadBatchesAsync(id, from, parts.Options.ChunkBytes, false, cancellationToken);
+            PartitionRead read = await parts.Reader.ReadBatchesAsync(id, within: null, from, parts.Options.ChunkBytes, cancellationToken);
             if (read.Fate == PartitionReadStatus.OutOfRange)
             {
                 from = read.Start; // Retention has deleted the records before it.
@@ -146,13 +147,15 @@ internal sealed class CompactionPass(CompactionDependencies parts, KeyOffsetMap 
 
             if (read.Fate != PartitionReadStatus.Entries)
             {
-                return read.Reason ?? Obsolete;
+                return read.Fate == PartitionReadStatus.AtEnd && read.Next >= end ? null
+                    : read.Undecided is { } open ? $"the transaction at offset {open} is still open"
+                    : read.Reason ?? Obsolete;
             }
 
             ReadOnlyMemory<byte> batches = RecordBatches.Until(read.Batches, end);
             try
             {
-                from = EndOf(read.Batches.Span);
+                from = RecordBatches.NextOf(read.Batches.Span);
                 if (!await consume(batches))
                 {
                     return null;
@@ -169,17 +172,6 @@ internal sealed class CompactionPass(CompactionDependencies parts, KeyOffsetMap 
         }
 
         return null;
-    }
-
-    private static Offset EndOf(ReadOnlySpan<byte> batches)
-    {
-        Offset end = default;
-        while (RecordBatches.TryTake(ref batches, out BatchSummary batch))
-        {
-            end = batch.Next;
-        }
-
-        return end;
     }
 
     /// <summary>Proposes an idempotent command until its outcome is known.</summary>

@@ -37,6 +37,9 @@ internal readonly record struct CompactionPolicy(
 
     private const long LargeSegmentBytes = 1024 * 1024;
 
+    /// <summary>The last stable offset, beyond which nothing is compacted. Null if there are no transactions.</summary>
+    public Offset? StableEnd { get; init; }
+
     /// <summary>The first offset that has not been deduplicated.</summary>
     public Offset DirtyStart => Offset.Max(Partition.Compaction.CleanEnd, Partition.Start);
 
@@ -91,8 +94,8 @@ internal readonly record struct CompactionPolicy(
     /// <summary>Returns the slot that makes a pass copy the fewest records beyond <paramref name="cleanEnd"/>, or null.</summary>
     public SegmentMetadata? FindSlot(Offset cleanEnd)
     {
-        PartitionMetadata partition = Partition;
-        return partition.Segments.Where(slot => slot.Base >= cleanEnd && partition.CanCompactInto(slot))
+        (PartitionMetadata partition, Offset? stableEnd) = (Partition, StableEnd);
+        return partition.Segments.Where(slot => slot.Base >= cleanEnd && !(slot.Base > stableEnd) && partition.CanCompactInto(slot))
             .MinBy(static slot => (slot.Base, -slot.Number.Value));
     }
 
@@ -137,6 +140,7 @@ internal readonly record struct CompactionPolicy(
     }
 
     private bool IsOldEnough(SegmentMetadata segment) => segment is { IsSealed: true, Facts.Times: { } times }
+        && !(segment.SealedEnd > StableEnd)
         && Math.Max(AgeOf(times.Last), 0) >= Math.Max(Settings.MinLagMs, IsRequested ? 0 : MinAge.TotalMilliseconds);
 
     private double AgeOf(EntryTimestamp time) => Now.UnixMilliseconds - time.UnixMilliseconds;

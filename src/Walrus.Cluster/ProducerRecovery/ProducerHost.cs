@@ -107,6 +107,14 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
         }
     }
 
+    bool ISequencePreparer.MayInheritTransactions(SegmentLeader leader)
+    {
+        // After the segment is marked, retention may remove the earlier segments before their state has been applied.
+        ClusterMetadata state = _view.State;
+        return state.HasTransactions()
+            && state.FindPartition(leader.Lease.Partition) is { Witness: not null } or { Last.IsSequenced: true };
+    }
+
     async ValueTask<bool?> ISequencePreparer.IsStillOpenAsync(SegmentLeader leader)
     {
         try

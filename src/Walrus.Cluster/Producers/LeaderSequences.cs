@@ -1,34 +1,45 @@
-using Walrus.Storage;
-
 namespace Walrus.Cluster.Producers;
 
+/// <summary>What the sender of a batch knows about its producer.</summary>
+/// <param name="TakesUnknown">See <see cref="BatchAppend.TakesUnknownProducers"/>.</param>
+/// <param name="Transaction">See <see cref="BatchAppend.Transaction"/>.</param>
+/// <param name="LogEnd">An offset that the batch will not precede.</param>
+internal readonly record struct SequenceContext(bool TakesUnknown = false, long Transaction = 0, Offset LogEnd = default);
+
 /// <summary>
-/// Sequence validation on a segment leader. Validation and append are atomic, so log order matches validation order. A retry of an
-/// in-flight batch shares the original's result. Thread-safe.
+/// Sequence and transaction validation on a segment leader. Validation and append are atomic, so log order matches validation order. A
+/// retry of an in-flight batch shares the original's result. Thread-safe.
 /// </summary>
 internal sealed class LeaderSequences(ProducerTable table, ReplicaProducers copy, ProducerMeter meter, TimeProvider time)
 {
     private readonly Lock _gate = new();
-    private readonly Dictionary<(ProducerStamp Stamp, int Count), Task<AppendOutcome>> _inFlight = [];
+    private readonly Dictionary<ProducerBatch, Task<AppendOutcome>> _inFlight = [];
 
     /// <summary>
     /// Producers with a failed batch and others still in flight. Their next sequence number is unknown until all have finished.
     /// </summary>
     private readonly HashSet<ProducerId> _unsettled = [];
 
+    /// <summary>Producers whose marker is appended but not in the table yet.</summary>
+    private readonly HashSet<ProducerId> _ending = [];
+
+    /// <summary>
+    /// Lower bounds for the offsets of transactional batches that are not in the table yet. The high watermark can pass them.
+    /// </summary>
+    private readonly Dictionary<ProducerBatch, Offset> _unplaced = [];
+
     /// <summary>How many producers evicted from the full producer table have already been counted in the metrics.</summary>
     private int _displaced;
 
     /// <summary>
-    /// Checks an idempotent batch's sequence number and, if it is the next one, calls <paramref name="append"/>, which must not block. If
-    /// that call throws, nothing was appended. For an appended batch, <paramref name="own"/> is the completion source that the caller must
-    /// later pass to <see cref="Finish"/>. For a retry of a batch in flight, <paramref name="end"/> is the original's pending result. Both
-    /// are null otherwise.
+    /// Checks a batch and, if it is the next one, calls <paramref name="append"/>, which must not block. If that call throws, nothing was
+    /// appended. For an appended batch, <paramref name="own"/> is the completion source that the caller must later pass to
+    /// <see cref="Finish"/>. For a retry of a batch in flight, <paramref name="end"/> is the original's pending result. Both are null
+    /// otherwise.
     /// </summary>
     public SequenceDecision Decide<TState>(
-        in ProducerStamp stamp,
-        int count,
-        bool takesUnknown,
+        in ProducerBatch batch,
+        in SequenceContext context,
         TState state,
         Action<TState> append,
         out TaskCompletionSource<AppendOutcome>? own,
@@ -37,25 +48,14 @@ internal sealed class LeaderSequences(ProducerTable table, ReplicaProducers copy
         own = null;
         lock (_gate)
         {
-            if (_inFlight.TryGetValue((stamp, count), out end))
+            // Checked before the table, which does not know commit status and forgets in-flight batches after a failure.
+            // A batch of an unsettled producer must not be appended after a later one that may still be stored.
+            if (_inFlight.TryGetValue(batch, out end) || _unsettled.Contains(batch.Stamp.Id) || _ending.Contains(batch.Stamp.Id))
             {
-                // Checked before the table, which does not know commit status and forgets in-flight batches after a failure.
                 return new SequenceDecision(SequenceVerdict.UnderWay);
             }
 
-            if (_unsettled.Contains(stamp.Id))
-            {
-                // A later batch may still be stored, and this batch must not be appended after it.
-                return new SequenceDecision(SequenceVerdict.UnderWay);
-            }
-
-            SequenceDecision decision = table.Decide(stamp, count, ProducerClock.ElapsedOf(time), takesUnknown);
-            if (table.Displaced != _displaced)
-            {
-                meter.Forgotten(table.Displaced - _displaced);
-                _displaced = table.Displaced;
-            }
-
+            SequenceDecision decision = Validate(batch, context);
             if (decision.Verdict == SequenceVerdict.Append)
             {
                 try
@@ -64,12 +64,12 @@ internal sealed class LeaderSequences(ProducerTable table, ReplicaProducers copy
                 }
                 catch
                 {
-                    table.Failed(stamp, count);
+                    RollBack(batch);
                     throw;
                 }
 
                 own = new TaskCompletionSource<AppendOutcome>(TaskCreationOptions.RunContinuationsAsynchronously);
-                _inFlight[(stamp, count)] = own.Task;
+                _inFlight[batch] = own.Task;
             }
 
             return decision;
@@ -77,39 +77,97 @@ internal sealed class LeaderSequences(ProducerTable table, ReplicaProducers copy
     }
 
     /// <summary>Records that the batch is in the local log.</summary>
-    public void Stored(in ProducerStamp stamp, int count, Offset offset)
+    public void Stored(in ProducerBatch batch, Offset offset)
     {
-        copy.Add(stamp, count, offset);
+        copy.Add(batch, offset);
         lock (_gate)
         {
-            table.Stored(stamp, count, offset, ProducerClock.ElapsedOf(time));
+            table.Stored(batch, offset, ProducerClock.ElapsedOf(time));
+            Place(batch);
         }
     }
 
     /// <summary>Records that the local log rejected the batch.</summary>
-    public void Failed(in ProducerStamp stamp, int count)
+    public void Failed(in ProducerBatch batch)
     {
         lock (_gate)
         {
-            table.Failed(stamp, count);
-            _ = _unsettled.Add(stamp.Id);
+            RollBack(batch);
+            _ = _unsettled.Add(batch.Stamp.Id);
         }
     }
 
     /// <summary>Completes an in-flight batch and its waiting duplicates.</summary>
-    public void Finish(in ProducerStamp stamp, int count, TaskCompletionSource<AppendOutcome> own, in AppendOutcome outcome)
+    public void Finish(in ProducerBatch batch, TaskCompletionSource<AppendOutcome> own, in AppendOutcome outcome)
     {
         lock (_gate)
         {
-            _ = _inFlight.Remove((stamp, count));
-            if (_unsettled.Count > 0 && !IsUnderWay(stamp.Id))
+            _ = _inFlight.Remove(batch);
+            if (_unsettled.Count > 0 && !IsUnderWay(batch.Stamp.Id))
             {
-                _ = _unsettled.Remove(stamp.Id);
+                _ = _unsettled.Remove(batch.Stamp.Id);
             }
         }
 
         own.SetResult(outcome);
     }
+
+    /// <inheritdoc cref="ProducerTable.FindStableEnd"/>
+    public Offset FindStableEnd(Offset highWatermark)
+    {
+        lock (_gate)
+        {
+            return _unplaced.Values.Aggregate(table.FindStableEnd(highWatermark), Offset.Min);
+        }
+    }
+
+    /// <inheritdoc cref="ProducerTable.Describe"/>
+    public ProducerSummary[] Describe(bool onlyOpen)
+    {
+        lock (_gate)
+        {
+            return table.Describe(onlyOpen, ProducerClock.ElapsedOf(time));
+        }
+    }
+
+    private SequenceDecision Validate(in ProducerBatch batch, in SequenceContext context)
+    {
+        TimeSpan now = ProducerClock.ElapsedOf(time);
+        SequenceDecision decision = batch.Marker is { } marker ? table.DecideMarker(marker, now)
+            : batch.IsTransactional && table.CheckTransaction(batch.Stamp, batch.Count, context.Transaction) is { } rejection
+                ? new SequenceDecision(rejection)
+            : table.Decide(batch.Stamp, batch.Count, now, context.TakesUnknown);
+        if (table.Displaced != _displaced)
+        {
+            meter.Forgotten(table.Displaced - _displaced);
+            _displaced = table.Displaced;
+        }
+
+        if (decision.Verdict == SequenceVerdict.Append && batch.Marker is not null)
+        {
+            _ = _ending.Add(batch.Stamp.Id);
+        }
+        else if (decision.Verdict == SequenceVerdict.Append && batch.IsTransactional)
+        {
+            table.Verified(batch.Stamp.Id, context.Transaction);
+            _unplaced[batch] = context.LogEnd;
+        }
+
+        return decision;
+    }
+
+    private void RollBack(in ProducerBatch batch)
+    {
+        if (batch.Marker is null)
+        {
+            table.Failed(batch.Stamp, batch.Count);
+        }
+
+        Place(batch);
+    }
+
+    private void Place(in ProducerBatch batch) =>
+        _ = batch.Marker is not null ? _ending.Remove(batch.Stamp.Id) : batch.IsTransactional && _unplaced.Remove(batch);
 
     private bool IsUnderWay(ProducerId producer) => _inFlight.Keys.Any(batch => batch.Stamp.Id == producer);
 }

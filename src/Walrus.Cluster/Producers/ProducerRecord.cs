@@ -23,6 +23,9 @@ internal sealed class ProducerRecord(ProducerEpoch epoch, TimeSpan seen, int run
     /// <summary>The latest stored sequence ranges in offset order, at most <see cref="Limits.ProducerRunsKept"/>.</summary>
     public IReadOnlyList<SequenceRun> Runs => _runs;
 
+    /// <summary>Null for a producer without transactions. A new epoch does not clear them.</summary>
+    public ProducerTransactions? Transactions { get; set; }
+
     /// <summary>True if the producer has in-flight batches.</summary>
     public bool IsUnderWay => _inFlight is { Count: > 0 };
 
@@ -71,6 +74,11 @@ internal sealed class ProducerRecord(ProducerEpoch epoch, TimeSpan seen, int run
         {
             Begin(other.Epoch);
             Next = other.Next;
+        }
+
+        if (other.Transactions is { } transactions)
+        {
+            (Transactions ??= new()).Merge(transactions);
         }
 
         Seen = other.Seen > Seen ? other.Seen : Seen;
@@ -137,6 +145,7 @@ internal sealed class ProducerRecord(ProducerEpoch epoch, TimeSpan seen, int run
     /// <summary>Truncates the history at offset <paramref name="end"/>. No batch may be in flight.</summary>
     public void Cut(Offset end)
     {
+        Transactions?.Cut(end);
         while (_runs.Count > 0 && _runs[^1].End > end)
         {
             SequenceRun last = _runs[^1];

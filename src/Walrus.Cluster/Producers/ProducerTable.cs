@@ -4,7 +4,7 @@ namespace Walrus.Cluster.Producers;
 /// A partition's idempotent producer state (KIP-98, KIP-360). Accepts the next batch in sequence and detects recent duplicates. Stored
 /// batches may be replayed repeatedly and in any order. Size-limited, uses monotonic time, and is not thread-safe.
 /// </summary>
-internal sealed class ProducerTable
+internal sealed partial class ProducerTable
 {
     // Evicting two idle producers per new producer shrinks the table gradually, without latency spikes.
     private const int EvictionsPerInsertMax = 2;
@@ -22,7 +22,7 @@ internal sealed class ProducerTable
         _producers.EnsureCapacity(producers.Count);
         foreach ((ProducerId id, ProducerRecord record) in producers)
         {
-            _ = Add(id, record);
+            TrackIfOpen(Add(id, record));
         }
 
         SortByLastSeen();
@@ -87,16 +87,21 @@ internal sealed class ProducerTable
     }
 
     /// <summary>Records a stored batch, including replicated batches. Idempotent and independent of order.</summary>
-    public void Stored(in ProducerStamp stamp, int count, Offset offset, TimeSpan now)
+    public void Stored(in ProducerBatch batch, Offset offset, TimeSpan now)
     {
-        if (!_producers.TryGetValue(stamp.Id, out ProducerRecord? record))
+        if (batch.Marker is { } marker)
         {
-            record = Add(stamp.Id, new ProducerRecord(stamp.Epoch, now));
-            MakeRoom(now, record);
+            StoredMarker(marker, offset, now);
+            return;
         }
 
-        Heard(record, now);
-        record.Add(stamp.Epoch, new SequenceRun(stamp.First, count, offset));
+        ProducerRecord record = Touch(batch.Stamp.Id, batch.Stamp.Epoch, now);
+        record.Add(batch.Stamp.Epoch, new SequenceRun(batch.Stamp.First, batch.Count, offset));
+        if (batch.IsTransactional)
+        {
+            (record.Transactions ??= new()).AddBatch(offset);
+            _ = _unstable.Add(record);
+        }
     }
 
     /// <summary>Rolls back a batch whose append failed.</summary>
@@ -114,6 +119,7 @@ internal sealed class ProducerTable
         foreach (ProducerRecord record in _producers.Values)
         {
             record.Cut(end);
+            TrackIfOpen(record);
         }
     }
 
@@ -128,14 +134,27 @@ internal sealed class ProducerTable
             }
 
             own.Merge(theirs);
+            TrackIfOpen(own);
         }
 
         SortByLastSeen();
         while (_producers.Count > Limits.ProducersPerPartitionMax)
         {
-            Forget(_byLastSeen.First!);
+            Forget(FindEvictable() ?? _byLastSeen.First!);
             Displaced++;
         }
+    }
+
+    private ProducerRecord Touch(ProducerId id, ProducerEpoch epoch, TimeSpan now)
+    {
+        if (!_producers.TryGetValue(id, out ProducerRecord? record))
+        {
+            record = Add(id, new ProducerRecord(epoch, now));
+            MakeRoom(now, record);
+        }
+
+        Heard(record, now);
+        return record;
     }
 
     private ProducerRecord Add(ProducerId id, ProducerRecord record)
@@ -176,19 +195,15 @@ internal sealed class ProducerTable
     {
         for (int gone = 0; gone < EvictionsPerInsertMax && _producers.Count > Limits.ProducersKeptSilentMax; gone++)
         {
-            LinkedListNode<ProducerId>? oldest = _byLastSeen.First;
-            while (oldest is not null && _producers[oldest.Value].IsUnderWay)
-            {
-                oldest = oldest.Next; // Never evict a producer with an in-flight batch.
-            }
-
+            LinkedListNode<ProducerId>? oldest = FindEvictable();
             if (oldest is null || oldest == newest.Place)
             {
                 return;
             }
 
             bool isSilent = now - _producers[oldest.Value].Seen >= Limits.ProducerIdleMin;
-            if (!isSilent && _producers.Count <= Limits.ProducersPerPartitionMax)
+            bool isNeeded = !isSilent || (IsPartial && _producers[oldest.Value].Transactions is not null);
+            if (isNeeded && _producers.Count <= Limits.ProducersPerPartitionMax)
             {
                 return;
             }
@@ -198,9 +213,21 @@ internal sealed class ProducerTable
         }
     }
 
+    /// <summary>Returns the least recently used producer that has neither a batch in flight nor an open transaction.</summary>
+    private LinkedListNode<ProducerId>? FindEvictable()
+    {
+        LinkedListNode<ProducerId>? oldest = _byLastSeen.First;
+        while (oldest is not null && _producers[oldest.Value] is { IsUnderWay: true } or { Transactions.OpenFrom: not null })
+        {
+            oldest = oldest.Next;
+        }
+
+        return oldest;
+    }
+
     private void Forget(LinkedListNode<ProducerId> producer)
     {
-        _ = _producers.Remove(producer.Value);
+        _ = _producers.Remove(producer.Value, out ProducerRecord? record) && _unstable.Remove(record);
         _byLastSeen.Remove(producer);
     }
 }

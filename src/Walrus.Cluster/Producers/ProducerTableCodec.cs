@@ -10,6 +10,9 @@ internal static class ProducerTableCodec
 {
     private const byte Version = 2;
 
+    /// <summary>Used only for a table with transactions, which implies format level 2.</summary>
+    private const byte TransactionsVersion = 3;
+
     /// <summary>
     /// Encodes a table deterministically for a format level, in at most <see cref="Limits.ProducerStateBytesMax"/> bytes.
     /// </summary>
@@ -22,7 +25,8 @@ internal static class ProducerTableCodec
 
         ArrayBufferWriter<byte> into = new();
         MetadataWriter writer = new(into);
-        writer.Byte(Version);
+        bool hasTransactions = table.All.Any(static pair => pair.Value.Transactions is not null);
+        writer.Byte(hasTransactions ? TransactionsVersion : Version);
         writer.Number(table.Count);
         long before = 0;
         foreach ((ProducerId id, ProducerRecord record) in table.All.OrderBy(static pair => pair.Key))
@@ -41,6 +45,14 @@ internal static class ProducerTableCodec
                 writer.Number(run.Offset - end);
                 end = run.End;
             }
+
+            if (hasTransactions)
+            {
+                // Offsets are stored plus one, so that 0 means none.
+                writer.Number(record.Transactions?.LastMarker?.Next.Value ?? 0);
+                writer.Number(record.Transactions?.LastMarker is null ? 0 : record.Transactions.EndedNumber);
+                writer.Number(record.Transactions?.OpenFrom?.Next.Value ?? 0);
+            }
         }
 
         return into.WrittenSpan.ToArray();
@@ -52,7 +64,7 @@ internal static class ProducerTableCodec
     /// </summary>
     public static ProducerTable? Decode(ReadOnlySpan<byte> bytes, TimeSpan at)
     {
-        if (bytes.Length is 0 or > Limits.ProducerStateBytesMax || bytes[0] != Version)
+        if (bytes.Length is 0 or > Limits.ProducerStateBytesMax || bytes[0] is not (Version or TransactionsVersion))
         {
             return FirstProducerTableCodec.Decode(bytes, at);
         }
@@ -70,10 +82,29 @@ internal static class ProducerTableCodec
                 return null;
             }
 
-            producers.Add(new KeyValuePair<ProducerId, ProducerRecord>(new ProducerId(id), ReadRecord(ref reader, at)));
+            ProducerRecord record = ReadRecord(ref reader, at);
+            record.Transactions = bytes[0] == TransactionsVersion ? ReadTransactions(ref reader) : null;
+            producers.Add(new KeyValuePair<ProducerId, ProducerRecord>(new ProducerId(id), record));
         }
 
         return reader.IsAtEnd ? new ProducerTable(producers) : null;
+    }
+
+    private static ProducerTransactions? ReadTransactions(ref MetadataReader reader)
+    {
+        (long afterMarker, long number, long afterOpen) = (reader.Number(), reader.Number(), reader.Number());
+        ProducerTransactions? transactions = afterMarker > 0 || afterOpen > 0 ? new() : null;
+        if (afterMarker > 0)
+        {
+            transactions!.AddMarker(new Offset(afterMarker - 1), number);
+        }
+
+        if (afterOpen > 0)
+        {
+            transactions!.AddBatch(new Offset(afterOpen - 1));
+        }
+
+        return transactions;
     }
 
     private static ProducerRecord ReadRecord(ref MetadataReader reader, TimeSpan at)

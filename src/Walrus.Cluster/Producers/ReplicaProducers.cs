@@ -1,33 +1,22 @@
-using Walrus.Storage;
-
 namespace Walrus.Cluster.Producers;
 
 /// <summary>An index of the producer batches in one local replica, updated on append. Thread-safe.</summary>
 internal sealed class ReplicaProducers(TimeProvider time)
 {
     private readonly Lock _gate = new();
-    private readonly ProducerTable _table = new();
+    private readonly ProducerTable _table = new() { IsPartial = true };
     private bool _isScanned;
 
     /// <summary>True once the batches stored before startup have been indexed.</summary>
     public bool IsScanned => Volatile.Read(ref _isScanned);
 
     /// <summary>Indexes a batch that is stored or being stored.</summary>
-    public void Add(in BatchSummary batch)
-    {
-        if (batch.Producer is { } stamp)
-        {
-            Add(stamp, (int)(batch.Next - batch.First), batch.First); // Sequence numbers also cover offset gaps within the batch.
-        }
-    }
-
-    /// <inheritdoc cref="Add(in BatchSummary)"/>
-    public void Add(in ProducerStamp stamp, int count, Offset offset)
+    public void Add(in ProducerBatch batch, Offset offset)
     {
         lock (_gate)
         {
             // After a restart, the expiry time restarts. Expiring late is safe.
-            _table.Stored(stamp, count, offset, ProducerClock.ElapsedOf(time));
+            _table.Stored(batch, offset, ProducerClock.ElapsedOf(time));
         }
     }
 

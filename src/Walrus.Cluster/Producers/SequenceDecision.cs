@@ -9,7 +9,7 @@ internal enum SequenceVerdict
     /// <summary>The batch is already stored at <see cref="SequenceDecision.Offset"/>.</summary>
     Duplicate = 1,
 
-    /// <summary>The same batch is in flight.</summary>
+    /// <summary>The same batch is in flight, or the batch must wait for others.</summary>
     UnderWay = 2,
 
     /// <summary>The batch is not a known duplicate and does not start at <see cref="SequenceDecision.Expected"/>.</summary>
@@ -20,6 +20,12 @@ internal enum SequenceVerdict
 
     /// <summary>The producer is unknown, possibly expired, and the batch does not start at sequence 0.</summary>
     UnknownProducer = 5,
+
+    /// <summary>The batch would start a transaction, which the coordinator must confirm first.</summary>
+    Unverified = 6,
+
+    /// <summary>The batch's transaction has ended.</summary>
+    TransactionEnded = 7,
 }
 
 /// <summary>A sequence validation result. Properties that do not apply have default values.</summary>

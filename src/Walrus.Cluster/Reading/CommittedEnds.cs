@@ -28,12 +28,19 @@ internal sealed class CommittedEnds(IClusterView view, ISegmentPeers peers, Time
     /// leader responds or the segment changes.
     /// </summary>
     public async ValueTask<Offset?> FindAsync(PartitionId partition, CancellationToken cancellationToken) =>
-        (await FindEndsAsync(partition, cancellationToken))?.Committed;
+        (await FindEndsAsync(partition, needsStable: false, cancellationToken))?.Ends.Committed;
 
-    /// <summary>Like <see cref="FindAsync"/>, and also returns the leader's segment and its log end offset.</summary>
+    /// <summary>Like <see cref="FindAsync"/>, but returns the last stable offset. It can be below the log start offset.</summary>
+    public async ValueTask<Offset?> FindStableAsync(PartitionId partition, CancellationToken cancellationToken) =>
+        (await FindEndsAsync(partition, needsStable: true, cancellationToken))?.Ends.Stable;
+
+    /// <summary>
+    /// Like <see cref="FindAsync"/>, but returns the leader's segment and all its offsets. <paramref name="needsStable"/> also waits for a
+    /// new leader to recover its open transactions.
+    /// </summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
-    public async ValueTask<(SegmentNumber Segment, Offset Committed, Offset LogEnd)?> FindEndsAsync(
-        PartitionId partition, CancellationToken cancellationToken)
+    public async ValueTask<(SegmentNumber Segment, ReplicaEnds Ends)?> FindEndsAsync(
+        PartitionId partition, bool needsStable, CancellationToken cancellationToken)
     {
         using CancellationTokenSource timeout = new(Limits.EndWaitMax, time);
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
@@ -45,14 +52,17 @@ internal sealed class CommittedEnds(IClusterView view, ISegmentPeers peers, Time
                 ClusterMetadata state = view.State;
                 if (state.FindPartition(partition) is not { Last: { } last })
                 {
-                    return (default, Offset.Zero, Offset.Zero);
+                    return (default, new ReplicaEnds(Offset.Zero, Offset.Zero, Offset.Zero));
                 }
 
                 first ??= last;
-                if (await AskLeaderAsync(partition, last, either.Token) is { } end)
+                if (await AskLeaderAsync(partition, last, either.Token) is { } ends)
                 {
                     _ = _silent.Remove(last);
-                    return (last.Number, end.Committed, end.LogEnd);
+                    if (!needsStable || ends.Stable is not null)
+                    {
+                        return (last.Number, ends);
+                    }
                 }
 
                 if (_silent.TryGetValue(last, out _))
@@ -70,12 +80,12 @@ internal sealed class CommittedEnds(IClusterView view, ISegmentPeers peers, Time
         }
     }
 
-    private async ValueTask<(Offset Committed, Offset LogEnd)?> AskLeaderAsync(
+    private async ValueTask<ReplicaEnds?> AskLeaderAsync(
         PartitionId partition, SegmentMetadata segment, CancellationToken cancellationToken)
     {
         if (segment.SealedEnd is { } sealedEnd)
         {
-            return (sealedEnd, sealedEnd);
+            return new ReplicaEnds(sealedEnd, sealedEnd, Stable: null);
         }
 
         if (!_leadership.IsLed(segment) || !view.IsLive(segment.Leader.Node))

@@ -88,7 +88,7 @@ public sealed class EntryLookup(IPartitionReader reader)
         PartitionRead read = await reader.ReadSegmentAsync(own.Segment, own.At, Limits.EntryLookupReadBytes, cancellationToken);
         if (read.Fate != PartitionReadStatus.Entries)
         {
-            return new EntryRead(read.Fate, null, read.Reason);
+            return new EntryRead(read.Fate, null, read.Reason) { Next = read.Next, IsUndecided = read.Undecided is not null };
         }
 
         _recent.Keep(own.Segment, read.Entries);
@@ -104,4 +104,11 @@ public sealed class EntryLookup(IPartitionReader reader)
 }
 
 /// <summary>The result of reading one record: the record on success, or an error message if unavailable.</summary>
-public readonly record struct EntryRead(PartitionReadStatus Fate, Entry? Entry, string? Reason = null);
+public readonly record struct EntryRead(PartitionReadStatus Fate, Entry? Entry, string? Reason = null)
+{
+    /// <inheritdoc cref="PartitionRead.Next"/>
+    internal Offset Next { get; init; }
+
+    /// <summary>True if an open transaction has stopped the read.</summary>
+    internal bool IsUndecided { get; init; }
+}

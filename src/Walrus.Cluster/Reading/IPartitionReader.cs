@@ -42,6 +42,9 @@ public enum PartitionReadStatus
     Unavailable = 4,
 }
 
+/// <summary>An aborted transaction, with the offset of its first batch in one read.</summary>
+internal readonly record struct AbortedTransaction(ProducerId Producer, Offset First);
+
 /// <summary>The result of a partition read.</summary>
 /// <param name="Fate">The status.</param>
 /// <param name="Entries">The records. Their values are pooled if <see cref="Lent"/> is set.</param>
@@ -60,6 +63,21 @@ public readonly record struct PartitionRead(PartitionReadStatus Fate, IReadOnlyL
     /// truncation.
     /// </summary>
     public SegmentNumber Newest { get; init; }
+
+    /// <summary>True if the batches come from the output of a compaction pass, which has no transactions.</summary>
+    internal bool IsCompacted { get; init; }
+
+    /// <summary>The aborted transactions among <see cref="Batches"/>, in offset order. Null if all batches are plain.</summary>
+    internal IReadOnlyList<AbortedTransaction>? Aborted { get; init; }
+
+    /// <summary>The offset of the open transaction's record at which the read has stopped, or null.</summary>
+    internal Offset? Undecided { get; init; }
+
+    /// <summary>
+    /// For <see cref="PartitionReadStatus.AtEnd"/>: the offsets from the requested one up to this one hold only markers and aborted
+    /// records. It can be lower than the requested offset.
+    /// </summary>
+    internal Offset Next { get; init; }
 
     /// <summary>True if the offsets start at or after <paramref name="from"/> and strictly increase.</summary>
     internal bool IsInOrderFrom(Offset from)

@@ -219,7 +219,7 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
             using SegmentChunk? piece = await peers.ReadAsync(node, request, cancellationToken);
             if (piece is { Header.Fate: ReplicaReadStatus.Batches } && Unpack(node, request, piece, place) is { } read)
             {
-                return read with { Start = chain.Start };
+                return read with { Start = chain.Start, IsCompacted = chain.Compaction.Last?.Segment == segment.Number };
             }
 
             // Only a confirmed leader with a readable replica can report the log end.
@@ -272,15 +272,14 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
         }
 
         Offset until = request.Until ?? piece.Header.Committed;
-        if (place.AreBatches)
+        ReadOnlyMemory<byte> batches = place.AreBatches ? RecordBatches.Until(piece.Batches, until) : default;
+        if (RecordBatches.NextOf(batches.Span) > request.From)
         {
-            return RecordBatches.Until(piece.Batches, until) is { IsEmpty: false } batches
-                ? Ended(PartitionReadStatus.Entries, default) with { Batches = batches, Lent = piece.Lend() }
-                : null;
+            return Ended(PartitionReadStatus.Entries, default) with { Batches = batches, Lent = piece.Lend() };
         }
 
-        IReadOnlyList<Entry> entries = place.IsLent
-            ? RecordBatches.LendChecked(piece.Batches, request.From, until)
+        IReadOnlyList<Entry> entries = place.AreBatches ? []
+            : place.IsLent ? RecordBatches.LendChecked(piece.Batches, request.From, until)
             : RecordBatches.ReadChecked(piece.Batches.Span, request.From, until);
         if (entries.Count == 0)
         {

@@ -12,6 +12,9 @@ internal interface ISequencePreparer
     /// </summary>
     void Prepare(SegmentLeader leader, bool isUrgent);
 
+    /// <summary>False if the metadata shows that no transaction can be open at the start of the leader's segment.</summary>
+    bool MayInheritTransactions(SegmentLeader leader);
+
     /// <summary>
     /// Checks, with a linearizable read, that no failover has begun to close the leader's segment, so that no other leader can exist.
     /// Returns null on timeout.

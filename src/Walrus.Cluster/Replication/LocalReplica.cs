@@ -179,9 +179,9 @@ internal sealed partial class LocalReplica(SegmentId id, Offset start, bool wasL
         int entries = 0;
         while (RecordBatches.TryTake(ref batches, out BatchSummary batch))
         {
-            if (batch.Producer is not null)
+            if (ProducerBatch.Of(batch) is { } sequenced)
             {
-                MakeProducers().Add(batch);
+                MakeProducers().Add(sequenced, batch.First);
             }
 
             entries += batch.Count;

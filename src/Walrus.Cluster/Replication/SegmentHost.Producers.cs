@@ -44,6 +44,17 @@ public sealed partial class SegmentHost
         }
     }
 
+    /// <inheritdoc/>
+    public Offset? FindStableEnd(SegmentId segment) => FindLed(segment)?.FindStableEnd();
+
+    /// <summary>Describes a partition's producers. Returns null unless this node leads it and has recovered their state.</summary>
+    internal ProducerSummary[]? DescribeProducers(PartitionId partition) =>
+        _led.GetValueOrDefault(partition)?.DescribeProducers(onlyOpen: false);
+
+    /// <summary>The open transactions in the partitions that this node leads.</summary>
+    internal IEnumerable<(PartitionId Partition, ProducerSummary Producer)> OpenTransactions =>
+        _led.SelectMany(static led => led.Value.DescribeProducers(onlyOpen: true) ?? [], static (led, producer) => (led.Key, producer));
+
     /// <summary>The number of replicas with a producer index in memory.</summary>
     internal int CopiesWithProducers => AllCopies.Count(static copy => copy.Producers is not null);
 

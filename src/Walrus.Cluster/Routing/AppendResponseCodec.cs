@@ -34,7 +34,7 @@ internal static class AppendResponseCodec
     {
         SpanReader reader = new(bytes);
         reader.Require(Version);
-        AppendStatus fate = (AppendStatus)reader.Byte((byte)AppendStatus.UnknownProducer);
+        AppendStatus fate = (AppendStatus)reader.Byte((byte)AppendStatus.TransactionEnded);
         Offset offset = new(reader.Natural(fate is AppendStatus.OutOfOrder or AppendStatus.Fenced ? int.MaxValue : long.MaxValue));
         SegmentNumber segment = new(reader.Int32(int.MaxValue));
         SegmentEpoch epoch = new(reader.Natural());

@@ -15,6 +15,9 @@ internal static class BatchRequestCodec
     /// <summary>From format level 2: the batch's base offset field holds <see cref="ReadyBatch.Gap"/>.</summary>
     private const byte GapFlag = 2;
 
+    /// <summary>From format level 2: that field holds <see cref="BatchAppend.Transaction"/> instead.</summary>
+    private const byte TransactionFlag = 4;
+
     /// <summary>Bytes before the batch.</summary>
     public const int HeadBytes = FlagsAt + sizeof(byte);
 
@@ -22,7 +25,8 @@ internal static class BatchRequestCodec
     {
         AppendRequestCodec.Write(into, header);
         into[AcksAt] = (byte)append.Acks;
-        into[FlagsAt] = (byte)((append.TakesUnknownProducers ? TakesUnknownFlag : 0) | (append.Batch.Gap > 0 ? GapFlag : 0));
+        into[FlagsAt] = (byte)((append.TakesUnknownProducers ? TakesUnknownFlag : 0)
+            | (append.Transaction > 0 ? TransactionFlag : append.Batch.Gap > 0 ? GapFlag : 0));
     }
 
     /// <summary>Returns false if the request is malformed. The batch is a slice of <paramref name="request"/>.</summary>
@@ -33,15 +37,16 @@ internal static class BatchRequestCodec
         if (!AppendRequestCodec.TryRead(bytes, out header)
             || bytes.Length < HeadBytes
             || bytes[AcksAt] > (byte)AckPolicy.Quorum
-            || bytes[FlagsAt] > (TakesUnknownFlag | GapFlag)
+            || bytes[FlagsAt] > (TakesUnknownFlag | TransactionFlag)
             || !ReadyBatch.TryTrust(request[HeadBytes..], out ReadyBatch batch))
         {
             return false;
         }
 
-        long gap = (bytes[FlagsAt] & GapFlag) != 0 ? BinaryPrimitives.ReadInt64BigEndian(batch.Bytes.Span) : 0;
-        append = new BatchAppend(batch with { Gap = gap }, (AckPolicy)bytes[AcksAt])
+        long field = BinaryPrimitives.ReadInt64BigEndian(batch.Bytes.Span);
+        append = new BatchAppend(batch with { Gap = (bytes[FlagsAt] & GapFlag) != 0 ? field : 0 }, (AckPolicy)bytes[AcksAt])
         {
+            Transaction = (bytes[FlagsAt] & TransactionFlag) != 0 ? field : 0,
             TakesUnknownProducers = (bytes[FlagsAt] & TakesUnknownFlag) != 0,
         };
         return true;

@@ -1,6 +1,7 @@
 using System.Buffers;
 using Microsoft.Extensions.Logging;
 using Walrus.Peers;
+using Walrus.Storage;
 
 namespace Walrus.Cluster;
 
@@ -101,7 +102,7 @@ internal sealed class PartitionRouter : IAsyncDisposable
     /// </summary>
     public ValueTask<RoutedAppend> AppendAsync(PartitionId partition, in BatchAppend append)
     {
-        bool isSequenced = append.Batch.Producer is not null;
+        bool isSequenced = append.Batch.Producer is not null || append.Batch.Kind == BatchKind.Marker;
         RetryQueues<PartitionId> gates = isSequenced ? _sequencedGates : _gates;
         if ((isSequenced || !_runs.IsUnderWay(partition)) && !gates.IsClosed(partition))
         {

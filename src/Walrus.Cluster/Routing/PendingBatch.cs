@@ -13,7 +13,9 @@ internal sealed class PendingBatch : PendingCall
         : base(router, partition, BatchRequestCodec.HeadBytes, append.Batch.Bytes.Length, append.Batch.Producer?.Id)
     {
         append.Batch.Bytes.Span.CopyTo(Values.Span);
-        BinaryPrimitives.WriteInt64BigEndian(Values.Span, append.Batch.Gap); // The leader overwrites the base offset.
+
+        // The leader overwrites the base offset.
+        BinaryPrimitives.WriteInt64BigEndian(Values.Span, append.Transaction > 0 ? append.Transaction : append.Batch.Gap);
         _ = ReadyBatch.TryTrust(Values, out ReadyBatch own);
         _append = append with { Batch = own with { Gap = append.Batch.Gap } };
     }
@@ -30,10 +32,10 @@ internal sealed class PendingBatch : PendingCall
     public override MessageKind Kind => AppendService.BatchKind;
 
     /// <summary>
-    /// True for an idempotent producer's batch, which its sequence number keeps in order. Other batches are kept in order by a forwarding
-    /// pipeline (<see cref="AppendRun"/>).
+    /// True for an idempotent producer's batch, which its sequence number keeps in order, and for a marker. Other batches are kept in
+    /// order by a forwarding pipeline (<see cref="AppendRun"/>).
     /// </summary>
-    public override bool HasOwnOrder => _append.Batch.Producer is not null;
+    public override bool HasOwnOrder => _append.Batch.Producer is not null || _append.Batch.Kind == BatchKind.Marker;
 
     public override ValueTask<AppendOutcome> AppendHere(IPartitionAppender appender) => appender.AppendAsync(Partition, Append);
 

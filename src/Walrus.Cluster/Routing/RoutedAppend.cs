@@ -34,6 +34,12 @@ public enum RoutingOutcome
     /// expired.
     /// </summary>
     UnknownProducer = 8,
+
+    /// <inheritdoc cref="AppendStatus.Unverified"/>
+    Unverified = 9,
+
+    /// <inheritdoc cref="AppendStatus.TransactionEnded"/>
+    TransactionEnded = 10,
 }
 
 /// <summary>The result of a routed append: the base offset on success, or an error message.</summary>
@@ -55,6 +61,8 @@ public readonly record struct RoutedAppend(RoutingOutcome Fate, Offset Offset = 
         AppendStatus.Fenced => new RoutedAppend(RoutingOutcome.Fenced) { Number = outcome.Number },
         AppendStatus.TooManyProducers => new RoutedAppend(RoutingOutcome.TooManyProducers),
         AppendStatus.UnknownProducer => new RoutedAppend(RoutingOutcome.UnknownProducer),
+        AppendStatus.Unverified => new RoutedAppend(RoutingOutcome.Unverified),
+        AppendStatus.TransactionEnded => new RoutedAppend(RoutingOutcome.TransactionEnded),
         AppendStatus.Failed => new RoutedAppend(RoutingOutcome.Failed, default, outcome.Failure?.Message ?? "the store failed"),
         _ => new RoutedAppend(RoutingOutcome.Unavailable, default, "this node lost leadership before it accepted the entry"),
     };

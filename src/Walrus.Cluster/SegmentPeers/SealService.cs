@@ -113,8 +113,14 @@ internal sealed partial class SealService(IClusterView view, ISegmentReplicas re
         }
     }
 
-    private ReplicaStatus StatusOf(ConfirmLeaderRequest request) =>
-        new(AcceptsLeader(request), replicas.Find(request.Segment) is { } extent ? (extent.Committed, extent.End) : null);
+    /// <summary>Returns the local replica's end offsets, or null if there is no usable replica.</summary>
+    public ReplicaEnds? EndsOf(SegmentId segment)
+    {
+        Offset? stable = replicas.FindStableEnd(segment); // Read first, so that it cannot exceed the high watermark.
+        return replicas.Find(segment) is { } extent ? new ReplicaEnds(extent.Committed, extent.End, stable) : null;
+    }
+
+    private ReplicaStatus StatusOf(ConfirmLeaderRequest request) => new(AcceptsLeader(request), EndsOf(request.Segment));
 
     [LoggerMessage(
         2200,

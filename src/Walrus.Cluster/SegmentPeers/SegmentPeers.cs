@@ -120,18 +120,23 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
         LongPollAsync(node, SegmentMessages.Watch, request.Encode(), Limits.SegmentWaitMax, WatchResponse.TryDecode, cancellationToken);
 
     /// <inheritdoc/>
-    async ValueTask<(Offset Committed, Offset LogEnd)?> ISegmentPeers.FindEndsAsync(
-        NodeId node, SegmentId segment, CancellationToken cancellationToken)
+    async ValueTask<ReplicaEnds?> ISegmentPeers.FindEndsAsync(NodeId node, SegmentId segment, CancellationToken cancellationToken)
     {
+        if (node == _own)
+        {
+            return _seals.EndsOf(segment);
+        }
+
         if (IsBatched(node))
         {
             return (await _statuses.QueryAsync(node, new ConfirmLeaderRequest(segment, default)).WaitAsync(cancellationToken))?.Ends;
         }
 
-        // A read beyond the end returns only the replica's offsets.
+        // A read beyond the end returns only the replica's offsets. There are no transactions below level 2.
         ReadRequest beyond = new(segment, new Offset(Limits.MetadataNumberMax), null, 1);
         using SegmentChunk? chunk = await ((ISegmentPeers)this).ReadAsync(node, beyond, cancellationToken);
-        return chunk?.Header.Fate == ReplicaReadStatus.AtEnd ? (chunk.Header.Committed, chunk.Header.End) : null;
+        return chunk?.Header is { Fate: ReplicaReadStatus.AtEnd } header
+            ? new ReplicaEnds(header.Committed, header.End, header.Committed) : null;
     }
 
     /// <inheritdoc/>

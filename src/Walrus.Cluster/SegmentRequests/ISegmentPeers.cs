@@ -12,8 +12,8 @@ internal interface ISegmentPeers
     /// <summary>Long-polls a remote node for the high watermarks of many replicas.</summary>
     ValueTask<WatchResponse?> WatchAsync(NodeId node, WatchRequest request, CancellationToken cancellationToken);
 
-    /// <summary>Gets a replica's high watermark and log end offset. Also null if the node has no usable replica.</summary>
-    ValueTask<(Offset Committed, Offset LogEnd)?> FindEndsAsync(NodeId node, SegmentId segment, CancellationToken cancellationToken);
+    /// <summary>Gets a replica's end offsets. Also null if the node has no usable replica.</summary>
+    ValueTask<ReplicaEnds?> FindEndsAsync(NodeId node, SegmentId segment, CancellationToken cancellationToken);
 
     /// <summary>Gets a replica's retention data. Also null if the node has no replica or runs an older build.</summary>
     ValueTask<ReplicaAges?> AgesAsync(NodeId node, AgesRequest request, CancellationToken cancellationToken);

@@ -9,6 +9,12 @@ public interface ISegmentReplicas
     ReplicaExtent? Find(SegmentId segment);
 
     /// <summary>
+    /// Returns the last stable offset: the high watermark, or the first offset of a transaction that has no committed marker. Null unless
+    /// this node leads the segment and has recovered its open transactions, which the call then starts.
+    /// </summary>
+    Offset? FindStableEnd(SegmentId segment);
+
+    /// <summary>
     /// Reads about <paramref name="bytesMax"/> bytes of batches, starting with the batch that contains <paramref name="from"/>. The last
     /// batch may cross the exclusive <paramref name="end"/>. Returns null if there is nothing to read. <paramref name="areStored"/> keeps
     /// batches compressed.

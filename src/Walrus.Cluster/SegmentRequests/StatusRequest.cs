@@ -2,16 +2,22 @@ namespace Walrus.Cluster;
 
 /// <summary>A replica's response to one entry of a <see cref="StatusRequest"/>.</summary>
 /// <param name="AcceptsLeader">See <see cref="ISegmentReplicas.AcceptsLeader"/>.</param>
-/// <param name="Ends">The high watermark and log end offset, or null if the node has no usable replica.</param>
-internal readonly record struct ReplicaStatus(bool AcceptsLeader, (Offset Committed, Offset LogEnd)? Ends);
+/// <param name="Ends">Null if the node has no usable replica.</param>
+internal readonly record struct ReplicaStatus(bool AcceptsLeader, ReplicaEnds? Ends);
+
+/// <summary>A replica's high watermark, log end offset and last stable offset. See <see cref="ISegmentReplicas.FindStableEnd"/>.</summary>
+internal readonly record struct ReplicaEnds(Offset Committed, Offset LogEnd, Offset? Stable);
 
 /// <summary>Confirms the leaders and queries the ends of many segments at once. From format level 2.</summary>
 internal static class StatusRequest
 {
     public const int EntriesMax = 4_096;
 
+    private const byte NoReplica = 0;
+    private const byte WithoutStable = 1;
+    private const byte WithStable = 2;
     private const int RequestEntryBytes = ClusterFields.SegmentBytes + sizeof(long);
-    private const int ResponseEntryBytes = (2 * sizeof(byte)) + (2 * sizeof(long));
+    private const int ResponseEntryBytes = (2 * sizeof(byte)) + (3 * sizeof(long));
 
     public static byte[] Encode(IReadOnlyCollection<ConfirmLeaderRequest> entries)
     {
@@ -43,8 +49,8 @@ internal static class StatusRequest
         foreach (ReplicaStatus entry in entries)
         {
             writer.Byte(entry.AcceptsLeader ? (byte)1 : (byte)0);
-            writer.Byte(entry.Ends is null ? (byte)0 : (byte)1);
-            writer.Numbers(entry.Ends?.Committed.Value ?? 0, entry.Ends?.LogEnd.Value ?? 0);
+            writer.Byte(entry.Ends is null ? NoReplica : entry.Ends.Value.Stable is null ? WithoutStable : WithStable);
+            writer.Numbers(entry.Ends?.Committed.Value ?? 0, entry.Ends?.LogEnd.Value ?? 0, entry.Ends?.Stable?.Value ?? 0);
         }
 
         return bytes;
@@ -56,9 +62,12 @@ internal static class StatusRequest
         ReplicaStatus[] entries = new ReplicaStatus[reader.Count(EntriesMax, ResponseEntryBytes)];
         foreach (ref ReplicaStatus entry in entries.AsSpan())
         {
-            (bool acceptsLeader, bool hasReplica) = (reader.Byte(1) == 1, reader.Byte(1) == 1);
-            (Offset, Offset) ends = (reader.Offset(), reader.Offset());
-            entry = reader.Checked(new ReplicaStatus(acceptsLeader, hasReplica ? ends : null), hasReplica || ends == default);
+            (bool acceptsLeader, byte known) = (reader.Byte(1) == 1, reader.Byte(WithStable));
+            (Offset committed, Offset logEnd, Offset stable) = (reader.Offset(), reader.Offset(), reader.Offset());
+            ReplicaEnds ends = new(committed, logEnd, known == WithStable ? stable : null);
+            entry = reader.Checked(
+                new ReplicaStatus(acceptsLeader, known == NoReplica ? null : ends),
+                known == WithStable || (stable == Offset.Zero && (known == WithoutStable || ends == default)));
         }
 
         return reader.IsComplete ? entries : null;

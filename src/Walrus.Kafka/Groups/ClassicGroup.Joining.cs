@@ -1,3 +1,5 @@
+using Walrus.Kafka.Coordination;
+
 namespace Walrus.Kafka.Groups;
 
 /// <content>The rebalance protocol, from the first JoinGroup to the distribution of assignments.</content>
@@ -7,7 +9,7 @@ internal sealed partial class ClassicGroup
     /// Handles a validated JoinGroup. The response may wait for the other members. <paramref name="mayAskTwice"/> means that the client
     /// supports MEMBER_ID_REQUIRED.
     /// </summary>
-    public void Join(JoinGroupRequest request, bool mayAskTwice, GroupClient client, object asker, TimeSpan now, GroupEffects effects)
+    public void Join(JoinGroupRequest request, bool mayAskTwice, GroupClient client, object asker, TimeSpan now, CoordinatorEffects effects)
     {
         KafkaError refusal = Judge(request, out GroupMember? member);
         if (refusal != KafkaError.None)
@@ -48,7 +50,7 @@ internal sealed partial class ClassicGroup
     }
 
     /// <summary>Handles SyncGroup. The group leader's request supplies the assignments for all members.</summary>
-    public void Sync(SyncGroupRequest request, object asker, TimeSpan now, GroupEffects effects)
+    public void Sync(SyncGroupRequest request, object asker, TimeSpan now, CoordinatorEffects effects)
     {
         KafkaError error = Find(request.Member, out GroupMember? member);
         error = error != KafkaError.None ? error
@@ -116,7 +118,7 @@ internal sealed partial class ClassicGroup
     }
 
     private void JoinAgain(
-        GroupMember member, JoinGroupRequest request, GroupClient client, object asker, TimeSpan now, GroupEffects effects)
+        GroupMember member, JoinGroupRequest request, GroupClient client, object asker, TimeSpan now, CoordinatorEffects effects)
     {
         bool isReplaced = request.MemberId.Length == 0; // A restarted static member, which fences its previous instance.
         string formerId = member.Id;
@@ -157,7 +159,7 @@ internal sealed partial class ClassicGroup
         request.Protocols.First(own => own.Name == protocol).Metadata;
 
     /// <summary>Gives a restarted static member a new member ID, and fails its previous instance's pending requests.</summary>
-    private void Replace(GroupMember member, GroupClient client, GroupEffects effects)
+    private void Replace(GroupMember member, GroupClient client, CoordinatorEffects effects)
     {
         effects.Answer(member.Joining, new JoinGroupResponse(KafkaError.FencedInstanceId) { MemberId = member.Id });
         effects.Answer(member.Syncing, SyncGroupResponse.Failed(KafkaError.FencedInstanceId));
@@ -180,7 +182,7 @@ internal sealed partial class ClassicGroup
         member.SilentUntil = now + request.SessionTimeout;
     }
 
-    private void BeginRebalance(TimeSpan now, GroupEffects effects)
+    private void BeginRebalance(TimeSpan now, CoordinatorEffects effects)
     {
         foreach (GroupMember member in _members.Values)
         {
@@ -213,7 +215,7 @@ internal sealed partial class ClassicGroup
     private TimeSpan LongestRebalance() =>
         _members.Values.Select(member => member.RebalanceTimeout).Append(KafkaLimits.RebalanceTimeoutMin).Max();
 
-    private void CompleteJoinIfAllAreHere(TimeSpan now, GroupEffects effects)
+    private void CompleteJoinIfAllAreHere(TimeSpan now, CoordinatorEffects effects)
     {
         if (Phase == GroupPhase.PreparingRebalance
             && _firstBalanceEndsLatest is null
@@ -225,7 +227,7 @@ internal sealed partial class ClassicGroup
     }
 
     /// <summary>Starts the next generation. Dynamic members that did not rejoin are removed, but static members stay.</summary>
-    private void CompleteJoin(TimeSpan now, GroupEffects effects)
+    private void CompleteJoin(TimeSpan now, CoordinatorEffects effects)
     {
         _firstBalanceEndsLatest = null;
         foreach (GroupMember missing in _members.Values.Where(member => member.Joining is null && member.InstanceId is null).ToArray())
@@ -288,7 +290,7 @@ internal sealed partial class ClassicGroup
         return vote;
     }
 
-    private void Assign(IReadOnlyList<MemberAssignment> assignments, TimeSpan now, GroupEffects effects)
+    private void Assign(IReadOnlyList<MemberAssignment> assignments, TimeSpan now, CoordinatorEffects effects)
     {
         Phase = GroupPhase.Stable;
         foreach (GroupMember member in _members.Values)

@@ -1,3 +1,5 @@
+using Walrus.Kafka.Coordination;
+
 namespace Walrus.Kafka.Groups;
 
 /// <summary>The state of a consumer group. The names are reported to Kafka clients.</summary>
@@ -165,8 +167,15 @@ internal sealed partial class ClassicGroup(string name, TimeSpan firstDelay, Fun
             : error;
     }
 
+    /// <summary>Checks the member that a producer commits offsets for. Producers from before KIP-447 name none.</summary>
+    public KafkaError CommitInTransaction(in MemberReference reference) =>
+        reference is { MemberId: "", InstanceId: null, Generation: < 0 } ? KafkaError.None
+        : Find(reference, out _) is var error and not KafkaError.None ? error
+        : reference.Generation >= 0 && reference.Generation != Generation ? KafkaError.IllegalGeneration
+        : KafkaError.None;
+
     /// <summary>Removes a member, at its own or an administrator's request.</summary>
-    public KafkaError Leave(in LeavingMember leaving, TimeSpan now, GroupEffects effects)
+    public KafkaError Leave(in LeavingMember leaving, TimeSpan now, CoordinatorEffects effects)
     {
         if (leaving.MemberId.Length > 0 && leaving.InstanceId is null && _expected.Remove(leaving.MemberId))
         {
@@ -192,7 +201,7 @@ internal sealed partial class ClassicGroup(string name, TimeSpan firstDelay, Fun
     }
 
     /// <summary>Expires member sessions and rebalance phases whose deadlines have passed.</summary>
-    public void Advance(TimeSpan now, GroupEffects effects)
+    public void Advance(TimeSpan now, CoordinatorEffects effects)
     {
         foreach (string id in _expected.Where(entry => entry.Value <= now).Select(entry => entry.Key).ToArray())
         {
@@ -239,7 +248,7 @@ internal sealed partial class ClassicGroup(string name, TimeSpan firstDelay, Fun
         return member is null ? KafkaError.UnknownMemberId : KafkaError.None;
     }
 
-    private void Store(GroupEffects effects)
+    private void Store(CoordinatorEffects effects)
     {
         _storedBefore = Stored.Members;
         Stored = new GroupStored(name, ProtocolType, Generation, Protocol, _leader, [.. _members.Values.Select(member => new StoredMember(
@@ -255,7 +264,7 @@ internal sealed partial class ClassicGroup(string name, TimeSpan firstDelay, Fun
 
     private GroupMember? FindInstance(string instance) => _members.Values.FirstOrDefault(member => member.InstanceId == instance);
 
-    private void Remove(GroupMember member, TimeSpan now, GroupEffects effects)
+    private void Remove(GroupMember member, TimeSpan now, CoordinatorEffects effects)
     {
         _members.Remove(member.Id);
         effects.Answer(member.Joining, new JoinGroupResponse(KafkaError.UnknownMemberId) { MemberId = member.Id });

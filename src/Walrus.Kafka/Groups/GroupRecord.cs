@@ -1,7 +1,13 @@
+using Walrus.Kafka.Coordination;
+
 namespace Walrus.Kafka.Groups;
 
 /// <summary>A record of the group log. Later records supersede earlier ones.</summary>
-public abstract record GroupRecord(string Group);
+public abstract record GroupRecord(string Group) : ICoordinatorRecord
+{
+    /// <inheritdoc/>
+    public byte[] Encode() => GroupRecordCodec.Encode(this);
+}
 
 /// <summary>
 /// A completed generation with its members and assignments. A new coordinator resumes from it without a rebalance. The protocol and the
@@ -35,3 +41,10 @@ public sealed record PositionsForgotten(string Group, IReadOnlyList<PositionKey>
 
 /// <summary>Records the deletion of a group.</summary>
 public sealed record GroupForgotten(string Group) : GroupRecord(Group);
+
+/// <summary>Records offsets that count only if the producer's transaction with this number commits.</summary>
+public sealed record PositionsStaged(
+    string Group, long Producer, long Number, IReadOnlyList<KeyValuePair<PositionKey, GroupPosition>> Positions) : GroupRecord(Group);
+
+/// <summary>Records a transaction marker.</summary>
+public sealed record TransactionEnded(string Group, long Producer, long Number, bool IsCommit) : GroupRecord(Group);

@@ -10,6 +10,8 @@ public static class GroupRecordCodec
     private const byte PositionsStoredKind = 2;
     private const byte PositionsForgottenKind = 3;
     private const byte GroupForgottenKind = 4;
+    private const byte PositionsStagedKind = 5;
+    private const byte TransactionEndedKind = 6;
 
     /// <summary>Encodes a record.</summary>
     public static byte[] Encode(GroupRecord record)
@@ -21,6 +23,8 @@ public static class GroupRecordCodec
             GroupStored => GroupStoredKind,
             PositionsStored => PositionsStoredKind,
             PositionsForgotten => PositionsForgottenKind,
+            PositionsStaged => PositionsStagedKind,
+            TransactionEnded => TransactionEndedKind,
             _ => GroupForgottenKind,
         }));
         to.Int8((sbyte)Version);
@@ -31,13 +35,17 @@ public static class GroupRecordCodec
                 Write(to, stored);
                 break;
             case PositionsStored stored:
-                to.Values(stored.Positions, static (at, entry) =>
-                {
-                    WriteKey(at, entry.Key);
-                    at.Int64(entry.Value.Offset);
-                    at.Int32(entry.Value.LeaderEpoch);
-                    at.Text(entry.Value.Metadata);
-                });
+                to.Values(stored.Positions, WritePosition);
+                break;
+            case PositionsStaged staged:
+                to.Int64(staged.Producer);
+                to.Int64(staged.Number);
+                to.Values(staged.Positions, WritePosition);
+                break;
+            case TransactionEnded ended:
+                to.Int64(ended.Producer);
+                to.Int64(ended.Number);
+                to.Bool(ended.IsCommit);
                 break;
             case PositionsForgotten forgotten:
                 to.Values(forgotten.Positions, WriteKey);
@@ -61,8 +69,9 @@ public static class GroupRecordCodec
         GroupRecord? record = kind switch
         {
             (sbyte)GroupStoredKind => ReadStored(ref from, group),
-            (sbyte)PositionsStoredKind => new PositionsStored(group, from.Values(static (ref KafkaReader at) =>
-                KeyValuePair.Create(ReadKey(ref at), new GroupPosition(at.Int64(), at.Int32(), at.Text())))),
+            (sbyte)PositionsStoredKind => new PositionsStored(group, from.Values(ReadPosition)),
+            (sbyte)PositionsStagedKind => new PositionsStaged(group, from.Int64(), from.Int64(), from.Values(ReadPosition)),
+            (sbyte)TransactionEndedKind => new TransactionEnded(group, from.Int64(), from.Int64(), from.Bool()),
             (sbyte)PositionsForgottenKind => new PositionsForgotten(group, from.Values(ReadKey)),
             (sbyte)GroupForgottenKind => new GroupForgotten(group),
             _ => null,
@@ -114,6 +123,17 @@ public static class GroupRecordCodec
 
         return from.IsBroken ? default : TimeSpan.FromMilliseconds(milliseconds);
     }
+
+    private static void WritePosition(KafkaWriter to, KeyValuePair<PositionKey, GroupPosition> entry)
+    {
+        WriteKey(to, entry.Key);
+        to.Int64(entry.Value.Offset);
+        to.Int32(entry.Value.LeaderEpoch);
+        to.Text(entry.Value.Metadata);
+    }
+
+    private static KeyValuePair<PositionKey, GroupPosition> ReadPosition(ref KafkaReader from) =>
+        KeyValuePair.Create(ReadKey(ref from), new GroupPosition(from.Int64(), from.Int32(), from.Text()));
 
     private static void WriteKey(KafkaWriter to, PositionKey key)
     {

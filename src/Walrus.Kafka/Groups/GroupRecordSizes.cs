@@ -21,10 +21,11 @@ internal static class GroupRecordSizes
         group.MemberBytes() <= bytesMax ? group : group with { Protocol = null, Leader = null, Members = [] };
 
     /// <summary>Splits a commit only if it is too large for one record, so that all other commits are atomic.</summary>
-    public static IEnumerable<PositionsStored> Split(this PositionsStored commit) =>
-        commit.Positions.Sum(static position => FixedBytes + BytesOf(position.Value.Metadata)) <= KafkaLimits.GroupRecordBytesMax
-            ? [commit]
-            : commit.Positions.Chunk(KafkaLimits.PositionsInRecordMax).Select(part => commit with { Positions = part });
+    public static IEnumerable<IReadOnlyList<KeyValuePair<PositionKey, GroupPosition>>> Split(
+        this IReadOnlyList<KeyValuePair<PositionKey, GroupPosition>> positions) =>
+        positions.Sum(static position => FixedBytes + BytesOf(position.Value.Metadata)) <= KafkaLimits.GroupRecordBytesMax
+            ? [positions]
+            : positions.Chunk(KafkaLimits.PositionsInRecordMax);
 
     private static long BytesOf(string? text) => Encoding.UTF8.GetByteCount(text ?? "");
 }

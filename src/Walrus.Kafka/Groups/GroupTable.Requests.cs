@@ -1,3 +1,5 @@
+using Walrus.Kafka.Coordination;
+
 namespace Walrus.Kafka.Groups;
 
 /// <content>The handlers of client requests.</content>
@@ -6,7 +8,7 @@ public sealed partial class GroupTable
     private const short AsksTwiceFrom = 4;
 
     /// <summary>Handles JoinGroup. The response may be emitted by a later call.</summary>
-    public void Join(JoinGroupRequest request, short version, GroupClient client, object asker, TimeSpan now, GroupEffects effects)
+    public void Join(JoinGroupRequest request, short version, GroupClient client, object asker, TimeSpan now, CoordinatorEffects effects)
     {
         KafkaError refusal = request.Group.Length == 0 ? KafkaError.InvalidGroupId
             : request.SessionTimeout < KafkaLimits.SessionTimeoutMin || request.SessionTimeout > KafkaLimits.SessionTimeoutMax
@@ -28,7 +30,7 @@ public sealed partial class GroupTable
     }
 
     /// <summary>Handles SyncGroup. The response may be emitted by a later call.</summary>
-    public void Sync(SyncGroupRequest request, object asker, TimeSpan now, GroupEffects effects)
+    public void Sync(SyncGroupRequest request, object asker, TimeSpan now, CoordinatorEffects effects)
     {
         KafkaError refusal = request.Group.Length == 0 ? KafkaError.InvalidGroupId
             : request.ChecksProtocol && (request.ProtocolType is null || request.Protocol is null) ? KafkaError.InconsistentGroupProtocol
@@ -60,7 +62,7 @@ public sealed partial class GroupTable
     }
 
     /// <summary>Handles LeaveGroup.</summary>
-    public LeaveGroupResponse Leave(LeaveGroupRequest request, TimeSpan now, GroupEffects effects)
+    public LeaveGroupResponse Leave(LeaveGroupRequest request, TimeSpan now, CoordinatorEffects effects)
     {
         if (!_groups.TryGetValue(request.Group, out Entry? entry))
         {
@@ -82,12 +84,11 @@ public sealed partial class GroupTable
         in MemberReference member,
         IReadOnlyList<KeyValuePair<PositionKey, GroupPosition>> positions,
         TimeSpan now,
-        GroupEffects effects)
+        CoordinatorEffects effects)
     {
-        bool isThere = _groups.ContainsKey(group);
-        if (!isThere && (member.Generation >= 0 || _groups.Count >= KafkaLimits.GroupsPerCoordinatorMax))
+        if (RejectUnknownGroup(group, member) is var unknown and not KafkaError.None)
         {
-            return member.Generation >= 0 ? KafkaError.IllegalGeneration : KafkaError.InvalidGroupId;
+            return unknown;
         }
 
         Entry entry = FindOrAdd(group, now);
@@ -97,7 +98,7 @@ public sealed partial class GroupTable
             PositionsStored record = new(group, positions);
             entry.KeptUntil = now + KafkaLimits.PositionsKept;
             Apply(record, now);
-            effects.Records.AddRange(record.Split());
+            effects.Records.AddRange(positions.Split().Select(part => record with { Positions = part }));
         }
 
         Touch(entry, now);
@@ -112,7 +113,7 @@ public sealed partial class GroupTable
     /// Handles OffsetDelete and returns an error code per partition. The list is empty if the group-level <paramref name="error"/> is set.
     /// </summary>
     public IReadOnlyList<KafkaError> DeletePositions(
-        string group, IReadOnlyList<(string Topic, PositionKey Key)> positions, GroupEffects effects, out KafkaError error)
+        string group, IReadOnlyList<(string Topic, PositionKey Key)> positions, CoordinatorEffects effects, out KafkaError error)
     {
         error = !_groups.TryGetValue(group, out Entry? entry) ? KafkaError.GroupIdNotFound
             : entry.Group.HasMembers && entry.Group.ProtocolType != ConsumerProtocol.Type ? KafkaError.NonEmptyGroup
@@ -138,15 +139,15 @@ public sealed partial class GroupTable
         return [.. positions.Select(position => read.Contains(position.Topic) ? KafkaError.GroupSubscribedToTopic : KafkaError.None)];
     }
 
-    /// <summary>Deletes a group and its offsets. The group must have no members.</summary>
-    public KafkaError Delete(string group, GroupEffects effects)
+    /// <summary>Deletes a group and its offsets. The group must have no members and no offsets in an open transaction.</summary>
+    public KafkaError Delete(string group, CoordinatorEffects effects)
     {
         if (!_groups.TryGetValue(group, out Entry? entry))
         {
             return group.Length == 0 ? KafkaError.InvalidGroupId : KafkaError.GroupIdNotFound;
         }
 
-        if (entry.Group.HasMembers)
+        if (entry.Group.HasMembers || entry.Transactions?.HasPending == true)
         {
             return KafkaError.NonEmptyGroup;
         }
@@ -185,4 +186,11 @@ public sealed partial class GroupTable
     /// <summary>Lists this coordinator's groups.</summary>
     public IEnumerable<ListedGroup> List() =>
         _groups.Values.Select(entry => new ListedGroup(entry.Name, entry.Group.ProtocolType, entry.Group.Phase.ToString()));
+
+    /// <summary>Only a commit without a generation may create a group.</summary>
+    private KafkaError RejectUnknownGroup(string group, in MemberReference member) =>
+        _groups.ContainsKey(group) ? KafkaError.None
+        : member.Generation >= 0 ? KafkaError.IllegalGeneration
+        : _groups.Count >= KafkaLimits.GroupsPerCoordinatorMax ? KafkaError.InvalidGroupId
+        : KafkaError.None;
 }

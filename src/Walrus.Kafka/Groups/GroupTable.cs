@@ -1,12 +1,14 @@
+using Walrus.Kafka.Coordination;
+
 namespace Walrus.Kafka.Groups;
 
 /// <summary>
 /// The state machine of one group coordinator: all its groups and their committed offsets. It does no I/O and reports its output through
-/// <see cref="GroupEffects"/>. Not thread-safe.
+/// <see cref="CoordinatorEffects"/>. Not thread-safe.
 /// </summary>
 /// <param name="firstDelay">The initial rebalance delay of an empty group.</param>
 /// <param name="newId">Generates the unique suffix of a member ID.</param>
-public sealed partial class GroupTable(TimeSpan firstDelay, Func<Guid> newId)
+public sealed partial class GroupTable(TimeSpan firstDelay, Func<Guid> newId) : ICoordinatorTable
 {
     private readonly Dictionary<string, Entry> _groups = new(StringComparer.Ordinal);
     private readonly PriorityQueue<Entry, TimeSpan> _due = new();
@@ -14,8 +16,20 @@ public sealed partial class GroupTable(TimeSpan firstDelay, Func<Guid> newId)
     /// <summary>The number of groups.</summary>
     public int Count => _groups.Count;
 
-    /// <summary>The next time at which <see cref="Advance"/> must run, or null if no timeout is pending.</summary>
+    /// <inheritdoc/>
     public TimeSpan? NextDeadline => _due.TryPeek(out _, out TimeSpan due) ? due : null;
+
+    /// <inheritdoc/>
+    public bool TryApply(ReadOnlyMemory<byte> record, TimeSpan now)
+    {
+        GroupRecord? decoded = GroupRecordCodec.Decode(record);
+        if (decoded is not null)
+        {
+            Apply(decoded, now);
+        }
+
+        return decoded is not null;
+    }
 
     /// <summary>Applies a record of the group log.</summary>
     public void Apply(GroupRecord record, TimeSpan now)
@@ -36,6 +50,18 @@ public sealed partial class GroupTable(TimeSpan firstDelay, Func<Guid> newId)
                 foreach ((PositionKey key, GroupPosition position) in stored.Positions)
                 {
                     entry.Positions[key] = position;
+                    entry.Transactions?.Supersede(key);
+                }
+
+                break;
+            case PositionsStaged staged:
+                (entry.Transactions ??= new()).Stage(staged, now);
+                break;
+            case TransactionEnded ended:
+                entry.KeptUntil = now + KafkaLimits.PositionsKept;
+                foreach ((PositionKey key, GroupPosition position) in (entry.Transactions ??= new()).End(ended, now))
+                {
+                    entry.Positions[key] = position;
                 }
 
                 break;
@@ -43,6 +69,7 @@ public sealed partial class GroupTable(TimeSpan firstDelay, Func<Guid> newId)
                 foreach (PositionKey key in forgotten.Positions)
                 {
                     entry.Positions.Remove(key);
+                    entry.Transactions?.Supersede(key);
                 }
 
                 break;
@@ -51,7 +78,7 @@ public sealed partial class GroupTable(TimeSpan firstDelay, Func<Guid> newId)
         Schedule(entry);
     }
 
-    /// <summary>The records that replace the log so far: each group's last completed generation, and its offsets.</summary>
+    /// <summary>Returns each group's last completed generation and its committed offsets.</summary>
     public IEnumerable<GroupRecord> Snapshot()
     {
         long budget = KafkaLimits.SnapshotMemberBytesMax;
@@ -62,6 +89,10 @@ public sealed partial class GroupTable(TimeSpan firstDelay, Func<Guid> newId)
             yield return group ?? record;
         }
     }
+
+    /// <inheritdoc/>
+    IEnumerable<ICoordinatorRecord> ICoordinatorTable.Snapshot() =>
+        Snapshot().Concat(_groups.Values.SelectMany(static entry => entry.Transactions?.Records(entry.Name) ?? []));
 
     /// <summary>
     /// Returns the state and offsets of all groups, for monitoring. Unlike <see cref="Snapshot"/>, it omits no members to limit the size.
@@ -126,7 +157,7 @@ public sealed partial class GroupTable(TimeSpan firstDelay, Func<Guid> newId)
     }
 
     /// <summary>Processes expired sessions, rebalance timeouts and offset retention in all groups.</summary>
-    public void Advance(TimeSpan now, GroupEffects effects)
+    public void Advance(TimeSpan now, CoordinatorEffects effects)
     {
         while (_due.TryPeek(out Entry? entry, out TimeSpan due) && due <= now)
         {
@@ -138,6 +169,7 @@ public sealed partial class GroupTable(TimeSpan firstDelay, Func<Guid> newId)
 
             entry.Due = TimeSpan.MaxValue;
             entry.Group.Advance(now, effects);
+            entry.KeptUntil = entry.Transactions?.HasPending == true ? now + KafkaLimits.PositionsKept : entry.KeptUntil;
             if (!entry.Group.HasMembers && entry.KeptUntil <= now)
             {
                 Forget(entry.Name);
@@ -210,6 +242,9 @@ public sealed partial class GroupTable(TimeSpan firstDelay, Func<Guid> newId)
         public ClassicGroup Group => group;
 
         public Dictionary<PositionKey, GroupPosition> Positions { get; } = [];
+
+        /// <summary>Null until a transaction involves the group.</summary>
+        public GroupTransactions? Transactions { get; set; }
 
         /// <summary>The time at which an empty group expires.</summary>
         public TimeSpan KeptUntil { get; set; }

@@ -24,6 +24,12 @@ public sealed record ApiVersionsRequest(string? Software, string? SoftwareVersio
 /// <summary>The ApiVersions response. With UNSUPPORTED_VERSION, it is encoded as version 0.</summary>
 public sealed record ApiVersionsResponse(KafkaError Error, IReadOnlyList<ApiRange> Ranges) : IKafkaResponse
 {
+    /// <summary>The features that this build supports.</summary>
+    public IReadOnlyList<KafkaFeature> Features { get; init; } = [];
+
+    /// <summary>Increases whenever the level of a feature does.</summary>
+    public long FeaturesEpoch { get; init; }
+
     /// <inheritdoc/>
     public void Write(KafkaWriter to)
     {
@@ -39,6 +45,30 @@ public sealed record ApiVersionsResponse(KafkaError Error, IReadOnlyList<ApiRang
             to.Int32(0);
         }
 
-        to.EndStruct();
+        if (to.Version < 3 || Features.Count == 0)
+        {
+            to.EndStruct();
+            return;
+        }
+
+        // Clients reject a supported range that starts at 0 before version 4, and a finalized level of 0 in any version.
+        to.Tags(3);
+        to.Tagged(0, Features, static (at, features) => at.Structs(features, static (inner, feature) =>
+        {
+            inner.Text(feature.Name);
+            inner.Int16(inner.Version >= 4 ? (short)0 : (short)1);
+            inner.Int16(feature.Max);
+        }));
+        to.Tagged(1, FeaturesEpoch, static (at, epoch) => at.Int64(epoch));
+        to.Tagged(2, Features.Where(static feature => feature.Level > 0).ToArray(), static (at, features) =>
+            at.Structs(features, static (inner, feature) =>
+            {
+                inner.Text(feature.Name);
+                inner.Int16(feature.Level);
+                inner.Int16(feature.Level);
+            }));
     }
 }
+
+/// <summary>A feature flag (KIP-584), with its highest supported level and the level that is in effect.</summary>
+public readonly record struct KafkaFeature(string Name, short Max, short Level);

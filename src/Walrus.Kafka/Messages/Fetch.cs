@@ -89,6 +89,14 @@ public sealed record FetchedPartition(int Partition, KafkaError Error)
     /// <summary>The high watermark, or -1 if it is unavailable.</summary>
     public long HighWatermark { get; init; } = -1;
 
+    /// <summary>The last stable offset, or -1 if it is unavailable.</summary>
+    public long LastStable { get; init; } = -1;
+
+    /// <summary>
+    /// The aborted transactions in <see cref="Records"/>: each one's producer ID and first offset. Null if there are none.
+    /// </summary>
+    public IReadOnlyCollection<(long Producer, long First)>? Aborted { get; init; }
+
     /// <summary>The log start offset, or -1 if it is unavailable.</summary>
     public long LogStart { get; init; } = -1;
 
@@ -147,13 +155,17 @@ public sealed record FetchResponse(KafkaError Error, IReadOnlyList<FetchedTopic>
         to.Int32(partition.Partition);
         to.Error(partition.Error);
         to.Int64(partition.HighWatermark);
-        to.Int64(partition.HighWatermark); // Without transactions, the last stable offset is the high watermark.
+        to.Int64(partition.LastStable);
         if (to.Version >= 5)
         {
             to.Int64(partition.LogStart);
         }
 
-        to.Count(isReadCommitted ? 0 : -1);
+        to.Structs(isReadCommitted ? partition.Aborted ?? [] : null, static (at, aborted) =>
+        {
+            at.Int64(aborted.Producer);
+            at.Int64(aborted.First);
+        });
         if (to.Version >= 11)
         {
             to.Int32(-1);

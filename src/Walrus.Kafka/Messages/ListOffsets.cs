@@ -22,19 +22,18 @@ public readonly record struct OffsetQuery(int Partition, int LeaderEpoch, long T
 /// <summary>The ListOffsets request (API key 2).</summary>
 public sealed record ListOffsetsRequest(IReadOnlyList<TopicItems<OffsetQuery>> Topics)
 {
+    /// <summary>Whether results end at the last stable offset instead of the high watermark.</summary>
+    public bool IsReadCommitted { get; init; }
+
     /// <summary>Decodes the request body.</summary>
     public static ListOffsetsRequest Read(ref KafkaReader from)
     {
         _ = from.Int32(); // The replica ID, which only Kafka followers set.
-        if (from.Version >= 2)
-        {
-            _ = from.Int8(); // The isolation level has no effect without transactions.
-        }
-
+        bool isReadCommitted = from.Version >= 2 && from.Int8() != 0;
         ListOffsetsRequest request = new(TopicItems<OffsetQuery>.ReadAll(ref from, static (ref KafkaReader at) =>
             new OffsetQuery(at.Int32(), at.Version >= 4 ? at.Int32() : -1, at.Int64())));
         from.EndStruct();
-        return request;
+        return request with { IsReadCommitted = isReadCommitted };
     }
 }
 

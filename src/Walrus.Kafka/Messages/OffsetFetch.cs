@@ -6,6 +6,9 @@ public sealed record GroupPositionsQuery(string Group, IReadOnlyList<TopicPartit
 /// <summary>The OffsetFetch request (API key 9). Before version 8 it has exactly one group.</summary>
 public sealed record OffsetFetchRequest(IReadOnlyList<GroupPositionsQuery> Groups) : IKafkaRequest
 {
+    /// <summary>Whether a partition with offsets in an open transaction must return UNSTABLE_OFFSET_COMMIT.</summary>
+    public bool RequiresStable { get; init; }
+
     /// <summary>Decodes the request body.</summary>
     public static OffsetFetchRequest Read(ref KafkaReader from)
     {
@@ -22,13 +25,9 @@ public sealed record OffsetFetchRequest(IReadOnlyList<GroupPositionsQuery> Group
 
                 return new GroupPositionsQuery(group, at.NullableStructs(TopicPartitions.Read));
             });
-        if (from.Version >= 7)
-        {
-            _ = from.Bool(); // require_stable has no effect without transactions.
-        }
-
+        OffsetFetchRequest request = new(groups) { RequiresStable = from.Version >= 7 && from.Bool() };
         from.EndStruct();
-        return new OffsetFetchRequest(groups);
+        return request;
     }
 
     /// <summary>Encodes the request body. Supports only version 8 and later.</summary>
@@ -43,13 +42,9 @@ public sealed record OffsetFetchRequest(IReadOnlyList<GroupPositionsQuery> Group
                 at.Int32(-1);
             }
 
-            at.Structs(query.Topics, static (inner, topic) =>
-            {
-                inner.Text(topic.Topic);
-                inner.Values(topic.Partitions, static (place, partition) => place.Int32(partition));
-            });
+            at.Structs(query.Topics, TopicPartitions.Write);
         });
-        to.Bool(false);
+        to.Bool(RequiresStable);
         to.EndStruct();
     }
 }

@@ -40,6 +40,13 @@ public static class RequestReading
         ApiKey.IncrementalAlterConfigs => AlterConfigsRequest.ReadIncremental(ref from),
         ApiKey.OffsetDelete => OffsetDeleteRequest.Read(ref from),
         ApiKey.DescribeCluster => DescribeClusterRequest.Read(ref from),
+        ApiKey.AddPartitionsToTxn => AddPartitionsToTxnRequest.Read(ref from),
+        ApiKey.AddOffsetsToTxn => AddOffsetsToTxnRequest.Read(ref from),
+        ApiKey.EndTxn => EndTxnRequest.Read(ref from),
+        ApiKey.TxnOffsetCommit => TxnOffsetCommitRequest.Read(ref from),
+        ApiKey.DescribeProducers => DescribeProducersRequest.Read(ref from),
+        ApiKey.DescribeTransactions => DescribeTransactionsRequest.Read(ref from),
+        ApiKey.ListTransactions => ListTransactionsRequest.Read(ref from),
         _ => throw new ArgumentOutOfRangeException(nameof(key), key, "The API is not supported."),
     };
 }

@@ -13,6 +13,12 @@ public sealed record TopicItems<T>(string Topic, IReadOnlyList<T> Partitions)
 public sealed record TopicPartitions(string Topic, IReadOnlyList<int> Partitions)
 {
     internal static TopicPartitions Read(ref KafkaReader from) => new(from.Text(), from.Values(static (ref KafkaReader at) => at.Int32()));
+
+    internal static void Write(KafkaWriter to, TopicPartitions topic)
+    {
+        to.Text(topic.Topic);
+        to.Values(topic.Partitions, static (at, partition) => at.Int32(partition));
+    }
 }
 
 /// <summary>A partition number with its error code.</summary>

@@ -21,7 +21,7 @@ public enum ApiKey : short
     /// <summary>Reads a group's committed offsets.</summary>
     OffsetFetch = 9,
 
-    /// <summary>Finds the node that coordinates a group.</summary>
+    /// <summary>Finds the node that coordinates a group or a transactional ID.</summary>
     FindCoordinator = 10,
 
     /// <summary>Joins a consumer group.</summary>
@@ -62,6 +62,18 @@ public enum ApiKey : short
 
     /// <summary>Finds the end offset of a leader epoch.</summary>
     OffsetForLeaderEpoch = 23,
+
+    /// <summary>Adds partitions to a transaction.</summary>
+    AddPartitionsToTxn = 24,
+
+    /// <summary>Adds a group's offsets to a transaction.</summary>
+    AddOffsetsToTxn = 25,
+
+    /// <summary>Commits or aborts a transaction.</summary>
+    EndTxn = 26,
+
+    /// <summary>Commits a group's offsets within a transaction.</summary>
+    TxnOffsetCommit = 28,
 
     /// <summary>Lists ACLs.</summary>
     DescribeAcls = 29,
@@ -104,4 +116,13 @@ public enum ApiKey : short
 
     /// <summary>Describes the cluster and its brokers.</summary>
     DescribeCluster = 60,
+
+    /// <summary>Describes the producers of partitions.</summary>
+    DescribeProducers = 61,
+
+    /// <summary>Describes transactional IDs.</summary>
+    DescribeTransactions = 65,
+
+    /// <summary>Lists the transactional IDs that a broker coordinates.</summary>
+    ListTransactions = 66,
 }

@@ -27,7 +27,7 @@ public static class ApiVersionTable
     private static readonly ApiRange[] Ranges =
     [
         // librdkafka before 2.3 compresses only when version 0 is reported.
-        new(ApiKey.Produce, 0, 3, 11, 9),
+        new(ApiKey.Produce, 0, 3, 12, 9),
         new(ApiKey.Fetch, 4, 4, 16, 12),
         new(ApiKey.ListOffsets, 1, 1, 8, 6),
         new(ApiKey.Metadata, 0, 0, 12, 9),
@@ -47,6 +47,10 @@ public static class ApiVersionTable
         new(ApiKey.DeleteRecords, 0, 0, 2, 2),
         new(ApiKey.InitProducerId, 0, 0, 5, 2),
         new(ApiKey.OffsetForLeaderEpoch, 2, 2, 4, 4),
+        new(ApiKey.AddPartitionsToTxn, 0, 0, 3, 3),
+        new(ApiKey.AddOffsetsToTxn, 0, 0, 4, 3),
+        new(ApiKey.EndTxn, 0, 0, 5, 3),
+        new(ApiKey.TxnOffsetCommit, 0, 0, 5, 3),
         new(ApiKey.DescribeAcls, 1, 1, 3, 2),
         new(ApiKey.CreateAcls, 1, 1, 3, 2),
         new(ApiKey.DeleteAcls, 1, 1, 3, 2),
@@ -61,6 +65,9 @@ public static class ApiVersionTable
         new(ApiKey.DescribeUserScramCredentials, 0, 0, 0, 0),
         new(ApiKey.AlterUserScramCredentials, 0, 0, 0, 0),
         new(ApiKey.DescribeCluster, 0, 0, 1, 0),
+        new(ApiKey.DescribeProducers, 0, 0, 0, 0),
+        new(ApiKey.DescribeTransactions, 0, 0, 0, 0),
+        new(ApiKey.ListTransactions, 0, 0, 2, 0),
     ];
 
     /// <summary>All supported APIs, sorted by key.</summary>

@@ -120,11 +120,26 @@ public enum KafkaError : short
     /// <summary>The producer was fenced by a newer epoch.</summary>
     InvalidProducerEpoch = 47,
 
-    /// <summary>The transactional ID is not authorized. Also returned because transactions are not supported.</summary>
+    /// <summary>The request does not fit the transaction's state.</summary>
+    InvalidTxnState = 48,
+
+    /// <summary>The producer ID does not belong to the transactional ID.</summary>
+    InvalidProducerIdMapping = 49,
+
+    /// <summary>The transaction timeout is not positive, or above the maximum.</summary>
+    InvalidTransactionTimeout = 50,
+
+    /// <summary>The previous transaction is still ending. Clients retry.</summary>
+    ConcurrentTransactions = 51,
+
+    /// <summary>The transactional ID is not authorized. Also returned below format level 2.</summary>
     TransactionalIdAuthorizationFailed = 53,
 
     /// <summary>Authorization is disabled.</summary>
     SecurityDisabled = 54,
+
+    /// <summary>The item was skipped because another item of the request failed.</summary>
+    OperationNotAttempted = 55,
 
     /// <summary>The disk failed.</summary>
     StorageError = 56,
@@ -180,9 +195,24 @@ public enum KafkaError : short
     /// <summary>A record failed validation.</summary>
     InvalidRecord = 87,
 
+    /// <summary>An open transaction has offsets for the partition. Clients retry.</summary>
+    UnstableOffsetCommit = 88,
+
+    /// <summary>A newer producer has the same transactional ID, or the transaction has timed out.</summary>
+    ProducerFenced = 90,
+
     /// <summary>The topic ID is unknown. Clients refresh their metadata.</summary>
     UnknownTopicId = 100,
 
+    /// <summary>The transactional ID does not exist.</summary>
+    TransactionalIdNotFound = 105,
+
     /// <summary>A fetch session mixes topic names and topic IDs.</summary>
     FetchSessionTopicIdError = 106,
+
+    /// <summary>The producer must abort its transaction, and can then continue.</summary>
+    TransactionAbortable = 120,
+
+    /// <summary>The regular expression is invalid.</summary>
+    InvalidRegularExpression = 128,
 }

@@ -177,6 +177,15 @@ public readonly ref struct KafkaWriter(IBufferWriter<byte> into, short version, 
         UnsignedVarint((uint)size);
     }
 
+    /// <summary>Writes a tagged field whose size is not known in advance.</summary>
+    public void Tagged<T>(int tag, T value, WriteItem<T> write)
+    {
+        ArrayBufferWriter<byte> field = new();
+        write(new KafkaWriter(field, version, isFlexible), value);
+        Tag(tag, field.WrittenCount);
+        Raw(field.WrittenSpan);
+    }
+
     private void UnsignedVarint(uint value)
     {
         Span<byte> bytes = into.GetSpan(VarintBytesMax);

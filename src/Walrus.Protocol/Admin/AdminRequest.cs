@@ -51,3 +51,12 @@ public sealed record DeleteOffsetsRequest(string Group, string Topic, IReadOnlyL
 
 /// <summary>Requests compaction of a topic's current records, regardless of <c>min.cleanable.dirty.ratio</c>.</summary>
 public sealed record CompactTopicRequest(string Topic) : AdminRequest;
+
+/// <summary><c>LIST-TRANSACTIONS</c>: describes the transactional IDs that have an unfinished transaction.</summary>
+/// <param name="TransactionalId">If set, only this ID, in any state.</param>
+/// <param name="All">Whether to include the IDs without an unfinished transaction.</param>
+public sealed record TransactionListRequest(string? TransactionalId = null, bool All = false) : AdminRequest;
+
+/// <summary><c>ABORT-TRANSACTION</c>: aborts an open transaction and fences its producer.</summary>
+/// <param name="TransactionalId">The producer's <c>transactional.id</c>.</param>
+public sealed record AbortTransactionRequest(string TransactionalId) : AdminRequest;

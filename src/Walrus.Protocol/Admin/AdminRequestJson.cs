@@ -19,4 +19,6 @@ namespace Walrus.Protocol;
 [JsonSerializable(typeof(DeleteGroupRequest))]
 [JsonSerializable(typeof(DeleteOffsetsRequest))]
 [JsonSerializable(typeof(CompactTopicRequest))]
+[JsonSerializable(typeof(TransactionListRequest))]
+[JsonSerializable(typeof(AbortTransactionRequest))]
 internal sealed partial class AdminRequestJson : JsonSerializerContext;

@@ -24,6 +24,7 @@ internal sealed class BatchRegrouper(long next, long end, ProducerStamp producer
     private long? _appendTime;
     private int _count;
     private long _next = next;
+    private long _hiddenEnd;
     private ProducerStamp _producer = producer;
 
     /// <summary>The batches that are complete.</summary>
@@ -48,6 +49,11 @@ internal sealed class BatchRegrouper(long next, long end, ProducerStamp producer
         long baseTime = BinaryPrimitives.ReadInt64BigEndian(batch[RecordBatchWriter.BaseTimeAt..]);
         short attributes = BinaryPrimitives.ReadInt16BigEndian(batch[RecordBatchWriter.ChecksumFrom..]);
         long? appendTime = (attributes & RecordBatchWriter.AppendTimeBit) != 0 ? header.Latest.UnixMilliseconds : null;
+        if ((attributes & RecordBatchWriter.ControlBit) != 0)
+        {
+            _hiddenEnd = Math.Min(header.End.Value, end);
+            return true;
+        }
 
         // A batch with gaps may be impossible to split, so it must not grow by being joined to others.
         bool prefersNewBatch = !MaySkip && header.End - header.Base > header.Count;
@@ -94,8 +100,25 @@ internal sealed class BatchRegrouper(long next, long end, ProducerStamp producer
         return true;
     }
 
-    /// <summary>Completes the open batch.</summary>
-    public void Flush()
+    /// <summary>
+    /// Completes the last batch. If the log ended with transaction markers or aborted records, a control batch reproduces its end offset.
+    /// </summary>
+    /// <returns>False if that control batch is needed, but may not follow a gap.</returns>
+    public bool TryFinish()
+    {
+        Flush();
+        if (_hiddenEnd <= _next || !MaySkip)
+        {
+            return _hiddenEnd <= _next;
+        }
+
+        (_first, _skipped, _maxTime, _appendTime) = (_hiddenEnd - 1, _hiddenEnd - 1 - _next, _baseTime, null);
+        Write(0, _baseTime, _first, [8, 0, 0, 0, 1, 0, 0]); // A commit marker's key, an empty value and no headers.
+        Flush(RecordBatchWriter.ControlBit);
+        return true;
+    }
+
+    private void Flush(short attributes = 0)
     {
         if (_count == 0)
         {
@@ -104,11 +127,8 @@ internal sealed class BatchRegrouper(long next, long end, ProducerStamp producer
 
         byte[] batch = new byte[RecordBatchWriter.HeaderBytes + _records.WrittenCount];
         _records.WrittenSpan.CopyTo(batch.AsSpan(RecordBatchWriter.HeaderBytes));
-        if (_appendTime is not null)
-        {
-            BinaryPrimitives.WriteInt16BigEndian(batch.AsSpan(RecordBatchWriter.ChecksumFrom), RecordBatchWriter.AppendTimeBit);
-        }
-
+        BinaryPrimitives.WriteInt16BigEndian(
+            batch.AsSpan(RecordBatchWriter.ChecksumFrom), _appendTime is null ? attributes : RecordBatchWriter.AppendTimeBit);
         RecordBatchWriter.WriteHeader(batch, _count, (int)(_next - _first - 1), _baseTime, _appendTime ?? _maxTime, _producer);
         BinaryPrimitives.WriteInt64BigEndian(batch, _skipped);
         Completed.Enqueue(new RegroupedBatch(batch, _first, _next, _skipped));

@@ -10,14 +10,18 @@ public static class RecordBatchReader
 
     /// <summary>
     /// Returns the records of concatenated batches as slices of <paramref name="batches"/>. Returns null if a batch is truncated,
-    /// compressed or corrupt.
+    /// compressed or corrupt. Skips control batches.
     /// </summary>
-    public static IReadOnlyList<BatchRecord>? TryRead(ReadOnlyMemory<byte> batches)
+    public static IReadOnlyList<BatchRecord>? TryRead(ReadOnlyMemory<byte> batches) => TryRead(batches, out _);
+
+    /// <summary>Also returns the offset after the last record, including the records of control batches.</summary>
+    public static IReadOnlyList<BatchRecord>? TryRead(ReadOnlyMemory<byte> batches, out Offset next)
     {
         List<BatchRecord> records = [];
+        next = Offset.Zero;
         while (!batches.IsEmpty)
         {
-            if (!TryMeasure(batches.Span, out int bytes) || !TryReadBatch(batches[..bytes], records))
+            if (!TryMeasure(batches.Span, out int bytes) || !TryReadBatch(batches[..bytes], records, ref next))
             {
                 return null;
             }
@@ -48,7 +52,7 @@ public static class RecordBatchReader
             == BinaryPrimitives.ReadUInt32BigEndian(batch[RecordBatchWriter.ChecksumAt..]);
     }
 
-    private static bool TryReadBatch(ReadOnlyMemory<byte> batch, List<BatchRecord> records)
+    private static bool TryReadBatch(ReadOnlyMemory<byte> batch, List<BatchRecord> records, ref Offset next)
     {
         ReadOnlySpan<byte> head = batch.Span;
         long offset = BinaryPrimitives.ReadInt64BigEndian(head);
@@ -71,7 +75,11 @@ public static class RecordBatchReader
                 return false;
             }
 
-            records.Add(record);
+            next = new Offset(unchecked(record.Offset.Value + 1));
+            if ((attributes & RecordBatchWriter.ControlBit) == 0)
+            {
+                records.Add(record);
+            }
         }
 
         return rest.IsEmpty;

@@ -20,6 +20,7 @@ public static class RecordBatchWriter
 
     internal const int BaseTimeAt = 27;
     internal const short AppendTimeBit = 0b1000;
+    internal const short ControlBit = 0b10_0000;
     internal const byte Version = 2;
     private const int NoProducer = -1;
     private const int Null = -1;

@@ -16,6 +16,8 @@ public static class AdminCommands
         (RequestKind.DeleteGroup, "DELETE-GROUP", typeof(DeleteGroupRequest)),
         (RequestKind.DeleteOffsets, "DELETE-OFFSETS", typeof(DeleteOffsetsRequest)),
         (RequestKind.Compact, "COMPACT", typeof(CompactTopicRequest)),
+        (RequestKind.ListTransactions, "LIST-TRANSACTIONS", typeof(TransactionListRequest)),
+        (RequestKind.AbortTransaction, "ABORT-TRANSACTION", typeof(AbortTransactionRequest)),
     ];
 
     /// <summary>The kinds of these commands.</summary>

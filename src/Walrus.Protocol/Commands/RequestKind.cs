@@ -149,4 +149,10 @@ public enum RequestKind
 
     /// <summary><c>COMPACT json</c>: see <see cref="CompactTopicRequest"/>.</summary>
     Compact,
+
+    /// <summary><c>LIST-TRANSACTIONS [json]</c>: see <see cref="TransactionListRequest"/>.</summary>
+    ListTransactions,
+
+    /// <summary><c>ABORT-TRANSACTION json</c>: see <see cref="AbortTransactionRequest"/>.</summary>
+    AbortTransaction,
 }

@@ -25,4 +25,6 @@ namespace Walrus.Protocol;
 [JsonSerializable(typeof(GroupListDocument))]
 [JsonSerializable(typeof(GroupDetailsDocument))]
 [JsonSerializable(typeof(OffsetsDocument))]
+[JsonSerializable(typeof(TransactionListDocument))]
+[JsonSerializable(typeof(TransactionDocument))]
 public sealed partial class ProtocolJson : JsonSerializerContext;

@@ -61,6 +61,13 @@ public sealed record PartitionDocument
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? EndOffset { get; init; }
 
+    /// <summary>
+    /// The last stable offset: the first offset of the oldest open transaction, or else the end offset. Absent if the end offset is
+    /// absent, or if the cluster has never had a transactional producer.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? StableOffset { get; init; }
+
     /// <summary>The end offset of the first segment if compaction has merged earlier segments into it. Otherwise absent.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? CompactedEnd { get; init; }

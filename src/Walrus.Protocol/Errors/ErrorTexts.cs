@@ -62,6 +62,9 @@ public static class ErrorTexts
     /// <summary>The node has reached its limit of connections. It closes this one without having run any of its requests.</summary>
     public const string TooManyConnections = "too many connections";
 
+    /// <summary>A read of a sealed segment has reached a record of a transaction that is still open.</summary>
+    public const string OpenTransaction = "unavailable: the next record belongs to an open transaction";
+
     /// <summary>The request needs a partition's end while its leader is gone: nothing was done, and a later retry may succeed.</summary>
     public const string EndUnavailable = "unavailable: nobody can tell at the moment where the partition ends";
 

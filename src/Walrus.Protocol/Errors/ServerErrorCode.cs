@@ -71,4 +71,7 @@ public enum ServerErrorCode
 
     /// <summary>The Kafka group has members, so its offsets cannot be changed.</summary>
     GroupNotEmpty,
+
+    /// <summary>The next record belongs to an open transaction. A retry succeeds when the transaction has ended.</summary>
+    OpenTransaction,
 }

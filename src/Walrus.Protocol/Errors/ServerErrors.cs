@@ -14,6 +14,7 @@ public static class ServerErrors
         {
             "outcome unknown" when ProducerTexts.IsUnknownProducer(message) => ServerErrorCode.UnknownProducer,
             "outcome unknown" => ServerErrorCode.OutcomeUnknown,
+            "unavailable" when message == ErrorTexts.OpenTransaction => ServerErrorCode.OpenTransaction,
             "unavailable" => ServerErrorCode.Unavailable,
             "invalid access" or "invalid settings" or "invalid restore" or "invalid batch" or "invalid request" =>
                 ServerErrorCode.InvalidRequest,

@@ -36,6 +36,9 @@ public readonly struct Request
     /// <summary>READ: the approximate maximum response size in bytes.</summary>
     public int BytesMax { get; init; }
 
+    /// <summary>READ: whether the client accepts a placeholder for the transaction markers and aborted records before the end.</summary>
+    public bool SkipsHidden { get; init; }
+
     /// <summary>FETCH, READ: the expected topic id, or <see cref="TopicId.None"/> if omitted.</summary>
     public TopicId TopicId { get; init; }
 

@@ -30,13 +30,15 @@ public static partial class RequestParser
             return Request.Refused(BatchTexts.ReadRequiresAll);
         }
 
+        ReadOnlySpan<byte> idWord = NextWord(ref rest);
+        ReadOnlySpan<byte> option = NextWord(ref rest);
         long id = TopicId.None.Value;
         return TryNumber(partitionWord, int.MaxValue, out long partition)
             && TryNumber(segmentWord, int.MaxValue, out long segment)
             && TryNumber(indexWord, long.MaxValue, out long index)
             && TryNumber(bytesWord, int.MaxValue, out long bytes) && bytes > 0
-            && (IsBlank(rest)
-                || (TryNumber(NextWord(ref rest), Limits.MetadataNumberMax, out id) && id >= TopicId.First.Value && IsBlank(rest)))
+            && (idWord.IsEmpty || (TryNumber(idWord, Limits.MetadataNumberMax, out id) && id >= TopicId.First.Value))
+            && (option.IsEmpty || option.SequenceEqual("SKIP"u8)) && IsBlank(rest)
             ? new Request
             {
                 Kind = RequestKind.Read,
@@ -46,6 +48,7 @@ public static partial class RequestParser
                 Index = index,
                 BytesMax = (int)bytes,
                 TopicId = new TopicId(id),
+                SkipsHidden = !option.IsEmpty,
             }
             : Request.Refused(BatchTexts.ReadRequiresNumbers);
     }

@@ -32,9 +32,15 @@ public static partial class RequestWriter
 
     /// <summary><c>READ topic partition segment index bytes [id]</c></summary>
     public static void WriteRead(
-        IBufferWriter<byte> output, TopicName topic, int partition, SegmentNumber segment, long index, int bytesMax, TopicId id)
+        IBufferWriter<byte> output, TopicName topic, int partition, SegmentNumber segment, long index, int bytesMax, TopicId id) =>
+        WriteRead(output, topic, partition, segment, index, bytesMax, id, skipsHidden: false);
+
+    /// <summary><c>READ topic partition segment index bytes [id [SKIP]]</c>. See <see cref="Request.SkipsHidden"/>.</summary>
+    public static void WriteRead(
+        IBufferWriter<byte> output, TopicName topic, int partition, SegmentNumber segment, long index, int bytesMax, TopicId id,
+        bool skipsHidden)
     {
-        string tail = id == TopicId.None ? "" : $" {id}";
+        string tail = id == TopicId.None ? "" : skipsHidden ? $" {id} SKIP" : $" {id}";
         Write(
             output,
             CommandWords.Read,

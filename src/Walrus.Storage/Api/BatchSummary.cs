@@ -9,4 +9,10 @@ public readonly record struct BatchSummary(Offset First, int Count, EntryTimesta
 {
     /// <summary>The offset after its last entry. Exceeds the first offset plus the count when some offsets have no entry.</summary>
     public Offset Next { get; init; }
+
+    /// <summary>The batch's role in transactions.</summary>
+    public BatchKind Kind { get; init; }
+
+    /// <summary>The content of a transaction marker, or null for any other batch.</summary>
+    public TransactionMarker? Marker { get; init; }
 }

@@ -9,7 +9,8 @@ public delegate bool EntryPredicate(in EntryView entry);
 
 /// <summary>
 /// Removes records from uncompressed batches, for log compaction. The remaining records keep their offsets, timestamps, keys, values and
-/// headers. The batches lose their producer IDs, so that small ones can be merged. Not thread-safe.
+/// headers. The batches lose their producer IDs and their transactional attribute, so that small ones can be merged. The input must
+/// therefore hold no aborted or undecided records. Not thread-safe.
 /// </summary>
 public sealed class BatchFilter : IDisposable
 {
@@ -102,6 +103,7 @@ public sealed class BatchFilter : IDisposable
         (header with
         {
             BaseOffset = first,
+            Attributes = (short)(header.Attributes & ~BatchHeader.TransactionalBit),
             LastOffsetDelta = (int)(last - first),
             Count = count,
             MaxTimestamp = latest,

@@ -21,7 +21,7 @@ public enum IntakeFault
     /// <summary>The entries are malformed or do not match the count in the header.</summary>
     Entries,
 
-    /// <summary>The batch is transactional, sets a broker-only attribute, or has a producer id without an epoch or sequence.</summary>
+    /// <summary>The batch sets an attribute that the rules forbid, or has a producer id without an epoch or sequence.</summary>
     Marks,
 
     /// <summary>A timestamp exceeds <see cref="IntakeRules.Newest"/>.</summary>
@@ -43,6 +43,12 @@ public readonly record struct IntakeRules()
     /// <summary>Each entry must have a key.</summary>
     public bool NeedsKeys { get; init; }
 
+    /// <summary>Accepts a transactional batch of an idempotent producer.</summary>
+    public bool AllowsTransactional { get; init; }
+
+    /// <summary>Accepts a <see cref="BatchKind.Placeholder"/>, with which a restore reproduces a log's end offset.</summary>
+    public bool AllowsPlaceholder { get; init; }
+
     /// <summary>The timestamp that all entries get, overriding the producer's; null keeps theirs.</summary>
     public EntryTimestamp? AppendTime { get; init; }
 }
@@ -59,8 +65,7 @@ public readonly record struct IntakeResult(IntakeFault Fault, ReadyBatch Batch, 
 /// </summary>
 public sealed class BatchIntake : IDisposable
 {
-    /// <summary>The transactional, control and delete-horizon attributes.</summary>
-    private const short RejectedAttributes = 0b111_0000;
+    private const short DeleteHorizonBit = 0b100_0000;
 
     private readonly Codecs _codecs = new();
     private readonly BatchDecompressor _decompressor;
@@ -74,7 +79,7 @@ public sealed class BatchIntake : IDisposable
         ReadOnlySpan<byte> span = bytes.Span;
         IntakeFault fault = BatchCheck.VerifyHeader(span, out BatchHeader header) switch
         {
-            BatchFault.None => Judge(header),
+            BatchFault.None => Judge(span, header, rules),
             BatchFault.BadCrc => IntakeFault.Checksum,
             BatchFault.BadCount => IntakeFault.Entries,
             _ => span.Length > Limits.BatchBytesMax ? IntakeFault.TooLarge : IntakeFault.NoBatch,
@@ -101,14 +106,20 @@ public sealed class BatchIntake : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _codecs.Dispose();
 
-    private static IntakeFault Judge(in BatchHeader header)
+    private static IntakeFault Judge(ReadOnlySpan<byte> batch, in BatchHeader header, in IntakeRules rules)
     {
         bool hasProducer = header.ProducerId >= 0;
+        bool isAllowed = (header.Attributes & DeleteHorizonBit) == 0 && header.Kind switch
+        {
+            BatchKind.Plain => true,
+            BatchKind.Transactional => rules.AllowsTransactional && header.Stamp is not null && !header.HasHoles,
+            BatchKind.Placeholder => rules.AllowsPlaceholder && ControlBatches.IsPlaceholder(batch, header),
+            _ => false,
+        };
         return header.BaseOffset != Offset.Zero ? IntakeFault.NoBatch
             // Brotli is a Walrus extension that Kafka clients cannot read.
             : header.Compression == CompressionCode.Brotli ? IntakeFault.Compression
-            : (header.Attributes & RejectedAttributes) != 0 || (hasProducer && (header.ProducerEpoch < 0 || header.BaseSequence < 0))
-                ? IntakeFault.Marks
+            : !isAllowed || (hasProducer && (header.ProducerEpoch < 0 || header.BaseSequence < 0)) ? IntakeFault.Marks
             : IntakeFault.None;
     }
 

@@ -21,10 +21,8 @@ public readonly struct ReadyBatch
         Count = header.Count;
         Span = header.LastOffsetDelta + 1;
         MaxTimestamp = header.MaxTimestamp;
-        Producer = header.ProducerId > 0
-            ? new ProducerStamp(
-                new ProducerId(header.ProducerId), new ProducerEpoch(header.ProducerEpoch), new SequenceNumber(header.BaseSequence))
-            : null;
+        Producer = header.Stamp;
+        Kind = header.Kind;
     }
 
     /// <summary>The encoded batch, possibly compressed. This struct does not own the memory.</summary>
@@ -50,6 +48,14 @@ public readonly struct ReadyBatch
 
     /// <summary>The producer id, epoch and base sequence, or null for a non-idempotent producer.</summary>
     public ProducerStamp? Producer { get; }
+
+    /// <summary>The batch's role in transactions.</summary>
+    public BatchKind Kind { get; }
+
+    /// <summary>The content of a transaction marker, or null for any other batch.</summary>
+    public TransactionMarker? Marker => Kind == BatchKind.Marker && BatchHeader.TryRead(Bytes.Span, out BatchHeader header)
+        ? ControlBatches.ReadMarker(Bytes.Span, header)
+        : null;
 
     /// <summary>
     /// Accepts a batch that another node of the cluster has already validated. False when the bytes are not a whole batch.

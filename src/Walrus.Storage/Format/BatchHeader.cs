@@ -25,6 +25,9 @@ internal readonly record struct BatchHeader
     /// <summary>The value of the three producer fields in a batch that no idempotent producer wrote.</summary>
     public const int NoProducer = -1;
 
+    public const short TransactionalBit = 0b1_0000;
+    public const short ControlBit = 0b10_0000;
+
     private const short CompressionMask = 0b111;
     private const short LogAppendTimeBit = 0b1000;
 
@@ -93,6 +96,19 @@ internal readonly record struct BatchHeader
 
     /// <summary>True when every entry's time is <see cref="MaxTimestamp"/>, whatever its delta says.</summary>
     public bool IsLogAppendTime => (Attributes & LogAppendTimeBit) != 0;
+
+    public BatchKind Kind => (Attributes & (TransactionalBit | ControlBit)) switch
+    {
+        0 => BatchKind.Plain,
+        TransactionalBit => BatchKind.Transactional,
+        ControlBit => BatchKind.Placeholder,
+        _ => BatchKind.Marker,
+    };
+
+    /// <summary>The idempotent producer's fields, or null. A marker has no sequence number and so no stamp.</summary>
+    public ProducerStamp? Stamp => this is { ProducerId: > 0, ProducerEpoch: >= 0, BaseSequence: >= 0 }
+        ? new ProducerStamp(new ProducerId(ProducerId), new ProducerEpoch(ProducerEpoch), new SequenceNumber(BaseSequence))
+        : null;
 
     /// <summary>Parses a header. Returns false if it is truncated, not v2, or has out-of-range fields. Does not verify the CRC.</summary>
     public static bool TryRead(ReadOnlySpan<byte> from, out BatchHeader header)

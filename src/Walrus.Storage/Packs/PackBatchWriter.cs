@@ -82,7 +82,10 @@ internal sealed class PackBatchWriter(PackWriter writer, PackEncoding encoding) 
     private void Write(ReadOnlySpan<byte> batch)
     {
         ReadOnlySpan<byte> stored = batch;
-        if (_compresses && BatchHeader.TryRead(batch, out BatchHeader header) && !header.IsCompressed)
+
+        // Readers decode control batches without decompressing them.
+        if (_compresses && BatchHeader.TryRead(batch, out BatchHeader header)
+            && header is { IsCompressed: false, Kind: BatchKind.Plain or BatchKind.Transactional })
         {
             CompressStatus status = _compressor!.TryCompressBatch(batch, out ReadOnlySpan<byte> compressed);
             stored = status == CompressStatus.Done ? compressed : batch;

@@ -46,12 +46,13 @@ public static class RecordBatches
             return false;
         }
 
+        summary = new BatchSummary(header.BaseOffset, header.Count, header.MaxTimestamp, header.Stamp)
+        {
+            Next = header.NextOffset,
+            Kind = header.Kind,
+            Marker = header.Kind == BatchKind.Marker ? ControlBatches.ReadMarker(batches[..header.TotalBytes], header) : null,
+        };
         batches = batches[header.TotalBytes..];
-        ProducerStamp? producer = header is { ProducerId: > 0, ProducerEpoch: >= 0, BaseSequence: >= 0 }
-            ? new ProducerStamp(
-                new ProducerId(header.ProducerId), new ProducerEpoch(header.ProducerEpoch), new SequenceNumber(header.BaseSequence))
-            : null;
-        summary = new BatchSummary(header.BaseOffset, header.Count, header.MaxTimestamp, producer) { Next = header.NextOffset };
         return true;
     }
 
@@ -131,8 +132,8 @@ public static class RecordBatches
     public static IReadOnlyList<Entry> LendChecked(ReadOnlyMemory<byte> batches, Offset from, Offset until) =>
         Entries(Whole(batches.Span, out int count), count, from, until, batches);
 
-    /// <summary>The offset after the last of <paramref name="batches"/>, which were checked.</summary>
-    internal static Offset NextOf(ReadOnlySpan<byte> batches)
+    /// <summary>The offset after the last of <paramref name="batches"/>, which must be valid. Zero if there are none.</summary>
+    public static Offset NextOf(ReadOnlySpan<byte> batches)
     {
         Offset next = default;
         while (TryTake(ref batches, out BatchSummary summary))

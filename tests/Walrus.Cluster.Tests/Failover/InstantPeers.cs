@@ -40,10 +40,10 @@ internal sealed class InstantPeers : ISegmentPeers
     public ValueTask<WatchResponse?> WatchAsync(NodeId node, WatchRequest request, CancellationToken cancellationToken) =>
         new((WatchResponse?)null);
 
-    public ValueTask<(Offset Committed, Offset LogEnd)?> FindEndsAsync(
+    public ValueTask<ReplicaEnds?> FindEndsAsync(
         NodeId node, SegmentId segment, CancellationToken cancellationToken) => new(
         Read(node, new ReadRequest(segment, new Offset(Limits.MetadataNumberMax), null, 1))?.Header is { Fate: ReplicaReadStatus.AtEnd } end
-            ? (end.Committed, end.End)
+            ? new ReplicaEnds(end.Committed, end.End, end.Committed)
             : null);
 
     public ValueTask<ReplicaAges?> AgesAsync(NodeId node, AgesRequest request, CancellationToken cancellationToken) =>

@@ -40,8 +40,8 @@ public sealed class LeaderSequencesTests : IDisposable
         {
             (SequenceVerdict verdict, TaskCompletionSource<AppendOutcome>? own, _) = Decide(stamp);
             verdict.ShouldBe(SequenceVerdict.Append);
-            _sequences.Stored(stamp, 3, new Offset(3 * stamp.Id.Value));
-            _sequences.Finish(stamp, 3, own!, new AppendOutcome(AppendStatus.Acknowledged, new Offset(3 * stamp.Id.Value)));
+            _sequences.Stored(new(stamp, 3), new Offset(3 * stamp.Id.Value));
+            _sequences.Finish(new(stamp, 3), own!, new AppendOutcome(AppendStatus.Acknowledged, new Offset(3 * stamp.Id.Value)));
         }
     }
 
@@ -56,8 +56,8 @@ public sealed class LeaderSequencesTests : IDisposable
     {
         (_, TaskCompletionSource<AppendOutcome>? first, _) = Decide(First);
         (_, TaskCompletionSource<AppendOutcome>? second, _) = Decide(Second);
-        _sequences.Failed(First, 3);
-        _sequences.Finish(First, 3, first!, new AppendOutcome(AppendStatus.Failed));
+        _sequences.Failed(new(First, 3));
+        _sequences.Finish(new(First, 3), first!, new AppendOutcome(AppendStatus.Failed));
 
         Task<AppendOutcome>? end = null;
         if (isOnItsWay)
@@ -66,8 +66,8 @@ public sealed class LeaderSequencesTests : IDisposable
             end = Decide(Second).End.ShouldNotBeNull();
         }
 
-        _sequences.Stored(Second, 3, new Offset(10));
-        _sequences.Finish(Second, 3, second!, new AppendOutcome(AppendStatus.Acknowledged, new Offset(10)));
+        _sequences.Stored(new(Second, 3), new Offset(10));
+        _sequences.Finish(new(Second, 3), second!, new AppendOutcome(AppendStatus.Acknowledged, new Offset(10)));
 
         Decide(First).Verdict.ShouldBe(SequenceVerdict.OutOfOrder);
         Decide(Second).Verdict.ShouldBe(SequenceVerdict.Duplicate);
@@ -84,10 +84,10 @@ public sealed class LeaderSequencesTests : IDisposable
     {
         (_, TaskCompletionSource<AppendOutcome>? first, _) = Decide(First);
         (_, TaskCompletionSource<AppendOutcome>? second, _) = Decide(Second);
-        _sequences.Failed(First, 3);
-        _sequences.Finish(First, 3, first!, new AppendOutcome(AppendStatus.Failed));
-        _sequences.Failed(Second, 3);
-        _sequences.Finish(Second, 3, second!, new AppendOutcome(AppendStatus.Failed));
+        _sequences.Failed(new(First, 3));
+        _sequences.Finish(new(First, 3), first!, new AppendOutcome(AppendStatus.Failed));
+        _sequences.Failed(new(Second, 3));
+        _sequences.Finish(new(Second, 3), second!, new AppendOutcome(AppendStatus.Failed));
 
         Decide(First).Verdict.ShouldBe(SequenceVerdict.Append);
         Decide(Second).Verdict.ShouldBe(SequenceVerdict.Append);
@@ -97,9 +97,8 @@ public sealed class LeaderSequencesTests : IDisposable
     private (SequenceVerdict Verdict, TaskCompletionSource<AppendOutcome>? Own, Task<AppendOutcome>? End) Decide(ProducerStamp stamp)
     {
         SequenceVerdict verdict = _sequences.Decide(
-            stamp,
-            3,
-            takesUnknown: false,
+            new ProducerBatch(stamp, 3),
+            default,
             stamp,
             _appended.Add,
             out TaskCompletionSource<AppendOutcome>? own,

@@ -46,8 +46,7 @@ public sealed class ProducerCodecTests
             for (int run = 0; run < Limits.ProducerRunsKept; run++)
             {
                 table.Stored(
-                    Stamp(producer, 1_000_000 + (1_000 * run)),
-                    1_000,
+                    new(Stamp(producer, 1_000_000 + (1_000 * run)), 1_000),
                     new Offset((1L << 40) + (run * 1_000_000_000L) + (producer * 2_000L)),
                     TimeSpan.FromSeconds(run));
             }
@@ -64,7 +63,7 @@ public sealed class ProducerCodecTests
         ProducerTable table = new();
         for (int producer = 1; producer <= Limits.ProducersKeptSilentMax + 10; producer++)
         {
-            table.Stored(Stamp(producer, 0), 1, new Offset(producer), TimeSpan.FromSeconds(producer));
+            table.Stored(new(Stamp(producer, 0), 1), new Offset(producer), TimeSpan.FromSeconds(producer));
         }
 
         ProducerTable read =
@@ -183,16 +182,16 @@ public sealed class ProducerCodecTests
     private static ProducerTable TwoProducers()
     {
         ProducerTable table = new();
-        table.Stored(Stamp(2, 0, epoch: 1), 3, new Offset(10), TimeSpan.FromMinutes(9));
-        table.Stored(Stamp(1, 4), 2, new Offset(20), TimeSpan.FromMinutes(5));
+        table.Stored(new(Stamp(2, 0, epoch: 1), 3), new Offset(10), TimeSpan.FromMinutes(9));
+        table.Stored(new(Stamp(1, 4), 2), new Offset(20), TimeSpan.FromMinutes(5));
         return table;
     }
 
     private static byte[] SoundTable()
     {
         ProducerTable table = new();
-        table.Stored(Stamp(1, 0), 3, new Offset(10), TimeSpan.Zero);
-        table.Stored(Stamp(1, 3), 1, new Offset(30), TimeSpan.Zero);
+        table.Stored(new(Stamp(1, 0), 3), new Offset(10), TimeSpan.Zero);
+        table.Stored(new(Stamp(1, 3), 1), new Offset(30), TimeSpan.Zero);
         return ProducerTableCodec.Encode(table, FormatLevel.Newest, Now);
     }
 

@@ -38,9 +38,9 @@ public sealed class ProducerTableTests
         ProducerTable table = new();
         table.Decide(Stamp(1, 0), 1, Now).Verdict.ShouldBe(SequenceVerdict.Append);
         table.Decide(Stamp(1, 1), 1, Now).Verdict.ShouldBe(SequenceVerdict.Append);
-        table.Stored(Stamp(1, 1), 1, new Offset(6), Now);
+        table.Stored(new(Stamp(1, 1), 1), new Offset(6), Now);
         table.Decide(Stamp(1, 0), 1, Now).Verdict.ShouldBe(SequenceVerdict.UnderWay);
-        table.Stored(Stamp(1, 0), 1, new Offset(5), Now);
+        table.Stored(new(Stamp(1, 0), 1), new Offset(5), Now);
         table.Decide(Stamp(1, 2), 1, Now).Verdict.ShouldBe(SequenceVerdict.Append);
     }
 
@@ -181,7 +181,7 @@ public sealed class ProducerTableTests
         ProducerTable late = new();
         for (int producer = 1; producer <= 10; producer++)
         {
-            late.Stored(Stamp(1_000_000 + producer, 0), 1, new Offset(1_000_000 + producer), Now + TimeSpan.FromSeconds(1));
+            late.Stored(new(Stamp(1_000_000 + producer, 0), 1), new Offset(1_000_000 + producer), Now + TimeSpan.FromSeconds(1));
         }
 
         late.Merge(Crowd(Limits.ProducersPerPartitionMax));
@@ -222,11 +222,11 @@ public sealed class ProducerTableTests
                 (int producer, int count) = given.Batches[index];
                 ProducerStamp stamp = Stamp(producer, next.GetValueOrDefault(producer));
                 next[producer] = next.GetValueOrDefault(producer) + count;
-                whole.Stored(stamp, count, new Offset(offset), Now);
-                (index <= given.Cut ? early : late).Stored(stamp, count, new Offset(offset), Now);
+                whole.Stored(new(stamp, count), new Offset(offset), Now);
+                (index <= given.Cut ? early : late).Stored(new(stamp, count), new Offset(offset), Now);
                 if (index == given.Cut)
                 {
-                    late.Stored(stamp, count, new Offset(offset), Now); // One that both tell.
+                    late.Stored(new(stamp, count), new Offset(offset), Now); // One that both tell.
                 }
 
                 offset += count;
@@ -260,7 +260,7 @@ public sealed class ProducerTableTests
     private static void Store(ProducerTable table, ProducerStamp stamp, int count, long offset)
     {
         table.Decide(stamp, count, Now).Verdict.ShouldBe(SequenceVerdict.Append);
-        table.Stored(stamp, count, new Offset(offset), Now);
+        table.Stored(new(stamp, count), new Offset(offset), Now);
     }
 
     /// <summary>
@@ -295,7 +295,7 @@ public sealed class ProducerTableTests
                         return false;
                     }
 
-                    table.Stored(stamp, count, new Offset(end), Now);
+                    table.Stored(new(stamp, count), new Offset(end), Now);
                     break;
                 case SequenceVerdict.Duplicate when expected is not { IsNew: false } || expected.Value.Offset != decision.Offset.Value:
                 case SequenceVerdict.OutOfOrder or SequenceVerdict.Fenced or SequenceVerdict.UnknownProducer when expected is not null:

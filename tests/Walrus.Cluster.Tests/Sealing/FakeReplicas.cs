@@ -147,6 +147,8 @@ internal sealed class FakeReplicas : ISegmentReplicas, ISealedReplicas, IAsyncDi
 
     public Func<NodeId, SegmentId, bool>? IsWatched { get; private set; }
 
+    public Offset? FindStableEnd(SegmentId segment) => Find(segment)?.Committed;
+
     public ReplicaExtent? Find(SegmentId segment) =>
         _copies.TryGetValue(segment, out Copy? copy) ? new ReplicaExtent(copy.Base, copy.Log.End, copy.Committed) : null;
 

@@ -48,7 +48,8 @@ public sealed class SegmentRequestTests
             static bytes => ReplicaAges.TryDecode(bytes) is { } it ? ReplicaAges.Encode(it) : null),
         (StatusRequest.Encode([new ConfirmLeaderRequest(Id, Epoch(4))]),
             static bytes => StatusRequest.TryDecode(bytes) is { } it ? StatusRequest.Encode(it) : null),
-        (StatusRequest.EncodeResponse([new ReplicaStatus(true, (new Offset(200), new Offset(300))), new ReplicaStatus(false, null)]),
+        (StatusRequest.EncodeResponse(
+            [new ReplicaStatus(true, new(new Offset(200), new Offset(300), new Offset(100))), new ReplicaStatus(false, null)]),
             static bytes => StatusRequest.TryDecodeResponse(bytes) is { } it ? StatusRequest.EncodeResponse(it) : null),
         (new WatchRequest(WatchPurpose.Follower, 9, [new SegmentWatermark(Id, new Offset(200))]).Encode(),
             static bytes => WatchRequest.TryDecode(bytes)?.Encode()),

@@ -1,3 +1,4 @@
+using Walrus.Kafka.Coordination;
 using Walrus.Kafka.Groups;
 
 namespace Walrus.Kafka.Tests.Groups;
@@ -30,11 +31,11 @@ internal sealed class Bench(TimeSpan firstDelay = default)
         }
     }
 
-    public Dictionary<string, IKafkaResponse> Do(Action<GroupTable, GroupEffects> what)
+    public Dictionary<string, IKafkaResponse> Do(Action<GroupTable, CoordinatorEffects> what)
     {
-        GroupEffects effects = new();
+        CoordinatorEffects effects = new();
         what(Table, effects);
-        Log.AddRange(effects.Records);
+        Log.AddRange(effects.Records.Cast<GroupRecord>());
         return effects.Answers.ToDictionary(answer => (string)answer.Asker, answer => answer.Answer);
     }
 

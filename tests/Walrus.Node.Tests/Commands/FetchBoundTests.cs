@@ -1,3 +1,4 @@
+using System.Reflection;
 using System.Text;
 using Walrus.Broker.Frontends.Native.Commands;
 using Walrus.Broker.Node.Clustering;
@@ -20,10 +21,17 @@ public sealed class FetchBoundTests
         ClusterNode part = node.Part;
         TimeProvider time = TimeProvider.System;
         TopicLookup topics = new(part.View, part.CatchUpAsync, time);
-        FetchCommands handler = new(new FetchService(part.View, topics, reader: null!, part.Data.Ends, lease: null!, time));
+        FetchCommands handler =
+            new(new FetchService(part.View, topics, DispatchProxy.Create<IDataPlane, NullMembers>(), lease: null!, time));
 
         Reply reply = await handler.RunAsync($"FETCH logs 1 {index}");
 
         reply.Outcome.ShouldBe(ReplyOutcome.Empty);
+    }
+
+    /// <summary>Returns null for every part, so that any read fails the test.</summary>
+    public class NullMembers : DispatchProxy
+    {
+        protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) => null;
     }
 }

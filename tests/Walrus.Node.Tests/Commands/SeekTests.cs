@@ -28,7 +28,9 @@ public sealed class SeekTests
         HalfLedView view = new(part.View, new TopicName("wide"));
         using SegmentPeers peers = new(view, part.Data.Segments, _time, NullLoggerFactory.Instance);
         GroupCommands handler = new(
-            new GroupAdminService(new TopicLookup(view, part.CatchUpAsync, _time), part.Data.Groups, new CommittedEnds(view, peers, _time)),
+            new GroupAdminService(
+                new TopicLookup(view, part.CatchUpAsync, _time), part.Data.Groups, new CommittedEnds(view, peers, _time),
+                part.Data.Committed),
             TestCommands.Authorizer);
 
         Task<Reply> seek = handler.RunAsync("SEEK wide g end").AsTask();

@@ -2,7 +2,9 @@ using Walrus.Broker.Frontends.Kafka;
 using Walrus.Broker.Frontends.Kafka.Fetching;
 using Walrus.Broker.Memory;
 using Walrus.Broker.Node.Clustering;
+using Walrus.Broker.Node.Coordinators;
 using Walrus.Broker.Node.KafkaGroups;
+using Walrus.Broker.Node.Transactions;
 using Walrus.Broker.Security;
 using Walrus.Broker.Services;
 using Walrus.Cluster;
@@ -30,6 +32,7 @@ internal sealed class FetchRig : IDataPlane, IAsyncDisposable
         (View, Timers) = (new CountingView(nodes[node].View), new CountingTime(time));
         Peers = new ObservedPeers(nodes[node].Peers, new NodeId(node));
         Reader = new PartitionReader(View, Peers, nodes[node].Replicas, nodes[node].Peers.Log, Timers);
+        Committed = new CommittedReader(Reader, View, Timers);
         Ends = new CommittedEnds(View, Peers, time);
         TopicLookup lookup = new(View, _ => new ValueTask<bool>(ReachesMetadataLeader), time);
         LogServices services = new(View, lookup, nodes.Cluster, this, time);
@@ -55,6 +58,8 @@ internal sealed class FetchRig : IDataPlane, IAsyncDisposable
 
     public PartitionReader Reader { get; }
 
+    public CommittedReader Committed { get; }
+
     public CommittedEnds Ends { get; }
 
     SegmentHost IDataPlane.Segments => null!;
@@ -63,7 +68,9 @@ internal sealed class FetchRig : IDataPlane, IAsyncDisposable
 
     GroupHost IDataPlane.KafkaGroups => null!;
 
-    GroupRelay IDataPlane.KafkaRelay => null!;
+    TransactionService IDataPlane.Transactions => null!;
+
+    CoordinatorRelay IDataPlane.KafkaRelay => null!;
 
     /// <summary>Creates a topic with a partition for each assignment, and serves it on <paramref name="node"/>.</summary>
     public static async Task<FetchRig> StartAsync(int node, IEnumerable<SegmentAssignment> partitions, int keptPartitionsMax = 10_000)

@@ -37,11 +37,11 @@ internal sealed class ObservedPeers(ISegmentPeers inner, NodeId own) : PeersInFr
         return await base.ReadAsync(node, request, cancellationToken);
     }
 
-    public override async ValueTask<(Offset Committed, Offset LogEnd)?> FindEndsAsync(
+    public override async ValueTask<ReplicaEnds?> FindEndsAsync(
         NodeId node, SegmentId segment, CancellationToken cancellationToken)
     {
         await PassAsync(node, EndGate, cancellationToken);
-        (Offset Committed, Offset LogEnd)? ends = await base.FindEndsAsync(node, segment, cancellationToken);
+        ReplicaEnds? ends = await base.FindEndsAsync(node, segment, cancellationToken);
         if (node != own)
         {
             Interlocked.Increment(ref _endResponses);

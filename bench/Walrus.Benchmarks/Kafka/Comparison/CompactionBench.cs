@@ -41,6 +41,7 @@ internal sealed class CompactionBench(
         await client.CreateTopicAsync("table", 1, settings, token);
         await cluster.CreateTopicAsync(Probes, 1, token);
         await FillAsync(keys, token);
+        _ = await ProbeAsync(Task.Delay(options.Time, token)); // The first records wait for metadata and producer state.
         await cluster.WaitForCalmAsync(options.WarmUp, token);
         report(new Figure("largest pack files of a node before, MiB", cluster.LargestBytesOf("*.pack") / Mebibyte));
         report(new Figure("largest anonymous memory of a node before, MiB", cluster.LargestAnonymousBytes / Mebibyte));

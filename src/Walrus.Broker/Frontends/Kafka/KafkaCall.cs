@@ -63,6 +63,12 @@ internal sealed record ClientOrigin(EndPoint? Remote, IPEndPoint? Local)
 
     /// <summary>The client host in Kafka's format, such as <c>/10.0.0.1</c>.</summary>
     public string HostText { get; init; } = Remote is IPEndPoint ip ? $"/{ip.Address}" : "/unknown";
+
+    /// <summary>Identifies the connection to a <see cref="Walrus.Kafka.Transactions.ConnectionFence"/>. Empty for exempt clients.</summary>
+    public Guid Connection { get; set; }
+
+    /// <summary>Makes this a new connection for the fence, after a request whose forwarded copy may still be in flight.</summary>
+    public void RenewConnection() => Connection = Connection == Guid.Empty ? Guid.Empty : Guid.NewGuid();
 }
 
 /// <summary>A handler's result.</summary>

@@ -1,4 +1,5 @@
 using Walrus.Broker.Node.Clustering;
+using Walrus.Broker.Node.Coordinators;
 using Walrus.Broker.Node.Links;
 using Walrus.Broker.Services;
 using Walrus.Cluster;
@@ -34,6 +35,18 @@ internal sealed record KafkaContext(
         return !await Topics.TryCatchUpAsync() ? (null, whenUncertain)
             : FindLocally(reference) is { } topic ? (topic, KafkaError.None)
             : (null, reference.Name is null ? KafkaError.UnknownTopicId : KafkaError.UnknownTopicOrPartition);
+    }
+
+    /// <summary>Creates a coordinator topic unless it exists. Returns false if this node does not know it even then.</summary>
+    public async ValueTask<bool> EnsureCoordinatorsAsync(TopicName topic)
+    {
+        if (View.HasMajority && View.State.FindTopic(topic) is null)
+        {
+            _ = await Services.Topics.CreateAsync(
+                new TopicDefinition(topic, CoordinatorTopics.Partitions) { Configuration = CoordinatorTopics.Configuration });
+        }
+
+        return View.State.FindTopic(topic) is not null;
     }
 
     /// <summary>Finds a topic by name or ID in the local metadata.</summary>

@@ -1,3 +1,4 @@
+using Walrus.Cluster;
 using Walrus.Kafka;
 
 namespace Walrus.Broker.Frontends.Kafka;
@@ -12,11 +13,13 @@ internal sealed class UnsupportedApiVersions
 internal sealed class KafkaDispatcher
 {
     private readonly Dictionary<ApiKey, IKafkaHandler> _handlers = [];
+    private readonly IClusterView _view;
 
     /// <summary><paramref name="before"/> lists the APIs that are handled before dispatch and need no handler.</summary>
     /// <exception cref="ArgumentException">An advertised API has no handler, or more than one.</exception>
-    public KafkaDispatcher(IEnumerable<IKafkaHandler> handlers, IReadOnlyList<ApiKey> before)
+    public KafkaDispatcher(IEnumerable<IKafkaHandler> handlers, IReadOnlyList<ApiKey> before, IClusterView view)
     {
+        _view = view;
         foreach (IKafkaHandler handler in handlers)
         {
             foreach (ApiKey key in handler.Keys)
@@ -45,9 +48,17 @@ internal sealed class KafkaDispatcher
         _ => _handlers[call.Header.Range.Key].HandleAsync(call),
     };
 
-    private static KafkaReply ListVersions(ApiVersionsRequest request, KafkaCall call)
+    private KafkaReply ListVersions(ApiVersionsRequest request, KafkaCall call)
     {
         call.EpochRequestGuard?.Software = request.Software;
-        return new KafkaReply(new ApiVersionsResponse(KafkaError.None, ApiVersionTable.All));
+
+        // kafkajs names no software. It is exempt from the connection fence, because it does not retry EndTxn.
+        call.Client.Connection = request.Software is null ? Guid.Empty : Guid.NewGuid();
+        FormatLevel level = _view.State.Level;
+        return new KafkaReply(new ApiVersionsResponse(KafkaError.None, ApiVersionTable.All)
+        {
+            Features = [new KafkaFeature("transaction.version", Max: 2, Level: level >= FormatLevel.Two ? (short)2 : (short)0)],
+            FeaturesEpoch = level.Value,
+        });
     }
 }

@@ -3,7 +3,9 @@ using Walrus.Broker.Frontends.Kafka.Configs;
 using Walrus.Broker.Frontends.Kafka.Fetching;
 using Walrus.Broker.Frontends.Kafka.Groups;
 using Walrus.Broker.Frontends.Kafka.Records;
+using Walrus.Broker.Frontends.Kafka.Relaying;
 using Walrus.Broker.Frontends.Kafka.Topics;
+using Walrus.Broker.Frontends.Kafka.Transactions;
 using Walrus.Broker.Node.Clustering;
 using Walrus.Broker.Security;
 using Walrus.Broker.Services;
@@ -40,18 +42,21 @@ internal static class KafkaRequests
             new FetchHandler(context),
             new ListOffsetsHandler(context),
             new DeleteRecordsHandler(context),
-            new InitProducerIdHandler(context.Services.Produce),
             new TopicsHandler(context, creation),
             new DescribeLogDirsHandler(context),
             new ConfigsHandler(context),
             new FindCoordinatorHandler(context, brokers),
-            Relaying(new MembersHandler(context.Data.KafkaGroups)),
-            Relaying(new GroupOffsetsHandler(context, context.Data.KafkaGroups)),
-            Relaying(new GroupsHandler(context.Data.KafkaGroups)),
-        ], KafkaAuthorizer.Keys);
+            ForGroups(new MembersHandler(context.Data.KafkaGroups)),
+            ForGroups(new GroupOffsetsHandler(context, context.Data.KafkaGroups)),
+            ForGroups(new GroupsHandler(context.Data.KafkaGroups)),
+            ForTransactions(new TransactionsHandler(context)),
+            ForTransactions(new TransactionAdminHandler(context)),
+        ], KafkaAuthorizer.Keys, context.View);
         context.Data.KafkaRelay.Serve(new RelayTarget(dispatcher));
         return dispatcher;
 
-        RelayingHandler Relaying(IKafkaHandler here) => new(here, context, shutdown);
+        RelayingHandler ForGroups(IKafkaHandler here) => new(here, context.Data.KafkaGroups, context, shutdown);
+
+        RelayingHandler ForTransactions(IKafkaHandler here) => new(here, context.Data.Transactions.Coordinators, context, shutdown);
     }
 }

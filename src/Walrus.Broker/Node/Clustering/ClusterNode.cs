@@ -61,7 +61,7 @@ internal sealed partial class ClusterNode : IAsyncDisposable
         };
         CompactionOptions compaction = new() { SpareBytes = () => parts.Engine.SpareBytes, DoubtsClock = () => parts.Engine.DoubtsClock };
         _compactor = new LogCompactor(
-            new CompactionDependencies(View, Proposer, Data.Reader, Data.Segments, Data.Peers, compaction, parts.Time),
+            new CompactionDependencies(View, Proposer, Data.Committed, Data.Segments, Data.Peers, compaction, parts.Time),
             Data.Segments,
             _rollover,
             parts.Logging);

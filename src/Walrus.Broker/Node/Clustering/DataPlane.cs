@@ -1,18 +1,21 @@
 using Microsoft.Extensions.Logging;
+using Walrus.Broker.Node.Coordinators;
 using Walrus.Broker.Node.KafkaGroups;
+using Walrus.Broker.Node.Transactions;
 using Walrus.Cluster;
 using Walrus.Kafka;
 using Walrus.Peers;
 
 namespace Walrus.Broker.Node.Clustering;
 
-/// <summary>Wires together the components that store, replicate, route and read records, and the consumer group coordinators.</summary>
+/// <summary>Wires together the components that store, replicate, route and read records, and the coordinators.</summary>
 internal sealed class DataPlane : IDataPlane, IAsyncDisposable
 {
     private readonly CursorHost _cursorHost;
     private readonly SegmentPeers _peers;
     private readonly SegmentMaintenance _maintenance;
     private readonly ProducerHost _producers;
+    private readonly AbandonedTransactions _abandoned;
     private readonly PeerRpcClient _calls = new();
     private ClusterMetadata? _seen;
 
@@ -36,18 +39,19 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
         Router = new PartitionRouter(view, Segments, parts.Engine.WaitForRoomAsync, _calls, parts.Time, parts.Logging);
         _peers = new SegmentPeers(view, Segments, parts.Time, parts.Logging);
         Reader = new PartitionReader(view, _peers, Segments, _peers.Log, parts.Time) { Lease = lease };
+        Committed = new CommittedReader(Reader, view, parts.Time);
         Ends = new CommittedEnds(view, _peers, parts.Time);
         Contents = new SegmentContents(view, _peers, parts.Time);
         _maintenance = new SegmentMaintenance(parts, view, proposer, (Segments, _peers), leads);
-        _cursorHost = new CursorHost(view, Segments, Reader, proposer, parts.Time, parts.Logging, Ends);
+        _cursorHost = new CursorHost(view, Segments, Committed, proposer, parts.Time, parts.Logging, Ends);
         Cursors = new SharedCursors(view, _cursorHost, _calls, parts.Time, parts.Logging);
         Groups = new ConsumerGroups(view, _cursorHost, _calls, parts.Time, parts.Logging);
-        KafkaRelay = new GroupRelay(_calls);
-        KafkaGroups = new GroupHost(
-            new CoordinatorDependencies(view, Segments, Reader, proposer, parts.Time, parts.Logging.CreateLogger<GroupHost>()),
-            _calls,
-            Ends.IsLedAsync,
-            parts.Options.FirstRebalanceDelay);
+        KafkaRelay = new CoordinatorRelay(view, _calls);
+        CoordinatorDependencies coordinators = new(view, Segments, Reader, proposer, parts.Time, parts.Logging.CreateLogger<GroupHost>());
+        KafkaGroups = new GroupHost(coordinators, _calls, Ends.IsLedAsync, parts.Options.FirstRebalanceDelay);
+        ILogger log = parts.Logging.CreateLogger<TransactionHost>();
+        Transactions = new TransactionService(coordinators with { Log = log }, _calls, Ends.IsLedAsync, Router, KafkaGroups);
+        _abandoned = new AbandonedTransactions(view, Segments, KafkaGroups, Transactions, parts.Time, log);
     }
 
     /// <summary>The local segment replicas.</summary>
@@ -58,6 +62,9 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
 
     /// <summary>Reads from a local or remote replica.</summary>
     public PartitionReader Reader { get; }
+
+    /// <summary>Reads without markers, aborted records and open transactions.</summary>
+    public CommittedReader Committed { get; }
 
     /// <summary>Queries the high watermarks of partitions.</summary>
     public CommittedEnds Ends { get; }
@@ -81,8 +88,11 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
     /// <summary>The Kafka consumer groups that this node coordinates.</summary>
     public GroupHost KafkaGroups { get; }
 
-    /// <summary>Forwards Kafka group requests to remote coordinators.</summary>
-    public GroupRelay KafkaRelay { get; }
+    /// <summary>This node's transaction coordinators, and the requests between coordinators and participants.</summary>
+    public TransactionService Transactions { get; }
+
+    /// <summary>Forwards Kafka requests to remote coordinators.</summary>
+    public CoordinatorRelay KafkaRelay { get; }
 
     /// <summary>Sends requests about segments to their replicas.</summary>
     public ISegmentPeers Peers => _peers;
@@ -98,6 +108,7 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
         Groups.RegisterWith(services);
         KafkaRelay.RegisterWith(services);
         KafkaGroups.RegisterWith(services);
+        Transactions.RegisterWith(services);
     }
 
     /// <summary>Starts the components. Must be called before <paramref name="network"/> starts.</summary>
@@ -115,6 +126,7 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
         Segments.Reconcile(state);
         _cursorHost.Reconcile(state);
         KafkaGroups.Reconcile(state);
+        Transactions.Coordinators.Reconcile(state);
         _producers.Reconcile(state);
         if (!ReferenceEquals(_seen, state))
         {
@@ -123,8 +135,12 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
         }
     }
 
-    /// <summary>Starts the segment maintenance loops.</summary>
-    public void RunIn(TaskSupervisor loops) => _maintenance.RunIn(loops);
+    /// <summary>Starts the maintenance loops.</summary>
+    public void RunIn(TaskSupervisor loops)
+    {
+        _maintenance.RunIn(loops);
+        loops.Run("aborting abandoned transactions", _abandoned.RunAsync);
+    }
 
     /// <summary>Triggers a failover check after peer liveness or the metadata leader has changed.</summary>
     public void Trigger() => _maintenance.Trigger();
@@ -137,6 +153,7 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
         await Groups.DisposeAsync();
         await Cursors.DisposeAsync();
         await _cursorHost.DisposeAsync();
+        await Transactions.Coordinators.DisposeAsync();
         await KafkaGroups.DisposeAsync();
         await Router.DisposeAsync();
         await _producers.DisposeAsync();

@@ -1,4 +1,6 @@
+using Walrus.Broker.Node.Coordinators;
 using Walrus.Broker.Node.KafkaGroups;
+using Walrus.Broker.Node.Transactions;
 using Walrus.Cluster;
 
 namespace Walrus.Broker.Node.Clustering;
@@ -12,9 +14,13 @@ internal interface IDataPlane
 
     PartitionReader Reader { get; }
 
+    CommittedReader Committed { get; }
+
     CommittedEnds Ends { get; }
 
     GroupHost KafkaGroups { get; }
 
-    GroupRelay KafkaRelay { get; }
+    TransactionService Transactions { get; }
+
+    CoordinatorRelay KafkaRelay { get; }
 }

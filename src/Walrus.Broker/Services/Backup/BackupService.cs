@@ -1,3 +1,4 @@
+using Walrus.Broker.Node.Coordinators;
 using Walrus.Broker.Node.KafkaGroups;
 using Walrus.Broker.Results;
 using Walrus.Broker.Security;
@@ -88,10 +89,9 @@ internal sealed class BackupService(IClusterView view, TopicLookup topics, IPart
             return BrokerError.Invalid(SavingErrors.UnknownShare);
         }
 
-        (GroupLog? log, string? problem) = await _survey.ReadAsync(
+        (CoordinatorLog<GroupTable>? log, string? problem) = await _survey.ReadAsync(
             topic.PartitionId(share),
-            isWhole => new GroupLog(
-                isWhole, static () => new GroupTable(TimeSpan.Zero, static () => Guid.Empty), () => GroupCoordinator.Now(time)),
+            isWhole => new CoordinatorLog<GroupTable>(isWhole, static () => new GroupTable(TimeSpan.Zero, static () => Guid.Empty), time),
             CancellationToken.None);
         ClusterMetadata state = view.State;
         return log is null ? BrokerError.Unavailable(problem) : new PositionsDocument([], [],

@@ -205,7 +205,13 @@ internal sealed class ConsumerGroupService(
             return row;
         }
 
-        long start = topic.Partitions[row.Partition].Start.Value;
-        return row with { End = end, Lag = row.Offset is { } offset ? Math.Max(0, end - Math.Max(offset, start)) : null };
+        if (row.Offset is not { } offset)
+        {
+            return row with { End = end };
+        }
+
+        Offset position = Offset.Max(new Offset(offset), topic.Partitions[row.Partition].Start);
+        position = await log.Fetch.SkipHiddenAsync(topic.PartitionId(row.Partition), position, new Offset(end));
+        return row with { End = end, Lag = Math.Max(0, end - position.Value) };
     }
 }

@@ -5,7 +5,7 @@ using Walrus.Protocol;
 namespace Walrus.Broker.Services;
 
 /// <summary>Lists, describes, seeks and deletes native consumer groups.</summary>
-internal sealed class GroupAdminService(TopicLookup topics, ConsumerGroups groups, CommittedEnds ends)
+internal sealed class GroupAdminService(TopicLookup topics, ConsumerGroups groups, CommittedEnds ends, CommittedReader reader)
 {
     /// <summary>Parses the name of a native group. Fails for reserved names.</summary>
     public static bool TryParseName(string text, out CursorName name) =>
@@ -73,8 +73,10 @@ internal sealed class GroupAdminService(TopicLookup topics, ConsumerGroups group
             }
 
             Offset end = Offset.Max(position, committed);
+            long behind = end - await reader.SkipHiddenAsync(topic.PartitionId(number), position, end);
             partitions.Add(new GroupPartitionDocument(
-                number, position.Value, end.Value, Math.Max(0, end - position - known.DoneAbove), known.InFlight, known.DoneAbove));
+                number, position.Value, end.Value, Math.Max(0, Math.Min(behind, end - position - known.DoneAbove)), known.InFlight,
+                known.DoneAbove));
         }
 
         return new GroupDocument(name.Value, group.Value, partitions);
@@ -113,6 +115,7 @@ internal sealed class GroupAdminService(TopicLookup topics, ConsumerGroups group
             Offset start = topic.Partitions[first + index].Start;
             Offset? found = group.Place == SeekPlace.Start
                 ? start
+                : group.Place == SeekPlace.End ? await ends.FindStableAsync(topic.PartitionId(first + index), CancellationToken.None)
                 : await ends.FindAsync(topic.PartitionId(first + index), CancellationToken.None);
             if (found is not { } end)
             {
@@ -127,7 +130,7 @@ internal sealed class GroupAdminService(TopicLookup topics, ConsumerGroups group
             positions[index] = group.Place switch
             {
                 SeekPlace.Start => start,
-                SeekPlace.End => end,
+                SeekPlace.End => Offset.Max(start, end),
                 _ => Offset.Max(start, new Offset(group.Offset)),
             };
         }

@@ -14,7 +14,7 @@ internal sealed class BatchValidator(BatchIntake intake, TimeProvider time)
     private const long AheadMillisecondsDefault = 3_600_000;
 
     /// <summary>Validates one batch. <paramref name="defaultBytesMax"/> applies if the topic does not set max.message.bytes.</summary>
-    public BatchValidation Validate(TopicConfiguration topic, ReadOnlyMemory<byte> batch, int defaultBytesMax)
+    public BatchValidation Validate(TopicConfiguration topic, ReadOnlyMemory<byte> batch, int defaultBytesMax, BatchKind alsoAllowed)
     {
         int bytesMax = topic.Kept.MessageBytesMax ?? defaultBytesMax;
         if (batch.Length > bytesMax)
@@ -23,7 +23,11 @@ internal sealed class BatchValidator(BatchIntake intake, TimeProvider time)
                 IntakeFault.TooLarge, $"the batch has {batch.Length} bytes; raise the topic's max.message.bytes above {bytesMax}");
         }
 
-        IntakeRules rules = RulesOf(topic, time.GetUtcNow());
+        IntakeRules rules = RulesOf(topic, time.GetUtcNow()) with
+        {
+            AllowsTransactional = alsoAllowed == BatchKind.Transactional,
+            AllowsPlaceholder = alsoAllowed == BatchKind.Placeholder,
+        };
         IntakeResult result = intake.Take(batch, rules);
         return result.Fault == IntakeFault.None
             ? new BatchValidation(IntakeFault.None, null) { Batch = result.Batch, AppendTime = rules.AppendTime }
@@ -43,7 +47,7 @@ internal sealed class BatchValidator(BatchIntake intake, TimeProvider time)
         IntakeFault.Checksum => "the batch does not match its checksum",
         IntakeFault.TooLarge => "the batch's content exceeds the size limit; send smaller batches",
         IntakeFault.Marks =>
-            "the batch is a transactional or control batch, which is not supported, or its producer has no epoch or sequence",
+            "the batch is a control batch, is transactional without a transactional producer, or its producer has no epoch or sequence",
         IntakeFault.Time =>
             $"a record's timestamp is further ahead of this broker's clock than the topic allows ({AheadMax}, 1 hour unless set)",
         IntakeFault.Key => "a record has no key, but a compacted topic requires one",

@@ -8,4 +8,8 @@ namespace Walrus.Broker.Services;
 /// <param name="Chain">The segments.</param>
 /// <param name="HighWatermark">The end of the committed records.</param>
 /// <param name="LogEnd">The end of the leader's log, including records acknowledged with <c>acks=1</c> but not yet committed.</param>
-internal readonly record struct ConfirmedPartition(PartitionMetadata Chain, Offset HighWatermark, Offset LogEnd);
+internal readonly record struct ConfirmedPartition(PartitionMetadata Chain, Offset HighWatermark, Offset LogEnd)
+{
+    /// <summary>The last stable offset, or null while a new leader recovers its open transactions.</summary>
+    public Offset? StableEnd { get; init; }
+}

@@ -1,15 +1,21 @@
 using System.Runtime.CompilerServices;
+using Walrus.Broker.Node.Clustering;
 using Walrus.Broker.Results;
 using Walrus.Cluster;
+using Walrus.Protocol;
 using Walrus.Storage;
 
 namespace Walrus.Broker.Services;
 
-/// <summary>Reads committed records by offset or timestamp. Reads never change a consumer's position.</summary>
-internal sealed class FetchService(
-    IClusterView view, ITopicResolver resolver, PartitionReader reader, CommittedEnds ends, MetadataLease lease, TimeProvider time)
+/// <summary>Reads committed records by offset or timestamp. Only Kafka consumers get markers and aborted records.</summary>
+internal sealed class FetchService(IClusterView view, ITopicResolver resolver, IDataPlane data, MetadataLease lease, TimeProvider time)
 {
-    private readonly EntryLookup _entries = new(reader);
+    /// <summary>EMPTY in a sealed segment would make a client continue with the next one.</summary>
+    private static readonly BrokerError OpenTransaction = new(BrokerErrorCode.Unavailable, ErrorTexts.OpenTransaction);
+
+    private readonly PartitionReader _reader = data.Reader;
+    private readonly CommittedReader _committed = data.Committed;
+    private readonly EntryLookup _entries = new(data.Committed);
 
     public MetadataLease Lease => lease;
 
@@ -20,14 +26,15 @@ internal sealed class FetchService(
     public BrokerError? TakeInjectedError(TopicMetadata topic) => HasInjectedErrors ? resolver.TryResolve(topic.Name)?.Error : null;
 
     /// <inheritdoc cref="IPartitionReader.Watch"/>
-    public PartitionWatch Watch() => reader.Watch();
+    public PartitionWatch Watch() => _reader.Watch();
 
     /// <summary>The partition's offsets as confirmed by its leader. Null when no leader can confirm them.</summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
-    public async ValueTask<ConfirmedPartition?> ConfirmAsync(PartitionId partition, CancellationToken cancellationToken)
+    public async ValueTask<ConfirmedPartition?> ConfirmAsync(
+        PartitionId partition, CancellationToken cancellationToken, bool needsStable = false)
     {
         if ((view.State.FindPartition(partition) is { } before && view.IsCutOffFrom(before))
-            || await ends.FindEndsAsync(partition, cancellationToken) is not var (segment, committed, logEnd)
+            || await data.Ends.FindEndsAsync(partition, needsStable, cancellationToken) is not var (segment, (committed, logEnd, stable))
             || view.State.FindPartition(partition) is not { Last: var last } chain)
         {
             return null;
@@ -38,17 +45,36 @@ internal sealed class FetchService(
             ? new ConfirmedPartition(chain, Offset.Max(committed, last.Base), Offset.Max(logEnd, last.Base))
             : new ConfirmedPartition(chain, last.Base, last.Base);
 
+        // Without transactions, the last stable offset follows the high watermark into the new segment.
+        stable = stable == committed && !view.State.HasTransactions() ? confirmed.HighWatermark : stable;
+        confirmed = confirmed with { StableEnd = stable < chain.Start ? chain.Start : stable };
+
         // No later Fetch on this node may report a lower high watermark.
-        reader.Watermarks.ApplyMetadata();
-        reader.Watermarks.Advance(new SegmentId(partition, last.Number), confirmed.HighWatermark);
+        _reader.Watermarks.ApplyMetadata();
+        _reader.Watermarks.Advance(new SegmentId(partition, last.Number), confirmed.HighWatermark);
         return confirmed;
     }
 
+    /// <summary>Returns the last stable offset if this node leads the partition and the cluster has transactions.</summary>
+    public Offset? FindLocalStableEnd(PartitionId partition, PartitionMetadata chain) =>
+        chain.Last.Leader == view.Own && view.State.HasTransactions()
+            ? data.Segments.FindStableEnd(new SegmentId(partition, chain.Last.Number))
+            : null;
+
+    /// <inheritdoc cref="CommittedEnds.FindAsync"/>
     public ValueTask<Offset?> FindEndAsync(PartitionId partition, CancellationToken cancellationToken) =>
-        ends.FindAsync(partition, cancellationToken);
+        data.Ends.FindAsync(partition, cancellationToken);
+
+    /// <inheritdoc cref="CommittedEnds.FindStableAsync"/>
+    public ValueTask<Offset?> FindStableEndAsync(PartitionId partition, CancellationToken cancellationToken) =>
+        data.Ends.FindStableAsync(partition, cancellationToken);
+
+    /// <inheritdoc cref="CommittedReader.SkipHiddenAsync"/>
+    public ValueTask<Offset> SkipHiddenAsync(PartitionId partition, Offset position, Offset highWatermark) =>
+        _committed.SkipHiddenAsync(partition, position, highWatermark);
 
     public ValueTask<TimeSearch> FindTimeAsync(PartitionId partition, EntryTimestamp timestamp, CancellationToken cancellationToken) =>
-        reader.FindTimeAsync(partition, timestamp, cancellationToken);
+        _reader.FindTimeAsync(partition, timestamp, cancellationToken);
 
     /// <summary>Long polling: returns when the partition has a record at <paramref name="from"/>, on timeout or on cancellation.</summary>
     public async ValueTask WaitAsync(PartitionId partition, Offset from, TimeSpan timeout, CancellationToken cancellationToken)
@@ -59,7 +85,8 @@ internal sealed class FetchService(
         for (TimeSpan left = timeout; left > TimeSpan.Zero; left = timeout - time.GetElapsedTime(began))
         {
             _ = watch.TakeChanged();
-            if (watch.Find(partition) is not { } tail || tail.HighWatermark > from || cancellationToken.IsCancellationRequested)
+            if (watch.Find(partition) is not { } tail || cancellationToken.IsCancellationRequested
+                || (tail.HighWatermark > from && !await IsHiddenAsync(partition, from)))
             {
                 return;
             }
@@ -69,17 +96,23 @@ internal sealed class FetchService(
     }
 
     public ValueTask<PartitionRead> ReadAsync(PartitionId partition, Offset from, int bytesMax, CancellationToken cancellationToken) =>
-        reader.ReadAsync(partition, from, bytesMax, cancellationToken);
-
-    public ValueTask<PartitionRead> ReadBatchesAsync(
-        PartitionId partition, Offset from, int bytesMax, bool areStored, CancellationToken cancellationToken) =>
-        reader.ReadBatchesAsync(partition, from, bytesMax, areStored, cancellationToken);
+        _committed.ReadAsync(partition, from, bytesMax, cancellationToken);
 
     /// <summary>
-    /// Reads batches from one segment; segment 0 means that the index is a partition offset. <c>Read</c> is null at the end.
+    /// Reads for a Kafka consumer. With <paramref name="stableBelow"/>, a high watermark, the read stops at an open transaction.
+    /// </summary>
+    public ValueTask<PartitionRead> ReadBatchesAsync(
+        PartitionId partition, Offset from, int bytesMax, bool areStored, Offset? stableBelow, CancellationToken cancellationToken) =>
+        stableBelow is { } highWatermark
+            ? _committed.ReadDecidedAsync(partition, from, bytesMax, areStored, highWatermark, cancellationToken)
+            : _reader.ReadBatchesAsync(partition, from, bytesMax, areStored, cancellationToken);
+
+    /// <summary>
+    /// Reads batches from one segment; segment 0 means that the index is a partition offset. <c>Read</c> is null at the end. With
+    /// <paramref name="skipsHidden"/>, a placeholder tells the client where the markers and aborted records before the end stop.
     /// </summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    public async ValueTask<Result<(Offset Base, PartitionRead? Read)>> ReadBatchesAsync(SegmentPosition at, int bytesMax)
+    public async ValueTask<Result<(Offset Base, PartitionRead? Read)>> ReadBatchesAsync(SegmentPosition at, int bytesMax, bool skipsHidden)
     {
         Result<Location> found = await LocateAsync(at, isAbsolute: at.Segment.Value == 0);
         if (found.Error is { } missing)
@@ -92,9 +125,16 @@ internal sealed class FetchService(
             return (Offset.Zero, null);
         }
 
-        PartitionRead read = segment is null
-            ? await reader.ReadBatchesAsync(partition, from, bytesMax, areStored: false, CancellationToken.None)
-            : await reader.ReadSegmentBatchesAsync(new SegmentId(partition, at.Segment), from, bytesMax, CancellationToken.None);
+        PartitionRead read = await _committed.ReadBatchesAsync(partition, segment?.Number, from, bytesMax, CancellationToken.None);
+        if (read.Fate == PartitionReadStatus.AtEnd && read.Next > from && (skipsHidden || read.Next == segment?.SealedEnd))
+        {
+            read = read with { Fate = PartitionReadStatus.Entries, Batches = ControlBatches.Placeholder(read.Next + -1, default) };
+        }
+        else if (read is { Fate: PartitionReadStatus.AtEnd, Undecided: not null } && segment is { IsSealed: true })
+        {
+            return OpenTransaction;
+        }
+
         return ErrorOf(read.Fate, read.Reason, at, partition) is { } error
             ? error
             : (segment?.Base ?? Offset.Zero, read.Fate == PartitionReadStatus.Entries ? read : default(PartitionRead?));
@@ -115,16 +155,28 @@ internal sealed class FetchService(
             return (Offset.Zero, null);
         }
 
-        if (!await reader.MayServeAsync(partition.Topic))
+        if (!await _reader.MayServeAsync(partition.Topic))
         {
             return BrokerError.Unavailable(PartitionReader.StaleMetadata); // The cache below would bypass the reader's check.
         }
 
         EntryRead read = await _entries.FindAsync(partition, segment, from, CancellationToken.None);
+        if (read.Fate == PartitionReadStatus.AtEnd && from < segment.SealedEnd)
+        {
+            // Released clients fail on EMPTY before the end of a sealed segment, so its last offset gets an empty record.
+            return read.IsUndecided || read.Next != segment.SealedEnd
+                ? OpenTransaction
+                : (segment.Base, new Entry(read.Next + -1, default, default));
+        }
+
         return ErrorOf(read.Fate, read.Reason, at, partition) is { } error
             ? error
             : (segment.Base, read.Fate == PartitionReadStatus.Entries ? read.Entry : null);
     }
+
+    private async ValueTask<bool> IsHiddenAsync(PartitionId partition, Offset from) =>
+        view.State.HasTransactions()
+            && (await ReadAsync(partition, from, bytesMax: 1, CancellationToken.None)).Fate == PartitionReadStatus.AtEnd;
 
     private async ValueTask<Result<Location>> LocateAsync(SegmentPosition at, bool isAbsolute)
     {

@@ -65,8 +65,12 @@ internal sealed class ProduceService(
         router.AppendAsync(partition, producer, lengths, values);
 
     /// <inheritdoc cref="BatchValidator.Validate"/>
-    public BatchValidation Validate(TopicMetadata topic, ReadOnlyMemory<byte> batch, int defaultBytesMax) =>
-        _validator.Validate(topic.Configuration, batch, defaultBytesMax);
+    public BatchValidation Validate(TopicMetadata topic, ReadOnlyMemory<byte> batch, int defaultBytesMax, bool isFromKafka) =>
+        _validator.Validate(
+            topic.Configuration,
+            batch,
+            defaultBytesMax,
+            view.State.Level < FormatLevel.Two ? BatchKind.Plain : isFromKafka ? BatchKind.Transactional : BatchKind.Placeholder);
 
     /// <summary>Validates a native or HTTP batch, and chooses its partition if the client did not.</summary>
     public Result<(PartitionId Partition, BatchAppend Append)> Prepare(TopicMetadata topic, int partition, ReadOnlyMemory<byte> batch)
@@ -82,7 +86,8 @@ internal sealed class ProduceService(
             batch = (byte[])[.. new byte[sizeof(long)], .. batch.Span[sizeof(long)..]]; // Validation requires base offset 0.
         }
 
-        BatchValidation validation = Validate(topic, batch, int.MaxValue); // The front end has enforced the frame size limit.
+        // The front end has enforced the frame size limit.
+        BatchValidation validation = Validate(topic, batch, int.MaxValue, isFromKafka: false);
         if (validation.Reason is { } reason)
         {
             return BrokerError.Invalid(BatchTexts.Invalid(reason));

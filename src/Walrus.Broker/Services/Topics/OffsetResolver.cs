@@ -4,7 +4,7 @@ using Walrus.Protocol;
 
 namespace Walrus.Broker.Services;
 
-/// <summary>Resolves a <see cref="LogPosition"/> to offsets.</summary>
+/// <summary>Resolves a <see cref="LogPosition"/> to offsets. A partition ends at its last stable offset.</summary>
 internal sealed class OffsetResolver(TopicLookup topics, CommittedEnds ends, PartitionReader reader)
 {
     /// <summary>Finds a topic, and validates and sorts a list of its partitions. Null selects all.</summary>
@@ -45,7 +45,7 @@ internal sealed class OffsetResolver(TopicLookup topics, CommittedEnds ends, Par
     private async Task<PartitionOffsetDocument?> ResolveAsync(TopicMetadata topic, int number, LogPosition position)
     {
         // The end is read first, so that a record that arrives during a search by time is not skipped.
-        if (await ends.FindAsync(topic.PartitionId(number), CancellationToken.None) is not { } committed)
+        if (await ends.FindStableAsync(topic.PartitionId(number), CancellationToken.None) is not { } committed)
         {
             return null;
         }

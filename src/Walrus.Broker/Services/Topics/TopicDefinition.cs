@@ -26,3 +26,6 @@ internal sealed record TopicCreationResult(TopicUuid Uuid, ImmutableArray<Segmen
 
 /// <summary>The result of a trim, with the partition's metadata from before the trim.</summary>
 internal readonly record struct TrimOutcome(PartitionMetadata Before, bool HasFreed);
+
+/// <summary>A partition's high watermark, and its last stable offset if the cluster has transactions.</summary>
+internal readonly record struct PartitionEnd(Offset HighWatermark, Offset? Stable);

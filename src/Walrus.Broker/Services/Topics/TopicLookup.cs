@@ -117,16 +117,19 @@ internal sealed class TopicLookup(IClusterView view, Func<CancellationToken, Val
     }
 
     /// <summary>
-    /// Queries each partition's high watermark (null if unavailable). Also returns refreshed topic metadata, because segments can roll over
+    /// Queries each partition's end offsets (null if unavailable). Also returns refreshed topic metadata, because segments can roll over
     /// during the query.
     /// </summary>
-    public async Task<(TopicMetadata Topic, Offset?[] Ends)> FindEndsAsync(TopicMetadata topic, CommittedEnds ends)
+    public async Task<(TopicMetadata Topic, PartitionEnd?[] Ends)> FindEndsAsync(TopicMetadata topic, CommittedEnds ends)
     {
-        Offset?[] found = await Task.WhenAll(
-            topic.Partitions.Select((_, number) => ends.FindAsync(topic.PartitionId(number), CancellationToken.None).AsTask()));
-        TopicMetadata after = view.State.FindTopic(topic.Id) ?? topic;
-        // Sealed segments are fully committed.
-        return (after, [.. after.Partitions.Zip(found, static (chain, end) => end < chain.Last.Base ? chain.Last.Base : end)]);
+        (SegmentNumber, ReplicaEnds Ends)?[] found = await Task.WhenAll(topic.Partitions.Select((_, number) =>
+            ends.FindEndsAsync(topic.PartitionId(number), needsStable: true, CancellationToken.None).AsTask()));
+        ClusterMetadata state = view.State;
+        TopicMetadata after = state.FindTopic(topic.Id) ?? topic;
+        return (
+            after, [.. after.Partitions.Zip(found, (chain, end) => end is not (_, var known) ? default(PartitionEnd?) : new PartitionEnd(
+            Offset.Max(known.Committed, chain.Last.Base), // Sealed segments are fully committed.
+            state.HasTransactions() || known.Stable < known.Committed ? Offset.Max(known.Stable!.Value, chain.Start) : null))]);
     }
 
     /// <summary>

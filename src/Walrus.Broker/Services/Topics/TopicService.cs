@@ -22,8 +22,8 @@ internal sealed class TopicService(IClusterView view, TopicLookup topics, Metada
         : view.State.Topics.Values.Where(static topic => !topic.IsInternal)
             .OrderBy(static topic => topic.Name.Value, StringComparer.Ordinal).ToArray();
 
-    /// <summary>Returns a topic's metadata and high watermarks. A high watermark is null if its leader is unavailable.</summary>
-    public async ValueTask<Result<(TopicMetadata Topic, Offset?[] Ends)>> DescribeAsync(TopicName name)
+    /// <summary>Returns a topic's metadata and end offsets. They are null if the leader is unavailable.</summary>
+    public async ValueTask<Result<(TopicMetadata Topic, PartitionEnd?[] Ends)>> DescribeAsync(TopicName name)
     {
         TopicSearch search = await topics.FindAsync(name);
         return search.Topic is { } topic ? await topics.FindEndsAsync(topic, ends) : search.Error;

@@ -130,7 +130,8 @@ internal sealed class ActiveCursor(CursorCoordinator owner, CursorPosition start
         }
 
         _newest = NewestOf(partition);
-        if (partition?.FindTruncation(read.Entries is [.., var last] ? last.Offset.Next : _next, read.Newest) is not null)
+        if (partition?.FindTruncation(
+            read.Entries is [.., var last] ? last.Offset.Next : Offset.Max(_next, read.Next), read.Newest) is not null)
         {
             return false; // The log was truncated during the read, so read again.
         }
@@ -143,6 +144,9 @@ internal sealed class ActiveCursor(CursorCoordinator owner, CursorPosition start
             case PartitionReadStatus.OutOfRange when read.Start > _next:
                 _next = read.Start; // Skip the trimmed entries; the next move records that.
                 return false;
+            case PartitionReadStatus.AtEnd:
+                _next = Offset.Max(_next, read.Next);
+                break;
         }
 
         Complete(
@@ -180,7 +184,7 @@ internal sealed class ActiveCursor(CursorCoordinator owner, CursorPosition start
         CursorRpcResponse? refusal = null;
         if (position > Offset.Zero)
         {
-            PartitionRead read = await _reads.ReadOnceAsync(_key.Partition.Number, new Offset(position.Value - 1), bytesMax: 1, owner.Over);
+            PartitionRead read = await _reads.ProbeAsync(_key.Partition.Number, new Offset(position.Value - 1), owner.Over);
             refusal = read.Fate switch
             {
                 PartitionReadStatus.Entries or PartitionReadStatus.OutOfRange => null,

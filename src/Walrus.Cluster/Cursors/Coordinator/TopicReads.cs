@@ -62,8 +62,19 @@ internal sealed class TopicReads(CursorCoordinator owner, TopicId topic, bool ar
         }
     }
 
-    /// <summary>Reads without a timeout. Safe to call concurrently.</summary>
-    public async ValueTask<PartitionRead> ReadOnceAsync(
+    /// <summary>
+    /// Checks whether the log reaches an offset, even with a marker or an open transaction. The result contains no records. Has no timeout
+    /// and is safe to call concurrently.
+    /// </summary>
+    public async ValueTask<PartitionRead> ProbeAsync(PartitionNumber partition, Offset at, CancellationToken cancellationToken)
+    {
+        PartitionRead read = await ReadOnceAsync(partition, at, bytesMax: 1, cancellationToken);
+        read.Lent?.LetGo();
+        bool isHidden = read.Fate == PartitionReadStatus.AtEnd && (read.Undecided is not null || read.Next > at);
+        return read with { Fate = isHidden ? PartitionReadStatus.Entries : read.Fate, Entries = [], Lent = null };
+    }
+
+    private async ValueTask<PartitionRead> ReadOnceAsync(
         PartitionNumber partition, Offset at, int bytesMax, CancellationToken cancellationToken)
     {
         try

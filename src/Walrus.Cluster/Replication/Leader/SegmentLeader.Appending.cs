@@ -68,7 +68,8 @@ internal sealed partial class SegmentLeader
     /// <summary>Appends a non-idempotent batch.</summary>
     private ValueTask<AppendOutcome> Append(PartitionLog log, in BatchAppend append)
     {
-        if (Enter(append.Acks, out AckPolicy policy, out bool isForQuorum) is { } refused)
+        AckPolicy policy = Weaken(append.Acks);
+        if (Enter(policy, out bool isForQuorum) is { } refused)
         {
             return new ValueTask<AppendOutcome>(refused);
         }
@@ -85,7 +86,8 @@ internal sealed partial class SegmentLeader
 
     private ValueTask<AppendOutcome> Append(PartitionLog log, in ReadOnlySequence<byte> value)
     {
-        if (Enter(AckPolicy.Quorum, out AckPolicy policy, out bool isForQuorum) is { } refused)
+        AckPolicy policy = _policy;
+        if (Enter(policy, out bool isForQuorum) is { } refused)
         {
             return new ValueTask<AppendOutcome>(refused);
         }
@@ -100,13 +102,12 @@ internal sealed partial class SegmentLeader
         }
     }
 
-    /// <summary>
-    /// Counts an append as in flight and selects the weaker of the topic's and the request's acks settings. Returns null if the append may
-    /// proceed, or otherwise the error to return to the producer.
-    /// </summary>
-    private AppendOutcome? Enter(AckPolicy wanted, out AckPolicy policy, out bool isForQuorum)
+    /// <summary>Returns the weaker of the topic's and the request's acks settings.</summary>
+    private AckPolicy Weaken(AckPolicy requested) => _policy < requested ? _policy : requested;
+
+    /// <summary>Counts an append as in flight. Returns null if it may proceed, or otherwise the error for the producer.</summary>
+    private AppendOutcome? Enter(AckPolicy policy, out bool isForQuorum)
     {
-        policy = _policy < wanted ? _policy : wanted;
         isForQuorum = _step is not null && policy == AckPolicy.Quorum;
         if (!_fence.TryEnter())
         {

@@ -4,7 +4,7 @@ using Walrus.Storage;
 
 namespace Walrus.Cluster.Replication;
 
-/// <content>Idempotent appends.</content>
+/// <content>Idempotent and transactional appends.</content>
 internal sealed partial class SegmentLeader
 {
     private LeaderSequences? _sequences;
@@ -30,17 +30,19 @@ internal sealed partial class SegmentLeader
     public ValueTask<AppendOutcome> AppendAsync(in SequencedEntries entries)
     {
         SequencedEntries own = entries;
-        return AppendSequenced(
-            entries.Stamp, entries.Count, log => log.AppendAsync(Cut(own), own.Stamp), AckPolicy.Quorum, takesUnknown: false);
+        return AppendSequenced(new ProducerBatch(own.Stamp, own.Count), log => log.AppendAsync(Cut(own), own.Stamp), _policy, default);
     }
 
     /// <summary>See <see cref="IPartitionAppender.AppendAsync(PartitionId, in BatchAppend)"/>.</summary>
     public ValueTask<AppendOutcome> AppendAsync(in BatchAppend append)
     {
-        if (append.Batch.Producer is { } stamp)
+        if (ProducerBatch.Of(append.Batch) is { } sequenced)
         {
+            // A committed transaction must not lose a record or a marker in a failover.
             ReadyBatch batch = append.Batch;
-            return AppendSequenced(stamp, batch.Count, log => log.AppendAsync(batch), append.Acks, append.TakesUnknownProducers);
+            AckPolicy policy = batch.Kind is BatchKind.Transactional or BatchKind.Marker ? AckPolicy.Quorum : Weaken(append.Acks);
+            SequenceContext context = new(append.TakesUnknownProducers, append.Transaction);
+            return AppendSequenced(sequenced, log => log.AppendAsync(batch), policy, context);
         }
 
         if (append.IsFromKafka)
@@ -51,6 +53,41 @@ internal sealed partial class SegmentLeader
         return Log is { } log
             ? Append(log, append)
             : new ValueTask<AppendOutcome>(new AppendOutcome(_fence.IsEnded ? AppendStatus.NotLeader : AppendStatus.Unprepared));
+    }
+
+    /// <inheritdoc cref="ISegmentReplicas.FindStableEnd"/>
+    public Offset? FindStableEnd()
+    {
+        Offset committed = Committed;
+        if (Volatile.Read(ref _sequences) is { } sequences)
+        {
+            return sequences.FindStableEnd(committed);
+        }
+
+        if (_parts.Preparer?.MayInheritTransactions(this) != true)
+        {
+            return committed;
+        }
+
+        _parts.Preparer.Prepare(this, isUrgent: true);
+        return null;
+    }
+
+    /// <summary>Describes the partition's producers. Returns null while their state is being recovered.</summary>
+    public ProducerSummary[]? DescribeProducers(bool onlyOpen)
+    {
+        LeaderSequences? sequences = Volatile.Read(ref _sequences);
+        if (sequences is null && onlyOpen && FindStableEnd() is not null)
+        {
+            return [];
+        }
+
+        if (sequences is null)
+        {
+            _parts.Preparer?.Prepare(this, isUrgent: false);
+        }
+
+        return sequences?.Describe(onlyOpen);
     }
 
     private static NewEntry[] Cut(in SequencedEntries entries)
@@ -68,7 +105,7 @@ internal sealed partial class SegmentLeader
     }
 
     private ValueTask<AppendOutcome> AppendSequenced(
-        in ProducerStamp stamp, int count, Func<PartitionLog, ValueTask<AppendResult>> store, AckPolicy acks, bool takesUnknown)
+        in ProducerBatch batch, Func<PartitionLog, ValueTask<AppendResult>> store, AckPolicy policy, SequenceContext context)
     {
         if (_fence.IsEnded)
         {
@@ -85,18 +122,18 @@ internal sealed partial class SegmentLeader
             return new ValueTask<AppendOutcome>(new AppendOutcome(AppendStatus.Unprepared));
         }
 
-        if (Enter(acks, out AckPolicy policy, out bool isForQuorum) is { } refused)
+        if (Enter(policy, out bool isForQuorum) is { } refused)
         {
             return new ValueTask<AppendOutcome>(refused);
         }
 
-        LocalAppend append = new(log, sequences, stamp, count, store);
+        LocalAppend append = new(log, sequences, batch, store);
         SequenceDecision decision;
         TaskCompletionSource<AppendOutcome>? own;
         Task<AppendOutcome>? end;
         try
         {
-            decision = sequences.Decide(stamp, count, takesUnknown, append, static state => state.Run(), out own, out end);
+            decision = sequences.Decide(batch, context with { LogEnd = log.End }, append, static state => state.Run(), out own, out end);
         }
         catch (StorageException failure)
         {
@@ -112,9 +149,11 @@ internal sealed partial class SegmentLeader
         _fence.Exit();
         return end is not null ? new ValueTask<AppendOutcome>(end) : decision.Verdict switch
         {
-            SequenceVerdict.Duplicate => CommittedAsync(decision.Offset, count, policy),
+            SequenceVerdict.Duplicate => CommittedAsync(decision.Offset, batch.Count, policy),
             SequenceVerdict.OutOfOrder => RefuseAsync(new AppendOutcome(AppendStatus.OutOfOrder) { Number = decision.Expected.Value }),
             SequenceVerdict.UnknownProducer => RefuseAsync(new AppendOutcome(AppendStatus.UnknownProducer)),
+            SequenceVerdict.Unverified => new ValueTask<AppendOutcome>(new AppendOutcome(AppendStatus.Unverified)),
+            SequenceVerdict.TransactionEnded => new ValueTask<AppendOutcome>(new AppendOutcome(AppendStatus.TransactionEnded)),
             SequenceVerdict.Fenced =>
                 new ValueTask<AppendOutcome>(new AppendOutcome(AppendStatus.Fenced) { Number = decision.Epoch.Value }),
             _ => new ValueTask<AppendOutcome>(new AppendOutcome(AppendStatus.Busy)), // The producer's in-flight batches must finish first.
@@ -185,7 +224,7 @@ internal sealed partial class SegmentLeader
 
     /// <summary>The local write of an idempotent batch.</summary>
     internal sealed class LocalAppend(
-        PartitionLog log, LeaderSequences sequences, ProducerStamp stamp, int count, Func<PartitionLog, ValueTask<AppendResult>> store)
+        PartitionLog log, LeaderSequences sequences, ProducerBatch batch, Func<PartitionLog, ValueTask<AppendResult>> store)
     {
         /// <summary>The write's result. Set by <see cref="Run"/>.</summary>
         public ValueTask<AppendResult> Stored { get; private set; }
@@ -199,17 +238,16 @@ internal sealed partial class SegmentLeader
         {
             if (first is { } at)
             {
-                sequences.Stored(stamp, count, at);
+                sequences.Stored(batch, at);
             }
             else
             {
-                sequences.Failed(stamp, count);
+                sequences.Failed(batch);
             }
         }
 
         /// <summary>Completes the retries that wait for this batch.</summary>
-        public void Finish(TaskCompletionSource<AppendOutcome> own, in AppendOutcome outcome) =>
-            sequences.Finish(stamp, count, own, outcome);
+        public void Finish(TaskCompletionSource<AppendOutcome> own, in AppendOutcome outcome) => sequences.Finish(batch, own, outcome);
 
         private void Take(ValueTask<AppendResult> stored) => Stored = stored;
     }

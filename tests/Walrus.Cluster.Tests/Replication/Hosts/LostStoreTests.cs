@@ -171,6 +171,8 @@ public sealed class LostStoreTests
             _ = host.Gaps;
         }
 
+        public bool MayInheritTransactions(SegmentLeader leader) => false;
+
         public ValueTask<bool?> IsStillOpenAsync(SegmentLeader leader) => new((bool?)null);
     }
 }

@@ -39,7 +39,7 @@ public sealed class ProducerServiceTests
         store.Load();
         ProducerService service = new(store, cluster[1].Host, cluster.Time, new ProducerLog(NullLogger.Instance, new NodeId(1)));
         ProducerTable known = new();
-        known.Stored(Stamp, 1, Offset.Zero, TimeSpan.Zero);
+        known.Stored(new(Stamp, 1), Offset.Zero, TimeSpan.Zero);
         int kept = 0;
         Interposed scheduler = new(turn: 3, async () =>
         {

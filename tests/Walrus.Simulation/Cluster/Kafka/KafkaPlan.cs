@@ -1,3 +1,4 @@
+using Walrus.Broker.Node.Coordinators;
 using Walrus.Broker.Node.KafkaGroups;
 using Walrus.Cluster;
 
@@ -51,7 +52,7 @@ internal static class KafkaPlan
         {
             Name = GroupTopic.Name,
             Partitions = [cursors.Partitions[0], cursors.Partitions[0]],
-            Configuration = GroupTopic.Configuration with { SegmentEntriesMax = random.Between(15, 40) },
+            Configuration = CoordinatorTopics.Configuration with { SegmentEntriesMax = random.Between(15, 40) },
         };
         plan = plan with
         {
@@ -74,7 +75,8 @@ internal static class KafkaPlan
     }
 
     private static string GroupIn(int partition, string prefix) =>
-        Enumerable.Range(0, 100).Select(number => $"{prefix}-{number}").First(name => GroupTopic.PartitionOf(name, 2).Value == partition);
+        Enumerable.Range(0, 100).Select(number => $"{prefix}-{number}")
+            .First(name => CoordinatorTopics.PartitionOf(name, 2).Value == partition);
 
     private static ClusterPlan CutOff(ClusterPlan plan, SimRandom random)
     {

@@ -93,7 +93,7 @@ internal sealed class KafkaWorkload(ClusterWorld world)
         for (int offset = 0; !_isStopped; offset++)
         {
             await client.PauseAsync(600);
-            if (world.Any() is { } node && GroupHost.LeaderOf(node.View, KafkaPlan.QuietGroup) != node.Life)
+            if (world.Any() is { } node && node.Data.Kafka!.KafkaGroups.LeaderOf(KafkaPlan.QuietGroup) != node.Life)
             {
                 JsonArray topics = KafkaMessages.Topics(_topics[0], new JsonObject { ["offset"] = offset, ["metadata"] = $"{offset}" });
                 JsonObject commit = new() { ["group"] = KafkaPlan.QuietGroup, ["generation"] = -1, ["topics"] = topics };

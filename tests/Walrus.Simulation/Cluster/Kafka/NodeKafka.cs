@@ -1,7 +1,9 @@
 using Microsoft.Extensions.Logging;
 using Walrus.Broker.Frontends.Kafka;
 using Walrus.Broker.Node.Clustering;
+using Walrus.Broker.Node.Coordinators;
 using Walrus.Broker.Node.KafkaGroups;
+using Walrus.Broker.Node.Transactions;
 using Walrus.Broker.Services;
 using Walrus.Cluster;
 
@@ -17,12 +19,12 @@ internal sealed class NodeKafka : IDataPlane
         (Segments, Router) = (data.Segments, data.Router);
         Reader = new PartitionReader(node.View, peers, Segments, peers.Log, node.Clock);
         Ends = new CommittedEnds(node.View, peers, node.Clock);
-        KafkaRelay = new GroupRelay(calls);
-        KafkaGroups = new GroupHost(
-            new CoordinatorDependencies(node.View, Segments, Reader, node.Proposer, node.Clock, node.Logs.CreateLogger<GroupHost>()),
-            mistake?.SessionCalls ?? calls,
-            mistake?.Leadership ?? Ends.IsLedAsync,
-            FirstRebalanceDelay);
+        Committed = new CommittedReader(Reader, node.View, node.Clock);
+        KafkaRelay = new CoordinatorRelay(node.View, calls);
+        CoordinatorDependencies parts = new(node.View, Segments, Reader, node.Proposer, node.Clock, node.Logs.CreateLogger<GroupHost>());
+        LeadershipCheck isLed = mistake?.Leadership ?? Ends.IsLedAsync;
+        KafkaGroups = new GroupHost(parts, mistake?.SessionCalls ?? calls, isLed, FirstRebalanceDelay);
+        Transactions = new TransactionService(parts, calls, isLed, Router, KafkaGroups, mistake is null ? null : mistake.Markers);
         TopicLookup topics = new(node.View, node.CatchUpAsync, node.Clock);
         LogServices services = new(node.View, topics, node.Proposer, this, node.Clock);
         KafkaContext context = new(node.View, services, this, node.Clock, new KafkaOptions { CreatesTopics = false });
@@ -37,9 +39,13 @@ internal sealed class NodeKafka : IDataPlane
 
     public PartitionReader Reader { get; }
 
+    public CommittedReader Committed { get; }
+
     public CommittedEnds Ends { get; }
 
     public GroupHost KafkaGroups { get; }
 
-    public GroupRelay KafkaRelay { get; }
+    public TransactionService Transactions { get; }
+
+    public CoordinatorRelay KafkaRelay { get; }
 }

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
-using Walrus.Broker.Node.KafkaGroups;
+using Walrus.Broker.Node.Coordinators;
+using Walrus.Broker.Node.Transactions;
 using Walrus.Cluster;
 using Walrus.Kafka;
 
@@ -13,6 +14,8 @@ internal abstract class KafkaMistake(string rule) : Mistake
     public virtual LeadershipCheck? Leadership => null;
 
     public virtual INodeRpcClient? SessionCalls => null;
+
+    public virtual MarkerWriter Markers(MarkerWriter right) => right;
 
     public override bool IsFoundBy(Exception? failure) => failure is ClusterViolationException violation && violation.Rule == rule;
 

@@ -23,7 +23,7 @@ internal class PeersInFront(ISegmentPeers right) : ISegmentPeers
     public virtual ValueTask<WatchResponse?> WatchAsync(NodeId node, WatchRequest request, CancellationToken cancellationToken) =>
         right.WatchAsync(node, request, cancellationToken);
 
-    public virtual ValueTask<(Offset Committed, Offset LogEnd)?> FindEndsAsync(
+    public virtual ValueTask<ReplicaEnds?> FindEndsAsync(
         NodeId node, SegmentId segment, CancellationToken cancellationToken) => right.FindEndsAsync(node, segment, cancellationToken);
 
     public virtual ValueTask<bool?> ConfirmLeaderAsync(NodeId node, ConfirmLeaderRequest request, CancellationToken cancellationToken) =>

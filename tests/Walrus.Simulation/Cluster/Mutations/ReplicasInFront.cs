@@ -12,6 +12,8 @@ internal class ReplicasInFront(ISegmentReplicas right) : ISegmentReplicas
 
     public bool IsSettled => right.IsSettled;
 
+    public Offset? FindStableEnd(SegmentId segment) => right.FindStableEnd(segment);
+
     public IReadOnlyList<SegmentId> Damaged => right.Damaged;
 
     public virtual ReplicaExtent? Find(SegmentId segment) => right.Find(segment);

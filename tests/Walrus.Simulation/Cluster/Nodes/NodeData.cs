@@ -57,7 +57,8 @@ internal sealed class NodeData
         {
             Lease = mistake.ReadsWithoutLease ? null : MetadataLease.Over(view, node.CatchUpAsync, time),
         };
-        Reader = mistake.Reader(reader, setting);
+        CommittedReader committed = new(reader, view, time);
+        Reader = mistake.Reader(committed, setting);
         _failover = new FailoverController(view, node.Proposer, others, leads, time, logs);
         ISealedReplicas copies = mistake.SealedCopies(Segments);
         _gaps = new GapFiller(view, Segments, copies, _peers.Fill, time, logs);
@@ -84,7 +85,7 @@ internal sealed class NodeData
             EntriesMaxHere = setting.World.Plan.SegmentEntries,
         };
         _compactor = setting.World.Plan.Compaction?.OptionsFor(node) is { } options
-            ? new LogCompactor(new(view, node.Proposer, reader, Segments, others, options, time), Segments, _rollover, logs)
+            ? new LogCompactor(new(view, node.Proposer, committed, Segments, others, options, time), Segments, _rollover, logs)
             : null;
         Kafka = setting.World.Plan.Kafka == KafkaScenario.None ? null : new NodeKafka(node, this, _peers, _calls, mistake as KafkaMistake);
     }
@@ -113,6 +114,7 @@ internal sealed class NodeData
         Groups.RegisterWith(services);
         Kafka?.KafkaRelay.RegisterWith(services);
         Kafka?.KafkaGroups.RegisterWith(services);
+        Kafka?.Transactions.RegisterWith(services);
     }
 
     public async Task StartAsync(PeerNetwork network)
@@ -129,6 +131,7 @@ internal sealed class NodeData
         Segments.Reconcile(believed);
         _cursorHost.Reconcile(believed);
         Kafka?.KafkaGroups.Reconcile(believed);
+        Kafka?.Transactions.Coordinators.Reconcile(believed);
         _producers.Reconcile(believed);
         _failover.Trigger();
         _rollover.Reconcile(believed);

@@ -66,6 +66,8 @@ internal sealed class ApiHandler(
             case ["groups", var group]:
                 TopicName only = call.Parameter("topic") is { } named ? Named(named) : default;
                 return await _mutations.ExecuteAsync(call, new GroupDetailsRequest(group), only);
+            case ["transactions"]:
+                return await _mutations.ExecuteAsync(call, new TransactionListRequest(All: call.Parameter("all") == "true"), default);
             case ["access"]:
                 Check(call, RequestKind.Access);
                 return ApiResponse.Of(AccessMapper.Of(runtime.View.State.Access), ProtocolJson.Default.AccessDocument);

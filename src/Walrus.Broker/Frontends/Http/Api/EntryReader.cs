@@ -55,6 +55,7 @@ internal sealed class EntryReader(FetchService fetch, ClusterMonitor monitor, Ti
                     piece.Fate == PartitionReadStatus.Gone ? 404 : 503, piece.Reason ?? $"topic {topic.Name} was deleted");
             }
 
+            at = atEnd ? Offset.Max(at, piece.Next) : at;
             foreach (Entry entry in piece.Entries)
             {
                 read++;
@@ -119,14 +120,14 @@ internal sealed class EntryReader(FetchService fetch, ClusterMonitor monitor, Ti
             _ => await EndAsync(partition, left),
         };
 
-    /// <summary>Queries the leader for the high watermark, and falls back to the last sampled value.</summary>
+    /// <summary>Queries the leader for the last stable offset, and falls back to the last sampled high watermark.</summary>
     private async Task<Offset> EndAsync(PartitionId partition, CancellationToken left)
     {
         using CancellationTokenSource timeout = new(Limits.FiguresPatience, time);
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, left);
         try
         {
-            if (await fetch.FindEndAsync(partition, either.Token) is { } end)
+            if (await fetch.FindStableEndAsync(partition, either.Token) is { } end)
             {
                 return end;
             }

@@ -91,6 +91,12 @@ internal sealed class ClusterMonitor(ClusterNodeHandle cluster, Lazy<BrokerServi
         NodeStats?[] told = await Task.WhenAll(live.Select(runtime.Figures.AskAsync));
         Dictionary<NodeId, NodeStats> nodes = live.Zip(told).Where(static node => node.Second is not null)
             .ToDictionary(static node => node.First, static node => node.Second!);
-        return _last = ClusterSample.Of(time.GetUtcNow(), runtime.View.State, nodes, _last);
+        ClusterSample sample = ClusterSample.Of(time.GetUtcNow(), runtime.View.State, nodes, _last);
+        if (state.HasTransactions())
+        {
+            await sample.DiscountHiddenAsync(runtime.Data.Committed);
+        }
+
+        return _last = sample;
     }
 }

@@ -85,7 +85,7 @@ internal sealed class ClusterSample
     public IReadOnlyDictionary<NodeId, NodeStats> Nodes { get; }
 
     /// <summary>All consumer groups, highest lag first.</summary>
-    public ImmutableArray<GroupSample> Groups { get; }
+    public ImmutableArray<GroupSample> Groups { get; private set; }
 
     /// <summary>Whether every group coordinator responded. The coordinators are the leaders of the internal topics.</summary>
     public bool HasAllGroups => State.Topics.Values
@@ -121,6 +121,22 @@ internal sealed class ClusterSample
         }
 
         return new ClusterSample(at, state, nodes, known, before);
+    }
+
+    /// <summary>Removes trailing markers and aborted records from the lags. Call before the sample is shared.</summary>
+    public async Task DiscountHiddenAsync(CommittedReader reader)
+    {
+        GroupSample[] groups = await Task.WhenAll(Groups.Select(async group => new GroupSample(
+            group.Key, group.Members,
+            [.. await Task.WhenAll(group.Partitions.Select(partition => DiscountAsync(group.Key.Topic, partition)))])));
+        Groups = [.. groups.OrderByDescending(static group => group.Lag)];
+
+        async Task<PartitionLag> DiscountAsync(TopicId topic, PartitionLag at)
+        {
+            PartitionId id = new(topic, new PartitionNumber(at.Partition));
+            Offset next = await reader.SkipHiddenAsync(id, new Offset(at.Position), new Offset(at.End));
+            return at with { Lag = Math.Min(at.Lag, at.End - next.Value) };
+        }
     }
 
     /// <summary>Returns the partition's high watermark.</summary>

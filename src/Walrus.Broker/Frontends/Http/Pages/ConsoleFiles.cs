@@ -15,7 +15,7 @@ internal sealed class ConsoleFiles
     /// <summary>Serves a file, or <c>index.html</c> for a client-side route. Returns false for an unknown path.</summary>
     public async Task<bool> TryServeAsync(HttpContext context, string path)
     {
-        string name = path is "/" or "/messages" or "/groups" or "/topics" or "/users" ? "/index.html" : path;
+        string name = path is "/" or "/messages" or "/groups" or "/transactions" or "/topics" or "/users" ? "/index.html" : path;
         if (!_files.Value.TryGetValue(name, out ConsoleFile? file))
         {
             return false;

@@ -151,6 +151,18 @@ export interface GroupDetails {
 export interface Offsets {
     partitions: { partition: number; offset: number; end: number; previous: number | null }[];
 }
+export interface Transaction {
+    transactional_id: string;
+    state: string;
+    producer_id: number;
+    epoch: number;
+    timeout_ms: number;
+    age_ms: number | null;
+    topics: { topic: string; partitions: number[] }[];
+}
+export interface Transactions {
+    transactions: Transaction[];
+}
 export interface User {
     name: string;
     is_administrator: boolean;

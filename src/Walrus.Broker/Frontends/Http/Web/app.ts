@@ -5,6 +5,7 @@ import { GroupsPage } from "./groups.js";
 import { MessagesPage } from "./messages.js";
 import { field, link, type Frame, type Page } from "./page.js";
 import { TopicPage, TopicsPage } from "./topics.js";
+import { TransactionsPage } from "./transactions.js";
 import { UsersPage } from "./users.js";
 
 const pages: [string, string][] = [
@@ -12,6 +13,7 @@ const pages: [string, string][] = [
     ["/topics", "Topics"],
     ["/messages", "Messages"],
     ["/groups", "Groups"],
+    ["/transactions", "Transactions"],
     ["/users", "Users"],
 ];
 
@@ -172,6 +174,7 @@ function open(isNew: boolean): void {
         "/messages": () => new MessagesPage(frame, query),
         "/groups": () => new GroupsPage(frame, query),
         "/topics": () => (query.has("name") ? new TopicPage(frame, query.get("name")!) : new TopicsPage(frame, query)),
+        "/transactions": () => new TransactionsPage(frame),
         "/users": () => new UsersPage(frame),
     };
     page = create[location.pathname]?.() ?? new ClusterPage(frame);

@@ -18,13 +18,16 @@ internal sealed class FilteredDispatch(KafkaDispatcher requests, bool createsTop
     {
         MetadataRequest { MayCreate: true, Topics: { } topics } metadata
             when createsTopics && topics.Any(topic => topic.Name is { } name && !may.CreateTopic(name)) => CreateAsync(call, metadata, may),
-        OffsetCommitRequest or OffsetDeleteRequest or DeleteGroupsRequest when ReferenceEquals(allowed, call.Fields) =>
-            requests.HandleAsync(call),
+        OffsetCommitRequest or TxnOffsetCommitRequest or OffsetDeleteRequest or DeleteGroupsRequest
+            when ReferenceEquals(allowed, call.Fields) => requests.HandleAsync(call),
         OffsetCommitRequest { Topics: [] } => Respond(new OffsetCommitResponse([])),
         OffsetDeleteRequest { Topics: [] } => Respond(new OffsetDeleteResponse(KafkaError.None, [])),
         OffsetFetchRequest { Groups: [] } => Respond(new OffsetFetchResponse([])),
         DescribeGroupsRequest { Groups: [] } => Respond(new DescribeGroupsResponse([])),
         DeleteGroupsRequest { Groups: [] } => Respond(new DeleteGroupsResponse([])),
+        TxnOffsetCommitRequest { Topics: [] } => Respond(new PartitionErrorsResponse([])),
+        TxnOffsetCommitRequest commit => CoordinateAsync(call, commit, PartitionErrorsResponse.Read),
+        DescribeTransactionsRequest describe => CoordinateAsync(call, describe, DescribeTransactionsResponse.Read),
         OffsetCommitRequest commit => CoordinateAsync(call, commit, OffsetCommitResponse.Read),
         OffsetDeleteRequest delete => CoordinateAsync(call, delete, OffsetDeleteResponse.Read),
         OffsetFetchRequest fetch => CoordinateAsync(call, fetch, OffsetFetchResponse.Read, OffsetFetchVersion),

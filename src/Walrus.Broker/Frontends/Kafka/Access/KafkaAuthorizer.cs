@@ -1,3 +1,4 @@
+using Walrus.Broker.Frontends.Kafka.Relaying;
 using Walrus.Broker.Security;
 using Walrus.Broker.Services;
 using Walrus.Kafka;
@@ -60,7 +61,7 @@ internal sealed class KafkaAuthorizer(KafkaDispatcher requests, KafkaContext con
         if (RefusedWhole(call.Fields, call.Header.Version, may) is { } refused)
         {
             security.Audit.Refused(call.Session, call.Header.Range.Key.ToString());
-            return new KafkaReply(refused);
+            return call.Fields is ProduceRequest { Acks: 0 } ? new KafkaReply(null) { EndsConnection = true } : new KafkaReply(refused);
         }
 
         if (AclHandler.Takes(call.Fields))
@@ -103,6 +104,7 @@ internal sealed class KafkaAuthorizer(KafkaDispatcher requests, KafkaContext con
                 [new(query.Group, KafkaError.GroupAuthorizationFailed, KafkaRequestFilter.NoOffsets(query.Topics ?? [], KafkaError.None))]),
         InitProducerIdRequest { TransactionalId: null } when !may.AnyTopic(Operation.Write) && !may.Cluster(Operation.IdempotentWrite) =>
             new InitProducerIdResponse(KafkaError.ClusterAuthorizationFailed),
+        InitProducerIdRequest or ITransactionRequest or TxnOffsetCommitRequest or ProduceRequest => RefusedTransactional(request, may),
         DescribeLogDirsRequest when !may.Cluster(Operation.Describe) =>
             new DescribeLogDirsResponse(KafkaError.ClusterAuthorizationFailed, "", [], -1, -1),
         DescribeAclsRequest when !may.Cluster(Operation.Describe) => new DescribeAclsResponse(KafkaError.ClusterAuthorizationFailed, []),
@@ -122,4 +124,31 @@ internal sealed class KafkaAuthorizer(KafkaDispatcher requests, KafkaContext con
             ]),
         _ => null,
     };
+
+    private static IKafkaResponse? RefusedTransactional(object request, KafkaRights may)
+    {
+        const KafkaError IdDenied = KafkaError.TransactionalIdAuthorizationFailed;
+        (string? id, string? group) = request switch
+        {
+            ProduceRequest produce => (produce.TransactionalId, null),
+            InitProducerIdRequest init => (init.TransactionalId, null),
+            AddOffsetsToTxnRequest add => (add.TransactionalId, add.Group),
+            TxnOffsetCommitRequest commit => (commit.TransactionalId, commit.Group),
+            _ => (((ITransactionRequest)request).TransactionalId, (string?)null),
+        };
+        if (id is not null && !may.Transaction(Operation.Write, id))
+        {
+            return request is ProduceRequest produce
+                ? new ProduceResponse(
+                    KafkaRequestFilter.Errors(produce.Topics, static item => new ProducedPartition(item.Partition, IdDenied)))
+                : CoordinatorErrors.Reject(request, IdDenied);
+        }
+
+        return group is not null && !may.Group(Operation.Read, group)
+            ? CoordinatorErrors.Reject(request, KafkaError.GroupAuthorizationFailed)
+            : request is AddPartitionsToTxnRequest partitions && !partitions.Topics.All(topic => may.Topic(Operation.Write, topic.Topic))
+                ? partitions.Respond((topic, _) =>
+                    may.Topic(Operation.Write, topic) ? KafkaError.OperationNotAttempted : KafkaError.TopicAuthorizationFailed)
+            : null;
+    }
 }

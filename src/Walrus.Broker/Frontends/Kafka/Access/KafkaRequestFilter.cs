@@ -20,7 +20,8 @@ internal static class KafkaRequestFilter
     /// <param name="may">The client's rights.</param>
     /// <param name="ids">The request's topic IDs. An unresolved one is removed too: a handler might resolve it a moment later.</param>
     public static FilteredRequest Split(object request, KafkaRights may, TopicIds ids) =>
-        SplitRecords(request, may, ids) ?? SplitTopics(request, may, ids) ?? SplitGroups(request, may) ?? new(request, null);
+        SplitRecords(request, may, ids) ?? SplitTopics(request, may, ids) ?? SplitGroups(request, may)
+        ?? SplitTransactions(request, may) ?? new(request, null);
 
     /// <summary>Removes what the client may not describe from a response, and fills in its authorized operations.</summary>
     public static IKafkaResponse Show(IKafkaResponse response, object request, KafkaRights may) => response switch
@@ -38,6 +39,10 @@ internal static class KafkaRequestFilter
         DescribeGroupsResponse described => new DescribeGroupsResponse(
             [.. described.Groups.Select(group => group.Rights == NoRights ? group : group with { Rights = may.BitsOfGroup(group.Group) })]),
         OffsetFetchResponse offsets => ShowOffsets(offsets, (OffsetFetchRequest)request, may),
+        ListTransactionsResponse list =>
+            list with { Transactions = [.. list.Transactions.Where(one => may.Transaction(Operation.Describe, one.TransactionalId))] },
+        DescribeTransactionsResponse described => new DescribeTransactionsResponse([.. described.Transactions.Select(one =>
+            one with { Topics = [.. one.Topics.Where(topic => may.Topic(Operation.Describe, topic.Topic))] })]),
         _ => response,
     };
 
@@ -124,6 +129,24 @@ internal static class KafkaRequestFilter
         DeleteGroupsRequest delete when Divide(delete.Groups, group => may.Group(Operation.Delete, group)) is var (rest, denied) =>
             Filtered<DeleteGroupsResponse>(delete with { Groups = rest }, response =>
                 new([.. response.Groups, .. denied.Select(static group => new DeletedGroup(group, GroupDenied))])),
+        _ => null,
+    };
+
+    private static FilteredRequest? SplitTransactions(object request, KafkaRights may) => request switch
+    {
+        TxnOffsetCommitRequest commit when Divide(commit.Topics, may, Operation.Read) is var (rest, denied) =>
+            Filtered<PartitionErrorsResponse>(commit with { Topics = rest }, response =>
+                new([.. response.Topics, .. Errors(denied, static item => new PartitionError(item.Partition, TopicDenied))])),
+        DescribeProducersRequest describe when Divide(describe.Topics, may, Operation.Read) is var (rest, denied) =>
+            Filtered<DescribeProducersResponse>(describe with { Topics = rest }, response =>
+                new([.. response.Topics, .. Errors(denied, static item => new PartitionProducers(item, TopicDenied, []))])),
+        DescribeTransactionsRequest describe
+            when Divide(describe.TransactionalIds, id => may.Transaction(Operation.Describe, id)) is var (rest, denied) =>
+            Filtered<DescribeTransactionsResponse>(describe with { TransactionalIds = rest }, response => new(
+            [
+                .. response.Transactions,
+                .. denied.Select(static id => new DescribedTransaction(KafkaError.TransactionalIdAuthorizationFailed, id)),
+            ])),
         _ => null,
     };
 

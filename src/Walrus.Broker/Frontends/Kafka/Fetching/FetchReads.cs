@@ -109,7 +109,7 @@ internal sealed class FetchReads(KafkaContext context, FetchSession session, Kaf
     }
 
     /// <summary>Returns a partition's part of the response. Call once for each active partition, in order.</summary>
-    public ReadOnlyMemory<byte> TakeRecords(SessionPartition partition)
+    public (ReadOnlyMemory<byte> Records, (long Producer, long First)[]? Aborted) TakeRecords(SessionPartition partition)
     {
         if (partition.Read is not { Result: { } result } read)
         {
@@ -130,7 +130,13 @@ internal sealed class FetchReads(KafkaContext context, FetchSession session, Kaf
         ReadOnlyMemory<byte> records = RecordBatches.Within(committed, bytesMax, hasFirst: _sentBytes == 0);
         _sentBytes += records.Length;
         RecordBatches.WriteLeaderEpoch(MemoryMarshal.AsMemory(records).Span, Epochs.NumberOf(read.Chain.At(read.From) ?? read.Chain.Last));
-        return records;
+        if (result.Aborted is not { Count: > 0 } aborted)
+        {
+            return (records, null);
+        }
+
+        Offset end = RecordBatches.NextOf(records.Span);
+        return (records, [.. aborted.Where(one => one.First < end).Select(static one => (one.Producer.Value, one.First.Value))]);
     }
 
     /// <summary>Reduces the reservation to the buffers that the response holds.</summary>
@@ -159,15 +165,15 @@ internal sealed class FetchReads(KafkaContext context, FetchSession session, Kaf
     /// <summary>The offset at which the partition must be read now, if any.</summary>
     private static Offset? NextOffset(SessionPartition partition, long earlierBytes)
     {
-        if (partition is not { Rejection: null, Read: null, Tail: { } tail }
+        if (partition is not { Rejection: null, Read: null, Tail: not null }
             || (partition.Found.Bytes >= partition.Request.BytesMax && earlierBytes + partition.Found.Bytes > 0))
         {
             return null;
         }
 
         Offset from = partition.Found.Bytes > 0 ? partition.Found.Next : new Offset(partition.Request.Offset);
-        partition.HasFailed &= from < tail.HighWatermark;
-        return from < tail.HighWatermark ? from : null;
+        partition.HasFailed &= from < partition.ReadableEnd;
+        return from < partition.ReadableEnd ? from : null;
     }
 
     /// <summary>Starts a read. Returns false if this and all later partitions must wait for other reads or for the next request.</summary>
@@ -187,13 +193,14 @@ internal sealed class FetchReads(KafkaContext context, FetchSession session, Kaf
         (PartitionId id, int bytesMax) = (partition.Id!.Value, (int)Math.Max(Math.Min(wanted, free), 1));
         ValueTask<PartitionRead> read = isBacklog && session.Active.Count > 1 ? new(BackgroundWork.Start(() => Read().AsTask())) : Read();
         Task<PartitionRead> task = session.WakingAsync(read, new PartitionRead(PartitionReadStatus.Unavailable, [], default));
-        partition.Read = new PendingRead(task, from, tail.Chain, bytesMax, context.Time.GetTimestamp());
+        partition.Read = new PendingRead(task, from, tail, bytesMax, context.Time.GetTimestamp());
         FoundBytes -= partition.Found.Bytes;
         Collect(partition);
         return true;
 
-        ValueTask<PartitionRead> Read() =>
-            context.Services.Fetch.ReadBatchesAsync(id, from, bytesMax, areStored: call.Header.Version >= ZstdFrom, call.Left);
+        ValueTask<PartitionRead> Read() => context.Services.Fetch.ReadBatchesAsync(
+            id, from, bytesMax, areStored: call.Header.Version >= ZstdFrom, _request.IsReadCommitted ? tail.HighWatermark : null,
+            call.Left);
     }
 
     /// <summary>Applies the partition's finished read, and adds the partition to the totals.</summary>
@@ -239,6 +246,14 @@ internal sealed class FetchReads(KafkaContext context, FetchSession session, Kaf
 
     private void Apply(SessionPartition partition, PartitionRead read)
     {
+        partition.Undecided = read.Undecided is { } undecided ? (undecided, partition.Read!.HighWatermark) : null;
+        if (read is { Fate: PartitionReadStatus.AtEnd, Undecided: not null })
+        {
+            partition.HasFailed = false;
+            Drop(partition);
+            return;
+        }
+
         if (read.Fate != PartitionReadStatus.Entries)
         {
             partition.Reject(read.Fate switch
@@ -251,12 +266,7 @@ internal sealed class FetchReads(KafkaContext context, FetchSession session, Kaf
             return;
         }
 
-        Offset next = default;
-        for (ReadOnlySpan<byte> batches = read.Batches.Span; RecordBatches.TryTake(ref batches, out BatchSummary batch);)
-        {
-            next = batch.Next;
-        }
-
+        Offset next = RecordBatches.NextOf(read.Batches.Span);
         (partition.Found, partition.HasFailed) = ((partition.Found.Bytes + read.Batches.Length, next), false);
         if (_isCounting)
         {

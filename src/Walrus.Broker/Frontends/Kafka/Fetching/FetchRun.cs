@@ -169,12 +169,22 @@ internal sealed class FetchRun(KafkaContext context, FetchSession session, Kafka
             partition.Reject(KafkaError.NotLeader);
         }
 
-        ReadOnlyMemory<byte> records = _reads.TakeRecords(partition);
-        return partition.Rejection ?? new FetchedPartition(partition.Request.Partition, KafkaError.None)
+        (ReadOnlyMemory<byte> records, (long, long)[]? aborted) = _reads.TakeRecords(partition);
+        if (partition.Rejection is { } rejection)
         {
-            HighWatermark = partition.Tail!.Value.HighWatermark.Value,
-            LogStart = partition.Tail.Value.Chain.Start.Value,
+            return rejection with { LastStable = rejection.HighWatermark };
+        }
+
+        // Only the leader always knows the last stable offset. Elsewhere the value can be too high, but no record depends on it.
+        PartitionTail tail = partition.Tail!.Value;
+        Offset? stable = context.Services.Fetch.FindLocalStableEnd(partition.Id!.Value, tail.Chain) ?? partition.ConfirmedStableEnd;
+        return new FetchedPartition(partition.Request.Partition, KafkaError.None)
+        {
+            HighWatermark = tail.HighWatermark.Value,
+            LastStable = Offset.Max(tail.Chain.Start, Offset.Min(partition.ReadableEnd, stable ?? tail.HighWatermark)).Value,
+            LogStart = tail.Chain.Start.Value,
             Records = records,
+            Aborted = aborted,
         };
     }
 

@@ -25,6 +25,7 @@ internal sealed class FetchSession(KafkaContext context, SessionQuota quota) : I
     private int _reserved;
     private int _epoch;
     private bool _usesTopicIds;
+    private bool _isReadCommitted;
     private bool _isSorted;
 
     /// <summary>The ID that the client knows, or 0 if it uses no session.</summary>
@@ -42,9 +43,9 @@ internal sealed class FetchSession(KafkaContext context, SessionQuota quota) : I
     public KafkaError Restart(FetchRequest request, int id)
     {
         (Id, _epoch) = (id, 1);
-        if (_usesTopicIds != request.UsesTopicIds)
+        if ((_usesTopicIds, _isReadCommitted) != (request.UsesTopicIds, request.IsReadCommitted))
         {
-            _usesTopicIds = request.UsesTopicIds;
+            (_usesTopicIds, _isReadCommitted) = (request.UsesTopicIds, request.IsReadCommitted);
             RemoveWhere(static _ => true);
         }
 
@@ -65,7 +66,7 @@ internal sealed class FetchSession(KafkaContext context, SessionQuota quota) : I
     public KafkaError Continue(FetchRequest request)
     {
         KafkaError error = request.Session != Id ? KafkaError.FetchSessionNotFound
-            : request.SessionEpoch != _epoch ? KafkaError.InvalidFetchSessionEpoch
+            : request.SessionEpoch != _epoch || request.IsReadCommitted != _isReadCommitted ? KafkaError.InvalidFetchSessionEpoch
             : request.UsesTopicIds != _usesTopicIds ? KafkaError.FetchSessionTopicIdError
             : KafkaError.None;
         if (error == KafkaError.None)

@@ -9,10 +9,10 @@ namespace Walrus.Broker.Frontends.Kafka.Fetching;
 /// </summary>
 /// <param name="task">The read.</param>
 /// <param name="from">The first offset.</param>
-/// <param name="chain">The segments when the read started.</param>
+/// <param name="tail">The segments and the high watermark when the read started.</param>
 /// <param name="bytesMax">The requested size.</param>
 /// <param name="startedAt">The timestamp of the start.</param>
-internal sealed class PendingRead(Task<PartitionRead> task, Offset from, PartitionMetadata chain, int bytesMax, long startedAt)
+internal sealed class PendingRead(Task<PartitionRead> task, Offset from, PartitionTail tail, int bytesMax, long startedAt)
 {
     /// <summary>How long the result of a slow read waits for the next request.</summary>
     private static readonly TimeSpan ParkedMax = TimeSpan.FromSeconds(2);
@@ -24,7 +24,9 @@ internal sealed class PendingRead(Task<PartitionRead> task, Offset from, Partiti
 
     public Offset From => from;
 
-    public PartitionMetadata Chain => chain;
+    public PartitionMetadata Chain => tail.Chain;
+
+    public Offset HighWatermark => tail.HighWatermark;
 
     public int BytesMax => bytesMax;
 

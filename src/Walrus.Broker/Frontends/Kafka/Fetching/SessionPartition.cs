@@ -14,6 +14,7 @@ internal sealed class SessionPartition(TopicReference topic)
     private Task<ConfirmedPartition?>? _confirming;
     private FetchPartition _confirmingFor;
     private (SegmentNumber Segment, Offset End) _logEnd;
+    private (Offset HighWatermark, Offset? StableEnd) _confirmedEnds;
     private int _leaderFailures;
     private bool _isConfirmed;
 
@@ -55,6 +56,15 @@ internal sealed class SessionPartition(TopicReference topic)
     /// <summary>The bytes that the current request has found, and the offset that follows them.</summary>
     public (long Bytes, Offset Next) Found { get; set; }
 
+    /// <summary>The open transaction's offset at which a read has stopped. It holds until the high watermark advances.</summary>
+    public (Offset Offset, Offset HighWatermark)? Undecided { get; set; }
+
+    /// <summary>The offset up to which the partition has records for this consumer. Requires <see cref="Tail"/>.</summary>
+    public Offset ReadableEnd => Undecided is var (offset, seen) && seen == Tail!.Value.HighWatermark ? offset : Tail!.Value.HighWatermark;
+
+    /// <summary>The last stable offset that the leader has confirmed, unless the high watermark has advanced since.</summary>
+    public Offset? ConfirmedStableEnd => _confirmedEnds.HighWatermark == Tail?.HighWatermark ? _confirmedEnds.StableEnd : null;
+
     /// <summary>The partition's last response. It has no records once the request has ended.</summary>
     public FetchedPartition? Response { get; set; }
 
@@ -68,6 +78,7 @@ internal sealed class SessionPartition(TopicReference topic)
         _isConfirmed &= !mayHaveMoved;
         _isConfirmingTooOld |= mayHaveMoved;
         Response = IsRequested ? Response : null;
+        Undecided = mayHaveMoved || fetch.Offset > Undecided?.Offset.Value ? null : Undecided;
         (Request, IsRequested) = (fetch, true);
         return isChanged;
     }
@@ -77,7 +88,7 @@ internal sealed class SessionPartition(TopicReference topic)
     {
         Read?.Release();
         (Id, Tail, Read, Found) = (id, null, null, default);
-        (_confirming, _isConfirmed, _logEnd) = (null, false, default);
+        (_confirming, _isConfirmed, _logEnd, _confirmedEnds, Undecided) = (null, false, default, default, null);
     }
 
     /// <summary>Suspends the partition until its leader has confirmed the high watermark again.</summary>
@@ -118,12 +129,13 @@ internal sealed class SessionPartition(TopicReference topic)
         }
     }
 
-    public void DropRecords() => Response = Response is { Records.IsEmpty: false } ? Response with { Records = default } : Response;
+    public void DropRecords() =>
+        Response = Response is { Records.IsEmpty: false } ? Response with { Records = default, Aborted = null } : Response;
 
     /// <summary>Clears the finished request's state. Returns true if the next request must examine the partition again.</summary>
     public bool EndRequest()
     {
-        bool isIdle = Rejection is null && _confirming is null && Read is null && Tail?.HighWatermark.Value <= Request.Offset;
+        bool isIdle = Rejection is null && _confirming is null && Read is null && Tail is not null && ReadableEnd.Value <= Request.Offset;
         DropRecords();
         _isConfirmingTooOld |= HasFailed;
         (Rejection, Found) = (null, default);
@@ -173,6 +185,7 @@ internal sealed class SessionPartition(TopicReference topic)
         }
 
         (_logEnd, HasFailed) = ((confirmed.Chain.Last.Number, confirmed.LogEnd), false);
+        _confirmedEnds = (confirmed.HighWatermark, confirmed.StableEnd);
         Rejection = _isConfirmed && _confirmingFor == Request ? Check(Request, confirmed) : null;
         return Rejection is null;
     }

@@ -1,61 +1,101 @@
+using Walrus.Broker.Frontends.Kafka.Relaying;
 using Walrus.Broker.Node.KafkaGroups;
+using Walrus.Broker.Node.Transactions;
 using Walrus.Cluster;
 using Walrus.Kafka;
 using Walrus.Kafka.Groups;
+using Walrus.Kafka.Transactions;
 
 namespace Walrus.Broker.Frontends.Kafka.Groups;
 
-/// <summary>Handles OffsetCommit, OffsetFetch and OffsetDelete.</summary>
+/// <summary>Handles OffsetCommit, TxnOffsetCommit, OffsetFetch and OffsetDelete.</summary>
 internal sealed class GroupOffsetsHandler(KafkaContext context, GroupHost groups) : IKafkaHandler
 {
+    // The TxnOffsetCommit versions that have TRANSACTION_ABORTABLE, and that add the group to the transaction.
+    private const short AbortableFrom = 4;
+    private const short AddsFrom = 5;
+
     /// <inheritdoc/>
-    public IEnumerable<ApiKey> Keys => [ApiKey.OffsetCommit, ApiKey.OffsetFetch, ApiKey.OffsetDelete];
+    public IEnumerable<ApiKey> Keys => [ApiKey.OffsetCommit, ApiKey.TxnOffsetCommit, ApiKey.OffsetFetch, ApiKey.OffsetDelete];
 
     /// <inheritdoc/>
     public async ValueTask<KafkaReply> HandleAsync(KafkaCall call) => new(call.Fields switch
     {
         OffsetCommitRequest commit => await CommitAsync(commit, call.StopWaiting),
-        OffsetFetchRequest fetch =>
-            new OffsetFetchResponse(await Task.WhenAll(fetch.Groups.Select(query => FetchAsync(query, call.StopWaiting)))),
+        TxnOffsetCommitRequest commit => await StageAsync(commit, call),
+        OffsetFetchRequest fetch => new OffsetFetchResponse(
+            await Task.WhenAll(fetch.Groups.Select(query => FetchAsync(query, fetch.RequiresStable, call.StopWaiting)))),
         OffsetDeleteRequest delete => await DeleteAsync(delete, call.StopWaiting),
         _ => throw new InvalidOperationException($"{call.Fields} is not a group offset request."),
     });
 
     private async Task<IKafkaResponse> CommitAsync(OffsetCommitRequest request, CancellationToken stopWaiting)
     {
-        if (!await ResolveAsync(request.Topics, static position => position.Partition))
+        if (await ValidateAsync(request.Topics) is not { } commit)
         {
             return CoordinatorErrors.Reject(request, KafkaError.CoordinatorNotAvailable);
         }
 
-        List<KeyValuePair<PositionKey, GroupPosition>> positions = [];
-        List<TopicItems<PartitionError>> validated = [];
-        foreach (TopicItems<CommittedPosition> topic in request.Topics)
+        return await groups.AskAsync(
+            request.Group,
+            (table, now, effects, _) => Answer(table.Commit(request.Group, request.Member, commit.Positions, now, effects)),
+            Answer,
+            stopWaiting);
+
+        OffsetCommitResponse Answer(KafkaError error) => new(commit.Results(error));
+    }
+
+    private async Task<IKafkaResponse> StageAsync(TxnOffsetCommitRequest request, KafkaCall call)
+    {
+        if (await ValidateAsync(request.Topics) is not { } commit)
+        {
+            return CoordinatorErrors.Reject(request, KafkaError.CoordinatorNotAvailable);
+        }
+
+        short version = call.Header.Version;
+        TransactionResult transaction = await context.Data.Transactions.SendAsync(new JoinTransaction(
+            request.TransactionalId, request.Producer, Participant.OfGroup(request.Group), version >= AddsFrom, call.Client.Connection));
+        if (transaction.Error != KafkaError.None)
+        {
+            return Reject(transaction.Error);
+        }
+
+        PositionsStaged staged = new(request.Group, request.Producer.Id, transaction.Number, commit.Positions);
+        return await groups.AskAsync(
+            request.Group,
+            (table, now, effects, _) =>
+                table.Stage(staged, request.Member, now, effects) is var error && error == KafkaError.InvalidTxnState
+                    ? Reject(error) : Answer(error),
+            Answer,
+            call.StopWaiting);
+
+        PartitionErrorsResponse Answer(KafkaError error) => new(commit.Results(error));
+
+        PartitionErrorsResponse Reject(KafkaError error) =>
+            Answer(TransactionErrors.ForParticipant(error, version >= AbortableFrom, KafkaError.CoordinatorLoading));
+    }
+
+    /// <summary>Returns null if it is uncertain whether the partitions exist.</summary>
+    private async ValueTask<ValidatedCommit?> ValidateAsync(IReadOnlyList<TopicItems<CommittedPosition>> topics)
+    {
+        if (!await ResolveAsync(topics, static position => position.Partition))
+        {
+            return null;
+        }
+
+        ValidatedCommit commit = new([], []);
+        foreach (TopicItems<CommittedPosition> topic in topics)
         {
             TopicMetadata? known = Find(topic.Topic);
-            validated.Add(new TopicItems<PartitionError>(
+            commit.Errors.Add(new TopicItems<PartitionError>(
                 topic.Topic, [.. topic.Partitions.Select(position => new PartitionError(position.Partition, Validate(known, position)))]));
-            positions.AddRange(topic.Partitions.Where(position => Validate(known, position) == KafkaError.None).Select(position =>
+            commit.Positions.AddRange(topic.Partitions.Where(position => Validate(known, position) == KafkaError.None).Select(position =>
                 KeyValuePair.Create(
                     new PositionKey(known!.Id, position.Partition),
                     new GroupPosition(position.Offset, position.LeaderEpoch, position.Metadata ?? ""))));
         }
 
-        return await groups.AskAsync(
-            request.Group,
-            (table, now, effects, _) => Answer(table.Commit(request.Group, request.Member, positions, now, effects)),
-            Answer,
-            stopWaiting);
-
-        OffsetCommitResponse Answer(KafkaError error) => new(error == KafkaError.None ? validated :
-        [
-            .. validated.Select(topic => new TopicItems<PartitionError>(
-                topic.Topic,
-                [
-                    .. topic.Partitions.Select(partition =>
-                        partition.Error == KafkaError.None ? partition with { Error = error } : partition),
-                ])),
-        ]);
+        return commit;
     }
 
     private static KafkaError Validate(TopicMetadata? topic, in CommittedPosition position) =>
@@ -63,51 +103,46 @@ internal sealed class GroupOffsetsHandler(KafkaContext context, GroupHost groups
         : position.Metadata?.Length > KafkaLimits.OffsetMetadataBytesMax ? KafkaError.OffsetMetadataTooLarge
         : KafkaError.None;
 
-    private async Task<GroupPositions> FetchAsync(GroupPositionsQuery query, CancellationToken stopWaiting)
+    private async Task<GroupPositions> FetchAsync(GroupPositionsQuery query, bool requiresStable, CancellationToken stopWaiting)
     {
         ClusterMetadata state = context.View.State;
         IKafkaResponse response = await groups.AskAsync(
             query.Group,
-            (table, _, _, _) => new OffsetFetchResponse(
-                [new GroupPositions(query.Group, KafkaError.None, Positions(query, table.PositionsOf(query.Group), state))]),
+            (table, _, _, _) => new OffsetFetchResponse([new GroupPositions(query.Group, KafkaError.None, Positions(
+                query, table.PositionsOf(query.Group), requiresStable ? table.UnstableOf(query.Group) : new HashSet<PositionKey>(),
+                state))]),
             _ => new OffsetFetchResponse([CoordinatorErrors.Unavailable(query)]),
             stopWaiting);
         return ((OffsetFetchResponse)response).Groups[0];
     }
 
     private static TopicItems<CommittedPosition>[] Positions(
-        GroupPositionsQuery query, IReadOnlyDictionary<PositionKey, GroupPosition> known, ClusterMetadata state)
+        GroupPositionsQuery query, IReadOnlyDictionary<PositionKey, GroupPosition> known, IReadOnlySet<PositionKey> unstable,
+        ClusterMetadata state)
     {
-        if (query.Topics is null)
-        {
-            return
-            [
-                .. known.GroupBy(item => item.Key.Topic)
-                .Select(topic => (Metadata: state.FindTopic(topic.Key), Items: topic))
-                .Where(topic => topic.Metadata is not null)
-                    .Select(topic =>
-                        new TopicItems<CommittedPosition>(
-                            topic.Metadata!.Name.Value, [.. topic.Items.Select(item => Of(item.Key.Partition, item.Value))])),
-            ];
-        }
-
+        IEnumerable<TopicPartitions> topics = query.Topics ?? (
+            from key in known.Keys.Union(unstable)
+            group key.Partition by state.FindTopic(key.Topic)?.Name.Value into topic
+            where topic.Key is not null
+            select new TopicPartitions(topic.Key, [.. topic]));
         return
         [
-            .. query.Topics.Select(topic =>
+            .. topics.Select(topic =>
             {
                 TopicId id = TopicName.TryParse(topic.Topic, out TopicName name) && state.FindTopic(name) is { } metadata
                     ? metadata.Id
                     : TopicId.None;
-                return new TopicItems<CommittedPosition>(topic.Topic, [.. topic.Partitions.Select(partition =>
-                    known.TryGetValue(new PositionKey(id, partition), out GroupPosition position)
-                        ? Of(partition, position)
-                        : new CommittedPosition(partition, -1, -1, ""))]);
+                return new TopicItems<CommittedPosition>(
+                    topic.Topic, [.. topic.Partitions.Select(number => Of(new PositionKey(id, number)))]);
             }),
         ];
-    }
 
-    private static CommittedPosition Of(int partition, in GroupPosition position) =>
-        new(partition, position.Offset, position.LeaderEpoch, position.Metadata);
+        CommittedPosition Of(PositionKey key) =>
+            unstable.Contains(key) ? new(key.Partition, -1, -1, "") { Error = KafkaError.UnstableOffsetCommit }
+            : known.TryGetValue(key, out GroupPosition position)
+            ? new(key.Partition, position.Offset, position.LeaderEpoch, position.Metadata)
+            : new(key.Partition, -1, -1, "");
+    }
 
     private async Task<IKafkaResponse> DeleteAsync(OffsetDeleteRequest request, CancellationToken stopWaiting)
     {
@@ -152,4 +187,15 @@ internal sealed class GroupOffsetsHandler(KafkaContext context, GroupHost groups
 
     private TopicMetadata? Find(string topic) =>
         TopicName.TryParse(topic, out TopicName name) && context.Topics.Find(name) is { IsInternal: false } known ? known : null;
+
+    /// <summary>The valid offsets of a commit, and the validation result of every partition.</summary>
+    private sealed record ValidatedCommit(List<KeyValuePair<PositionKey, GroupPosition>> Positions, List<TopicItems<PartitionError>> Errors)
+    {
+        /// <summary>Applies the coordinator's result to the valid partitions.</summary>
+        public IReadOnlyList<TopicItems<PartitionError>> Results(KafkaError error) => error == KafkaError.None ? Errors :
+        [
+            .. Errors.Select(topic => new TopicItems<PartitionError>(
+                topic.Topic, [.. topic.Partitions.Select(one => one.Error == KafkaError.None ? one with { Error = error } : one)])),
+        ];
+    }
 }

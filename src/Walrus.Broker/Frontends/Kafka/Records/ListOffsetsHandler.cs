@@ -21,13 +21,13 @@ internal sealed class ListOffsetsHandler(KafkaContext context) : IKafkaHandler
             static query => (query.Partition, query.LeaderEpoch),
             (query, id, confirmed) => FindOffsetAsync(query, id, confirmed, call),
             static (partition, error) => new FoundOffset(partition, error),
-            call.Left))
+            call))
         : new OffsetForLeaderEpochResponse(await EachAsync(
             ((OffsetForLeaderEpochRequest)call.Fields).Topics,
             static query => (query.Partition, query.CurrentEpoch),
             (query, id, confirmed) => ValueTask.FromResult(FindEpochEnd(query, id, confirmed, call)),
             static (partition, error) => new EpochEnd(partition, error),
-            call.Left)));
+            call)));
 
     /// <summary>
     /// Runs a lookup for each requested partition. The partition's offsets are first confirmed with its leader, because a stale result
@@ -38,8 +38,9 @@ internal sealed class ListOffsetsHandler(KafkaContext context) : IKafkaHandler
         Func<TQuery, (int Partition, int Epoch)> targetOf,
         Func<TQuery, PartitionId, ConfirmedPartition, ValueTask<TResult>> find,
         Func<int, KafkaError, TResult> reject,
-        CancellationToken cancellationToken)
+        KafkaCall call)
     {
+        bool needsStable = call.Fields is ListOffsetsRequest { IsReadCommitted: true };
         TopicItems<TResult>[] results = new TopicItems<TResult>[topics.Count];
         for (int i = 0; i < results.Length; i++)
         {
@@ -60,7 +61,7 @@ internal sealed class ListOffsetsHandler(KafkaContext context) : IKafkaHandler
             }
 
             PartitionId id = topic.PartitionId(partition);
-            return await context.Services.Fetch.ConfirmAsync(id, cancellationToken) is not { } confirmed
+            return await context.Services.Fetch.ConfirmAsync(id, call.Left, needsStable) is not { } confirmed
                 ? reject(partition, KafkaError.NotLeader)
                 : Epochs.Check(confirmed.Chain, epoch) is var error and not KafkaError.None ? reject(partition, error)
                 : await find(query, id, confirmed);
@@ -70,24 +71,27 @@ internal sealed class ListOffsetsHandler(KafkaContext context) : IKafkaHandler
     private async ValueTask<FoundOffset> FindOffsetAsync(OffsetQuery query, PartitionId id, ConfirmedPartition confirmed, KafkaCall call)
     {
         PartitionMetadata chain = confirmed.Chain;
+        Offset? stable = ((ListOffsetsRequest)call.Fields).IsReadCommitted ? confirmed.StableEnd : null;
         switch (query.Time)
         {
             case OffsetQuery.Latest:
-                return new FoundOffset(query.Partition, KafkaError.None, -1, confirmed.HighWatermark.Value, Epochs.NumberOf(chain.Last));
+                Offset end = stable ?? confirmed.HighWatermark;
+                return new FoundOffset(query.Partition, KafkaError.None, -1, end.Value, Epochs.NumberOf(chain.At(end) ?? chain.Last));
             case OffsetQuery.Earliest:
             case OffsetQuery.EarliestLocal when call.Header.Version >= EarliestLocalFrom:
                 return new FoundOffset(query.Partition, KafkaError.None, -1, chain.Start.Value, Epochs.NumberOf(chain.First));
             case OffsetQuery.MaxTimestamp when call.Header.Version >= MaxTimestampFrom:
-                return Respond(id, await FindNewestAsync(id, call.Left));
+                return Respond(id, await FindNewestAsync(id, call.Left), stable);
             case < 0:
                 return new FoundOffset(query.Partition, KafkaError.UnsupportedVersion);
             default:
-                return Respond(id, await context.Services.Fetch.FindTimeAsync(id, new EntryTimestamp(query.Time), call.Left));
+                return Respond(id, await context.Services.Fetch.FindTimeAsync(id, new EntryTimestamp(query.Time), call.Left), stable);
         }
     }
 
-    private FoundOffset Respond(PartitionId id, TimeSearch search) => search.Fate switch
+    private FoundOffset Respond(PartitionId id, TimeSearch search, Offset? stableEnd) => search.Fate switch
     {
+        PartitionReadStatus.Entries when search.Offset >= stableEnd => new FoundOffset(id.Number.Value, KafkaError.None),
         PartitionReadStatus.Entries when context.View.State.FindPartition(id)?.At(search.Offset) is { } segment =>
             new FoundOffset(id.Number.Value, KafkaError.None, search.Time.UnixMilliseconds, search.Offset.Value, Epochs.NumberOf(segment)),
         PartitionReadStatus.AtEnd => new FoundOffset(id.Number.Value, KafkaError.None),

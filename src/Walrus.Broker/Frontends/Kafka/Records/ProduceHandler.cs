@@ -19,6 +19,10 @@ internal sealed class ProduceHandler(KafkaContext context, ProduceService produc
     private const byte Zstd = 4;
     private const short ZstdFrom = 7;
 
+    // The Produce versions that have TRANSACTION_ABORTABLE, and that add the partition to the transaction.
+    private const short AbortableFrom = 11;
+    private const short AddsFrom = 12;
+
     /// <inheritdoc/>
     public IEnumerable<ApiKey> Keys => [ApiKey.Produce];
 
@@ -87,7 +91,7 @@ internal sealed class ProduceHandler(KafkaContext context, ProduceService produc
             return Refuse(partition, KafkaError.InvalidRequiredAcks);
         }
 
-        BatchValidation validation = produce.Validate(topic, records, context.Options.BatchBytesMax);
+        BatchValidation validation = produce.Validate(topic, records, context.Options.BatchBytesMax, isFromKafka: true);
         if (validation.Reason is { } reason)
         {
             return Task.FromResult(new ProducedPartition(partition.Partition, ErrorOf(validation.Fault))
@@ -97,23 +101,38 @@ internal sealed class ProduceHandler(KafkaContext context, ProduceService produc
             });
         }
 
+        if (validation.Batch.Kind == BatchKind.Transactional && request.TransactionalId is null)
+        {
+            return Refuse(partition, KafkaError.TransactionalIdAuthorizationFailed, "a transactional batch requires a transactional ID");
+        }
+
         BatchAppend append =
             new(validation.Batch with { Memory = call.Memory }, request.Acks == AcksAll ? AckPolicy.Quorum : AckPolicy.Leader);
-        return AppendAsync(
-            topic.PartitionId(partition.Partition), append, call.InFlightBatches, chain, validation.AppendTime?.UnixMilliseconds ?? -1);
+        Sender sender = new(call.InFlightBatches, request.TransactionalId, call.Header.Version);
+        return AppendAsync(topic.PartitionId(partition.Partition), append, sender, chain, validation.AppendTime?.UnixMilliseconds ?? -1);
     }
 
     private async Task<ProducedPartition> AppendAsync(
-        PartitionId partition, BatchAppend append, InFlightBatches? open, PartitionMetadata chain, long appendTime)
+        PartitionId partition, BatchAppend append, Sender sender, PartitionMetadata chain, long appendTime)
     {
+        InFlightBatches? open = sender.InFlight;
         (ProducerStamp? stamp, int count) = (append.Batch.Producer, append.Batch.Count);
         bool followsInFlight = stamp is not null && open?.Add(partition, stamp.Value, count) == true;
+        append = append with { TakesUnknownProducers = !followsInFlight, IsFromKafka = true };
 
         // A cut-off leader could still acknowledge acks=1, but the majority would discard those records.
-        RoutedAppend end = context.View.IsCutOffFrom(chain)
-            ? new RoutedAppend(RoutingOutcome.Unavailable, default, Reachability.CutOffReason)
-            : await produce.AppendUnlessCutOffAsync(
-                partition, append with { TakesUnknownProducers = !followsInFlight, IsFromKafka = true });
+        (RoutedAppend end, KafkaError rejection) = context.View.IsCutOffFrom(chain)
+            ? new TransactionalAppend(new RoutedAppend(RoutingOutcome.Unavailable, default, Reachability.CutOffReason))
+            : append.Batch.Kind == BatchKind.Transactional
+                ? await context.Services.Transactional.AppendAsync(sender.TransactionalId!, partition, append, sender.Version >= AddsFrom)
+            : new TransactionalAppend(await produce.AppendUnlessCutOffAsync(partition, append));
+        rejection = end.Fate == RoutingOutcome.TransactionEnded ? KafkaError.InvalidTxnState : rejection;
+        if (rejection != KafkaError.None)
+        {
+            KafkaError error = TransactionErrors.ForParticipant(rejection, sender.Version >= AbortableFrom, KafkaError.NotEnoughReplicas);
+            return new ProducedPartition(partition.Number.Value, error) { Reason = $"the transaction coordinator reports {rejection}" };
+        }
+
         if (end.Fate == RoutingOutcome.OutOfOrder && followsInFlight)
         {
             end = new RoutedAppend(RoutingOutcome.Unavailable, default, "the producer's previous batch is not stored yet");
@@ -166,4 +185,6 @@ internal sealed class ProduceHandler(KafkaContext context, ProduceService produc
         IntakeFault.Time => KafkaError.InvalidTimestamp,
         _ => KafkaError.InvalidRecord,
     };
+
+    private readonly record struct Sender(InFlightBatches? InFlight, string? TransactionalId, short Version);
 }

@@ -15,17 +15,19 @@ internal sealed class FetchCommands(FetchService fetch) : ICommandHandler
     {
         RequestKind.Fetch => Reply.OfAsync(fetch.ReadEntryAsync(PositionOf(request)), static found =>
             found.Entry is { } entry ? Reply.Fetched(entry.Offset.Next - found.Base, entry.Value) : Reply.Empty),
-        RequestKind.Read => ReadAsync(PositionOf(request), Math.Min(request.BytesMax, Limits.SegmentPieceBytesMax)),
+        RequestKind.Read => ReadAsync(PositionOf(request), Math.Min(request.BytesMax, Limits.SegmentPieceBytesMax), request.SkipsHidden),
         _ => throw new UnreachableException(),
     };
 
     private static SegmentPosition PositionOf(in Request request) =>
         new(request.Topic, request.TopicId, request.Partition, request.Segment, request.Index);
 
-    private async ValueTask<Reply> ReadAsync(SegmentPosition at, int bytesMax) => await fetch.ReadBatchesAsync(at, bytesMax) switch
-    {
-        { Error: { } error } => Reply.Of(error),
-        { Value: (var origin, { } read) } => Reply.Batches(origin, RecordBatches.Within(read.Batches, bytesMax, hasFirst: true), read.Lent),
-        _ => Reply.Empty,
-    };
+    private async ValueTask<Reply> ReadAsync(SegmentPosition at, int bytesMax, bool skipsHidden) =>
+        await fetch.ReadBatchesAsync(at, bytesMax, skipsHidden) switch
+        {
+            { Error: { } error } => Reply.Of(error),
+            { Value: (var origin, { } read) } =>
+                Reply.Batches(origin, RecordBatches.Within(read.Batches, bytesMax, hasFirst: true), read.Lent),
+            _ => Reply.Empty,
+        };
 }

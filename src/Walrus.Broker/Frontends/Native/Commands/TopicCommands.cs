@@ -52,7 +52,7 @@ internal sealed class TopicCommands(TopicService topics, SegmentContents sizes, 
                 + $"is beyond so many bytes, also of the open segment, and DELETE {name} all of it"));
     }
 
-    private Reply EncodeState(TopicMetadata topic, Offset?[] endOffsets)
+    private Reply EncodeState(TopicMetadata topic, PartitionEnd?[] endOffsets)
     {
         PartitionDocument[] partitions = [.. topic.Partitions.Select((chain, number) => Describe(number, chain, endOffsets[number]))];
         PartitionDocument first = partitions[0];
@@ -71,7 +71,7 @@ internal sealed class TopicCommands(TopicService topics, SegmentContents sizes, 
         return Reply.Json(document, ProtocolJson.Default.StateDocument);
     }
 
-    private static PartitionDocument Describe(int number, PartitionMetadata chain, Offset? end)
+    private static PartitionDocument Describe(int number, PartitionMetadata chain, PartitionEnd? end)
     {
         SegmentMetadata open = chain.Last;
         return new PartitionDocument
@@ -81,7 +81,8 @@ internal sealed class TopicCommands(TopicService topics, SegmentContents sizes, 
             LeaderNode = open.Leader.Node.Value,
             LastSealedEntryOffset = open.Base.Value,
             StartOffset = chain.Start.Value,
-            EndOffset = end?.Value,
+            EndOffset = end?.HighWatermark.Value,
+            StableOffset = end?.Stable?.Value,
             CompactedEnd = chain.CompactedEnd?.Value,
             SealedSegments = new SortedDictionary<int, long>(
                 chain.Segments.Where(segment => segment.SealedEnd > chain.Start || segment.SealedLength == 0 && segment.IsSealed)
@@ -91,13 +92,13 @@ internal sealed class TopicCommands(TopicService topics, SegmentContents sizes, 
 
     private async ValueTask<Reply> DescribeAsync(TopicName name)
     {
-        Result<(TopicMetadata Topic, Offset?[] Ends)> found = await topics.DescribeAsync(name);
+        Result<(TopicMetadata Topic, PartitionEnd?[] Ends)> found = await topics.DescribeAsync(name);
         if (found.Error is { } error)
         {
             return Reply.Of(error);
         }
 
-        (TopicMetadata topic, Offset?[] endOffsets) = found.Value;
+        (TopicMetadata topic, PartitionEnd?[] endOffsets) = found.Value;
         long?[] bytes =
             await Task.WhenAll(topic.Partitions.Select((chain, number) => sizes.MeasureAsync(topic.PartitionId(number), chain)));
         DescriptionDocument document = new()
@@ -108,10 +109,11 @@ internal sealed class TopicCommands(TopicService topics, SegmentContents sizes, 
             OwnSettings = SettingsMapper.Described(topic.Configuration, view.State.Configuration.TopicDefaults),
             Configs = SettingsMapper.ConfigsOf(topic.Configuration),
             Partitions = [.. topic.Partitions.Select((partition, number) =>
-                new DescribedPartitionDocument(number, [.. partition.Segments.Select(segment => Describe(segment, endOffsets[number]))])
+                new DescribedPartitionDocument(
+                    number, [.. partition.Segments.Select(segment => Describe(segment, endOffsets[number]?.HighWatermark))])
                 {
                     Start = partition.Start.Value,
-                    End = endOffsets[number]?.Value,
+                    End = endOffsets[number]?.HighWatermark.Value,
                     Bytes = bytes[number],
                     Compaction = CompactionMapper.Of(partition, view.State.Compacts(topic)),
                 })],

@@ -213,7 +213,8 @@ internal sealed partial class ActiveGroup
                     Account();
                     return at.Next;
                 case PartitionReadStatus.AtEnd:
-                    _idle.Add(partition, at);
+                    _ = _deliveries.Of(partition).Reach(at, Offset.Max(at, found.Next));
+                    _idle.Add(partition, Offset.Max(at, found.Next));
                     return null;
                 case PartitionReadStatus.Gone when _owner.Parts.View.State.FindTopic(_key.Topic) is null:
                     search.IsGone = true;

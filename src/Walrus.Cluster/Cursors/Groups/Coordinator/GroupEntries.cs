@@ -4,7 +4,11 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>The result of looking up one record.</summary>
-internal readonly record struct FoundEntry(PartitionReadStatus Fate, Entry? Entry, Offset Start, string? Reason);
+internal readonly record struct FoundEntry(PartitionReadStatus Fate, Entry? Entry, Offset Start, string? Reason)
+{
+    /// <inheritdoc cref="PartitionRead.Next"/>
+    public Offset Next { get; init; }
+}
 
 /// <summary>
 /// A group's read cache. Keeps one read per partition until its last record is taken. Values stay in pooled buffers, which callers retain
@@ -35,7 +39,9 @@ internal sealed class GroupEntries(CursorCoordinator owner, TopicId topic)
         Forget(partition);
         if (read.Fate != PartitionReadStatus.Entries)
         {
-            return new FoundEntry(read.Fate, null, read.Start, read.Reason);
+            bool isTruncated =
+                owner.Parts.View.State.FindPartition(new PartitionId(topic, partition))?.FindTruncation(read.Next, read.Newest) is not null;
+            return new FoundEntry(read.Fate, null, read.Start, read.Reason) { Next = isTruncated ? at : read.Next };
         }
 
         if (!read.IsInOrderFrom(at))
@@ -95,15 +101,9 @@ internal sealed class GroupEntries(CursorCoordinator owner, TopicId topic)
         return true;
     }
 
-    /// <summary>
-    /// Checks whether the partition has a record at an offset, using the smallest possible read. The result contains no records.
-    /// </summary>
-    public async ValueTask<PartitionRead> LookAsync(PartitionNumber partition, Offset at, CancellationToken cancellationToken)
-    {
-        PartitionRead read = await _reads.ReadOnceAsync(partition, at, bytesMax: 1, cancellationToken);
-        read.Lent?.LetGo();
-        return read with { Entries = [], Lent = null };
-    }
+    /// <inheritdoc cref="TopicReads.ProbeAsync"/>
+    public ValueTask<PartitionRead> LookAsync(PartitionNumber partition, Offset at, CancellationToken cancellationToken) =>
+        _reads.ProbeAsync(partition, at, cancellationToken);
 
     public void Clear()
     {

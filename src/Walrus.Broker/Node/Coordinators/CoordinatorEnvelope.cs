@@ -1,10 +1,10 @@
 using System.Buffers.Binary;
 using Walrus.Cluster;
 
-namespace Walrus.Broker.Node.KafkaGroups;
+namespace Walrus.Broker.Node.Coordinators;
 
-/// <summary>The type of a record in <see cref="GroupTopic"/>.</summary>
-internal enum GroupEntryKind : byte
+/// <summary>The type of a record in a Kafka coordinator's log.</summary>
+internal enum CoordinatorEntryKind : byte
 {
     /// <summary>An incremental state change.</summary>
     Change = 0,
@@ -19,12 +19,13 @@ internal enum GroupEntryKind : byte
     SnapshotEnds = 3,
 }
 
-/// <summary>The header of each record in <see cref="GroupTopic"/>.</summary>
+/// <summary>The header of each record in a Kafka coordinator's log.</summary>
 /// <param name="Kind">The record type.</param>
 /// <param name="Segment">The segment that the writer led. The record is ignored in any other segment, which fences stale writers.</param>
 /// <param name="Snapshot">The snapshot number, or 0 for a change.</param>
 /// <param name="Record">The payload. Empty for snapshot markers.</param>
-internal readonly record struct GroupEnvelope(GroupEntryKind Kind, SegmentNumber Segment, long Snapshot, ReadOnlyMemory<byte> Record)
+internal readonly record struct CoordinatorEnvelope(
+    CoordinatorEntryKind Kind, SegmentNumber Segment, long Snapshot, ReadOnlyMemory<byte> Record)
 {
     private const byte Version = 1;
     private const int SegmentAt = 2;
@@ -43,11 +44,12 @@ internal readonly record struct GroupEnvelope(GroupEntryKind Kind, SegmentNumber
     }
 
     /// <summary>Returns null for a truncated record, or an unknown type or version.</summary>
-    public static GroupEnvelope? Decode(ReadOnlyMemory<byte> bytes)
+    public static CoordinatorEnvelope? Decode(ReadOnlyMemory<byte> bytes)
     {
         ReadOnlySpan<byte> head = bytes.Span;
-        return head.Length < HeadBytes || head[0] > (byte)GroupEntryKind.SnapshotEnds || head[1] != Version ? null : new GroupEnvelope(
-            (GroupEntryKind)head[0],
+        return head.Length < HeadBytes || head[0] > (byte)CoordinatorEntryKind.SnapshotEnds || head[1] != Version
+            ? null : new CoordinatorEnvelope(
+            (CoordinatorEntryKind)head[0],
             new SegmentNumber(BinaryPrimitives.ReadInt32LittleEndian(head[SegmentAt..])),
             BinaryPrimitives.ReadInt64LittleEndian(head[SnapshotAt..]),
             bytes[HeadBytes..]);

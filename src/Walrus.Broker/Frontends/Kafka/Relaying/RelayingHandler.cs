@@ -1,22 +1,21 @@
 using System.Buffers;
-using Walrus.Broker.Node.KafkaGroups;
+using Walrus.Broker.Node.Coordinators;
 using Walrus.Cluster;
 using Walrus.Kafka;
 
-namespace Walrus.Broker.Frontends.Kafka.Groups;
+namespace Walrus.Broker.Frontends.Kafka.Relaying;
 
 /// <summary>
-/// Routes group requests to their coordinator. The wrapped handler runs only after this node is confirmed as the coordinator.
+/// Routes group or transaction requests to their coordinator. The wrapped handler runs only after this node is confirmed as that.
 /// </summary>
-internal sealed class RelayingHandler(IKafkaHandler here, KafkaContext context, ControlledShutdown shutdown) : IKafkaHandler
+internal sealed class RelayingHandler(IKafkaHandler here, ICoordinatorHost coordinators, KafkaContext context, ControlledShutdown shutdown)
+    : IKafkaHandler
 {
     /// <summary>Added to the rebalance timeout, because a JoinGroup response arrives only after all members have rejoined.</summary>
     private static readonly TimeSpan Margin = TimeSpan.FromSeconds(10);
 
     /// <inheritdoc/>
     public IEnumerable<ApiKey> Keys => here.Keys;
-
-    private GroupHost Groups => context.Data.KafkaGroups;
 
     private NodeId Own => context.View.Own.Node;
 
@@ -28,31 +27,39 @@ internal sealed class RelayingHandler(IKafkaHandler here, KafkaContext context, 
             return new ValueTask<KafkaReply>(new KafkaReply(refusal));
         }
 
-        NodeId[] coordinators = call.IsRelayed ? [] : [.. GroupsOf(call.Fields).Select(CoordinatorOf).Distinct()];
-        return coordinators switch
+        IReadOnlyList<string> keys = KeysOf(call.Fields);
+        if (keys.Count > 0 && CoordinatorErrors.RejectBelowLevel(call.Fields, context.View.State) is { } unsupported)
+        {
+            return new ValueTask<KafkaReply>(new KafkaReply(unsupported));
+        }
+
+        NodeId[] nodes = call.IsRelayed ? [] : [.. keys.Select(CoordinatorOf).Distinct()];
+        return nodes switch
         {
             [_, _, ..] => SplitAsync(call),
-
-            // No leadership check is needed: only the current coordinator can get the commit's record acknowledged.
-            _ when call.Fields is OffsetCommitRequest commit && (coordinators is [] || coordinators[0] == Own)
-                && Groups.IsServing(commit.Group) => here.HandleAsync(call),
+            _ when IsWrite(call.Fields) && keys is [var key] && (nodes is [] || nodes[0] == Own) && coordinators.IsServing(key) =>
+                here.HandleAsync(call),
             [] => ConfirmAndHandleAsync(call, mayRelay: false),
             [var coordinator] => RouteAsync(coordinator, Detach(call), TimeoutOf(call), mayRelay: true),
         };
     }
 
+    /// <summary>A write needs no leadership check, because only the current coordinator can get its record acknowledged.</summary>
+    private static bool IsWrite(object request) =>
+        request is OffsetCommitRequest or TxnOffsetCommitRequest or InitProducerIdRequest or ITransactionRequest;
+
     /// <summary>Copies the request out of the connection's buffer. Only JoinGroup and SyncGroup have fields that point into it.</summary>
     private static KafkaCall Detach(KafkaCall call) =>
         call.Fields is JoinGroupRequest or SyncGroupRequest ? call.Keep() : call with { Frame = call.Frame.ToArray(), Memory = null };
 
-    private NodeId CoordinatorOf(string group) => GroupHost.LeaderOf(context.View, group)?.Node ?? Own;
+    private NodeId CoordinatorOf(string key) => coordinators.LeaderOf(key)?.Node ?? Own;
 
     private async ValueTask<KafkaReply> ConfirmAndHandleAsync(KafkaCall call, bool mayRelay)
     {
-        IReadOnlyList<string> groups = GroupsOf(call.Fields);
-        KafkaError error = await Groups.ConfirmAsync(groups, call.StopWaiting);
+        IReadOnlyList<string> keys = KeysOf(call.Fields);
+        KafkaError error = await coordinators.ConfirmAsync(keys, call.StopWaiting);
         return error == KafkaError.None ? await here.HandleAsync(call)
-            : mayRelay && groups is [var group] && CoordinatorOf(group) is var next && next != Own
+            : mayRelay && keys is [var key] && CoordinatorOf(key) is var next && next != Own
                 ? await RouteAsync(next, call, TimeoutOf(call), mayRelay: false)
             : Reject(call, error);
     }
@@ -73,16 +80,20 @@ internal sealed class RelayingHandler(IKafkaHandler here, KafkaContext context, 
     }
 
     /// <summary>
-    /// Routes a request to its group coordinator. If the coordinator does not respond, this node may have replaced it, so the request is
+    /// Routes a request to its coordinator. If the coordinator does not respond, this node may have replaced it, so the request is
     /// tried locally.
     /// </summary>
     private async ValueTask<KafkaReply> RouteAsync(NodeId coordinator, KafkaCall call, TimeSpan timeout, bool mayRelay)
     {
         RoutedRequest request = new(this, context.Data.KafkaRelay, call, mayRelay);
-        return await CoordinatorRouter.SendAsync(context.View, coordinator, request, timeout)
-            is { Outcome: NodeResponseStatus.Answered, Response: { } reply }
-            ? reply
-            : await ConfirmAndHandleAsync(call, mayRelay: false);
+        if (await CoordinatorRouter.SendAsync(context.View, coordinator, request, timeout)
+            is { Outcome: NodeResponseStatus.Answered, Response: { } reply })
+        {
+            return reply;
+        }
+
+        call.Client.RenewConnection(); // The forwarded copy may still arrive.
+        return await ConfirmAndHandleAsync(call, mayRelay: false);
     }
 
     /// <summary>Routes one coordinator's part of a split request, encoded with the client's header.</summary>
@@ -105,7 +116,7 @@ internal sealed class RelayingHandler(IKafkaHandler here, KafkaContext context, 
         return from.IsBroken ? (TAnswer)(await ConfirmAndHandleAsync(part, mayRelay: false)).Answer! : response;
     }
 
-    /// <summary>Splits a request that names groups of several coordinators, and merges the responses.</summary>
+    /// <summary>Splits a request that names keys of several coordinators, and merges the responses.</summary>
     private async ValueTask<KafkaReply> SplitAsync(KafkaCall call) => new(call.Fields switch
     {
         DescribeGroupsRequest describe => new DescribeGroupsResponse(await ScatterAsync(
@@ -126,25 +137,32 @@ internal sealed class RelayingHandler(IKafkaHandler here, KafkaContext context, 
             call,
             fetch.Groups,
             static query => query.Group,
-            static queries => new OffsetFetchRequest(queries),
+            queries => fetch with { Groups = queries },
             OffsetFetchResponse.Read,
             static answer => answer.Groups)),
+        DescribeTransactionsRequest describe => new DescribeTransactionsResponse(await ScatterAsync(
+            call,
+            describe.TransactionalIds,
+            static id => id,
+            static ids => new DescribeTransactionsRequest(ids),
+            DescribeTransactionsResponse.Read,
+            static answer => answer.Transactions)),
         _ => throw new InvalidOperationException(
-            $"Internal error: a {call.Fields} request has only one consumer group, so it cannot be split between coordinators."),
+            $"Internal error: a {call.Fields} request has only one key, so it cannot be split between coordinators."),
     });
 
     /// <summary>Sends each coordinator its items, and returns the results in the original order.</summary>
     private async Task<TResult[]> ScatterAsync<TItem, TAnswer, TResult>(
         KafkaCall call,
         IReadOnlyList<TItem> items,
-        Func<TItem, string> groupOf,
+        Func<TItem, string> keyOf,
         Func<TItem[], IKafkaRequest> requestOf,
         ReadItem<TAnswer> read,
         Func<TAnswer, IReadOnlyList<TResult>> partsOf)
         where TAnswer : class
     {
         TResult[] results = new TResult[items.Count];
-        await Task.WhenAll(Enumerable.Range(0, items.Count).GroupBy(index => CoordinatorOf(groupOf(items[index]))).Select(async indexes =>
+        await Task.WhenAll(Enumerable.Range(0, items.Count).GroupBy(index => CoordinatorOf(keyOf(items[index]))).Select(async indexes =>
         {
             IKafkaRequest request = requestOf([.. indexes.Select(index => items[index])]);
             TAnswer response = await RoutePartAsync(indexes.Key, call, request, read);
@@ -156,8 +174,8 @@ internal sealed class RelayingHandler(IKafkaHandler here, KafkaContext context, 
         return results;
     }
 
-    /// <summary>Returns the groups that a request names. ListGroups names none, because clients send it to every broker.</summary>
-    private static IReadOnlyList<string> GroupsOf(object request) => request switch
+    /// <summary>Returns the groups or transactional IDs that a request names. Lists name none: clients send them to every broker.</summary>
+    private static IReadOnlyList<string> KeysOf(object request) => request switch
     {
         JoinGroupRequest join => [join.Group],
         SyncGroupRequest sync => [sync.Group],
@@ -168,16 +186,21 @@ internal sealed class RelayingHandler(IKafkaHandler here, KafkaContext context, 
         OffsetFetchRequest fetch => [.. fetch.Groups.Select(static query => query.Group)],
         DescribeGroupsRequest describe => describe.Groups,
         DeleteGroupsRequest delete => delete.Groups,
+        TxnOffsetCommitRequest commit => [commit.Group],
+        InitProducerIdRequest { TransactionalId: { Length: > 0 } id } => [id],
+        ITransactionRequest transaction => [transaction.TransactionalId],
+        DescribeTransactionsRequest describe => describe.TransactionalIds,
         _ => [],
     };
 
-    private sealed class RoutedRequest(RelayingHandler handler, GroupRelay relay, KafkaCall call, bool mayRelay)
+    private sealed class RoutedRequest(RelayingHandler handler, CoordinatorRelay relay, KafkaCall call, bool mayRelay)
         : ICoordinatorRequest<KafkaReply>
     {
         public ValueTask<KafkaReply> RunLocallyAsync(TimeSpan timeout) => handler.ConfirmAndHandleAsync(call, mayRelay);
 
         public ValueTask<NodeResponse> ForwardAsync(NodeId coordinator, TimeSpan timeout) =>
-            relay.ForwardAsync(coordinator, call.Client.HostText, call.Frame, timeout, call.StopWaiting);
+            relay.ForwardAsync(
+                coordinator, new RelayOrigin(call.Client.HostText, call.Client.Connection), call.Frame, timeout, call.StopWaiting);
 
         public KafkaReply Decode(NodeId coordinator, ReadOnlySpan<byte> payload) => new(new RelayedResponse(payload.ToArray()));
     }

@@ -1,13 +1,13 @@
 using System.Buffers;
-using System.Text;
-using Walrus.Broker.Node.KafkaGroups;
+using Walrus.Broker.Node.Coordinators;
 using Walrus.Broker.Security;
 using Walrus.Kafka;
-using Walrus.Peers;
 
-namespace Walrus.Broker.Frontends.Kafka.Groups;
+namespace Walrus.Broker.Frontends.Kafka.Relaying;
 
-/// <summary>Dispatches group requests that do not come from a local client. The node that received them has authorized them.</summary>
+/// <summary>
+/// Dispatches coordinator requests that do not come from a local client. The node that received them has authorized them.
+/// </summary>
 internal sealed class RelayTarget(KafkaDispatcher dispatcher) : IRelayTarget
 {
     /// <inheritdoc/>
@@ -15,18 +15,12 @@ internal sealed class RelayTarget(KafkaDispatcher dispatcher) : IRelayTarget
         await DispatchAsync(Decode(frame, new ClientOrigin(null, null), CancellationToken.None)!.Value with { Frame = frame });
 
     /// <inheritdoc/>
-    public async ValueTask<PeerReply> HandleAsync(PeerMessage request, CancellationToken cancellationToken)
-    {
-        byte[] bytes = request.Payload.ToArray(); // Copied, because a JoinGroup can wait for minutes.
-        int hostBytes = bytes.Length > 0 ? bytes[0] + 1 : 1;
-        KafkaCall? call = bytes.Length < hostBytes ? null : Decode(
-            bytes.AsMemory(hostBytes),
-            new ClientOrigin(null, null) { HostText = Encoding.UTF8.GetString(bytes, 1, hostBytes - 1) },
-            cancellationToken);
-        return call is null
-            ? PeerReply.Refuse(GroupRelay.NotReady, "The forwarded Kafka request is malformed or has an unsupported version.")
-            : PeerReply.Answer(new PeerPayload(await DispatchAsync(call.Value with { IsRelayed = true })));
-    }
+    public async ValueTask<ReadOnlyMemory<byte>?> ExecuteRelayedAsync(
+        RelayOrigin origin, ReadOnlyMemory<byte> frame, CancellationToken cancellationToken) =>
+        Decode(
+            frame, new ClientOrigin(null, null) { HostText = origin.Host, Connection = origin.Connection }, cancellationToken) is { } call
+            ? await DispatchAsync(call with { IsRelayed = true })
+            : default(ReadOnlyMemory<byte>?);
 
     private static KafkaCall? Decode(ReadOnlyMemory<byte> frame, ClientOrigin client, CancellationToken cancellationToken) =>
         RequestHeader.TryRead(frame, out RequestHeader header, out KafkaReader from)

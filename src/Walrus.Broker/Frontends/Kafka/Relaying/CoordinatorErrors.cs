@@ -1,0 +1,57 @@
+using Walrus.Cluster;
+using Walrus.Kafka;
+
+namespace Walrus.Broker.Frontends.Kafka.Relaying;
+
+/// <summary>Responses to group and transaction requests that no coordinator could serve.</summary>
+internal static class CoordinatorErrors
+{
+    /// <summary>The response that reports <paramref name="error"/> for every item of the request.</summary>
+    public static IKafkaResponse Reject(object request, KafkaError error) => request switch
+    {
+        JoinGroupRequest join => new JoinGroupResponse(error) { MemberId = join.MemberId },
+        SyncGroupRequest => SyncGroupResponse.Failed(error),
+        HeartbeatRequest => new HeartbeatResponse(error),
+        LeaveGroupRequest => new LeaveGroupResponse(error, []),
+        OffsetCommitRequest commit => new OffsetCommitResponse(Errors(commit.Topics, error)),
+        OffsetDeleteRequest => new OffsetDeleteResponse(error, []),
+        OffsetFetchRequest fetch => new OffsetFetchResponse([.. fetch.Groups.Select(Unavailable)]),
+        DescribeGroupsRequest describe => new DescribeGroupsResponse(
+            [.. describe.Groups.Select(group => new DescribedGroup(error, group, "", "", "", [], MetadataResponse.RightsNotRequested))]),
+        DeleteGroupsRequest delete => new DeleteGroupsResponse([.. delete.Groups.Select(group => new DeletedGroup(group, error))]),
+        TxnOffsetCommitRequest commit => new PartitionErrorsResponse(Errors(commit.Topics, error)),
+        InitProducerIdRequest => new InitProducerIdResponse(error),
+        AddPartitionsToTxnRequest add => add.Respond((_, _) => error),
+        AddOffsetsToTxnRequest => new AddOffsetsToTxnResponse(error),
+        EndTxnRequest => new EndTxnResponse(error, ProducerIdentity.None),
+        DescribeTransactionsRequest describe =>
+            new DescribeTransactionsResponse([.. describe.TransactionalIds.Select(id => new DescribedTransaction(error, id))]),
+        _ => throw new InvalidOperationException($"{request.GetType().Name} is not a coordinator request."),
+    };
+
+    /// <summary>Rejects a request that needs a higher format level, with an error that makes clients fail at once.</summary>
+    public static IKafkaResponse? RejectBelowLevel(object request, ClusterMetadata state) =>
+        state.Level >= FormatLevel.Two ? null : request switch
+    {
+        InitProducerIdRequest or ITransactionRequest or TxnOffsetCommitRequest =>
+            Reject(request, KafkaError.TransactionalIdAuthorizationFailed),
+        DescribeTransactionsRequest => Reject(request, KafkaError.TransactionalIdNotFound),
+        _ => null,
+    };
+
+    /// <summary>
+    /// OffsetFetch always fails with COORDINATOR_LOAD_IN_PROGRESS, and the retry is relayed. librdkafka does not retry after
+    /// NOT_COORDINATOR, and leaves the partitions unread.
+    /// </summary>
+    public static GroupPositions Unavailable(GroupPositionsQuery query) => new(
+        query.Group,
+        KafkaError.CoordinatorLoading,
+        [.. (query.Topics ?? []).Select(static topic => new TopicItems<CommittedPosition>(
+            topic.Topic, [.. topic.Partitions.Select(static partition => new CommittedPosition(partition, -1, -1, ""))]))]);
+
+    private static TopicItems<PartitionError>[] Errors(IEnumerable<TopicItems<CommittedPosition>> topics, KafkaError error) =>
+    [
+        .. topics.Select(topic => new TopicItems<PartitionError>(
+            topic.Topic, [.. topic.Partitions.Select(position => new PartitionError(position.Partition, error))])),
+    ];
+}

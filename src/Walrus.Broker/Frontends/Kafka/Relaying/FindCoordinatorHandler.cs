@@ -1,0 +1,51 @@
+using Walrus.Broker.Frontends.Kafka.Topics;
+using Walrus.Broker.Node.Coordinators;
+using Walrus.Broker.Node.KafkaGroups;
+using Walrus.Cluster;
+using Walrus.Kafka;
+
+namespace Walrus.Broker.Frontends.Kafka.Relaying;
+
+/// <summary>Handles FindCoordinator. A key's coordinator is the leader of its partition of an internal topic.</summary>
+internal sealed class FindCoordinatorHandler(KafkaContext context, Brokers brokers) : IKafkaHandler
+{
+    /// <inheritdoc/>
+    public IEnumerable<ApiKey> Keys => [ApiKey.FindCoordinator];
+
+    private bool HasTransactionLevel => context.View.State.Level >= FormatLevel.Two;
+
+    /// <inheritdoc/>
+    public async ValueTask<KafkaReply> HandleAsync(KafkaCall call)
+    {
+        FindCoordinatorRequest request = (FindCoordinatorRequest)call.Fields;
+        if (request.Kind == FindCoordinatorRequest.Group || (request.Kind == FindCoordinatorRequest.Transaction && HasTransactionLevel))
+        {
+            _ = await context.EnsureCoordinatorsAsync(
+                request.Kind == FindCoordinatorRequest.Group ? GroupTopic.Name : TransactionTopic.Name);
+        }
+
+        return new KafkaReply(new FindCoordinatorResponse([.. request.Keys.Select(key => Find(request.Kind, key, call.Client))]));
+    }
+
+    /// <summary>
+    /// Returns the node to report as a coordinator. If this node cannot reach a majority, it reports a node on the other side of
+    /// the network partition, which forwards requests to the real coordinator.
+    /// </summary>
+    private FoundCoordinator Locate(ICoordinatorHost coordinators, string key, ClientOrigin client) =>
+        (context.View.HasMajority
+            ? coordinators.LeaderOf(key)?.Node : ClientRouting.FindUnreachable(context.View, context.Time.GetUtcNow()))
+            is { } id && context.View.State.FindNode(id) is { } node
+            ? new FoundCoordinator(key, KafkaError.None, brokers.Of(node, client))
+            : new FoundCoordinator(key, KafkaError.CoordinatorNotAvailable, null, "the coordinator is changing");
+
+    private FoundCoordinator Find(sbyte kind, string key, ClientOrigin client) => kind switch
+    {
+        FindCoordinatorRequest.Group => Locate(context.Data.KafkaGroups, key, client),
+        FindCoordinatorRequest.Transaction when HasTransactionLevel => Locate(context.Data.Transactions.Coordinators, key, client),
+
+        // Returns this node, whose InitProducerId then rejects the transactional ID.
+        FindCoordinatorRequest.Transaction =>
+            new FoundCoordinator(key, KafkaError.None, brokers.Of(context.View.State.FindNode(context.View.Own.Node)!, client)),
+        _ => new FoundCoordinator(key, KafkaError.InvalidRequest, null, "unsupported coordinator key type"),
+    };
+}

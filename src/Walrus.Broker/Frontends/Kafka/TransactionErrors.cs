@@ -1,0 +1,17 @@
+using Walrus.Kafka;
+
+namespace Walrus.Broker.Frontends.Kafka;
+
+/// <summary>Maps the transaction coordinator's errors for Produce and TxnOffsetCommit, which have their own codes.</summary>
+internal static class TransactionErrors
+{
+    /// <summary><paramref name="knowsAbortable"/> is true for the versions that have TRANSACTION_ABORTABLE (KIP-890).</summary>
+    public static KafkaError ForParticipant(KafkaError error, bool knowsAbortable, KafkaError retriable) => error switch
+    {
+        KafkaError.ProducerFenced => KafkaError.InvalidProducerEpoch,
+        KafkaError.InvalidProducerIdMapping => error,
+        KafkaError.InvalidTxnState or KafkaError.InvalidRequest =>
+            knowsAbortable ? KafkaError.TransactionAbortable : KafkaError.InvalidTxnState,
+        _ => retriable,
+    };
+}

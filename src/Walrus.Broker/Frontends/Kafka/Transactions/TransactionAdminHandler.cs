@@ -1,0 +1,111 @@
+using System.Text.RegularExpressions;
+using Walrus.Broker.Node.Transactions;
+using Walrus.Cluster;
+using Walrus.Cluster.Producers;
+using Walrus.Kafka;
+using Walrus.Kafka.Transactions;
+
+namespace Walrus.Broker.Frontends.Kafka.Transactions;
+
+/// <summary>Handles DescribeTransactions, ListTransactions and DescribeProducers.</summary>
+internal sealed class TransactionAdminHandler(KafkaContext context) : IKafkaHandler
+{
+    /// <summary>Kafka also has these states, which no transaction is in here.</summary>
+    private static readonly string[] KnownStates = [.. Enum.GetNames<TransactionPhase>(), "PrepareEpochFence", "Dead"];
+
+    /// <inheritdoc/>
+    public IEnumerable<ApiKey> Keys => [ApiKey.DescribeTransactions, ApiKey.ListTransactions, ApiKey.DescribeProducers];
+
+    private TransactionHost Coordinators => context.Data.Transactions.Coordinators;
+
+    /// <inheritdoc/>
+    public async ValueTask<KafkaReply> HandleAsync(KafkaCall call) => new(call.Fields switch
+    {
+        DescribeTransactionsRequest describe => new DescribeTransactionsResponse(
+            await Task.WhenAll(describe.TransactionalIds.Select(id => DescribeAsync(id, call.StopWaiting)))),
+        ListTransactionsRequest list => await ListAsync(list, call.StopWaiting),
+        DescribeProducersRequest producers => new DescribeProducersResponse(await Task.WhenAll(producers.Topics.Select(async topic =>
+            new TopicItems<PartitionProducers>(
+                topic.Topic, await Task.WhenAll(topic.Partitions.Select(partition => DescribeAsync(topic.Topic, partition, call.Left))))))),
+        _ => throw new InvalidOperationException($"{call.Fields} is not a transaction admin request."),
+    });
+
+    private async Task<DescribedTransaction> DescribeAsync(string id, CancellationToken stopWaiting) =>
+        ((DescribeTransactionsResponse)await Coordinators.AskAsync(
+            id,
+            (table, _, _, _) => new DescribeTransactionsResponse(
+                [table.Find(id) is { } state ? Describe(state) : new DescribedTransaction(KafkaError.TransactionalIdNotFound, id)]),
+            error => new DescribeTransactionsResponse([new DescribedTransaction(error, id)]),
+            stopWaiting)).Transactions[0];
+
+    private DescribedTransaction Describe(TransactionState state) => new(KafkaError.None, state.Id)
+    {
+        State = state.Phase.ToString(),
+        Timeout = state.Timeout,
+        StartTime = state.StartTime,
+        Producer = state.Producer,
+        Topics =
+        [
+            .. from participant in state.Participants
+               group participant.Partition by context.View.State.FindTopic(participant.Topic)?.Name.Value into topic
+               where topic.Key is not null
+               select new TopicPartitions(topic.Key, [.. topic]),
+        ],
+    };
+
+    private async Task<ListTransactionsResponse> ListAsync(ListTransactionsRequest request, CancellationToken stopWaiting)
+    {
+        Regex? pattern = null;
+        if (request.Pattern is { Length: > 0 } text && (pattern = KafkaRegex.TryCompile(text, out _)) is null)
+        {
+            return new ListTransactionsResponse(KafkaError.InvalidRegularExpression, [], []);
+        }
+
+        TransactionState[]?[]? parts = (await Coordinators.ConfirmAllAsync(stopWaiting))
+            ?.Select(static coordinator => coordinator.Read(static (table, _) => table.All.ToArray())).ToArray();
+        if (parts is null || parts.Contains(null))
+        {
+            return new ListTransactionsResponse(KafkaError.CoordinatorLoading, [], []);
+        }
+
+        (HashSet<string> states, HashSet<long> producers) = ([.. request.States], [.. request.Producers]);
+        long now = context.Time.GetUtcNow().ToUnixTimeMilliseconds();
+        return new ListTransactionsResponse(KafkaError.None, [.. states.Except(KnownStates, StringComparer.Ordinal)],
+        [
+            .. from state in parts.SelectMany(static part => part!)
+               where states.Count == 0 || states.Contains(state.Phase.ToString())
+               where producers.Count == 0 || producers.Contains(state.Producer.Id)
+               where request.LongerThanMs < 0 || (state.StartTime >= 0 && now - state.StartTime > request.LongerThanMs)
+               where pattern?.IsMatch(state.Id) != false
+               select new ListedTransaction(state.Id, state.Producer.Id, state.Phase.ToString()),
+        ]);
+    }
+
+    /// <summary>Only the partition's leader has its producers. Admin clients look it up again after NOT_LEADER_OR_FOLLOWER.</summary>
+    private async Task<PartitionProducers> DescribeAsync(string name, int partition, CancellationToken cancellationToken)
+    {
+        (TopicMetadata? topic, KafkaError error) =
+            await context.FindAsync(new TopicReference(Guid.Empty, name), KafkaError.NotLeader, [partition]);
+        if (topic is not { IsInternal: false } || (uint)partition >= topic.Partitions.Length)
+        {
+            return new PartitionProducers(partition, topic is null ? error : KafkaError.UnknownTopicOrPartition, []);
+        }
+
+        PartitionId id = topic.PartitionId(partition);
+        Task recovered = context.Data.Segments.WhenInitialized(id);
+        if (context.Data.Segments.DescribeProducers(id) is null)
+        {
+            await recovered.WaitAsync(Limits.EndWaitMax, context.Time, cancellationToken).Quietly();
+        }
+
+        ProducerSummary[]? producers = context.Data.Segments.DescribeProducers(id);
+        DateTimeOffset now = context.Time.GetUtcNow();
+        return producers is null || !await context.Data.Ends.IsLedAsync(id, cancellationToken)
+            ? new PartitionProducers(partition, KafkaError.NotLeader, [])
+            : new PartitionProducers(partition, KafkaError.None, [.. producers.Select(producer => new DescribedProducer(
+                new ProducerIdentity(producer.Id.Value, producer.Epoch.Value),
+                producer.LastSequence ?? -1,
+                (now - producer.Idle).ToUnixTimeMilliseconds(),
+                producer.OpenFrom?.Value ?? -1))]);
+    }
+}

@@ -1,0 +1,62 @@
+using Walrus.Cluster;
+using Walrus.Peers;
+
+namespace Walrus.Broker.Node.Coordinators;
+
+/// <summary>
+/// Forwards Kafka requests to their coordinator's node, so that a client can send them to any node. The payload is a
+/// <see cref="RelayOrigin"/> followed by the client's unchanged request. The reply is the encoded Kafka response.
+/// </summary>
+internal sealed class CoordinatorRelay(IClusterView view, INodeRpcClient calls) : IPeerRequestHandler
+{
+    /// <summary>Below format level 2, the origin is only the client's host.</summary>
+    private static readonly MessageKind HostKind = new(3);
+
+    private static readonly MessageKind OriginKind = new(5);
+    public static readonly PeerErrorCode NotReady = new(PeerErrorCode.ServicesFrom);
+
+    private IRelayTarget? _target;
+
+    public void RegisterWith(PeerServices services) =>
+        services.OnRequest(ClusterChannels.Groups, HostKind, this).OnRequest(ClusterChannels.Groups, OriginKind, this);
+
+    /// <summary>Sets the handler for forwarded requests. They are rejected until then.</summary>
+    public void Serve(IRelayTarget target) => Volatile.Write(ref _target, target);
+
+    /// <summary>Sends the client's request frame to another node.</summary>
+    public async ValueTask<NodeResponse> ForwardAsync(
+        NodeId node, RelayOrigin origin, ReadOnlyMemory<byte> frame, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        bool isHostOnly = view.State.Level < FormatLevel.Two;
+        PeerPayload request = new(origin.Encode(isHostOnly), frame);
+        if (request.Length > Limits.PeerFrameBytesMax)
+        {
+            return new NodeResponse(NodeResponseStatus.NotTaken, default, "the request is too large to forward");
+        }
+
+        try
+        {
+            return await calls.AskAsync(
+                node, ClusterChannels.Groups, isHostOnly ? HostKind : OriginKind, request, timeout, cancellationToken);
+        }
+        catch (OperationCanceledException)
+        {
+            return new NodeResponse(NodeResponseStatus.Lost, default, "the request was cancelled");
+        }
+    }
+
+    /// <summary>See <see cref="IRelayTarget.ExecuteAsync"/>. Returns null while this node is starting.</summary>
+    public async ValueTask<ReadOnlyMemory<byte>?> ExecuteAsync(ReadOnlyMemory<byte> frame) =>
+        Volatile.Read(ref _target) is { } target ? await target.ExecuteAsync(frame) : default(ReadOnlyMemory<byte>?);
+
+    public async ValueTask<PeerReply> HandleAsync(PeerMessage request, CancellationToken cancellationToken)
+    {
+        // Copied, because a JoinGroup can wait for minutes.
+        ReadOnlyMemory<byte> frame = request.Payload.ToArray();
+        return Volatile.Read(ref _target) is not { } target ? PeerReply.Refuse(NotReady, "The node is still starting.")
+            : RelayOrigin.Take(ref frame, request.Kind == HostKind) is { } origin
+                && await target.ExecuteRelayedAsync(origin, frame, cancellationToken) is { } response
+                ? PeerReply.Answer(new PeerPayload(response))
+            : PeerReply.Refuse(NotReady, "The forwarded Kafka request is malformed or has an unsupported version.");
+    }
+}

@@ -1,0 +1,30 @@
+using System.Text;
+using Walrus.Cluster;
+using Walrus.Storage;
+
+namespace Walrus.Broker.Node.Coordinators;
+
+/// <summary>Locates the coordinator of a key, which is a group ID or a transactional ID, in its internal topic.</summary>
+internal static class CoordinatorTopics
+{
+    /// <summary>The partition count at creation. Lookups must use the existing topic's actual count.</summary>
+    public const int Partitions = 16;
+
+    /// <summary>The same as the cursor topic: quorum acks, small segments that load quickly, and no retention limit.</summary>
+    public static TopicConfiguration Configuration => CursorTopic.Configuration;
+
+    /// <summary>
+    /// Maps a key to its partition by the CRC-32C of its UTF-8 bytes. Stored data depends on this, so it must never change.
+    /// </summary>
+    public static PartitionNumber PartitionOf(string key, int partitions) =>
+        new((int)(Crc32C.Compute(Encoding.UTF8.GetBytes(key)) % (uint)partitions));
+
+    /// <summary>Returns null while this node does not know the topic.</summary>
+    public static PartitionId? PartitionOf(IClusterView view, TopicName topic, string key) =>
+        view.State.FindTopic(topic) is { } known ? known.PartitionId(PartitionOf(key, known.Partitions.Length).Value) : null;
+
+    /// <summary>Returns the node that coordinates a partition, or null while no reachable node does.</summary>
+    public static NodeIncarnation? LeaderOf(IClusterView view, PartitionId? partition) =>
+        partition is { } id && CoordinatorRouter.Find(view.State.FindPartition(id)) is { } leader && view.IsLive(leader.Node)
+            ? leader : null;
+}

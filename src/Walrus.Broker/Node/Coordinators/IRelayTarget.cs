@@ -1,0 +1,12 @@
+namespace Walrus.Broker.Node.Coordinators;
+
+/// <summary>Executes Kafka requests for coordinators. The Kafka front end implements it. The methods return the response body.</summary>
+internal interface IRelayTarget
+{
+    /// <summary>Executes a request that this node originates, at whichever node has its coordinator.</summary>
+    ValueTask<ReadOnlyMemory<byte>> ExecuteAsync(ReadOnlyMemory<byte> frame);
+
+    /// <summary>Executes a request that another node has forwarded. Returns null if it is malformed or unsupported.</summary>
+    ValueTask<ReadOnlyMemory<byte>?> ExecuteRelayedAsync(
+        RelayOrigin origin, ReadOnlyMemory<byte> frame, CancellationToken cancellationToken);
+}

@@ -1,0 +1,41 @@
+using System.Buffers;
+using System.Text;
+using Walrus.Kafka;
+
+namespace Walrus.Broker.Node.Coordinators;
+
+/// <summary>What a coordinator must know about the client of a forwarded request.</summary>
+/// <param name="Host">The client's host in Kafka's format.</param>
+/// <param name="Connection">See <see cref="Walrus.Kafka.Transactions.ConnectionFence"/>.</param>
+internal sealed record RelayOrigin(string Host, Guid Connection = default)
+{
+    /// <summary>Removes the origin from the start of a payload. Returns null if it is malformed.</summary>
+    public static RelayOrigin? Take(ref ReadOnlyMemory<byte> payload, bool isHostOnly)
+    {
+        if (payload.IsEmpty || payload.Length <= payload.Span[0])
+        {
+            return null;
+        }
+
+        RelayOrigin origin = new(Encoding.UTF8.GetString(payload.Span.Slice(1, payload.Span[0])));
+        payload = payload[(1 + payload.Span[0])..];
+        KafkaReader from = new(payload, version: 0, isFlexible: true);
+        origin = isHostOnly ? origin : origin with { Connection = from.Uuid() };
+        payload = payload[^from.Remaining..];
+        return from.IsBroken ? null : origin;
+    }
+
+    public ReadOnlyMemory<byte> Encode(bool isHostOnly)
+    {
+        byte[] host = Encoding.UTF8.GetBytes(Host);
+        ArrayBufferWriter<byte> bytes = new();
+        KafkaWriter to = new(bytes, version: 0, isFlexible: true);
+        to.Raw([(byte)host.Length, .. host]);
+        if (!isHostOnly)
+        {
+            to.Uuid(Connection);
+        }
+
+        return bytes.WrittenMemory;
+    }
+}

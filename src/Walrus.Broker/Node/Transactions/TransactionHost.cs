@@ -1,0 +1,79 @@
+using Walrus.Broker.Node.Coordinators;
+using Walrus.Cluster;
+using Walrus.Kafka;
+using Walrus.Kafka.Coordination;
+using Walrus.Kafka.Transactions;
+
+namespace Walrus.Broker.Node.Transactions;
+
+/// <summary>Applies a request to a transaction coordinator's table.</summary>
+internal delegate TransactionResult TransactionDecision(TransactionTable table, TimeSpan now, CoordinatorEffects effects);
+
+/// <summary>This node's transaction coordinators: one for each partition of <see cref="TransactionTopic"/> that it leads.</summary>
+internal sealed class TransactionHost(CoordinatorDependencies parts, LeadershipCheck isLed, MarkerWriter writeMarkers)
+    : CoordinatorHost<TransactionTable, TransactionCoordinator>(TransactionTopic.Name, parts, isLed)
+{
+    /// <summary>The transactions on this node that are open or lack markers.</summary>
+    public TransactionState[] Unfinished =>
+        [.. Serving.SelectMany(static coordinator => coordinator.Read(static (table, _) => table.Unfinished.ToArray()) ?? [])];
+
+    /// <summary>
+    /// Runs a request on this node's coordinator of a transactional ID. A request that must wait for markers is repeated after them, so
+    /// clients need no backoff. With <paramref name="awaitsMarkers"/>, a success also waits for the markers that the request has caused.
+    /// </summary>
+    public async Task<TransactionResult> RunAsync(string id, TransactionDecision decide, bool awaitsMarkers, CancellationToken stopWaiting)
+    {
+        for (long began = Time.GetTimestamp(); ;)
+        {
+            if (!IsServing(id) && await ConfirmAsync([id], stopWaiting) is var unavailable and not KafkaError.None)
+            {
+                return new TransactionResult(unavailable);
+            }
+
+            if (Find(id) is not { } coordinator)
+            {
+                return new TransactionResult(KafkaError.NotCoordinator);
+            }
+
+            TransactionResult result = (TransactionResult)await AskAsync(
+                coordinator, (table, now, effects, _) => decide(table, now, effects), static error => new TransactionResult(error),
+                stopWaiting);
+            if (result.IsFinalError)
+            {
+                // A replaced coordinator has stale state, and its error would stop the producer for good.
+                return await ConfirmAsync([id], stopWaiting) == KafkaError.None && Find(id) == coordinator
+                    ? result
+                    : new TransactionResult(KafkaError.NotCoordinator);
+            }
+
+            if (result.Error != KafkaError.ConcurrentTransactions && !(awaitsMarkers && result.Error == KafkaError.None))
+            {
+                return result;
+            }
+
+            if (await WaitForMarkersAsync(coordinator.WhenEnded(id), began, stopWaiting) is var error and not KafkaError.None)
+            {
+                return new TransactionResult(error);
+            }
+
+            if (result.Error == KafkaError.None)
+            {
+                return result;
+            }
+        }
+    }
+
+    /// <inheritdoc/>
+    protected override TransactionTable CreateTable() => new(() => Time.GetUtcNow().ToUnixTimeMilliseconds());
+
+    /// <inheritdoc/>
+    protected override TransactionCoordinator CreateCoordinator(OwnedSegment segment, CoordinatorLog<TransactionTable> log) =>
+        new(segment, log, writeMarkers, Time);
+
+    private async Task<KafkaError> WaitForMarkersAsync(Task<bool> ended, long began, CancellationToken stopWaiting)
+    {
+        TimeSpan left = Limits.RouteWaitMax - Time.GetElapsedTime(began);
+        await ended.WaitAsync(left > TimeSpan.Zero ? left : TimeSpan.Zero, Time, stopWaiting).Quietly();
+        return !ended.IsCompleted ? KafkaError.ConcurrentTransactions : await ended ? KafkaError.None : KafkaError.NotCoordinator;
+    }
+}

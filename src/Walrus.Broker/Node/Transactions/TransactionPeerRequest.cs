@@ -1,0 +1,73 @@
+using System.Buffers;
+using Walrus.Kafka;
+using Walrus.Kafka.Groups;
+using Walrus.Kafka.Transactions;
+
+namespace Walrus.Broker.Node.Transactions;
+
+/// <summary>A request from one node to a transaction or group coordinator (docs/internals/formats/transactions.md).</summary>
+internal abstract record TransactionPeerRequest
+{
+    private const sbyte JoinKind = 1;
+    private const sbyte GroupMarkerKind = 2;
+    private const sbyte LookupKind = 3;
+
+    /// <summary>Returns null if the request is malformed.</summary>
+    public static TransactionPeerRequest? Decode(ReadOnlyMemory<byte> bytes)
+    {
+        KafkaReader from = new(bytes, version: 0, isFlexible: true);
+        TransactionPeerRequest? request = from.Int8() switch
+        {
+            JoinKind =>
+                new JoinTransaction(from.Text(), ProducerIdentity.Read(ref from), Participant.Read(ref from), from.Bool(), from.Uuid()),
+            GroupMarkerKind => new GroupMarker(new TransactionEnded(from.Text(), from.Int64(), from.Int64(), from.Bool())),
+            LookupKind => new FindUnfinished(from.Int32(), from.Int64()),
+            _ => null,
+        };
+        return from.IsBroken || from.Remaining > 0 ? null : request;
+    }
+
+    public ReadOnlyMemory<byte> Encode()
+    {
+        ArrayBufferWriter<byte> bytes = new();
+        KafkaWriter to = new(bytes, version: 0, isFlexible: true);
+        switch (this)
+        {
+            case JoinTransaction join:
+                to.Int8(JoinKind);
+                to.Text(join.Id);
+                join.Producer.Write(to);
+                Participant.Write(to, join.Participant);
+                to.Bool(join.Adds);
+                to.Uuid(join.Connection);
+                break;
+            case GroupMarker { Marker: var marker }:
+                to.Int8(GroupMarkerKind);
+                to.Text(marker.Group);
+                to.Int64(marker.Producer);
+                to.Int64(marker.Number);
+                to.Bool(marker.IsCommit);
+                break;
+            case FindUnfinished lookup:
+                to.Int8(LookupKind);
+                to.Int32(lookup.Partition);
+                to.Int64(lookup.Producer);
+                break;
+        }
+
+        return bytes.WrittenMemory;
+    }
+}
+
+/// <summary>
+/// Asks for the number of a producer's ongoing transaction, before a participant stores its records or offsets. With
+/// <paramref name="Adds"/> (transaction version 2), the coordinator adds the participant instead of requiring it.
+/// </summary>
+internal sealed record JoinTransaction(string Id, ProducerIdentity Producer, Participant Participant, bool Adds, Guid Connection = default)
+    : TransactionPeerRequest;
+
+/// <summary>Ends a transaction in a consumer group.</summary>
+internal sealed record GroupMarker(TransactionEnded Marker) : TransactionPeerRequest;
+
+/// <summary>Asks the confirmed coordinator of a partition for the number of a producer's unfinished transaction, or 0.</summary>
+internal sealed record FindUnfinished(int Partition, long Producer) : TransactionPeerRequest;

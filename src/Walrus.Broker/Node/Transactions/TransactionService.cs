@@ -1,0 +1,149 @@
+using System.Buffers;
+using Walrus.Broker.Node.Coordinators;
+using Walrus.Broker.Node.KafkaGroups;
+using Walrus.Cluster;
+using Walrus.Kafka;
+using Walrus.Kafka.Groups;
+using Walrus.Kafka.Transactions;
+using Walrus.Peers;
+using Walrus.Storage;
+
+namespace Walrus.Broker.Node.Transactions;
+
+/// <summary>Connects transaction coordinators with their participants, on this node and others. Thread-safe.</summary>
+internal sealed class TransactionService : IPeerRequestHandler
+{
+    private static readonly MessageKind Kind = new(6);
+
+    private readonly IClusterView _view;
+    private readonly TimeProvider _time;
+    private readonly INodeRpcClient _calls;
+    private readonly PartitionRouter _router;
+    private readonly GroupHost _groups;
+
+    /// <summary>Creates the service and its coordinators. <paramref name="decorate"/> lets the simulator inject faults.</summary>
+    public TransactionService(
+        CoordinatorDependencies parts,
+        INodeRpcClient calls,
+        LeadershipCheck isLed,
+        PartitionRouter router,
+        GroupHost groups,
+        Func<MarkerWriter, MarkerWriter>? decorate = null)
+    {
+        (_view, _time, _calls, _router, _groups) = (parts.View, parts.Time, calls, router, groups);
+        Coordinators = new TransactionHost(parts, isLed, decorate?.Invoke(WriteMarkersAsync) ?? WriteMarkersAsync);
+    }
+
+    public TransactionHost Coordinators { get; }
+
+    public void RegisterWith(PeerServices services) => services.OnRequest(ClusterChannels.Groups, Kind, this);
+
+    /// <summary>Makes one attempt to deliver a request. Returns COORDINATOR_NOT_AVAILABLE if there is no response.</summary>
+    public async Task<TransactionResult> SendAsync(TransactionPeerRequest request)
+    {
+        NodeIncarnation? coordinator = request switch
+        {
+            JoinTransaction join => Coordinators.LeaderOf(join.Id),
+            GroupMarker group => _groups.LeaderOf(group.Marker.Group),
+            _ => CoordinatorTopics.LeaderOf(
+                _view, _view.State.FindTopic(TransactionTopic.Name)?.PartitionId(((FindUnfinished)request).Partition)),
+        };
+        TransactionResult? result = coordinator is not { Node: var node } ? null
+            : (await CoordinatorRouter.SendAsync(_view, node, new Routed(this, request), 2 * Limits.RouteWaitMax)).Response;
+        return result ?? new TransactionResult(KafkaError.CoordinatorNotAvailable);
+    }
+
+    /// <summary>Makes one attempt to write a marker. Returns true once it is committed, or if the topic is deleted.</summary>
+    public async Task<bool> TryWriteAsync(Participant participant, TransactionMarker marker)
+    {
+        if (participant.Group is { } group)
+        {
+            TransactionEnded ended = new(group, marker.Producer.Value, marker.Number, marker.IsCommit);
+            return (await SendAsync(new GroupMarker(ended))).Error == KafkaError.None;
+        }
+
+        BatchAppend append = new(ControlBatches.Marker(marker, EntryTimestamp.From(_time.GetUtcNow())), AckPolicy.Quorum);
+        RoutedAppend result =
+            await _router.AppendAsync(new PartitionId(participant.Topic, new PartitionNumber(participant.Partition)), append);
+
+        // This node may not know the topic or the partition yet.
+        ClusterMetadata state = _view.State;
+        return result.Fate == RoutingOutcome.Acknowledged
+            || (participant.Topic < state.NextTopic && state.FindTopic(participant.Topic) is null);
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask<PeerReply> HandleAsync(PeerMessage request, CancellationToken cancellationToken)
+    {
+        if (TransactionPeerRequest.Decode(request.Payload) is not { } decoded)
+        {
+            return PeerReply.Refuse(CoordinatorRelay.NotReady, "The transaction request is malformed.");
+        }
+
+        ArrayBufferWriter<byte> response = new();
+        (await ExecuteAsync(decoded, cancellationToken)).Write(new KafkaWriter(response, version: 0, isFlexible: true));
+        return PeerReply.Answer(new PeerPayload(response.WrittenMemory));
+    }
+
+    private async Task<TransactionResult> ExecuteAsync(TransactionPeerRequest request, CancellationToken stopWaiting)
+    {
+        switch (request)
+        {
+            case JoinTransaction join:
+                return await Coordinators.RunAsync(
+                    join.Id,
+                    (table, now, effects) => join.Adds
+                        ? table.Add(join.Id, join.Producer, [join.Participant], new TransactionCall(now, effects))
+                        : table.Verify(join.Id, join.Producer, join.Participant, new TransactionCall(now, effects, join.Connection)),
+                    awaitsMarkers: false,
+                    stopWaiting);
+            case GroupMarker { Marker: var marker }:
+                return (TransactionResult)await _groups.AskAsync(
+                    marker.Group,
+                    (table, now, effects, _) =>
+                    {
+                        table.End(marker, now, effects);
+                        return new TransactionResult(KafkaError.None);
+                    },
+                    static error => new TransactionResult(error),
+                    stopWaiting);
+            default:
+                (int partition, long producer) = (FindUnfinished)request;
+                TransactionCoordinator? coordinator = await Coordinators.FindConfirmedAsync(partition, stopWaiting);
+                return coordinator?.Read((table, _) => new TransactionResult(KafkaError.None)
+                {
+                    Number =
+                        table.Unfinished.FirstOrDefault(state => state.Producer.Id == producer || state.Marker.Id == producer)?.Number ?? 0,
+                }) ?? new TransactionResult(KafkaError.NotCoordinator);
+        }
+    }
+
+    private Task WriteMarkersAsync(TransactionState decided, CancellationToken cancellationToken)
+    {
+        TransactionMarker marker = new(
+            new ProducerId(decided.Marker.Id), new ProducerEpoch(decided.Marker.Epoch), decided.Number, decided.IsCommitted is true);
+        return Task.WhenAll(decided.Participants.Select(async participant =>
+        {
+            for (TimeSpan pause = Limits.RoutePauseMin; !await TryWriteAsync(participant, marker);)
+            {
+                await Task.Delay(pause, _time, cancellationToken);
+                pause = 2 * pause < Limits.RoutePauseMax ? 2 * pause : Limits.RoutePauseMax;
+            }
+        }));
+    }
+
+    private sealed class Routed(TransactionService service, TransactionPeerRequest request) : ICoordinatorRequest<TransactionResult?>
+    {
+        public ValueTask<TransactionResult?> RunLocallyAsync(TimeSpan timeout) =>
+            new(service.ExecuteAsync(request, CancellationToken.None)!);
+
+        public ValueTask<NodeResponse> ForwardAsync(NodeId coordinator, TimeSpan timeout) => service._calls.AskAsync(
+            coordinator, ClusterChannels.Groups, Kind, new PeerPayload(request.Encode()), timeout, CancellationToken.None);
+
+        public TransactionResult? Decode(NodeId coordinator, ReadOnlySpan<byte> payload)
+        {
+            KafkaReader from = new(payload.ToArray(), version: 0, isFlexible: true);
+            return TransactionResult.Read(ref from) is var result && !from.IsBroken ? result : null;
+        }
+    }
+}

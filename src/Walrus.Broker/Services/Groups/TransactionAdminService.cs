@@ -1,0 +1,101 @@
+using Walrus.Broker.Results;
+using Walrus.Cluster;
+using Walrus.Kafka;
+using Walrus.Kafka.Transactions;
+using Walrus.Protocol;
+
+namespace Walrus.Broker.Services;
+
+/// <summary>Lists, describes and aborts Kafka transactions.</summary>
+internal sealed class TransactionAdminService(IClusterView view, TopicLookup topics, InternalKafkaClient client, TimeProvider time)
+{
+    private const int IdsPerRequest = 1_000;
+
+    private static readonly string[] UnfinishedStates =
+        [nameof(TransactionPhase.Ongoing), nameof(TransactionPhase.PrepareCommit), nameof(TransactionPhase.PrepareAbort)];
+
+    /// <summary>
+    /// Describes the selected transactional IDs that pass <paramref name="showsId"/>, with the topics that pass the other filter.
+    /// </summary>
+    public async ValueTask<Result<TransactionListDocument>> ListAsync(
+        TransactionListRequest request, Func<string, bool> showsId, Func<TopicName, bool> showsTopic)
+    {
+        Result<string[]> ids = await topics.CatchUpAsync()
+            ?? (!view.State.HasTransactions() ? Array.Empty<string>()
+                : request.TransactionalId is { } only ? (IsValid(only) ? new[] { only } : [])
+                : await ListIdsAsync(request.All ? [] : UnfinishedStates));
+        if (ids.Error is { } error)
+        {
+            return error;
+        }
+
+        List<TransactionDocument> found = [];
+        foreach (string[] some in ids.Value.Where(showsId).Order(StringComparer.Ordinal).Chunk(IdsPerRequest))
+        {
+            Result<DescribedTransaction[]> described = await DescribeAsync(some);
+            if (described.Error is { } failure)
+            {
+                return failure;
+            }
+
+            found.AddRange(described.Value.Select(transaction => DocumentOf(transaction, showsTopic)));
+        }
+
+        return new TransactionListDocument(found);
+    }
+
+    /// <summary>Aborts the ID's open transaction and fences its producer, as a new producer with that ID does.</summary>
+    public async ValueTask<BrokerError?> AbortAsync(string id)
+    {
+        Result<TransactionListDocument> current = await ListAsync(new TransactionListRequest(id), static _ => true, static _ => false);
+        if (current.Error is not null || current.Value.Transactions is not [{ State: nameof(TransactionPhase.Ongoing) } open])
+        {
+            return current.Error ?? BrokerError.NotFound($"unknown transaction: the transactional ID {id} has no open transaction");
+        }
+
+        InitProducerIdRequest fence = new(id) { Timeout = TimeSpan.FromMilliseconds(open.TimeoutMs) };
+        Result<string> fenced = await client.RetryAsync<string>(id, ErrorOf, async () =>
+            ((await client.SendAsync(ApiKey.InitProducerId, version: 4, fence.Write, InitProducerIdResponse.Read))?.Error
+                ?? KafkaError.NotCoordinator, id));
+        return fenced.Error?.Code == BrokerErrorCode.Unavailable
+            ? BrokerError.OutcomeUnknown($"the coordinator of transactional ID {id} did not finish in time")
+            : fenced.Error;
+    }
+
+    /// <summary>Kafka encodes the length of an ID in 16 bits.</summary>
+    private static bool IsValid(string id) => System.Text.Encoding.UTF8.GetByteCount(id) is > 0 and <= short.MaxValue;
+
+    private static BrokerError ErrorOf(KafkaError error) =>
+        BrokerError.Invalid($"the transaction coordinator rejected the request: {error}");
+
+    private ValueTask<Result<string[]>> ListIdsAsync(string[] states) =>
+        client.ListAsync(TransactionTopic.Name, "the transaction list", async node => await client.SendAsync(
+            ApiKey.ListTransactions, version: 0, new ListTransactionsRequest(states, []).Write, ListTransactionsResponse.Read, node)
+            is { Error: KafkaError.None } response ? response.Transactions.Select(static listed => listed.TransactionalId) : null);
+
+    /// <summary>Omits unknown IDs.</summary>
+    private ValueTask<Result<DescribedTransaction[]>> DescribeAsync(string[] ids) =>
+        client.RetryAsync<DescribedTransaction[]>("the transaction list", ErrorOf, async () =>
+        {
+            DescribeTransactionsResponse? response = await client.SendAsync(
+                ApiKey.DescribeTransactions, version: 0, new DescribeTransactionsRequest(ids).Write, DescribeTransactionsResponse.Read);
+            DescribedTransaction[]? known =
+                response?.Transactions.Where(static one => one.Error != KafkaError.TransactionalIdNotFound).ToArray();
+            return (known?.Select(static one => one.Error).FirstOrDefault(static error => error != KafkaError.None)
+                ?? KafkaError.NotCoordinator, known);
+        });
+
+    private TransactionDocument DocumentOf(DescribedTransaction transaction, Func<TopicName, bool> showsTopic) => new(
+        transaction.TransactionalId,
+        transaction.State,
+        transaction.Producer.Id,
+        transaction.Producer.Epoch,
+        (long)transaction.Timeout.TotalMilliseconds,
+        UnfinishedStates.Contains(transaction.State, StringComparer.Ordinal)
+            ? Math.Max(0, time.GetUtcNow().ToUnixTimeMilliseconds() - transaction.StartTime)
+            : null,
+        [
+            .. transaction.Topics.Where(topic => showsTopic(new TopicName(topic.Topic)))
+                .Select(static topic => new TransactionTopicDocument(topic.Topic, topic.Partitions)),
+        ]);
+}

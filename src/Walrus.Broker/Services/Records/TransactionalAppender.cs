@@ -1,0 +1,94 @@
+using System.Buffers;
+using Walrus.Broker.Node.Transactions;
+using Walrus.Cluster;
+using Walrus.Kafka;
+using Walrus.Kafka.Transactions;
+using Walrus.Storage;
+
+namespace Walrus.Broker.Services;
+
+/// <summary>The result of a transactional append. The coordinator has rejected it unless <c>Rejection</c> is None.</summary>
+internal readonly record struct TransactionalAppend(RoutedAppend Append, KafkaError Rejection = KafkaError.None);
+
+/// <summary>
+/// Appends transactional batches. A leader accepts a transaction's first batch only with the transaction's number, which this class then
+/// gets from the coordinator (KIP-890). Batches that arrive meanwhile keep their order. Thread-safe.
+/// </summary>
+internal sealed class TransactionalAppender(ProduceService produce, Func<JoinTransaction, Task<TransactionResult>> join)
+{
+    private readonly Lock _gate = new();
+    private readonly Dictionary<JoinTransaction, Verification> _verifying = [];
+
+    /// <summary>
+    /// Like <see cref="ProduceService.AppendUnlessCutOffAsync"/>. For <paramref name="adds"/>, see <see cref="JoinTransaction"/>.
+    /// </summary>
+    public async Task<TransactionalAppend> AppendAsync(string transactionalId, PartitionId partition, BatchAppend append, bool adds)
+    {
+        ProducerStamp stamp = append.Batch.Producer!.Value;
+        JoinTransaction request = new(
+            transactionalId, new ProducerIdentity(stamp.Id.Value, stamp.Epoch.Value),
+            new Participant(partition.Topic, partition.Number.Value), adds);
+
+        // The connection reuses its buffer before it is known whether a second attempt is needed.
+        byte[] copy = ArrayPool<byte>.Shared.Rent(append.Batch.Bytes.Length);
+        append.Batch.Bytes.CopyTo(copy);
+        _ = ReadyBatch.TryTrust(copy.AsMemory(0, append.Batch.Bytes.Length), out ReadyBatch kept);
+        try
+        {
+            return !IsVerifying(request)
+                && await produce.AppendUnlessCutOffAsync(partition, append) is { Fate: not RoutingOutcome.Unverified } end
+                ? new TransactionalAppend(end)
+                : await VerifyAndAppendAsync(request, partition, append with { Batch = kept });
+        }
+        finally
+        {
+            ArrayPool<byte>.Shared.Return(copy);
+        }
+    }
+
+    private bool IsVerifying(JoinTransaction request)
+    {
+        lock (_gate)
+        {
+            return _verifying.ContainsKey(request);
+        }
+    }
+
+    private async Task<TransactionalAppend> VerifyAndAppendAsync(JoinTransaction request, PartitionId partition, BatchAppend append)
+    {
+        Verification verification;
+        lock (_gate)
+        {
+            verification = _verifying.GetValueOrDefault(request) ?? (_verifying[request] = new Verification());
+            verification.Batches++;
+        }
+
+        (KafkaError rejection, Task<RoutedAppend>? submitted) = await verification.Turn.RunAsync(async () =>
+        {
+            try
+            {
+                TransactionResult result = verification.Result ??= await join(request);
+                return (result.Error, result.Error == KafkaError.None
+                    ? produce.AppendUnlessCutOffAsync(partition, append with { Transaction = result.Number }).AsTask()
+                    : null);
+            }
+            finally
+            {
+                lock (_gate)
+                {
+                    _ = --verification.Batches == 0 && _verifying.Remove(request);
+                }
+            }
+        });
+        return new TransactionalAppend(submitted is null ? new RoutedAppend(RoutingOutcome.Unavailable) : await submitted, rejection);
+    }
+
+    private sealed class Verification
+    {
+        public AsyncFifoLock Turn { get; } = new();
+
+        public int Batches { get; set; }
+
+        public TransactionResult? Result { get; set; }
+    }
+}

@@ -1,0 +1,13 @@
+namespace Walrus.Cluster;
+
+/// <summary>
+/// The internal topic of the transaction coordinators, like Kafka's <c>__transaction_state</c>. The first FindCoordinator request for a
+/// transactional ID creates it.
+/// </summary>
+internal static class TransactionTopic
+{
+    public static TopicName Name { get; } = new("__walrus_transactions");
+
+    /// <summary>False if no transaction had started when this metadata was current.</summary>
+    public static bool HasTransactions(this ClusterMetadata state) => state.FindTopic(Name) is not null;
+}

@@ -1,0 +1,261 @@
+using System.Buffers;
+using System.Runtime.CompilerServices;
+using Walrus.Storage;
+
+namespace Walrus.Cluster;
+
+/// <summary>
+/// Reads with Kafka's <c>read_committed</c> isolation: stops at the first batch of an open transaction, and hides aborted records and
+/// control batches. A transactional batch has the outcome of its producer's next marker, so any node decides from the log alone.
+/// </summary>
+internal sealed class CommittedReader(PartitionReader reader, IClusterView view, TimeProvider time) : IPartitionReader
+{
+    private const int AttemptsMax = 5;
+
+    /// <summary>A consumer that is further behind has a lag whatever is hidden.</summary>
+    private const int HiddenLagMax = 1_000;
+
+    private readonly MarkerLookAhead _lookAhead = new(reader, view, time);
+
+    /// <summary>The last hidden range that <see cref="SkipHiddenAsync"/> has found, keyed by the partition's last segment.</summary>
+    private readonly ConditionalWeakTable<SegmentMetadata, StrongBox<OffsetRange>> _hidden = [];
+
+    /// <inheritdoc/>
+    public ValueTask<PartitionRead> ReadAsync(PartitionId partition, Offset from, int bytesMax, CancellationToken cancellationToken) =>
+        DecodeAsync(ReadBatchesAsync(partition, within: null, from, bytesMax, cancellationToken), from, isLent: false);
+
+    /// <inheritdoc/>
+    public ValueTask<PartitionRead> LendAsync(PartitionId partition, Offset from, int bytesMax, CancellationToken cancellationToken) =>
+        DecodeAsync(ReadBatchesAsync(partition, within: null, from, bytesMax, cancellationToken), from, isLent: true);
+
+    /// <inheritdoc/>
+    public ValueTask<PartitionRead> ReadSegmentAsync(SegmentId segment, Offset from, int bytesMax, CancellationToken cancellationToken) =>
+        DecodeAsync(ReadBatchesAsync(segment.Partition, segment.Number, from, bytesMax, cancellationToken), from, isLent: false);
+
+    /// <inheritdoc/>
+    public IPartitionWatch Watch() => reader.Watch();
+
+    /// <summary>
+    /// Reads uncompressed batches without the hidden ones, optionally within one segment. Returns
+    /// <see cref="PartitionReadStatus.AtEnd"/> if there are none before the end or an open transaction.
+    /// </summary>
+    public async ValueTask<PartitionRead> ReadBatchesAsync(
+        PartitionId partition, SegmentNumber? within, Offset from, int bytesMax, CancellationToken cancellationToken)
+    {
+        for (Offset next = from; ; await Task.Yield())
+        {
+            PartitionRead read = await ReadDecidedAsync(new Range(partition, next, bytesMax) { Within = within }, cancellationToken);
+            if (read.Fate != PartitionReadStatus.Entries)
+            {
+                return read with { Next = next };
+            }
+
+            if (read.Aborted is null)
+            {
+                return read;
+            }
+
+            ReadOnlyMemory<byte> visible = WithoutHidden(read.Batches.Span, read.Aborted);
+            next = RecordBatches.NextOf(read.Batches.Span);
+            read.Lent?.LetGo();
+            if (!visible.IsEmpty)
+            {
+                return read with { Batches = visible, Lent = null };
+            }
+
+            bytesMax = Math.Clamp(2 * bytesMax, 4_096, Limits.SegmentPieceBytesMax);
+        }
+    }
+
+    /// <summary>
+    /// Reads for a Kafka consumer, which drops the hidden batches itself with the help of <see cref="PartitionRead.Aborted"/>. A
+    /// transaction without a marker below <paramref name="highWatermark"/> may count as open.
+    /// </summary>
+    public ValueTask<PartitionRead> ReadDecidedAsync(
+        PartitionId partition, Offset from, int bytesMax, bool areStored, Offset highWatermark, CancellationToken cancellationToken) =>
+        ReadDecidedAsync(new Range(partition, from, bytesMax) { AreStored = areStored, Until = highWatermark }, cancellationToken);
+
+    /// <summary>
+    /// Moves a consumer's position past the markers and aborted records that follow it, so that they do not count as lag.
+    /// </summary>
+    public async ValueTask<Offset> SkipHiddenAsync(PartitionId partition, Offset position, Offset highWatermark)
+    {
+        ClusterMetadata state = view.State;
+        if (highWatermark - position is <= 0 or > HiddenLagMax || !state.HasTransactions()
+            || state.FindPartition(partition) is not { } chain)
+        {
+            return position;
+        }
+
+        if (_hidden.TryGetValue(chain.Last, out StrongBox<OffsetRange>? known)
+            && known.Value.From <= position && highWatermark <= known.Value.To)
+        {
+            return highWatermark;
+        }
+
+        PartitionRead read = await ReadAsync(partition, position, bytesMax: 1, CancellationToken.None);
+        Offset next = read.Entries is [var first, ..] ? first.Offset : read.Fate == PartitionReadStatus.AtEnd ? read.Next : position;
+        if (next >= highWatermark)
+        {
+            _hidden.AddOrUpdate(chain.Last, new StrongBox<OffsetRange>(new OffsetRange(position, next)));
+        }
+
+        return Offset.Min(next, highWatermark);
+    }
+
+    private static async ValueTask<PartitionRead> DecodeAsync(ValueTask<PartitionRead> reading, Offset from, bool isLent)
+    {
+        PartitionRead read = await reading;
+        Offset end = new(long.MaxValue);
+        if (read.Fate != PartitionReadStatus.Entries || isLent)
+        {
+            return read with { Entries = RecordBatches.LendChecked(read.Batches, from, end), Batches = default };
+        }
+
+        IReadOnlyList<Entry> entries = RecordBatches.ReadChecked(read.Batches.Span, from, end);
+        read.Lent?.LetGo();
+        return read with { Entries = entries, Batches = default, Lent = null };
+    }
+
+    private static ReadOnlyMemory<byte> WithoutHidden(ReadOnlySpan<byte> batches, IReadOnlyList<AbortedTransaction> aborted)
+    {
+        ArrayBufferWriter<byte> visible = new(batches.Length);
+        HashSet<ProducerId> hidden = [];
+        int next = 0;
+        for (ReadOnlySpan<byte> rest = batches; RecordBatches.TryTake(ref rest, out BatchSummary batch); batches = rest)
+        {
+            if (next < aborted.Count && aborted[next].First == batch.First)
+            {
+                _ = hidden.Add(aborted[next++].Producer);
+            }
+
+            if (batch.Marker is { } marker)
+            {
+                _ = hidden.Remove(marker.Producer);
+            }
+            else if (
+                batch.Kind == BatchKind.Plain || (batch is { Kind: BatchKind.Transactional, Producer.Id: var id } && !hidden.Contains(id)))
+            {
+                visible.Write(batches[..^rest.Length]);
+            }
+        }
+
+        return visible.WrittenMemory;
+    }
+
+    /// <summary>Returns null if all batches are plain. <c>Open</c> has the first batch of each transaction without a marker.</summary>
+    private static (List<AbortedTransaction> Aborted, List<BatchSummary> Open)? FindTransactions(ReadOnlySpan<byte> batches)
+    {
+        (List<AbortedTransaction> Aborted, Dictionary<ProducerId, BatchSummary> Open)? found = null;
+        while (RecordBatches.TryTake(ref batches, out BatchSummary batch))
+        {
+            if (batch.Kind == BatchKind.Plain)
+            {
+                continue;
+            }
+
+            (List<AbortedTransaction> aborted, Dictionary<ProducerId, BatchSummary> open) = found ??= ([], []);
+            if (batch is { Kind: BatchKind.Transactional, Producer.Id: var producer })
+            {
+                _ = open.TryAdd(producer, batch);
+            }
+            else if (batch.Marker is { } marker && open.Remove(marker.Producer, out BatchSummary first) && !marker.IsCommit)
+            {
+                aborted.Add(new AbortedTransaction(marker.Producer, first.First));
+            }
+        }
+
+        return found is { } some ? (some.Aborted, [.. some.Open.Values.OrderBy(static batch => batch.First)]) : null;
+    }
+
+    private async ValueTask<PartitionRead> ReadDecidedAsync(Range range, CancellationToken cancellationToken)
+    {
+        (PartitionId partition, Offset from, int bytesMax) = range;
+        for (int attempt = 0; attempt < AttemptsMax; attempt++)
+        {
+            if (await _lookAhead.IsStillUndecidedAsync(partition, from, range.Until, cancellationToken) && !range.IsBeyondSegment(view))
+            {
+                return new PartitionRead(PartitionReadStatus.AtEnd, [], default) { Undecided = from };
+            }
+
+            PartitionRead read = await (range.Within is { } segment
+                ? reader.ReadSegmentBatchesAsync(new SegmentId(partition, segment), from, bytesMax, cancellationToken)
+                : reader.ReadBatchesAsync(partition, from, bytesMax, range.AreStored, cancellationToken));
+            if (FindTransactions(read.Batches.Span) is not var (aborted, open))
+            {
+                return read;
+            }
+
+            Dictionary<ProducerId, bool> isCommitted = [];
+            LookAheadResult result = open.Count == 0
+                ? new LookAheadResult(PartitionReadStatus.Entries)
+                : await _lookAhead.ResolveAsync(partition, read, open, range.Until, isCommitted, cancellationToken);
+            if (result.Status != PartitionReadStatus.Gone)
+            {
+                return Decide(read, aborted, open, isCommitted, result);
+            }
+
+            read.Lent?.LetGo();
+        }
+
+        return new PartitionRead(PartitionReadStatus.Unavailable, [], default, "the partition kept changing during the read");
+    }
+
+    /// <summary>
+    /// Cuts a read at its first batch with an unknown outcome. A failed look-ahead fails the read only if nothing remains.
+    /// </summary>
+    private static PartitionRead Decide(
+        PartitionRead read,
+        List<AbortedTransaction> aborted,
+        List<BatchSummary> open,
+        Dictionary<ProducerId, bool> isCommitted,
+        LookAheadResult lookAhead)
+    {
+        Offset? undecided = null;
+        foreach ((Offset first, _, _, ProducerStamp? producer) in open)
+        {
+            if (!isCommitted.TryGetValue(producer!.Value.Id, out bool outcome))
+            {
+                undecided = first;
+                break;
+            }
+
+            if (!outcome)
+            {
+                aborted.Add(new AbortedTransaction(producer.Value.Id, first));
+            }
+        }
+
+        _ = aborted.RemoveAll(transaction => transaction.First >= undecided);
+        aborted.Sort(static (left, right) => left.First.CompareTo(right.First));
+        bool isOpen = lookAhead.Status == PartitionReadStatus.Entries;
+        read = read with { Aborted = aborted, Undecided = isOpen ? undecided : null };
+        if (undecided is not { } end)
+        {
+            return read;
+        }
+
+        ReadOnlySpan<byte> batches = read.Batches.Span;
+        if (RecordBatches.TryTake(ref batches, out BatchSummary leading) && leading.First < end)
+        {
+            return read with { Batches = RecordBatches.Until(read.Batches, end) };
+        }
+
+        read.Lent?.LetGo();
+        PartitionReadStatus status = isOpen ? PartitionReadStatus.AtEnd : PartitionReadStatus.Unavailable;
+        return read with { Fate = status, Reason = lookAhead.Reason, Batches = default, Lent = null };
+    }
+
+    private readonly record struct Range(PartitionId Partition, Offset From, int BytesMax)
+    {
+        public SegmentNumber? Within { get; init; }
+
+        public bool AreStored { get; init; }
+
+        /// <summary>Where a look-ahead may stop. Null means the confirmed log end.</summary>
+        public Offset? Until { get; init; }
+
+        public bool IsBeyondSegment(IClusterView view) =>
+            Within is { } number && view.State.FindPartition(Partition)?.At(From)?.Number != number;
+    }
+}

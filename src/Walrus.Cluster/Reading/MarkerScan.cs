@@ -1,0 +1,94 @@
+using Walrus.Storage;
+
+namespace Walrus.Cluster;
+
+/// <summary>The range and the undecided batch of a <see cref="MarkerScan"/>.</summary>
+internal readonly record struct ScanSummary(Offset From, Offset To, BatchSummary? Undecided)
+{
+    public bool StopsAt(Offset offset) => Undecided is { } batch && batch.First <= offset && offset < batch.Next;
+}
+
+/// <summary>The transaction markers in a contiguous offset range of one partition. Not thread-safe.</summary>
+internal sealed class MarkerScan(Offset from, SegmentNumber newest)
+{
+    private readonly Dictionary<ProducerId, Markers> _producers = [];
+
+    public Offset From { get; private set; } = from;
+
+    /// <summary>The end offset (exclusive).</summary>
+    public Offset To { get; private set; } = from;
+
+    /// <inheritdoc cref="PartitionRead.Newest"/>
+    public SegmentNumber Newest { get; private set; } = newest;
+
+    /// <summary>The number of producers and aborts in memory. Commits take no space.</summary>
+    public int Size { get; private set; }
+
+    /// <summary>The batch at which a reader last stopped, until its marker is added.</summary>
+    public BatchSummary? Undecided { get; set; }
+
+    public ScanSummary Summary => new(From, To, Undecided);
+
+    /// <summary>Extends the range by the batches that follow it.</summary>
+    public void Add(ReadOnlySpan<byte> batches, SegmentNumber newest)
+    {
+        Newest = newest;
+        while (RecordBatches.TryTake(ref batches, out BatchSummary batch))
+        {
+            if (batch.Marker is { } marker && batch.First >= To)
+            {
+                Add(marker, batch.First);
+            }
+
+            To = Offset.Max(To, batch.Next);
+        }
+    }
+
+    /// <summary>Returns whether the producer's first marker from <paramref name="offset"/> on is a commit, or null without one.</summary>
+    public bool? IsCommitted(ProducerId producer, Offset offset) =>
+        _producers.TryGetValue(producer, out Markers? markers) && markers.Last >= offset
+            ? !markers.Aborts.Exists(abort => abort.From <= offset && offset <= abort.Marker)
+            : null;
+
+    /// <summary>Forgets the markers below an offset in the range.</summary>
+    public void TrimTo(Offset offset)
+    {
+        (From, Size) = (offset, 0);
+        foreach ((ProducerId producer, Markers markers) in _producers)
+        {
+            _ = markers.Aborts.RemoveAll(abort => abort.Marker < offset);
+            Size += markers.Last < offset && _producers.Remove(producer) ? 0 : 1 + markers.Aborts.Count;
+        }
+    }
+
+    private void Add(in TransactionMarker marker, Offset offset)
+    {
+        Offset from = From;
+        if (_producers.TryGetValue(marker.Producer, out Markers? markers))
+        {
+            from = markers.Last.Next;
+        }
+        else
+        {
+            _producers.Add(marker.Producer, markers = new Markers());
+            Size++;
+        }
+
+        if (!marker.IsCommit)
+        {
+            markers.Aborts.Add((from, offset));
+            Size++;
+        }
+
+        markers.Last = offset;
+        Undecided = Undecided?.Producer?.Id == marker.Producer ? null : Undecided;
+    }
+
+    private sealed class Markers
+    {
+        public Offset Last { get; set; }
+
+        /// <summary>Each abort marker, with the offset after the producer's previous marker.</summary>
+        public List<(Offset From, Offset Marker)> Aborts { get; } = [];
+    }
+}

@@ -1,0 +1,27 @@
+namespace Walrus.Kafka.Coordination;
+
+/// <summary>A record of a coordinator's log.</summary>
+public interface ICoordinatorRecord
+{
+    /// <summary>Returns the stored form.</summary>
+    byte[] Encode();
+}
+
+/// <summary>The state machine of a group or transaction coordinator. Times are monotonic. It does no I/O and is not thread-safe.</summary>
+public interface ICoordinatorTable
+{
+    /// <summary>The next time at which <see cref="Advance"/> must run, or null if no timeout is pending.</summary>
+    TimeSpan? NextDeadline { get; }
+
+    /// <summary>Applies a stored record. Returns false if it is malformed, or has an unknown type or version.</summary>
+    bool TryApply(ReadOnlyMemory<byte> record, TimeSpan now);
+
+    /// <summary>Returns the records that replace the log so far.</summary>
+    IEnumerable<ICoordinatorRecord> Snapshot();
+
+    /// <summary>Processes the timeouts that are due.</summary>
+    void Advance(TimeSpan now, CoordinatorEffects effects);
+
+    /// <summary>Removes the state of deleted topics.</summary>
+    void ForgetTopics(Func<TopicId, bool> isGone);
+}

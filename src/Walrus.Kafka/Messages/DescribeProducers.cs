@@ -1,0 +1,46 @@
+namespace Walrus.Kafka;
+
+/// <summary>The DescribeProducers request (API key 61).</summary>
+public sealed record DescribeProducersRequest(IReadOnlyList<TopicItems<int>> Topics)
+{
+    /// <summary>Decodes the request body.</summary>
+    public static DescribeProducersRequest Read(ref KafkaReader from)
+    {
+        DescribeProducersRequest request = new(from.Structs(static (ref KafkaReader at) =>
+            new TopicItems<int>(at.Text(), at.Values(static (ref KafkaReader inner) => inner.Int32()))));
+        from.EndStruct();
+        return request;
+    }
+}
+
+/// <summary>A producer's state in a partition. The last sequence number and the open transaction's first offset are -1 if absent.</summary>
+public readonly record struct DescribedProducer(ProducerIdentity Producer, int LastSequence, long LastTime, long TransactionStart);
+
+/// <summary>The DescribeProducers result for one partition.</summary>
+public sealed record PartitionProducers(int Partition, KafkaError Error, IReadOnlyList<DescribedProducer> Producers);
+
+/// <summary>The DescribeProducers response.</summary>
+public sealed record DescribeProducersResponse(IReadOnlyList<TopicItems<PartitionProducers>> Topics) : IKafkaResponse
+{
+    /// <inheritdoc/>
+    public void Write(KafkaWriter to)
+    {
+        to.Int32(0);
+        to.Topics(Topics, static (at, partition) =>
+        {
+            at.Int32(partition.Partition);
+            at.Error(partition.Error);
+            at.Text(null);
+            at.Structs(partition.Producers, static (inner, producer) =>
+            {
+                inner.Int64(producer.Producer.Id);
+                inner.Int32(producer.Producer.Epoch);
+                inner.Int32(producer.LastSequence);
+                inner.Int64(producer.LastTime);
+                inner.Int32(-1); // Transaction numbers replace the coordinator epoch.
+                inner.Int64(producer.TransactionStart);
+            });
+        });
+        to.EndStruct();
+    }
+}

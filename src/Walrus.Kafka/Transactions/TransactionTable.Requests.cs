@@ -1,0 +1,193 @@
+using Walrus.Kafka.Coordination;
+
+namespace Walrus.Kafka.Transactions;
+
+/// <summary>The circumstances of a request to the transaction coordinator.</summary>
+/// <param name="Now">The monotonic time.</param>
+/// <param name="Effects">Receives the records to store.</param>
+/// <param name="Connection">See <see cref="ConnectionFence.Check"/>.</param>
+/// <param name="UnusedId">A producer ID, after <see cref="TransactionResult.NeedsProducerId"/>.</param>
+public readonly record struct TransactionCall(TimeSpan Now, CoordinatorEffects Effects, Guid Connection = default, long? UnusedId = null);
+
+/// <content>The handlers of requests. CONCURRENT_TRANSACTIONS means that the request must wait for the markers.</content>
+public sealed partial class TransactionTable
+{
+    /// <summary>No producer gets this epoch, so that a marker can always have a higher epoch than the producer.</summary>
+    private const short ExhaustedEpoch = short.MaxValue;
+
+    private static readonly TransactionResult Concurrent = new(KafkaError.ConcurrentTransactions);
+    private static readonly TransactionResult InvalidState = new(KafkaError.InvalidTxnState);
+    private static readonly TransactionResult Fenced = new(KafkaError.ProducerFenced);
+    private static readonly TransactionResult RepeatOnThisConnection = new(KafkaError.CoordinatorLoading);
+
+    /// <summary>Handles InitProducerId: aborts the open transaction, and gives the ID to the producer with a higher epoch.</summary>
+    public TransactionResult Initialize(string id, TimeSpan timeout, ProducerIdentity claimed, in TransactionCall call)
+    {
+        if (timeout <= TimeSpan.Zero || timeout > Limits.TransactionTimeoutMax)
+        {
+            return new TransactionResult(KafkaError.InvalidTransactionTimeout);
+        }
+
+        TransactionState? state = Find(id);
+        bool isRunning = claimed != ProducerIdentity.None;
+        if (state is not null && isRunning && claimed != state.Producer && claimed != state.Previous)
+        {
+            return Fenced;
+        }
+
+        if (state is { IsUnfinished: true })
+        {
+            if (state.Phase == TransactionPhase.Ongoing)
+            {
+                Store(Fence(state, claimed), call.Now, call.Effects);
+            }
+
+            return Concurrent;
+        }
+
+        bool isRetry = isRunning && state is { Phase: TransactionPhase.Empty } && claimed == state.Previous;
+        if (!isRetry)
+        {
+            if (Successor(state?.Producer, call) is not { } next)
+            {
+                return TransactionResult.NeedsProducerId;
+            }
+
+            state = new TransactionState(id, next, timeout) { Previous = claimed, Number = state?.Number ?? 0 };
+            Store(state, call.Now, call.Effects);
+            EnforceLimits(call.Now, call.Effects);
+        }
+
+        (_entries[id].EndFence, _entries[id].OffsetsFence) = (new(call.Connection), new(default, TrustsNext: true));
+        return Success(state!);
+    }
+
+    /// <summary>Adds partitions or groups to the producer's transaction, and starts it if necessary.</summary>
+    public TransactionResult Add(string id, ProducerIdentity producer, IReadOnlyList<Participant> participants, in TransactionCall call)
+    {
+        if ((Check(id, producer, out Entry entry) ?? (entry.State.IsEnding ? Concurrent : null)) is { } error)
+        {
+            return error;
+        }
+
+        TransactionState state = entry.State;
+        Participant[] added = [.. participants.Where(participant => !state.Participants.Contains(participant)).Distinct()];
+        if (state.Participants.Count + added.Length > KafkaLimits.TransactionPartitionsMax
+            || (added.Any(IsGroup) && state.Participants.Concat(added).Count(IsGroup) > KafkaLimits.TransactionGroupsMax))
+        {
+            return new TransactionResult(KafkaError.InvalidRequest);
+        }
+
+        entry.EndFence = new ConnectionFence(call.Connection);
+        if (state.Phase != TransactionPhase.Ongoing)
+        {
+            TransactionState started = new(id, producer, state.Timeout)
+            {
+                Phase = TransactionPhase.Ongoing,
+                Number = state.Number + 1,
+                StartTime = wallClock(),
+                Participants = Participant.None.Union(added),
+            };
+            Store(started, call.Now, call.Effects);
+        }
+        else if (added.Length > 0)
+        {
+            Store(new ParticipantsAdded(id, added), call.Now, call.Effects);
+        }
+
+        return Success(entry.State);
+
+        static bool IsGroup(Participant participant) => participant.Group is not null;
+    }
+
+    /// <summary>Checks that a participant is part of the producer's ongoing transaction, before it stores records or offsets.</summary>
+    public TransactionResult Verify(string id, ProducerIdentity producer, Participant participant, in TransactionCall call)
+    {
+        if (Check(id, producer, out Entry entry) is { } error)
+        {
+            return error;
+        }
+
+        if (entry.State.Phase != TransactionPhase.Ongoing || !entry.State.Participants.Contains(participant))
+        {
+            return InvalidState;
+        }
+
+        bool isAccepted = true;
+        if (participant.Group is not null)
+        {
+            (entry.OffsetsFence, isAccepted) = entry.OffsetsFence.Check(call.Connection);
+        }
+
+        return isAccepted ? Success(entry.State) : RepeatOnThisConnection;
+    }
+
+    /// <summary>Handles EndTxn. On success the outcome is decided, but its markers may still be missing.</summary>
+    public TransactionResult End(EndTxnRequest request, in TransactionCall call)
+    {
+        if (request.BumpsEpoch && Find(request.TransactionalId) is { IsCommitted: not null } ended && request.Producer == ended.Previous
+            && request.Producer != ProducerIdentity.None)
+        {
+            return RepeatEnd(ended, request, call);
+        }
+
+        if (Check(request.TransactionalId, request.Producer, out Entry entry) is { } error)
+        {
+            return error;
+        }
+
+        TransactionState state = entry.State;
+        bool isOngoing = state.Phase == TransactionPhase.Ongoing;
+        TransactionState decided = state with
+        {
+            Phase = request.IsCommit ? TransactionPhase.PrepareCommit : TransactionPhase.PrepareAbort,
+            Marker = state.Producer,
+        };
+        if (!request.BumpsEpoch)
+        {
+            if (!isOngoing)
+            {
+                return state.IsCommitted == request.IsCommit ? Success(state) : InvalidState;
+            }
+
+            (entry.EndFence, bool isAccepted) = entry.EndFence.Check(call.Connection);
+            return isAccepted ? Decide(decided, call) : RepeatOnThisConnection;
+        }
+
+        // A producer may abort without a transaction, because it cannot know whether its failed Produce has started one.
+        return state.IsEnding ? Concurrent
+            : !isOngoing && request.IsCommit ? InvalidState
+            : Successor(state.Producer, call) is not { } next ? TransactionResult.NeedsProducerId
+            : Decide(decided with { Producer = next, Previous = state.Producer, Marker = Fence(state, default).Marker }, call);
+    }
+
+    private static TransactionResult Success(TransactionState state) =>
+        new(KafkaError.None) { Producer = state.Producer, Number = state.Number };
+
+    /// <summary>Returns the next epoch, or the unused ID if there is none. Returns null if that ID is needed and missing.</summary>
+    private static ProducerIdentity? Successor(ProducerIdentity? producer, in TransactionCall call) =>
+        producer is { Epoch: < ExhaustedEpoch - 1 } current ? current with { Epoch = (short)(current.Epoch + 1) }
+        : call.UnusedId is { } id ? new ProducerIdentity(id, 0)
+        : null;
+
+    private TransactionResult Decide(TransactionState decided, in TransactionCall call)
+    {
+        Store(decided, call.Now, call.Effects);
+        return Success(decided);
+    }
+
+    /// <summary>Handles an EndTxn with the previous epoch: a retry, or the first request after a timeout.</summary>
+    private TransactionResult RepeatEnd(TransactionState state, EndTxnRequest request, in TransactionCall call) =>
+        state.IsCommitted != request.IsCommit ? (request.IsCommit ? Fenced : InvalidState)
+        : state.Producer.Epoch != ExhaustedEpoch ? Success(state)
+        : state.IsEnding ? Concurrent
+        : Successor(state.Producer, call) is { } next ? Decide(state with { Producer = next }, call)
+        : TransactionResult.NeedsProducerId;
+
+    /// <summary>Returns the error if the producer does not own the ID. Otherwise <paramref name="entry"/> is set.</summary>
+    private TransactionResult? Check(string id, ProducerIdentity producer, out Entry entry) =>
+        !_entries.TryGetValue(id, out entry!) || (producer.Id != entry.State.Producer.Id && producer.Id != entry.State.Marker.Id)
+            ? new TransactionResult(KafkaError.InvalidProducerIdMapping)
+        : producer != entry.State.Producer || producer.Epoch == ExhaustedEpoch ? Fenced
+        : null;
+}

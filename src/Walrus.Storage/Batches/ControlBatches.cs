@@ -1,0 +1,83 @@
+using System.Buffers.Binary;
+using Walrus.Storage.Format;
+
+namespace Walrus.Storage;
+
+/// <summary>Encodes transaction markers and placeholders (docs/internals/formats/record-batch.md).</summary>
+public static class ControlBatches
+{
+    private const int KeyBytes = 2 * sizeof(short);
+
+    /// <summary>Kafka's marker value is a version and a coordinator epoch. The transaction number follows them.</summary>
+    private const int NumberAt = sizeof(short) + sizeof(int);
+
+    private const int ValueBytes = NumberAt + sizeof(long);
+
+    /// <summary>The record's length, attributes, two deltas, key length, value length and header count take one byte each.</summary>
+    private const int OverheadBytes = 7;
+
+    /// <summary>Creates a marker that can be appended.</summary>
+    public static ReadyBatch Marker(in TransactionMarker marker, EntryTimestamp time)
+    {
+        Span<byte> value = stackalloc byte[ValueBytes];
+        value.Clear();
+        BinaryPrimitives.WriteInt64BigEndian(value[NumberAt..], marker.Number);
+        BatchHeader header = HeaderOf(Offset.Zero, time) with
+        {
+            Attributes = BatchHeader.ControlBit | BatchHeader.TransactionalBit,
+            ProducerId = marker.Producer.Value,
+            ProducerEpoch = marker.Epoch.Value,
+        };
+        _ = ReadyBatch.TryTrust(Encode(header, marker.IsCommit, value), out ReadyBatch batch);
+        return batch;
+    }
+
+    /// <summary>Creates a placeholder. Kafka clients take it for a commit marker without a producer, and skip it.</summary>
+    public static byte[] Placeholder(Offset offset, EntryTimestamp time) => Encode(HeaderOf(offset, time), isCommit: true, []);
+
+    /// <summary>Decodes a batch of <see cref="BatchKind.Marker"/>. Returns null if it is malformed.</summary>
+    internal static TransactionMarker? ReadMarker(ReadOnlySpan<byte> batch, in BatchHeader header)
+    {
+        BatchReader reader = new(batch);
+        return reader.MoveNext() && reader.Current.Key is [0, 0, 0, 0 or 1] key && reader.Current.Value is { Length: ValueBytes } value
+            ? new TransactionMarker(
+                new ProducerId(header.ProducerId),
+                new ProducerEpoch(header.ProducerEpoch),
+                BinaryPrimitives.ReadInt64BigEndian(value[NumberAt..]),
+                IsCommit: key[^1] == 1)
+            : null;
+    }
+
+    /// <summary>True if the batch has exactly the record that <see cref="Placeholder"/> writes.</summary>
+    internal static bool IsPlaceholder(ReadOnlySpan<byte> batch, in BatchHeader header) =>
+        header is { Attributes: BatchHeader.ControlBit, Count: 1 }
+        && batch[BatchHeader.Bytes..].SequenceEqual(Placeholder(Offset.Zero, default).AsSpan(BatchHeader.Bytes));
+
+    private static BatchHeader HeaderOf(Offset offset, EntryTimestamp time) => new()
+    {
+        BaseOffset = offset,
+        Attributes = BatchHeader.ControlBit,
+        BaseTimestamp = time,
+        MaxTimestamp = time,
+        ProducerId = BatchHeader.NoProducer,
+        ProducerEpoch = BatchHeader.NoProducer,
+        BaseSequence = BatchHeader.NoProducer,
+        Count = 1,
+    };
+
+    private static byte[] Encode(in BatchHeader header, bool isCommit, ReadOnlySpan<byte> value)
+    {
+        byte[] batch =
+        [
+            .. new byte[BatchHeader.Bytes],
+            Length(OverheadBytes - 1 + KeyBytes + value.Length), 0, 0, 0,
+            Length(KeyBytes), 0, 0, 0, isCommit ? (byte)1 : (byte)0,
+            Length(value.Length), .. value,
+            0,
+        ];
+        header.Seal(batch);
+        return batch;
+
+        static byte Length(int bytes) => (byte)(bytes << 1); // A zigzag varint below 64.
+    }
+}
