@@ -16,6 +16,8 @@ public sealed class AdminRequestTests
         (RequestKind.DeleteGroup, """{"group":"g"}"""),
         (RequestKind.DeleteOffsets, """{"group":"g","topic":"a","partitions":[2]}"""),
         (RequestKind.Compact, """{"topic":"a"}"""),
+        (RequestKind.ListTransactions, """{"transactional_id":"t","all":true}"""),
+        (RequestKind.AbortTransaction, """{"transactional_id":"t"}"""),
     ];
 
     private static readonly string[] Fragments = ["null", "[]", "{}", "\"\"", "-1", "1e99", "true", "\"", ",", "\\ud800", "99999999999"];

@@ -64,7 +64,7 @@ internal sealed class Exporter(CommandSession session, string topic)
 
         // The last offsets may belong to transaction markers.
         var state = await session.Client.StateAsync(topic, cancellationToken);
-        return state.Partitions.ElementAtOrDefault(partition)?.StableOffset >= extent.End.Value ? written : throw new CliException(
+        return state.Partitions.ElementAtOrDefault(partition)?.ReadableEnd >= extent.End.Value ? written : throw new CliException(
             ExitCode.Refused,
             $"partition {partition} of topic '{topic}' ended after {written} of {extent.Count} entries: entries were removed meanwhile, "
                 + $"export again");

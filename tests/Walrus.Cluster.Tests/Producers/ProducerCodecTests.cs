@@ -119,7 +119,7 @@ public sealed class ProducerCodecTests
 
     [Theory]
     [InlineData("")]
-    [InlineData("03" + "00")]
+    [InlineData("04" + "00")]
     [InlineData("02" + "01")]
     [InlineData("02" + "00" + "00")]
     [InlineData("02" + "01" + "00" + "00" + "00" + "06" + "00")]

@@ -1,7 +1,6 @@
 using Confluent.Kafka;
 using Walrus.Client;
 using Walrus.EndToEnd.Tests.Clusters;
-using Walrus.EndToEnd.Tests.Kafka.Traffic;
 using Walrus.Testing;
 using Walrus.Testing.Processes;
 using Walrus.Testing.Programs;
@@ -18,13 +17,7 @@ public sealed class StreamizTests
     public async Task WordCount_WithoutItsStateFolder_RestoresFromTheCompactedChangelogWhileANodeIsKilled()
     {
         using TempDirectory folder = new();
-        File.Copy(InstalledClients.ProgramOf("WordCount.cs"), folder.File("WordCount.cs"));
-        await using (
-            ChildProcess build = ChildProcess.Start("dotnet", ["build", "WordCount.cs", "-o", folder.File("out")], folder.Path, Home()))
-        {
-            (await build.WaitForExitAsync(Wait.LongTimeout)).ShouldBe(0, build.Output.Text);
-        }
-
+        string program = await StandalonePrograms.BuildAsync("WordCount", folder.Path);
         await using TestCluster cluster = await TestCluster.StartAsync(3);
         await cluster.CreateKafkaTopicAsync("lines", partitions: 3, replicas: 3);
         string servers = string.Join(',', cluster.Running.Select(cluster.ClientAddress));
@@ -48,15 +41,11 @@ public sealed class StreamizTests
         {
             string stop = folder.File($"{run}.stop");
             await using ChildProcess application =
-                ChildProcess.Start("dotnet", [folder.File("out/WordCount.dll"), servers, folder.File(run), stop], folder.Path);
+                ChildProcess.Start("dotnet", [program, servers, folder.File(run), stop], folder.Path);
             await meanwhile();
             await application.Output.FindAsync(line => line == expected);
             await File.WriteAllTextAsync(stop, "");
             (await application.WaitForExitAsync()).ShouldBe(0, application.Errors.Text);
         }
     }
-
-    /// <summary>The build needs the user's NuGet settings and package cache.</summary>
-    private static Dictionary<string, string> Home() =>
-        new(StringComparer.Ordinal) { ["HOME"] = Environment.GetFolderPath(Environment.SpecialFolder.UserProfile) };
 }

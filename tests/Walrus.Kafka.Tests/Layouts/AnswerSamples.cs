@@ -23,7 +23,7 @@ internal static class AnswerSamples
                 new FetchedTopic(
                     Topic,
                     [
-                        new FetchedPartition(0, KafkaError.None) { Records = Bytes, Diverging = (4, 5) },
+                        new FetchedPartition(0, KafkaError.None) { Records = Bytes, Diverging = (4, 5), Aborted = [new(7, 3)] },
                         new FetchedPartition(1, KafkaError.None),
                     ]),
             ],
@@ -97,6 +97,19 @@ internal static class AnswerSamples
         ApiKey.DescribeUserScramCredentials =>
             new DescribeScramUsersResponse(KafkaError.None, [new ScramUser("shop", KafkaError.None, [(1, 4096)])]),
         ApiKey.AlterUserScramCredentials => new AlterScramUsersResponse([("shop", KafkaError.None, "none")]),
+        _ => OfTransactionApi(key),
+    };
+
+    private static IKafkaResponse OfTransactionApi(ApiKey key) => key switch
+    {
+        ApiKey.AddPartitionsToTxn or ApiKey.TxnOffsetCommit => new PartitionErrorsResponse(Errors),
+        ApiKey.AddOffsetsToTxn => new AddOffsetsToTxnResponse(KafkaError.None),
+        ApiKey.EndTxn => new EndTxnResponse(KafkaError.None, new ProducerIdentity(7, 1)),
+        ApiKey.DescribeProducers => new DescribeProducersResponse(
+            [new("orders", [new PartitionProducers(0, KafkaError.None, [new DescribedProducer(new ProducerIdentity(7, 1), 2, 3, 4)])])]),
+        ApiKey.DescribeTransactions => new DescribeTransactionsResponse(
+            [new DescribedTransaction(KafkaError.None, "pay") { State = "Ongoing", Topics = [new TopicPartitions("orders", [0, 1])] }]),
+        ApiKey.ListTransactions => new ListTransactionsResponse(KafkaError.None, ["Odd"], [new ListedTransaction("pay", 7, "Ongoing")]),
         _ => throw new ArgumentOutOfRangeException(nameof(key), key, "There is no sample of this answer."),
     };
 

@@ -16,6 +16,7 @@ public sealed class RightTests
 {
     private const string Topic = "orders";
     private const string Group = "billing";
+    private const string Id = "payments";
     private const string Secret = "secret";
 
     private static readonly TopicReference Named = new(Guid.Empty, Topic);
@@ -76,6 +77,17 @@ public sealed class RightTests
         [ApiKey.DescribeUserScramCredentials] = (new DescribeScramUsersRequest(null), [(Operation.Describe, ResourceKind.Cluster)]),
         [ApiKey.AlterUserScramCredentials] =
             (new AlterScramUsersRequest([new ScramDeletion("x", 1)], []), [(Operation.Alter, ResourceKind.Cluster)]),
+        [ApiKey.AddPartitionsToTxn] = (new AddPartitionsToTxnRequest(Id, default, [new TopicPartitions(Topic, [0])]),
+            [(Operation.Write, ResourceKind.TransactionalId), (Operation.Write, ResourceKind.Topic)]),
+        [ApiKey.AddOffsetsToTxn] = (new AddOffsetsToTxnRequest(Id, default, Group),
+            [(Operation.Write, ResourceKind.TransactionalId), (Operation.Read, ResourceKind.Group)]),
+        [ApiKey.TxnOffsetCommit] = (new TxnOffsetCommitRequest(Id, Group, default, Member, [new TopicItems<CommittedPosition>(Topic, [])]),
+            [(Operation.Write, ResourceKind.TransactionalId), (Operation.Read, ResourceKind.Group), (Operation.Read, ResourceKind.Topic)]),
+        [ApiKey.EndTxn] = (new EndTxnRequest(Id, default, true), [(Operation.Write, ResourceKind.TransactionalId)]),
+        [ApiKey.DescribeProducers] =
+            (new DescribeProducersRequest([new TopicItems<int>(Topic, [0])]), [(Operation.Read, ResourceKind.Topic)]),
+        [ApiKey.DescribeTransactions] = (new DescribeTransactionsRequest([Id]), [(Operation.Describe, ResourceKind.TransactionalId)]),
+        [ApiKey.ListTransactions] = (new ListTransactionsRequest([], []), []), // The response is filtered.
     };
 
     public static TheoryData<RequestKind> TextKinds => [.. Enum.GetValues<RequestKind>()];
@@ -123,17 +135,38 @@ public sealed class RightTests
     public void KafkaRequest_WithAllowedAndForbiddenItems_KeepsExactlyTheAllowedOnes(ApiKey key)
     {
         (object? request, (Operation, ResourceKind)[] needs) = Kafka[key];
+        KafkaRights may = new(Client(), Table([.. needs.Select(need => To(need.Item1, need.Item2))]));
+        if (request is AddPartitionsToTxnRequest add)
+        {
+            // As in Kafka, no partition is added if one is forbidden.
+            ((PartitionErrorsResponse)KafkaAuthorizer.RefusedWhole(add with { Topics = [new(Secret, [0]), .. add.Topics] }, 3, may)!).Topics
+                .Select(topic => topic.Partitions[0].Error)
+                    .ShouldBe([KafkaError.TopicAuthorizationFailed, KafkaError.OperationNotAttempted]);
+            return;
+        }
+
         if (WithForbiddenItem(request) is not { } mixed)
         {
             ItemsOf(request).ShouldBeEmpty("a request with a list of resources needs a mixed case");
             return;
         }
 
-        KafkaRights may = new(Client(), Table([.. needs.Select(need => To(need.Item1, need.Item2))]));
         KafkaAuthorizer.RefusedWhole(mixed, 8, may).ShouldBeNull();
         FilteredRequest filtered = KafkaRequestFilter.Split(mixed, may, default);
         ItemsOf(filtered.Request).ShouldHaveSingleItem().ShouldBe(ItemsOf(request).Single());
         filtered.Add.ShouldNotBeNull();
+    }
+
+    [Fact]
+    public void TransactionalProduceAndInit_WithoutAGrantOnTheId_AreRejected()
+    {
+        object[] requests = [new InitProducerIdRequest(Id), (ProduceRequest)Kafka[ApiKey.Produce].Request! with { TransactionalId = Id }];
+        foreach (object request in requests)
+        {
+            CheckAll(
+                [To(Operation.Write, ResourceKind.TransactionalId)],
+                table => KafkaAuthorizer.RefusedWhole(request, 4, new KafkaRights(Client(), table)) is null);
+        }
     }
 
     [Fact]
@@ -147,7 +180,7 @@ public sealed class RightTests
     }
 
     private static IEnumerable<object> ItemsOf(object? request) => (request?.GetType().GetProperties() ?? [])
-        .Where(property => property.Name is "Topics" or "Groups" or "Keys" or "Resources")
+        .Where(property => property.Name is "Topics" or "Groups" or "Keys" or "TransactionalIds" or "Resources")
         .SelectMany(property => (property.GetValue(request) as System.Collections.IEnumerable)?.Cast<object>() ?? []);
 
     private static object? WithForbiddenItem(object? request) => request switch
@@ -169,6 +202,9 @@ public sealed class RightTests
         OffsetForLeaderEpochRequest one => one with { Topics = [new(Secret, []), .. one.Topics] },
         DescribeConfigsRequest one => one with { Resources = [new(ConfigResource.Topic, Secret, null), .. one.Resources] },
         AlterConfigsRequest one => one with { Resources = [new(ConfigResource.Topic, Secret, []), .. one.Resources] },
+        TxnOffsetCommitRequest one => one with { Topics = [new(Secret, []), .. one.Topics] },
+        DescribeProducersRequest one => one with { Topics = [new(Secret, []), .. one.Topics] },
+        DescribeTransactionsRequest one => one with { TransactionalIds = [Secret, .. one.TransactionalIds] },
         _ => null,
     };
 
@@ -193,7 +229,8 @@ public sealed class RightTests
         "shop",
         Grant.Any,
         resource,
-        resource switch { ResourceKind.Topic => Topic, ResourceKind.Group => Group, _ => Grant.ClusterName },
+        resource switch { ResourceKind.Topic => Topic, ResourceKind.Group => Group, ResourceKind.TransactionalId => Id,
+            _ => Grant.ClusterName },
         NamePattern.Literal,
         operation,
         IsDenied: false);

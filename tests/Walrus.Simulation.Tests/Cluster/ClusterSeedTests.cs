@@ -57,6 +57,18 @@ public sealed class ClusterSeedTests
         report.Seeds.ShouldBe(count);
     }
 
+    [Fact]
+    public async Task Seeds_WithTransactions_HoldTheirInvariants()
+    {
+        int count = Math.Clamp(SeedCount / 10, 4, 500);
+
+        FleetReport report =
+            await ClusterProgram.Fleet().RunAsync(TransactionPlan.FirstSeed, count, nameof(Mistake), 1, CancellationToken.None);
+
+        report.Failures.ShouldBeEmpty("replay one with: make simulate-cluster SEED=n");
+        report.Seeds.ShouldBe(count);
+    }
+
     /// <summary>Seeds beyond the first ones that have found a fault.</summary>
     [Theory]
     [InlineData(16_090)]

@@ -8,6 +8,9 @@ public enum Signal
     /// <summary>SIGINT: Ctrl-C.</summary>
     Interrupt = 2,
 
+    /// <summary>SIGKILL.</summary>
+    Kill = 9,
+
     /// <summary>SIGTERM: what supervisors send.</summary>
     Terminate = 15,
 

@@ -14,6 +14,7 @@ internal static class RecordedBatches
 {
     private const int HeadBytes = 21;
     private const int TailHeadBytes = 40;
+    private const int ControlBit = 0x20;
     private const long Then = 1_700_000_000_000;
 
     public static byte[] Write(JsonNode batches)
@@ -119,6 +120,14 @@ internal static class RecordedBatches
         batch["maxTime"] = RecordedTime.Seen(tail.Number(sizeof(long)));
         (long producer, long epoch, long sequence) = (tail.Number(sizeof(long)), tail.Number(sizeof(short)), tail.Number(sizeof(int)));
         long count = tail.Number(sizeof(int));
+        if ((attributes & ControlBit) != 0 && Crc32C.Compute(bytes) == crc)
+        {
+            JsonObject marker = ReadRecord(new ByteReader(tail.Take((int)tail.ZigZag())), first, firstTime);
+            (batch["producer"], batch["end"]) = (producer, marker["k"]!.ToString() == "\0\0\0\0" ? "abort" : "commit");
+            _ = batch.Remove("maxTime");
+            return batch;
+        }
+
         batch["count"] = count;
         if (Crc32C.Compute(bytes) != crc)
         {

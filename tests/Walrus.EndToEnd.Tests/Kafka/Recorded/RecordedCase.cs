@@ -133,7 +133,7 @@ internal sealed class RecordedCase(JsonObject steps, IPEndPoint broker, IReadOnl
         {
             await line.SendAsync(step["ask"]!.ToString(), Version(step), With(step));
             JsonObject answer = await line.ReceiveAsync();
-            if (step["ask"]!.ToString() == "ListGroups")
+            if (step["ask"]!.ToString() is "ListGroups" or "ListTransactions")
             {
                 await ListOthersAsync(answer, step);
             }
@@ -148,10 +148,13 @@ internal sealed class RecordedCase(JsonObject steps, IPEndPoint broker, IReadOnl
                 return answer;
             }
 
-            if (step["with"]?["group"] is { } group)
+            foreach ((int kind, JsonNode? key) in new[] { step["with"]?["group"], step["with"]?["txn"] }.Index())
             {
-                await line.SendAsync("FindCoordinator", 1, new JsonObject { ["key"] = Fill(group), ["kind"] = 0 });
-                _ = await line.ReceiveAsync();
+                if (key is not null)
+                {
+                    await line.SendAsync("FindCoordinator", 1, new JsonObject { ["key"] = Fill(key), ["kind"] = kind });
+                    _ = await line.ReceiveAsync();
+                }
             }
         }
     }
@@ -166,16 +169,17 @@ internal sealed class RecordedCase(JsonObject steps, IPEndPoint broker, IReadOnl
         return others.Count > 0 && given > 0 && given < Places(step["answer"], batches).Count();
     }
 
-    /// <summary>Each node lists the groups that it coordinates, and clients ask all nodes.</summary>
+    /// <summary>Each node lists the groups and transactions that it coordinates, and clients ask all nodes.</summary>
     private async Task ListOthersAsync(JsonObject answer, JsonObject step)
     {
+        (string api, string list) = (step["ask"]!.ToString(), answer.ContainsKey("groups") ? "groups" : "txns");
         foreach (IPEndPoint other in others)
         {
             KafkaLine line = await LineAsync(other.ToString(), other);
-            await line.SendAsync("ListGroups", Version(step), With(step));
-            foreach (JsonNode? group in (JsonArray)(await line.ReceiveAsync())["groups"]!)
+            await line.SendAsync(api, Version(step), With(step));
+            foreach (JsonNode? item in (JsonArray)(await line.ReceiveAsync())[list]!)
             {
-                ((JsonArray)answer["groups"]!).Add(group!.DeepClone());
+                ((JsonArray)answer[list]!).Add(item!.DeepClone());
             }
         }
     }

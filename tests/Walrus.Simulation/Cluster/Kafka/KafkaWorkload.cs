@@ -23,22 +23,22 @@ internal sealed class KafkaWorkload(ClusterWorld world)
     {
         foreach ((int index, string topic) in _topics.Index())
         {
-            _clients.Add(WatchAsync(new KafkaProducer(world, Tracked($"producer of {topic}"), topic).RunAsync(() => _isStopped)));
-            _clients.Add(WatchAsync(ReadAsync(topic)));
+            _clients.Add(world.WatchAsync(new KafkaProducer(world, Tracked($"producer of {topic}"), topic).RunAsync(() => _isStopped)));
+            _clients.Add(world.WatchAsync(ReadAsync(topic)));
             string member = $"member {index}";
             _oracle.Track(member);
-            _ = Task.WhenAll(new KafkaConsumer(world, _oracle, member, _topics).Run(() => _isDrained).Select(WatchAsync));
+            _ = Task.WhenAll(new KafkaConsumer(world, _oracle, member, _topics).Run(() => _isDrained).Select(world.WatchAsync));
         }
 
-        _clients.AddRange([WatchAsync(MonitorOffsetsAsync()), WatchAsync(CommitThroughRelaysAsync())]);
-        _clients.AddRange(world.Nodes.Select(node => WatchAsync(ProbeAsync(node))));
+        _clients.AddRange([world.WatchAsync(MonitorOffsetsAsync()), world.WatchAsync(CommitThroughRelaysAsync())]);
+        _clients.AddRange(world.Nodes.Select(node => world.WatchAsync(ProbeAsync(node))));
         if (world.Plan.Kafka == KafkaScenario.Rollovers)
         {
-            _clients.AddRange([WatchAsync(MoveCoordinatorAsync()), WatchAsync(AbandonGroupAsync())]);
+            _clients.AddRange([world.WatchAsync(MoveCoordinatorAsync()), world.WatchAsync(AbandonGroupAsync())]);
         }
         else if (world.Plan is { Kafka: KafkaScenario.CutOff, Faults: [var cut, ..] })
         {
-            _clients.Add(WatchAsync(_oracle.DemandFailoverAsync(cut.At)));
+            _clients.Add(world.WatchAsync(_oracle.DemandFailoverAsync(cut.At)));
         }
     }
 
@@ -151,18 +151,6 @@ internal sealed class KafkaWorkload(ClusterWorld world)
         if (await member.HeartbeatAsync() == KafkaError.None)
         {
             throw new ClusterViolationException("DeadMemberExpires", "a member is still in its group after its session has ended.");
-        }
-    }
-
-    private async Task WatchAsync(Task client)
-    {
-        try
-        {
-            await client;
-        }
-        catch (Exception violation)
-        {
-            world.Loop.Fail(violation);
         }
     }
 }

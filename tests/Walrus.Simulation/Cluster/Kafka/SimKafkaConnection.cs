@@ -14,6 +14,8 @@ namespace Walrus.Simulation.Cluster;
 internal sealed class SimKafkaConnection(SimNode node, KafkaMistake? mistake)
 {
     private readonly ClientSession _session = new("/simulated", isSecure: false);
+    private readonly ClientOrigin _origin =
+        new(null, null) { Connection = mistake?.FencesConnections == false ? Guid.Empty : Guid.NewGuid() };
     private readonly InFlightBatches _batches = new();
     private readonly FetchSessionHolder _fetchSession = new();
 
@@ -53,7 +55,7 @@ internal sealed class SimKafkaConnection(SimNode node, KafkaMistake? mistake)
     {
         _ = RequestHeader.TryRead(frame, out RequestHeader header, out KafkaReader from);
         object fields = RequestReading.Read(header.Range.Key, ref from)!;
-        return new KafkaCall(header, fields, new ClientOrigin(null, null), CancellationToken.None, CancellationToken.None)
+        return new KafkaCall(header, fields, _origin, CancellationToken.None, CancellationToken.None)
         {
             Frame = frame,
             Session = _session,

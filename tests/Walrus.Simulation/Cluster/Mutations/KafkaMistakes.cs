@@ -15,6 +15,8 @@ internal abstract class KafkaMistake(string rule) : Mistake
 
     public virtual INodeRpcClient? SessionCalls => null;
 
+    public virtual bool FencesConnections => true;
+
     public virtual MarkerWriter Markers(MarkerWriter right) => right;
 
     public override bool IsFoundBy(Exception? failure) => failure is ClusterViolationException violation && violation.Rule == rule;

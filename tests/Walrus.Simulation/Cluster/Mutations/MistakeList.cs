@@ -59,6 +59,12 @@ internal static class MistakeList
         new RemovesTombstonesEarly(),
         new ServesStaleCompactedReplicas(),
         new CompactsProducerState(),
+        new HasNoConnectionFence(),
+        new SkipsWaitForMarkers(),
+        new IgnoresTransactionNumbers(),
+        new SkipsAnAbortMarker(),
+        new OmitsAbortedTransactions(),
+        new ReportsOpenRecordsAsStable(),
     ];
 
     /// <summary>The seeds that found those that take more than ten: a search begins there, and then goes on from 1.</summary>

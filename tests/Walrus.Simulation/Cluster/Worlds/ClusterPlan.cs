@@ -84,11 +84,11 @@ internal sealed record ClusterPlan
                 random.Below(int.MaxValue)));
         }
 
-        bool isKafka = KafkaPlan.Includes(seed);
+        bool isKafka = KafkaPlan.Includes(seed) || TransactionPlan.Includes(seed);
         DiskPlan disks = isKafka ? DiskPlan.None with { NodeCount = nodes } : DiskPlan.Of(seed, nodes, lasts);
         // Lost disks let nodes in again in a way of their own.
         List<Fault> changes = isKafka || disks.AreDisksStruck ? [] : MemberPlan.Draw(seed, nodes, lasts);
-        List<Fault> witnesses = WitnessPlan.Draw(seed, lasts);
+        List<Fault> witnesses = TransactionPlan.Includes(seed) ? [] : WitnessPlan.Draw(seed, lasts);
         bool isAnyAlone = !isKafka
             && !disks.AreDisksStruck
             && changes.Count == 0
@@ -118,7 +118,9 @@ internal sealed record ClusterPlan
                 .OrderBy(fault => fault.At).Select((fault, i) => fault with { Number = i + 1 }),
             ],
         };
-        return isKafka ? KafkaPlan.From(plan) : CompactionPlan.Includes(seed) ? CompactionPlan.From(plan) : plan;
+        return TransactionPlan.Includes(seed) ? TransactionPlan.From(plan)
+            : isKafka ? KafkaPlan.From(plan)
+            : CompactionPlan.Includes(seed) ? CompactionPlan.From(plan) : plan;
     }
 
     /// <param name="name">Its name.</param>

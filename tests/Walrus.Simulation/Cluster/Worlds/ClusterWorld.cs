@@ -261,6 +261,19 @@ internal sealed class ClusterWorld : IDisposable
         }
     }
 
+    /// <summary>Fails the run if a background task fails.</summary>
+    public async Task WatchAsync(Task task)
+    {
+        try
+        {
+            await task;
+        }
+        catch (Exception violation)
+        {
+            Loop.Fail(violation);
+        }
+    }
+
     private async Task LiveThroughAsync()
     {
         foreach (int number in Nodes)
@@ -272,58 +285,54 @@ internal sealed class ClusterWorld : IDisposable
             () => Plan.Topics.All(topic => _up.Values.All(node => node.HasEntered && node.View.State.FindTopic(topic.Name) is not null)),
             "the cluster to begin",
             TimeSpan.FromSeconds(30));
+        TransactionWorkload? transactions = Plan.Kafka == KafkaScenario.Transactions ? new TransactionWorkload(this) : null;
         Partitions =
         [
-            .. Plan.Topics.Where(topic => !topic.Name.IsReserved && !topic.Configuration.Kept.IsCompacted)
+            .. Plan.Topics.Where(topic => transactions is null && !topic.Name.IsReserved && !topic.Configuration.Kept.IsCompacted)
             .Select(topic => Oracle.Metadata.Newest.FindTopic(topic.Name)!.PartitionId(0)),
         ];
         ClusterClients clients = new(this);
         GroupClients? groups = Plan.HasGroups ? new GroupClients(this) : null;
         FaultPerformer faults = new(this, new DiskFaults(this, _machines, _casualties), _scheduler);
-        KafkaWorkload? kafka = Plan.Kafka == KafkaScenario.None ? null : new KafkaWorkload(this);
-        CompactionWorkload? compaction = Plan.Compaction is null ? null : new CompactionWorkload(this);
-        if (kafka is null && compaction is null)
+        KafkaWorkload? kafka = Plan.Kafka is KafkaScenario.None or KafkaScenario.Transactions ? null : new KafkaWorkload(this);
+        CompactionWorkload? compaction = Plan.Compaction is null || transactions is not null ? null : new CompactionWorkload(this);
+        if (Plan is { Kafka: KafkaScenario.None, Compaction: null })
         {
             clients.Start();
         }
 
         kafka?.Start();
+        transactions?.Start();
         compaction?.Start();
         groups?.Start();
         faults.Start();
-        _ = WatchAsync();
+        _ = WatchAsync(ObserveAsync());
         await Task.Delay(Plan.Lasts, Clock);
         faults.Stop();
         await HealAsync();
         await clients.StopAsync();
         await (groups?.StopAsync() ?? Task.CompletedTask);
         await (kafka?.StopAsync() ?? Task.CompletedTask);
+        await (transactions?.StopAsync() ?? Task.CompletedTask);
         await faults.ChangesEnded;
         await new ClusterEnding(this, clients, groups, compaction).DemandAsync();
     }
 
-    /// <summary>Looks on while clients and faults are at work.</summary>
-    private async Task WatchAsync()
+    /// <summary>Checks the step invariants while clients and faults are active.</summary>
+    private async Task ObserveAsync()
     {
-        try
+        while (!_isOver)
         {
-            while (!_isOver)
+            await Task.Delay(TimeSpan.FromMilliseconds(37), Clock);
+            Oracle.LookAtMoves(_up);
+            foreach (SimNode node in _up.Values.Where(node => !Members.HasLeft(node)).ToArray())
             {
-                await Task.Delay(TimeSpan.FromMilliseconds(37), Clock);
-                Oracle.LookAtMoves(_up);
-                foreach (SimNode node in _up.Values.Where(node => !Members.HasLeft(node)).ToArray())
+                _supervisor.Look(node);
+                foreach (PartitionId partition in Partitions)
                 {
-                    _supervisor.Look(node);
-                    foreach (PartitionId partition in Partitions)
-                    {
-                        Oracle.LookAt(node, partition);
-                    }
+                    Oracle.LookAt(node, partition);
                 }
             }
-        }
-        catch (Exception violation)
-        {
-            Loop.Fail(violation);
         }
     }
 

@@ -1,0 +1,43 @@
+using Confluent.Kafka;
+
+namespace Walrus.Broker.Tests.Transactions;
+
+/// <summary>
+/// Writes transactions with Confluent.Kafka. Records are written as <c>key=value</c>, to the topic of the compaction tests.
+/// </summary>
+internal static class Payments
+{
+    public const string Id = "payments";
+
+    public static IProducer<string, string> Start(string address, string id = Id, int timeoutMs = 60_000)
+    {
+        ProducerConfig config = new()
+        {
+            BootstrapServers = address, TransactionalId = id, TransactionTimeoutMs = timeoutMs, LingerMs = 0, ReconnectBackoffMaxMs = 200,
+        };
+        IProducer<string, string> producer = new ProducerBuilder<string, string>(config).SetLogHandler(static (_, _) => { }).Build();
+        producer.InitTransactions(Wait.Timeout);
+        return producer;
+    }
+
+    public static async Task<IProducer<string, string>> BeginAsync(this IProducer<string, string> producer, params string[] records)
+    {
+        producer.BeginTransaction();
+        await producer.SendAsync(records);
+        return producer;
+    }
+
+    public static async Task SendAsync(this IProducer<string, string> producer, params string[] records)
+    {
+        foreach (string[] record in records.Select(static record => record.Split('=')))
+        {
+            await producer.ProduceAsync(Compaction.Table.Topic, new Message<string, string> { Key = record[0], Value = record[1] });
+        }
+    }
+
+    public static async Task CommitAsync(this IProducer<string, string> producer, params string[] records) =>
+        (await producer.BeginAsync(records)).CommitTransaction(Wait.Timeout);
+
+    public static async Task AbortAsync(this IProducer<string, string> producer, params string[] records) =>
+        (await producer.BeginAsync(records)).AbortTransaction(Wait.Timeout);
+}
