@@ -68,3 +68,9 @@ groups:
         annotations:
           summary: 'Group {{ $labels.group }} is {{ $value }} records behind in {{ $labels.topic }} and is not catching up'
           description: 'Check whether its consumers are stopped or blocked. Adding consumers helps, up to the number of partitions.'
+      - alert: WalrusTransactionOpen
+        expr: 'walrus_transaction_oldest_age_seconds > 300'
+        for: 0m
+        annotations:
+          summary: 'A transaction on {{ $labels.instance }} has been open for {{ $value | humanizeDuration }}'
+          description: 'Consumers of its partitions wait for it. Find it with `walrus-cli transactions list`, and abort it if its producer is stuck.'

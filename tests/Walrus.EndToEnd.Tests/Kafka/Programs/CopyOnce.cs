@@ -29,7 +29,13 @@ if (library == "streamiz")
     builder.Stream<string, string>("inputs").To(library);
     KafkaStream stream = new(builder.Build(), config);
     TaskCompletionSource failed = new();
-    stream.StateChanged += (_, state) => _ = state == KafkaStream.State.ERROR && failed.TrySetResult();
+    stream.StateChanged += (_, state) =>
+    {
+        if (state == KafkaStream.State.ERROR)
+        {
+            failed.TrySetResult();
+        }
+    };
     await stream.StartAsync();
     await failed.Task;
     return 1;
