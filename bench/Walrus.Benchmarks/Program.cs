@@ -14,7 +14,8 @@ return args switch
     [EchoLine.Kestrel] => await KestrelEcho.RunAsync(),
     [EchoLine.Bulk] => BulkServer.Run(),
     [LibrdkafkaClient.Command, string port] => LibrdkafkaClient.Run(int.Parse(port)),
-    [ComparisonCommand.Workloads or ComparisonCommand.Partitions or ComparisonCommand.Compaction, ..] =>
+    [ComparisonCommand.Workloads or ComparisonCommand.Partitions or ComparisonCommand.Compaction
+        or ComparisonCommand.Transactions or ComparisonCommand.Groups, ..] =>
         await ComparisonCommand.RunAsync(args[0], args[1..]),
     _ => await BenchCommand.RunAsync(args),
 };

@@ -38,6 +38,20 @@ public static class KafkaLimits
     /// <summary>The number of offsets per group log record when a commit or snapshot is split.</summary>
     public const int PositionsInRecordMax = 1_000;
 
+    /// <summary>The maximum size of a member's subscription in a group of KIP-848, whose members are stored one by one.</summary>
+    public const int SubscriptionBytesMax = 6 * 1024 * 1024;
+
+    /// <summary>Kafka's <c>group.consumer.session.timeout.ms</c>.</summary>
+    public static readonly TimeSpan ConsumerSessionTimeout = TimeSpan.FromSeconds(45);
+
+    /// <summary>Kafka's <c>group.consumer.heartbeat.interval.ms</c>, which is 5 s there. A heartbeat without news stores nothing.</summary>
+    public static readonly TimeSpan ConsumerHeartbeatInterval = TimeSpan.FromSeconds(1);
+
+    /// <summary>
+    /// The minimum time between two target assignments, and the heartbeat interval of a member that waits for partitions.
+    /// </summary>
+    public static readonly TimeSpan AssignmentInterval = TimeSpan.FromMilliseconds(100);
+
     /// <summary>The maximum number of partitions and groups in one transaction.</summary>
     public const int TransactionPartitionsMax = 100_000;
 

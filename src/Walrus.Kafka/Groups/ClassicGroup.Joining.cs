@@ -5,10 +5,7 @@ namespace Walrus.Kafka.Groups;
 /// <content>The rebalance protocol, from the first JoinGroup to the distribution of assignments.</content>
 internal sealed partial class ClassicGroup
 {
-    /// <summary>
-    /// Handles a validated JoinGroup. The response may wait for the other members. <paramref name="mayAskTwice"/> means that the client
-    /// supports MEMBER_ID_REQUIRED.
-    /// </summary>
+    /// <inheritdoc/>
     public void Join(JoinGroupRequest request, bool mayAskTwice, GroupClient client, object asker, TimeSpan now, CoordinatorEffects effects)
     {
         KafkaError refusal = Judge(request, out GroupMember? member);
@@ -182,7 +179,8 @@ internal sealed partial class ClassicGroup
         member.SilentUntil = now + request.SessionTimeout;
     }
 
-    private void BeginRebalance(TimeSpan now, CoordinatorEffects effects)
+    /// <summary>Makes all members rejoin.</summary>
+    public void BeginRebalance(TimeSpan now, CoordinatorEffects effects)
     {
         foreach (GroupMember member in _members.Values)
         {

@@ -22,7 +22,7 @@ internal enum GroupPhase
 /// The state machine of one consumer group in Kafka's classic protocol, where the group leader computes the assignment. It does no I/O: it
 /// takes requests and the time, and emits responses and log records.
 /// </summary>
-internal sealed partial class ClassicGroup(string name, TimeSpan firstDelay, Func<Guid> newId)
+internal sealed partial class ClassicGroup(string name, TimeSpan firstDelay, Func<Guid> newId) : IGroupMembership
 {
     private readonly Dictionary<string, GroupMember> _members = [];
 
@@ -50,7 +50,7 @@ internal sealed partial class ClassicGroup(string name, TimeSpan firstDelay, Fun
     /// <summary>The selected assignment protocol. Null for an empty group.</summary>
     public string? Protocol { get; private set; }
 
-    /// <summary>Whether the group has members. Pending member IDs do not count.</summary>
+    /// <inheritdoc/>
     public bool HasMembers => _members.Count > 0;
 
     /// <summary>The last completed generation. A rebalance in progress is never stored, because it would load as stable.</summary>
@@ -58,7 +58,7 @@ internal sealed partial class ClassicGroup(string name, TimeSpan firstDelay, Fun
 
     public IReadOnlyCollection<GroupMember> Members => _members.Values;
 
-    /// <summary>The next time at which <see cref="Advance"/> must run, or null if no timeout is pending.</summary>
+    /// <inheritdoc/>
     public TimeSpan? NextDeadline
     {
         get
@@ -101,7 +101,7 @@ internal sealed partial class ClassicGroup(string name, TimeSpan firstDelay, Fun
         }
     }
 
-    /// <summary>Restarts every member's session timeout.</summary>
+    /// <inheritdoc/>
     public void Resume(TimeSpan now)
     {
         foreach (GroupMember member in _members.Values)
@@ -110,10 +110,7 @@ internal sealed partial class ClassicGroup(string name, TimeSpan firstDelay, Fun
         }
     }
 
-    /// <summary>
-    /// Returns each member's remaining session time, for transfer to the next coordinator. Includes members that were removed but may
-    /// still be in the stored group state.
-    /// </summary>
+    /// <inheritdoc/>
     public IEnumerable<MemberSession> Sessions(TimeSpan now) =>
     [
         .. _members.Values.Where(static member => !member.IsWaiting)
@@ -122,10 +119,7 @@ internal sealed partial class ClassicGroup(string name, TimeSpan firstDelay, Fun
             .Select(member => new MemberSession(name, member, TimeSpan.Zero)),
     ];
 
-    /// <summary>
-    /// Applies a member's remaining session time from the previous coordinator, in place of the full timeout that <see cref="Resume"/>
-    /// granted. Does nothing if the member has renewed its session since.
-    /// </summary>
+    /// <inheritdoc/>
     public void ContinueSession(in MemberSession session, TimeSpan resumedAt)
     {
         if (_members.TryGetValue(session.MemberId, out GroupMember? member) && member.SilentUntil == resumedAt + member.SessionTimeout)
@@ -134,7 +128,7 @@ internal sealed partial class ClassicGroup(string name, TimeSpan firstDelay, Fun
         }
     }
 
-    /// <summary>Handles Heartbeat by renewing the member's session.</summary>
+    /// <inheritdoc/>
     public KafkaError Heartbeat(in MemberReference reference, TimeSpan now)
     {
         if (Find(reference, out GroupMember? member) is var error and not KafkaError.None)
@@ -174,7 +168,7 @@ internal sealed partial class ClassicGroup(string name, TimeSpan firstDelay, Fun
         : reference.Generation >= 0 && reference.Generation != Generation ? KafkaError.IllegalGeneration
         : KafkaError.None;
 
-    /// <summary>Removes a member, at its own or an administrator's request.</summary>
+    /// <inheritdoc/>
     public KafkaError Leave(in LeavingMember leaving, TimeSpan now, CoordinatorEffects effects)
     {
         if (leaving.MemberId.Length > 0 && leaving.InstanceId is null && _expected.Remove(leaving.MemberId))
@@ -230,6 +224,16 @@ internal sealed partial class ClassicGroup(string name, TimeSpan firstDelay, Fun
             {
                 Remove(late, now, effects);
             }
+        }
+    }
+
+    /// <summary>Makes the members repeat their pending requests, because the group changes its protocol.</summary>
+    public void Abandon(CoordinatorEffects effects)
+    {
+        foreach (GroupMember member in _members.Values)
+        {
+            effects.Answer(member.Joining, new JoinGroupResponse(KafkaError.RebalanceInProgress) { MemberId = member.Id });
+            effects.Answer(member.Syncing, SyncGroupResponse.Failed(KafkaError.RebalanceInProgress));
         }
     }
 

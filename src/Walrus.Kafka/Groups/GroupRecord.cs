@@ -48,3 +48,10 @@ public sealed record PositionsStaged(
 
 /// <summary>Records a transaction marker.</summary>
 public sealed record TransactionEnded(string Group, long Producer, long Number, bool IsCommit) : GroupRecord(Group);
+
+/// <summary>Removes and then stores members of a group of KIP-848. It also converts a classic group.</summary>
+public sealed record ConsumerGroupChanged(string Group, int Epoch, IReadOnlyList<string> Removed, IReadOnlyList<ConsumerMember> Members)
+    : GroupRecord(Group);
+
+/// <summary>Records a group's configs.</summary>
+public sealed record GroupConfigured(string Group, GroupSettings Settings) : GroupRecord(Group);

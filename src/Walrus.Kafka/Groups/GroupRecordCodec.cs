@@ -12,6 +12,8 @@ public static class GroupRecordCodec
     private const byte GroupForgottenKind = 4;
     private const byte PositionsStagedKind = 5;
     private const byte TransactionEndedKind = 6;
+    private const byte ConsumerGroupChangedKind = 7;
+    private const byte GroupConfiguredKind = 8;
 
     /// <summary>Encodes a record.</summary>
     public static byte[] Encode(GroupRecord record)
@@ -25,6 +27,8 @@ public static class GroupRecordCodec
             PositionsForgotten => PositionsForgottenKind,
             PositionsStaged => PositionsStagedKind,
             TransactionEnded => TransactionEndedKind,
+            ConsumerGroupChanged => ConsumerGroupChangedKind,
+            GroupConfigured => GroupConfiguredKind,
             _ => GroupForgottenKind,
         }));
         to.Int8((sbyte)Version);
@@ -46,6 +50,15 @@ public static class GroupRecordCodec
                 to.Int64(ended.Producer);
                 to.Int64(ended.Number);
                 to.Bool(ended.IsCommit);
+                break;
+            case ConsumerGroupChanged changed:
+                to.Int32(changed.Epoch);
+                to.Values(changed.Removed, static (at, id) => at.Text(id));
+                to.Values(changed.Members, ConsumerMemberCodec.Write);
+                break;
+            case GroupConfigured configured:
+                to.Int32(configured.Settings.SessionTimeoutMs);
+                to.Int32(configured.Settings.HeartbeatIntervalMs);
                 break;
             case PositionsForgotten forgotten:
                 to.Values(forgotten.Positions, WriteKey);
@@ -74,6 +87,9 @@ public static class GroupRecordCodec
             (sbyte)TransactionEndedKind => new TransactionEnded(group, from.Int64(), from.Int64(), from.Bool()),
             (sbyte)PositionsForgottenKind => new PositionsForgotten(group, from.Values(ReadKey)),
             (sbyte)GroupForgottenKind => new GroupForgotten(group),
+            (sbyte)ConsumerGroupChangedKind => new ConsumerGroupChanged(
+                group, from.Int32(), from.Values(static (ref KafkaReader at) => at.Text()), from.Values(ConsumerMemberCodec.Read)),
+            (sbyte)GroupConfiguredKind => new GroupConfigured(group, new GroupSettings(from.Int32(), from.Int32())),
             _ => null,
         };
         return from.IsBroken || from.Remaining > 0 ? null : record;

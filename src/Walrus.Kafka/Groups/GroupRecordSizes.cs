@@ -13,6 +13,16 @@ internal static class GroupRecordSizes
         FixedBytes + BytesOf(member.Id) + BytesOf(member.InstanceId) + BytesOf(member.Client.ClientId) + BytesOf(member.Client.Host)
         + member.Metadata.Length + member.Assignment.Length);
 
+    /// <summary>An upper bound for the encoded size of everything that the client chooses.</summary>
+    public static long SubscriptionBytes(this ConsumerMember member) =>
+        member.Subscription.Topics.Concat([member.Id, member.InstanceId, member.Rack, member.Client.ClientId, member.Subscription.Pattern])
+            .Sum(static text => BytesOf(text) + sizeof(int))
+        + (member.Classic?.Protocols.Sum(static protocol => FixedBytes + BytesOf(protocol.Name) + protocol.Metadata.Length) ?? 0);
+
+    /// <summary>About the encoded size of a member.</summary>
+    public static long Bytes(this ConsumerMember member) =>
+        member.SubscriptionBytes() + (16L * (member.Assigned.Count + member.Revoking.Count));
+
     /// <summary>
     /// Returns the group's log record, without the members if their size exceeds <paramref name="bytesMax"/>. A coordinator that loads a
     /// record without members makes them rejoin.

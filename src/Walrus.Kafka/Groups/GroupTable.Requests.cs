@@ -25,7 +25,14 @@ public sealed partial class GroupTable
         }
 
         Entry entry = FindOrAdd(request.Group, now);
-        entry.Group.Join(request, version >= AsksTwiceFrom, client, asker, now, effects);
+        if (entry.Consumer is { HasMembers: false } empty)
+        {
+            GroupStored classic = new(entry.Name, ConsumerProtocol.Type, empty.Epoch, null, null, []);
+            Store(classic, now, effects);
+        }
+
+        entry.Members.Join(request, version >= AsksTwiceFrom, client, asker, now, effects);
+        DowngradeIfDue(entry, now, effects);
         Touch(entry, now);
     }
 
@@ -44,7 +51,7 @@ public sealed partial class GroupTable
         }
 
         Entry entry = _groups[request.Group];
-        entry.Group.Sync(request, asker, now, effects);
+        entry.Members.Sync(request, asker, now, effects);
         Touch(entry, now);
     }
 
@@ -56,7 +63,7 @@ public sealed partial class GroupTable
             return request.Group.Length == 0 ? KafkaError.InvalidGroupId : KafkaError.UnknownMemberId;
         }
 
-        KafkaError error = entry.Group.Heartbeat(request.Member, now);
+        KafkaError error = entry.Members.Heartbeat(request.Member, now);
         Touch(entry, now);
         return error;
     }
@@ -71,7 +78,8 @@ public sealed partial class GroupTable
                 [.. request.Members.Select(member => new LeftMember(member, KafkaError.UnknownMemberId))]);
         }
 
-        LeftMember[] left = [.. request.Members.Select(member => new LeftMember(member, entry.Group.Leave(member, now, effects)))];
+        LeftMember[] left = [.. request.Members.Select(member => new LeftMember(member, entry.Members.Leave(member, now, effects)))];
+        DowngradeIfDue(entry, now, effects);
         Touch(entry, now);
         return new LeaveGroupResponse(KafkaError.None, left);
     }
@@ -84,7 +92,8 @@ public sealed partial class GroupTable
         in MemberReference member,
         IReadOnlyList<KeyValuePair<PositionKey, GroupPosition>> positions,
         TimeSpan now,
-        CoordinatorEffects effects)
+        CoordinatorEffects effects,
+        CommitKind kind = CommitKind.WithEpoch)
     {
         if (RejectUnknownGroup(group, member) is var unknown and not KafkaError.None)
         {
@@ -92,7 +101,8 @@ public sealed partial class GroupTable
         }
 
         Entry entry = FindOrAdd(group, now);
-        KafkaError error = entry.Group.Commit(member, now);
+        KafkaError error =
+            entry.Consumer?.CheckCommit(member, positions.Select(static position => position.Key), kind) ?? entry.Group.Commit(member, now);
         if (error == KafkaError.None && positions.Count > 0)
         {
             PositionsStored record = new(group, positions);
@@ -125,7 +135,8 @@ public sealed partial class GroupTable
 
         HashSet<string> read =
         [
-            .. entry!.Group.Members.SelectMany(member =>
+            .. entry!.Consumer?.SubscribedTopics ?? [],
+            .. entry.Group.Members.SelectMany(member =>
                 ConsumerProtocol.SubscriptionOf(member.MetadataFor(entry.Group.Protocol ?? member.Protocols[0].Name))),
         ];
         PositionKey[] free = [.. positions.Where(position => !read.Contains(position.Topic)).Select(position => position.Key)];
@@ -147,7 +158,7 @@ public sealed partial class GroupTable
             return group.Length == 0 ? KafkaError.InvalidGroupId : KafkaError.GroupIdNotFound;
         }
 
-        if (entry.Group.HasMembers || entry.Transactions?.HasPending == true)
+        if (entry.Members.HasMembers || entry.Transactions?.HasPending == true)
         {
             return KafkaError.NonEmptyGroup;
         }
@@ -163,6 +174,11 @@ public sealed partial class GroupTable
         if (!_groups.TryGetValue(group, out Entry? entry))
         {
             return new DescribedGroup(KafkaError.None, group, "Dead", "", "", [], rights);
+        }
+
+        if (entry.Consumer is { } consumers)
+        {
+            return consumers.DescribeAsClassic(rights);
         }
 
         bool isStable = entry.Group.Phase == GroupPhase.Stable;
@@ -185,7 +201,9 @@ public sealed partial class GroupTable
 
     /// <summary>Lists this coordinator's groups.</summary>
     public IEnumerable<ListedGroup> List() =>
-        _groups.Values.Select(entry => new ListedGroup(entry.Name, entry.Group.ProtocolType, entry.Group.Phase.ToString()));
+        _groups.Values.Select(static entry => entry.Consumer is { } consumers
+            ? new ListedGroup(entry.Name, ConsumerProtocol.Type, consumers.State) { IsClassic = false }
+            : new ListedGroup(entry.Name, entry.Group.ProtocolType, entry.Group.Phase.ToString()));
 
     /// <summary>Only a commit without a generation may create a group.</summary>
     private KafkaError RejectUnknownGroup(string group, in MemberReference member) =>

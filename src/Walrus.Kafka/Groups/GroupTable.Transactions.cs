@@ -18,7 +18,8 @@ public sealed partial class GroupTable
         Entry entry = FindOrAdd(offsets.Group, now);
         KafkaError error = entry.Transactions?.HasEnded(offsets.Producer, offsets.Number) == true
             ? KafkaError.InvalidTxnState
-            : entry.Group.CommitInTransaction(member);
+            : entry.Consumer?.CheckCommit(member, offsets.Positions.Select(static position => position.Key), CommitKind.Transactional)
+                ?? entry.Group.CommitInTransaction(member);
         if (error == KafkaError.None && offsets.Positions.Count > 0)
         {
             Apply(offsets, now);

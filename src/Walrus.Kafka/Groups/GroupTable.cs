@@ -13,6 +13,9 @@ public sealed partial class GroupTable(TimeSpan firstDelay, Func<Guid> newId) : 
     private readonly Dictionary<string, Entry> _groups = new(StringComparer.Ordinal);
     private readonly PriorityQueue<Entry, TimeSpan> _due = new();
 
+    /// <summary>Returns the current topics, for the groups of KIP-848.</summary>
+    public Func<TopicCatalog> Topics { get; init; } = static () => TopicCatalog.Empty;
+
     /// <summary>The number of groups.</summary>
     public int Count => _groups.Count;
 
@@ -44,7 +47,15 @@ public sealed partial class GroupTable(TimeSpan firstDelay, Func<Guid> newId) : 
         switch (record)
         {
             case GroupStored stored:
+                entry.Consumer = null;
                 entry.Group.Restore(stored, now);
+                break;
+            case ConsumerGroupChanged changed:
+                UseConsumerProtocol(entry).Apply(changed, now);
+                break;
+            case GroupConfigured configured:
+                entry.Settings = configured.Settings;
+                entry.Consumer?.Settings = configured.Settings;
                 break;
             case PositionsStored stored:
                 foreach ((PositionKey key, GroupPosition position) in stored.Positions)
@@ -84,6 +95,19 @@ public sealed partial class GroupTable(TimeSpan firstDelay, Func<Guid> newId) : 
         long budget = KafkaLimits.SnapshotMemberBytesMax;
         foreach (GroupRecord record in Records())
         {
+            if (record is ConsumerGroupChanged consumers)
+            {
+                long bytes = consumers.Members.Sum(static member => member.Bytes());
+                yield return consumers with { Members = [] };
+                foreach (ConsumerMember member in bytes <= budget ? consumers.Members : [])
+                {
+                    yield return consumers with { Members = [member] };
+                }
+
+                budget -= bytes <= budget ? bytes : 0;
+                continue;
+            }
+
             GroupStored? group = (record as GroupStored)?.Within(Math.Min(budget, KafkaLimits.GroupRecordBytesMax));
             budget -= group?.MemberBytes() ?? 0;
             yield return group ?? record;
@@ -101,7 +125,13 @@ public sealed partial class GroupTable(TimeSpan firstDelay, Func<Guid> newId) : 
     {
         foreach ((string name, Entry entry) in _groups)
         {
-            yield return entry.Group.Stored;
+            yield return entry.Consumer is { } consumers
+                ? new ConsumerGroupChanged(name, consumers.Epoch, [], [.. consumers.Members]) : entry.Group.Stored;
+            if (entry.Settings != default)
+            {
+                yield return new GroupConfigured(name, entry.Settings);
+            }
+
             foreach (KeyValuePair<PositionKey, GroupPosition>[] piece in entry.Positions.Chunk(KafkaLimits.PositionsInRecordMax))
             {
                 yield return new PositionsStored(name, piece);
@@ -127,18 +157,18 @@ public sealed partial class GroupTable(TimeSpan firstDelay, Func<Guid> newId) : 
     {
         foreach (Entry entry in _groups.Values)
         {
-            entry.Group.Resume(now);
+            entry.Members.Resume(now);
             Schedule(entry);
         }
     }
 
     /// <summary>Restarts the sessions of one group, whose heartbeats the coordinator had to reject.</summary>
-    public void Resume(string group, TimeSpan now) => _groups.GetValueOrDefault(group)?.Group.Resume(now);
+    public void Resume(string group, TimeSpan now) => _groups.GetValueOrDefault(group)?.Members.Resume(now);
 
     /// <summary>
     /// Returns the remaining session time of every member, for transfer to the next coordinator when the group log rolls over.
     /// </summary>
-    public IEnumerable<MemberSession> Sessions(TimeSpan now) => _groups.Values.SelectMany(entry => entry.Group.Sessions(now));
+    public IEnumerable<MemberSession> Sessions(TimeSpan now) => _groups.Values.SelectMany(entry => entry.Members.Sessions(now));
 
     /// <summary>
     /// Applies the members' remaining session times from the previous coordinator. They count from <paramref name="resumedAt"/>, the time
@@ -150,7 +180,7 @@ public sealed partial class GroupTable(TimeSpan firstDelay, Func<Guid> newId) : 
         {
             if (_groups.TryGetValue(session.Group, out Entry? entry))
             {
-                entry.Group.ContinueSession(session, resumedAt);
+                entry.Members.ContinueSession(session, resumedAt);
                 Schedule(entry);
             }
         }
@@ -168,9 +198,10 @@ public sealed partial class GroupTable(TimeSpan firstDelay, Func<Guid> newId) : 
             }
 
             entry.Due = TimeSpan.MaxValue;
-            entry.Group.Advance(now, effects);
+            entry.Members.Advance(now, effects);
+            DowngradeIfDue(entry, now, effects);
             entry.KeptUntil = entry.Transactions?.HasPending == true ? now + KafkaLimits.PositionsKept : entry.KeptUntil;
-            if (!entry.Group.HasMembers && entry.KeptUntil <= now)
+            if (!entry.Members.HasMembers && entry.KeptUntil <= now)
             {
                 Forget(entry.Name);
                 effects.Records.Add(new GroupForgotten(entry.Name));
@@ -211,10 +242,10 @@ public sealed partial class GroupTable(TimeSpan firstDelay, Func<Guid> newId) : 
     /// <summary>Reschedules a group after activity. Offset retention starts when its last member leaves.</summary>
     private void Touch(Entry entry, TimeSpan now)
     {
-        if (entry.Group.HasMembers || entry.HadMembers)
+        if (entry.Members.HasMembers || entry.HadMembers)
         {
             entry.KeptUntil = now + KafkaLimits.PositionsKept;
-            entry.HadMembers = entry.Group.HasMembers;
+            entry.HadMembers = entry.Members.HasMembers;
         }
 
         Schedule(entry);
@@ -222,8 +253,8 @@ public sealed partial class GroupTable(TimeSpan firstDelay, Func<Guid> newId) : 
 
     private void Schedule(Entry entry)
     {
-        TimeSpan next = entry.Group.HasMembers ? entry.Group.NextDeadline ?? TimeSpan.MaxValue : entry.KeptUntil;
-        if (entry.Group.NextDeadline is { } deadline && deadline < next)
+        TimeSpan next = entry.Members.HasMembers ? entry.Members.NextDeadline ?? TimeSpan.MaxValue : entry.KeptUntil;
+        if (entry.Members.NextDeadline is { } deadline && deadline < next)
         {
             next = deadline;
         }
@@ -239,7 +270,15 @@ public sealed partial class GroupTable(TimeSpan firstDelay, Func<Guid> newId) : 
     {
         public string Name => name;
 
-        public ClassicGroup Group => group;
+        /// <summary>Empty while <see cref="Consumer"/> is set.</summary>
+        public ClassicGroup Group { get; set; } = group;
+
+        /// <summary>Set if the group uses the protocol of KIP-848.</summary>
+        public ConsumerGroup? Consumer { get; set; }
+
+        public IGroupMembership Members => Consumer ?? (IGroupMembership)Group;
+
+        public GroupSettings Settings { get; set; }
 
         public Dictionary<PositionKey, GroupPosition> Positions { get; } = [];
 

@@ -8,6 +8,12 @@ public enum ConfigResource : sbyte
 
     /// <summary>A broker, by ID. An empty name means all brokers.</summary>
     Broker = 4,
+
+    /// <summary>A client metrics subscription (KIP-714), of which there are none.</summary>
+    ClientMetrics = 16,
+
+    /// <summary>A consumer group, by ID.</summary>
+    Group = 32,
 }
 
 /// <summary>Where a setting's value comes from.</summary>
@@ -24,6 +30,9 @@ public enum ConfigSource : sbyte
 
     /// <summary>The default value.</summary>
     Default = 5,
+
+    /// <summary>Set for the group.</summary>
+    Group = 8,
 }
 
 /// <summary>The data type of a config value.</summary>

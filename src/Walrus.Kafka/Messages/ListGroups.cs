@@ -15,14 +15,18 @@ public sealed record ListGroupsRequest(IReadOnlyList<string> States, IReadOnlyLi
 }
 
 /// <summary>A group in a ListGroups response.</summary>
-public readonly record struct ListedGroup(string Group, string ProtocolType, string State);
+public readonly record struct ListedGroup(string Group, string ProtocolType, string State)
+{
+    /// <summary>False for a group of KIP-848.</summary>
+    public bool IsClassic { get; init; } = true;
+
+    /// <summary>Kafka's name of the group type.</summary>
+    public string Type => IsClassic ? "classic" : "consumer";
+}
 
 /// <summary>The ListGroups response. It contains only the groups that the responding node coordinates.</summary>
 public sealed record ListGroupsResponse(KafkaError Error, IReadOnlyList<ListedGroup> Groups) : IKafkaResponse
 {
-    /// <summary>The group type of the classic rebalance protocol.</summary>
-    public const string ClassicType = "classic";
-
     /// <summary>Decodes the response body. Supports only version 0.</summary>
     public static ListGroupsResponse Read(ref KafkaReader from) =>
         new((KafkaError)from.Int16(), from.Structs(static (ref KafkaReader at) => new ListedGroup(at.Text(), at.Text(), State: "")));
@@ -47,7 +51,7 @@ public sealed record ListGroupsResponse(KafkaError Error, IReadOnlyList<ListedGr
 
             if (at.Version >= 5)
             {
-                at.Text(ClassicType);
+                at.Text(group.Type);
             }
         });
         to.EndStruct();

@@ -1,7 +1,11 @@
 namespace Walrus.Kafka;
 
 /// <summary>A group in an OffsetFetch request. A null topic list requests all its offsets.</summary>
-public sealed record GroupPositionsQuery(string Group, IReadOnlyList<TopicPartitions>? Topics);
+public sealed record GroupPositionsQuery(string Group, IReadOnlyList<TopicPartitions>? Topics)
+{
+    /// <summary>The member of a group of KIP-848 that asks.</summary>
+    public MemberReference? Member { get; init; }
+}
 
 /// <summary>The OffsetFetch request (API key 9). Before version 8 it has exactly one group.</summary>
 public sealed record OffsetFetchRequest(IReadOnlyList<GroupPositionsQuery> Groups) : IKafkaRequest
@@ -17,13 +21,11 @@ public sealed record OffsetFetchRequest(IReadOnlyList<GroupPositionsQuery> Group
             : from.Structs(static (ref KafkaReader at) =>
             {
                 string group = at.Text();
-                if (at.Version >= 9)
+                (string? member, int epoch) = at.Version >= 9 ? (at.NullableText(), at.Int32()) : (null, -1);
+                return new GroupPositionsQuery(group, at.NullableStructs(TopicPartitions.Read))
                 {
-                    _ = at.NullableText();
-                    _ = at.Int32();
-                }
-
-                return new GroupPositionsQuery(group, at.NullableStructs(TopicPartitions.Read));
+                    Member = member is { Length: > 0 } && epoch >= 0 ? new MemberReference(member, null, epoch) : null,
+                };
             });
         OffsetFetchRequest request = new(groups) { RequiresStable = from.Version >= 7 && from.Bool() };
         from.EndStruct();
@@ -38,8 +40,8 @@ public sealed record OffsetFetchRequest(IReadOnlyList<GroupPositionsQuery> Group
             at.Text(query.Group);
             if (at.Version >= 9)
             {
-                at.Text(null);
-                at.Int32(-1);
+                at.Text(query.Member?.MemberId);
+                at.Int32(query.Member?.Generation ?? -1);
             }
 
             at.Structs(query.Topics, TopicPartitions.Write);

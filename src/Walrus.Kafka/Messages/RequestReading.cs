@@ -47,6 +47,16 @@ public static class RequestReading
         ApiKey.DescribeProducers => DescribeProducersRequest.Read(ref from),
         ApiKey.DescribeTransactions => DescribeTransactionsRequest.Read(ref from),
         ApiKey.ListTransactions => ListTransactionsRequest.Read(ref from),
+        ApiKey.ElectLeaders => ElectLeadersRequest.Read(ref from),
+        ApiKey.AlterPartitionReassignments => AlterReassignmentsRequest.Read(ref from),
+        ApiKey.ListPartitionReassignments => ListReassignmentsRequest.Read(ref from),
+        ApiKey.DescribeClientQuotas => DescribeClientQuotasRequest.Read(ref from),
+        ApiKey.AlterClientQuotas => AlterClientQuotasRequest.Read(ref from),
+        ApiKey.DescribeQuorum => DescribeQuorumRequest.Read(ref from),
+        ApiKey.ConsumerGroupHeartbeat => ConsumerGroupHeartbeatRequest.Read(ref from),
+        ApiKey.ConsumerGroupDescribe => ConsumerGroupDescribeRequest.Read(ref from),
+        ApiKey.ListConfigResources => ListConfigResourcesRequest.Read(ref from),
+        ApiKey.DescribeTopicPartitions => DescribeTopicPartitionsRequest.Read(ref from),
         _ => throw new ArgumentOutOfRangeException(nameof(key), key, "The API is not supported."),
     };
 }

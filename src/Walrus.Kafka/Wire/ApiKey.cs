@@ -102,17 +102,35 @@ public enum ApiKey : short
     /// <summary>Deletes groups.</summary>
     DeleteGroups = 42,
 
+    /// <summary>Elects partition leaders.</summary>
+    ElectLeaders = 43,
+
     /// <summary>Changes individual configs.</summary>
     IncrementalAlterConfigs = 44,
 
+    /// <summary>Moves replicas.</summary>
+    AlterPartitionReassignments = 45,
+
+    /// <summary>Lists replica moves.</summary>
+    ListPartitionReassignments = 46,
+
     /// <summary>Deletes a group's committed offsets.</summary>
     OffsetDelete = 47,
+
+    /// <summary>Describes quotas.</summary>
+    DescribeClientQuotas = 48,
+
+    /// <summary>Changes quotas.</summary>
+    AlterClientQuotas = 49,
 
     /// <summary>Describes users' SCRAM credentials.</summary>
     DescribeUserScramCredentials = 50,
 
     /// <summary>Sets or deletes SCRAM credentials.</summary>
     AlterUserScramCredentials = 51,
+
+    /// <summary>Describes the metadata quorum.</summary>
+    DescribeQuorum = 55,
 
     /// <summary>Describes the cluster and its brokers.</summary>
     DescribeCluster = 60,
@@ -125,4 +143,16 @@ public enum ApiKey : short
 
     /// <summary>Lists the transactional IDs that a broker coordinates.</summary>
     ListTransactions = 66,
+
+    /// <summary>Joins, stays in or leaves a group (KIP-848).</summary>
+    ConsumerGroupHeartbeat = 68,
+
+    /// <summary>Describes groups of KIP-848.</summary>
+    ConsumerGroupDescribe = 69,
+
+    /// <summary>Lists the resources that have configs.</summary>
+    ListConfigResources = 74,
+
+    /// <summary>Describes topics in pages.</summary>
+    DescribeTopicPartitions = 75,
 }

@@ -189,6 +189,15 @@ public enum KafkaError : short
     /// <summary>Another consumer with the same <c>group.instance.id</c> has fenced this static member.</summary>
     FencedInstanceId = 82,
 
+    /// <summary>No replica can become the leader.</summary>
+    EligibleLeadersNotAvailable = 83,
+
+    /// <summary>The partition has a leader.</summary>
+    ElectionNotNeeded = 84,
+
+    /// <summary>There is no reassignment to cancel.</summary>
+    NoReassignmentInProgress = 85,
+
     /// <summary>The offsets cannot be deleted while the group subscribes to the topic.</summary>
     GroupSubscribedToTopic = 86,
 
@@ -209,6 +218,18 @@ public enum KafkaError : short
 
     /// <summary>A fetch session mixes topic names and topic IDs.</summary>
     FetchSessionTopicIdError = 106,
+
+    /// <summary>The member must give up its partitions and rejoin.</summary>
+    FencedMemberEpoch = 110,
+
+    /// <summary>Another running member has this instance ID.</summary>
+    UnreleasedInstanceId = 111,
+
+    /// <summary>The broker has no assignor of this name.</summary>
+    UnsupportedAssignor = 112,
+
+    /// <summary>The member must retry with the epoch of its next heartbeat.</summary>
+    StaleMemberEpoch = 113,
 
     /// <summary>The producer must abort its transaction, and can then continue.</summary>
     TransactionAbortable = 120,

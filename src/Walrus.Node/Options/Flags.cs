@@ -90,6 +90,14 @@ internal sealed class Flags
         1,
         Limits.TopicPartitionsMax);
 
+    public Option<long> KafkaRebalanceDelay { get; } = Number(
+        "--kafka-rebalance-delay-ms",
+        "MS",
+        "Time that a new classic group waits for more members, like group.initial.rebalance.delay.ms.",
+        (long)Walrus.Kafka.KafkaLimits.FirstRebalanceDelay.TotalMilliseconds,
+        0,
+        300_000);
+
     public Option<int?> KafkaPort { get; } = Flag<int?>(
         "--kafka-port",
         "PORT",
@@ -284,8 +292,8 @@ internal sealed class Flags
         ConfigFile,
         NodeId, DataDirectory, ClientHost, ClientPort, HttpHost, HttpPort, NoHttp, Console, Fsync, FrameBytesMax, ConnectionsMax, FrameIdle,
         JournalFileBytes, JournalFiles, PackCompression, JournalBackend, LogFile, LogFormat, NodeName, RaftHost, RaftPort,
-        RaftAdvertiseHost, ClientAdvertiseHost, ClientAdvertise, Kafka, KafkaPort, KafkaCreateTopics, KafkaPartitions, Join, InitialPeers,
-        Listeners.Bound, Listeners.Advertised, AdminUser, ClientMemoryBytes,
+        RaftAdvertiseHost, ClientAdvertiseHost, ClientAdvertise, Kafka, KafkaPort, KafkaCreateTopics, KafkaPartitions, KafkaRebalanceDelay,
+        Join, InitialPeers, Listeners.Bound, Listeners.Advertised, AdminUser, ClientMemoryBytes,
         ReplicationFactor, Acks, ScrubRate, ScrubEvery, PeerCertificate, PeerKey, PeerAuthorities, CertificatesDirectory,
         ClientTlsMode, ClientCertificateRules, PeerTlsMode, AdminPasswordFile, TokenIssuer, TokenAudience, TokenUserClaim,
         TokenKeys, RecoverAccess, Version,

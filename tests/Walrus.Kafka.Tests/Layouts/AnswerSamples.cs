@@ -7,6 +7,7 @@ internal static class AnswerSamples
     private static readonly TopicReference Topic = new(new Guid("00112233-4455-6677-8899-aabbccddeeff"), "orders");
     private static readonly TopicItems<PartitionError>[] Errors =
         [new("orders", [new PartitionError(0, KafkaError.None), new PartitionError(1, KafkaError.CorruptMessage)])];
+    private static readonly AssignedTopic[] Assigned = [new(Topic.Id, [0, 1], "orders")];
     private static readonly byte[] Bytes = [1, 2, 3];
 
     public static IKafkaResponse Of(ApiKey key) => key switch
@@ -110,6 +111,34 @@ internal static class AnswerSamples
         ApiKey.DescribeTransactions => new DescribeTransactionsResponse(
             [new DescribedTransaction(KafkaError.None, "pay") { State = "Ongoing", Topics = [new TopicPartitions("orders", [0, 1])] }]),
         ApiKey.ListTransactions => new ListTransactionsResponse(KafkaError.None, ["Odd"], [new ListedTransaction("pay", 7, "Ongoing")]),
+        _ => OfLaterApi(key),
+    };
+
+    private static IKafkaResponse OfLaterApi(ApiKey key) => key switch
+    {
+        ApiKey.ConsumerGroupHeartbeat =>
+            new ConsumerGroupHeartbeatResponse(KafkaError.None, "none") { MemberId = "a", Assignment = Assigned },
+        ApiKey.ConsumerGroupDescribe => new ConsumerGroupDescribeResponse(
+        [
+            new DescribedConsumerGroup(KafkaError.None, "billing")
+            {
+                Members =
+                    [new DescribedConsumer("a", "one", "rack", 1, "client", "/127.0.0.1", ["orders"], "o.*", Assigned, Assigned, false)],
+            },
+        ]),
+        ApiKey.ElectLeaders =>
+            new ElectLeadersResponse(KafkaError.None, [new("orders", [new PartitionOutcome(0, KafkaError.None, "none")])]),
+        ApiKey.AlterPartitionReassignments =>
+            new AlterReassignmentsResponse(KafkaError.None, true, [new("orders", [new PartitionOutcome(0, KafkaError.None, "none")])]),
+        ApiKey.ListPartitionReassignments => new ListReassignmentsResponse(KafkaError.None),
+        ApiKey.DescribeClientQuotas =>
+            new DescribeClientQuotasResponse(KafkaError.None, [new QuotaEntry([new("user", "shop")], [new("producer_byte_rate", 5)])]),
+        ApiKey.AlterClientQuotas => new AlterClientQuotasResponse([new AlteredQuota([new("user", "shop")], KafkaError.None, "none")]),
+        ApiKey.DescribeQuorum =>
+            new DescribeQuorumResponse(KafkaError.None, 1, 2, 3) { Voters = [new(1, 3, 4)], Observers = [new(2, 3, 4)] },
+        ApiKey.ListConfigResources => new ListConfigResourcesResponse(KafkaError.None, [(ConfigResource.Topic, "orders")]),
+        ApiKey.DescribeTopicPartitions =>
+            new DescribeTopicPartitionsResponse(((MetadataResponse)Of(ApiKey.Metadata)).Topics, new PartitionCursor("orders", 1)),
         _ => throw new ArgumentOutOfRangeException(nameof(key), key, "There is no sample of this answer."),
     };
 

@@ -121,7 +121,9 @@ internal sealed class LayoutBytes(int version, bool isFlexible)
 
     private void Skip(Field field, ReadOnlySpan<byte> bytes, ref int at)
     {
-        int count = field.IsArray ? Length(bytes, isFlexible, wide: true, ref at) : 1;
+        int count = field.IsArray ? Length(bytes, isFlexible, wide: true, ref at)
+            : field.Type is null && field.NullableFrom != int.MaxValue ? (sbyte)bytes[at++]
+            : 1;
         count.ShouldBeGreaterThanOrEqualTo(version >= field.NullableFrom ? -1 : 0, field.Name);
         for (int i = 0; i < count; i++)
         {

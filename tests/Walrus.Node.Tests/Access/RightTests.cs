@@ -88,6 +88,18 @@ public sealed class RightTests
             (new DescribeProducersRequest([new TopicItems<int>(Topic, [0])]), [(Operation.Read, ResourceKind.Topic)]),
         [ApiKey.DescribeTransactions] = (new DescribeTransactionsRequest([Id]), [(Operation.Describe, ResourceKind.TransactionalId)]),
         [ApiKey.ListTransactions] = (new ListTransactionsRequest([], []), []), // The response is filtered.
+        [ApiKey.ConsumerGroupHeartbeat] = (new ConsumerGroupHeartbeatRequest(Group, "m", 0) { Topics = [Topic] },
+            [(Operation.Read, ResourceKind.Group), (Operation.Describe, ResourceKind.Topic)]),
+        [ApiKey.ConsumerGroupDescribe] = (new ConsumerGroupDescribeRequest([Group], false), [(Operation.Describe, ResourceKind.Group)]),
+        [ApiKey.ElectLeaders] = (new ElectLeadersRequest(null), [(Operation.Alter, ResourceKind.Cluster)]),
+        [ApiKey.AlterPartitionReassignments] = (new AlterReassignmentsRequest(true, []), [(Operation.Alter, ResourceKind.Cluster)]),
+        [ApiKey.ListPartitionReassignments] = (new ListReassignmentsRequest(), [(Operation.Describe, ResourceKind.Cluster)]),
+        [ApiKey.DescribeClientQuotas] = (new DescribeClientQuotasRequest([], false), [(Operation.DescribeConfigs, ResourceKind.Cluster)]),
+        [ApiKey.AlterClientQuotas] = (new AlterClientQuotasRequest([], false), [(Operation.AlterConfigs, ResourceKind.Cluster)]),
+        [ApiKey.DescribeQuorum] = (new DescribeQuorumRequest(), [(Operation.Describe, ResourceKind.Cluster)]),
+        [ApiKey.ListConfigResources] = (new ListConfigResourcesRequest([]), [(Operation.DescribeConfigs, ResourceKind.Cluster)]),
+        [ApiKey.DescribeTopicPartitions] =
+            (new DescribeTopicPartitionsRequest([Topic], 1, null).ToMetadata(), [(Operation.Describe, ResourceKind.Topic)]),
     };
 
     public static TheoryData<RequestKind> TextKinds => [.. Enum.GetValues<RequestKind>()];
@@ -145,6 +157,13 @@ public sealed class RightTests
             return;
         }
 
+        if (request is ConsumerGroupHeartbeatRequest heartbeat)
+        {
+            KafkaAuthorizer.RefusedWhole(heartbeat with { Topics = [Topic, Secret] }, 1, may)
+                .ShouldBe(new ConsumerGroupHeartbeatResponse(KafkaError.TopicAuthorizationFailed));
+            return;
+        }
+
         if (WithForbiddenItem(request) is not { } mixed)
         {
             ItemsOf(request).ShouldBeEmpty("a request with a list of resources needs a mixed case");
@@ -194,6 +213,7 @@ public sealed class RightTests
         OffsetDeleteRequest one => one with { Topics = [new(Secret, []), .. one.Topics] },
         FindCoordinatorRequest one => one with { Keys = [Secret, .. one.Keys] },
         DescribeGroupsRequest one => one with { Groups = [Secret, .. one.Groups] },
+        ConsumerGroupDescribeRequest one => one with { Groups = [Secret, .. one.Groups] },
         DeleteGroupsRequest one => one with { Groups = [Secret, .. one.Groups] },
         CreateTopicsRequest one => one with { Topics = [new(Secret, 1, 1, [], []), .. one.Topics] },
         DeleteTopicsRequest one => one with { Topics = [new(Guid.Empty, Secret), .. one.Topics] },

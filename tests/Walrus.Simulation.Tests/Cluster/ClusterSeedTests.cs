@@ -57,13 +57,15 @@ public sealed class ClusterSeedTests
         report.Seeds.ShouldBe(count);
     }
 
-    [Fact]
-    public async Task Seeds_WithTransactions_HoldTheirInvariants()
+    [Theory]
+    [InlineData(TransactionPlan.FirstSeed)]
+    [InlineData(ConsumerGroupWorkload.FirstSeed)]
+    public async Task Seeds_WithTransactionsOrConsumerGroups_HoldTheirInvariants(int first)
     {
-        int count = Math.Clamp(SeedCount / 10, 4, 500);
+        int count = Math.Clamp(SeedCount / 20, 3, 300);
 
         FleetReport report =
-            await ClusterProgram.Fleet().RunAsync(TransactionPlan.FirstSeed, count, nameof(Mistake), 1, CancellationToken.None);
+            await ClusterProgram.Fleet().RunAsync(first, count, nameof(Mistake), 1, CancellationToken.None);
 
         report.Failures.ShouldBeEmpty("replay one with: make simulate-cluster SEED=n");
         report.Seeds.ShouldBe(count);

@@ -12,6 +12,8 @@ internal static class ComparisonCommand
     public const string Workloads = "kafka-workloads";
     public const string Partitions = "kafka-partitions";
     public const string Compaction = "kafka-compaction";
+    public const string Transactions = "kafka-transactions";
+    public const string Groups = "kafka-groups";
 
     /// <summary>Returns 1 if a run or a message failed, and 2 for invalid options.</summary>
     public static async Task<int> RunAsync(string command, string[] arguments)
@@ -65,7 +67,7 @@ internal static class ComparisonCommand
 
         string?[] missing =
         [
-            options.OlderProgram is null ? ComparisonOptions.OlderBuild : null,
+            options.OlderProgram is null || command is Transactions or Groups ? ComparisonOptions.OlderBuild : null,
             options.KafkaLibs is null ? ComparisonOptions.ApacheKafka : null,
             options.KafkaLibs is null ? ComparisonOptions.Java : null,
         ];
@@ -79,7 +81,7 @@ internal static class ComparisonCommand
             Brokers = [.. options.Brokers.Where(broker => !missing.Contains(broker))],
             Clients = [.. options.Clients.Where(client => !missing.Contains(client))],
         };
-        return options.Brokers.Count > 0 && (command == Partitions || options.Clients.Count > 0)
+        return options.Brokers.Count > 0 && (command != Workloads || options.Clients.Count > 0)
             ? options
             : throw new FormatException("No selected broker or client is available. Set KAFKA_LIBS or --older.");
     }
@@ -103,6 +105,8 @@ internal static class ComparisonCommand
                 {
                     await (command == Workloads ? WorkloadBench.MeasureAsync(broker, options, results, token)
                         : command == Compaction ? CompactionBench.MeasureAsync(broker, options, results, token)
+                        : command == Transactions ? TransactionBench.MeasureAsync(broker, options, results, token)
+                        : command == Groups ? GroupBench.MeasureAsync(broker, options, results, token)
                         : PartitionBench.MeasureAsync(broker, options, results, token));
                 }
                 catch (Exception error) when (IsRunFailure(error) && !token.IsCancellationRequested)

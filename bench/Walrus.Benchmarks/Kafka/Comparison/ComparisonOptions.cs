@@ -2,14 +2,14 @@ using System.Globalization;
 
 namespace Walrus.Benchmarks.Kafka.Comparison;
 
-/// <summary>The command line of <c>kafka-workloads</c>, <c>kafka-partitions</c> and <c>kafka-compaction</c>.</summary>
+/// <summary>The command line of a <see cref="ComparisonCommand"/>.</summary>
 internal sealed record ComparisonOptions
 {
     public const string Usage = """
         usage: bench kafka-workloads [--workloads steady,spread,idle,backlog,backlog-one-node] [--clients librdkafka,java]
                                      [--ramp-up SECONDS] [OPTIONS]
                bench kafka-partitions [--partitions N] [OPTIONS]
-               bench kafka-compaction [OPTIONS]
+               bench kafka-compaction|kafka-transactions|kafka-groups [OPTIONS]
         OPTIONS: [--brokers walrus,older,kafka] [--walrus PATH] [--older PATH] [--fsync each|none|INTERVAL] [--runs N]
                  [--seconds SECONDS] [--warm-up SECONDS] [--calm SECONDS] [--timeout SECONDS] [--dir DIR]
         """;

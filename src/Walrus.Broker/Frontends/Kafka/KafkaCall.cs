@@ -5,6 +5,7 @@ using Walrus.Broker.Frontends.Kafka.Records;
 using Walrus.Broker.Memory;
 using Walrus.Broker.Security;
 using Walrus.Kafka;
+using Walrus.Kafka.Groups;
 using Walrus.Storage;
 
 namespace Walrus.Broker.Frontends.Kafka;
@@ -40,6 +41,9 @@ internal readonly record struct KafkaCall(
 
     /// <summary>True if another node forwarded the request. Such a request is not forwarded again.</summary>
     public bool IsRelayed { get; init; }
+
+    /// <summary>The client's login, also for a relayed request. Null if it has none.</summary>
+    public GroupPrincipal? Principal => Session.User is { } user ? new GroupPrincipal(user, Session.Terms.Subject, Session.Host) : null;
 
     /// <summary>Copies the request out of the connection's buffer, which the next request overwrites.</summary>
     public KafkaCall Keep()

@@ -57,8 +57,10 @@ internal sealed class KafkaDispatcher
         FormatLevel level = _view.State.Level;
         return new KafkaReply(new ApiVersionsResponse(KafkaError.None, ApiVersionTable.All)
         {
-            Features = [new KafkaFeature("transaction.version", Max: 2, Level: level >= FormatLevel.Two ? (short)2 : (short)0)],
+            Features = [Feature("group.version", 1), Feature("transaction.version", 2)],
             FeaturesEpoch = level.Value,
         });
+
+        KafkaFeature Feature(string name, short max) => new(name, max, Level: level >= FormatLevel.Two ? max : (short)0);
     }
 }

@@ -10,6 +10,7 @@ using Walrus.Broker.Node.Clustering;
 using Walrus.Broker.Security;
 using Walrus.Broker.Services;
 using Walrus.Cluster;
+using Walrus.Consensus.Runtime;
 using Walrus.Storage;
 
 namespace Walrus.Broker.Frontends.Kafka;
@@ -27,11 +28,11 @@ internal static class KafkaRequests
         TimeProvider time)
     {
         KafkaContext context = new(node.View, services.Log, node.Data, time, options);
-        return new KafkaAuthorizer(CreateDispatcher(context, shutdown), context, security, services.Access);
+        return new KafkaAuthorizer(CreateDispatcher(context, shutdown, () => node.Group.Status), context, security, services.Access);
     }
 
     /// <summary>The handlers, without authorization. They also serve the requests that other nodes relay.</summary>
-    public static KafkaDispatcher CreateDispatcher(KafkaContext context, ControlledShutdown shutdown)
+    public static KafkaDispatcher CreateDispatcher(KafkaContext context, ControlledShutdown shutdown, Func<RaftStatus> raft)
     {
         Brokers brokers = new(context);
         TopicCreation creation = new(context);
@@ -44,6 +45,8 @@ internal static class KafkaRequests
             new DeleteRecordsHandler(context),
             new TopicsHandler(context, creation),
             new DescribeLogDirsHandler(context),
+            new PlacementHandler(context),
+            new QuorumHandler(context, raft),
             new ConfigsHandler(context),
             new FindCoordinatorHandler(context, brokers),
             ForGroups(new MembersHandler(context.Data.KafkaGroups)),

@@ -93,22 +93,24 @@ internal sealed class NodeStatsService(IClusterView view, DataPlane data, string
     {
         foreach (IGrouping<string, GroupRecord> group in records.GroupBy(static record => record.Group, StringComparer.Ordinal))
         {
-            GroupStored stored = group.OfType<GroupStored>().First();
+            GroupStored? classic = group.OfType<GroupStored>().FirstOrDefault();
+            ConsumerMember[] consumers = [.. group.OfType<ConsumerGroupChanged>().SelectMany(static record => record.Members)];
             ILookup<TopicId, KeyValuePair<PositionKey, GroupPosition>> offsets = group.OfType<PositionsStored>()
                 .SelectMany(static record => record.Positions)
                 .Where(static position => position.Value.Offset >= 0)
                 .ToLookup(static position => position.Key.Topic);
-            IEnumerable<TopicId> assigned = stored.Members
-                .SelectMany(member => ConsumerProtocol.AssignmentOf(stored.ProtocolType, member.Assignment))
+            IEnumerable<TopicId> assigned = (classic?.Members ?? [])
+                .SelectMany(member => ConsumerProtocol.AssignmentOf(classic!.ProtocolType, member.Assignment))
                 .Select(topic => TopicName.TryParse(topic.Topic, out TopicName name) ? state.FindTopic(name)?.Id : null)
-                .OfType<TopicId>();
+                .OfType<TopicId>()
+                .Concat(consumers.SelectMany(static member => member.Held, static (_, key) => key.Topic).Where(state.Topics.ContainsKey));
             foreach (TopicId topic in offsets.Select(static topic => topic.Key).Union(assigned))
             {
                 yield return new GroupStats(
                     group.Key,
                     topic.Value,
                     IsKafka: true,
-                    stored.Members.Count,
+                    classic?.Members.Count ?? consumers.Length,
                     [.. offsets[topic].SelectMany(static position => new[] { position.Key.Partition, position.Value.Offset, 0, 0 })]);
             }
         }

@@ -1,13 +1,15 @@
 using System.Buffers;
 using System.Text;
 using Walrus.Kafka;
+using Walrus.Kafka.Groups;
 
 namespace Walrus.Broker.Node.Coordinators;
 
 /// <summary>What a coordinator must know about the client of a forwarded request.</summary>
 /// <param name="Host">The client's host in Kafka's format.</param>
 /// <param name="Connection">See <see cref="Walrus.Kafka.Transactions.ConnectionFence"/>.</param>
-internal sealed record RelayOrigin(string Host, Guid Connection = default)
+/// <param name="Principal">The login, which limits what a subscription pattern matches.</param>
+internal sealed record RelayOrigin(string Host, Guid Connection = default, GroupPrincipal? Principal = null)
 {
     /// <summary>Removes the origin from the start of a payload. Returns null if it is malformed.</summary>
     public static RelayOrigin? Take(ref ReadOnlyMemory<byte> payload, bool isHostOnly)
@@ -20,7 +22,7 @@ internal sealed record RelayOrigin(string Host, Guid Connection = default)
         RelayOrigin origin = new(Encoding.UTF8.GetString(payload.Span.Slice(1, payload.Span[0])));
         payload = payload[(1 + payload.Span[0])..];
         KafkaReader from = new(payload, version: 0, isFlexible: true);
-        origin = isHostOnly ? origin : origin with { Connection = from.Uuid() };
+        origin = isHostOnly ? origin : origin with { Connection = from.Uuid(), Principal = GroupPrincipal.Read(ref from) };
         payload = payload[^from.Remaining..];
         return from.IsBroken ? null : origin;
     }
@@ -34,6 +36,7 @@ internal sealed record RelayOrigin(string Host, Guid Connection = default)
         if (!isHostOnly)
         {
             to.Uuid(Connection);
+            GroupPrincipal.Write(to, Principal);
         }
 
         return bytes.WrittenMemory;

@@ -10,18 +10,27 @@ internal sealed class GroupHost : CoordinatorHost<GroupTable, GroupCoordinator>
 {
     private readonly TimeSpan _firstDelay;
     private readonly SessionTransfer _sessions;
+    private readonly TopicCatalogs _catalogs;
 
     public GroupHost(CoordinatorDependencies parts, INodeRpcClient calls, LeadershipCheck isLed, TimeSpan firstDelay)
         : base(GroupTopic.Name, parts, isLed)
     {
         _firstDelay = firstDelay;
         _sessions = new SessionTransfer(parts.View, calls, partition => Find(partition)?.PublishSessions());
+        _catalogs = new TopicCatalogs(parts.View);
+        Configs = new GroupConfigService(parts.View, calls, this, parts.Time);
     }
 
-    public void RegisterWith(PeerServices services) => _sessions.RegisterWith(services);
+    public GroupConfigService Configs { get; }
+
+    public void RegisterWith(PeerServices services)
+    {
+        _sessions.RegisterWith(services);
+        Configs.RegisterWith(services);
+    }
 
     /// <inheritdoc/>
-    protected override GroupTable CreateTable() => new(_firstDelay, Guid.NewGuid);
+    protected override GroupTable CreateTable() => new(_firstDelay, Guid.NewGuid) { Topics = _catalogs.Current };
 
     /// <inheritdoc/>
     protected override GroupCoordinator CreateCoordinator(OwnedSegment segment, CoordinatorLog<GroupTable> log) =>

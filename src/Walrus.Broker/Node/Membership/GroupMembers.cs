@@ -49,4 +49,18 @@ internal static class GroupMembers
     /// <summary>Converts Raft member IDs to node IDs.</summary>
     public static IEnumerable<long> NodesOf(IEnumerable<NodeId> members) =>
         members.Select(static member => RaftMember.NodeOf(member).Value);
+
+    /// <summary>Returns the last log index of each node, as its leader knows it.</summary>
+    public static Dictionary<long, long> MatchedOf(RaftStatus leader)
+    {
+        // After a disk replacement, a node can briefly be a member with both its old and its new store. The new store wins.
+        Dictionary<long, long> matched = [];
+        foreach (FollowerStatus follower in leader.Followers.OrderBy(static follower => RaftMember.StoreOf(follower.Id)))
+        {
+            matched[RaftMember.NodeOf(follower.Id).Value] = follower.Matched.Value;
+        }
+
+        matched[RaftMember.NodeOf(leader.Id).Value] = leader.Last.Index.Value;
+        return matched;
+    }
 }

@@ -48,8 +48,10 @@ internal sealed class TransactionService : IPeerRequestHandler
             _ => CoordinatorTopics.LeaderOf(
                 _view, _view.State.FindTopic(TransactionTopic.Name)?.PartitionId(((FindUnfinished)request).Partition)),
         };
+        PeerCall<TransactionResult> call =
+            new(_calls, Kind, () => ExecuteAsync(request, CancellationToken.None), request.Encode, TransactionResult.Read);
         TransactionResult? result = coordinator is not { Node: var node } ? null
-            : (await CoordinatorRouter.SendAsync(_view, node, new Routed(this, request), 2 * Limits.RouteWaitMax)).Response;
+            : (await CoordinatorRouter.SendAsync(_view, node, call, 2 * Limits.RouteWaitMax)).Response;
         return result ?? new TransactionResult(KafkaError.CoordinatorNotAvailable);
     }
 
@@ -130,20 +132,5 @@ internal sealed class TransactionService : IPeerRequestHandler
                 pause = 2 * pause < Limits.RoutePauseMax ? 2 * pause : Limits.RoutePauseMax;
             }
         }));
-    }
-
-    private sealed class Routed(TransactionService service, TransactionPeerRequest request) : ICoordinatorRequest<TransactionResult?>
-    {
-        public ValueTask<TransactionResult?> RunLocallyAsync(TimeSpan timeout) =>
-            new(service.ExecuteAsync(request, CancellationToken.None)!);
-
-        public ValueTask<NodeResponse> ForwardAsync(NodeId coordinator, TimeSpan timeout) => service._calls.AskAsync(
-            coordinator, ClusterChannels.Groups, Kind, new PeerPayload(request.Encode()), timeout, CancellationToken.None);
-
-        public TransactionResult? Decode(NodeId coordinator, ReadOnlySpan<byte> payload)
-        {
-            KafkaReader from = new(payload.ToArray(), version: 0, isFlexible: true);
-            return TransactionResult.Read(ref from) is var result && !from.IsBroken ? result : null;
-        }
     }
 }

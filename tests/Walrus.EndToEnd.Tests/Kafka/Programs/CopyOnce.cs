@@ -24,6 +24,9 @@ if (library == "streamiz")
         SessionTimeoutMs = SessionMs,
         TransactionTimeout = TimeSpan.FromMilliseconds(TransactionMs),
         Logger = NullLoggerFactory.Instance,
+
+        // Streamiz keeps a partly filled batch across a rebalance, and then processes its records again when they are refetched.
+        MaxPollRecords = 1,
     };
     StreamBuilder builder = new();
     builder.Stream<string, string>("inputs").To(library);

@@ -21,6 +21,9 @@ internal enum KafkaScenario
 
     /// <summary>The seed's process and network faults, with the clients of <see cref="TransactionWorkload"/>.</summary>
     Transactions,
+
+    /// <summary>The same faults, with the clients of <see cref="ConsumerGroupWorkload"/>.</summary>
+    ConsumerGroups,
 }
 
 /// <summary>The plans with Kafka clients. They have their own range of seeds, so that they do not change any other seed.</summary>

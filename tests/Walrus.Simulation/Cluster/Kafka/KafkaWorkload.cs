@@ -6,7 +6,7 @@ using Walrus.Kafka;
 namespace Walrus.Simulation.Cluster;
 
 /// <summary>Runs the Kafka clients of a seed.</summary>
-internal sealed class KafkaWorkload(ClusterWorld world)
+internal sealed class KafkaWorkload(ClusterWorld world) : IKafkaWorkload
 {
     private static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(60);
 

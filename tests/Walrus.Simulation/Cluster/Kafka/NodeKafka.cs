@@ -28,7 +28,9 @@ internal sealed class NodeKafka : IDataPlane
         TopicLookup topics = new(node.View, node.CatchUpAsync, node.Clock);
         LogServices services = new(node.View, topics, node.Proposer, this, node.Clock);
         KafkaContext context = new(node.View, services, this, node.Clock, new KafkaOptions { CreatesTopics = false });
-        Dispatcher = KafkaRequests.CreateDispatcher(context, new ControlledShutdown(node.View, () => Task.CompletedTask, node.Clock));
+        Dispatcher = KafkaRequests.CreateDispatcher(
+            context, new ControlledShutdown(node.View, () => Task.CompletedTask, node.Clock),
+            static () => throw new NotSupportedException());
     }
 
     public KafkaDispatcher Dispatcher { get; }

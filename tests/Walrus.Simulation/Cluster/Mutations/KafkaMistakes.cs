@@ -142,3 +142,11 @@ internal sealed class ReversesBatches() : KafkaMistake("OneEntryPerOffset")
         }
     }
 }
+
+/// <summary>A partition goes to its next owner before the previous one has revoked it.</summary>
+internal sealed class AssumesRevocation() : KafkaMistake("OneOwner")
+{
+    public override int FirstSeed => ConsumerGroupWorkload.FirstSeed;
+
+    public override void ChangeRequest(ApiKey api, JsonObject request) => request["owned"] = new JsonArray();
+}

@@ -65,6 +65,7 @@ internal static class MistakeList
         new SkipsAnAbortMarker(),
         new OmitsAbortedTransactions(),
         new ReportsOpenRecordsAsStable(),
+        new AssumesRevocation(),
     ];
 
     /// <summary>The seeds that found those that take more than ten: a search begins there, and then goes on from 1.</summary>

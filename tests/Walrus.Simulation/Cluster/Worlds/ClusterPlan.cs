@@ -84,11 +84,12 @@ internal sealed record ClusterPlan
                 random.Below(int.MaxValue)));
         }
 
-        bool isKafka = KafkaPlan.Includes(seed) || TransactionPlan.Includes(seed);
+        bool hasCoordinators = TransactionPlan.Includes(seed) || ConsumerGroupWorkload.Includes(seed);
+        bool isKafka = KafkaPlan.Includes(seed) || hasCoordinators;
         DiskPlan disks = isKafka ? DiskPlan.None with { NodeCount = nodes } : DiskPlan.Of(seed, nodes, lasts);
         // Lost disks let nodes in again in a way of their own.
         List<Fault> changes = isKafka || disks.AreDisksStruck ? [] : MemberPlan.Draw(seed, nodes, lasts);
-        List<Fault> witnesses = TransactionPlan.Includes(seed) ? [] : WitnessPlan.Draw(seed, lasts);
+        List<Fault> witnesses = hasCoordinators ? [] : WitnessPlan.Draw(seed, lasts);
         bool isAnyAlone = !isKafka
             && !disks.AreDisksStruck
             && changes.Count == 0
@@ -119,6 +120,7 @@ internal sealed record ClusterPlan
             ],
         };
         return TransactionPlan.Includes(seed) ? TransactionPlan.From(plan)
+            : hasCoordinators ? ConsumerGroupWorkload.PlanFrom(plan)
             : isKafka ? KafkaPlan.From(plan)
             : CompactionPlan.Includes(seed) ? CompactionPlan.From(plan) : plan;
     }

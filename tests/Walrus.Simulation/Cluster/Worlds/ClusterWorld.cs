@@ -285,24 +285,28 @@ internal sealed class ClusterWorld : IDisposable
             () => Plan.Topics.All(topic => _up.Values.All(node => node.HasEntered && node.View.State.FindTopic(topic.Name) is not null)),
             "the cluster to begin",
             TimeSpan.FromSeconds(30));
-        TransactionWorkload? transactions = Plan.Kafka == KafkaScenario.Transactions ? new TransactionWorkload(this) : null;
+        IKafkaWorkload? kafka = Plan.Kafka switch
+        {
+            KafkaScenario.None => null,
+            KafkaScenario.Transactions => new TransactionWorkload(this),
+            KafkaScenario.ConsumerGroups => new ConsumerGroupWorkload(this),
+            _ => new KafkaWorkload(this),
+        };
         Partitions =
         [
-            .. Plan.Topics.Where(topic => transactions is null && !topic.Name.IsReserved && !topic.Configuration.Kept.IsCompacted)
+            .. Plan.Topics.Where(topic => kafka is null or KafkaWorkload && !topic.Name.IsReserved && !topic.Configuration.Kept.IsCompacted)
             .Select(topic => Oracle.Metadata.Newest.FindTopic(topic.Name)!.PartitionId(0)),
         ];
         ClusterClients clients = new(this);
         GroupClients? groups = Plan.HasGroups ? new GroupClients(this) : null;
         FaultPerformer faults = new(this, new DiskFaults(this, _machines, _casualties), _scheduler);
-        KafkaWorkload? kafka = Plan.Kafka is KafkaScenario.None or KafkaScenario.Transactions ? null : new KafkaWorkload(this);
-        CompactionWorkload? compaction = Plan.Compaction is null || transactions is not null ? null : new CompactionWorkload(this);
+        CompactionWorkload? compaction = Plan.Compaction is null || kafka is not null ? null : new CompactionWorkload(this);
         if (Plan is { Kafka: KafkaScenario.None, Compaction: null })
         {
             clients.Start();
         }
 
         kafka?.Start();
-        transactions?.Start();
         compaction?.Start();
         groups?.Start();
         faults.Start();
@@ -313,7 +317,6 @@ internal sealed class ClusterWorld : IDisposable
         await clients.StopAsync();
         await (groups?.StopAsync() ?? Task.CompletedTask);
         await (kafka?.StopAsync() ?? Task.CompletedTask);
-        await (transactions?.StopAsync() ?? Task.CompletedTask);
         await faults.ChangesEnded;
         await new ClusterEnding(this, clients, groups, compaction).DemandAsync();
     }

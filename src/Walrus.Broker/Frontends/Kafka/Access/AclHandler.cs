@@ -8,13 +8,14 @@ using Walrus.Security;
 
 namespace Walrus.Broker.Frontends.Kafka.Access;
 
-/// <summary>The ACL and SCRAM credential APIs. They use the same table as the other front ends.</summary>
+/// <summary>The ACL, SCRAM credential and quota APIs. They use the same table as the other front ends.</summary>
 internal sealed class AclHandler(KafkaContext context, AccessService updater, AuditLog audit)
 {
     private const string UserKind = "User:";
 
     public static bool Takes(object request) =>
-        request is DescribeAclsRequest or CreateAclsRequest or DeleteAclsRequest or DescribeScramUsersRequest or AlterScramUsersRequest;
+        request is DescribeAclsRequest or CreateAclsRequest or DeleteAclsRequest or DescribeScramUsersRequest or AlterScramUsersRequest
+            or DescribeClientQuotasRequest or AlterClientQuotasRequest;
 
     /// <summary>Executes an authorized request.</summary>
     public async ValueTask<KafkaReply> HandleAsync(KafkaCall call) => new(call.Fields switch
@@ -28,7 +29,11 @@ internal sealed class AclHandler(KafkaContext context, AccessService updater, Au
         DeleteAclsRequest delete => await DeleteAsync(call, delete),
         DescribeScramUsersRequest describe => Describe(describe),
         AlterScramUsersRequest alter => await AlterAsync(call, alter),
-        _ => throw new InvalidOperationException($"{call.Fields} is not an ACL or SCRAM request."),
+        DescribeClientQuotasRequest describe => await context.Topics.TryCatchUpAsync()
+            ? new DescribeClientQuotasResponse(KafkaError.None, ClientQuotas.Describe(describe, context.View.State.Access))
+            : new DescribeClientQuotasResponse(KafkaError.RequestTimedOut, []),
+        AlterClientQuotasRequest alter => await AlterAsync(call, alter),
+        _ => throw new InvalidOperationException($"{call.Fields} is not an ACL, SCRAM or quota request."),
     });
 
     private async Task<CreateAclsResponse> CreateAsync(KafkaCall call, CreateAclsRequest request)
@@ -77,6 +82,24 @@ internal sealed class AclHandler(KafkaContext context, AccessService updater, Au
             : null;
         return new AlterScramUsersResponse([.. users.Zip(results, (user, result) =>
             result.Error == KafkaError.None ? (user.Name, error, reason) : (user.Name, result.Error, null))]);
+    }
+
+    private async Task<AlterClientQuotasResponse> AlterAsync(KafkaCall call, AlterClientQuotasRequest request)
+    {
+        List<AlteredQuota> results = [];
+        foreach (QuotaEntry entry in request.Entries)
+        {
+            string? problem = null;
+            KafkaError error = await ChangeAsync(call, table =>
+            {
+                (User? User, string? Problem) changed = ClientQuotas.Apply(entry, table);
+                problem = changed.Problem;
+                return changed.User is null || request.ValidateOnly ? [] : [new SetUser(changed.User)];
+            });
+            results.Add(new AlteredQuota(entry.Entity, problem is null ? error : KafkaError.InvalidRequest, problem));
+        }
+
+        return new AlterClientQuotasResponse(results);
     }
 
     private async ValueTask<KafkaError> ChangeAsync(KafkaCall call, Func<AccessTable, ImmutableArray<AccessChange>> plan)

@@ -32,6 +32,7 @@ internal sealed class FilteredDispatch(KafkaDispatcher requests, bool createsTop
         OffsetDeleteRequest delete => CoordinateAsync(call, delete, OffsetDeleteResponse.Read),
         OffsetFetchRequest fetch => CoordinateAsync(call, fetch, OffsetFetchResponse.Read, OffsetFetchVersion),
         DescribeGroupsRequest describe => CoordinateAsync(call, describe, DescribeGroupsResponse.Read),
+        ConsumerGroupDescribeRequest describe => CoordinateAsync(call, describe, ConsumerGroupDescribeResponse.Read),
         DeleteGroupsRequest delete => CoordinateAsync(call, delete, DeleteGroupsResponse.Read),
         _ => requests.HandleAsync(call with { Fields = allowed }),
     };

@@ -16,7 +16,8 @@ internal sealed class KafkaAuthorizer(KafkaDispatcher requests, KafkaContext con
     public static IReadOnlyList<ApiKey> Keys { get; } =
     [
         ApiKey.SaslHandshake, ApiKey.SaslAuthenticate, ApiKey.DescribeAcls, ApiKey.CreateAcls, ApiKey.DeleteAcls,
-        ApiKey.DescribeUserScramCredentials, ApiKey.AlterUserScramCredentials,
+        ApiKey.DescribeUserScramCredentials, ApiKey.AlterUserScramCredentials, ApiKey.DescribeClientQuotas, ApiKey.AlterClientQuotas,
+        ApiKey.DescribeTopicPartitions,
     ];
 
     private readonly KafkaLogin _login = new(security.Authenticator);
@@ -39,6 +40,8 @@ internal sealed class KafkaAuthorizer(KafkaDispatcher requests, KafkaContext con
                 return _login.HandleAsync(call);
             case ApiVersionsRequest or UnsupportedApiVersions:
                 return requests.HandleAsync(call);
+            case DescribeTopicPartitionsRequest describe:
+                return DescribeAsync(call, describe);
             case FetchRequest:
                 call.FetchSession?.CloseUnlessAuthorizedBy(table, session.User, session.Terms.Subject);
                 break;
@@ -54,6 +57,15 @@ internal sealed class KafkaAuthorizer(KafkaDispatcher requests, KafkaContext con
         return session.User is not null ? HandleAsync(call, new KafkaRights(session, table))
             : AclHandler.Takes(call.Fields) ? _acls.HandleAsync(call)
             : requests.HandleAsync(call);
+    }
+
+    /// <summary>DescribeTopicPartitions is a page of a Metadata response, and is authorized as that.</summary>
+    private async ValueTask<KafkaReply> DescribeAsync(KafkaCall call, DescribeTopicPartitionsRequest request)
+    {
+        ApiRange metadata = ApiVersionTable.Find((short)ApiKey.Metadata)!.Value;
+        KafkaReply reply = await HandleAsync(
+            call with { Header = call.Header with { Range = metadata, Version = metadata.Max }, Fields = request.ToMetadata() });
+        return reply.Answer is MetadataResponse all ? reply with { Answer = request.PageOf(all) } : reply;
     }
 
     private async ValueTask<KafkaReply> HandleAsync(KafkaCall call, KafkaRights may)
@@ -90,6 +102,11 @@ internal sealed class KafkaAuthorizer(KafkaDispatcher requests, KafkaContext con
             new SyncGroupResponse(KafkaError.GroupAuthorizationFailed, null, null, default),
         HeartbeatRequest heartbeat when !may.Group(Operation.Read, heartbeat.Group) =>
             new HeartbeatResponse(KafkaError.GroupAuthorizationFailed),
+        ConsumerGroupHeartbeatRequest heartbeat =>
+            !may.Group(Operation.Read, heartbeat.Group) ? new ConsumerGroupHeartbeatResponse(KafkaError.GroupAuthorizationFailed)
+            : heartbeat.Topics?.FirstOrDefault(topic => !may.Topic(Operation.Describe, topic)) is not null
+                ? new ConsumerGroupHeartbeatResponse(KafkaError.TopicAuthorizationFailed)
+            : null,
         LeaveGroupRequest leave when !may.Group(Operation.Read, leave.Group) =>
             new LeaveGroupResponse(KafkaError.GroupAuthorizationFailed, []),
         OffsetCommitRequest commit when !may.Group(Operation.Read, commit.Group) => new OffsetCommitResponse(
@@ -105,6 +122,23 @@ internal sealed class KafkaAuthorizer(KafkaDispatcher requests, KafkaContext con
         InitProducerIdRequest { TransactionalId: null } when !may.AnyTopic(Operation.Write) && !may.Cluster(Operation.IdempotentWrite) =>
             new InitProducerIdResponse(KafkaError.ClusterAuthorizationFailed),
         InitProducerIdRequest or ITransactionRequest or TxnOffsetCommitRequest or ProduceRequest => RefusedTransactional(request, may),
+        _ => RefusedForCluster(request, may),
+    };
+
+    private static IKafkaResponse? RefusedForCluster(object request, KafkaRights may) => request switch
+    {
+        ElectLeadersRequest when !may.Cluster(Operation.Alter) => new ElectLeadersResponse(KafkaError.ClusterAuthorizationFailed, []),
+        AlterReassignmentsRequest alter when !may.Cluster(Operation.Alter) =>
+            new AlterReassignmentsResponse(KafkaError.ClusterAuthorizationFailed, alter.MayChangeFactor, []),
+        ListReassignmentsRequest when !may.Cluster(Operation.Describe) =>
+            new ListReassignmentsResponse(KafkaError.ClusterAuthorizationFailed),
+        DescribeQuorumRequest when !may.Cluster(Operation.Describe) => new DescribeQuorumResponse(KafkaError.ClusterAuthorizationFailed),
+        ListConfigResourcesRequest when !may.Cluster(Operation.DescribeConfigs) =>
+            new ListConfigResourcesResponse(KafkaError.ClusterAuthorizationFailed, []),
+        DescribeClientQuotasRequest when !may.Cluster(Operation.DescribeConfigs) =>
+            new DescribeClientQuotasResponse(KafkaError.ClusterAuthorizationFailed, []),
+        AlterClientQuotasRequest alter when !may.Cluster(Operation.AlterConfigs) => new AlterClientQuotasResponse(
+            [.. alter.Entries.Select(static entry => new AlteredQuota(entry.Entity, KafkaError.ClusterAuthorizationFailed))]),
         DescribeLogDirsRequest when !may.Cluster(Operation.Describe) =>
             new DescribeLogDirsResponse(KafkaError.ClusterAuthorizationFailed, "", [], -1, -1),
         DescribeAclsRequest when !may.Cluster(Operation.Describe) => new DescribeAclsResponse(KafkaError.ClusterAuthorizationFailed, []),

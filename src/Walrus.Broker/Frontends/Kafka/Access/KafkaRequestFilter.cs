@@ -38,6 +38,8 @@ internal static class KafkaRequestFilter
             list with { Groups = [.. list.Groups.Where(group => may.Group(Operation.Describe, group.Group))] },
         DescribeGroupsResponse described => new DescribeGroupsResponse(
             [.. described.Groups.Select(group => group.Rights == NoRights ? group : group with { Rights = may.BitsOfGroup(group.Group) })]),
+        ConsumerGroupDescribeResponse described =>
+            new ConsumerGroupDescribeResponse([.. described.Groups.Select(group => Show(group, may))]),
         OffsetFetchResponse offsets => ShowOffsets(offsets, (OffsetFetchRequest)request, may),
         ListTransactionsResponse list =>
             list with { Transactions = [.. list.Transactions.Where(one => may.Transaction(Operation.Describe, one.TransactionalId))] },
@@ -126,6 +128,10 @@ internal static class KafkaRequestFilter
         DescribeGroupsRequest describe when Divide(describe.Groups, group => may.Group(Operation.Describe, group)) is var (rest, denied) =>
             Filtered<DescribeGroupsResponse>(describe with { Groups = rest }, response => new(
                 [.. response.Groups, .. denied.Select(static group => new DescribedGroup(GroupDenied, group, "", "", "", [], NoRights))])),
+        ConsumerGroupDescribeRequest describe when Divide(describe.Groups, group => may.Group(Operation.Describe, group)) is var (
+            rest, denied) =>
+            Filtered<ConsumerGroupDescribeResponse>(describe with { Groups = rest }, response =>
+                new([.. response.Groups, .. denied.Select(static group => new DescribedConsumerGroup(GroupDenied, group))])),
         DeleteGroupsRequest delete when Divide(delete.Groups, group => may.Group(Operation.Delete, group)) is var (rest, denied) =>
             Filtered<DeleteGroupsResponse>(delete with { Groups = rest }, response =>
                 new([.. response.Groups, .. denied.Select(static group => new DeletedGroup(group, GroupDenied))])),
@@ -184,11 +190,24 @@ internal static class KafkaRequestFilter
             topic.Topic, [.. topic.Partitions.Select(partition => new CommittedPosition(partition, -1, -1, "") { Error = error })])),
     ];
 
-    private static bool Allows(KafkaRights may, Operation operation, ConfigResource type, string name) =>
-        type == ConfigResource.Topic ? may.Topic(operation, name) : may.Cluster(operation);
+    /// <summary>As in Kafka, a group is hidden as a whole if the client may not describe one of its topics.</summary>
+    private static DescribedConsumerGroup Show(DescribedConsumerGroup group, KafkaRights may) =>
+        group.Members.SelectMany(
+            static member => member.Assignment.Concat(member.Target).Select(static topic => topic.Name).Concat(member.Topics))
+            .All(topic => may.Topic(Operation.Describe, topic))
+            ? group.Rights == NoRights ? group : group with { Rights = may.BitsOfGroup(group.Group) }
+            : new DescribedConsumerGroup(TopicDenied, group.Group);
+
+    private static bool Allows(KafkaRights may, Operation operation, ConfigResource type, string name) => type switch
+    {
+        ConfigResource.Topic => may.Topic(operation, name),
+        ConfigResource.Group => may.Group(operation, name),
+        _ => may.Cluster(operation),
+    };
 
     private static KafkaError ErrorOf(ConfigResource type) =>
-        type == ConfigResource.Topic ? TopicDenied : KafkaError.ClusterAuthorizationFailed;
+        type switch { ConfigResource.Topic => TopicDenied, ConfigResource.Group => GroupDenied,
+            _ => KafkaError.ClusterAuthorizationFailed };
 
     private static FilteredRequest Filtered<T>(object request, Func<T, T> add)
         where T : IKafkaResponse => new(request, response => add((T)response));

@@ -14,6 +14,10 @@ internal static class BrokerConfigs
         yield return Of("compression.type", "producer", ConfigType.Text);
         yield return Of("default.replication.factor", Text(defaults.ReplicationFactor), ConfigType.Int);
         yield return Of("delete.topic.enable", "true", ConfigType.Boolean);
+        yield return Of(
+            "group.consumer.heartbeat.interval.ms", Text((long)KafkaLimits.ConsumerHeartbeatInterval.TotalMilliseconds), ConfigType.Int);
+        yield return Of(
+            "group.consumer.session.timeout.ms", Text((long)KafkaLimits.ConsumerSessionTimeout.TotalMilliseconds), ConfigType.Int);
         yield return Of("group.initial.rebalance.delay.ms", Text((long)options.FirstRebalanceDelay.TotalMilliseconds), ConfigType.Int);
         yield return Of("group.max.session.timeout.ms", Text((long)KafkaLimits.SessionTimeoutMax.TotalMilliseconds), ConfigType.Int);
         yield return Of("group.min.session.timeout.ms", Text((long)KafkaLimits.SessionTimeoutMin.TotalMilliseconds), ConfigType.Int);

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Walrus.Broker.Node.KafkaGroups;
 using Walrus.Broker.Results;
 using Walrus.Broker.Services;
 using Walrus.Cluster;
@@ -6,15 +7,21 @@ using Walrus.Kafka;
 
 namespace Walrus.Broker.Frontends.Kafka.Configs;
 
-/// <summary>DescribeConfigs, AlterConfigs and IncrementalAlterConfigs.</summary>
+/// <summary>Handles DescribeConfigs, AlterConfigs, IncrementalAlterConfigs and ListConfigResources.</summary>
 internal sealed class ConfigsHandler(KafkaContext context) : IKafkaHandler
 {
     /// <inheritdoc/>
-    public IEnumerable<ApiKey> Keys => [ApiKey.DescribeConfigs, ApiKey.AlterConfigs, ApiKey.IncrementalAlterConfigs];
+    public IEnumerable<ApiKey> Keys =>
+        [ApiKey.DescribeConfigs, ApiKey.AlterConfigs, ApiKey.IncrementalAlterConfigs, ApiKey.ListConfigResources];
 
     /// <inheritdoc/>
     public async ValueTask<KafkaReply> HandleAsync(KafkaCall call)
     {
+        if (call.Fields is ListConfigResourcesRequest list)
+        {
+            return new KafkaReply(await ListAsync(list));
+        }
+
         if (call.Fields is DescribeConfigsRequest describe)
         {
             List<DescribedResource> described = [];
@@ -37,8 +44,38 @@ internal sealed class ConfigsHandler(KafkaContext context) : IKafkaHandler
         return new KafkaReply(new AlterConfigsResponse(altered));
     }
 
+    /// <summary>Omits groups, because every group with configs is in the response to ListGroups.</summary>
+    private async ValueTask<ListConfigResourcesResponse> ListAsync(ListConfigResourcesRequest request)
+    {
+        if (!await context.Topics.TryCatchUpAsync())
+        {
+            return new ListConfigResourcesResponse(KafkaError.RequestTimedOut, []);
+        }
+
+        ClusterMetadata state = context.View.State;
+        IEnumerable<(ConfigResource Type, string Name)> all = state.Topics.Values.Where(static topic => !topic.IsInternal)
+            .Select(static topic => (ConfigResource.Topic, topic.Name.Value))
+            .Concat(state.Nodes.Keys.Where(context.View.IsLive).Select(static node => (ConfigResource.Broker, $"{node}")));
+        return new(KafkaError.None, [.. all.Where(resource => request.Types.Count == 0 || request.Types.Contains(resource.Type))]);
+    }
+
+    private async ValueTask<GroupConfigResult> SendAsync(GroupConfigRequest request) =>
+        request.Group.Length == 0 ? new(KafkaError.InvalidRequest, "the group ID is empty")
+        : context.View.State.Level < FormatLevel.Two
+            ? new(KafkaError.InvalidRequest, "group configs need format level 2: run `walrus-cli cluster level 2`")
+        : await context.EnsureCoordinatorsAsync(GroupTopic.Name) ? await context.Data.KafkaGroups.Configs.SendAsync(request)
+        : new(KafkaError.RequestTimedOut);
+
     private async ValueTask<DescribedResource> DescribeAsync(ConfigQuery query)
     {
+        if (query.Type == ConfigResource.Group)
+        {
+            GroupConfigResult group = await SendAsync(new GroupConfigRequest(query.Name, []));
+            return new DescribedResource(
+                group.Error, query.Type, query.Name, group.Error == KafkaError.None ? Wanted(query, group.Settings.Describe()) : [],
+                group.Reason);
+        }
+
         if (query.Type == ConfigResource.Topic)
         {
             (TopicMetadata? topic, KafkaError error, string? reason) = await FindAsync(query.Name);
@@ -59,6 +96,12 @@ internal sealed class ConfigsHandler(KafkaContext context) : IKafkaHandler
 
     private async ValueTask<(KafkaError Error, string? Reason)> ChangeAsync(ConfigChanges changes, AlterConfigsRequest request)
     {
+        if (changes.Type == ConfigResource.Group)
+        {
+            GroupConfigResult group = await SendAsync(new(changes.Name, changes.Changes, request.ReplacesAll, request.ValidateOnly));
+            return (group.Error, group.Reason);
+        }
+
         if (changes.Type != ConfigResource.Topic)
         {
             return (KafkaError.InvalidRequest, changes.Type == ConfigResource.Broker

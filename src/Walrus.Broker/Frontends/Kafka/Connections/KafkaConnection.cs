@@ -206,11 +206,7 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
         fields = null;
         if (!RequestHeader.TryRead(body, out header, out KafkaReader from))
         {
-            LogNotOffered(
-                _services.Log,
-                _client.HostText,
-                body.Length > 1 ? BinaryPrimitives.ReadInt16BigEndian(body.Span) : (short)-1,
-                body.Length > 3 ? BinaryPrimitives.ReadInt16BigEndian(body.Span[2..]) : (short)-1);
+            _services.Unsupported.Report(_client.HostText, body.Span);
             return false;
         }
 
@@ -341,13 +337,6 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
         LogLevel.Warning,
         "A Kafka client at {Client} sent a request with the invalid or excessive length {Length}; the connection is closed")]
     private static partial void LogBadLength(ILogger logger, string client, int length);
-
-    [LoggerMessage(
-        1601,
-        LogLevel.Warning,
-        "A Kafka client at {Client} sent unsupported API {Key} version {Version}; the connection is closed. "
-            + "Configure clients that skip ApiVersions for Kafka 2.8 or older")]
-    private static partial void LogNotOffered(ILogger logger, string client, short key, short version);
 
     [LoggerMessage(
         1602, LogLevel.Warning, "A Kafka client at {Client} sent a malformed {Key} v{Version} request; the connection is closed")]

@@ -16,6 +16,8 @@ internal sealed record KafkaConnectionServices(
 {
     public FlowControl Flow => Requests.Flow;
 
+    public UnsupportedRequests Unsupported { get; } = new(Log);
+
     public KafkaThrottle Throttle { get; } = new(Requests, Requests.Flow.Quotas, Time);
 
     /// <summary>The maximum bytes of small responses to coalesce into one write.</summary>

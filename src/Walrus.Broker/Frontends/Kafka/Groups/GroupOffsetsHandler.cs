@@ -15,13 +15,17 @@ internal sealed class GroupOffsetsHandler(KafkaContext context, GroupHost groups
     private const short AbortableFrom = 4;
     private const short AddsFrom = 5;
 
+    /// <summary>The first OffsetCommit version that members of KIP-848 may send.</summary>
+    private const short EpochsFrom = 9;
+
     /// <inheritdoc/>
     public IEnumerable<ApiKey> Keys => [ApiKey.OffsetCommit, ApiKey.TxnOffsetCommit, ApiKey.OffsetFetch, ApiKey.OffsetDelete];
 
     /// <inheritdoc/>
     public async ValueTask<KafkaReply> HandleAsync(KafkaCall call) => new(call.Fields switch
     {
-        OffsetCommitRequest commit => await CommitAsync(commit, call.StopWaiting),
+        OffsetCommitRequest commit => await CommitAsync(
+            commit, call.Header.Version >= EpochsFrom ? CommitKind.WithEpoch : CommitKind.WithGeneration, call.StopWaiting),
         TxnOffsetCommitRequest commit => await StageAsync(commit, call),
         OffsetFetchRequest fetch => new OffsetFetchResponse(
             await Task.WhenAll(fetch.Groups.Select(query => FetchAsync(query, fetch.RequiresStable, call.StopWaiting)))),
@@ -29,7 +33,7 @@ internal sealed class GroupOffsetsHandler(KafkaContext context, GroupHost groups
         _ => throw new InvalidOperationException($"{call.Fields} is not a group offset request."),
     });
 
-    private async Task<IKafkaResponse> CommitAsync(OffsetCommitRequest request, CancellationToken stopWaiting)
+    private async Task<IKafkaResponse> CommitAsync(OffsetCommitRequest request, CommitKind kind, CancellationToken stopWaiting)
     {
         if (await ValidateAsync(request.Topics) is not { } commit)
         {
@@ -38,7 +42,7 @@ internal sealed class GroupOffsetsHandler(KafkaContext context, GroupHost groups
 
         return await groups.AskAsync(
             request.Group,
-            (table, now, effects, _) => Answer(table.Commit(request.Group, request.Member, commit.Positions, now, effects)),
+            (table, now, effects, _) => Answer(table.Commit(request.Group, request.Member, commit.Positions, now, effects, kind)),
             Answer,
             stopWaiting);
 
@@ -108,9 +112,14 @@ internal sealed class GroupOffsetsHandler(KafkaContext context, GroupHost groups
         ClusterMetadata state = context.View.State;
         IKafkaResponse response = await groups.AskAsync(
             query.Group,
-            (table, _, _, _) => new OffsetFetchResponse([new GroupPositions(query.Group, KafkaError.None, Positions(
-                query, table.PositionsOf(query.Group), requiresStable ? table.UnstableOf(query.Group) : new HashSet<PositionKey>(),
-                state))]),
+            (table, _, _, _) =>
+            {
+                KafkaError error = table.CheckFetch(query.Group, query.Member);
+                IReadOnlySet<PositionKey> unstable = requiresStable ? table.UnstableOf(query.Group) : new HashSet<PositionKey>();
+                return new OffsetFetchResponse(
+                    [new(query.Group, error,
+                        error == KafkaError.None ? Positions(query, table.PositionsOf(query.Group), unstable, state) : [])]);
+            },
             _ => new OffsetFetchResponse([CoordinatorErrors.Unavailable(query)]),
             stopWaiting);
         return ((OffsetFetchResponse)response).Groups[0];

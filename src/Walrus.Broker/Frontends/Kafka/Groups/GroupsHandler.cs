@@ -3,14 +3,14 @@ using Walrus.Kafka;
 
 namespace Walrus.Broker.Frontends.Kafka.Groups;
 
-/// <summary>Handles DescribeGroups, ListGroups and DeleteGroups.</summary>
+/// <summary>Handles DescribeGroups, ConsumerGroupDescribe, ListGroups and DeleteGroups.</summary>
 internal sealed class GroupsHandler(GroupHost groups) : IKafkaHandler
 {
     // The authorized-operations bits for READ, DELETE and DESCRIBE. The authorizer narrows them for an authenticated user.
     private const int AllRights = 0b1_0100_1000;
 
     /// <inheritdoc/>
-    public IEnumerable<ApiKey> Keys => [ApiKey.DescribeGroups, ApiKey.ListGroups, ApiKey.DeleteGroups];
+    public IEnumerable<ApiKey> Keys => [ApiKey.DescribeGroups, ApiKey.ConsumerGroupDescribe, ApiKey.ListGroups, ApiKey.DeleteGroups];
 
     /// <inheritdoc/>
     public async ValueTask<KafkaReply> HandleAsync(KafkaCall call) => new(call.Fields switch
@@ -19,6 +19,8 @@ internal sealed class GroupsHandler(GroupHost groups) : IKafkaHandler
             await Task.WhenAll(
                 describe.Groups.Select(group =>
                     DescribeAsync(group, describe.WantsRights ? AllRights : MetadataResponse.RightsNotRequested, call.StopWaiting)))),
+        ConsumerGroupDescribeRequest describe => new ConsumerGroupDescribeResponse(
+            await Task.WhenAll(describe.Groups.Select(group => DescribeConsumersAsync(group, describe.WantsRights, call.StopWaiting)))),
         ListGroupsRequest list => await ListAsync(list, call.StopWaiting),
         DeleteGroupsRequest delete =>
             new DeleteGroupsResponse(await Task.WhenAll(delete.Groups.Select(group => DeleteAsync(group, call.StopWaiting)))),
@@ -32,6 +34,13 @@ internal sealed class GroupsHandler(GroupHost groups) : IKafkaHandler
             error => new DescribeGroupsResponse([new DescribedGroup(error, group, "", "", "", [], rights)]),
             stopWaiting)).Groups[0];
 
+    private async Task<DescribedConsumerGroup> DescribeConsumersAsync(string group, bool wantsRights, CancellationToken stopWaiting) =>
+        ((ConsumerGroupDescribeResponse)await groups.AskAsync(
+            group,
+            (table, now, _, _) => new ConsumerGroupDescribeResponse([table.DescribeConsumers(group, now)]),
+            error => new ConsumerGroupDescribeResponse([new DescribedConsumerGroup(error, group)]),
+            stopWaiting)).Groups[0] with { Rights = wantsRights ? AllRights : MetadataResponse.RightsNotRequested };
+
     private async Task<DeletedGroup> DeleteAsync(string group, CancellationToken stopWaiting) =>
         ((DeleteGroupsResponse)await groups.AskAsync(
             group,
@@ -41,11 +50,6 @@ internal sealed class GroupsHandler(GroupHost groups) : IKafkaHandler
 
     private async Task<ListGroupsResponse> ListAsync(ListGroupsRequest request, CancellationToken stopWaiting)
     {
-        if (request.Types.Count > 0 && !request.Types.Contains(ListGroupsResponse.ClassicType, StringComparer.OrdinalIgnoreCase))
-        {
-            return new ListGroupsResponse(KafkaError.None, []);
-        }
-
         GroupCoordinator[]? coordinators = await groups.ConfirmAllAsync(stopWaiting);
         IKafkaResponse?[] parts = await Task.WhenAll((coordinators ?? []).Select(static coordinator =>
             coordinator.AskAsync(static (table, _, _, _) => new ListGroupsResponse(KafkaError.None, [.. table.List()]))));
@@ -57,6 +61,7 @@ internal sealed class GroupsHandler(GroupHost groups) : IKafkaHandler
         return new ListGroupsResponse(KafkaError.None,
         [
             .. parts.OfType<ListGroupsResponse>().SelectMany(static part => part.Groups)
+                .Where(group => request.Types.Count == 0 || request.Types.Contains(group.Type, StringComparer.OrdinalIgnoreCase))
                 .Where(group => request.States.Count == 0 || request.States.Contains(group.State, StringComparer.OrdinalIgnoreCase)),
         ]);
     }

@@ -4,11 +4,12 @@ using Walrus.Kafka.Groups;
 
 namespace Walrus.Broker.Frontends.Kafka.Groups;
 
-/// <summary>JoinGroup, SyncGroup, Heartbeat and LeaveGroup.</summary>
+/// <summary>Handles JoinGroup, SyncGroup, Heartbeat, LeaveGroup and ConsumerGroupHeartbeat.</summary>
 internal sealed class MembersHandler(GroupHost groups) : IKafkaHandler
 {
     /// <inheritdoc/>
-    public IEnumerable<ApiKey> Keys => [ApiKey.JoinGroup, ApiKey.SyncGroup, ApiKey.Heartbeat, ApiKey.LeaveGroup];
+    public IEnumerable<ApiKey> Keys =>
+        [ApiKey.JoinGroup, ApiKey.SyncGroup, ApiKey.Heartbeat, ApiKey.LeaveGroup, ApiKey.ConsumerGroupHeartbeat];
 
     /// <inheritdoc/>
     public async ValueTask<KafkaReply> HandleAsync(KafkaCall call) => new(await (call.Fields switch
@@ -17,8 +18,7 @@ internal sealed class MembersHandler(GroupHost groups) : IKafkaHandler
             join.Group,
             (table, now, effects, asker) =>
             {
-                table.Join(
-                    join, call.Header.Version, new GroupClient(call.Header.ClientId ?? "", call.Client.HostText), asker, now, effects);
+                table.Join(join, call.Header.Version, ClientOf(call), asker, now, effects);
                 return null;
             },
             error => new JoinGroupResponse(error) { MemberId = join.MemberId },
@@ -42,6 +42,15 @@ internal sealed class MembersHandler(GroupHost groups) : IKafkaHandler
             (table, now, effects, _) => table.Leave(leave, now, effects),
             static error => new LeaveGroupResponse(error, []),
             call.StopWaiting),
+        ConsumerGroupHeartbeatRequest heartbeat => GroupTable.Validate(heartbeat, call.Header.Version) is { } invalid
+            ? Task.FromResult<IKafkaResponse>(invalid)
+            : groups.AskAsync(
+                heartbeat.Group,
+                (table, now, effects, _) => table.Heartbeat(heartbeat, ClientOf(call), call.Principal, now, effects),
+                static error => new ConsumerGroupHeartbeatResponse(error),
+                call.StopWaiting),
         _ => throw new InvalidOperationException($"{call.Fields} is not a group membership request."),
     }));
+
+    private static GroupClient ClientOf(KafkaCall call) => new(call.Header.ClientId ?? "", call.Client.HostText);
 }

@@ -12,6 +12,9 @@ internal static class CoordinatorErrors
         JoinGroupRequest join => new JoinGroupResponse(error) { MemberId = join.MemberId },
         SyncGroupRequest => SyncGroupResponse.Failed(error),
         HeartbeatRequest => new HeartbeatResponse(error),
+        ConsumerGroupHeartbeatRequest => new ConsumerGroupHeartbeatResponse(error),
+        ConsumerGroupDescribeRequest describe =>
+            new ConsumerGroupDescribeResponse([.. describe.Groups.Select(group => new DescribedConsumerGroup(error, group))]),
         LeaveGroupRequest => new LeaveGroupResponse(error, []),
         OffsetCommitRequest commit => new OffsetCommitResponse(Errors(commit.Topics, error)),
         OffsetDeleteRequest => new OffsetDeleteResponse(error, []),
@@ -36,6 +39,9 @@ internal static class CoordinatorErrors
         InitProducerIdRequest or ITransactionRequest or TxnOffsetCommitRequest =>
             Reject(request, KafkaError.TransactionalIdAuthorizationFailed),
         DescribeTransactionsRequest => Reject(request, KafkaError.TransactionalIdNotFound),
+        ConsumerGroupHeartbeatRequest => new ConsumerGroupHeartbeatResponse(
+            KafkaError.UnsupportedVersion, "group.protocol=consumer needs format level 2: run `walrus-cli cluster level 2`"),
+        ConsumerGroupDescribeRequest => Reject(request, KafkaError.GroupIdNotFound),
         _ => null,
     };
 

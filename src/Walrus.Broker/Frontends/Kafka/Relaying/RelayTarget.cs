@@ -2,6 +2,7 @@ using System.Buffers;
 using Walrus.Broker.Node.Coordinators;
 using Walrus.Broker.Security;
 using Walrus.Kafka;
+using Walrus.Security;
 
 namespace Walrus.Broker.Frontends.Kafka.Relaying;
 
@@ -12,25 +13,29 @@ internal sealed class RelayTarget(KafkaDispatcher dispatcher) : IRelayTarget
 {
     /// <inheritdoc/>
     public async ValueTask<ReadOnlyMemory<byte>> ExecuteAsync(ReadOnlyMemory<byte> frame) =>
-        await DispatchAsync(Decode(frame, new ClientOrigin(null, null), CancellationToken.None)!.Value with { Frame = frame });
+        await DispatchAsync(Decode(frame, new RelayOrigin("/unknown"), CancellationToken.None)!.Value with { Frame = frame });
 
     /// <inheritdoc/>
     public async ValueTask<ReadOnlyMemory<byte>?> ExecuteRelayedAsync(
         RelayOrigin origin, ReadOnlyMemory<byte> frame, CancellationToken cancellationToken) =>
-        Decode(
-            frame, new ClientOrigin(null, null) { HostText = origin.Host, Connection = origin.Connection }, cancellationToken) is { } call
-            ? await DispatchAsync(call with { IsRelayed = true })
-            : default(ReadOnlyMemory<byte>?);
+        Decode(frame, origin, cancellationToken) is { } call
+            ? await DispatchAsync(call with { IsRelayed = true }) : default(ReadOnlyMemory<byte>?);
 
-    private static KafkaCall? Decode(ReadOnlyMemory<byte> frame, ClientOrigin client, CancellationToken cancellationToken) =>
-        RequestHeader.TryRead(frame, out RequestHeader header, out KafkaReader from)
-        && RequestReading.Read(header.Range.Key, ref from) is { } fields
-        && !from.IsBroken
-            ? new KafkaCall(header, fields, client, cancellationToken, cancellationToken)
-            {
-                Session = new ClientSession(client.HostText, isSecure: false),
-            }
+    private static KafkaCall? Decode(ReadOnlyMemory<byte> frame, RelayOrigin origin, CancellationToken cancellationToken)
+    {
+        ClientOrigin client = new(null, null) { HostText = origin.Host, Connection = origin.Connection };
+        ClientSession session = new(origin.Principal?.Host ?? origin.Host, isSecure: false);
+        if (origin.Principal is { } principal)
+        {
+            session.Enter(principal.User, new LoginTerms { Subject = principal.Subject });
+        }
+
+        return RequestHeader.TryRead(frame, out RequestHeader header, out KafkaReader from)
+            && RequestReading.Read(header.Range.Key, ref from) is { } fields
+            && !from.IsBroken
+            ? new KafkaCall(header, fields, client, cancellationToken, cancellationToken) { Session = session }
             : null;
+    }
 
     private async ValueTask<ReadOnlyMemory<byte>> DispatchAsync(KafkaCall call)
     {

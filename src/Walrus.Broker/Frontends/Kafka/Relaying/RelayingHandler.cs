@@ -126,6 +126,13 @@ internal sealed class RelayingHandler(IKafkaHandler here, ICoordinatorHost coord
             groups => describe with { Groups = groups },
             DescribeGroupsResponse.Read,
             static answer => answer.Groups)),
+        ConsumerGroupDescribeRequest describe => new ConsumerGroupDescribeResponse(await ScatterAsync(
+            call,
+            describe.Groups,
+            static group => group,
+            groups => describe with { Groups = groups },
+            ConsumerGroupDescribeResponse.Read,
+            static answer => answer.Groups)),
         DeleteGroupsRequest delete => new DeleteGroupsResponse(await ScatterAsync(
             call,
             delete.Groups,
@@ -180,6 +187,8 @@ internal sealed class RelayingHandler(IKafkaHandler here, ICoordinatorHost coord
         JoinGroupRequest join => [join.Group],
         SyncGroupRequest sync => [sync.Group],
         HeartbeatRequest heartbeat => [heartbeat.Group],
+        ConsumerGroupHeartbeatRequest heartbeat => [heartbeat.Group],
+        ConsumerGroupDescribeRequest describe => describe.Groups,
         LeaveGroupRequest leave => [leave.Group],
         OffsetCommitRequest commit => [commit.Group],
         OffsetDeleteRequest delete => [delete.Group],
@@ -200,13 +209,9 @@ internal sealed class RelayingHandler(IKafkaHandler here, ICoordinatorHost coord
 
         public ValueTask<NodeResponse> ForwardAsync(NodeId coordinator, TimeSpan timeout) =>
             relay.ForwardAsync(
-                coordinator, new RelayOrigin(call.Client.HostText, call.Client.Connection), call.Frame, timeout, call.StopWaiting);
+                coordinator, new RelayOrigin(call.Client.HostText, call.Client.Connection, call.Principal), call.Frame, timeout,
+                call.StopWaiting);
 
         public KafkaReply Decode(NodeId coordinator, ReadOnlySpan<byte> payload) => new(new RelayedResponse(payload.ToArray()));
-    }
-
-    private sealed record RelayedResponse(byte[] Bytes) : IKafkaResponse
-    {
-        public void Write(KafkaWriter to) => to.Raw(Bytes);
     }
 }

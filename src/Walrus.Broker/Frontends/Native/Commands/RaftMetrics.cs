@@ -27,7 +27,9 @@ internal static class RaftMetrics
                 [[.. GroupMembers.NodesOf(members.Voters).Order()]],
                 GroupMembers.NodesOf(members.Voters.AddRange(members.Learners)).Distinct()
                     .ToDictionary(node => node, _ => new MemberDocument()))),
-            Replication = status.IsLeader ? Matched(status) : null,
+            Replication = status.IsLeader
+                ? GroupMembers.MatchedOf(status).ToDictionary(static pair => pair.Key, static pair => new LogPositionDocument(pair.Value))
+                : null,
         };
 
         JsonNode json = JsonSerializer.SerializeToNode(document, ProtocolJson.Default.MetricsDocument)!;
@@ -49,17 +51,4 @@ internal static class RaftMetrics
         Role.Candidate or Role.PreCandidate => "Candidate",
         _ => status.Members.IsVoter(status.Id) ? "Follower" : "Learner",
     };
-
-    private static Dictionary<long, LogPositionDocument> Matched(RaftStatus status)
-    {
-        // After a disk replacement, a node can briefly be a member with both its old and its new store. The new store wins.
-        Dictionary<long, LogPositionDocument> matched = [];
-        foreach (FollowerStatus follower in status.Followers.OrderBy(follower => RaftMember.StoreOf(follower.Id)))
-        {
-            matched[RaftMember.NodeOf(follower.Id).Value] = new LogPositionDocument(follower.Matched.Value);
-        }
-
-        matched[RaftMember.NodeOf(status.Id).Value] = new LogPositionDocument(status.Last.Index.Value);
-        return matched;
-    }
 }

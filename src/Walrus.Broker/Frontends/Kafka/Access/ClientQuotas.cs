@@ -1,0 +1,49 @@
+using Walrus.Kafka;
+using Walrus.Security;
+
+namespace Walrus.Broker.Frontends.Kafka.Access;
+
+/// <summary>Maps Kafka's client quotas to the byte rates of users, which are the only quotas.</summary>
+internal static class ClientQuotas
+{
+    private const string UserType = "user";
+    private const string Produce = "producer_byte_rate";
+    private const string Consume = "consumer_byte_rate";
+
+    public static QuotaEntry[] Describe(DescribeClientQuotasRequest request, AccessTable table) =>
+    [
+        .. from user in table.Users.Values
+           where request.Filters.All(filter => filter.Type == UserType && filter.Accepts(user.Name))
+               && (request.Filters.Count > 0 || !request.IsStrict)
+           let rates = new QuotaValue[] { new(Produce, user.SentBytesMax), new(Consume, user.ReceivedBytesMax) }
+               .Where(static rate => rate.Value is not null).ToArray()
+           where rates.Length > 0
+           select new QuotaEntry([new QuotaEntity(UserType, user.Name)], rates),
+    ];
+
+    /// <summary>Returns the changed user, or the reason why the change is invalid.</summary>
+    public static (User? User, string? Problem) Apply(QuotaEntry change, AccessTable table)
+    {
+        if (change.Entity is not [{ Type: UserType, Name: { } name }])
+        {
+            return (null, "quotas apply only to single users, not to client IDs, addresses or defaults");
+        }
+
+        if (!table.Users.TryGetValue(name, out User? user))
+        {
+            return (null, "the user does not exist: create it with `walrus-cli users create`");
+        }
+
+        foreach ((string key, double? rate) in change.Values)
+        {
+            if (key is not (Produce or Consume) || rate is not (null or (>= 1 and <= Limits.MetadataNumberMax)))
+            {
+                return (null, $"the only quotas are {Produce} and {Consume}, of at least 1 byte per second");
+            }
+
+            user = key == Produce ? user with { SentBytesMax = (long?)rate } : user with { ReceivedBytesMax = (long?)rate };
+        }
+
+        return (user, null);
+    }
+}

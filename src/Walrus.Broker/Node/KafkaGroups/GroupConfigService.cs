@@ -1,0 +1,109 @@
+using System.Buffers;
+using Walrus.Broker.Node.Coordinators;
+using Walrus.Cluster;
+using Walrus.Kafka;
+using Walrus.Kafka.Groups;
+using Walrus.Peers;
+using GroupTable = Walrus.Kafka.Groups.GroupTable;
+
+namespace Walrus.Broker.Node.KafkaGroups;
+
+/// <summary>Changes a group's configs. Without changes, it only reads them.</summary>
+internal sealed record GroupConfigRequest(
+    string Group, IReadOnlyList<ConfigChange> Changes, bool ReplacesAll = false, bool ValidateOnly = false)
+{
+    public static GroupConfigRequest Read(ref KafkaReader from) => new(
+        from.Text(),
+        from.Values(static (ref KafkaReader at) => new ConfigChange(at.Text(), (ConfigOperation)at.Int8(), at.NullableText())),
+        from.Bool(),
+        from.Bool());
+
+    public ReadOnlyMemory<byte> Encode()
+    {
+        ArrayBufferWriter<byte> bytes = new();
+        KafkaWriter to = new(bytes, version: 0, isFlexible: true);
+        to.Text(Group);
+        to.Values(Changes, static (at, change) =>
+        {
+            at.Text(change.Name);
+            at.Int8((sbyte)change.Operation);
+            at.Text(change.Value);
+        });
+        to.Bool(ReplacesAll);
+        to.Bool(ValidateOnly);
+        return bytes.WrittenMemory;
+    }
+}
+
+internal sealed record GroupConfigResult(KafkaError Error, string? Reason = null, GroupSettings Settings = default) : IKafkaResponse
+{
+    public static GroupConfigResult Read(ref KafkaReader from) =>
+        new((KafkaError)from.Int16(), from.NullableText(), new(from.Int32(), from.Int32()));
+
+    public void Write(KafkaWriter to)
+    {
+        to.Error(Error);
+        to.Text(Reason);
+        to.Int32(Settings.SessionTimeoutMs);
+        to.Int32(Settings.HeartbeatIntervalMs);
+    }
+}
+
+/// <summary>Takes requests for group configs to the coordinator, because admin clients send them to any node.</summary>
+internal sealed class GroupConfigService(
+    IClusterView view, INodeRpcClient calls, CoordinatorHost<GroupTable, GroupCoordinator> groups, TimeProvider time) : IPeerRequestHandler
+{
+    private static readonly MessageKind Kind = new(7);
+
+    public void RegisterWith(PeerServices services) => services.OnRequest(ClusterChannels.Groups, Kind, this);
+
+    /// <summary>Retries while the coordinator changes, and then returns REQUEST_TIMED_OUT.</summary>
+    public async Task<GroupConfigResult> SendAsync(GroupConfigRequest request)
+    {
+        PeerCall<GroupConfigResult> call = new(calls, Kind, () => ExecuteAsync(request), request.Encode, GroupConfigResult.Read);
+        for (long began = time.GetTimestamp(); time.GetElapsedTime(began) < Limits.RouteWaitMax;)
+        {
+            if (groups.LeaderOf(request.Group) is { } leader
+                && (await CoordinatorRouter.SendAsync(view, leader.Node, call, Limits.RouteWaitMax)).Response
+                    is { Error: not (KafkaError.NotCoordinator or KafkaError.CoordinatorLoading) } result)
+            {
+                return result;
+            }
+
+            await Task.Delay(Limits.PlacementPause, time, CancellationToken.None);
+        }
+
+        return new GroupConfigResult(KafkaError.RequestTimedOut);
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask<PeerReply> HandleAsync(PeerMessage request, CancellationToken cancellationToken)
+    {
+        KafkaReader from = new(request.Payload, version: 0, isFlexible: true);
+        GroupConfigRequest decoded = GroupConfigRequest.Read(ref from);
+        if (from.IsBroken)
+        {
+            return PeerReply.Refuse(CoordinatorRelay.NotReady, "The group config request is malformed.");
+        }
+
+        ArrayBufferWriter<byte> response = new();
+        (await ExecuteAsync(decoded)).Write(new KafkaWriter(response, version: 0, isFlexible: true));
+        return PeerReply.Answer(new PeerPayload(response.WrittenMemory));
+    }
+
+    private async Task<GroupConfigResult> ExecuteAsync(GroupConfigRequest request) =>
+        await groups.ConfirmAsync([request.Group], CancellationToken.None) is var error and not KafkaError.None
+            ? new GroupConfigResult(error)
+            : (GroupConfigResult)await groups.AskAsync(
+                request.Group,
+                (table, now, effects, _) =>
+                {
+                    (GroupSettings next, string? problem) =
+                        (request.ReplacesAll ? default : table.SettingsOf(request.Group)).With(request.Changes);
+                    return problem is not null ? new GroupConfigResult(KafkaError.InvalidConfig, problem)
+                        : request.ValidateOnly || table.TryConfigure(request.Group, next, now, effects) ? new(KafkaError.None, null, next)
+                        : new(KafkaError.PolicyViolation, "the coordinator has too many groups: delete unused ones");
+                },
+                static refusal => new GroupConfigResult(refusal),
+                CancellationToken.None);
+}

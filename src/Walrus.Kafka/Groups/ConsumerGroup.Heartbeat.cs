@@ -1,0 +1,104 @@
+using Walrus.Kafka.Coordination;
+using static Walrus.Kafka.ConsumerGroupHeartbeatRequest;
+
+namespace Walrus.Kafka.Groups;
+
+/// <content>ConsumerGroupHeartbeat.</content>
+internal sealed partial class ConsumerGroup
+{
+    /// <summary>Handles a validated request.</summary>
+    public ConsumerGroupHeartbeatResponse Heartbeat(
+        ConsumerGroupHeartbeatRequest request, GroupClient client, GroupPrincipal? principal, TimeSpan now, CoordinatorEffects effects)
+    {
+        HashSet<PositionKey>? owned = request.Owned is null ? null : topics().KeysOf(request.Owned);
+        if (Admit(request, owned, out Slot? slot) is var error and not KafkaError.None)
+        {
+            return new ConsumerGroupHeartbeatResponse(error, error == KafkaError.UnreleasedInstanceId
+                ? $"instance {request.InstanceId} of group {name} is still running: stop it, or wait for its session to expire"
+                : null);
+        }
+
+        if (request.Epoch < JoinEpoch)
+        {
+            Leave(slot!, mayReturn: request.Epoch == AwayEpoch, now, effects);
+            return new ConsumerGroupHeartbeatResponse(KafkaError.None) { MemberId = request.MemberId, Epoch = request.Epoch };
+        }
+
+        ConsumerMember member = Merge(slot?.State, request, client, principal);
+        if (CheckLimits(member, slot?.State) is var limit and not KafkaError.None)
+        {
+            return new ConsumerGroupHeartbeatResponse(limit, $"the subscription is too large, or group {name} is full");
+        }
+
+        slot = Update(slot, member, new Report(request.Epoch, owned), now, effects);
+        IReadOnlyDictionary<PositionKey, int> assigned = slot.State.Assigned;
+
+        // A client repeats all fields after a lost response.
+        bool isKnown = assigned == member.Assigned && request.Epoch == member.Epoch && request.Epoch != JoinEpoch
+            && request.RebalanceTimeout is null && owned?.SetEquals(assigned.Keys) != false;
+        bool isWaiting = _isTargetStale || slot.State.Revoking.Count > 0 || assigned.Count != slot.Target!.Count;
+        return new ConsumerGroupHeartbeatResponse(KafkaError.None)
+        {
+            MemberId = member.Id,
+            Epoch = slot.State.Epoch,
+            Interval = isWaiting ? KafkaLimits.AssignmentInterval : Settings.HeartbeatInterval,
+            Assignment = isKnown ? null : topics().TopicsOf(assigned.Keys),
+        };
+    }
+
+    /// <summary>Finds the request's member and checks its epoch. <paramref name="slot"/> is null for a new member.</summary>
+    private KafkaError Admit(ConsumerGroupHeartbeatRequest request, HashSet<PositionKey>? owned, out Slot? slot)
+    {
+        KafkaError error = Find(new MemberReference(request.MemberId, request.InstanceId, request.Epoch), out slot);
+        if (request.Epoch == JoinEpoch)
+        {
+            return slot is { State: { IsAway: false, Classic: null } } && error == KafkaError.FencedInstanceId
+                ? KafkaError.UnreleasedInstanceId
+                : _members.TryGetValue(request.MemberId, out Slot? sameId) && sameId != slot ? KafkaError.InvalidRequest
+                : KafkaError.None;
+        }
+
+        // The previous epoch means that the response with the new one was lost.
+        return error != KafkaError.None ? error
+            : slot!.State is { Classic: not null } ? KafkaError.UnknownMemberId
+            : request.Epoch < JoinEpoch || request.Epoch == slot.State.Epoch ? KafkaError.None
+            : request.Epoch == slot.State.PreviousEpoch && owned?.IsSubsetOf(slot.State.Held) == true ? KafkaError.None
+            : KafkaError.FencedMemberEpoch;
+    }
+
+    private ConsumerMember Merge(
+        ConsumerMember? known, ConsumerGroupHeartbeatRequest request, GroupClient client, GroupPrincipal? principal)
+    {
+        string id = request.MemberId.Length > 0 ? request.MemberId : $"{newId()}";
+        ConsumerMember member = known ?? new ConsumerMember(id, request.InstanceId, client);
+        if (request.Epoch == JoinEpoch)
+        {
+            member = member with { Id = id, IsAway = false, Classic = null, Subscription = new([]), Assignor = null };
+        }
+
+        string? pattern = request.Pattern is null ? member.Subscription.Pattern : request.Pattern.Length == 0 ? null : request.Pattern;
+        TimeSpan timeout = request.RebalanceTimeout ?? member.RebalanceTimeout;
+        return member with
+        {
+            Client = client,
+            Rack = request.Rack ?? member.Rack,
+            RebalanceTimeout = timeout > KafkaLimits.RebalanceTimeoutMin ? timeout : KafkaLimits.RebalanceTimeoutMin,
+            Assignor = request.Assignor ?? member.Assignor,
+            Subscription = new Subscription(
+                request.Topics is null ? member.Subscription.Topics : Subscription.Normalize(request.Topics), pattern,
+                pattern is null ? null : principal),
+        };
+    }
+
+    private void Leave(Slot slot, bool mayReturn, TimeSpan now, CoordinatorEffects effects)
+    {
+        if (!mayReturn)
+        {
+            Remove(slot, effects);
+            return;
+        }
+
+        Renew(Put(slot.State with { IsAway = true, Revoking = ConsumerMember.NoPartitions }, now), now);
+        effects.Records.Add(new ConsumerGroupChanged(name, Epoch, [], [slot.State]));
+    }
+}

@@ -1,0 +1,61 @@
+using System.Collections.ObjectModel;
+
+namespace Walrus.Kafka.Groups;
+
+/// <summary>
+/// What a member consumes. The topics are sorted and distinct. Only a pattern has a principal, if the member has logged in.
+/// </summary>
+public sealed record Subscription(IReadOnlyList<string> Topics, string? Pattern = null, GroupPrincipal? Principal = null)
+{
+    /// <inheritdoc/>
+    public bool Equals(Subscription? other) => other is not null && Pattern == other.Pattern && Principal == other.Principal
+        && (ReferenceEquals(Topics, other.Topics) || Topics.SequenceEqual(other.Topics, StringComparer.Ordinal));
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => Topics.Aggregate(HashCode.Combine(Pattern, Principal), HashCode.Combine);
+
+    internal static string[] Normalize(IEnumerable<string> topics) =>
+        [.. topics.Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)];
+}
+
+/// <summary>The JoinGroup fields of a classic member in a group of KIP-848.</summary>
+public sealed record ClassicDetails(TimeSpan SessionTimeout, IReadOnlyList<GroupProtocol> Protocols);
+
+/// <summary>The stored state of a member in a group of KIP-848.</summary>
+public sealed record ConsumerMember(string Id, string? InstanceId, GroupClient Client)
+{
+    internal static readonly IReadOnlyDictionary<PositionKey, int> NoPartitions = ReadOnlyDictionary<PositionKey, int>.Empty;
+
+    /// <summary>The <c>client.rack</c>, which is only reported.</summary>
+    public string? Rack { get; init; }
+
+    /// <summary>The group epoch whose target the member had nothing to revoke for.</summary>
+    public int Epoch { get; init; }
+
+    /// <summary>The epoch in the request that raised <see cref="Epoch"/>. The member still sends it if the response was lost.</summary>
+    public int PreviousEpoch { get; init; }
+
+    /// <summary>True for a static member that has left and may return.</summary>
+    public bool IsAway { get; init; }
+
+    /// <summary>How long the member may take to revoke partitions.</summary>
+    public TimeSpan RebalanceTimeout { get; init; }
+
+    /// <summary>The subscription.</summary>
+    public Subscription Subscription { get; init; } = new([]);
+
+    /// <summary>The preferred assignor.</summary>
+    public string? Assignor { get; init; }
+
+    /// <summary>The partitions that the member may consume, each with the epoch in which it got it.</summary>
+    public IReadOnlyDictionary<PositionKey, int> Assigned { get; init; } = NoPartitions;
+
+    /// <summary>The partitions that the member must give up. No other member gets them until it has.</summary>
+    public IReadOnlyDictionary<PositionKey, int> Revoking { get; init; } = NoPartitions;
+
+    /// <summary>Set for a member that uses the classic protocol.</summary>
+    public ClassicDetails? Classic { get; init; }
+
+    /// <summary>The assigned and the revoking partitions.</summary>
+    public IEnumerable<PositionKey> Held => Assigned.Keys.Concat(Revoking.Keys);
+}

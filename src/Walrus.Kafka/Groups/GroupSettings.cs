@@ -1,0 +1,53 @@
+using System.Globalization;
+
+namespace Walrus.Kafka.Groups;
+
+/// <summary>The configs of a group of KIP-848. 0 means the default.</summary>
+public readonly record struct GroupSettings(int SessionTimeoutMs, int HeartbeatIntervalMs)
+{
+    private const string SessionName = "consumer.session.timeout.ms";
+    private const string HeartbeatName = "consumer.heartbeat.interval.ms";
+    private const int HeartbeatMsMin = 100;
+
+    /// <summary>How long a member may send no heartbeat.</summary>
+    public TimeSpan SessionTimeout =>
+        SessionTimeoutMs == 0 ? KafkaLimits.ConsumerSessionTimeout : TimeSpan.FromMilliseconds(SessionTimeoutMs);
+
+    /// <summary>The time between the heartbeats of a member that has its partitions.</summary>
+    public TimeSpan HeartbeatInterval =>
+        HeartbeatIntervalMs == 0 ? KafkaLimits.ConsumerHeartbeatInterval : TimeSpan.FromMilliseconds(HeartbeatIntervalMs);
+
+    /// <summary>Returns the configs for DescribeConfigs.</summary>
+    public DescribedConfig[] Describe() =>
+        [Describe(HeartbeatName, HeartbeatInterval, HeartbeatIntervalMs), Describe(SessionName, SessionTimeout, SessionTimeoutMs)];
+
+    /// <summary>Returns the changed settings, or the reason why a change is invalid.</summary>
+    public (GroupSettings Settings, string? Problem) With(IEnumerable<ConfigChange> changes)
+    {
+        GroupSettings next = this;
+        int max = (int)KafkaLimits.SessionTimeoutMax.TotalMilliseconds;
+        foreach ((string name, ConfigOperation operation, string? text) in changes)
+        {
+            int value = 0;
+            if (name is not (SessionName or HeartbeatName))
+            {
+                return (this, $"unknown group config {name}: use {SessionName} or {HeartbeatName}");
+            }
+
+            if (operation != ConfigOperation.Delete && !(operation == ConfigOperation.Set
+                && int.TryParse(text, NumberStyles.Integer, CultureInfo.InvariantCulture, out value) && value >= HeartbeatMsMin
+                    && value <= max))
+            {
+                return (this, $"invalid value for {name}: set a whole number from {HeartbeatMsMin} to {max}");
+            }
+
+            next = name == SessionName ? next with { SessionTimeoutMs = value } : next with { HeartbeatIntervalMs = value };
+        }
+
+        return next.HeartbeatInterval < next.SessionTimeout ? (next, null) : (this, $"{SessionName} must be greater than {HeartbeatName}");
+    }
+
+    private static DescribedConfig Describe(string name, TimeSpan value, int own) => new(
+        name, value.TotalMilliseconds.ToString(CultureInfo.InvariantCulture), own == 0 ? ConfigSource.Default : ConfigSource.Group,
+        ConfigType.Int);
+}

@@ -1,0 +1,110 @@
+using Walrus.Kafka.Coordination;
+using static Walrus.Kafka.ConsumerGroupHeartbeatRequest;
+
+namespace Walrus.Kafka.Groups;
+
+/// <content>The requests of KIP-848, and the migration between the two protocols.</content>
+public sealed partial class GroupTable
+{
+    /// <summary>Returns the error response if a request is invalid in any state. It can be slow, and needs no table.</summary>
+    public static ConsumerGroupHeartbeatResponse? Validate(ConsumerGroupHeartbeatRequest request, short version)
+    {
+        string? problem = request switch
+        {
+            { Group: "" } => "the group ID is empty",
+            { MemberId: "" } when version >= 1 || request.Epoch != JoinEpoch => "the member ID is empty",
+            { InstanceId: "" } => "the instance ID is empty",
+            { Epoch: < AwayEpoch } or { Epoch: AwayEpoch, InstanceId: null } => "the member epoch is invalid",
+            { Epoch: JoinEpoch } and ({ RebalanceTimeout: null } or { Owned: null or { Count: > 0 } } or { Topics: null, Pattern: null }) =>
+                "a joining member must send a rebalance timeout, a subscription and an empty list of owned partitions",
+            _ => null,
+        };
+        return problem is not null ? new(KafkaError.InvalidRequest, problem)
+            : request.Assignor is not (null or Assignors.Uniform or Assignors.Range)
+                ? new(KafkaError.UnsupportedAssignor,
+                    $"unknown assignor: set group.remote.assignor to {Assignors.Uniform} or {Assignors.Range}")
+            : request.Pattern is { Length: > 0 } pattern && KafkaRegex.TryCompile(pattern, out problem) is null
+                ? new(KafkaError.InvalidRegularExpression, $"invalid subscription pattern: {problem}")
+            : null;
+    }
+
+    /// <summary>Handles a ConsumerGroupHeartbeat that has passed <see cref="Validate"/>.</summary>
+    public ConsumerGroupHeartbeatResponse Heartbeat(
+        ConsumerGroupHeartbeatRequest request, GroupClient client, GroupPrincipal? principal, TimeSpan now, CoordinatorEffects effects)
+    {
+        Entry? entry = _groups.GetValueOrDefault(request.Group);
+        if (entry?.Consumer is null)
+        {
+            if (request.Epoch != JoinEpoch || (entry is null && _groups.Count >= KafkaLimits.GroupsPerCoordinatorMax))
+            {
+                return new(request.Epoch == JoinEpoch ? KafkaError.GroupMaxSizeReached : KafkaError.UnknownMemberId);
+            }
+
+            entry = FindOrAdd(request.Group, now);
+            if (ConsumerGroup.Convert(entry.Name, entry.Group, Topics()) is not { } converted)
+            {
+                return new(
+                    KafkaError.GroupIdNotFound,
+                    $"group {entry.Name} has classic members with a custom assignor or very large subscriptions: stop them first");
+            }
+
+            entry.Group.Abandon(effects);
+            Store(converted, now, effects);
+        }
+
+        ConsumerGroupHeartbeatResponse response = entry.Consumer!.Heartbeat(request, client, principal, now, effects);
+        DowngradeIfDue(entry, now, effects);
+        Touch(entry, now);
+        return response;
+    }
+
+    /// <summary>Handles ConsumerGroupDescribe. Tools continue with DescribeGroups after GROUP_ID_NOT_FOUND.</summary>
+    public DescribedConsumerGroup DescribeConsumers(string group, TimeSpan now) =>
+        _groups.GetValueOrDefault(group)?.Consumer?.Describe(now) ?? new DescribedConsumerGroup(KafkaError.GroupIdNotFound, group);
+
+    /// <summary>Checks the member that an OffsetFetch names. Only the groups of KIP-848 do.</summary>
+    public KafkaError CheckFetch(string group, MemberReference? member) =>
+        member is { } named ? _groups.GetValueOrDefault(group)?.Consumer?.CheckFetch(named) ?? KafkaError.None : KafkaError.None;
+
+    /// <summary>Returns a group's configs.</summary>
+    public GroupSettings SettingsOf(string group) => _groups.GetValueOrDefault(group)?.Settings ?? default;
+
+    /// <summary>Stores a group's configs, and creates the group if needed. Returns false if there are too many groups.</summary>
+    public bool TryConfigure(string group, GroupSettings settings, TimeSpan now, CoordinatorEffects effects)
+    {
+        bool hasRoom = _groups.ContainsKey(group) || _groups.Count < KafkaLimits.GroupsPerCoordinatorMax;
+        if (hasRoom && settings != SettingsOf(group))
+        {
+            Store(new GroupConfigured(group, settings), now, effects);
+        }
+
+        return hasRoom;
+    }
+
+    private void Store(GroupRecord record, TimeSpan now, CoordinatorEffects effects)
+    {
+        Apply(record, now);
+        effects.Records.Add(record is GroupStored stored ? stored.Within(KafkaLimits.GroupRecordBytesMax) : record);
+    }
+
+    private ConsumerGroup UseConsumerProtocol(Entry entry)
+    {
+        if (entry.Consumer is null)
+        {
+            entry.Group = new ClassicGroup(entry.Name, firstDelay, newId);
+            entry.Consumer = new ConsumerGroup(entry.Name, Topics, newId) { Settings = entry.Settings };
+        }
+
+        return entry.Consumer;
+    }
+
+    /// <summary>Returns the assignment to the members' own assignor once only classic members remain.</summary>
+    private void DowngradeIfDue(Entry entry, TimeSpan now, CoordinatorEffects effects)
+    {
+        if (entry.Consumer?.ToClassic() is { } classic)
+        {
+            Store(classic, now, effects);
+            entry.Group.BeginRebalance(now, effects);
+        }
+    }
+}

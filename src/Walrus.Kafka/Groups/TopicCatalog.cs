@@ -1,0 +1,64 @@
+using System.Text.RegularExpressions;
+
+namespace Walrus.Kafka.Groups;
+
+/// <summary>A topic that consumers can subscribe to.</summary>
+public sealed record CatalogTopic(TopicId Id, Guid Uuid, string Name, int Partitions);
+
+/// <summary>The login of a member, which decides what its regular expression may match.</summary>
+public sealed record GroupPrincipal(string User, string? Subject, string Host)
+{
+    /// <summary>Decodes a principal, or null.</summary>
+    public static GroupPrincipal? Read(ref KafkaReader from) =>
+        from.NullableText() is { } user ? new GroupPrincipal(user, from.NullableText(), from.Text()) : null;
+
+    /// <summary>Encodes a principal, or null.</summary>
+    public static void Write(KafkaWriter to, GroupPrincipal? principal)
+    {
+        to.Text(principal?.User);
+        if (principal is not null)
+        {
+            to.Text(principal.Subject);
+            to.Text(principal.Host);
+        }
+    }
+}
+
+/// <summary>An immutable view of the cluster's topics. A new instance means that topics, partition counts or grants have changed.</summary>
+public sealed class TopicCatalog(IReadOnlyList<CatalogTopic> topics, Func<GroupPrincipal, string, bool> mayDescribe)
+{
+    private readonly Dictionary<string, CatalogTopic> _byName = topics.ToDictionary(static topic => topic.Name, StringComparer.Ordinal);
+    private readonly Dictionary<TopicId, CatalogTopic> _byId = topics.ToDictionary(static topic => topic.Id);
+    private readonly ILookup<Guid, CatalogTopic> _byUuid = topics.ToLookup(static topic => topic.Uuid);
+
+    /// <summary>A catalog without topics.</summary>
+    public static TopicCatalog Empty { get; } = new([], static (_, _) => false);
+
+    internal CatalogTopic? Find(string name) => _byName.GetValueOrDefault(name);
+
+    internal CatalogTopic? Find(TopicId id) => _byId.GetValueOrDefault(id);
+
+    internal IEnumerable<CatalogTopic> Match(Regex pattern, GroupPrincipal? principal) =>
+        topics.Where(topic => pattern.IsMatch(topic.Name) && (principal is null || mayDescribe(principal, topic.Name)));
+
+    /// <summary>Omits the partitions of unknown topics, as do the other conversions.</summary>
+    internal HashSet<PositionKey> KeysOf(IEnumerable<AssignedTopic> assignment) =>
+        [.. assignment.SelectMany(topic => KeysOf(_byUuid[topic.Id].FirstOrDefault(), topic.Partitions))];
+
+    internal HashSet<PositionKey> KeysOf(IEnumerable<TopicPartitions> assignment) =>
+        [.. assignment.SelectMany(topic => KeysOf(Find(topic.Topic), topic.Partitions))];
+
+    internal AssignedTopic[] TopicsOf(IEnumerable<PositionKey> keys) =>
+    [
+        .. from key in keys
+           group key.Partition by key.Topic into partitions
+           let topic = Find(partitions.Key)
+           where topic is not null
+           orderby topic.Id
+           select new AssignedTopic(topic.Uuid, [.. partitions.Order()], topic.Name),
+    ];
+
+    private static IEnumerable<PositionKey> KeysOf(CatalogTopic? topic, IEnumerable<int> partitions) =>
+        topic is null
+            ? [] : partitions.Where(number => (uint)number < topic.Partitions).Select(number => new PositionKey(topic.Id, number));
+}
