@@ -67,19 +67,19 @@ internal sealed partial class ConsumerGroup
 
         Slot[] slots = [.. _members.Values.OrderBy(static slot => slot.State.InstanceId ?? slot.State.Id, StringComparer.Ordinal)];
         Dictionary<Subscription, CatalogTopic[]> resolved =
-            Members.Select(static member => member.Subscription).Distinct().ToDictionary(static one => one, one => Resolve(one, catalog));
+            slots.Select(static slot => slot.Subscription).Distinct().ToDictionary(static one => one, one => Resolve(one, catalog));
         _patterns = _patterns.IntersectBy(resolved.Keys.Select(static one => one.Pattern), static pair => pair.Key).ToDictionary();
         AssignorMember[] input =
-            [.. slots.Select(slot => new AssignorMember(resolved[slot.State.Subscription], slot.Target ?? slot.State.Assigned.Keys))];
+            [.. slots.Select(slot => new AssignorMember(resolved[slot.Subscription], slot.Target ?? slot.State.Assigned.Keys))];
         List<PositionKey>[] targets = Assignor == Assignors.Range ? Assignors.AssignRanges(input) : Assignors.AssignUniformly(input);
         bool hasChanged = Epoch == 0;
+        (_catalog, _targetAt, _isTargetStale) = (catalog, now, slots.Any(static slot => slot.DefersPattern));
         foreach ((Slot slot, AssignorMember before, List<PositionKey> target) in slots.Zip(input, targets))
         {
-            slot.Target = [.. target];
+            (slot.Target, slot.DefersPattern) = ([.. target], false);
             hasChanged |= !slot.Target.SetEquals(before.Current);
         }
 
-        (_catalog, _targetAt, _isTargetStale) = (catalog, now, false);
         Epoch += hasChanged ? 1 : 0;
     }
 

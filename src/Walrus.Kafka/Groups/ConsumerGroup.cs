@@ -159,6 +159,7 @@ internal sealed partial class ConsumerGroup(string name, Func<TopicCatalog> topi
         }
 
         slot = Put(member, now);
+        slot.DefersPattern |= before is null && member.Subscription is { Topics.Count: > 0, Pattern: not null };
         RefreshTarget(now);
         _ = Put(Reconcile(slot, report), now);
         Renew(slot, now);
@@ -220,6 +221,11 @@ internal sealed partial class ConsumerGroup(string name, Func<TopicCatalog> topi
 
         /// <summary>Null until the first target assignment that includes the member.</summary>
         public HashSet<PositionKey>? Target { get; set; }
+
+        /// <summary>As in Kafka, a new member first gets the topics that it names, and then those that its pattern matches.</summary>
+        public bool DefersPattern { get; set; }
+
+        public Subscription Subscription => DefersPattern ? State.Subscription with { Pattern = null } : State.Subscription;
 
         public long SubscriptionBytes { get; set; }
 
