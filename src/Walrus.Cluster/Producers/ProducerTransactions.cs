@@ -90,6 +90,7 @@ internal sealed class ProducerTransactions
     public Offset? FindUnstable(Offset highWatermark) =>
         _ended.Find(ended => ended.Marker >= highWatermark && ended.First is not null).First ?? OpenFrom;
 
+    /// <summary>A transaction with a marker.</summary>
     /// <param name="First">The transaction's first offset, or null if it has no known batch.</param>
     /// <param name="Marker">The marker's offset.</param>
     /// <param name="Number">The transaction's number.</param>

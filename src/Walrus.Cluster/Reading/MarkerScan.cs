@@ -63,10 +63,10 @@ internal sealed class MarkerScan(Offset from, SegmentNumber newest)
 
     private void Add(in TransactionMarker marker, Offset offset)
     {
-        Offset from = From;
+        Offset start = From;
         if (_producers.TryGetValue(marker.Producer, out Markers? markers))
         {
-            from = markers.Last.Next;
+            start = markers.Last.Next;
         }
         else
         {
@@ -76,7 +76,7 @@ internal sealed class MarkerScan(Offset from, SegmentNumber newest)
 
         if (!marker.IsCommit)
         {
-            markers.Aborts.Add((from, offset));
+            markers.Aborts.Add((start, offset));
             Size++;
         }
 

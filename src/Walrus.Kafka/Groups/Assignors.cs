@@ -55,7 +55,7 @@ internal static class Assignors
         // Every move lowers the sum of the squared counts, so this ends.
         for (bool hasMoved = true; hasMoved;)
         {
-            hasMoved = pools.Count(pool => pool.Balance(counts)) > 0;
+            hasMoved = pools.Aggregate(false, (moved, pool) => pool.Balance(counts) || moved);
         }
 
         List<PositionKey>[] result = [.. members.Select(static _ => new List<PositionKey>())];

@@ -68,7 +68,8 @@ internal sealed partial class ConsumerGroup
         Slot[] slots = [.. _members.Values.OrderBy(static slot => slot.State.InstanceId ?? slot.State.Id, StringComparer.Ordinal)];
         Dictionary<Subscription, CatalogTopic[]> resolved =
             slots.Select(static slot => slot.Subscription).Distinct().ToDictionary(static one => one, one => Resolve(one, catalog));
-        _patterns = _patterns.IntersectBy(resolved.Keys.Select(static one => one.Pattern), static pair => pair.Key).ToDictionary();
+        _patterns = _patterns.IntersectBy(resolved.Keys.Select(static one => one.Pattern), static pair => pair.Key, StringComparer.Ordinal)
+            .ToDictionary(StringComparer.Ordinal);
         AssignorMember[] input =
             [.. slots.Select(slot => new AssignorMember(resolved[slot.Subscription], slot.Target ?? slot.State.Assigned.Keys))];
         List<PositionKey>[] targets = Assignor == Assignors.Range ? Assignors.AssignRanges(input) : Assignors.AssignUniformly(input);
