@@ -57,7 +57,9 @@ internal sealed record NodeOptions
     public int KafkaPartitions { get; init; } = 1;
 
     /// <summary>How long an empty Kafka group waits for more members before its first rebalance.</summary>
-    public TimeSpan FirstRebalanceDelay { get; init; } = Walrus.Kafka.KafkaLimits.FirstRebalanceDelay;
+    public TimeSpan FirstRebalanceDelay { get; init; } = FirstRebalanceDelayDefault;
+
+    public static TimeSpan FirstRebalanceDelayDefault => Walrus.Kafka.KafkaLimits.FirstRebalanceDelay;
 
     /// <summary>Whether the node handles SIGTERM, SIGINT, SIGQUIT (graceful shutdown) and SIGHUP.</summary>
     public bool HandlesSignals { get; init; } = true;

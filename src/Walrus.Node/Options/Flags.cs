@@ -94,7 +94,7 @@ internal sealed class Flags
         "--kafka-rebalance-delay-ms",
         "MS",
         "Time that a new classic group waits for more members, like group.initial.rebalance.delay.ms.",
-        (long)Walrus.Kafka.KafkaLimits.FirstRebalanceDelay.TotalMilliseconds,
+        (long)NodeOptions.FirstRebalanceDelayDefault.TotalMilliseconds,
         0,
         300_000);
 

@@ -26,5 +26,5 @@ public sealed class TopicPageTests
 
     private static MetadataTopic Topic(string name, int partitions) => new(
         KafkaError.None, name, default, false,
-        [.. Enumerable.Range(0, partitions).Select(n => new MetadataPartition(0, n, 1, 0, [], [], []))], 0);
+        [.. Enumerable.Range(0, partitions).Select(n => new MetadataPartition(KafkaError.None, n, 1, 0, [], [], []))], 0);
 }

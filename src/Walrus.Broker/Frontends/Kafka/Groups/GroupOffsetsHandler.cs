@@ -131,9 +131,10 @@ internal sealed class GroupOffsetsHandler(KafkaContext context, GroupHost groups
     {
         IEnumerable<TopicPartitions> topics = query.Topics ?? (
             from key in known.Keys.Union(unstable)
-            group key.Partition by state.FindTopic(key.Topic)?.Name.Value into topic
-            where topic.Key is not null
-            select new TopicPartitions(topic.Key, [.. topic]));
+            group key.Partition by key.Topic into partitions
+            let topic = state.FindTopic(partitions.Key)
+            where topic is not null
+            select new TopicPartitions(topic.Name.Value, [.. partitions]));
         return
         [
             .. topics.Select(topic =>
@@ -201,7 +202,7 @@ internal sealed class GroupOffsetsHandler(KafkaContext context, GroupHost groups
     private sealed record ValidatedCommit(List<KeyValuePair<PositionKey, GroupPosition>> Positions, List<TopicItems<PartitionError>> Errors)
     {
         /// <summary>Applies the coordinator's result to the valid partitions.</summary>
-        public IReadOnlyList<TopicItems<PartitionError>> Results(KafkaError error) => error == KafkaError.None ? Errors :
+        public List<TopicItems<PartitionError>> Results(KafkaError error) => error == KafkaError.None ? Errors :
         [
             .. Errors.Select(topic => new TopicItems<PartitionError>(
                 topic.Topic, [.. topic.Partitions.Select(one => one.Error == KafkaError.None ? one with { Error = error } : one)])),

@@ -5,7 +5,7 @@ namespace Walrus.Broker.Frontends.Kafka.Topics;
 
 /// <summary>
 /// Handles ElectLeaders and the reassignment APIs. They change nothing, because each rollover chooses a partition's leader and replicas
-/// anew.
+/// again.
 /// </summary>
 internal sealed class PlacementHandler(KafkaContext context) : IKafkaHandler
 {

@@ -47,9 +47,10 @@ internal sealed class TransactionAdminHandler(KafkaContext context) : IKafkaHand
         Topics =
         [
             .. from participant in state.Participants
-               group participant.Partition by context.View.State.FindTopic(participant.Topic)?.Name.Value into topic
-               where topic.Key is not null
-               select new TopicPartitions(topic.Key, [.. topic]),
+               group participant.Partition by participant.Topic into partitions
+               let topic = context.View.State.FindTopic(partitions.Key)
+               where topic is not null
+               select new TopicPartitions(topic.Name.Value, [.. partitions]),
         ],
     };
 
