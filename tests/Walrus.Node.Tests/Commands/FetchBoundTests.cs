@@ -1,7 +1,9 @@
-using System.Reflection;
 using System.Text;
 using Walrus.Broker.Frontends.Native.Commands;
 using Walrus.Broker.Node.Clustering;
+using Walrus.Broker.Node.Coordinators;
+using Walrus.Broker.Node.KafkaGroups;
+using Walrus.Broker.Node.Transactions;
 using Walrus.Broker.Services;
 using Walrus.Broker.Telemetry;
 using Walrus.Cluster;
@@ -21,8 +23,7 @@ public sealed class FetchBoundTests
         ClusterNode part = node.Part;
         TimeProvider time = TimeProvider.System;
         TopicLookup topics = new(part.View, part.CatchUpAsync, time);
-        FetchCommands handler =
-            new(new FetchService(part.View, topics, DispatchProxy.Create<IDataPlane, NullMembers>(), lease: null!, time));
+        FetchCommands handler = new(new FetchService(part.View, topics, new NoDataPlane(), lease: null!, time));
 
         Reply reply = await handler.RunAsync($"FETCH logs 1 {index}");
 
@@ -30,8 +31,22 @@ public sealed class FetchBoundTests
     }
 
     /// <summary>Returns null for every part, so that any read fails the test.</summary>
-    public class NullMembers : DispatchProxy
+    private sealed class NoDataPlane : IDataPlane
     {
-        protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) => null;
+        public SegmentHost Segments => null!;
+
+        public PartitionRouter Router => null!;
+
+        public PartitionReader Reader => null!;
+
+        public CommittedReader Committed => null!;
+
+        public CommittedEnds Ends => null!;
+
+        public GroupHost KafkaGroups => null!;
+
+        public TransactionService Transactions => null!;
+
+        public CoordinatorRelay KafkaRelay => null!;
     }
 }
