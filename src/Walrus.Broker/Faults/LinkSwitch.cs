@@ -9,6 +9,7 @@ internal sealed class LinkSwitch
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<int, int> _nodes = [];
+    private readonly Dictionary<int, int> _ports = [];
     private readonly HashSet<(int, int)> _cut = [];
     private readonly HashSet<int> _alone = [];
     private readonly List<(int From, int To, ConnectionContext Connection)> _open = [];
@@ -18,7 +19,7 @@ internal sealed class LinkSwitch
     {
         lock (_gate)
         {
-            _nodes[port] = node;
+            (_nodes[port], _ports[node]) = (node, port);
         }
     }
 
@@ -37,6 +38,18 @@ internal sealed class LinkSwitch
     private static (int, int) Pair(int one, int other) => one < other ? (one, other) : (other, one);
 
     private bool IsCut(int from, int to) => _alone.Contains(from) || _alone.Contains(to) || _cut.Contains(Pair(from, to));
+
+    /// <summary>
+    /// Maps a node's earlier peer port to its current one. Otherwise nodes that restart together could not find each other.
+    /// </summary>
+    private EndPoint Redirect(EndPoint endpoint)
+    {
+        lock (_gate)
+        {
+            return endpoint is IPEndPoint ip && _nodes.TryGetValue(ip.Port, out int node)
+                ? new IPEndPoint(ip.Address, _ports[node]) : endpoint;
+        }
+    }
 
     private void Change(Func<bool> change)
     {
@@ -58,7 +71,7 @@ internal sealed class LinkSwitch
     {
         public async ValueTask<ConnectionContext> ConnectAsync(EndPoint endpoint, CancellationToken cancellationToken = default)
         {
-            ConnectionContext connection = await connections.ConnectAsync(endpoint, cancellationToken);
+            ConnectionContext connection = await connections.ConnectAsync(links.Redirect(endpoint), cancellationToken);
             lock (links._gate)
             {
                 int to = links._nodes.GetValueOrDefault(endpoint is IPEndPoint ip ? ip.Port : 0);
