@@ -33,7 +33,7 @@ public sealed class KafkaToolsTests
         [
             ("TransactionsCommand list", @"pay\s+\d+\s+\d+\s+Ongoing"),
             ("TransactionsCommand describe --transactional-id pay", "orders-0"),
-            ("TransactionsCommand describe-producers --topic orders --partition 0", @"CurrentTransactionStartOffset\s*\n.*\s0\s*\n"),
+            ("TransactionsCommand describe-producers --topic orders --partition 0", @"CurrentTransactionStartOffset\s*\n.*\s0\s*$"),
             ("TopicCommand --describe --topic orders --partition-size-limit-per-response 2",
                 "(?s)Partition: 0.*Partition: 1.*Partition: 2"),
             ("ConfigCommand --alter --user shop --add-config producer_byte_rate=5000", "Completed"),
