@@ -12,6 +12,7 @@ internal static class ImportRules
         ["Walrus.Protocol"] = new(["Walrus.Primitives"], [], IsPure: true),
         ["Walrus.Security"] = new(["Walrus.Primitives"], [], IsPure: true),
         ["Walrus.Kafka"] = new(["Walrus.Primitives"], [], IsPure: true),
+        ["Walrus.Schemas"] = new(["Walrus.Primitives"], ["protobuf-net.Reflection"], IsPure: true),
         ["Walrus.Consensus"] = new(["Walrus.Primitives"], [], IsPure: true),
         ["Walrus.Storage"] = new(
             ["Walrus.Primitives"],

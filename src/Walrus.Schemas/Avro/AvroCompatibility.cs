@@ -1,0 +1,83 @@
+namespace Walrus.Schemas;
+
+/// <summary>Applies the schema resolution rules of the Avro specification to all values that a writer can produce.</summary>
+internal sealed class AvroCompatibility(SchemaBudget budget)
+{
+    private readonly Dictionary<(AvroType Reader, AvroType Writer), ProblemList> _known = [];
+
+    public ProblemList Check(AvroType reader, AvroType writer, SchemaPath path) => budget.Descend(() =>
+    {
+        if (writer.Kind == AvroKind.Union)
+        {
+            ProblemList all = [];
+            foreach (AvroType branch in writer.Members)
+            {
+                all.Include(Check(reader, branch, path));
+            }
+
+            return all;
+        }
+
+        return reader.Kind == AvroKind.Union ? CheckBranches(reader, writer, path)
+            : !Resolves(reader, writer) ? new ProblemList { { path, $"the writer's {writer} cannot be read as {reader}" } }
+            : reader.Kind is AvroKind.Array or AvroKind.Map ? Check(reader.Members[0], writer.Members[0], path.Then("[]"))
+            : reader.Name.Length > 0 ? CheckNamed(reader, writer, path)
+            : [];
+    });
+
+    /// <summary>Whether the types match or promote, regardless of their content.</summary>
+    private bool Resolves(AvroType reader, AvroType writer)
+    {
+        budget.Spend(1 + reader.Aliases.Count);
+        return (reader.Kind, writer.Kind) switch
+        {
+            (AvroKind.Long, AvroKind.Int) or (AvroKind.Float, AvroKind.Int or AvroKind.Long) => true,
+            (AvroKind.Double, AvroKind.Int or AvroKind.Long or AvroKind.Float) => true,
+            (AvroKind.String, AvroKind.Bytes) or (AvroKind.Bytes, AvroKind.String) => true,
+            _ => reader.Kind == writer.Kind
+                && (reader.ShortName == writer.ShortName || reader.Aliases.Contains(writer.Name, StringComparer.Ordinal)),
+        };
+    }
+
+    private ProblemList CheckBranches(AvroType union, AvroType writer, SchemaPath path) =>
+        union.Members.Where(branch => Resolves(branch, writer))
+            .Select(branch => Check(branch, writer, path))
+            .MinBy(static problems => problems.Count)
+        ?? new ProblemList { { path, $"the reader's union has no branch for the writer's {writer}" } };
+
+    private ProblemList CheckNamed(AvroType reader, AvroType writer, SchemaPath path)
+    {
+        // A pair that is still being checked counts as compatible, which ends the recursion of recursive types.
+        if (!_known.TryAdd((reader, writer), []))
+        {
+            return _known[(reader, writer)];
+        }
+
+        ProblemList problems = [];
+        if (reader.Size != writer.Size)
+        {
+            problems.Add(path, $"the reader's {reader} has {reader.Size} bytes, and the writer's has {writer.Size}");
+        }
+
+        budget.Spend(writer.Symbols.Count);
+        if (!reader.HasDefaultSymbol && writer.Symbols.Keys.FirstOrDefault(symbol => !reader.Symbols.ContainsKey(symbol)) is { } lost)
+        {
+            problems.Add(path, $"the reader's enum {reader} lacks the symbol {lost} and has no default");
+        }
+
+        foreach (AvroField field in reader.Fields.Values)
+        {
+            budget.Spend(1 + field.Aliases.Count);
+            if (field.Aliases.Prepend(field.Name).FirstOrDefault(writer.Fields.ContainsKey) is { } name)
+            {
+                problems.Include(Check(field.Type, writer.Fields[name].Type, path.Then(field.Name)));
+            }
+            else if (!field.HasDefault)
+            {
+                problems.Add(path.Then(field.Name), "the writer lacks this field, and the reader has no default for it");
+            }
+        }
+
+        return _known[(reader, writer)] = problems;
+    }
+}

@@ -1,0 +1,133 @@
+using System.Buffers.Binary;
+using System.Globalization;
+using System.Numerics;
+using System.Text.Json;
+
+namespace Walrus.Schemas;
+
+/// <summary>Converts Avro's binary encoding to JSON for people: unions are unwrapped, bytes are base64, and times are ISO 8601.</summary>
+internal sealed class AvroDecoder(PayloadReader from, Utf8JsonWriter into)
+{
+    /// <summary>Longer decimals are shown as bytes, because formatting a huge integer is slow.</summary>
+    private const int DecimalBytesMax = 64;
+
+    public void Decode(AvroType type)
+    {
+        JsonText.CheckLimits(into);
+        switch (type.Kind)
+        {
+            case AvroKind.Null:
+                into.WriteNullValue();
+                break;
+            case AvroKind.Boolean:
+                into.WriteBooleanValue(from.Take(1).Span[0] != 0);
+                break;
+            case AvroKind.Int or AvroKind.Long:
+                WriteInteger(type, from.Zigzag());
+                break;
+            case AvroKind.Float:
+                JsonText.WriteReal(into, BinaryPrimitives.ReadSingleLittleEndian(from.Take(sizeof(float)).Span), isSingle: true);
+                break;
+            case AvroKind.Double:
+                JsonText.WriteReal(into, BinaryPrimitives.ReadDoubleLittleEndian(from.Take(sizeof(double)).Span), isSingle: false);
+                break;
+            case AvroKind.Bytes or AvroKind.Fixed:
+                WriteBytes(type, from.Take(type.Kind == AvroKind.Fixed ? type.Size : from.Zigzag()).Span);
+                break;
+            case AvroKind.String:
+                into.WriteStringValue(PayloadReader.CheckUtf8(from.Take(from.Zigzag())));
+                break;
+            case AvroKind.Enum:
+                into.WriteStringValue(type.Symbols.GetAt(ReadIndex(type.Symbols.Count, type)).Key);
+                break;
+            case AvroKind.Union:
+                Decode(type.Members[ReadIndex(type.Members.Count, type)]);
+                break;
+            case AvroKind.Array:
+                into.WriteStartArray();
+                DecodeBlocks(type);
+                into.WriteEndArray();
+                break;
+            case AvroKind.Map:
+                into.WriteStartObject();
+                DecodeBlocks(type);
+                into.WriteEndObject();
+                break;
+            default:
+                into.WriteStartObject();
+                foreach (AvroField field in type.Fields.Values)
+                {
+                    into.WritePropertyName(field.Name);
+                    Decode(field.Type);
+                }
+
+                into.WriteEndObject();
+                break;
+        }
+    }
+
+    private int ReadIndex(int count, AvroType type) =>
+        from.Zigzag() is var index && index >= 0 && index < count ? (int)index : throw new SchemaException($"{type} has no index {index}");
+
+    private void DecodeBlocks(AvroType type)
+    {
+        while (from.Zigzag() is not 0 and var count)
+        {
+            if (count < 0)
+            {
+                _ = from.Zigzag(); // The size of the block in bytes.
+            }
+
+            for (; count != 0; count -= Math.Sign(count))
+            {
+                if (type.Kind == AvroKind.Map)
+                {
+                    into.WritePropertyName(PayloadReader.CheckUtf8(from.Take(from.Zigzag())));
+                }
+
+                Decode(type.Members[0]);
+            }
+        }
+    }
+
+    private void WriteInteger(AvroType type, long value)
+    {
+        (long ticks, string format) = type.LogicalType switch
+        {
+            "date" => (TimeSpan.TicksPerDay, "yyyy-MM-dd"),
+            "timestamp-millis" => (TimeSpan.TicksPerMillisecond, "yyyy-MM-dd'T'HH:mm:ss.fff'Z'"),
+            "timestamp-micros" => (TimeSpan.TicksPerMicrosecond, "yyyy-MM-dd'T'HH:mm:ss.ffffff'Z'"),
+            "local-timestamp-millis" => (TimeSpan.TicksPerMillisecond, "yyyy-MM-dd'T'HH:mm:ss.fff"),
+            "local-timestamp-micros" => (TimeSpan.TicksPerMicrosecond, "yyyy-MM-dd'T'HH:mm:ss.ffffff"),
+            _ => (0, ""),
+        };
+        Int128 time = DateTime.UnixEpoch.Ticks + ((Int128)value * ticks);
+        if (ticks > 0 && time >= 0 && time <= DateTime.MaxValue.Ticks)
+        {
+            into.WriteStringValue(new DateTime((long)time, DateTimeKind.Utc).ToString(format, CultureInfo.InvariantCulture));
+        }
+        else
+        {
+            into.WriteNumberValue(value);
+        }
+    }
+
+    private void WriteBytes(AvroType type, ReadOnlySpan<byte> bytes)
+    {
+        if (type is { LogicalType: "decimal", Scale: >= 0 and <= 2 * DecimalBytesMax } && bytes.Length <= DecimalBytesMax)
+        {
+            BigInteger unscaled = new(bytes, isUnsigned: false, isBigEndian: true);
+            string digits = BigInteger.Abs(unscaled).ToString(CultureInfo.InvariantCulture).PadLeft(type.Scale + 1, '0');
+            into.WriteRawValue(
+                (unscaled.Sign < 0 ? "-" : "") + (type.Scale == 0 ? digits : digits.Insert(digits.Length - type.Scale, ".")));
+        }
+        else if (type is { LogicalType: "uuid", Size: 16 })
+        {
+            into.WriteStringValue(new Guid(bytes, bigEndian: true));
+        }
+        else
+        {
+            into.WriteBase64StringValue(bytes);
+        }
+    }
+}

@@ -1,0 +1,48 @@
+using System.Text.Json;
+
+namespace Walrus.Schemas;
+
+/// <summary>
+/// Validates the defaults of Avro fields and enums. This follows parsing, because a default can use a record that is incomplete until then.
+/// </summary>
+internal sealed class AvroDefaults
+{
+    private readonly List<(string Owner, AvroType Type, JsonElement Value)> _defaults = [];
+    private readonly SchemaBudget _budget = new();
+
+    public void Add(string owner, AvroType type, JsonElement? value)
+    {
+        if (value is { } given)
+        {
+            _defaults.Add((owner, type, given));
+        }
+    }
+
+    /// <summary>Describes the first default that does not match its type. Null if all do.</summary>
+    public string? FindDefect() => _defaults
+        .Where(item => !Matches(item.Type, item.Value))
+        .Select(static item => $"the default of {item.Owner} is not a valid {item.Type}")
+        .FirstOrDefault();
+
+    private bool Matches(AvroType type, JsonElement value) => _budget.Descend(() => (type.Kind, value.ValueKind) switch
+    {
+        (AvroKind.Union, _) => type.Members.Any(branch => Matches(branch, value)), // Any branch, since Avro 1.12.
+        (AvroKind.Null, JsonValueKind.Null) or (AvroKind.Boolean, JsonValueKind.True or JsonValueKind.False) => true,
+        (AvroKind.Int, JsonValueKind.Number) => value.TryGetInt32(out _),
+        (AvroKind.Long, JsonValueKind.Number) => value.TryGetInt64(out _),
+        (AvroKind.Float or AvroKind.Double, JsonValueKind.Number) => true,
+        (AvroKind.Float or AvroKind.Double, JsonValueKind.String) => value.GetString() is "NaN" or "Infinity" or "-Infinity",
+        (AvroKind.String or AvroKind.Bytes or AvroKind.Fixed, JsonValueKind.String) => true,
+        (AvroKind.Enum, JsonValueKind.String) => type.Symbols.ContainsKey(value.GetString()!),
+        (AvroKind.Array, JsonValueKind.Array) => value.EnumerateArray().All(item => Matches(type.Members[0], item)),
+        (AvroKind.Map, JsonValueKind.Object) => value.EnumerateObject().All(item => Matches(type.Members[0], item.Value)),
+        (AvroKind.Record, JsonValueKind.Object) => type.Fields.Values.All(field => MatchesField(field, value)),
+        _ => false,
+    });
+
+    private bool MatchesField(AvroField field, JsonElement record)
+    {
+        _budget.Spend(1 + record.GetPropertyCount());
+        return record.Find(field.Name) is { } value ? Matches(field.Type, value) : field.HasDefault;
+    }
+}

@@ -1,0 +1,56 @@
+namespace Walrus.Schemas;
+
+/// <summary>Avro's types. The primitive ones come first.</summary>
+internal enum AvroKind
+{
+    Null,
+    Boolean,
+    Int,
+    Long,
+    Float,
+    Double,
+    Bytes,
+    String,
+    Record,
+    Enum,
+    Fixed,
+    Array,
+    Map,
+    Union,
+}
+
+/// <summary>A field of an Avro record.</summary>
+internal sealed record AvroField(string Name, AvroType Type, IReadOnlyList<string> Aliases, bool HasDefault);
+
+/// <summary>A node of an Avro schema. Records can refer to themselves, so the nodes form a graph.</summary>
+internal sealed class AvroType(AvroKind kind)
+{
+    public AvroKind Kind => kind;
+
+    /// <summary>The full name of a record, enum or fixed type. Empty for the others.</summary>
+    public string Name { get; init; } = "";
+
+    /// <summary>The full names of the aliases.</summary>
+    public IReadOnlyList<string> Aliases { get; init; } = [];
+
+    public OrderedDictionary<string, AvroField> Fields => field ??= new(StringComparer.Ordinal);
+
+    /// <summary>The symbols of an enum, in order. The values are unused.</summary>
+    public OrderedDictionary<string, bool> Symbols => field ??= new(StringComparer.Ordinal);
+
+    public bool HasDefaultSymbol { get; set; }
+
+    /// <summary>The branches of a union, or the one item type of an array or map.</summary>
+    public IReadOnlyList<AvroType> Members { get; set; } = [];
+
+    public int Size { get; set; }
+
+    public string? LogicalType { get; set; }
+
+    /// <summary>The scale of a decimal.</summary>
+    public int Scale { get; set; }
+
+    public string ShortName => Name[(Name.LastIndexOf('.') + 1)..];
+
+    public override string ToString() => Name.Length > 0 ? Name : kind.ToString().ToLowerInvariant();
+}

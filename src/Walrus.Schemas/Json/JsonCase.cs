@@ -1,0 +1,57 @@
+namespace Walrus.Schemas;
+
+/// <summary>A part of what a writer allows: the values of one kind that satisfy all of <paramref name="Rules"/>.</summary>
+internal sealed record JsonCase(JsonKinds Kind, JsonRules[] Rules)
+{
+    /// <summary>The one value of this case, if the writer lists its values.</summary>
+    public string? Value => Rules is [.., var last] ? last.Value : null;
+
+    /// <summary>Splits the values that satisfy all of <paramref name="writer"/> by choice, by kind and by enum value.</summary>
+    public static List<JsonCase> Split(IEnumerable<JsonRules> writer, SchemaBudget budget)
+    {
+        List<JsonCase> cases = [];
+        Expand([], new(writer), []);
+        return cases;
+
+        bool Expand(List<JsonRules> rules, Queue<JsonRules> pending, JsonRules[][] choices)
+        {
+            while (pending.TryDequeue(out JsonRules? next))
+            {
+                budget.Spend(1 + rules.Count + choices.Length);
+                if (!rules.Contains(next))
+                {
+                    rules.Add(next);
+                    next.All.ForEach(pending.Enqueue);
+                    choices = [.. choices, .. next.Choices];
+                }
+            }
+
+            JsonKinds kinds = rules.Aggregate(JsonKinds.All, static (common, one) => common & one.Kinds);
+            if (kinds != JsonKinds.None && choices is [var first, .. var rest])
+            {
+                return first.All(member => budget.Descend(() => Expand([.. rules], new([member]), rest)));
+            }
+
+            foreach (JsonCase one in Enumerate(kinds, rules))
+            {
+                budget.Spend(1 + rules.Count);
+                cases.Add(one);
+            }
+
+            return true;
+        }
+    }
+
+    public bool Equals(JsonCase? other) => other is not null && Kind == other.Kind && Rules.SequenceEqual(other.Rules);
+
+    public override int GetHashCode() => Rules.Aggregate((int)Kind, HashCode.Combine);
+
+    private static IEnumerable<JsonCase> Enumerate(JsonKinds kinds, List<JsonRules> rules) =>
+        rules.Find(static one => one.Values is not null) is { Values: { } values }
+            ? from value in values.Values
+              where kinds.HasFlag(value.Kinds) && rules.TrueForAll(one => one.Values?.ContainsKey(value.Value!) != false)
+              select new JsonCase(value.Kinds, [.. rules, value])
+            : from kind in Enum.GetValues<JsonKinds>()
+              where int.IsPow2((int)kind) && kinds.HasFlag(kind)
+              select new JsonCase(kind, [.. rules]);
+}

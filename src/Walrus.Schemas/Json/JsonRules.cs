@@ -1,0 +1,86 @@
+namespace Walrus.Schemas;
+
+/// <summary>The kinds of JSON values. A <c>number</c> is an integer or a fraction.</summary>
+[Flags]
+internal enum JsonKinds
+{
+    None = 0,
+    Object = 1,
+    Array = 2,
+    String = 4,
+    Fraction = 8,
+    Integer = 16,
+    Boolean = 32,
+    Null = 64,
+    Number = Integer | Fraction,
+    All = Object | Array | String | Number | Boolean | Null,
+}
+
+/// <summary>A lower or upper limit of a number, a length or a count.</summary>
+/// <param name="Keyword">The inclusive keyword, such as <c>minimum</c> or <c>maxLength</c>.</param>
+/// <param name="Kinds">The values that it applies to.</param>
+/// <param name="Value">The limit.</param>
+/// <param name="IsExclusive">Whether the limit itself is rejected.</param>
+internal sealed record JsonBound(string Keyword, JsonKinds Kinds, double Value, bool IsExclusive = false)
+{
+    public bool IsLower => Keyword.StartsWith("min", StringComparison.Ordinal);
+
+    /// <summary>Whether each value within this bound is also within <paramref name="other"/>.</summary>
+    public bool Implies(JsonBound other, bool isInteger) => Keyword == other.Keyword && (isInteger
+        ? (IsLower ? Whole >= other.Whole : Whole <= other.Whole)
+        : (IsLower ? Value > other.Value : Value < other.Value) || (Value == other.Value && (IsExclusive || !other.IsExclusive)));
+
+    /// <summary>The outermost integer within the bound.</summary>
+    private double Whole => (IsLower, IsExclusive) switch
+    {
+        (true, true) => Math.Floor(Value) + 1,
+        (true, false) => Math.Ceiling(Value),
+        (false, true) => Math.Ceiling(Value) - 1,
+        _ => Math.Floor(Value),
+    };
+}
+
+/// <summary>The keywords of one JSON schema object, with the differences between drafts removed.</summary>
+internal sealed class JsonRules
+{
+    /// <summary>The allowed kinds. None for the schema <c>false</c>.</summary>
+    public JsonKinds Kinds { get; set; } = JsonKinds.All;
+
+    /// <summary>The values of <c>enum</c> or <c>const</c> by canonical text, each with rules that describe it. Null allows all.</summary>
+    public Dictionary<string, JsonRules>? Values { get; set; }
+
+    /// <summary>The canonical text, if these rules describe one of <see cref="Values"/>.</summary>
+    public string? Value { get; init; }
+
+    public List<JsonBound> Bounds { get; } = [];
+
+    public decimal? MultipleOf { get; set; }
+
+    public bool HasDefault { get; set; }
+
+    public Dictionary<string, JsonRules> Properties { get; } = new(StringComparer.Ordinal);
+
+    public Dictionary<string, JsonRules> PatternProperties { get; } = new(StringComparer.Ordinal);
+
+    public JsonRules? AdditionalProperties { get; set; }
+
+    /// <summary>The required properties. <c>If</c> is null, or the property whose presence requires <c>Name</c>.</summary>
+    public HashSet<(string? If, string Name)> Required { get; } = [];
+
+    public List<JsonRules> PrefixItems { get; } = [];
+
+    /// <summary>The rules of the items after <see cref="PrefixItems"/>.</summary>
+    public JsonRules? Items { get; set; }
+
+    /// <summary>The members of <c>allOf</c>, and the target of <c>$ref</c>.</summary>
+    public List<JsonRules> All { get; } = [];
+
+    /// <summary>The members of <c>anyOf</c>, and those of <c>oneOf</c>.</summary>
+    public List<JsonRules[]> Choices { get; } = [];
+
+    /// <summary>Other keywords that hold a schema, such as <c>not</c> and <c>contains</c>.</summary>
+    public Dictionary<string, (JsonKinds Kinds, JsonRules Rules)> Subschemas { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>Keywords that are only compared for equality, such as <c>pattern</c>, with their JSON text.</summary>
+    public HashSet<(JsonKinds Kinds, string Text)> Literals { get; } = [];
+}

@@ -1,0 +1,109 @@
+using System.Buffers;
+using System.Text;
+using System.Text.Encodings.Web;
+using System.Text.Json;
+
+namespace Walrus.Schemas;
+
+/// <summary>Reads and writes JSON within the registry's limits.</summary>
+internal static class JsonText
+{
+    /// <summary>Parses the text of a schema. Comments are allowed, as in Avro's Java parser.</summary>
+    public static JsonElement Parse(string text)
+    {
+        try
+        {
+            JsonDocumentOptions options =
+                new() { MaxDepth = Limits.SchemaDepthMax, CommentHandling = JsonCommentHandling.Skip, AllowDuplicateProperties = false };
+            JsonElement root = JsonElement.Parse(text, options);
+            _ = Write(writer => Copy(root, writer, sorts: true)); // Unescapes each string, so that no later read can fail.
+            return root;
+        }
+        catch (Exception failure) when (failure is JsonException or InvalidOperationException or ArgumentException)
+        {
+            throw new SchemaException($"the text is not valid JSON: {failure.Message}");
+        }
+    }
+
+    /// <summary>Creates a writer that leaves non-ASCII text readable. Its output is never embedded in HTML.</summary>
+    public static Utf8JsonWriter CreateWriter(IBufferWriter<byte> into) =>
+        new(into, new JsonWriterOptions { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, SkipValidation = true });
+
+    public static string Write(Action<Utf8JsonWriter> write)
+    {
+        ArrayBufferWriter<byte> bytes = new();
+        using (Utf8JsonWriter writer = CreateWriter(bytes))
+        {
+            write(writer);
+        }
+
+        return Encoding.UTF8.GetString(bytes.WrittenSpan);
+    }
+
+    /// <summary>Writes a value, with the keys of its objects in the given or in ordinal order.</summary>
+    public static void Copy(JsonElement value, Utf8JsonWriter into, bool sorts)
+    {
+        if (sorts && value.ValueKind == JsonValueKind.Object)
+        {
+            into.WriteStartObject();
+            CopyProperties(value.EnumerateObject(), into, sorts);
+            into.WriteEndObject();
+        }
+        else if (sorts && value.ValueKind == JsonValueKind.Array)
+        {
+            into.WriteStartArray();
+            foreach (JsonElement item in value.EnumerateArray())
+            {
+                Copy(item, into, sorts);
+            }
+
+            into.WriteEndArray();
+        }
+        else
+        {
+            value.WriteTo(into);
+        }
+    }
+
+    public static void CopyProperties(IEnumerable<JsonProperty> properties, Utf8JsonWriter into, bool sorts)
+    {
+        foreach (JsonProperty property in sorts ? properties.OrderBy(static item => item.Name, StringComparer.Ordinal) : properties)
+        {
+            into.WritePropertyName(property.Name);
+            Copy(property.Value, into, sorts);
+        }
+    }
+
+    /// <summary>Returns a property of an object, or null if it is absent.</summary>
+    public static JsonElement? Find(this JsonElement parent, string name) =>
+        parent.ValueKind == JsonValueKind.Object && parent.TryGetProperty(name, out JsonElement value) ? value : null;
+
+    /// <summary>Returns the value if it is a string.</summary>
+    public static string? AsString(this JsonElement? value) => value is { ValueKind: JsonValueKind.String } text ? text.GetString() : null;
+
+    /// <summary>Writes a floating-point number. JSON has no literal for NaN and the infinities, so they become strings.</summary>
+    public static void WriteReal(Utf8JsonWriter into, double value, bool isSingle)
+    {
+        if (!double.IsFinite(value))
+        {
+            into.WriteStringValue(value.ToString(System.Globalization.CultureInfo.InvariantCulture));
+        }
+        else if (isSingle)
+        {
+            into.WriteNumberValue((float)value);
+        }
+        else
+        {
+            into.WriteNumberValue(value);
+        }
+    }
+
+    /// <summary>Stops a decoder whose output is too deep or too large.</summary>
+    public static void CheckLimits(Utf8JsonWriter writer)
+    {
+        if (writer.CurrentDepth > Limits.SchemaDepthMax || writer.BytesCommitted + writer.BytesPending > Limits.DecodedBytesMax)
+        {
+            throw new SchemaException($"the decoded value exceeds {Limits.DecodedBytesMax} bytes or {Limits.SchemaDepthMax} levels");
+        }
+    }
+}

@@ -1,0 +1,59 @@
+using System.Buffers;
+using System.Diagnostics.CodeAnalysis;
+using System.Text.Json;
+
+namespace Walrus.Schemas;
+
+/// <summary>A parsed schema.</summary>
+public abstract class Schema
+{
+    private protected Schema(string text) => Text = text;
+
+    /// <summary>The canonical text. Texts that differ only in white space and comments have the same one.</summary>
+    public string Text { get; }
+
+    /// <summary>A defect that does not prevent reading, such as a wrong Avro default. Other registries hold such schemas.</summary>
+    public string? Defect { get; private protected init; }
+
+    /// <summary>The base64 <c>FileDescriptorProto</c> of a Protobuf schema. Null for the other formats.</summary>
+    public virtual string? Serialize() => null;
+
+    /// <summary>Lists the first reasons why this schema cannot read data of <paramref name="writer"/>. Empty if it can.</summary>
+    public IReadOnlyList<string> FindProblemsReading(Schema writer, SchemaBudget budget)
+    {
+        try
+        {
+            return writer.GetType() == GetType()
+                ? [.. Compare(writer, budget).Select(static problem => problem.ToString())]
+                : ["the schema type has changed"];
+        }
+        catch (SchemaException failure)
+        {
+            return [$"compatibility cannot be checked: {failure.Message}"];
+        }
+    }
+
+    /// <summary>Decodes a payload to compact UTF-8 JSON.</summary>
+    public bool TryDecode(ReadOnlyMemory<byte> payload, out ReadOnlyMemory<byte> json, [NotNullWhen(false)] out string? problem)
+    {
+        ArrayBufferWriter<byte> bytes = new();
+        using Utf8JsonWriter writer = JsonText.CreateWriter(bytes);
+        try
+        {
+            Decode(payload, writer);
+            JsonText.CheckLimits(writer);
+            writer.Flush();
+            (json, problem) = (bytes.WrittenMemory, null);
+            return true;
+        }
+        catch (SchemaException failure)
+        {
+            (json, problem) = (default, failure.Message);
+            return false;
+        }
+    }
+
+    private protected abstract ProblemList Compare(Schema writer, SchemaBudget budget);
+
+    private protected abstract void Decode(ReadOnlyMemory<byte> payload, Utf8JsonWriter into);
+}

@@ -1,0 +1,28 @@
+namespace Walrus.Schemas;
+
+/// <summary>Bounds the work and the recursion of the compatibility checks of one request.</summary>
+public sealed class SchemaBudget
+{
+    /// <summary>Named types nest deeper than the text that defines them.</summary>
+    private const int DepthMax = 4 * Limits.SchemaDepthMax;
+
+    private long _steps;
+    private int _depth;
+
+    internal void Spend(int steps = 1)
+    {
+        if ((_steps += steps) > Limits.SchemaStepsMax)
+        {
+            throw new SchemaException($"it takes more than {Limits.SchemaStepsMax} steps");
+        }
+    }
+
+    /// <summary>Runs one level of a recursion.</summary>
+    internal T Descend<T>(Func<T> step)
+    {
+        Spend();
+        T result = ++_depth <= DepthMax ? step() : throw new SchemaException($"types are nested more than {DepthMax} levels deep");
+        _depth--;
+        return result;
+    }
+}

@@ -1,0 +1,36 @@
+namespace Walrus.Schemas;
+
+/// <summary>The text of a schema and the schemas that it references, by the names that the text uses.</summary>
+public sealed class SchemaSource(SchemaType type, string text, IReadOnlyList<KeyValuePair<string, SchemaSource>>? references = null)
+{
+    /// <summary>The format.</summary>
+    public SchemaType Type => type;
+
+    /// <summary>The text. For Protobuf, a base64 <c>FileDescriptorProto</c> is accepted too.</summary>
+    public string Text => text;
+
+    /// <summary>The direct references.</summary>
+    public IReadOnlyList<KeyValuePair<string, SchemaSource>> References => references ?? [];
+
+    /// <summary>Returns the direct and indirect references. Each one follows those that it references.</summary>
+    internal List<(string Name, string Text)> Dependencies()
+    {
+        List<(string Name, string Text)> ordered = [];
+        HashSet<(string, SchemaSource)> seen = [];
+        Visit(this, depth: 0);
+        return ordered;
+
+        void Visit(SchemaSource source, int depth)
+        {
+            foreach ((string name, SchemaSource referenced) in source.References.Where(item => seen.Add((item.Key, item.Value))))
+            {
+                SchemaException.Require(referenced.Type == type, $"the reference '{name}' is a schema of another type");
+                SchemaException.Require(
+                    depth < Limits.SchemaDepthMax && seen.Count <= Limits.SchemaDependenciesMax,
+                    $"the schema depends on more than {Limits.SchemaDependenciesMax} schemas, or {Limits.SchemaDepthMax} levels of them");
+                Visit(referenced, depth + 1);
+                ordered.Add((name, referenced.Text));
+            }
+        }
+    }
+}

@@ -1,0 +1,56 @@
+using System.Buffers.Text;
+using System.Text.Json;
+using Google.Protobuf.Reflection;
+
+namespace Walrus.Schemas;
+
+/// <summary>A Protobuf schema. Its canonical text is the printed descriptor, so a text and its descriptor are the same schema.</summary>
+internal sealed class ProtobufSchema(string text, ProtobufFile file) : Schema(text)
+{
+    private ProtobufFile File => file;
+
+    public static ProtobufSchema Parse(string text, List<(string Name, string Text)> dependencies, bool normalizes)
+    {
+        ProtobufFile given = Base64.IsValid(text)
+            ? ProtobufParser.ParseDescriptor(Convert.FromBase64String(text), dependencies)
+            : ProtobufParser.Parse(text, dependencies);
+        string canonical = ProtobufPrinter.Print(given, normalizes);
+
+        // Validates a descriptor, and proves that the stored text can be parsed later.
+        return new ProtobufSchema(canonical, canonical == text ? given : ProtobufParser.Parse(canonical, dependencies));
+    }
+
+    public override string Serialize() => Convert.ToBase64String(ProtobufParser.Serialize(file.Descriptor));
+
+    private protected override ProblemList Compare(Schema writer, SchemaBudget budget) =>
+        new ProtobufCompatibility(file, ((ProtobufSchema)writer).File, budget).Check();
+
+    private protected override void Decode(ReadOnlyMemory<byte> payload, Utf8JsonWriter into)
+    {
+        SchemaException.Require(file.Descriptor.MessageTypes.Count > 0, "the schema has no message");
+        PayloadReader from = new(payload);
+        DescriptorProto? indexed = ReadMessageIndexes(from);
+
+        // The serializer of KafkaJS writes no indexes.
+        new ProtobufDecoder(file, into).Decode(indexed ?? file.Descriptor.MessageTypes[0], indexed is null ? payload : from.Rest);
+    }
+
+    /// <summary>Reads the path from the file to the payload's message. Returns null if the bytes are not such a path.</summary>
+    private DescriptorProto? ReadMessageIndexes(PayloadReader from)
+    {
+        long count = from.Rest.IsEmpty ? -1 : from.Zigzag();
+        DescriptorProto? message = count == 0 ? file.Descriptor.MessageTypes[0] : null;
+        for (List<DescriptorProto> level = file.Descriptor.MessageTypes; count > 0; count--, level = message.NestedTypes)
+        {
+            long index = from.Rest.IsEmpty ? -1 : from.Zigzag();
+            if (index < 0 || index >= level.Count)
+            {
+                return null;
+            }
+
+            message = level[(int)index];
+        }
+
+        return message;
+    }
+}
