@@ -18,7 +18,11 @@ public sealed class CodecTests
             CommandCodec.Decode(bytes, out MetadataCommand? decoded).ShouldBe(MetadataError.None);
             decoded.ShouldBeOfType(command.GetType());
             CommandCodec.Encode(decoded!).ShouldBe(bytes);
-            if (command is not (CreateTopic or AdvanceStarts or AddPartitions or ChangeAccess or RequestCompaction))
+            if (command is ChangeSchemas schemas)
+            {
+                ((ChangeSchemas)decoded!).Changes.ShouldBe(schemas.Changes.AsEnumerable());
+            }
+            else if (command is not (CreateTopic or AdvanceStarts or AddPartitions or ChangeAccess or RequestCompaction))
             {
                 decoded.ShouldBe(command);
             }

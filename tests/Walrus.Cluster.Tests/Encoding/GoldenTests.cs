@@ -74,6 +74,13 @@ public sealed class GoldenTests
             Partition(1), new(Segment(4), new Offset(20), new(1_000), TimeSpan.FromMilliseconds(9), 2, 18), 100, new Offset(10), true),
         new StartTombstoneRetention(Partition(1), Segment(4), new EntryTimestamp(1_000)),
         new RequestCompaction(new TopicId(1), [new Offset(20), Offset.Zero]),
+        new ChangeSchemas(5,
+        [
+            new AddSchemaVersion(new("a", 2), new(7, Guid.Empty, new(SchemaType.Json, "{}", [new("r", new("b", 1))])), IsDeleted: false),
+            new DeleteSchemaVersions("a", 1, 2, IsPermanent: true),
+            new SetSchemaSettings(Subject: null, new(CompatibilityLevel.Full, Mode: null, Normalizes: true)),
+            new ReserveSchemaIds(9),
+        ]),
     ];
 
     private static Grant Write =>

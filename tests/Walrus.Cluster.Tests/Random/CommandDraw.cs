@@ -30,6 +30,7 @@ internal sealed class CommandDraw(System.Random random)
         22 or 23 => Advance(state),
         24 => AddPartitions(state),
         25 => ChangeAccess(state),
+        26 when Chance(70) => ChangeSchemas(state.Schemas),
         27 => random.Next(3) switch
         {
             0 => new CreateSecret(ClusterSecret.From(random.GetItems<byte>([0, 7, 255], ClusterSecret.Length))!),
@@ -55,6 +56,23 @@ internal sealed class CommandDraw(System.Random random)
         RegisterNode register => register with { Incarnation = new Incarnation(OddNumber()), ReplacesStore = Chance(50) },
         MetadataCommand other => other,
     };
+
+    private ChangeSchemas ChangeSchemas(SchemaTable table)
+    {
+        SubjectVersion at = AnyVersion();
+        int id = random.Next(1, 5);
+        SchemaContent content = new(SchemaType.Json, $"{id}", Chance(30) ? [new SchemaReference("r", AnyVersion())] : []);
+        SchemaChange change = random.Next(6) switch
+        {
+            0 => new DeleteSchemaVersions(at.Subject, at.Version, 3, Chance(50)),
+            1 => new SetSchemaSettings(Chance(50) ? at.Subject : null, Chance(50) ? default : new(CompatibilityLevel.Full, null, true)),
+            2 => new ReserveSchemaIds(id),
+            _ => new AddSchemaVersion(at, new StoredSchema(id, content.Hash, content), Chance(20)),
+        };
+        return new ChangeSchemas(table.Revision + (Chance(10) ? 1 : 0), [change]);
+
+        SubjectVersion AnyVersion() => new(Chance(50) ? "a" : "b", random.Next(1, 3));
+    }
 
     private ChangeAccess ChangeAccess(ClusterMetadata state)
     {

@@ -21,6 +21,7 @@ internal enum CommandKind : byte
     CreateSecret = 10,
     ConfirmSecret = 11,
     SetListeners = 12,
+    ChangeSchemas = 13,
     CreateTopic = 16,
     DeleteTopic = 17,
     ConfigureTopic = 18,

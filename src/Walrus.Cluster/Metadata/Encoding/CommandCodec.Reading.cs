@@ -12,6 +12,7 @@ public static partial class CommandCodec
         CommandKind.SetClusterConfiguration =>
             new SetClusterConfiguration(new ConfigurationVersion(from.Number()), new ClusterConfiguration(from.ReadSettings())),
         CommandKind.ChangeAccess => from.ReadChangeAccess(),
+        CommandKind.ChangeSchemas => from.ReadChangeSchemas(),
         CommandKind.RegisterNode => ReadRegister(ref from),
         CommandKind.ActivateNode => new ActivateNode(from.ReadNodeIncarnation()),
         CommandKind.SetListeners => new SetListeners(from.ReadNodeIncarnation(), from.ReadListeners()),

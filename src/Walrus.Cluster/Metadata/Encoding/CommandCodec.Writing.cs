@@ -10,6 +10,7 @@ public static partial class CommandCodec
         SetClusterConfiguration set =>
             into.Begin(CommandKind.SetClusterConfiguration).Number(set.Expected.Value).Write(set.Configuration.TopicDefaults),
         ChangeAccess change => into.Begin(CommandKind.ChangeAccess).Write(change),
+        ChangeSchemas change => into.Begin(CommandKind.ChangeSchemas).Write(change),
         RegisterNode register => WriteRegister(register, into),
         ActivateNode activate => into.Begin(CommandKind.ActivateNode).Write(activate.Life),
         SetListeners set => into.Begin(CommandKind.SetListeners).Write(set.Life).Write(set.Listeners),

@@ -6,7 +6,7 @@ public static class CommandLevels
     /// <summary>Returns the lowest format level that supports the command.</summary>
     public static FormatLevel LevelOf(MetadataCommand command) => command switch
     {
-        CreateSecret or ConfirmSecret or SetListeners => FormatLevel.Two,
+        CreateSecret or ConfirmSecret or SetListeners or ChangeSchemas => FormatLevel.Two,
         BeginCompaction or AbortCompaction or CompleteCompaction or StartTombstoneRetention or RequestCompaction => FormatLevel.Two,
         _ when SetsPartitioner(command) || WithoutInheritance(command) is not null => FormatLevel.Two,
         ChangeAccess access when access.Changes.Any(static change => change is Security.RevokeUser) => FormatLevel.Two,

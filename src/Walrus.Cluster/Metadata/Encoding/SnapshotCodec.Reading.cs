@@ -34,7 +34,7 @@ public static partial class SnapshotCodec
 
         if (state.Level >= FormatLevel.Two)
         {
-            state = state with { Secret = from.ReadSecret(), FirstEpochs = ReadFirstEpochs(ref from) };
+            state = state with { Secret = from.ReadSecret(), FirstEpochs = ReadFirstEpochs(ref from), Schemas = from.ReadSchemas() };
         }
 
         Dictionary<ReplicaSet, ReplicaSet> sets = [];

@@ -54,6 +54,7 @@ public static partial class SnapshotCodec
             writer.Write(state.Secret);
             writer.Number(state.FirstEpochs.Floor.Value);
             writer.List(state.FirstEpochs.Deleted, static (into, deleted) => into.Name(deleted.Key).Number(deleted.Value.Value));
+            writer.Write(state.Schemas);
         }
 
         writer.List(state.Nodes.Values, (into, node) => Write(into, node, state.Level));

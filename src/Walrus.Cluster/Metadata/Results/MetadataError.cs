@@ -42,6 +42,12 @@ public enum MetadataError
     /// <summary>The user or grant limit is reached.</summary>
     TooManyGrants = 12,
 
+    /// <summary>The schema registry changed concurrently.</summary>
+    SchemasChanged = 13,
+
+    /// <summary>The schema registry is at one of its size limits.</summary>
+    TooManySchemas = 14,
+
     /// <summary>No such node; <see cref="MetadataResult.Node"/> names it.</summary>
     UnknownNode = 16,
 

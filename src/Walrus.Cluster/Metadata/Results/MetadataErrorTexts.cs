@@ -19,6 +19,9 @@ public static class MetadataErrorTexts
         MetadataError.LevelTooLow =>
             "this feature requires a higher format level; upgrade all nodes, then raise the format level with `walrus-cli cluster level`",
         MetadataError.AccessChanged => "users and grants were changed concurrently; try again",
+        MetadataError.SchemasChanged => "the schema registry was changed concurrently; try again",
+        MetadataError.TooManySchemas => $"the schema registry holds at most {Limits.SchemaVersionsMax} versions and "
+            + $"{Limits.SchemaRegistryBytesMax} bytes; permanently delete unused subjects",
         MetadataError.NoAdministrator => "clients have to log in, and no administrator would be left; create another one first: "
             + "`walrus-cli users create NAME --role admin`",
         MetadataError.TooManyGrants =>

@@ -63,6 +63,9 @@ public sealed record ClusterMetadata
     /// <summary>The users, grants and access mode.</summary>
     public AccessTable Access { get; init; } = AccessTable.Empty;
 
+    /// <summary>The schema registry. Empty below format level 2.</summary>
+    public SchemaTable Schemas { get; init; } = SchemaTable.Empty;
+
     /// <summary>The key with which peers prove their membership. Created once, at level 2.</summary>
     public ClusterSecret? Secret { get; init; }
 

@@ -26,6 +26,7 @@ public static class MetadataRules
             SetClusterConfiguration set => ClusterTransitions.Configure(state, set),
             RaiseLevel raise => LevelTransition.Raise(state, raise),
             ChangeAccess change => AccessTransition.Change(state, change),
+            ChangeSchemas change => SchemaTransition.Change(state, change),
             RegisterNode register => RegisterTransition.Register(state, register, bounds),
             ActivateNode activate => NodeTransitions.Activate(state, activate),
             SetListeners set => NodeTransitions.SetListeners(state, set),
