@@ -22,7 +22,12 @@ public sealed class WalrusResource(string name, string workingDirectory)
     /// <summary><c>walrus://host:port</c>, as <c>WalrusClientOptions.Address</c> takes it.</summary>
     public ReferenceExpression ConnectionStringExpression => ReferenceExpression.Create($"walrus://{BootstrapServers}");
 
+    /// <summary>The URL of the schema registry, as <c>SchemaRegistryConfig.Url</c> takes it.</summary>
+    public ReferenceExpression SchemaRegistryUrl =>
+        ReferenceExpression.Create($"{new EndpointReference(this, HttpEndpointName).Property(EndpointProperty.Url)}");
+
     /// <inheritdoc/>
     public IEnumerable<KeyValuePair<string, ReferenceExpression>> GetConnectionProperties() =>
-        [KeyValuePair.Create(nameof(BootstrapServers), BootstrapServers)];
+        [KeyValuePair.Create(nameof(BootstrapServers), BootstrapServers),
+            KeyValuePair.Create(nameof(SchemaRegistryUrl), SchemaRegistryUrl)];
 }

@@ -40,6 +40,11 @@ public sealed class WalrusBroker : IAsyncDisposable
     /// <summary>The URL of the console and the HTTP API. Null without <see cref="WalrusBrokerOptions.HttpPort"/>.</summary>
     public Uri? HttpAddress { get; }
 
+    /// <summary>The URL of the schema registry, for <c>SchemaRegistryConfig.Url</c>.</summary>
+    /// <exception cref="InvalidOperationException">The broker was started without
+    /// <see cref="WalrusBrokerOptions.SchemaRegistry"/>.</exception>
+    public string SchemaRegistryUrl => RegistryUrlOf(HttpAddress);
+
     /// <summary>Starts a broker and waits until it is ready. By default it uses free ports and a temporary directory.</summary>
     /// <exception cref="ArgumentException">An option is invalid.</exception>
     /// <exception cref="InvalidOperationException">One of the initial topics or users could not be created.</exception>
@@ -74,4 +79,7 @@ public sealed class WalrusBroker : IAsyncDisposable
             _own.Delete(recursive: true);
         }
     }
+
+    internal static string RegistryUrlOf(Uri? http) => http?.GetLeftPart(UriPartial.Authority)
+        ?? throw new InvalidOperationException("The schema registry is disabled; set the option SchemaRegistry.");
 }

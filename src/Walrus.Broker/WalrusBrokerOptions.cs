@@ -67,6 +67,11 @@ public sealed record WalrusBrokerOptions
     /// <summary>The port of the console, the HTTP API and the metrics on 127.0.0.1. 0 selects a free port. Null disables HTTP.</summary>
     public int? HttpPort { get; init; }
 
+    /// <summary>Enables HTTP on a free port if <see cref="HttpPort"/> is null. The HTTP port always serves the schema registry.</summary>
+    public bool SchemaRegistry { get; init; }
+
+    internal int? EffectiveHttpPort => HttpPort ?? (SchemaRegistry ? 0 : null);
+
     internal NodeOptions ToNodeOptions(string? ownDirectory)
     {
         if (FindProblem() is { } problem)
@@ -87,7 +92,7 @@ public sealed record WalrusBrokerOptions
             DataDirectory = ownDirectory ?? DataDirectory!,
             Client = new ListenAddress("127.0.0.1", Port),
             Raft = new ListenAddress("127.0.0.1", NodePort),
-            Http = HttpPort is { } http ? new ListenAddress("127.0.0.1", http) : null,
+            Http = EffectiveHttpPort is { } http ? new ListenAddress("127.0.0.1", http) : null,
             Join = Join is null ? null : member,
             JournalFileBytes = ownDirectory is null ? Limits.JournalFileBytesDefault : SmallJournalFileBytes,
             JournalFiles = ownDirectory is null ? Limits.JournalFilesDefault : Limits.JournalFilesMin,

@@ -66,6 +66,7 @@ internal static class RootCommands
             TopicsCommand.Create(runner),
             GroupsCommand.Create(runner),
             TransactionsCommand.Create(runner),
+            SchemasCommand.Create(runner),
             ClusterCommand.Create(runner),
             NodeCommand.Create(runner),
             UsersCommand.Create(runner),

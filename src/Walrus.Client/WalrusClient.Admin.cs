@@ -84,6 +84,21 @@ public sealed partial class WalrusClient
     public Task AbortTransactionAsync(string transactionalId, CancellationToken cancellationToken = default) =>
         AdminAsync(new AbortTransactionRequest(transactionalId), cancellationToken);
 
+    /// <summary>Lists the schema registry's subjects with their versions, or only <paramref name="subject"/>.</summary>
+    /// <exception cref="WalrusException">The request failed.</exception>
+    public async Task<SubjectListDocument> ListSubjectsAsync(string? subject = null, CancellationToken cancellationToken = default) =>
+        ParseDocument(
+            await AdminAsync(new SubjectListRequest(subject), cancellationToken).ConfigureAwait(false),
+            ProtocolJson.Default.SubjectListDocument);
+
+    /// <summary>Returns a schema, or null if the schema registry does not have it.</summary>
+    /// <exception cref="WalrusException">The request failed.</exception>
+    public async Task<SchemaDocument?> GetSchemaAsync(SchemaRequest request, CancellationToken cancellationToken = default) =>
+        ParseDocument(await AdminAsync(request, cancellationToken).ConfigureAwait(false), ProtocolJson.Default.FoundSchemaDocument).Schema;
+
+    /// <summary>Sends an <see cref="ImportSchemaRequest"/> or an <see cref="ImportSchemaSettingsRequest"/>.</summary>
+    internal Task ImportSchemasAsync(AdminRequest request, CancellationToken cancellationToken) => AdminAsync(request, cancellationToken);
+
     private Task<byte[]> AdminAsync(AdminRequest request, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(request);

@@ -13,7 +13,7 @@ public static partial class Limits
     public const int DescriptorsKept = 256;
 
     /// <summary>Maximum connections to the health and metrics port.</summary>
-    public const int HttpConnectionsMax = 256;
+    public const int HttpConnectionsMax = 2048;
 
     /// <summary>Maximum buffered request bytes per connection.</summary>
     public const int ConnectionReadBytesMax = 256 * 1024;

@@ -18,6 +18,7 @@ public sealed class ConsoleTests(Scene scene)
             ("/topics", "тема"),
             ("/topics?name=orders", "a majority of replicas"),
             ("/groups", "billing"),
+            ("/transactions", "No open transactions"),
             ("/users", "New grant"),
             ("/messages?topic=orders&from=start&offset=0", "Copy link"),
         })

@@ -18,6 +18,11 @@ public sealed class AdminRequestTests
         (RequestKind.Compact, """{"topic":"a"}"""),
         (RequestKind.ListTransactions, """{"transactional_id":"t","all":true}"""),
         (RequestKind.AbortTransaction, """{"transactional_id":"t"}"""),
+        (RequestKind.ListSubjects, """{"subject":"a"}"""),
+        (RequestKind.GetSchema, """{"id":7}"""),
+        (RequestKind.ImportSchema,
+            """{"subject":"a","version":{"version":1,"id":7,"deleted":false},"schema":{"type":"JSON","text":"e30=","references":[]}}"""),
+        (RequestKind.ImportSchemaSettings, """{"settings":{"compatibility":"FULL"},"next_id":8}"""),
     ];
 
     private static readonly string[] Fragments = ["null", "[]", "{}", "\"\"", "-1", "1e99", "true", "\"", ",", "\\ud800", "99999999999"];

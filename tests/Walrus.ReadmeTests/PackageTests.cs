@@ -92,7 +92,8 @@ public sealed class PackageTests : IDisposable
             await walrus.RegisterAsync("orders");
             var stored = await walrus.PutAsync("orders", new EntryData("two herrings"));
             bool isSame = "walrus://" + builder.Configuration["LOG_BOOTSTRAPSERVERS"] == builder.Configuration.GetConnectionString("log");
-            File.AppendAllText("../said", $"offset {stored?.Offset} {isSame}\n");
+            string subjects = await new HttpClient().GetStringAsync(builder.Configuration["LOG_SCHEMAREGISTRYURL"] + "/subjects");
+            File.AppendAllText("../said", $"offset {stored?.Offset} {isSame} {subjects}\n");
             """);
         await WriteProjectAsync("host", $"Aspire.AppHost.Sdk/{aspire}", "Walrus.Aspire", $$"""
             var builder = DistributedApplication.CreateBuilder(new DistributedApplicationOptions { Args = args, DisableDashboard = true });
@@ -116,7 +117,8 @@ public sealed class PackageTests : IDisposable
         run.ExitCode.ShouldBe(0, run.Output + run.Errors);
         (await File.ReadAllLinesAsync(Path.Combine(_sandbox.Folder, "said")))
             .ShouldBe(
-                ["offset 0 True", "log_http_/readyz_200_check Healthy", "offset 1 True", "log_http_/readyz_200_check Healthy"], run.Output);
+                ["offset 0 True []", "log_http_/readyz_200_check Healthy", "offset 1 True []", "log_http_/readyz_200_check Healthy"],
+                run.Output);
     }
 
     /// <summary>

@@ -17,6 +17,7 @@ public sealed class SampleTests : IDisposable
     [InlineData("src/Walrus.Client/README.md", "samples/Client/Program.cs")]
     [InlineData("docs/getting-started.md", "samples/Kafka/Program.cs")]
     [InlineData("README.md", "samples/InProcess/Program.cs")]
+    [InlineData("docs/schemas.md", "samples/Schemas/Program.cs")]
     [InlineData("docs/engine.md", "samples/Consumer/Program.cs")]
     [InlineData("src/Walrus.Storage/README.md", "samples/EmbeddedLog/Program.cs")]
     public void Document_ShowsTheSample_WordForWord(string document, string sample) =>
@@ -36,6 +37,11 @@ public sealed class SampleTests : IDisposable
     public async Task InProcess_WithABrokerOfItsOwn_StoresAnOrder() =>
         (await _sandbox.RunAsync(BuiltProgram.PathOf("samples/InProcess", "Walrus.Samples.InProcess")))
             .ShouldBe(new Finished(0, "Persisted at offset 0\n", ""));
+
+    [Fact]
+    public async Task Schemas_WithABrokerOfItsOwn_RegistersASchema() =>
+        (await _sandbox.RunAsync(BuiltProgram.PathOf("samples/Schemas", "Walrus.Samples.Schemas")))
+            .ShouldBe(new Finished(0, "\"string\"\n", ""));
 
     [Fact]
     public async Task Consumer_RunTwice_DoesEachJobOnce()

@@ -30,6 +30,12 @@ internal sealed record NodeOptions
     /// </summary>
     public bool IsConsoleSet { get; init; }
 
+    /// <summary>Whether <see cref="Http"/> serves the schema registry's REST API.</summary>
+    public ConsoleMode SchemaRegistry { get; init; } = ConsoleMode.On;
+
+    /// <summary>Like <see cref="IsConsoleSet"/>, for <see cref="SchemaRegistry"/>.</summary>
+    public bool IsSchemaRegistrySet { get; init; }
+
     /// <summary>
     /// The host advertised to clients. Null uses the host of <see cref="Client"/>, or the peer host if that is a wildcard address.
     /// </summary>

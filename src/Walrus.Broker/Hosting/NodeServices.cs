@@ -44,7 +44,9 @@ internal static class NodeServices
         services.AddSingleton<NodeProbe>();
         services.AddSingleton<ConsumerProbe>();
         services.AddSingleton<HttpEndpoints>();
+        services.AddSingleton<HttpGuard>();
         services.AddSingleton<ConsoleEndpoints>();
+        services.AddSingleton<RegistryEndpoints>();
         services.AddSingleton<ClusterMonitor>();
         services.AddSingleton(new ConnectionSlots(options.ConnectionsMax));
         services.AddSingleton(FileDescriptors.OfThisProcess());

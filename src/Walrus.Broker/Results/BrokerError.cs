@@ -35,6 +35,11 @@ internal sealed record BrokerError(BrokerErrorCode Code, string Message)
     /// <summary>Overrides the error code that a Kafka client receives.</summary>
     public KafkaError? KafkaCode { get; init; }
 
+    /// <summary>Overrides the error code that a client of the schema registry's REST API receives.</summary>
+    public RegistryError? RegistryCode { get; init; }
+
+    public static BrokerError Of(RegistryError code, string message) => new(BrokerErrorCode.Invalid, message) { RegistryCode = code };
+
     public static BrokerError Invalid(string message) => new(BrokerErrorCode.Invalid, message);
 
     public static BrokerError NotFound(string message) => new(BrokerErrorCode.NotFound, message);

@@ -14,6 +14,9 @@ internal readonly struct Result<T>
     /// <summary>Converts the value, or passes the error on.</summary>
     public Result<TResult> Map<TResult>(Func<T, TResult> convert) => Error is null ? convert(_value!) : Error;
 
+    /// <summary>Continues with an operation that can fail, or passes the error on.</summary>
+    public Result<TResult> Then<TResult>(Func<T, Result<TResult>> next) => Error ?? next(_value!);
+
     public static implicit operator Result<T>(T value) => new(value, null);
 
     public static implicit operator Result<T>(BrokerError error) => new(default, error);

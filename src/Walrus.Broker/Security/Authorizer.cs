@@ -70,16 +70,25 @@ internal sealed class Authorizer(Func<AccessTable> newest, bool recovers, AuditL
             refused = $"use group {group}";
         }
 
-        if (refused is not null)
-        {
-            audit.Refused(session, refused);
-        }
+        return refused is null ? null : Deny(session, refused);
+    }
 
-        return refused is null ? null : new BrokerError(BrokerErrorCode.Forbidden, AccessErrors.MayNot(session.User, refused));
+    /// <summary>Whether the client may perform an operation. Audits nothing.</summary>
+    public bool May(ClientSession session, Operation operation, ResourceKind resource, string name) =>
+        MayAll(session) || session.May(Table, operation, resource, name);
+
+    /// <summary>Audits a denial and returns its error. <paramref name="action"/> completes "may not".</summary>
+    public BrokerError Deny(ClientSession session, string action)
+    {
+        audit.Refused(session, action);
+        return new BrokerError(BrokerErrorCode.Forbidden, AccessErrors.MayNot(session.User, action));
     }
 
     /// <summary>Whether the client may describe the topic.</summary>
-    public bool Shows(ClientSession session, TopicName topic) => MayAll(session) || session.Sees(Table, ResourceKind.Topic, topic.Value);
+    public bool Shows(ClientSession session, TopicName topic) => ShowsTopic(session, topic.Value);
+
+    /// <summary>Whether the client may describe a topic of this name, which need not be valid.</summary>
+    public bool ShowsTopic(ClientSession session, string name) => MayAll(session) || session.Sees(Table, ResourceKind.Topic, name);
 
     /// <summary>Whether the client may see the consumer group in lists.</summary>
     public bool Shows(ClientSession session, CursorName group) => ShowsGroup(session, group.Value);

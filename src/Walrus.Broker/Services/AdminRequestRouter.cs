@@ -41,10 +41,16 @@ internal sealed class AdminRequestRouter(BrokerServices services, Authorizer aut
                 await services.Transactions.ListAsync(list, id => authorizer.ShowsTransaction(session, id), Shows),
                 ProtocolJson.Default.TransactionListDocument),
             AbortTransactionRequest abort => Encode(await services.Transactions.AbortAsync(abort.TransactionalId)),
+            SubjectListRequest list => Encode(await Schemas().ListAsync(list.Subject), ProtocolJson.Default.SubjectListDocument),
+            SchemaRequest get => Encode(await Schemas().FindAsync(get), ProtocolJson.Default.FoundSchemaDocument),
+            ImportSchemaRequest import => Encode(await Schemas().ImportAsync(import)),
+            ImportSchemaSettingsRequest import => Encode(await Schemas().ImportAsync(import)),
             _ => throw new UnreachableException(),
         };
 
         bool Shows(TopicName name) => authorizer.Shows(session, name);
+
+        SchemaAdmin Schemas() => new(services.Schemas, new SchemaAccess(authorizer, session));
     }
 
     private async ValueTask<Result<OffsetsDocument>> CompactAsync(TopicName name)

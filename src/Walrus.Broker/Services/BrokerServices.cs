@@ -23,6 +23,7 @@ internal sealed class BrokerServices
         ConsumerGroups = new ConsumerGroupService(Log, Offsets, Groups, kafkaGroups, view);
         Deliveries = new DeliveryService(lookup, Log.FetchResolver, data.Cursors, data.Groups, time);
         Access = new AccessService(view, Log.Metadata, node.CatchUpAsync);
+        Schemas = new SchemaService(view, Log.Metadata, node.CatchUpAsync);
         Status = new ClusterStatusService(
             node.Group, view, data.ReportAsync, node.LevelOf) { Warning = () => node.PeerPortWarning.Current };
         Admin = new ClusterAdminService(view, Log.Metadata, HasVote, node.LevelOf, node.Logging.CreateLogger<ClusterAdminService>());
@@ -48,6 +49,8 @@ internal sealed class BrokerServices
     public DeliveryService Deliveries { get; }
 
     public AccessService Access { get; }
+
+    public SchemaService Schemas { get; }
 
     public ClusterStatusService Status { get; }
 

@@ -14,7 +14,8 @@ namespace Walrus.Broker;
 internal sealed class ClusterMember(int node, string directory, LinkSwitch links, InjectedErrors errors, WalrusBrokerOptions shared)
     : IAsyncDisposable
 {
-    private ListenAddress? _http = shared.HttpPort is { } port ? new ListenAddress("127.0.0.1", port == 0 ? 0 : port + node - 1) : null;
+    private ListenAddress? _http =
+        shared.EffectiveHttpPort is { } port ? new ListenAddress("127.0.0.1", port == 0 ? 0 : port + node - 1) : null;
     private readonly RestartableListener _clients = new();
     private volatile NodeHost? _host;
     private NodeFaults _faults = new(node, links, errors);

@@ -30,6 +30,11 @@ public sealed class WalrusCluster : IAsyncDisposable
     /// <summary>The client addresses as a <c>walrus://</c> URL.</summary>
     public string ConnectionString => "walrus://" + BootstrapServers;
 
+    /// <summary>The comma-separated URLs of the schema registry, for <c>SchemaRegistryConfig.Url</c>.</summary>
+    /// <exception cref="InvalidOperationException">The cluster was started without
+    /// <see cref="WalrusBrokerOptions.SchemaRegistry"/>.</exception>
+    public string SchemaRegistryUrl => string.Join(',', _members.Select(static member => WalrusBroker.RegistryUrlOf(member.Console)));
+
     /// <summary>The number of nodes, including killed ones.</summary>
     public int Nodes => _members.Length;
 

@@ -15,6 +15,10 @@ internal sealed record BackupManifest(
     /// <summary>The version that this build writes.</summary>
     public const int CurrentVersion = 1;
 
+    /// <summary>The schema registry. Null in backups of clusters below format level 2.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public RegistryCopy? Registry { get; init; }
+
     /// <summary>The approximate number of records in all topics of the backup.</summary>
     [JsonIgnore]
     public long Entries => Topics.Sum(topic => topic.Entries);

@@ -52,7 +52,13 @@ internal sealed class BackupRunner(RetryingClient retrying, BackupFolder folder,
                 [.. positions.Cursors.Where(item => kept.ContainsKey(item.Id))],
                 [.. positions.Groups.Where(item => kept.ContainsKey(item.Id))],
                 [.. positions.KafkaGroups.Where(item => kept.ContainsKey(item.Id))]),
-            copied);
+            copied)
+        {
+            // After the records, so that it has all of their schemas.
+            Registry = cluster.Level < 2
+                ? null
+                : await retrying.RetryAsync(client => RegistryCopy.ReadAsync(client, cancellationToken), cancellationToken),
+        };
         await folder.SaveAsync(manifest);
         return manifest;
     }

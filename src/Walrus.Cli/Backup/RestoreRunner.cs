@@ -23,7 +23,7 @@ internal sealed class RestoreRunner(RetryingClient retrying, BackupFolder folder
     /// <summary>Only backups from format level 2 can hold compacted topics. Older ones also restore into older clusters.</summary>
     private bool _maySkip;
 
-    /// <summary>Restores topics, then consumer offsets, then cluster-wide settings.</summary>
+    /// <summary>Restores schemas, then topics, then consumer offsets, then cluster-wide settings.</summary>
     public async Task<IReadOnlyList<BackupTopic>> RunAsync(RestoreRequest request, CancellationToken cancellationToken)
     {
         BackupTopic[] topics =
@@ -38,6 +38,12 @@ internal sealed class RestoreRunner(RetryingClient retrying, BackupFolder folder
         foreach (var topic in topics)
         {
             present[topic.Saved.Name] = await CheckTargetTopicAsync(topic, NameOf(topic, request), request.Resumes, cancellationToken);
+        }
+
+        // Before the records: a conflict of IDs would make them unreadable.
+        foreach (var import in request is { Topics: null, Backup.Registry: { IsUnused: false } registry } ? registry.Requests() : [])
+        {
+            await retrying.RetryAsync(client => client.ImportSchemasAsync(import, cancellationToken), cancellationToken);
         }
 
         progress.Expect(topics.Sum(topic => topic.Entries));

@@ -1,7 +1,9 @@
 using System.CommandLine;
+using System.Text;
 using Walrus.Cli.Common;
 using Walrus.Cli.Infrastructure;
 using Walrus.Cli.Records;
+using Walrus.Cli.Schemas;
 using Walrus.Client;
 using Walrus.Protocol;
 
@@ -28,6 +30,14 @@ internal sealed class ConsumeCommand
         HelpName = "FORMAT",
     };
 
+    private readonly Option<bool> _decode = RecordOptions.Decode();
+
+    private readonly Option<string?> _contains = new("--contains")
+    {
+        Description = "Without a group, print only records whose key or value contains this text, after --decode (default: all)",
+        HelpName = "TEXT",
+    };
+
     private readonly Option<string?> _group = new("--group", "-g")
     {
         Description = "Consume as a member of this native group, which is created if needed (default: no group, and no offset is stored)",
@@ -47,7 +57,8 @@ internal sealed class ConsumeCommand
         var own = new ConsumeCommand();
         var command = new Command("consume", "Print the records of a topic")
         {
-            own._topic, own._from, own._partitions, own._follow, own._count, own._format, own._group, own._ack, own._visibility,
+            own._topic, own._from, own._partitions, own._follow, own._count, own._format, own._decode, own._contains,
+            own._group, own._ack, own._visibility,
         };
         command.Validators.Add(result =>
         {
@@ -56,6 +67,10 @@ internal sealed class ConsumeCommand
             if (excluded.FirstOrDefault(option => result.GetResult(option) is { Implicit: false }) is { } wrong)
             {
                 result.AddError(group is null ? $"{wrong.Name} needs --group" : $"{wrong.Name} excludes --group: use `groups reset`");
+            }
+            else if (group is not null && result.GetResult(own._contains) is not null)
+            {
+                result.AddError("--contains excludes --group, because the group would lose the other records");
             }
             else if (group is not null)
             {
@@ -86,10 +101,18 @@ internal sealed class ConsumeCommand
         var from = PositionOption.Read(result, _from, session.Time) ?? new LogPosition(LogPositionKind.Start);
         var reader = new TopicReader(
             session, result.GetRequiredValue(_topic), Arguments.PartitionsOf(result, _partitions), result.GetValue(_follow));
+        var decoder = result.GetValue(_decode) ? new RecordDecoder(session) : null;
+        var sought = result.GetValue(_contains) is { } text ? Encoding.UTF8.GetBytes(text) : null;
         await foreach (var block in reader.ReadAsync(from, cancellationToken))
         {
-            foreach (var record in block)
+            foreach (var stored in block)
             {
+                var record = decoder is null ? stored : stored with { Data = await decoder.DecodeAsync(stored.Data, cancellationToken) };
+                if (sought is not null && !Contains(record.Data.Key) && !Contains(record.Data.Value))
+                {
+                    continue;
+                }
+
                 if (format is null)
                 {
                     session.Results.Record(record.Topic, record.Partition, record.Offset, record.Data);
@@ -106,6 +129,8 @@ internal sealed class ConsumeCommand
         }
 
         return ExitCode.Done;
+
+        bool Contains(ReadOnlyMemory<byte>? bytes) => bytes.GetValueOrDefault().Span.IndexOf(sought) >= 0;
     }
 
     /// <summary>Flushes each record before acknowledging it or requesting the next, so that none is lost in a buffer.</summary>
@@ -113,12 +138,13 @@ internal sealed class ConsumeCommand
         CommandSession session, ParseResult result, string group, RecordFormat? format, CancellationToken cancellationToken)
     {
         var (topic, acknowledges, wanted) = (result.GetRequiredValue(_topic), result.GetValue(_ack), result.GetValue(_count));
+        var decoder = result.GetValue(_decode) ? new RecordDecoder(session) : null;
         var options = new GroupOptions
         {
             Follow = result.GetValue(_follow),
             Visibility = result.GetValue(_visibility) ?? VisibilityDefault,
             BatchEntries = acknowledges ? (int)Math.Min(wanted ?? 16, 16) : 1,
-            IsWhole = format is not null || session.Settings.Format == OutputFormat.Json,
+            IsWhole = format is not null || decoder is not null || session.Settings.Format == OutputFormat.Json,
         };
         var deliveries = acknowledges
             ? session.Client.ReceiveAsync(topic, group, options, cancellationToken)
@@ -126,12 +152,13 @@ internal sealed class ConsumeCommand
         var consumed = 0L;
         await foreach (var delivery in deliveries)
         {
+            var data = decoder is null ? delivery.Data : await decoder.DecodeAsync(delivery.Data, cancellationToken);
             if (format is null)
             {
-                session.Results.Delivered(topic, delivery.Entry, delivery.Data);
+                session.Results.Delivered(topic, delivery.Entry with { Payload = data.Value.GetValueOrDefault() }, data);
             }
 
-            format?.Write(session.Output, new ConsumedRecord(topic, delivery.Partition, delivery.Offset, delivery.Data));
+            format?.Write(session.Output, new ConsumedRecord(topic, delivery.Partition, delivery.Offset, data));
             await session.Output.FlushAsync(cancellationToken);
             if (acknowledges && !await AcknowledgeAsync(session, delivery, options.Visibility, cancellationToken))
             {

@@ -4,6 +4,7 @@ using Walrus.Cli.Export;
 using Walrus.Cli.Infrastructure;
 using Walrus.Cli.Inspect;
 using Walrus.Cli.Rendering;
+using Walrus.Cli.Schemas;
 using Walrus.Cli.Terminal;
 
 namespace Walrus.Cli.Commands;
@@ -28,21 +29,27 @@ internal static class ExportCommand
                 + "read from the broker)",
             HelpName = "DIR",
         };
-        var command =
-            new Command("export", "Export all entries of a topic, one per line, without consuming them") { topic, file, quiet, directory };
+        var decode = RecordOptions.Decode();
+        var command = new Command("export", "Export all entries of a topic, one per line, without consuming them")
+        {
+            topic, file, quiet, directory, decode,
+        };
         runner.Bind(command, async (session, result, cancellationToken) =>
         {
             var name = result.GetRequiredValue(topic);
             var target = new Target(result.GetRequiredValue(file), name, result.GetValue(quiet));
             if (result.GetValue(directory) is { } store)
             {
-                var stored = new StoreExporter(session, name, store);
+                var stored = result.GetValue(decode)
+                    ? throw new CliException(ExitCode.Usage, "--decode excludes --data-dir, because it needs a running broker")
+                    : new StoreExporter(session, name, store);
                 await RunAsync(session, stored.WriteAsync, target, cancellationToken);
                 return stored.HasHoles ? ExitCode.Refused : ExitCode.Done;
             }
 
             await session.Client.ConnectAsync(cancellationToken);
-            await RunAsync(session, new Exporter(session, name).WriteAsync, target, cancellationToken);
+            var exporter = new Exporter(session, name, result.GetValue(decode) ? new RecordDecoder(session) : null);
+            await RunAsync(session, exporter.WriteAsync, target, cancellationToken);
             return ExitCode.Done;
         });
         return command;

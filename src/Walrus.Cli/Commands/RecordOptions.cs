@@ -6,7 +6,7 @@ using Walrus.Cli.Terminal;
 
 namespace Walrus.Cli.Commands;
 
-/// <summary>The options that <c>put</c>, <c>produce</c> and <c>import</c> share.</summary>
+/// <summary>The options that the commands for writing and reading records share.</summary>
 internal static class RecordOptions
 {
     public static readonly TimeSpan RetryForDefault = TimeSpan.FromSeconds(30);
@@ -31,6 +31,9 @@ internal static class RecordOptions
         });
         return headers;
     }
+
+    public static Option<bool> Decode() =>
+        new("--decode") { Description = "Print keys and values that have an Avro, Protobuf or JSON schema as JSON" };
 
     public static Option<TimeSpan?> RetryFor() =>
         GlobalOptions.DurationOption("--retry-for", "How long to retry after a connection failure (default: 30s)");

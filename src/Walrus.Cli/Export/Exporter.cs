@@ -1,5 +1,6 @@
 using Walrus.Cli.Common;
 using Walrus.Cli.Infrastructure;
+using Walrus.Cli.Schemas;
 using Walrus.Cli.Terminal;
 using Walrus.Cli.Topics;
 using Walrus.Client;
@@ -10,7 +11,7 @@ namespace Walrus.Cli.Export;
 /// Writes every entry that a topic held when the export began, partition after partition, oldest first. Entries that arrive meanwhile are
 /// left out, so that an export of a busy topic ends.
 /// </summary>
-internal sealed class Exporter(CommandSession session, string topic)
+internal sealed class Exporter(CommandSession session, string topic, RecordDecoder? decoder = null)
 {
     /// <summary>Writes and flushes the entries, and returns their count.</summary>
     public async Task<long> WriteAsync(ByteOutput output, CancellationToken cancellationToken)
@@ -53,7 +54,8 @@ internal sealed class Exporter(CommandSession session, string topic)
                 return written; // Compaction has removed the last records meanwhile.
             }
 
-            results.Entry(entry);
+            var decoded = decoder is null ? null : await decoder.DecodeAsync(entry.Data, cancellationToken);
+            results.Entry(decoded is null ? entry : entry with { Payload = decoded.Value.GetValueOrDefault(), Data = decoded });
             await output.FlushIfFullAsync(cancellationToken);
             written++;
             if (entry.Offset + 1 >= extent.End.Value)

@@ -66,6 +66,10 @@ public sealed class EntryData
         new(Value) { Key = Key, Headers = ClientTelemetry.WithTrace(Headers), Timestamp = EntryTimestamp.From(Time ?? now) };
 
     /// <summary>Returns null for an out-of-range timestamp, which a Kafka producer can write.</summary>
+    /// <summary>Returns a copy with another key and value.</summary>
+    internal EntryData With(ReadOnlyMemory<byte>? key, ReadOnlyMemory<byte>? value) =>
+        new() { Key = key, Value = value, Headers = Headers, Time = Time, Timestamp = Timestamp };
+
     private static DateTimeOffset? TimeOf(EntryTimestamp time) =>
         time >= EntryTimestamp.From(DateTimeOffset.MinValue) && time <= EntryTimestamp.From(DateTimeOffset.MaxValue)
             ? time.ToDateTimeOffset()

@@ -84,6 +84,8 @@ internal static class CommandLine
         Http = parsed.GetValue(flags.NoHttp) ? null : new ListenAddress(parsed.GetValue(flags.HttpHost)!, parsed.GetValue(flags.HttpPort)),
         Console = parsed.GetValue(flags.Console) ?? ConsoleMode.On,
         IsConsoleSet = parsed.GetValue(flags.Console) is not null,
+        SchemaRegistry = parsed.GetValue(flags.SchemaRegistry) ?? ConsoleMode.On,
+        IsSchemaRegistrySet = parsed.GetValue(flags.SchemaRegistry) is not null,
         ClientAdvertisedHost = parsed.GetValue(flags.ClientAdvertiseHost),
         ClientAdvertised = parsed.GetValue(flags.ClientAdvertise),
         KafkaPort = parsed.GetValue(flags.KafkaPort),

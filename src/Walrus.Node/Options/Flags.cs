@@ -173,10 +173,10 @@ internal sealed class Flags
     public Option<string> ClientHost { get; } = Host("--client-host", "Bind address for client connections.", "127.0.0.1");
 
     public Option<int> HttpPort { get; } =
-        Port("--http-port", "Port for the web console, /healthz, /readyz and /metrics. 0 selects a free port.", 8081);
+        Port("--http-port", "Port for the web console, the schema registry, /healthz, /readyz and /metrics. 0 selects a free port.", 8081);
 
     public Option<string> HttpHost { get; } =
-        Host("--http-host", "Bind address for the web console, health checks and metrics.", "127.0.0.1");
+        Host("--http-host", "Bind address for the web console, the schema registry, health checks and metrics.", "127.0.0.1");
 
     public Option<ConsoleMode?> Console { get; } = Flag<ConsoleMode?>(
         "--console",
@@ -184,8 +184,14 @@ internal sealed class Flags
         "Web console mode (default: on). Without authentication, remote hosts are served only if this flag is set explicitly.",
         null, "on, read-only or off", TryConsole);
 
+    public Option<ConsoleMode?> SchemaRegistry { get; } = Flag<ConsoleMode?>(
+        "--schema-registry",
+        "on|read-only|off",
+        "Schema registry mode (default: on). Without authentication, remote hosts are served only if this flag is set explicitly.",
+        null, "on, read-only or off", TryConsole);
+
     public Option<bool> NoHttp { get; } =
-        new("--no-http") { Description = "Disables the HTTP listener for the web console, health checks and metrics." };
+        new("--no-http") { Description = "Disables the web console, the schema registry, health checks and metrics." };
 
     public Option<FsyncSchedule> Fsync { get; } = Flag(
         "--fsync",
@@ -290,7 +296,8 @@ internal sealed class Flags
     public IEnumerable<Option> All =>
     [
         ConfigFile,
-        NodeId, DataDirectory, ClientHost, ClientPort, HttpHost, HttpPort, NoHttp, Console, Fsync, FrameBytesMax, ConnectionsMax, FrameIdle,
+        NodeId, DataDirectory, ClientHost, ClientPort, HttpHost, HttpPort, NoHttp, Console, SchemaRegistry,
+        Fsync, FrameBytesMax, ConnectionsMax, FrameIdle,
         JournalFileBytes, JournalFiles, PackCompression, JournalBackend, LogFile, LogFormat, NodeName, RaftHost, RaftPort,
         RaftAdvertiseHost, ClientAdvertiseHost, ClientAdvertise, Kafka, KafkaPort, KafkaCreateTopics, KafkaPartitions, KafkaRebalanceDelay,
         Join, InitialPeers, Listeners.Bound, Listeners.Advertised, AdminUser, ClientMemoryBytes,

@@ -21,4 +21,8 @@ namespace Walrus.Protocol;
 [JsonSerializable(typeof(CompactTopicRequest))]
 [JsonSerializable(typeof(TransactionListRequest))]
 [JsonSerializable(typeof(AbortTransactionRequest))]
+[JsonSerializable(typeof(SubjectListRequest))]
+[JsonSerializable(typeof(SchemaRequest))]
+[JsonSerializable(typeof(ImportSchemaRequest))]
+[JsonSerializable(typeof(ImportSchemaSettingsRequest))]
 internal sealed partial class AdminRequestJson : JsonSerializerContext;

@@ -18,6 +18,10 @@ public static class AdminCommands
         (RequestKind.Compact, "COMPACT", typeof(CompactTopicRequest)),
         (RequestKind.ListTransactions, "LIST-TRANSACTIONS", typeof(TransactionListRequest)),
         (RequestKind.AbortTransaction, "ABORT-TRANSACTION", typeof(AbortTransactionRequest)),
+        (RequestKind.ListSubjects, "LIST-SUBJECTS", typeof(SubjectListRequest)),
+        (RequestKind.GetSchema, "GET-SCHEMA", typeof(SchemaRequest)),
+        (RequestKind.ImportSchema, "IMPORT-SCHEMA", typeof(ImportSchemaRequest)),
+        (RequestKind.ImportSchemaSettings, "IMPORT-SCHEMA-SETTINGS", typeof(ImportSchemaSettingsRequest)),
     ];
 
     /// <summary>The kinds of these commands.</summary>

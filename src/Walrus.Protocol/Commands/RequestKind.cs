@@ -155,4 +155,16 @@ public enum RequestKind
 
     /// <summary><c>ABORT-TRANSACTION json</c>: see <see cref="AbortTransactionRequest"/>.</summary>
     AbortTransaction,
+
+    /// <summary><c>LIST-SUBJECTS json</c>: see <see cref="SubjectListRequest"/>.</summary>
+    ListSubjects,
+
+    /// <summary><c>GET-SCHEMA json</c>: see <see cref="SchemaRequest"/>.</summary>
+    GetSchema,
+
+    /// <summary><c>IMPORT-SCHEMA json</c>: see <see cref="ImportSchemaRequest"/>.</summary>
+    ImportSchema,
+
+    /// <summary><c>IMPORT-SCHEMA-SETTINGS json</c>: see <see cref="ImportSchemaSettingsRequest"/>.</summary>
+    ImportSchemaSettings,
 }

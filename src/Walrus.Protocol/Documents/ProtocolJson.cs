@@ -27,4 +27,6 @@ namespace Walrus.Protocol;
 [JsonSerializable(typeof(OffsetsDocument))]
 [JsonSerializable(typeof(TransactionListDocument))]
 [JsonSerializable(typeof(TransactionDocument))]
+[JsonSerializable(typeof(SubjectListDocument))]
+[JsonSerializable(typeof(FoundSchemaDocument))]
 public sealed partial class ProtocolJson : JsonSerializerContext;

@@ -11,9 +11,10 @@ public static partial class RequestParser
     /// <summary>Parses the JSON argument of one of the <see cref="AdminCommands"/>. Never throws on malformed input.</summary>
     public static Request ParseAdmin(RequestKind kind, in ReadOnlySequence<byte> json)
     {
-        if (json.Length > AdminBytesMax)
+        int bytesMax = kind == RequestKind.ImportSchema ? 2 * Limits.SchemaBytesMax : AdminBytesMax;
+        if (json.Length > bytesMax)
         {
-            return InvalidAdmin(kind, $"the argument is longer than {AdminBytesMax} bytes");
+            return InvalidAdmin(kind, $"the argument is longer than {bytesMax} bytes");
         }
 
         AdminRequest? request;

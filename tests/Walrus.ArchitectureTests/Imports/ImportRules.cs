@@ -33,7 +33,7 @@ internal static class ImportRules
         ["Walrus.Broker"] = new(
             [
                 "Walrus.Primitives", "Walrus.Storage", "Walrus.Protocol", "Walrus.Consensus", "Walrus.Consensus.Runtime", "Walrus.Peers",
-                "Walrus.Cluster", "Walrus.Kafka", "Walrus.Security",
+                "Walrus.Cluster", "Walrus.Kafka", "Walrus.Security", "Walrus.Schemas",
             ],
             [
                 "Microsoft.IdentityModel.JsonWebTokens",
@@ -54,7 +54,7 @@ internal static class ImportRules
         ["Walrus.Durable.Kafka"] = new(["Walrus.Primitives", "Walrus.Client", "Walrus.Durable"], ["Confluent.Kafka"]),
         ["Walrus.Aspire"] = new([], ["Aspire.Hosting", "Nerdbank.MessagePack"]),
         ["Walrus.Cli"] = new(
-            ["Walrus.Primitives", "Walrus.Protocol", "Walrus.Security", "Walrus.Client", "Walrus.Storage"],
+            ["Walrus.Primitives", "Walrus.Protocol", "Walrus.Security", "Walrus.Client", "Walrus.Storage", "Walrus.Schemas"],
             ["RadLine", "Spectre.Console", "System.CommandLine"]),
     };
 

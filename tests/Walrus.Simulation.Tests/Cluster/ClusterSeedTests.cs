@@ -60,7 +60,8 @@ public sealed class ClusterSeedTests
     [Theory]
     [InlineData(TransactionPlan.FirstSeed)]
     [InlineData(ConsumerGroupWorkload.FirstSeed)]
-    public async Task Seeds_WithTransactionsOrConsumerGroups_HoldTheirInvariants(int first)
+    [InlineData(SchemaWorkload.FirstSeed)]
+    public async Task Seeds_WithTransactionsGroupsOrSchemas_HoldTheirInvariants(int first)
     {
         int count = Math.Clamp(SeedCount / 20, 3, 300);
 

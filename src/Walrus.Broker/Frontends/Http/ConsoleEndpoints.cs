@@ -1,6 +1,3 @@
-using System.Collections.Frozen;
-using System.Net;
-using System.Text;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.WebUtilities;
@@ -20,6 +17,7 @@ namespace Walrus.Broker.Frontends.Http;
 /// <summary>Serves the web console and its API, and applies authentication, size limits and flow control.</summary>
 internal sealed class ConsoleEndpoints(
     ClusterNodeHandle cluster,
+    HttpGuard guard,
     Lazy<SecurityContext> security,
     Lazy<HttpLogin> login,
     Lazy<BrokerServices> services,
@@ -28,13 +26,7 @@ internal sealed class ConsoleEndpoints(
     IHostApplicationLifetime lifetime,
     TimeProvider time)
 {
-    /// <summary>The Content-Security-Policy: same-origin resources only, no inline scripts and no framing.</summary>
-    private const string Policy =
-        "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'none'; "
-            + "frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'";
-
     private readonly ConsoleFiles _files = new();
-    private readonly FrozenSet<string> _names = NamesOf(options).ToFrozenSet(StringComparer.OrdinalIgnoreCase);
     private readonly Lazy<ApiHandler> _api = new(() =>
     {
         ClusterNode runtime = cluster.Part!;
@@ -46,53 +38,19 @@ internal sealed class ConsoleEndpoints(
     {
         string path = context.Request.Path.Value ?? "";
         bool isApi = path.StartsWith(ApiPaths.Prefix, StringComparison.Ordinal);
-        bool isChange = !HttpMethods.IsGet(context.Request.Method) && !HttpMethods.IsHead(context.Request.Method);
-        if (options.Console == ConsoleMode.Off || (isChange && !isApi))
+        if (options.Console == ConsoleMode.Off || (HttpGuard.IsChange(context.Request) && !isApi))
         {
             return false;
         }
 
-        IHeaderDictionary headers = context.Response.Headers;
-        headers.ContentSecurityPolicy = Policy;
-        headers.XContentTypeOptions = "nosniff";
-        headers["Referrer-Policy"] = "no-referrer";
-        headers["Cross-Origin-Resource-Policy"] = "same-origin";
-        if (isApi && (cluster.Part is null || lifetime.ApplicationStopping.IsCancellationRequested))
+        if (guard.Refuse(context, isApi, isRegistry: false) is var (status, reason))
         {
-            await WriteAsync(context, ApiResponse.Error(503, "this node is starting or stopping; retry later"));
-            return true;
-        }
-
-        ConsoleRequest request = new()
-        {
-            IsLocal = IsLocal(context.Connection),
-            IsFree = cluster.Part?.View.State.Access.Mode != AccessMode.Required || options.RecoversAccess,
-            IsChange = isChange,
-            IsApi = isApi,
-            Host = context.Request.Host.Host,
-            FetchSite = context.Request.Headers["Sec-Fetch-Site"].ToString(),
-            ContentType = context.Request.ContentType,
-        };
-        if (ConsoleRules.Refuse(request, _names, options.IsConsoleSet) is var (status, reason))
-        {
-            await WriteAsync(context, ApiResponse.Error(status, reason));
+            await HttpBodies.WriteAsync(context, ApiResponse.Error(status, reason));
             return true;
         }
 
         return isApi ? await AskAsync(context) : await _files.TryServeAsync(context, path);
     }
-
-    /// <summary>Whether the client connects from the loopback or from the listener's own address.</summary>
-    private static bool IsLocal(ConnectionInfo connection) =>
-        connection.RemoteIpAddress is { } address && (IPAddress.IsLoopback(address) || address.Equals(connection.LocalIpAddress));
-
-    /// <summary>The host names that are valid for this node in a Host header.</summary>
-    private static IEnumerable<string> NamesOf(NodeOptions options) =>
-        new[]
-        {
-            Dns.GetHostName(), options.Http?.Host, options.Client.Host, options.ClientAdvertisedHost, options.ClientAdvertised?.Host,
-            options.RaftAdvertisedHost,
-        }.OfType<string>();
 
     private async Task<bool> AskAsync(HttpContext context)
     {
@@ -109,9 +67,9 @@ internal sealed class ConsoleEndpoints(
         using MemoryLease? lease = await (hasRecords && isGet
             ? flow.AdmitReadAsync(session, Limits.SegmentPieceBytesMax, context.RequestAborted)
             : flow.AdmitRequestAsync(session, isGet ? 0 : expected, hasRecords, context.RequestAborted));
-        if ((isGet ? [] : await ReadBodyAsync(context, bytesMax)) is not { } body)
+        if ((isGet ? [] : await HttpBodies.ReadAsync(context, bytesMax)) is not { } body)
         {
-            await WriteAsync(context, security.Value.Authorizer.NeedsLogin(session)
+            await HttpBodies.WriteAsync(context, security.Value.Authorizer.NeedsLogin(session)
                 ? ApiResponse.Error(401, Protocol.AccessErrors.LogIn)
                 : ApiResponse.Error(
                     413,
@@ -135,11 +93,11 @@ internal sealed class ConsoleEndpoints(
                 await new LiveStream(_api.Value, login.Value.WatchForEnd(session), time).WriteAsync(context, call);
                 return true;
             case { Method: "POST", Path: ["login"] }:
-                await WriteAsync(context, await LogInAsync(context, call));
+                await HttpBodies.WriteAsync(context, await LogInAsync(context, call));
                 return true;
             case { Method: "POST", Path: ["logout"] }:
                 HttpLogin.Forget(context);
-                await WriteAsync(context, ApiResponse.Done);
+                await HttpBodies.WriteAsync(context, ApiResponse.Done);
                 return true;
         }
 
@@ -149,7 +107,7 @@ internal sealed class ConsoleEndpoints(
             _ = flow.Quotas.Record(session, isGet ? QuotaKind.Fetch : QuotaKind.Produce, isGet ? response.Body.Length : body.Length);
         }
 
-        await WriteAsync(context, response);
+        await HttpBodies.WriteAsync(context, response);
         return true;
     }
 
@@ -167,38 +125,5 @@ internal sealed class ConsoleEndpoints(
         {
             return ApiResponse.Error(wrong.Status, wrong.Message);
         }
-    }
-
-    /// <summary>The whole body; null when it is longer than <paramref name="bytesMax"/>.</summary>
-    private static async ValueTask<byte[]?> ReadBodyAsync(HttpContext context, int bytesMax)
-    {
-        if (context.Request.ContentLength > bytesMax)
-        {
-            return null;
-        }
-
-        using MemoryStream body = new();
-        byte[] piece = new byte[context.Request.ContentLength == 0 ? 1 : 16 * 1024];
-        while (await context.Request.Body.ReadAsync(piece, context.RequestAborted) is > 0 and var read)
-        {
-            body.Write(piece, 0, read);
-            if (body.Length > bytesMax)
-            {
-                return null;
-            }
-        }
-
-        return body.ToArray();
-    }
-
-    private static Task WriteAsync(HttpContext context, ApiResponse response)
-    {
-        context.Response.StatusCode = response.Status;
-        context.Response.ContentType = "application/json; charset=utf-8";
-        context.Response.ContentLength = response.Body.Length;
-        context.Response.Headers.CacheControl = "no-store";
-        return HttpMethods.IsHead(context.Request.Method)
-            ? Task.CompletedTask
-            : context.Response.Body.WriteAsync(response.Body, context.RequestAborted).AsTask();
     }
 }

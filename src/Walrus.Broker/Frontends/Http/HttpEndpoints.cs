@@ -7,10 +7,16 @@ using Walrus.Broker.Telemetry;
 namespace Walrus.Broker.Frontends.Http;
 
 /// <summary>
-/// The HTTP entry point. Serves <c>/healthz</c>, <c>/readyz</c> and <c>/metrics</c>, and passes other paths to the console.
+/// The HTTP entry point. Serves <c>/healthz</c>, <c>/readyz</c> and <c>/metrics</c>, and passes other paths to the schema registry and
+/// the console.
 /// </summary>
 internal sealed class HttpEndpoints(
-    LifecycleState lifecycle, ClusterNodeHandle cluster, PrometheusExporter exporter, Lazy<HttpLogin> login, ConsoleEndpoints console)
+    LifecycleState lifecycle,
+    ClusterNodeHandle cluster,
+    PrometheusExporter exporter,
+    Lazy<HttpLogin> login,
+    RegistryEndpoints registry,
+    ConsoleEndpoints console)
 {
     private const string PlainText = "text/plain; charset=utf-8";
     private const string PrometheusText = "text/plain; version=0.0.4; charset=utf-8";
@@ -40,7 +46,7 @@ internal sealed class HttpEndpoints(
 
     private async Task ShowAsync(HttpContext context)
     {
-        if (!await console.TryHandleAsync(context))
+        if (!await registry.TryHandleAsync(context) && !await console.TryHandleAsync(context))
         {
             await WriteAsync(context, StatusCodes.Status404NotFound, PlainText, "not found: try /healthz, /readyz or /metrics\n");
         }

@@ -7,16 +7,11 @@ using Walrus.Security;
 
 namespace Walrus.Broker.Services;
 
-/// <summary>
-/// Changes users and grants for all front ends. A change is a compare-and-set on the table's version. It is planned against an
-/// up-to-date table, and planned again when another change commits first.
-/// </summary>
+/// <summary>Changes users and grants for all front ends. A change is a compare-and-set on the table's version.</summary>
 internal sealed class AccessService(
     IClusterView view, MetadataUpdater metadata, Func<CancellationToken, ValueTask<bool>> catchUp)
 {
-    private static readonly BrokerError TimedOut = BrokerError.OutcomeUnknown("the metadata leader did not respond in time");
-
-    private Task _previous = Task.CompletedTask;
+    private readonly ConditionalUpdater _updater = new(view, metadata, catchUp, MetadataError.AccessChanged);
 
     /// <summary>Applies a patch from the native protocol or the HTTP API, and audits it.</summary>
     public async ValueTask<BrokerError?> ApplyAsync(ClientSession session, AccessPatch patch, AuditLog audit)
@@ -39,37 +34,14 @@ internal sealed class AccessService(
     /// Applies the changes that <paramref name="plan"/> returns for the current metadata. The plan may run repeatedly. Returns null on
     /// success. <paramref name="session"/> is null for a change by the embedding process.
     /// </summary>
-    public async Task<BrokerError?> UpdateAsync(ClientSession? session, Func<ClusterMetadata, ImmutableArray<AccessChange>> plan)
-    {
-        using CancellationTokenSource timeout = metadata.StartTimeout();
-        TaskCompletionSource done = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        try
+    public Task<BrokerError?> UpdateAsync(ClientSession? session, Func<ClusterMetadata, ImmutableArray<AccessChange>> plan) =>
+        _updater.UpdateAsync(state =>
         {
-            await Interlocked.Exchange(ref _previous, done.Task); // In parallel, n updates would take n² proposals.
-            while (!timeout.IsCancellationRequested && await catchUp(timeout.Token))
-            {
-                ClusterMetadata state = view.State;
-                ImmutableArray<AccessChange> changes = plan(state);
-                BrokerError? error = changes.IsEmpty ? null
-                    : LocksOut(session, state.Access, changes) ? BrokerError.Rejected(MetadataResult.Refuse(MetadataError.NoAdministrator))
-                    : (await metadata.ProposeAsync(new ChangeAccess(state.Access.Version, changes), timeout.Token)).Error;
-                if (error?.Refusal != MetadataError.AccessChanged)
-                {
-                    return error;
-                }
-            }
-
-            return TimedOut;
-        }
-        catch (OperationCanceledException)
-        {
-            return TimedOut;
-        }
-        finally
-        {
-            done.SetResult();
-        }
-    }
+            ImmutableArray<AccessChange> changes = plan(state);
+            return changes.IsEmpty ? default(Result<MetadataCommand?>)
+                : LocksOut(session, state.Access, changes) ? BrokerError.Rejected(MetadataResult.Refuse(MetadataError.NoAdministrator))
+                : new ChangeAccess(state.Access.Version, changes);
+        });
 
     /// <summary>
     /// Whether the changes remove the last administrator password. Only an administrator that has logged in without a password may do

@@ -24,6 +24,9 @@ internal enum KafkaScenario
 
     /// <summary>The same faults, with the clients of <see cref="ConsumerGroupWorkload"/>.</summary>
     ConsumerGroups,
+
+    /// <summary>The same faults, with the clients of <see cref="SchemaWorkload"/>.</summary>
+    Schemas,
 }
 
 /// <summary>The plans with Kafka clients. They have their own range of seeds, so that they do not change any other seed.</summary>

@@ -84,7 +84,7 @@ internal sealed record ClusterPlan
                 random.Below(int.MaxValue)));
         }
 
-        bool hasCoordinators = TransactionPlan.Includes(seed) || ConsumerGroupWorkload.Includes(seed);
+        bool hasCoordinators = TransactionPlan.Includes(seed) || ConsumerGroupWorkload.Includes(seed) || SchemaWorkload.Includes(seed);
         bool isKafka = KafkaPlan.Includes(seed) || hasCoordinators;
         DiskPlan disks = isKafka ? DiskPlan.None with { NodeCount = nodes } : DiskPlan.Of(seed, nodes, lasts);
         // Lost disks let nodes in again in a way of their own.
@@ -120,6 +120,7 @@ internal sealed record ClusterPlan
             ],
         };
         return TransactionPlan.Includes(seed) ? TransactionPlan.From(plan)
+            : SchemaWorkload.Includes(seed) ? SchemaWorkload.PlanFrom(plan)
             : hasCoordinators ? ConsumerGroupWorkload.PlanFrom(plan)
             : isKafka ? KafkaPlan.From(plan)
             : CompactionPlan.Includes(seed) ? CompactionPlan.From(plan) : plan;

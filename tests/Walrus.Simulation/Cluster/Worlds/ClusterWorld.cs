@@ -290,6 +290,7 @@ internal sealed class ClusterWorld : IDisposable
             KafkaScenario.None => null,
             KafkaScenario.Transactions => new TransactionWorkload(this),
             KafkaScenario.ConsumerGroups => new ConsumerGroupWorkload(this),
+            KafkaScenario.Schemas => new SchemaWorkload(this),
             _ => new KafkaWorkload(this),
         };
         Partitions =

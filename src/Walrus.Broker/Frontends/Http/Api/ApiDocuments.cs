@@ -92,7 +92,15 @@ internal sealed record ApiEntries(int Partition, long Start, IReadOnlyList<ApiEn
 /// <summary>
 /// A key, value or header value: text if it is valid UTF-8, otherwise base64. <c>Bytes</c> is the length before truncation.
 /// </summary>
-internal sealed record ApiBytes(string? Text, string? Base64, int Bytes);
+internal sealed record ApiBytes(string? Text, string? Base64, int Bytes)
+{
+    /// <summary>Present if the bytes name a schema.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ApiDecoded? Decoded { get; init; }
+}
+
+/// <summary>A key or value as JSON text, which is truncated like the bytes, or the reason why it cannot be decoded.</summary>
+internal sealed record ApiDecoded(int? SchemaId, string? Type, string? Json, string? Problem);
 
 /// <summary>A record. <c>Time</c> is its timestamp in Unix milliseconds. A tombstone has an empty <c>Value</c>.</summary>
 internal sealed record ApiEntry(

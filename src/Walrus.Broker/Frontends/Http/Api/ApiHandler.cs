@@ -58,8 +58,9 @@ internal sealed class ApiHandler(
                 return ApiResponse.Of(
                     formatter.One(runtime.View.State.FindTopic(one.Id) ?? one, options.BatchBytesMax), ApiJson.Plain.ApiTopic);
             case ["topics", var name, "entries"]:
-                return ApiResponse.Of(
-                    await _entries.ReadAsync(call, await FindAsync(call, name, RequestKind.Fetch)), ApiJson.Plain.ApiEntries);
+                TopicMetadata source = await FindAsync(call, name, RequestKind.Fetch);
+                EntryDecoder decoder = new(services.Schemas.Local, new SchemaAccess(security.Authorizer, call.Session));
+                return ApiResponse.Of(await _entries.ReadAsync(call, source, decoder), ApiJson.Plain.ApiEntries);
             case ["groups"]:
                 Check(call, RequestKind.Topics); // Needs only a login: the list is filtered.
                 return ApiResponse.Of(ListGroups(call, await monitor.GetSampleAsync()), ApiJson.Plain.ApiGroups);
@@ -68,6 +69,10 @@ internal sealed class ApiHandler(
                 return await _mutations.ExecuteAsync(call, new GroupDetailsRequest(group), only);
             case ["transactions"]:
                 return await _mutations.ExecuteAsync(call, new TransactionListRequest(All: call.Parameter("all") == "true"), default);
+            case ["subjects"]:
+                return await _mutations.ExecuteAsync(call, new SubjectListRequest(), default);
+            case ["schemas", var id] when int.TryParse(id, System.Globalization.CultureInfo.InvariantCulture, out int number):
+                return await _mutations.ExecuteAsync(call, new SchemaRequest(number), default);
             case ["access"]:
                 Check(call, RequestKind.Access);
                 return ApiResponse.Of(AccessMapper.Of(runtime.View.State.Access), ProtocolJson.Default.AccessDocument);

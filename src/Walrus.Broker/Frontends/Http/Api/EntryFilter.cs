@@ -37,10 +37,10 @@ internal sealed class EntryFilter(string? text, EntryFields fields = EntryFields
         call.Parameter("until") is not { } until ? long.MaxValue
             : ParseInteger(until) ?? throw new ApiException(400, $"until: '{until}' is not a Unix timestamp in milliseconds"));
 
-    public bool Matches(Entry entry) => entry.Timestamp.UnixMilliseconds <= until
+    public bool Matches(Entry entry, DecodedEntry decoded = default) => entry.Timestamp.UnixMilliseconds <= until
         && (text is null
-            || (fields.HasFlag(EntryFields.Value) && Contains(entry.Value))
-            || (fields.HasFlag(EntryFields.Key) && entry.Key is { } key && (Contains(key) || IsInteger(key.Span)))
+            || (fields.HasFlag(EntryFields.Value) && Contains(decoded.Value?.Json ?? entry.Value))
+            || (fields.HasFlag(EntryFields.Key) && entry.Key is { } key && (Contains(decoded.Key?.Json ?? key) || IsInteger(key.Span)))
             || (fields.HasFlag(EntryFields.Header) && HasHeader(entry)));
 
     private static long? ParseInteger(string? text) =>

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Unicode;
+using Walrus.Broker.Services;
 using Walrus.Storage;
 
 namespace Walrus.Broker.Frontends.Http.Api;
@@ -8,12 +9,12 @@ namespace Walrus.Broker.Frontends.Http.Api;
 internal static class EntryFormatter
 {
     /// <summary>Converts a record, truncating each field to <paramref name="bytesMax"/> bytes.</summary>
-    public static ApiEntry Of(Entry entry, int segment, int bytesMax) => new(
+    public static ApiEntry Of(Entry entry, int segment, int bytesMax, DecodedEntry decoded) => new(
         entry.Offset.Value,
         entry.Timestamp.UnixMilliseconds,
         segment,
-        entry.Key is { } key ? Of(key.Span, bytesMax) : null,
-        Of(entry.Value.Span, bytesMax),
+        entry.Key is { } key ? Of(key.Span, bytesMax) with { Decoded = Of(decoded.Key, bytesMax) } : null,
+        Of(entry.Value.Span, bytesMax) with { Decoded = Of(decoded.Value, bytesMax) },
         [.. entry.Headers.Select(header => new ApiHeader(header.Name, header.Value is { } value ? Of(value.Span, bytesMax) : null))],
         entry.IsTombstone);
 
@@ -28,6 +29,12 @@ internal static class EntryFormatter
             ? new ApiBytes(Encoding.UTF8.GetString(whole), null, bytes.Length)
             : new ApiBytes(null, Convert.ToBase64String(shown), bytes.Length);
     }
+
+    private static ApiDecoded? Of(DecodedBytes? decoded, int bytesMax) => decoded is null ? null : new(
+        decoded.SchemaId,
+        decoded.Type is { } type ? SchemaQueries.WordOf(type) : null,
+        decoded.Json is { } json ? Of(json.Span, bytesMax).Text : null,
+        decoded.Problem);
 
     /// <summary>Removes a trailing UTF-8 character that the truncation has split.</summary>
     private static ReadOnlySpan<byte> WithoutHalfRune(ReadOnlySpan<byte> bytes)

@@ -17,7 +17,7 @@ internal sealed class EntryReader(FetchService fetch, ClusterMonitor monitor, Ti
 
     /// <summary>Handles <c>GET topics/NAME/entries</c>.</summary>
     /// <exception cref="ApiException">A parameter is invalid, or the partition is unknown or unavailable.</exception>
-    public async Task<ApiEntries> ReadAsync(ApiCall call, TopicMetadata topic)
+    public async Task<ApiEntries> ReadAsync(ApiCall call, TopicMetadata topic, EntryDecoder decoder)
     {
         int number = call.Number("partition", 0, 0, int.MaxValue);
         if (topic.Find(new PartitionNumber(number)) is not { } partition)
@@ -60,13 +60,14 @@ internal sealed class EntryReader(FetchService fetch, ClusterMonitor monitor, Ti
             {
                 read++;
                 at = entry.Offset.Next;
-                if (!filter.Matches(entry))
+                DecodedEntry decoded = decoder.Decode(entry);
+                if (!filter.Matches(entry, decoded))
                 {
                     continue;
                 }
 
-                found.Add(EntryFormatter.Of(entry, partition.At(entry.Offset)?.Number.Value ?? 0, valueBytes));
-                shownBytes += Math.Min(entry.Value.Length, valueBytes);
+                found.Add(EntryFormatter.Of(entry, partition.At(entry.Offset)?.Number.Value ?? 0, valueBytes, decoded));
+                shownBytes += Math.Min(entry.Value.Length, valueBytes) + Math.Min(decoded.Value?.Json?.Length ?? 0, valueBytes);
                 if (found.Count == limit || shownBytes >= Limits.PageValueBytesMax)
                 {
                     break;

@@ -14,6 +14,9 @@ internal readonly record struct ConsoleRequest
 
     public bool IsApi { get; init; }
 
+    /// <summary>Whether the request is for the schema registry's REST API.</summary>
+    public bool IsRegistry { get; init; }
+
     /// <summary>The Host header, without the port.</summary>
     public string Host { get; init; }
 
@@ -37,9 +40,10 @@ internal static class ConsoleRules
     {
         if (request is { IsFree: true, IsLocal: false } && !servesAll)
         {
+            (string name, string flag) = request.IsRegistry ? ("schema registry", "--schema-registry") : ("console", "--console");
             return (403,
-                "While authentication is off, the console is served to this machine only. "
-                    + "Create users and run `walrus-cli access required`, or start the node with --console on");
+                $"While authentication is off, the {name} is served to this machine only. "
+                    + $"Create users and run `walrus-cli access required`, or start the node with {flag} on");
         }
 
         // Blocks DNS rebinding. IP addresses cannot be rebound, and a browser does not send the login cookie to a foreign host name.
@@ -54,11 +58,17 @@ internal static class ConsoleRules
             return (403, "Cross-site requests to this console are not allowed");
         }
 
-        return request.IsChange
-            && request.ContentType?.Split(';')[0].Trim().Equals("application/json", StringComparison.OrdinalIgnoreCase) != true
-            ? (415, "Requests that change state need Content-Type: application/json")
-            : null;
+        return request.IsChange && !IsJson(request) ? (415, "Requests that change state need Content-Type: application/json") : null;
     }
+
+    /// <summary>A form on another site cannot send any of these types.</summary>
+    private static bool IsJson(in ConsoleRequest request) => request.ContentType?.Split(';')[0].Trim().ToLowerInvariant() switch
+    {
+        "application/json" => true,
+        "application/vnd.schemaregistry.v1+json" or "application/vnd.schemaregistry+json" or "application/octet-stream" =>
+            request.IsRegistry,
+        _ => false,
+    };
 
     private static bool IsOwn(string host, IReadOnlySet<string> names) =>
         host.Equals("localhost", StringComparison.OrdinalIgnoreCase)

@@ -88,6 +88,8 @@ export interface Bytes {
     text: string | null;
     base64: string | null;
     bytes: number;
+    /** Present if the bytes name a schema. */
+    decoded?: { schema_id: number | null; type: string | null; json: string | null; problem: string | null };
 }
 export interface Entry {
     offset: number;
@@ -162,6 +164,20 @@ export interface Transaction {
 }
 export interface Transactions {
     transactions: Transaction[];
+}
+export interface Subject {
+    subject: string;
+    type: string | null;
+    settings: { compatibility: string | null };
+    versions: { version: number; id: number; deleted: boolean }[];
+}
+export interface Subjects {
+    defaults: Subject["settings"];
+    subjects: Subject[];
+}
+export interface FoundSchema {
+    /** The text is base64. */
+    schema: { type: string; text: string; references: { name: string; subject: string; version: number; id: number }[] } | null;
 }
 export interface User {
     name: string;

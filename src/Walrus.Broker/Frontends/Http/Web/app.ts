@@ -4,6 +4,7 @@ import { h, show, type Child, type Piece } from "./dom.js";
 import { GroupsPage } from "./groups.js";
 import { MessagesPage } from "./messages.js";
 import { field, link, type Frame, type Page } from "./page.js";
+import { SchemaPage, SubjectsPage } from "./schemas.js";
 import { TopicPage, TopicsPage } from "./topics.js";
 import { TransactionsPage } from "./transactions.js";
 import { UsersPage } from "./users.js";
@@ -14,6 +15,7 @@ const pages: [string, string][] = [
     ["/messages", "Messages"],
     ["/groups", "Groups"],
     ["/transactions", "Transactions"],
+    ["/registry", "Schemas"],
     ["/users", "Users"],
 ];
 
@@ -175,6 +177,7 @@ function open(isNew: boolean): void {
         "/groups": () => new GroupsPage(frame, query),
         "/topics": () => (query.has("name") ? new TopicPage(frame, query.get("name")!) : new TopicsPage(frame, query)),
         "/transactions": () => new TransactionsPage(frame),
+        "/registry": () => (query.has("id") ? new SchemaPage(query.get("id")!) : new SubjectsPage(frame)),
         "/users": () => new UsersPage(frame),
     };
     page = create[location.pathname]?.() ?? new ClusterPage(frame);

@@ -2,6 +2,7 @@ import type { Bytes } from "./api.js";
 import type { Row } from "./browse.js";
 import { h, type Piece } from "./dom.js";
 import { count, hex, json, number } from "./format.js";
+import { schemaLink } from "./schemas.js";
 
 /** The longest field that the detail view shows. */
 export const shownBytes = 1_000_000;
@@ -21,10 +22,22 @@ export interface RecordActions {
 const data = (value: Bytes): Uint8Array =>
     value.text !== null ? new TextEncoder().encode(value.text) : Uint8Array.from(atob(value.base64 ?? ""), char => char.charCodeAt(0));
 
-const shown = (value: Bytes, as: Form): string => (as === "hex" || value.text === null ? hex(data(value)) : value.text);
+/** The decoded JSON if there is a schema, and otherwise the text. Null for other bytes. */
+const readable = (value: Bytes): string | null => value.decoded?.json ?? value.text;
+
+const shown = (value: Bytes, as: Form): string => (as === "hex" ? null : readable(value)) ?? hex(data(value));
+
+function schemaRow(name: string, { decoded }: Bytes): Piece | undefined {
+    const schema = decoded?.schema_id != null && schemaLink(decoded.schema_id, `${decoded.type ?? "schema"} ${decoded.schema_id}`);
+    return decoded && h("div", null, h("dt", null, name), h("dd", null, schema, decoded.problem && ` not decoded: ${decoded.problem}`));
+}
 
 /** Decodes 4 or 8 bytes that are not printable text as a big-endian integer, as Kafka's serializers write them. Otherwise null. */
 export function integer(value: Bytes): string | null {
+    if (value.decoded?.json) {
+        return null;
+    }
+
     if ((value.bytes !== 4 && value.bytes !== 8) || (value.text !== null && !/[^\P{Cc}\t\r\n]/u.test(value.text))) {
         return null;
     }
@@ -36,7 +49,8 @@ export function integer(value: Bytes): string | null {
 /** The detail view of a record. */
 export function recordView(row: Row, form: Form, actions: RecordActions): Piece {
     const forms: Form[] = ["json", "text", "hex"];
-    const tokens = form === "json" && row.value.text !== null && row.value.text.length <= colouredChars ? json(row.value.text) : null;
+    const text = readable(row.value);
+    const tokens = form === "json" && text !== null && text.length <= colouredChars ? json(text) : null;
     const isCut = [row.key, row.value, ...row.headers.map(header => header.value)].some(part => (part?.bytes ?? 0) > shownBytes);
     const size = row.tombstone ? "tombstone" : count(row.value.bytes, "byte");
     const keyNumber = row.key && form !== "hex" ? integer(row.key) : null;
@@ -67,6 +81,8 @@ export function recordView(row: Row, form: Form, actions: RecordActions): Piece 
                     h("dt", null, "key"),
                     h("dd", null, keyNumber === null ? shown(row.key, form) : `${keyNumber} (int${8 * row.key.bytes})`),
                 ),
+            row.key && keyNumber === null && schemaRow("key schema", row.key),
+            schemaRow("value schema", row.value),
             row.headers.map((header, index) =>
                 h(
                     "div",
@@ -85,7 +101,7 @@ export function recordView(row: Row, form: Form, actions: RecordActions): Piece 
         h(
             "footer",
             null,
-            h("button", { onclick: () => actions.copy(row.value.text ?? row.value.base64 ?? "", "The value") }, "Copy"),
+            h("button", { onclick: () => actions.copy(text ?? row.value.base64 ?? "", "The value") }, "Copy"),
             h("button", { onclick: () => actions.copy(actions.link, "A link to this message") }, "Copy link"),
             actions.sendAgain && !isCut && h("button", { onclick: actions.sendAgain }, "Send again…"),
         ),

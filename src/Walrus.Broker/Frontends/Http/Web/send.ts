@@ -75,7 +75,7 @@ export function sendForm(frame: Frame, topic: string, known: Topic | null, origi
     );
 }
 
-export const preview = (value: Bytes): string => value.text ?? `${count(value.bytes, "byte")} of binary data`;
+export const preview = (value: Bytes): string => value.decoded?.json ?? value.text ?? `${count(value.bytes, "byte")} of binary data`;
 
 /** The request fields for stored bytes. Null has none. */
 const exact = (name: string, value: Bytes | null): Record<string, string | null> =>

@@ -1,0 +1,66 @@
+using System.Collections.Frozen;
+using System.Net;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Hosting;
+using Walrus.Broker.Configuration;
+using Walrus.Broker.Frontends.Http.Pages;
+using Walrus.Broker.Node.Clustering;
+using Walrus.Security;
+
+namespace Walrus.Broker.Frontends.Http;
+
+/// <summary>
+/// Protects the console and the schema registry from other web sites: sets security headers and applies <see cref="ConsoleRules"/>.
+/// </summary>
+internal sealed class HttpGuard(ClusterNodeHandle cluster, NodeOptions options, IHostApplicationLifetime lifetime)
+{
+    /// <summary>The Content-Security-Policy: same-origin resources only, no inline scripts and no framing.</summary>
+    private const string Policy =
+        "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'none'; "
+            + "frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'";
+
+    private readonly FrozenSet<string> _names = NamesOf(options).ToFrozenSet(StringComparer.OrdinalIgnoreCase);
+
+    public static bool IsChange(HttpRequest request) => !HttpMethods.IsGet(request.Method) && !HttpMethods.IsHead(request.Method);
+
+    /// <summary>Returns the status and reason for rejecting a request, or null to accept it.</summary>
+    public (int Status, string Reason)? Refuse(HttpContext context, bool isApi, bool isRegistry)
+    {
+        IHeaderDictionary headers = context.Response.Headers;
+        headers.ContentSecurityPolicy = Policy;
+        headers.XContentTypeOptions = "nosniff";
+        headers["Referrer-Policy"] = "no-referrer";
+        headers["Cross-Origin-Resource-Policy"] = "same-origin";
+        if (isApi && (cluster.Part is null || lifetime.ApplicationStopping.IsCancellationRequested))
+        {
+            return (503, "this node is starting or stopping; retry later");
+        }
+
+        ConsoleRequest request = new()
+        {
+            IsLocal = IsLocal(context.Connection),
+            IsFree = cluster.Part?.View.State.Access.Mode != AccessMode.Required || options.RecoversAccess,
+
+            // Registry clients send DELETE without a content type. Browsers never send a cross-site DELETE without asking first.
+            IsChange = IsChange(context.Request) && !(isRegistry && HttpMethods.IsDelete(context.Request.Method)),
+            IsApi = isApi,
+            IsRegistry = isRegistry,
+            Host = context.Request.Host.Host,
+            FetchSite = context.Request.Headers["Sec-Fetch-Site"].ToString(),
+            ContentType = context.Request.ContentType,
+        };
+        return ConsoleRules.Refuse(request, _names, isRegistry ? options.IsSchemaRegistrySet : options.IsConsoleSet);
+    }
+
+    /// <summary>Whether the client connects from the loopback or from the listener's own address.</summary>
+    private static bool IsLocal(ConnectionInfo connection) =>
+        connection.RemoteIpAddress is { } address && (IPAddress.IsLoopback(address) || address.Equals(connection.LocalIpAddress));
+
+    /// <summary>The host names that are valid for this node in a Host header.</summary>
+    private static IEnumerable<string> NamesOf(NodeOptions options) =>
+        new[]
+        {
+            Dns.GetHostName(), options.Http?.Host, options.Client.Host, options.ClientAdvertisedHost, options.ClientAdvertised?.Host,
+            options.RaftAdvertisedHost,
+        }.OfType<string>();
+}

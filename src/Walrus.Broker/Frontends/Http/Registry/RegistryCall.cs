@@ -1,0 +1,102 @@
+using System.Globalization;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Walrus.Broker.Frontends.Http.Api;
+using Walrus.Broker.Results;
+using Walrus.Broker.Services;
+using Walrus.Cluster;
+
+namespace Walrus.Broker.Frontends.Http.Registry;
+
+/// <summary>The fields of all request bodies of the REST API.</summary>
+internal sealed class RegistryBody
+{
+    public string? Schema { get; set; }
+
+    public string? SchemaType { get; set; }
+
+    public IReadOnlyList<RegistryReference?>? References { get; set; }
+
+    public int? Id { get; set; }
+
+    public int? Version { get; set; }
+
+    public Guid? Guid { get; set; }
+
+    public string? Compatibility { get; set; }
+
+    public bool? Normalize { get; set; }
+
+    public string? Mode { get; set; }
+
+    [JsonExtensionData]
+    public Dictionary<string, JsonElement>? Others { get; set; }
+}
+
+/// <summary>A reference in a request. Version -1 is the latest.</summary>
+internal sealed record RegistryReference(string? Name, string? Subject, int Version);
+
+[JsonSourceGenerationOptions(JsonSerializerDefaults.Web)]
+[JsonSerializable(typeof(RegistryBody))]
+internal sealed partial class RegistryJson : JsonSerializerContext;
+
+/// <summary>Decodes the parameters and bodies of the REST API.</summary>
+internal static class RegistryCall
+{
+    /// <summary>Features of Confluent's registry that would change what clients do. Ignoring them would be unsafe.</summary>
+    private static readonly string[] Unsupported =
+    [
+        "metadata", "ruleSet", "schemaTagsToAdd", "schemaTagsToRemove", "alias", "compatibilityGroup", "defaultMetadata",
+        "overrideMetadata", "defaultRuleSet", "overrideRuleSet",
+    ];
+
+    /// <summary>The .NET client sends <c>True</c> and <c>False</c>.</summary>
+    public static bool Flag(this ApiCall call, string name) =>
+        string.Equals(call.Parameter(name), "true", StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>Applies the parameters <c>offset</c> and <c>limit</c>.</summary>
+    public static IEnumerable<T> Page<T>(this ApiCall call, IEnumerable<T> items) =>
+        items.Skip(call.Number("offset", 0, 0, int.MaxValue))
+            .Take(call.Number("limit", -1, -1, int.MaxValue) is >= 0 and var limit ? limit : int.MaxValue);
+
+    /// <summary>Parses a version number. Null is the latest.</summary>
+    public static Result<int?> VersionOf(string word) =>
+        word == "-1" || word.Equals("latest", StringComparison.OrdinalIgnoreCase) ? (int?)null
+        : int.TryParse(word, NumberStyles.None, CultureInfo.InvariantCulture, out int number) && number > 0 ? number
+        : BrokerError.Of(RegistryError.InvalidVersion, $"'{word}' is not a version: use a number from 1, or latest");
+
+    public static Result<RegistryBody> ReadBody(this ApiCall call)
+    {
+        RegistryBody body = (call with { Body = call.Body.Span is [0xEF, 0xBB, 0xBF, ..] ? call.Body[3..] : call.Body })
+            .Read(RegistryJson.Default.RegistryBody);
+        return Unsupported.FirstOrDefault(IsSet) is { } field
+            ? BrokerError.Of(RegistryError.NotPermitted, $"\"{field}\" is not supported by this registry: remove it from the request")
+            : body;
+
+        bool IsSet(string name) => body.Others is { } others && others.TryGetValue(name, out JsonElement value) && !IsEmpty(value);
+    }
+
+    /// <summary>Returns the body's schema, whose references the client must be allowed to read.</summary>
+    public static Result<SchemaContent> ContentIn(this RegistryBody body, SchemaTable table, SchemaAccess access)
+    {
+        Result<SchemaType?> type =
+            SchemaQueries.Parse<SchemaType>(body.SchemaType is "" ? null : body.SchemaType, RegistryError.InvalidSchema);
+        SchemaReference[] references = [.. (body.References ?? []).Take(Limits.SchemaReferencesMax + 1).Select(Resolve)];
+        return references.Select(one => access.AuthorizeRead(table, one.Target)).FirstOrDefault(static denied => denied is not null)
+            ?? type.Map(given => new SchemaContent(given ?? SchemaType.Avro, body.Schema ?? "", [.. references]));
+
+        SchemaReference Resolve(RegistryReference? sent)
+        {
+            string subject = sent?.Subject ?? "";
+            int version = sent is { Version: > 0 } ? sent.Version : table.Subject(subject).Numbers(includesDeleted: false).LastOrDefault();
+            return new SchemaReference(sent?.Name ?? "", new SubjectVersion(subject, version));
+        }
+    }
+
+    private static bool IsEmpty(JsonElement value) => value.ValueKind switch
+    {
+        JsonValueKind.Object => value.EnumerateObject().All(static property => IsEmpty(property.Value)),
+        JsonValueKind.Array => value.GetArrayLength() == 0,
+        _ => value.ValueKind == JsonValueKind.Null,
+    };
+}

@@ -1,0 +1,85 @@
+using System.Text;
+using System.Text.Encodings.Web;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Walrus.Broker.Frontends.Http.Api;
+using Walrus.Broker.Results;
+using Walrus.Broker.Services;
+using Walrus.Cluster;
+
+namespace Walrus.Broker.Frontends.Http.Registry;
+
+/// <summary>Encodes the responses of the REST API.</summary>
+internal static class RegistryDocuments
+{
+    public const string ContentType = "application/vnd.schemaregistry.v1+json";
+
+    /// <summary>People read schemas in these responses. The content type and <c>nosniff</c> keep browsers from running them.</summary>
+    private static readonly JsonSerializerOptions Readable = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+
+    public static ApiResponse Encode(Result<JsonNode> result) =>
+        result.Error is { } error ? Error((int)CodeOf(error), error.Message) : Encode(200, result.Value);
+
+    /// <summary>Encodes an error. <paramref name="code"/> is an HTTP status or a <see cref="RegistryError"/>.</summary>
+    public static ApiResponse Error(int code, string message) =>
+        Encode(code < 1000 ? code : code / 100, new JsonObject { ["error_code"] = code, ["message"] = message });
+
+    public static JsonNode List(IEnumerable<JsonNode> items) => new JsonArray([.. items]);
+
+    public static JsonNode List(IEnumerable<int> numbers) => List(numbers.Select(static number => (JsonNode)number));
+
+    public static JsonNode List(IEnumerable<string> names) => List(names.Select(static name => (JsonNode)name));
+
+    public static JsonNode Of(SubjectVersion at) => new JsonObject { ["subject"] = at.Subject, ["version"] = at.Version };
+
+    /// <summary>Describes a schema, and its version if given. <paramref name="text"/> replaces the stored text.</summary>
+    public static JsonNode Of(StoredSchema schema, SubjectVersion? at, string? text = null)
+    {
+        JsonNode document = at is { } version ? Of(version) : new JsonObject();
+        document["id"] = schema.Id;
+        document["guid"] = schema.Guid.ToString();
+        if (schema.Content.Type != SchemaType.Avro)
+        {
+            document["schemaType"] = SchemaQueries.WordOf(schema.Content.Type);
+        }
+
+        if (!schema.Content.References.IsEmpty)
+        {
+            document["references"] = List(schema.Content.References.Select(static JsonNode (one) =>
+                new JsonObject { ["name"] = one.Name, ["subject"] = one.Target.Subject, ["version"] = one.Target.Version }));
+        }
+
+        document["schema"] = text ?? schema.Content.Text;
+        return document;
+    }
+
+    /// <summary>Describes a configuration. The API names the level differently in GET and PUT.</summary>
+    public static JsonNode Of(SchemaSettings settings, string levelField)
+    {
+        JsonObject document = [];
+        if (settings.Normalizes is { } normalizes)
+        {
+            document["normalize"] = normalizes;
+        }
+
+        if (settings.Level is { } level)
+        {
+            document[levelField] = SchemaQueries.WordOf(level);
+        }
+
+        return document;
+    }
+
+    public static JsonNode Of(SchemaMode mode) => new JsonObject { ["mode"] = SchemaQueries.WordOf(mode) };
+
+    private static ApiResponse Encode(int status, JsonNode document) =>
+        new(status, Encoding.UTF8.GetBytes(document.ToJsonString(Readable)));
+
+    private static RegistryError CodeOf(BrokerError error) => error.RegistryCode ?? error.Code switch
+    {
+        BrokerErrorCode.Unauthenticated => RegistryError.Unauthenticated,
+        BrokerErrorCode.Forbidden => RegistryError.Forbidden,
+        BrokerErrorCode.Unavailable or BrokerErrorCode.OutcomeUnknown => RegistryError.Timeout,
+        _ => error.Refusal == MetadataError.TooManySchemas ? RegistryError.TooLarge : RegistryError.NotPermitted,
+    };
+}

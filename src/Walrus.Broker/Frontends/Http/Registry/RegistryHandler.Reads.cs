@@ -1,0 +1,81 @@
+using System.Text.Json.Nodes;
+using Walrus.Broker.Results;
+using Walrus.Broker.Services;
+using Walrus.Cluster;
+using static Walrus.Broker.Frontends.Http.Registry.RegistryDocuments;
+
+namespace Walrus.Broker.Frontends.Http.Registry;
+
+/// <content>Reading schemas, subjects and versions.</content>
+internal sealed partial class RegistryHandler
+{
+    private static BrokerError UnknownSchema(object? name) => BrokerError.Of(RegistryError.SchemaNotFound, $"Schema {name} not found.");
+
+    private async ValueTask<Result<JsonNode>> GetSchemaAsync(int? id, Guid? guid) => (await schemas.FindAsync(id, guid)).Then(found =>
+        found.Schema is { } schema
+            ? _access.AuthorizeRead(found.Table, schema.Id) ?? Describe(found.Table, schema, at: null)
+            : UnknownSchema((object?)id ?? guid));
+
+    private Result<JsonNode> Describe(SchemaTable table, StoredSchema schema, SubjectVersion? at) =>
+        schema.Content.Type == SchemaType.Protobuf
+            && string.Equals(call.Parameter("format"), "serialized", StringComparison.OrdinalIgnoreCase)
+            ? table.Parse(schema.Content).Map(parsed => Of(schema, at, parsed.Serialize()))
+            : Of(schema, at);
+
+    /// <summary>Authorizes before it reports a missing version, so that the response does not reveal hidden subjects.</summary>
+    private Result<SubjectVersion> FindVersion(SchemaTable table, string subject, string word) =>
+        RegistryCall.VersionOf(word).Then(version => _access.AuthorizeRead(table, new SubjectVersion(subject, version ?? 0))
+            ?? table.FindVersion(subject, version, IncludesDeleted));
+
+    private IEnumerable<string> Subjects(SchemaTable table, bool includesDeleted)
+    {
+        string prefix = call.Parameter("subjectPrefix") switch
+        {
+            [':', '*' or '.', ':', .. var inAnyContext] => inAnyContext,
+            var plain => plain ?? "",
+        };
+        return from subject in table.Subjects
+               where subject.Key.StartsWith(prefix, StringComparison.Ordinal) && subject.Value.Numbers(includesDeleted).Any()
+                   && _access.Shows(subject.Key)
+               select subject.Key;
+    }
+
+    private Result<JsonNode> ListSubjects(SchemaTable table) => List(call.Page(call.Flag("deletedOnly")
+        ? Subjects(table, includesDeleted: true).Except(Subjects(table, includesDeleted: false), StringComparer.Ordinal)
+        : Subjects(table, IncludesDeleted)));
+
+    private JsonNode ListReferrers(SchemaTable table, SubjectVersion at) =>
+        List(call.Page(table.ReferrersOf(at).Where(id => table.IsLive(id) && _access.Shows(table, id)).Order()));
+
+    private Result<JsonNode> ListVersions(SchemaTable table, string name)
+    {
+        (SchemaSubject subject, bool onlyDeleted) = (table.Subject(name), call.Flag("deletedOnly"));
+        return table.FindVersion(name, version: null, IncludesDeleted || onlyDeleted).Map(_ =>
+            List(call.Page(
+                subject.Numbers(IncludesDeleted || onlyDeleted).Where(number => !onlyDeleted || subject.Versions[number].IsDeleted))));
+    }
+
+    private Result<JsonNode> ListSchemas(SchemaTable table)
+    {
+        SubjectVersion[] page =
+        [
+            .. call.Page(
+                from subject in Subjects(table, IncludesDeleted)
+                from version in table.Subject(subject).Numbers(IncludesDeleted).TakeLast(call.Flag("latestOnly") ? 1 : int.MaxValue)
+                select new SubjectVersion(subject, version)),
+        ];
+        return page.Sum(at => (long)table.SchemaOf(at).Content.Bytes) > Limits.FrameBytesMax
+            ? BrokerError.Of(RegistryError.TooLarge, $"the schemas exceed {Limits.FrameBytesMax} bytes: request them with offset and limit")
+            : List(page.Select(at => Of(table.SchemaOf(at), at)));
+    }
+
+    private Result<JsonNode> ListUses(SchemaTable table, int id, string list)
+    {
+        IEnumerable<SubjectVersion> uses = table.UsesOf(id)
+            .Where(at => (IncludesDeleted || table.Find(at) is { IsDeleted: false }) && _access.Shows(at.Subject))
+            .OrderBy(static at => at.Subject, StringComparer.Ordinal).ThenBy(static at => at.Version);
+        return !table.Schemas.ContainsKey(id) ? UnknownSchema(id)
+            : list == "versions" ? List(call.Page(uses).Select(Of))
+            : List(call.Page(uses.Select(static at => at.Subject).Distinct(StringComparer.Ordinal)));
+    }
+}

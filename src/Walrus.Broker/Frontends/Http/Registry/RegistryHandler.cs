@@ -1,0 +1,163 @@
+using System.Globalization;
+using System.Text;
+using System.Text.Json.Nodes;
+using Walrus.Broker.Frontends.Http.Api;
+using Walrus.Broker.Results;
+using Walrus.Broker.Security;
+using Walrus.Broker.Services;
+using Walrus.Cluster;
+using Walrus.Security;
+using static Walrus.Broker.Frontends.Http.Registry.RegistryDocuments;
+
+namespace Walrus.Broker.Frontends.Http.Registry;
+
+/// <summary>Handles one request to the schema registry's REST API, which is Confluent's.</summary>
+internal sealed partial class RegistryHandler(SchemaService schemas, SecurityContext security, ApiCall call, bool isReadOnly)
+{
+    private readonly SchemaAccess _access = new(security.Authorizer, call.Session);
+
+    private bool IncludesDeleted => call.Flag("deleted");
+
+    /// <summary>Whether a path belongs to the REST API.</summary>
+    public static bool Serves(string path) => path.Split('/', 3) is
+        ["", "subjects" or "schemas" or "config" or "mode" or "compatibility" or "associations" or "contexts" or "exporters", ..];
+
+    public async Task<ApiResponse> HandleAsync()
+    {
+        try
+        {
+            string[] path = call.Path is [.. var before, ""] ? before : call.Path;
+            if (path is not [.., "schema"] || path.Length < 4)
+            {
+                return Encode(await RouteAsync(path));
+            }
+
+            Result<JsonNode> whole = call.Method == "GET" ? await RouteAsync(path[..^1]) : UnknownRoute();
+            return whole.Error is null && whole.Value is JsonObject document && document["schema"] is { } text
+                ? new ApiResponse(200, Encoding.UTF8.GetBytes(text.GetValue<string>()))
+                : Encode(whole.Error ?? UnknownRoute());
+        }
+        catch (ApiException invalid)
+        {
+            return Error(invalid.Status, invalid.Message);
+        }
+    }
+
+    private static int IdOf(string word) => int.TryParse(word, NumberStyles.None, CultureInfo.InvariantCulture, out int id) ? id : 0;
+
+    private static BrokerError UnknownRoute() => BrokerError.Of(RegistryError.UnknownRoute, "unknown route or method: see docs/schemas.md");
+
+    private async ValueTask<Result<JsonNode>> RouteAsync(string[] path) => (call.Method, path) switch
+    {
+        ("GET", ["associations", ..] or ["exporters"]) => new JsonArray(),
+        ("GET", ["contexts"]) => List(["."]),
+        (_, ["associations" or "contexts" or "exporters", ..]) =>
+            BrokerError.Of(RegistryError.NotPermitted, $"{path[0]} are not supported by this registry"),
+        ("GET", ["schemas", "types"]) => List(Enum.GetValues<SchemaType>().Select(SchemaQueries.WordOf)),
+        ("GET", ["schemas"]) => await ReadAsync(ListSchemas),
+        ("GET", ["schemas", "ids", var id]) => await GetSchemaAsync(IdOf(id), null),
+        ("GET", ["schemas", "guids", var word]) => await GetSchemaAsync(null, Guid.TryParse(word, out Guid guid) ? guid : Guid.Empty),
+        ("GET", ["schemas", "ids", var id, "versions" or "subjects"]) => await ReadAsync(table => ListUses(table, IdOf(id), path[3])),
+        ("GET", ["subjects"]) => await ReadAsync(ListSubjects),
+        ("GET", ["subjects", var subject, "versions"]) => MayDescribe(subject) ?? await ReadAsync(table => ListVersions(table, subject)),
+        ("GET", ["subjects", var subject, "versions", var version]) =>
+            await ReadAsync(table => FindVersion(table, subject, version).Then(at => Describe(table, table.SchemaOf(at), at))),
+        ("GET", ["subjects", var subject, "versions", var version, "referencedby"]) =>
+            await ReadAsync(table => FindVersion(table, subject, version).Map(at => ListReferrers(table, at))),
+        ("POST", ["subjects", var subject]) => MayDescribe(subject) ?? await ReadAsync(table => Lookup(table, subject)),
+        ("POST", ["subjects", var subject, "versions"]) =>
+            _access.Authorize(Operation.Write, subject, "register in") ?? await RegisterAsync(subject),
+        ("POST", ["compatibility", "subjects", var subject, "versions", .. { Length: <= 1 } version]) =>
+            MayDescribe(subject) ?? await ReadAsync(table => Check(table, subject, version.FirstOrDefault())),
+        ("DELETE", ["subjects", var subject]) => MayDelete(subject) ?? await DeleteSubjectAsync(subject),
+        ("DELETE", ["subjects", var subject, "versions", var version]) => MayDelete(subject) ?? await DeleteVersionAsync(subject, version),
+        (_, ["config", .. { Length: <= 1 } subject]) => await ConfigAsync(subject.FirstOrDefault()),
+        (_, ["mode", .. { Length: <= 1 } subject]) => await ModeAsync(subject.FirstOrDefault()),
+        _ => UnknownRoute(),
+    };
+
+    private BrokerError? MayDescribe(string? subject) => subject is null ? null : _access.Authorize(Operation.Describe, subject, "read");
+
+    private BrokerError? MayDelete(string subject) => _access.Authorize(Operation.Delete, subject, "delete");
+
+    private async ValueTask<Result<JsonNode>> ReadAsync(Func<SchemaTable, Result<JsonNode>> read) => (await schemas.ReadAsync()).Then(read);
+
+    private async ValueTask<Result<T>> UpdateAsync<T>(Func<SchemaTable, Result<SchemaPlan<T>>> plan)
+    {
+        bool changes = false;
+        Result<T> result = await schemas.UpdateAsync(table => plan(table).Then(Admit));
+        if (changes && result.Error is null)
+        {
+            security.Audit.Changed(call.Session, $"the schema registry: {call.Method} /{string.Join('/', call.Path)}");
+        }
+
+        return result;
+
+        Result<SchemaPlan<T>> Admit(SchemaPlan<T> planned)
+        {
+            changes = !planned.Changes.IsEmpty;
+            return changes && isReadOnly
+                ? BrokerError.Of(RegistryError.NotPermitted, "this node runs with --schema-registry read-only: use another node")
+                : planned;
+        }
+    }
+
+    private async ValueTask<Result<JsonNode>> RegisterAsync(string subject)
+    {
+        Result<RegistryBody> body = call.ReadBody();
+        return body.Error ?? (await UpdateAsync(Plan)).Map(static registered => Of(registered.Schema, registered.At));
+
+        Result<SchemaPlan<RegisteredSchema>> Plan(SchemaTable table) =>
+            body.Value.ContentIn(table, _access).Then(content => SchemaPlans.Register(table, new SchemaRegistration(subject, content)
+            {
+                Normalizes = call.Flag("normalize"),
+                Id = body.Value.Id > 0 ? body.Value.Id : null,
+                Version = body.Value.Version > 0 ? body.Value.Version : null,
+                Guid = body.Value.Guid == Guid.Empty ? null : body.Value.Guid,
+            }));
+    }
+
+    private async ValueTask<Result<JsonNode>> DeleteSubjectAsync(string subject) =>
+        (await UpdateAsync(table => SchemaPlans.DeleteSubject(table, subject, call.Flag("permanent")))).Map(static all => List(all));
+
+    private async ValueTask<Result<JsonNode>> DeleteVersionAsync(string subject, string word)
+    {
+        Result<int?> version = RegistryCall.VersionOf(word);
+        return version.Error
+            ?? (await UpdateAsync(table => SchemaPlans.DeleteVersion(table, subject, version.Value, call.Flag("permanent"))))
+                .Map<JsonNode>(static deleted => deleted[0]);
+    }
+
+    private Result<SchemaCandidate> ReadCandidate(SchemaTable table, string subject)
+    {
+        bool normalizes = call.Flag("normalize") || table.EffectiveSettings(subject).Normalizes == true;
+        return call.ReadBody()
+            .Then(body => body.ContentIn(table, _access))
+            .Then(content => SchemaCandidate.Of(table, subject, content, normalizes, IncludesDeleted));
+    }
+
+    private Result<JsonNode> Lookup(SchemaTable table, string subject) => table.FindVersion(subject, version: null, IncludesDeleted)
+        .Then(_ => ReadCandidate(table, subject))
+        .Then(candidate => candidate.FindVersion(IncludesDeleted) is { } at
+            ? Describe(table, table.SchemaOf(at), at)
+            : BrokerError.Of(RegistryError.SchemaNotFound, $"Schema not found in subject '{subject}'."));
+
+    /// <summary>Checks against one version, or without <paramref name="word"/> against those that a registration would.</summary>
+    private Result<JsonNode> Check(SchemaTable table, string subject, string? word)
+    {
+        Result<int?> version = RegistryCall.VersionOf(word ?? "latest");
+        Result<SubjectVersion> at = version.Then(number => table.FindVersion(subject, number, includesDeleted: false));
+        if (version.Error is not null || (version.Value is not null && at.Error is not null))
+        {
+            return version.Error ?? BrokerError.Of(RegistryError.VersionNotFound, $"Version {word} not found.");
+        }
+
+        // A subject without versions has no latest one, and accepts any schema.
+        SubjectVersion? only = word is null || at.Error is not null ? null : at.Value;
+        return ReadCandidate(table, subject)
+            .Map(candidate => candidate.Defect is { } defect ? [defect] : candidate.FindProblems(only))
+            .Map<JsonNode>(problems => call.Flag("verbose")
+                ? new JsonObject { ["is_compatible"] = problems.Count == 0, ["messages"] = List(problems) }
+                : new JsonObject { ["is_compatible"] = problems.Count == 0 });
+    }
+}

@@ -1,0 +1,62 @@
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+using Microsoft.AspNetCore.WebUtilities;
+using Walrus.Broker.Configuration;
+using Walrus.Broker.Frontends.Http.Api;
+using Walrus.Broker.Frontends.Http.Registry;
+using Walrus.Broker.Memory;
+using Walrus.Broker.Results;
+using Walrus.Broker.Security;
+using Walrus.Broker.Services;
+
+namespace Walrus.Broker.Frontends.Http;
+
+/// <summary>Serves the schema registry's REST API, and applies authentication, size limits and flow control.</summary>
+internal sealed class RegistryEndpoints(
+    HttpGuard guard, Lazy<SecurityContext> security, Lazy<HttpLogin> login, Lazy<BrokerServices> services, NodeOptions options)
+{
+    /// <summary>Some clients escape each quotation mark of a schema with six bytes.</summary>
+    private const int BodyBytesMax = 4 * Limits.SchemaBytesMax;
+
+    /// <summary>Handles a request. Returns false if the path does not belong to the registry.</summary>
+    public async Task<bool> TryHandleAsync(HttpContext context)
+    {
+        if (options.SchemaRegistry == ConsoleMode.Off || !RegistryHandler.Serves(context.Request.Path.Value ?? ""))
+        {
+            return false;
+        }
+
+        ApiResponse response = guard.Refuse(context, isApi: true, isRegistry: true) is var (status, reason)
+            ? RegistryDocuments.Error(status, reason)
+            : await RespondAsync(context);
+        await HttpBodies.WriteAsync(context, response, RegistryDocuments.ContentType);
+        return true;
+    }
+
+    private async Task<ApiResponse> RespondAsync(HttpContext context)
+    {
+        ClientSession session = await login.Value.SessionOfAsync(context);
+        if (security.Value.Authorizer.NeedsLogin(session))
+        {
+            security.Value.Audit.NotLoggedIn(session, "the schema registry");
+            context.Response.Headers.WWWAuthenticate = "Basic realm=\"walrus\"";
+            return RegistryDocuments.Error(
+                (int)RegistryError.Unauthenticated, "log in with HTTP Basic or Bearer authentication, over HTTPS or the loopback");
+        }
+
+        bool hasBody = HttpMethods.IsPost(context.Request.Method) || HttpMethods.IsPut(context.Request.Method);
+        long expected = hasBody ? Math.Min(context.Request.ContentLength ?? BodyBytesMax, BodyBytesMax) : 0;
+        using MemoryLease? lease = await security.Value.Flow.AdmitRequestAsync(session, expected, false, context.RequestAborted);
+        if ((hasBody ? await HttpBodies.ReadAsync(context, BodyBytesMax) : []) is not { } body)
+        {
+            return RegistryDocuments.Error(
+                (int)RegistryError.TooLarge, $"the request exceeds {BodyBytesMax} bytes; a schema has at most {Limits.SchemaBytesMax}");
+        }
+
+        (string[] path, string query) = ApiPaths.Parse(context.Features.Get<IHttpRequestFeature>()!.RawTarget[1..]);
+        ApiCall call =
+            new() { Method = context.Request.Method, Path = path, Query = QueryHelpers.ParseQuery(query), Session = session, Body = body };
+        return await new RegistryHandler(services.Value.Schemas, security.Value, call, options.SchemaRegistry == ConsoleMode.ReadOnly)
+            .HandleAsync();
+    }
+}

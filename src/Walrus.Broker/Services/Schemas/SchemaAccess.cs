@@ -1,0 +1,55 @@
+using Walrus.Broker.Results;
+using Walrus.Broker.Security;
+using Walrus.Cluster;
+using Walrus.Security;
+
+namespace Walrus.Broker.Services;
+
+/// <summary>
+/// Maps a client's grants on topics to subjects. A subject without its suffix <c>-key</c> or <c>-value</c> counts as a topic.
+/// </summary>
+internal sealed class SchemaAccess(Authorizer authorizer, ClientSession session)
+{
+    public bool Shows(string subject) => authorizer.ShowsTopic(session, TopicOf(subject));
+
+    /// <summary>Whether a subject that the client may describe uses the schema, directly or through references.</summary>
+    public bool Shows(SchemaTable table, int id)
+    {
+        HashSet<int> seen = [id];
+        for (Queue<int> pending = new([id]); pending.TryDequeue(out int next);)
+        {
+            foreach (SubjectVersion use in table.UsesOf(next))
+            {
+                if (Shows(use.Subject))
+                {
+                    return true;
+                }
+
+                table.ReferrersOf(use).Where(seen.Add).ToList().ForEach(pending.Enqueue);
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>Whether the client may operate on a subject. The defaults, which null names, require alter on the cluster.</summary>
+    public bool May(Operation operation, string? subject) => subject is null
+        ? authorizer.May(session, Operation.Alter, ResourceKind.Cluster, Grant.ClusterName)
+        : authorizer.May(session, operation, ResourceKind.Topic, TopicOf(subject));
+
+    public BrokerError? Authorize(Operation operation, string? subject, string verb) =>
+        May(operation, subject)
+            ? null : authorizer.Deny(session, subject is null ? $"{verb} the schema registry" : $"{verb} subject {subject}");
+
+    public BrokerError? AuthorizeRead(SchemaTable table, int id) => Shows(table, id) ? null : authorizer.Deny(session, $"read schema {id}");
+
+    /// <summary>Authorizes reading a version. A deserializer must be able to follow the references of its schema.</summary>
+    public BrokerError? AuthorizeRead(SchemaTable table, SubjectVersion at) =>
+        Shows(at.Subject) || table.ReferrersOf(at).Any(id => Shows(table, id))
+            ? null : authorizer.Deny(session, $"read subject {at.Subject}");
+
+    private static string TopicOf(string subject) =>
+        subject.EndsWith("-value", StringComparison.Ordinal) ? subject[..^"-value".Length]
+        : subject.EndsWith("-key", StringComparison.Ordinal) ? subject[..^"-key".Length]
+        : subject;
+}

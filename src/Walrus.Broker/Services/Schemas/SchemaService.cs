@@ -1,0 +1,66 @@
+using System.Collections.Immutable;
+using Walrus.Broker.Results;
+using Walrus.Cluster;
+
+namespace Walrus.Broker.Services;
+
+/// <summary>The changes that a request needs, and its result once they have committed.</summary>
+internal sealed record SchemaPlan<T>(T Result, params ImmutableArray<SchemaChange> Changes);
+
+/// <summary>Reads the schema registry's table, and commits the plans that pure functions derive from it.</summary>
+internal sealed class SchemaService(IClusterView view, MetadataUpdater metadata, Func<CancellationToken, ValueTask<bool>> catchUp)
+{
+    private readonly ConditionalUpdater _updater = new(view, metadata, catchUp, MetadataError.SchemasChanged);
+
+    /// <summary>This node's table, which can lag.</summary>
+    public SchemaTable Local => view.State.Schemas;
+
+    /// <summary>Returns a table with all changes that were acknowledged before the call.</summary>
+    public async ValueTask<Result<SchemaTable>> ReadAsync()
+    {
+        using CancellationTokenSource timeout = metadata.StartTimeout();
+        try
+        {
+            if (await catchUp(timeout.Token))
+            {
+                return Local;
+            }
+        }
+        catch (OperationCanceledException)
+        {
+            // Reported below.
+        }
+
+        return BrokerError.Unavailable("this node cannot reach the metadata leader; retry, or use another node");
+    }
+
+    /// <summary>
+    /// Returns a table that has the schema if the registry has it. A schema never changes, so a local one needs no quorum.
+    /// </summary>
+    public async ValueTask<Result<(SchemaTable Table, StoredSchema? Schema)>> FindAsync(int? id, Guid? guid)
+    {
+        return Find(Local) is { Schema: not null } local ? local : (await ReadAsync()).Map(Find);
+
+        (SchemaTable Table, StoredSchema? Schema) Find(SchemaTable table) =>
+            (table, id is { } number ? table.Schemas.GetValueOrDefault(number) : table.Find(guid.GetValueOrDefault()));
+    }
+
+    /// <summary>Commits a plan. <paramref name="plan"/> runs again whenever the table has changed meanwhile.</summary>
+    public async ValueTask<Result<T>> UpdateAsync<T>(Func<SchemaTable, Result<SchemaPlan<T>>> plan)
+    {
+        // Most registrations repeat an existing version. Those must not queue behind changes.
+        Result<SchemaTable> read = await ReadAsync();
+        Result<SchemaPlan<T>> planned = read.Then(plan);
+        if (planned.Error is null && !planned.Value.Changes.IsEmpty)
+        {
+            SchemaTable basis = read.Value;
+            planned = await _updater.UpdateAsync(state =>
+            {
+                (basis, planned) = (state.Schemas, state.Schemas.Revision == basis.Revision ? planned : plan(state.Schemas));
+                return planned.Map<MetadataCommand?>(next => next.Changes.IsEmpty ? null : new ChangeSchemas(basis.Revision, next.Changes));
+            }) ?? planned;
+        }
+
+        return planned.Map(static done => done.Result);
+    }
+}

@@ -1,0 +1,124 @@
+using System.CommandLine;
+using System.Text;
+using System.Text.Json;
+using Spectre.Console;
+using Walrus.Cli.Common;
+using Walrus.Cli.Infrastructure;
+using Walrus.Cli.Rendering;
+using Walrus.Cli.Schemas;
+using Walrus.Protocol;
+
+namespace Walrus.Cli.Commands;
+
+/// <summary>The <c>schemas</c> commands.</summary>
+internal static class SchemasCommand
+{
+    public static Command Create(CommandRunner runner) =>
+        new("schemas", "Inspect and import the schemas of the schema registry") { List(runner), Get(runner), Import(runner) };
+
+    private static Command List(CommandRunner runner)
+    {
+        var deleted = new Option<bool>("--deleted") { Description = "Also list soft-deleted versions" };
+        var list = new Command("list", "List subjects with their versions") { deleted };
+        runner.BindConnected(list, async (session, result, cancellationToken) =>
+        {
+            var all = await session.Client.ListSubjectsAsync(cancellationToken: cancellationToken);
+            var subjects = all.Subjects
+                .Select(subject => subject with { Versions = [.. subject.Versions.Where(one => result.GetValue(deleted) || !one.Deleted)] })
+                .Where(static subject => subject.Versions.Count > 0)
+                .ToList();
+            if (session.Settings.Format == OutputFormat.Json)
+            {
+                subjects.ForEach(
+                    subject => session.Output.WriteLine(JsonSerializer.Serialize(subject, ProtocolJson.Default.SubjectDocument)));
+            }
+            else if (subjects.Count == 0)
+            {
+                session.Note("no subjects");
+            }
+            else
+            {
+                session.Output.Write(Table(subjects, all.Defaults, session.OutputText));
+            }
+
+            return ExitCode.Done;
+        });
+        return list;
+    }
+
+    private static string Table(List<SubjectDocument> subjects, SchemaSettingsDocument defaults, SpectreText render)
+    {
+        var table = render.Table("subject", "type", "compatibility", "versions (schema id)");
+        foreach (var subject in subjects)
+        {
+            table.AddRow(
+                $"[cyan]{GroupTables.Text(subject.Subject)}[/]",
+                GroupTables.Text(subject.Type),
+                GroupTables.Text(subject.Settings.Compatibility ?? defaults.Compatibility ?? "BACKWARD"),
+                string.Join(", ", subject.Versions.Select(static one => $"{one.Version} ({one.Id}{(one.Deleted ? ", deleted" : "")})")));
+        }
+
+        return render.Render(table);
+    }
+
+    private static Command Get(CommandRunner runner)
+    {
+        var subject = new Argument<string>("SUBJECT") { Description = "The subject, such as orders-value" };
+        var number = Arguments.Number("--schema-version", "The version (default: the latest)", "N", 1, int.MaxValue);
+        var get = new Command("get", "Print a schema") { subject, number };
+        runner.BindConnected(get, async (session, result, cancellationToken) =>
+        {
+            var (name, wanted) = (result.GetRequiredValue(subject), result.GetValue(number));
+            var version = (await session.Client.ListSubjectsAsync(name, cancellationToken)).Subjects.SelectMany(static one => one.Versions)
+                .LastOrDefault(one => wanted is null ? !one.Deleted : one.Version == wanted);
+            var schema = (version is null ? null : await session.Client.GetSchemaAsync(new SchemaRequest(version.Id), cancellationToken))
+                ?? throw new CliException(
+                    ExitCode.Refused, $"unknown subject '{GroupTables.Printable(name)}' or version: see `schemas list`");
+            session.Output.WriteLine(session.Settings.Format == OutputFormat.Json
+                ? JsonSerializer.Serialize(schema, ProtocolJson.Default.SchemaDocument)
+                : Encoding.UTF8.GetString(schema.Text.Span).TrimEnd('\n'));
+            return ExitCode.Done;
+        });
+        return get;
+    }
+
+    private static Command Import(CommandRunner runner)
+    {
+        var url = new Argument<string>("URL") { Description = "The other registry, such as http://localhost:8081" };
+        var login = new Option<string?>("--source-login-file")
+        {
+            Description = "File with USER:PASSWORD for the other registry (default: no login)",
+            HelpName = "FILE",
+        };
+        var import = new Command("import", "Copy another schema registry and keep its IDs. Can be repeated") { url, login };
+        runner.BindConnected(import, async (session, result, cancellationToken) =>
+        {
+            using var source =
+                Uri.TryCreate(result.GetRequiredValue(url), UriKind.Absolute, out var address) && address.Scheme is "http" or "https"
+                ? new ForeignRegistry(address, await ReadLoginAsync(result.GetValue(login), cancellationToken))
+                : throw new CliException(ExitCode.Usage, "URL must begin with http:// or https://");
+            var copy = await source.ReadAsync(cancellationToken);
+            foreach (var request in copy.Requests())
+            {
+                await session.Client.ImportSchemasAsync(request, cancellationToken);
+            }
+
+            session.Note(
+                $"imported {Quantity.Count(copy.Schemas.Count)} schemas in {Quantity.Count(copy.Subjects.Subjects.Count)} subjects");
+            return ExitCode.Done;
+        });
+        return import;
+    }
+
+    private static async Task<string?> ReadLoginAsync(string? path, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return path is null ? null : (await File.ReadAllTextAsync(path, cancellationToken)).TrimEnd('\r', '\n');
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            throw new CliException(ExitCode.Usage, $"--source-login-file: {failure.Message}", failure);
+        }
+    }
+}

@@ -1,0 +1,92 @@
+using System.Text;
+using Walrus.Cli.Infrastructure;
+using Walrus.Client;
+using Walrus.Protocol;
+using Walrus.Schemas;
+
+namespace Walrus.Cli.Schemas;
+
+/// <summary>Replaces keys and values that have a schema with JSON. Others keep their bytes, and each reason is reported once.</summary>
+internal sealed class RecordDecoder(CommandSession session)
+{
+    private const int NotesMax = 10;
+    private const int SchemasMax = 10_000;
+
+    private readonly Dictionary<SchemaRequest, (Schema? Schema, string? Problem)> _parsed = [];
+    private readonly Dictionary<SchemaRequest, SchemaSource?> _sources = [];
+    private readonly HashSet<string> _noted = new(StringComparer.Ordinal);
+
+    public async ValueTask<EntryData> DecodeAsync(EntryData data, CancellationToken cancellationToken) => data.With(
+        await DecodeAsync(data.Key, data, SchemaFrame.KeyHeader, cancellationToken),
+        await DecodeAsync(data.Value, data, SchemaFrame.ValueHeader, cancellationToken));
+
+    private async ValueTask<ReadOnlyMemory<byte>?> DecodeAsync(
+        ReadOnlyMemory<byte>? bytes, EntryData record, string header, CancellationToken cancellationToken)
+    {
+        if (bytes is null || SchemaFrame.Find(bytes.Value, record.Headers.LastOrDefault(one => one.Key == header).Value) is not { } frame)
+        {
+            return bytes;
+        }
+
+        var (schema, problem) =
+            await ParseAsync(frame.Id > 0 ? new SchemaRequest(frame.Id) : new SchemaRequest(Guid: frame.Guid), cancellationToken);
+        if (schema is not null && schema.TryDecode(frame.Payload, out var json, out problem))
+        {
+            return json;
+        }
+
+        var note = $"a key or value is not decoded: schema {(frame.Id > 0 ? frame.Id : frame.Guid)}: {problem}";
+        if (_noted.Count < NotesMax && _noted.Add(note))
+        {
+            session.Note(note);
+        }
+
+        return bytes;
+    }
+
+    private async ValueTask<(Schema? Schema, string? Problem)> ParseAsync(SchemaRequest request, CancellationToken cancellationToken)
+    {
+        if (_parsed.TryGetValue(request, out var known))
+        {
+            return known;
+        }
+
+        if (_parsed.Count == SchemasMax)
+        {
+            _parsed.Clear(); // Binary keys can look like any number of IDs.
+            _sources.Clear();
+        }
+
+        try
+        {
+            return _parsed[request] = await FindAsync(request, cancellationToken) is not { } source ? (null, "it is not registered")
+                : SchemaParser.TryParse(source, normalizes: false, out var schema, out var problem) ? (schema, null)
+                : (null, problem);
+        }
+        catch (ServerErrorException denied) when (denied.Code == ServerErrorCode.AccessDenied)
+        {
+            return _parsed[request] = (null, denied.Message);
+        }
+    }
+
+    private async Task<SchemaSource?> FindAsync(SchemaRequest request, CancellationToken cancellationToken)
+    {
+        if (_sources.TryGetValue(request, out var known)
+            || await session.Client.GetSchemaAsync(request, cancellationToken) is not { } found)
+        {
+            return known;
+        }
+
+        var references = new List<KeyValuePair<string, SchemaSource>>();
+        foreach (var reference in found.References)
+        {
+            if (await FindAsync(new SchemaRequest(reference.Id), cancellationToken) is { } referenced)
+            {
+                references.Add(new(reference.Name, referenced));
+            }
+        }
+
+        return _sources[request] =
+            new(Enum.Parse<SchemaType>(found.Type, ignoreCase: true), Encoding.UTF8.GetString(found.Text.Span), references);
+    }
+}
