@@ -29,10 +29,8 @@ internal sealed class ConsumerGroupService(
         Result<GroupSummaryDocument[]> ofKafka = await CollectAsync<string, GroupSummaryDocument>(names.Value, async name =>
             (await DescribeKafkaAsync(name, shows)).Map(found => found.Select(Summarize)
                 .Where(group => only is not { } topic || group.Topics.Contains(topic.Value, StringComparer.Ordinal)).ToArray()));
-        Result<GroupSummaryDocument[]> ofTopics = ofKafka.Error ?? await CollectAsync<TopicMetadata, GroupSummaryDocument>(
-            topics.Value,
-            async topic => (await native.ListAsync(topic.Name)).Map(found => found
-                .Select(group => new GroupSummaryDocument(group.Value, GroupKind.Native, null, null, [topic.Name.Value])).ToArray()));
+        Result<GroupSummaryDocument[]> ofTopics =
+            ofKafka.Error ?? await CollectAsync<TopicMetadata, GroupSummaryDocument>(topics.Value, ListNativeAsync);
         return ofTopics.Map(found => ofKafka.Value.Concat(found).OrderBy(static group => group.Group, StringComparer.Ordinal).ToArray());
     }
 
@@ -138,6 +136,14 @@ internal sealed class ConsumerGroupService(
             (await log.Topics.ListAsync())
                 .Map(all => all.Where(topic => (only is null || topic.Name == only) && shows(topic.Name)).ToArray());
         return only is { } name && topics is { Error: null, Value: [] } ? BrokerError.UnknownTopic(name) : topics;
+    }
+
+    /// <summary>Returns a topic's native groups, or nothing if the topic was deleted during the request.</summary>
+    private async Task<Result<GroupSummaryDocument[]>> ListNativeAsync(TopicMetadata topic)
+    {
+        Result<GroupSummaryDocument[]> groups = (await native.ListAsync(topic.Name)).Map(found =>
+            found.Select(group => new GroupSummaryDocument(group.Value, GroupKind.Native, null, null, [topic.Name.Value])).ToArray());
+        return groups.Error is not null && view.State.FindTopic(topic.Id) is null ? Array.Empty<GroupSummaryDocument>() : groups;
     }
 
     /// <summary>Returns the native group, or nothing if the topic has none of that name.</summary>
