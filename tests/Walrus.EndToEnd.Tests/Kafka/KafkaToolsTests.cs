@@ -22,8 +22,8 @@ public sealed class KafkaToolsTests
         await using WalrusClient client = cluster[1].Connect();
         await client.ChangeAccessAsync(new AccessPatch { Users = [new UserPatch("shop")] });
         using IProducer<Null, string> producer =
-            new ProducerBuilder<Null,
-            string>(new ProducerConfig { BootstrapServers = cluster.ClientAddress(1), TransactionalId = "pay" }).Build();
+            new ProducerBuilder<Null, string>(new ProducerConfig { BootstrapServers = cluster.ClientAddress(1), TransactionalId = "pay" })
+                .Build();
         producer.InitTransactions(Wait.Timeout);
         producer.BeginTransaction();
         await producer.ProduceAsync(new TopicPartition("orders", 0), new() { Value = "open" });

@@ -61,8 +61,8 @@ internal sealed class GroupBench(BrokerCluster cluster)
 
     private async Task ProduceAsync(CancellationToken stop)
     {
-        using IProducer<Null, byte[]> producer = new ProducerBuilder<Null,
-        byte[]>(new ProducerConfig { BootstrapServers = cluster.Servers }).Build();
+        using IProducer<Null, byte[]> producer =
+            new ProducerBuilder<Null, byte[]>(new ProducerConfig { BootstrapServers = cluster.Servers }).Build();
         using PeriodicTimer timer = new(ProduceInterval);
 
         // The stride spreads each member's records over time.

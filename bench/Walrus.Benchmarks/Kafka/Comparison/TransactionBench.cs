@@ -35,6 +35,9 @@ internal static class TransactionBench
     private static List<double> Run(string servers, string id, long began, TimeSpan warmUp, ComparisonOptions options)
     {
         ProducerConfig config = new() { BootstrapServers = servers, TransactionalId = id, LingerMs = 0, SocketNagleDisable = true };
+
+        // If a background thread takes the delivery reports, each commit waits 10 ms for its next poll.
+        config.EnableBackgroundPoll = false;
         using IProducer<Null, byte[]> producer = new ProducerBuilder<Null, byte[]>(config).SetLogHandler(static (_, _) => { }).Build();
         producer.InitTransactions(options.Timeout);
         Message<Null, byte[]> message = new() { Value = new byte[100] };

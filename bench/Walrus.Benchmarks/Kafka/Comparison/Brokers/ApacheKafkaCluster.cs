@@ -36,6 +36,8 @@ internal sealed class ApacheKafkaCluster(int count, ComparisonOptions options) :
             controller.quorum.voters={voters}
             min.insync.replicas={(Nodes.Count / 2) + 1}
             offsets.topic.replication.factor={Nodes.Count}
+            transaction.state.log.replication.factor={Nodes.Count}
+            transaction.state.log.min.isr={(Nodes.Count / 2) + 1}
             auto.create.topics.enable=false
             # By default, the files of a deleted topic are removed a minute later, during another workload.
             log.segment.delete.delay.ms=100
