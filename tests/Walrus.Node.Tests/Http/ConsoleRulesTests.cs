@@ -28,6 +28,11 @@ public sealed class ConsoleRulesTests
     public void Refuse_OtherMachines_WhenTheConsoleWasAskedFor_LetsThemIn() =>
         ConsoleRules.Refuse(new ConsoleRequest { IsFree = true, Host = "10.0.0.1", FetchSite = "" }, Names, servesAll: true).ShouldBeNull();
 
+    [Fact]
+    public void Refuse_OtherMachinesAtAnOpenRegistry_NamesItsFlag() =>
+        (ConsoleRules.Refuse(new ConsoleRequest { IsFree = true, IsRegistry = true }, Names, servesAll: false)?.Reason)
+            .ShouldNotBeNull().ShouldContain("--schema-registry on");
+
     [Theory]
     [InlineData("application/json", 0)]
     [InlineData("application/json; charset=utf-8", 0)]

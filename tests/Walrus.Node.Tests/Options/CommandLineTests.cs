@@ -351,6 +351,16 @@ public sealed class CommandLineTests
     }
 
     [Theory]
+    [InlineData(null, "On")]
+    [InlineData("on", "On")]
+    [InlineData("read-only", "ReadOnly")]
+    public void Parse_SchemaRegistry_IsIndependentOfTheConsole(string? value, string mode)
+    {
+        NodeOptions options = Run(value is null ? ["--console", "on"] : ["--schema-registry", value]);
+        (options.SchemaRegistry.ToString(), options.IsSchemaRegistrySet).ShouldBe((mode, value is not null));
+    }
+
+    [Theory]
     [InlineData("accept", true)]
     [InlineData("require", false)]
     public void Parse_TlsOfClientsAndNodes_SaysWhetherItIsRequired(string value, bool takesPlain)
