@@ -40,7 +40,7 @@ internal sealed class TransactionHost(CoordinatorDependencies parts, LeadershipC
                 stopWaiting);
             if (result.IsFinalError)
             {
-                // A replaced coordinator has stale state, and its error would stop the producer for good.
+                // A replaced coordinator has stale state, and its error would be fatal to the producer.
                 return await ConfirmAsync([id], stopWaiting) == KafkaError.None && Find(id) == coordinator
                     ? result
                     : new TransactionResult(KafkaError.NotCoordinator);
