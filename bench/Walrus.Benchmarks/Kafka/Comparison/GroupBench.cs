@@ -9,7 +9,7 @@ namespace Walrus.Benchmarks.Kafka.Comparison;
 /// One run of <c>kafka-groups</c>: 100 members with <c>group.protocol=consumer</c> read 1,000 partitions, and are replaced one by one
 /// until all are, or until the timeout.
 /// </summary>
-internal sealed class GroupBench(BrokerCluster cluster)
+internal sealed class GroupBench(BrokerCluster cluster, IProducer<Null, byte[]> producer)
 {
     private const string Topic = "wide";
     private const int Members = 100;
@@ -23,7 +23,9 @@ internal sealed class GroupBench(BrokerCluster cluster)
     {
         await using BrokerCluster cluster = await BrokerCluster.StartAsync(broker, 3, options, token);
         await cluster.CreateTopicAsync(Topic, Partitions, token);
-        await new GroupBench(cluster).RunAsync(options, figure => results.Add(broker, "rolling restart", figure), token);
+        using IProducer<Null, byte[]> producer =
+            new ProducerBuilder<Null, byte[]>(new ProducerConfig { BootstrapServers = cluster.Servers }).Build();
+        await new GroupBench(cluster, producer).RunAsync(options, figure => results.Add(broker, "rolling restart", figure), token);
     }
 
     private async Task RunAsync(ComparisonOptions options, Action<Figure> report, CancellationToken token)
@@ -35,20 +37,20 @@ internal sealed class GroupBench(BrokerCluster cluster)
         {
             await Task.WhenAll(members.Select(static member => member.FirstRecord.Task)).WaitAsync(options.Timeout, token);
             await Task.Delay(options.WarmUp, token);
-            List<double> seconds = [];
+            (List<double> seconds, List<double> assigned) = ([], []);
             for (long began = Stopwatch.GetTimestamp(); seconds.Count < Members && Stopwatch.GetElapsedTime(began) < options.Timeout;)
             {
                 await members[seconds.Count].StopAsync();
                 long started = Stopwatch.GetTimestamp();
-                await (members[seconds.Count] = Start()).FirstRecord.Task.WaitAsync(options.Timeout, token);
+                Member member = members[seconds.Count] = Start();
+                await member.FirstRecord.Task.WaitAsync(options.Timeout, token);
+                assigned.Add(Stopwatch.GetElapsedTime(started, member.AssignedAt!.Value).TotalSeconds);
                 seconds.Add(Stopwatch.GetElapsedTime(started).TotalSeconds);
             }
 
-            seconds.Sort();
             report(new Figure("members replaced", seconds.Count));
-            report(new Figure("seconds until a new member reads, p50", seconds[seconds.Count / 2]));
-            report(new Figure("seconds until a new member reads, p90", seconds[seconds.Count * 9 / 10]));
-            report(new Figure("seconds until a new member reads, max", seconds[^1]));
+            Report("seconds until a new member has partitions", assigned, report);
+            Report("seconds until a new member reads", seconds, report);
             report(new Figure("records read", _reads.Count));
             report(new Figure("records read twice", _reads.Count(static read => read.Value > 1)));
         }
@@ -59,10 +61,16 @@ internal sealed class GroupBench(BrokerCluster cluster)
         }
     }
 
+    private static void Report(string name, List<double> values, Action<Figure> report)
+    {
+        values.Sort();
+        report(new Figure($"{name}, p50", values[values.Count / 2]));
+        report(new Figure($"{name}, p90", values[values.Count * 9 / 10]));
+        report(new Figure($"{name}, max", values[^1]));
+    }
+
     private async Task ProduceAsync(CancellationToken stop)
     {
-        using IProducer<Null, byte[]> producer =
-            new ProducerBuilder<Null, byte[]>(new ProducerConfig { BootstrapServers = cluster.Servers }).Build();
         using PeriodicTimer timer = new(ProduceInterval);
 
         // The stride spreads each member's records over time.
@@ -87,7 +95,10 @@ internal sealed class GroupBench(BrokerCluster cluster)
             BootstrapServers = cluster.Servers, GroupId = "readers", GroupProtocol = GroupProtocol.Consumer,
             AutoOffsetReset = AutoOffsetReset.Earliest,
         };
-        using IConsumer<Ignore, Ignore> consumer = new ConsumerBuilder<Ignore, Ignore>(config).SetLogHandler(static (_, _) => { }).Build();
+        using IConsumer<Ignore, Ignore> consumer = new ConsumerBuilder<Ignore, Ignore>(config)
+            .SetLogHandler(static (_, _) => { })
+            .SetPartitionsAssignedHandler((_, partitions) => OnAssigned(member, partitions))
+            .Build();
         consumer.Subscribe(Topic);
         while (!member.IsStopped)
         {
@@ -101,11 +112,23 @@ internal sealed class GroupBench(BrokerCluster cluster)
         consumer.Close();
     }
 
+    /// <summary>Gives a new member a record to read. Its first partition would otherwise be empty for up to 5 s.</summary>
+    private void OnAssigned(Member member, List<TopicPartition> partitions)
+    {
+        if (member.AssignedAt is null && partitions is [var first, ..])
+        {
+            member.AssignedAt = Stopwatch.GetTimestamp();
+            producer.Produce(first, new() { Value = new byte[100] });
+        }
+    }
+
     private sealed class Member
     {
         private volatile bool _isStopped;
 
         public TaskCompletionSource FirstRecord { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public long? AssignedAt { get; set; }
 
         public Task Loop { get; set; } = Task.CompletedTask;
 
