@@ -23,17 +23,20 @@ internal static class ImportRules
                 "System.IO.Hashing",
                 "ZstdSharp.Port",
             ]),
+        ["Walrus.ObjectStorage"] = new(["Walrus.Primitives"], []),
+        ["Walrus.ObjectStorage.S3"] = new(["Walrus.ObjectStorage"], ["AWSSDK.S3", "AWSSDK.SecurityToken"]),
+        ["Walrus.ObjectStorage.Azure"] = new(["Walrus.ObjectStorage"], ["Azure.Storage.Blobs"]),
         ["Walrus.Peers"] = new(["Walrus.Primitives", "Walrus.Protocol"], ["Microsoft.Extensions.Logging.Abstractions"]),
         ["Walrus.Consensus.Runtime"] = new(
             ["Walrus.Primitives", "Walrus.Storage", "Walrus.Consensus", "Walrus.Peers"],
             ["Microsoft.Extensions.Logging.Abstractions"]),
         ["Walrus.Cluster"] = new(
-            ["Walrus.Primitives", "Walrus.Security", "Walrus.Storage", "Walrus.Peers"],
+            ["Walrus.Primitives", "Walrus.Security", "Walrus.Storage", "Walrus.Peers", "Walrus.ObjectStorage"],
             ["Microsoft.Extensions.Logging.Abstractions"]),
         ["Walrus.Broker"] = new(
             [
                 "Walrus.Primitives", "Walrus.Storage", "Walrus.Protocol", "Walrus.Consensus", "Walrus.Consensus.Runtime", "Walrus.Peers",
-                "Walrus.Cluster", "Walrus.Kafka", "Walrus.Security", "Walrus.Schemas",
+                "Walrus.Cluster", "Walrus.Kafka", "Walrus.Security", "Walrus.Schemas", "Walrus.ObjectStorage",
             ],
             [
                 "Microsoft.IdentityModel.JsonWebTokens",
@@ -42,8 +45,12 @@ internal static class ImportRules
                 "OpenTelemetry",
                 "OpenTelemetry.Exporter.OpenTelemetryProtocol",
             ]),
-        ["Walrus.Node"] =
-            new(["Walrus.Primitives", "Walrus.Storage", "Walrus.Peers", "Walrus.Cluster", "Walrus.Broker"], ["System.CommandLine"]),
+        ["Walrus.Node"] = new(
+            [
+                "Walrus.Primitives", "Walrus.Storage", "Walrus.Peers", "Walrus.Cluster", "Walrus.Broker", "Walrus.ObjectStorage",
+                "Walrus.ObjectStorage.S3", "Walrus.ObjectStorage.Azure",
+            ],
+            ["System.CommandLine"]),
         ["Walrus.Client"] = new(
             ["Walrus.Primitives", "Walrus.Protocol", "Walrus.Security"],
             ["Microsoft.Extensions.DependencyInjection.Abstractions", "Microsoft.Extensions.Diagnostics.HealthChecks.Abstractions",
@@ -54,7 +61,10 @@ internal static class ImportRules
         ["Walrus.Durable.Kafka"] = new(["Walrus.Primitives", "Walrus.Client", "Walrus.Durable"], ["Confluent.Kafka"]),
         ["Walrus.Aspire"] = new([], ["Aspire.Hosting", "Nerdbank.MessagePack"]),
         ["Walrus.Cli"] = new(
-            ["Walrus.Primitives", "Walrus.Protocol", "Walrus.Security", "Walrus.Client", "Walrus.Storage", "Walrus.Schemas"],
+            [
+                "Walrus.Primitives", "Walrus.Protocol", "Walrus.Security", "Walrus.Client", "Walrus.Storage", "Walrus.Schemas",
+                "Walrus.ObjectStorage", "Walrus.ObjectStorage.S3", "Walrus.ObjectStorage.Azure",
+            ],
             ["RadLine", "Spectre.Console", "System.CommandLine"]),
     };
 

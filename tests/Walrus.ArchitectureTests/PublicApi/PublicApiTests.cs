@@ -18,6 +18,9 @@ public sealed class PublicApiTests
     [InlineData("Walrus.Durable")]
     [InlineData("Walrus.Durable.Kafka")]
     [InlineData("Walrus.Aspire")]
+    [InlineData("Walrus.ObjectStorage")]
+    [InlineData("Walrus.ObjectStorage.S3")]
+    [InlineData("Walrus.ObjectStorage.Azure")]
     public void PublicApi_OfALibrary_IsWhatWasAccepted(string project)
     {
         string path = Path.Combine(Repository.Root, "src", project, "PublicApi.txt");

@@ -1,0 +1,54 @@
+using System.Buffers;
+using System.Runtime.CompilerServices;
+
+namespace Walrus.ObjectStorage;
+
+internal static class ObjectStoreExtensions
+{
+    /// <summary>The size of an upload's parts. S3 requires at least 5 MiB, and allows 10,000 parts.</summary>
+    public const int PartBytes = 8 * 1024 * 1024;
+
+    /// <summary>Returns an object's URL or path.</summary>
+    public static string NameOf(this IObjectStore store, string key) => $"{store.Location.TrimEnd('/')}/{key}";
+
+    public static Task PutAsync(this IObjectStore store, string key, ReadOnlyMemory<byte> content, CancellationToken cancellationToken) =>
+        store.PutAsync(key, new[] { content }.ToAsyncEnumerable(), cancellationToken);
+
+    /// <summary>Reads up to <paramref name="bytesMax"/> bytes from the start of an object. Returns null if it does not exist.</summary>
+    public static async Task<byte[]?> ReadAsync(this IObjectStore store, string key, int bytesMax, CancellationToken cancellationToken)
+    {
+        byte[] bytes = new byte[Math.Max(bytesMax, 1)];
+        return await store.ReadAsync(key, 0, bytes, cancellationToken) is { } length ? bytes[..length] : null;
+    }
+
+    /// <summary>
+    /// Regroups content into parts of <see cref="PartBytes"/> and a last part that may be shorter. A part is valid until the next one is
+    /// requested.
+    /// </summary>
+    public static async IAsyncEnumerable<(ArraySegment<byte> Bytes, bool IsLast)> InParts(
+        this IAsyncEnumerable<ReadOnlyMemory<byte>> content, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        byte[] part = ArrayPool<byte>.Shared.Rent(PartBytes);
+        int filled = 0;
+        await foreach (ReadOnlyMemory<byte> buffer in content.WithCancellation(cancellationToken))
+        {
+            for (ReadOnlyMemory<byte> rest = buffer; !rest.IsEmpty;)
+            {
+                if (filled == PartBytes)
+                {
+                    yield return (new ArraySegment<byte>(part, 0, filled), false);
+                    filled = 0;
+                }
+
+                int count = Math.Min(rest.Length, PartBytes - filled);
+                rest[..count].CopyTo(part.AsMemory(filled));
+                (filled, rest) = (filled + count, rest[count..]);
+            }
+        }
+
+        yield return (new ArraySegment<byte>(part, 0, filled), true);
+
+        // After a failure the array is not returned, because a cancelled request may still be sending it.
+        ArrayPool<byte>.Shared.Return(part);
+    }
+}

@@ -1,0 +1,35 @@
+using System.Globalization;
+using System.Text;
+
+namespace Walrus.ObjectStorage;
+
+/// <summary>The object that names the one cluster which may write to a tier (docs/internals/formats/tier.md).</summary>
+/// <param name="Cluster">The cluster's ID.</param>
+/// <param name="Tier">The tier's random ID, which the cluster's metadata also holds. It tells a second, unrelated store apart.</param>
+/// <param name="Epoch">The number of adoptions so far. It orders the manifests of different clusters.</param>
+/// <param name="IsAdopting">True while a rebuild attaches the objects. The cluster then changes nothing in the tier.</param>
+internal sealed record TierOwner(string Cluster, Guid Tier, int Epoch, bool IsAdopting)
+{
+    public const string Key = "owner";
+    public const string Manifests = "manifests/";
+
+    private const int BytesMax = 256;
+
+    /// <summary>Returns null if the object does not exist.</summary>
+    /// <exception cref="ObjectStoreException">The object cannot be read or is corrupt.</exception>
+    public static async Task<TierOwner?> ReadAsync(IObjectStore store, CancellationToken cancellationToken) =>
+        await store.ReadAsync(Key, BytesMax, cancellationToken) is not { } bytes ? null
+        : Encoding.ASCII.GetString(bytes).TrimEnd().Split(' ') is ["walrus-tier-1", var cluster, var tier, var epoch, var state]
+            && Guid.TryParse(tier, out Guid id) && state is "active" or "adopting"
+            && int.TryParse(epoch, NumberStyles.None, CultureInfo.InvariantCulture, out int number)
+            ? new TierOwner(cluster, id, number, state == "adopting")
+        : throw new ObjectStoreException($"{store.NameOf(Key)} is corrupt or from a newer version: restore that object, or upgrade");
+
+    public byte[] Encode() => Encoding.ASCII.GetBytes(
+        string.Create(CultureInfo.InvariantCulture, $"walrus-tier-1 {Cluster} {Tier} {Epoch} {(IsAdopting ? "adopting" : "active")}\n"));
+
+    /// <summary>Returns the key for a manifest. A newer manifest sorts after an older one, whatever the clocks say.</summary>
+    public string ManifestKey(long metadataVersion, DateTimeOffset time) =>
+        string.Create(
+            CultureInfo.InvariantCulture, $"{Manifests}{Epoch:D5}-{metadataVersion:D19}-{time.UtcDateTime:yyyyMMddHHmmssfff}.json");
+}
