@@ -1,40 +1,33 @@
+using Walrus.ObjectStorage;
+using Walrus.Protocol;
+
 namespace Walrus.Cli.Backup;
 
 /// <summary>Verifies the segment files of backups.</summary>
 internal static class BackupCheck
 {
-    /// <summary>Returns one message per corrupt file. A file that backups share is read once.</summary>
-    public static IEnumerable<string> Run(
-        BackupFolder folder, IEnumerable<BackupManifest> manifests, ICopyProgress progress, CancellationToken cancellationToken)
+    /// <summary>Reports one message per corrupt file. A file that backups share is read once.</summary>
+    public static async Task RunAsync(
+        IObjectStore store, IEnumerable<BackupManifest> manifests, ICopyProgress progress, Action<string> damaged,
+        CancellationToken cancellationToken)
     {
-        var seen = new HashSet<string>(StringComparer.Ordinal);
-        foreach (var (topic, partition, run) in manifests.SelectMany(manifest => manifest.Files))
+        foreach (var (topic, partition, run) in manifests.SelectMany(static manifest => manifest.Files)
+            .DistinctBy(static file => BackupStore.KeyOf(file.Topic, file.Partition, file.Run), StringComparer.Ordinal))
         {
-            var path = folder.PathOf(topic, partition, run);
-            if (seen.Add(path)
-                && Check(path, run.Of(topic.Saved.Uuid, partition.Partition), run, progress, cancellationToken) is { } problem)
+            try
             {
-                yield return $"{problem} (topic {topic.Saved.Name}, partition {partition.Partition}, offsets {run.First} to {run.End - 1})";
+                await foreach (
+                    var batch in SegmentFile.ReadAsync(store, run.Of(topic.Saved.Uuid, partition.Partition), run, cancellationToken))
+                {
+                    cancellationToken.ThrowIfCancellationRequested();
+                    progress.Add(PortableBatch.TryMeasure(batch.Span, out var measured) ? measured.Count : 0, batch.Length);
+                }
             }
-        }
-    }
-
-    private static string? Check(
-        string path, PortableSegment segment, BackupRun run, ICopyProgress progress, CancellationToken cancellationToken)
-    {
-        try
-        {
-            foreach (var batch in SegmentFile.Read(path, segment, run))
+            catch (Exception damage) when (damage is BackupException || (damage is ObjectStoreException && store is FolderObjectStore))
             {
-                cancellationToken.ThrowIfCancellationRequested();
-                progress.Add(PortableBatch.TryMeasure(batch.Span, out var measured) ? measured.Count : 0, batch.Length);
+                damaged(
+                    $"{damage.Message} (topic {topic.Saved.Name}, partition {partition.Partition}, offsets {run.First} to {run.End - 1})");
             }
-
-            return null;
-        }
-        catch (BackupException damage)
-        {
-            return damage.Message;
         }
     }
 }

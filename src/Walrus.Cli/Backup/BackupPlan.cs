@@ -1,3 +1,5 @@
+using Walrus.Protocol;
+
 namespace Walrus.Cli.Backup;
 
 /// <summary>

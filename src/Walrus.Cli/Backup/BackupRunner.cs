@@ -7,18 +7,18 @@ namespace Walrus.Cli.Backup;
 /// Backs up a running cluster. It records consumer offsets first, then partition ranges, then entries, so no offset lies beyond its data.
 /// Files of an interrupted backup are reused.
 /// </summary>
-internal sealed class BackupRunner(RetryingClient retrying, BackupFolder folder, ICopyProgress progress)
+internal sealed class BackupRunner(RetryingClient retrying, BackupStore store, ICopyProgress progress)
 {
     /// <summary>
     /// Partitions that are copied at the same time: enough to keep a disk busy, few enough to leave the cluster to its clients.
     /// </summary>
     private const int PartitionsAtOnce = 4;
 
-    /// <summary>The size at which a backup starts a new file, so that an interrupted backup loses little work.</summary>
-    private const long FileBytesMax = 256 * 1024 * 1024;
+    /// <summary>The size at which a backup starts a new file, which is held in memory until its name is known.</summary>
+    private const long FileBytesMax = 32 * 1024 * 1024;
 
     /// <summary>Creates a backup with the timestamp <paramref name="time"/>.</summary>
-    /// <exception cref="BackupException">The folder cannot be written.</exception>
+    /// <exception cref="ObjectStorage.ObjectStoreException">The store cannot be written.</exception>
     /// <exception cref="WalrusException">The cluster is unavailable or rejected a request.</exception>
     public async Task<BackupManifest> RunAsync(DateTimeOffset time, CancellationToken cancellationToken)
     {
@@ -57,9 +57,9 @@ internal sealed class BackupRunner(RetryingClient retrying, BackupFolder folder,
             // After the records, so that it has all of their schemas.
             Registry = cluster.Level < 2
                 ? null
-                : await retrying.RetryAsync(client => RegistryCopy.ReadAsync(client, cancellationToken), cancellationToken),
+                : await retrying.RetryAsync(client => RegistryTransfer.ReadAsync(client, cancellationToken), cancellationToken),
         };
-        await folder.SaveAsync(manifest);
+        await store.SaveAsync(manifest, cancellationToken);
         return manifest;
     }
 
@@ -93,7 +93,7 @@ internal sealed class BackupRunner(RetryingClient retrying, BackupFolder folder,
                 return null; // The topic was recreated. The next backup will include it.
             }
 
-            var there = folder.FilesOf(topic.Uuid).ToLookup(file => file.Partition, file => file.Run);
+            var there = (await store.FilesOfAsync(topic.Uuid, cancellationToken)).ToLookup(file => file.Partition, file => file.Run);
             return new Extent(
                 topic,
                 [
@@ -185,8 +185,8 @@ internal sealed class BackupRunner(RetryingClient retrying, BackupFolder folder,
         var (start, segments) = (state.StartOffset, described.Segments);
         if (described.Compaction?.LastPass?.Segment > place.Segment.Number)
         {
-            BackupRun[] there =
-                [.. folder.FilesOf(place.Topic.Uuid).Where(file => file.Partition == place.Partition).Select(file => file.Run)];
+            var files = await store.FilesOfAsync(place.Topic.Uuid, cancellationToken);
+            BackupRun[] there = [.. files.Where(file => file.Partition == place.Partition).Select(file => file.Run)];
             return new Step(Run: null, start) { Compacted = PartitionExtent.Of(state, described, there) };
         }
 
@@ -208,10 +208,9 @@ internal sealed class BackupRunner(RetryingClient retrying, BackupFolder folder,
             new SegmentEpoch(place.Segment.Epoch),
             new Offset(place.First));
         var builder = new PortableSegmentBuilder(segment);
-        await using var file = folder.Create(segment);
         var header = new byte[PortableSegment.HeaderBytes];
         segment.Write(header);
-        await file.WriteAsync(header, cancellationToken);
+        List<ReadOnlyMemory<byte>> file = [header];
         var coming = ReadAsync(place, place.First, cancellationToken);
         while (await coming is { } batches)
         {
@@ -224,7 +223,7 @@ internal sealed class BackupRunner(RetryingClient retrying, BackupFolder folder,
 
             var isOver = builder.End.Value >= place.Segment.End || builder.BatchBytes >= FileBytesMax;
             coming = isOver ? Task.FromResult<ReadOnlyMemory<byte>?>(null) : ReadAsync(place, builder.End.Value, cancellationToken);
-            await file.WriteAsync(batches, cancellationToken);
+            file.Add(batches);
             progress.Add(builder.End - before, batches.Length);
         }
 
@@ -233,10 +232,10 @@ internal sealed class BackupRunner(RetryingClient retrying, BackupFolder folder,
             return null;
         }
 
-        await file.WriteAsync(builder.Complete(), cancellationToken);
-        var run = new BackupRun(place.Segment.Number, place.Segment.Epoch, place.First, builder.End.Value, file.Length);
-        file.Commit(folder.PathOf(segment, run.End));
-        return run;
+        file.Add(builder.Complete());
+        await store.Objects.PutAsync(BackupStore.KeyOf(segment, builder.End), file.ToAsyncEnumerable(), cancellationToken);
+        return new BackupRun(
+            place.Segment.Number, place.Segment.Epoch, place.First, builder.End.Value, file.Sum(static part => part.Length));
     }
 
     private async Task<ReadOnlyMemory<byte>?> ReadAsync(Place place, long offset, CancellationToken cancellationToken)

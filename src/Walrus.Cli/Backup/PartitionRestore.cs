@@ -1,5 +1,6 @@
 using System.Buffers;
 using Walrus.Client;
+using Walrus.ObjectStorage;
 using Walrus.Protocol;
 
 namespace Walrus.Cli.Backup;
@@ -8,18 +9,25 @@ namespace Walrus.Cli.Backup;
 /// Appends one partition of a backup to a topic, as an idempotent producer, and checks every offset. For <paramref name="maySkip"/>, see
 /// <see cref="BatchRegrouper.MaySkip"/>.
 /// </summary>
-internal sealed class PartitionRestore(BackupFolder folder, BackupTopic topic, BackupPartition partition, TopicName target, bool maySkip)
+internal sealed class PartitionRestore(IObjectStore store, BackupTopic topic, BackupPartition partition, TopicName target, bool maySkip)
 {
     private const int BatchBytes = 512 * 1024;
-
-    private long? _firstOffset;
 
     /// <summary>
     /// The offset at which the new partition must be created. If the log starts in an offset gap, this is one below the log start: a
     /// placeholder record there lets the first batch span the gap.
     /// </summary>
+    public long FirstOffset { get; private set; } = partition.Start;
+
+    /// <summary>Determines <see cref="FirstOffset"/>. Must precede all other calls.</summary>
     /// <exception cref="BackupException">The first file is corrupt.</exception>
-    public long FirstOffset => _firstOffset ??= !maySkip && StartsInGap() ? partition.Start - 1 : partition.Start;
+    public async Task PrepareAsync(CancellationToken cancellationToken)
+    {
+        var startsInGap = !maySkip && partition.Start > 0 && (await ReadAsync(partition.Start, cancellationToken)
+            .SelectMany(static batch => batch.Records)
+            .FirstOrDefaultAsync(record => record.Offset.Value >= partition.Start, cancellationToken)).Offset.Value > partition.Start;
+        FirstOffset = partition.Start - (startsInGap ? 1 : 0);
+    }
 
     /// <summary>True if an interrupted restore could have left this state. Retention may have trimmed a complete partition.</summary>
     public bool CanResume(PartitionState state) => state.StartOffset == FirstOffset
@@ -37,7 +45,7 @@ internal sealed class PartitionRestore(BackupFolder folder, BackupTopic topic, B
             NeedsPlaceholder = from < partition.Start,
             MaySkip = maySkip,
         };
-        foreach (var (batch, _) in Read(from))
+        await foreach (var (batch, _) in ReadAsync(from, cancellationToken))
         {
             if (!batches.TryAdd(batch.Span))
             {
@@ -71,17 +79,13 @@ internal sealed class PartitionRestore(BackupFolder folder, BackupTopic topic, B
         $"partition {partition.Partition} of topic '{topic.Saved.Name}' has an offset gap that cannot be restored: "
         + (maySkip ? "use the walrus-cli that wrote the backup" : "raise the cluster to format level 2 with `cluster level 2`"));
 
-    private bool StartsInGap() => partition.Start > 0 && Read(partition.Start)
-        .SelectMany(static batch => batch.Records)
-        .FirstOrDefault(record => record.Offset.Value >= partition.Start).Offset.Value > partition.Start;
-
-    private IEnumerable<(ReadOnlyMemory<byte> Bytes, IReadOnlyList<BatchRecord> Records)> Read(long offset) =>
-        from run in partition.Runs
+    private IAsyncEnumerable<(ReadOnlyMemory<byte> Bytes, IReadOnlyList<BatchRecord> Records)> ReadAsync(
+        long offset, CancellationToken cancellationToken) =>
+        from run in partition.Runs.ToAsyncEnumerable()
         where run.End > offset
-        let path = folder.PathOf(topic, partition, run)
-        from batch in SegmentFile.Read(path, run.Of(topic.Saved.Uuid, partition.Partition), run)
-        select (batch,
-            RecordBatchReader.TryRead(batch) ?? throw new BackupException($"the backup file {path} has a batch that cannot be read"));
+        from batch in SegmentFile.ReadAsync(store, run.Of(topic.Saved.Uuid, partition.Partition), run, cancellationToken)
+        select (batch, RecordBatchReader.TryRead(batch) ?? throw new BackupException(
+            $"the backup file {store.NameOf(BackupStore.KeyOf(topic, partition, run))} has a batch that cannot be read"));
 
     /// <summary>
     /// Sends as many queued batches as a producer may have in flight. Unacknowledged batches stay in the queue, so a retry sends them

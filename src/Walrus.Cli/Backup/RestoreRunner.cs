@@ -1,5 +1,6 @@
 using Walrus.Cli.Topics;
 using Walrus.Client;
+using Walrus.ObjectStorage;
 using Walrus.Protocol;
 
 namespace Walrus.Cli.Backup;
@@ -12,7 +13,7 @@ namespace Walrus.Cli.Backup;
 internal sealed record RestoreRequest(BackupManifest Backup, IReadOnlyList<string>? Topics, string? Name, bool Resumes);
 
 /// <summary>Restores a backup into a running cluster and preserves offsets. Reports adjustments to <paramref name="note"/>.</summary>
-internal sealed class RestoreRunner(RetryingClient retrying, BackupFolder folder, ICopyProgress progress, Action<string> note)
+internal sealed class RestoreRunner(RetryingClient retrying, ICopyProgress progress, Action<string> note)
 {
     /// <summary>The number of consumer offsets per request.</summary>
     private const int PositionsAtOnce = 200;
@@ -20,11 +21,8 @@ internal sealed class RestoreRunner(RetryingClient retrying, BackupFolder folder
     /// <summary>The Kafka settings during a restore. Backups hold decompressed batches, which may exceed the topic's own limit.</summary>
     private static readonly string AnyBatch = $"max.message.bytes={Limits.BatchBytesMax}\nmessage.timestamp.after.max.ms={long.MaxValue}\n";
 
-    /// <summary>Only backups from format level 2 can hold compacted topics. Older ones also restore into older clusters.</summary>
-    private bool _maySkip;
-
-    /// <summary>Restores schemas, then topics, then consumer offsets, then cluster-wide settings.</summary>
-    public async Task<IReadOnlyList<BackupTopic>> RunAsync(RestoreRequest request, CancellationToken cancellationToken)
+    /// <summary>Restores the requested topics, with their records from <paramref name="store"/>.</summary>
+    public async Task<IReadOnlyList<BackupTopic>> RunAsync(IObjectStore store, RestoreRequest request, CancellationToken cancellationToken)
     {
         BackupTopic[] topics =
             [.. request.Backup.Topics.Where(topic => request.Topics?.Contains(topic.Saved.Name, StringComparer.Ordinal) ?? true)];
@@ -33,13 +31,32 @@ internal sealed class RestoreRunner(RetryingClient retrying, BackupFolder folder
             throw new BackupException($"the backup has no topic '{missing}': `backup list` shows what it has") { IsUsage = true };
         }
 
-        _maySkip = request.Backup.Cluster.Level >= 2;
-        var present = new Dictionary<string, Present>(StringComparer.Ordinal);
+        // Only backups from format level 2 can hold compacted topics. Older ones also restore into older clusters.
+        var maySkip = request.Backup.Cluster.Level >= 2;
+        var targets = new Dictionary<string, (PartitionRestore[] Partitions, Present Present)>(StringComparer.Ordinal);
         foreach (var topic in topics)
         {
-            present[topic.Saved.Name] = await CheckTargetTopicAsync(topic, NameOf(topic, request), request.Resumes, cancellationToken);
+            var name = new TopicName(NameOf(topic, request));
+            PartitionRestore[] partitions = [.. topic.Partitions.Select(part => new PartitionRestore(store, topic, part, name, maySkip))];
+            await Task.WhenAll(partitions.Select(partition => partition.PrepareAsync(cancellationToken)));
+            targets[topic.Saved.Name] =
+                (partitions, await CheckTargetTopicAsync(partitions, name.Value, request.Resumes, cancellationToken));
         }
 
+        await ApplyAsync(
+            request, topics, topic => CopyAsync(topic, NameOf(topic, request), targets[topic.Saved.Name], cancellationToken),
+            cancellationToken);
+        return topics;
+    }
+
+    /// <summary>Restores schemas, then topics, then consumer offsets, then cluster-wide settings.</summary>
+    /// <param name="request">The parameters.</param>
+    /// <param name="topics">The selected topics.</param>
+    /// <param name="fill">Creates a topic without retention and Kafka settings, and gives it its records.</param>
+    /// <param name="cancellationToken">Interrupts the restore.</param>
+    public async Task ApplyAsync(
+        RestoreRequest request, IReadOnlyList<BackupTopic> topics, Func<BackupTopic, Task> fill, CancellationToken cancellationToken)
+    {
         // Before the records: a conflict of IDs would make them unreadable.
         foreach (var import in request is { Topics: null, Backup.Registry: { IsUnused: false } registry } ? registry.Requests() : [])
         {
@@ -49,7 +66,11 @@ internal sealed class RestoreRunner(RetryingClient retrying, BackupFolder folder
         progress.Expect(topics.Sum(topic => topic.Entries));
         foreach (var topic in topics)
         {
-            await RestoreAsync(topic, NameOf(topic, request), present[topic.Saved.Name], cancellationToken);
+            // If the settings came first, retention would delete old records that compaction has kept, and Kafka settings could reject
+            // old records or replace their timestamps.
+            await fill(topic);
+            var settings = new RestoredTopicDocument(NameOf(topic, request), [], topic.Saved.Settings, topic.Saved.Kept);
+            await SendAsync(new RestorePatch { Topic = settings }, cancellationToken);
         }
 
         await PlaceAsync(request, topics, cancellationToken);
@@ -57,14 +78,13 @@ internal sealed class RestoreRunner(RetryingClient retrying, BackupFolder folder
         {
             await RestoreClusterAsync(request.Backup.Cluster, cancellationToken);
         }
-
-        return topics;
     }
 
     private static string NameOf(BackupTopic topic, RestoreRequest request) => request.Name ?? topic.Saved.Name;
 
     /// <summary>Checks the target topic without changing it, so that a conflict stops the restore before any write.</summary>
-    private async Task<Present> CheckTargetTopicAsync(BackupTopic topic, string name, bool resumes, CancellationToken cancellationToken)
+    private async Task<Present> CheckTargetTopicAsync(
+        PartitionRestore[] partitions, string name, bool resumes, CancellationToken cancellationToken)
     {
         TopicState state;
         try
@@ -76,8 +96,8 @@ internal sealed class RestoreRunner(RetryingClient retrying, BackupFolder folder
             return default;
         }
 
-        if (resumes && state.Partitions.Count == topic.Partitions.Count
-            && PartitionsOf(topic, name).Zip(state.Partitions).All(pair => pair.First.CanResume(pair.Second)))
+        if (resumes && state.Partitions.Count == partitions.Length
+            && partitions.Zip(state.Partitions).All(pair => pair.First.CanResume(pair.Second)))
         {
             return new Present(state, IsUnused: false);
         }
@@ -89,18 +109,15 @@ internal sealed class RestoreRunner(RetryingClient retrying, BackupFolder folder
                     + $"or continue an interrupted restore with --resume; nothing was changed");
     }
 
-    /// <summary>
-    /// Restores one topic: first its records, then its settings. If the settings came first, retention would delete old records that
-    /// <c>cleanup.policy=compact</c> has kept, and Kafka settings could reject old records or replace their timestamps.
-    /// </summary>
-    private async Task RestoreAsync(BackupTopic topic, string name, Present present, CancellationToken cancellationToken)
+    private async Task CopyAsync(
+        BackupTopic topic, string name, (PartitionRestore[] Partitions, Present Present) target, CancellationToken cancellationToken)
     {
+        var (partitions, present) = target;
         if (present.IsUnused)
         {
             await retrying.Client.DeleteAsync(name, cancellationToken);
         }
 
-        var partitions = PartitionsOf(topic, name);
         var permissive = new RestoredTopicDocument(
             name,
             present.Begun is null ? [.. partitions.Select(partition => partition.FirstOffset)] : [],
@@ -111,16 +128,10 @@ internal sealed class RestoreRunner(RetryingClient retrying, BackupFolder folder
         var options = new ParallelOptions { MaxDegreeOfParallelism = Environment.ProcessorCount, CancellationToken = cancellationToken };
         await Parallel.ForAsync(0, partitions.Length, options, async (number, token) =>
             await partitions[number].RunAsync(retrying, present.Begun?.Partitions[number].EndOffset, progress, token));
-
-        await SendAsync(
-            new RestorePatch { Topic = new RestoredTopicDocument(name, [], topic.Saved.Settings, topic.Saved.Kept) }, cancellationToken);
     }
 
-    private PartitionRestore[] PartitionsOf(BackupTopic topic, string name) =>
-        [.. topic.Partitions.Select(partition => new PartitionRestore(folder, topic, partition, new TopicName(name), _maySkip))];
-
     /// <summary>Restores consumer offsets, clamped to the end of each partition.</summary>
-    private async Task PlaceAsync(RestoreRequest request, BackupTopic[] topics, CancellationToken cancellationToken)
+    private async Task PlaceAsync(RestoreRequest request, IReadOnlyList<BackupTopic> topics, CancellationToken cancellationToken)
     {
         var byId = topics.ToDictionary(topic => topic.Saved.Id);
         var positions = request.Backup.Positions;

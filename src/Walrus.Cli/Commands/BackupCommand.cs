@@ -5,6 +5,8 @@ using Walrus.Cli.Backup;
 using Walrus.Cli.Common;
 using Walrus.Cli.Infrastructure;
 using Walrus.Cli.Rendering;
+using Walrus.ObjectStorage;
+using Walrus.Protocol;
 
 namespace Walrus.Cli.Commands;
 
@@ -18,7 +20,7 @@ internal static class BackupCommand
 
     public static Command Create(CommandRunner runner)
     {
-        var target = Target();
+        var target = new StoreOptions();
         var keep = Arguments.Number(
             "--keep", $"Number of backups to keep, including this one (default: {KeptDefault})", "N", 1, int.MaxValue);
         var retryFor = GlobalOptions.DurationOption("--retry-for", "How long to retry while the cluster is unavailable (default: 1m)");
@@ -26,11 +28,12 @@ internal static class BackupCommand
         var json = Json();
         var command = new Command(
             "backup",
-            "Back up a running cluster: topics, settings, users, grants and consumer offsets") { target, keep, retryFor, quiet, json };
+            "Back up a running cluster: topics, settings, users, grants and consumer offsets") { keep, retryFor, quiet, json };
+        target.AddTo(command);
         runner.BindConnected(command, (session, result, cancellationToken) => RunAsync(
             session,
             new Request(
-                result.GetRequiredValue(target),
+                target.Open(result),
                 (int)(result.GetValue(keep) ?? KeptDefault),
                 result.GetValue(retryFor) ?? RetryForDefault,
                 result.GetValue(quiet),
@@ -40,8 +43,6 @@ internal static class BackupCommand
         command.Subcommands.Add(List(runner));
         return command;
     }
-
-    public static Argument<string> Target() => new("TARGET") { Description = "Backup directory" };
 
     /// <summary><c>--json</c>, an alias for <c>--output json</c>.</summary>
     public static Option<bool> Json() => new("--json") { Description = "Print JSON. Same as --output json" };
@@ -64,16 +65,23 @@ internal static class BackupCommand
 
     private static async Task<ExitCode> RunAsync(CommandSession session, Request request, CancellationToken cancellationToken)
     {
-        using var folder = BackupFolder.Write(request.Target);
+        using var objects = request.Target;
         var progress = new CopyDisplay(session.Context.Console, session.Time, "copied", request.IsQuiet);
         // Truncate to the displayed precision, so that --at can match it.
         var now = DateTimeOffset.FromUnixTimeMilliseconds(session.Time.GetUtcNow().ToUnixTimeMilliseconds());
         BackupManifest made;
         try
         {
-            made = await new BackupRunner(WithRetries(session, request.RetryFor, progress), folder, progress)
-                .RunAsync(now, cancellationToken);
-            folder.Prune(made, request.Keep);
+            var store = new BackupStore(objects);
+            await using var held = await store.LockAsync(session.Time, cancellationToken);
+            made =
+                await new BackupRunner(WithRetries(session, request.RetryFor, progress), store, progress).RunAsync(now, cancellationToken);
+            await held.CheckAsync(cancellationToken);
+            await store.PruneAsync(made, request.Keep, cancellationToken);
+        }
+        catch (ObjectStoreException failure)
+        {
+            throw new BackupException($"{failure.Message}; earlier backups there are unchanged", failure);
         }
         finally
         {
@@ -96,7 +104,7 @@ internal static class BackupCommand
         else if (!request.IsQuiet)
         {
             session.Note(
-                $"backed up {TopicsText(made.Topics.Count)} with {EntriesText(made.Entries)} to {request.Target} in "
+                $"backed up {TopicsText(made.Topics.Count)} with {EntriesText(made.Entries)} to {objects.Location} in "
                     + $"{Quantity.Duration(progress.Elapsed)}, {Quantity.Bytes(progress.Bytes)} of them new");
         }
 
@@ -105,21 +113,19 @@ internal static class BackupCommand
 
     private static Command Verify(CommandRunner runner)
     {
-        var target = Target();
+        var target = new StoreOptions();
         var quiet = Quiet();
-        var command = new Command("verify", "Verify the checksums of all backups in a directory. Needs no broker") { target, quiet };
-        runner.Bind(command, (session, result, cancellationToken) =>
+        var command = new Command("verify", "Verify the checksums of all backups in a directory or bucket. Needs no broker") { quiet };
+        target.AddTo(command);
+        runner.Bind(command, async (session, result, cancellationToken) =>
         {
-            using var folder = BackupFolder.Read(result.GetRequiredValue(target));
+            using var objects = target.Open(result);
+            var store = await BackupStore.ReadAsync(objects, cancellationToken);
             var progress = new CopyDisplay(session.Context.Console, session.Time, "read", result.GetValue(quiet));
             var damages = 0;
-            var manifests = folder.Load(Report);
+            var manifests = await store.LoadAsync(Report, cancellationToken);
             progress.Expect(manifests.Select(manifest => manifest.Entries).DefaultIfEmpty().Max());
-            foreach (var damage in BackupCheck.Run(folder, manifests, progress, cancellationToken))
-            {
-                Report(damage);
-            }
-
+            await BackupCheck.RunAsync(objects, manifests, progress, Report, cancellationToken);
             progress.Close();
             if (damages == 0 && !result.GetValue(quiet))
             {
@@ -128,7 +134,7 @@ internal static class BackupCommand
                         + $"with {EntriesText(progress.Entries)} ({Quantity.Bytes(progress.Bytes)})");
             }
 
-            return Task.FromResult(damages == 0 ? ExitCode.Done : ExitCode.Refused);
+            return damages == 0 ? ExitCode.Done : ExitCode.Refused;
 
             void Report(string damage)
             {
@@ -141,19 +147,21 @@ internal static class BackupCommand
 
     private static Command List(CommandRunner runner)
     {
-        var target = Target();
+        var target = new StoreOptions();
         var topics = new Option<bool>("--topics") { Description = "List the topics of the newest backup" };
         var json = Json();
-        var command = new Command("list", "List the backups in a directory. Needs no broker") { target, topics, json };
-        runner.Bind(command, (session, result, _) =>
+        var command = new Command("list", "List the backups in a directory or bucket. Needs no broker") { topics, json };
+        target.AddTo(command);
+        runner.Bind(command, async (session, result, cancellationToken) =>
         {
-            using var folder = BackupFolder.Read(result.GetRequiredValue(target));
+            using var objects = target.Open(result);
+            var store = await BackupStore.ReadAsync(objects, cancellationToken);
             var hasDamage = false;
-            var manifests = folder.Load(damage =>
+            var manifests = await store.LoadAsync(damage =>
             {
                 hasDamage = true;
                 session.Note(damage);
-            });
+            }, cancellationToken);
             if (IsJson(session, result.GetValue(json)))
             {
                 WriteJson(session, manifests);
@@ -187,7 +195,7 @@ internal static class BackupCommand
                 session.Output.Write(session.OutputText.Render(table));
             }
 
-            return Task.FromResult(hasDamage ? ExitCode.Refused : ExitCode.Done);
+            return hasDamage ? ExitCode.Refused : ExitCode.Done;
         });
         return command;
     }
@@ -221,5 +229,5 @@ internal static class BackupCommand
 
     public static string EntriesText(long count) => count == 1 ? "1 entry" : $"{Quantity.Count(count)} entries";
 
-    private sealed record Request(string Target, int Keep, TimeSpan RetryFor, bool IsQuiet, bool IsJson);
+    private sealed record Request(IObjectStore Target, int Keep, TimeSpan RetryFor, bool IsQuiet, bool IsJson);
 }

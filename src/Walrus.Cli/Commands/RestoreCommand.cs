@@ -1,18 +1,22 @@
 using System.CommandLine;
 using System.Globalization;
+using System.Text.Json;
+using Spectre.Console;
 using Walrus.Cli.Backup;
 using Walrus.Cli.Common;
 using Walrus.Cli.Infrastructure;
 using Walrus.Cli.Rendering;
+using Walrus.ObjectStorage;
+using Walrus.Protocol;
 
 namespace Walrus.Cli.Commands;
 
-/// <summary><c>restore TARGET [TOPIC...] [--as NAME] [--at TIME] [--resume]</c></summary>
+/// <summary><c>restore TARGET [TOPIC...] [--as NAME] [--at TIME] [--resume]</c>, <c>restore TARGET --adopt [--drop-unknown]</c></summary>
 internal static class RestoreCommand
 {
     public static Command Create(CommandRunner runner)
     {
-        var target = BackupCommand.Target();
+        var target = new StoreOptions();
         var topics = new Argument<string[]>("TOPIC")
         {
             Description = "Topics to restore, with their consumer offsets (default: the whole backup)",
@@ -36,6 +40,8 @@ internal static class RestoreCommand
             HelpName = "TIME",
         };
         var resume = new Option<bool>("--resume") { Description = "Resume an interrupted restore" };
+        var adopt = new Option<bool>("--adopt") { Description = "Rebuild a lost cluster from TARGET, its tiered storage, without copying" };
+        var drop = new Option<bool>("--drop-unknown") { Description = "With --adopt, give up the objects that cannot be attached" };
         var retryFor = GlobalOptions.DurationOption("--retry-for", "How long to retry while the cluster is unavailable (default: 1m)");
         var quiet = BackupCommand.Quiet();
         var json = BackupCommand.Json();
@@ -43,45 +49,51 @@ internal static class RestoreCommand
             "restore",
             "Restore a whole backup into an empty cluster, or selected topics into any cluster")
             {
-                target, topics, name, at, resume, retryFor, quiet, json,
+                topics, name, at, resume, adopt, drop, retryFor, quiet, json,
             };
+        target.AddTo(command);
         command.Validators.Add(result =>
         {
             if (result.GetValue(name) is not null && result.GetValue(topics) is not { Length: 1 })
             {
                 result.AddError("--as requires exactly one TOPIC");
             }
+            else if (result.GetValue(adopt) ? result.GetValue(topics) is [_, ..] || result.GetValue(at) is not null : result.GetValue(drop))
+            {
+                result.AddError(result.GetValue(adopt) ? "--adopt takes no TOPIC and no --at" : "--drop-unknown requires --adopt");
+            }
         });
         runner.BindConnected(command, (session, result, cancellationToken) => RunAsync(
             session,
             new Request(
-                result.GetRequiredValue(target),
+                target.Open(result),
                 result.GetValue(topics) is { Length: > 0 } some ? some : null,
                 result.GetValue(name),
                 result.GetValue(at),
                 result.GetValue(resume),
                 result.GetValue(retryFor) ?? BackupCommand.RetryForDefault,
                 result.GetValue(quiet),
-                BackupCommand.IsJson(session, result.GetValue(json))),
+                BackupCommand.IsJson(session, result.GetValue(json))) { Adopts = result.GetValue(adopt),
+                DropsUnknown = result.GetValue(drop) },
             cancellationToken));
         return command;
     }
 
     private static async Task<ExitCode> RunAsync(CommandSession session, Request request, CancellationToken cancellationToken)
     {
-        using var folder = BackupFolder.Read(request.Target);
+        using var objects = request.Target;
         var progress = new CopyDisplay(session.Context.Console, session.Time, "restored", request.IsQuiet);
-        var backup = Find(folder, request.At, progress.Note);
+        var retrying = BackupCommand.WithRetries(session, request.RetryFor, progress);
         var notes = new List<string>();
+        BackupManifest backup;
         IReadOnlyList<BackupTopic> restored;
         try
         {
-            var runner = new RestoreRunner(BackupCommand.WithRetries(session, request.RetryFor, progress), folder, progress, note =>
-            {
-                notes.Add(note);
-                progress.Note(note);
-            });
-            restored = await runner.RunAsync(new RestoreRequest(backup, request.Topics, request.Name, request.Resumes), cancellationToken);
+            backup = request.Adopts
+                ? await new TierAdoption(retrying, objects, progress, Note).RunAsync(request.DropsUnknown, cancellationToken)
+                : await FindAsync(objects, request.At, progress.Note, cancellationToken);
+            restored = request.Adopts ? backup.Topics : await new RestoreRunner(retrying, progress, Note)
+                .RunAsync(objects, new RestoreRequest(backup, request.Topics, request.Name, request.Resumes), cancellationToken);
         }
         finally
         {
@@ -100,7 +112,16 @@ internal static class RestoreCommand
                 json.WriteStartArray("notes"u8);
                 notes.ForEach(json.WriteStringValue);
                 json.WriteEndArray();
+                if (request.Adopts)
+                {
+                    WritePartitions(json, restored);
+                }
             });
+        }
+        else if (request.Adopts && !request.IsQuiet)
+        {
+            session.Output.Write(PartitionTable(session, restored));
+            session.Note($"adopted {objects.Location}, with the settings and consumer offsets of {BackupCommand.TimeText(backup.Time)}");
         }
         else if (!request.IsQuiet)
         {
@@ -110,9 +131,45 @@ internal static class RestoreCommand
         }
 
         return ExitCode.Done;
+
+        void Note(string note)
+        {
+            notes.Add(note);
+            progress.Note(note);
+        }
     }
 
-    private static BackupManifest Find(BackupFolder folder, string? at, Action<string> note)
+    private static void WritePartitions(Utf8JsonWriter json, IEnumerable<BackupTopic> topics)
+    {
+        json.WriteStartArray("partitions"u8);
+        foreach (var (topic, partition) in topics.SelectMany(static topic => topic.Partitions, static (topic, part) => (topic, part)))
+        {
+            json.WriteStartObject();
+            json.WriteString("topic"u8, topic.Saved.Name);
+            json.WriteNumber("partition"u8, partition.Partition);
+            json.WriteNumber("start"u8, partition.Start);
+            json.WriteNumber("end"u8, partition.End);
+            json.WriteEndObject();
+        }
+
+        json.WriteEndArray();
+    }
+
+    private static string PartitionTable(CommandSession session, IEnumerable<BackupTopic> topics)
+    {
+        var table = session.OutputText.Table("topic", "partition", "start", "end");
+        foreach (var (topic, partition) in topics.SelectMany(static topic => topic.Partitions, static (topic, part) => (topic, part)))
+        {
+            table.AddRow(
+                topic.Saved.Name.EscapeMarkup(), Quantity.Count(partition.Partition), Quantity.Count(partition.Start),
+                Quantity.Count(partition.End));
+        }
+
+        return session.OutputText.Render(table);
+    }
+
+    private static async Task<BackupManifest> FindAsync(
+        IObjectStore objects, string? at, Action<string> note, CancellationToken cancellationToken)
     {
         var last = DateTimeOffset.MaxValue;
         if (at is not null && !DateTimeOffset.TryParse(at, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out last))
@@ -120,12 +177,20 @@ internal static class RestoreCommand
             throw new CliException(ExitCode.Usage, $"--at: '{at}' is not a timestamp such as 2026-01-31T12:00:00Z");
         }
 
-        return folder.Load(note).LastOrDefault(backup => backup.Time <= last)
+        var store = await BackupStore.ReadAsync(objects, cancellationToken);
+        return (await store.LoadAsync(note, cancellationToken)).LastOrDefault(backup => backup.Time <= last)
             ?? throw new CliException(
                 ExitCode.Refused,
-                at is null ? $"{folder.Path} holds no backup that can be read" : $"{folder.Path} holds no backup taken at or before {at}");
+                at is null
+                    ? $"{store.Location} holds no backup that can be read" : $"{store.Location} holds no backup taken at or before {at}");
     }
 
     private sealed record Request(
-        string Target, IReadOnlyList<string>? Topics, string? Name, string? At, bool Resumes, TimeSpan RetryFor, bool IsQuiet, bool IsJson);
+        IObjectStore Target, IReadOnlyList<string>? Topics, string? Name, string? At, bool Resumes, TimeSpan RetryFor, bool IsQuiet,
+        bool IsJson)
+    {
+        public bool Adopts { get; init; }
+
+        public bool DropsUnknown { get; init; }
+    }
 }

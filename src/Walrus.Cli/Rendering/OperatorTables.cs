@@ -24,6 +24,7 @@ internal static class OperatorTables
             .. LevelText.Reminder(cluster) is { } reminder ? [$"[yellow]{reminder.EscapeMarkup()}[/]"] : Array.Empty<string>(),
             .. (cluster.Warnings ?? []).Select(static warning => $"[red]warning: {warning.EscapeMarkup()}[/]"),
             .. RepairLine(cluster.Repair),
+            .. TierLines(cluster.Tier),
             .. cluster.Nodes.Where(node => node is { IsLive: true, Lacking: > 0 }).Select(LackingLine),
         ];
         var removed = cluster.Nodes.Where(node => node.Status == "removed").Select(node => node.Id).ToArray();
@@ -71,7 +72,8 @@ internal static class OperatorTables
                     Quantity.Count(segment.Base),
                     segment.Count is { } count ? Quantity.Count(count) : "?",
                     Cell(segment.Leader),
-                    List(segment.Replicas),
+                    segment.Object is null
+                        ? List(segment.Replicas) : segment.Replicas.Count == 0 ? "tier" : $"{List(segment.Replicas)}, tier",
                     Cell(segment.Epoch));
             }
         }
@@ -109,6 +111,17 @@ internal static class OperatorTables
             $"repair: {Quantity.Count(repair.Done)} of {Quantity.Count(repair.Done + repair.UnderWay + repair.Waiting)} replicas created, "
                 + $"{Quantity.Count(repair.UnderWay)} in progress, {Quantity.Count(repair.Waiting)} waiting "
                 + $"({Quantity.Bytes(repair.BytesCopied)} copied)",
+        ];
+
+    private static string[] TierLines(ClusterTierDocument? tier) => tier is null
+        ? []
+        :
+        [
+            $"tier: {Quantity.Count(tier.Objects)} {(tier.Objects == 1 ? "segment" : "segments")} ({Quantity.Bytes(tier.Bytes)}) in "
+                + $"{(tier.Location ?? "no store").EscapeMarkup()}, "
+                + $"{Quantity.Count(tier.PendingSegments)} waiting ({Quantity.Bytes(tier.PendingBytes)})"
+                + (tier.PendingSegments == 0 ? "" : $", the oldest for {Quantity.Duration(TimeSpan.FromMilliseconds(tier.PendingMs))}"),
+            .. tier.Problems.Select(static problem => $"[red]tier: {problem.EscapeMarkup()}[/]"),
         ];
 
     private static string LackingLine(ClusterNodeDocument node)

@@ -35,7 +35,22 @@ public sealed record ClusterDocument
     /// <summary>Risks that do not affect availability, each with its fix. Null, and absent from the JSON, if there are none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Warnings { get; init; }
+
+    /// <summary>The state of tiered storage. Null, and absent from the JSON, if the cluster does not use it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ClusterTierDocument? Tier { get; init; }
 }
+
+/// <summary>The state of tiered storage.</summary>
+/// <param name="Location">The responding node's object store, or null if it has none.</param>
+/// <param name="Objects">The number of segments in the store.</param>
+/// <param name="Bytes">The size of those segments.</param>
+/// <param name="PendingSegments">The number of sealed segments that wait for their upload.</param>
+/// <param name="PendingBytes">The size of the waiting segments.</param>
+/// <param name="PendingMs">The age of the oldest waiting segment, in milliseconds.</param>
+/// <param name="Problems">What fails on the responding node, each with its fix if there is one.</param>
+public sealed record ClusterTierDocument(
+    string? Location, long Objects, long Bytes, long PendingSegments, long PendingBytes, long PendingMs, IReadOnlyList<string> Problems);
 
 /// <summary>The Raft group that agrees on metadata.</summary>
 /// <param name="Leader">Null while none is known.</param>

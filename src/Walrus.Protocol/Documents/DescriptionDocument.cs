@@ -65,9 +65,13 @@ public sealed record DescribedSegmentDocument
     /// <summary>The node that leads or led it.</summary>
     public required long Leader { get; init; }
 
-    /// <summary>The ids of the replica nodes, ascending.</summary>
+    /// <summary>The ids of the replica nodes, ascending. Empty if the segment is only in the object store.</summary>
     public required IReadOnlyList<long> Replicas { get; init; }
 
     /// <summary>The leader epoch, starting at 1.</summary>
     public required long Epoch { get; init; }
+
+    /// <summary>The segment's key in the object store. Null, and absent from the JSON, if it was not uploaded.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Object { get; init; }
 }

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Walrus.Protocol;
 
 /// <summary>The SAVE response: cluster metadata for a backup.</summary>
@@ -60,6 +62,10 @@ public sealed record RestorePatch
 
     /// <summary>The consumer offsets to set. They must not exceed the log end offsets.</summary>
     public PositionsDocument? Positions { get; init; }
+
+    /// <summary>A step of rebuilding the cluster from its object store.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public AdoptionDocument? Adoption { get; init; }
 }
 
 /// <summary>Creates a topic with given start offsets, or configures an existing topic. Creation fails if the name is in use.</summary>

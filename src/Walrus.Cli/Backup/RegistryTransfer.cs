@@ -1,18 +1,11 @@
-using System.Text.Json.Serialization;
 using Walrus.Client;
 using Walrus.Protocol;
 
 namespace Walrus.Cli.Backup;
 
-/// <summary>The whole content of a schema registry. Backups store it, so fields may be added but never change meaning.</summary>
-/// <param name="Subjects">The subjects, versions and settings.</param>
-/// <param name="Schemas">The schemas of all versions, by ID.</param>
-internal sealed record RegistryCopy(SubjectListDocument Subjects, IReadOnlyDictionary<int, SchemaDocument> Schemas)
+/// <summary>Copies a schema registry out of a cluster and into one.</summary>
+internal static class RegistryTransfer
 {
-    /// <summary>Whether there is nothing to restore. Such a backup also restores into a cluster without a registry.</summary>
-    [JsonIgnore]
-    public bool IsUnused => Subjects is { NextId: 1, Subjects.Count: 0 } && Subjects.Defaults == new SchemaSettingsDocument();
-
     /// <summary>Copies the cluster's registry. <paramref name="client"/> must be allowed to describe all subjects.</summary>
     public static async Task<RegistryCopy> ReadAsync(WalrusClient client, CancellationToken cancellationToken)
     {
@@ -41,13 +34,13 @@ internal sealed record RegistryCopy(SubjectListDocument Subjects, IReadOnlyDicti
     /// <summary>
     /// Returns the requests that add this content to a cluster. Each is idempotent, so an interrupted import can be repeated.
     /// </summary>
-    public IEnumerable<AdminRequest> Requests()
+    public static IEnumerable<AdminRequest> Requests(this RegistryCopy copy)
     {
         // First, so that a concurrent registration cannot take one of the IDs.
-        yield return new ImportSchemaSettingsRequest(new(), NextId: Subjects.NextId);
-        var remaining = Subjects.Subjects
+        yield return new ImportSchemaSettingsRequest(new(), NextId: copy.Subjects.NextId);
+        var remaining = copy.Subjects.Subjects
             .SelectMany(
-                subject => subject.Versions.Select(version => new ImportSchemaRequest(subject.Subject, version, Schemas[version.Id])))
+                subject => subject.Versions.Select(version => new ImportSchemaRequest(subject.Subject, version, copy.Schemas[version.Id])))
             .ToList();
         while (remaining.Count > 0)
         {
@@ -63,11 +56,11 @@ internal sealed record RegistryCopy(SubjectListDocument Subjects, IReadOnlyDicti
             remaining = isBlocked.Contains(false) ? [.. isBlocked[true]] : [];
         }
 
-        foreach (var subject in Subjects.Subjects.Where(static subject => subject.Settings != new SchemaSettingsDocument()))
+        foreach (var subject in copy.Subjects.Subjects.Where(static subject => subject.Settings != new SchemaSettingsDocument()))
         {
             yield return new ImportSchemaSettingsRequest(subject.Settings, subject.Subject);
         }
 
-        yield return new ImportSchemaSettingsRequest(Subjects.Defaults);
+        yield return new ImportSchemaSettingsRequest(copy.Subjects.Defaults);
     }
 }

@@ -1,9 +1,8 @@
 using System.Text.Json.Serialization;
-using Walrus.Protocol;
 
-namespace Walrus.Cli.Backup;
+namespace Walrus.Protocol;
 
-/// <summary>The metadata of one backup. The format is permanent: fields may be added but never change meaning.</summary>
+/// <summary>The metadata of a backup or tier. The format is permanent: fields may be added but never change meaning.</summary>
 /// <param name="Version">The format version.</param>
 /// <param name="Time">The backup includes all entries and offsets acknowledged before this time.</param>
 /// <param name="Cluster">The cluster metadata from SAVE.</param>

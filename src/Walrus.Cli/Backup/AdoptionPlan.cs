@@ -1,0 +1,61 @@
+using Walrus.ObjectStorage;
+using Walrus.Protocol;
+
+namespace Walrus.Cli.Backup;
+
+/// <summary>A segment object in a tier. <paramref name="Summary"/> is null if its trailer is corrupt.</summary>
+internal sealed record TierObject(SegmentKey Key, long Length, SegmentSummary? Summary);
+
+/// <summary>What a rebuilt partition gets from a tier.</summary>
+/// <param name="Start">The log start offset.</param>
+/// <param name="Chain">The objects to attach, oldest first, without a gap.</param>
+/// <param name="NextSegment">The number of the open segment, above that of every object.</param>
+/// <param name="Unusable">The objects with records that the chain lacks: the corrupt ones, and those before a gap.</param>
+internal sealed record AdoptionPlan(long Start, IReadOnlyList<TierObject> Chain, int NextSegment, IReadOnlyList<TierObject> Unusable)
+{
+    public long End => Chain is [.., var last] ? last.Summary!.End.Value : Start;
+
+    /// <summary>Follows a partition's objects from the newest one back to <paramref name="start"/>, a compaction output or a gap.</summary>
+    public static AdoptionPlan Of(IReadOnlyCollection<TierObject> objects, long start)
+    {
+        // The output of a compaction pass has a higher number than its inputs, so it comes first.
+        TierObject[] candidates =
+        [
+            .. objects.Where(item => item.Summary?.End.Value > start)
+                .OrderByDescending(static item => (item.Key.Segment.Value, item.Key.Generation, -item.Summary!.First.Value, item.Key.Id)),
+        ];
+        var chain = new List<TierObject>();
+        foreach (var item in candidates)
+        {
+            if (chain is not [.., var next]
+                || (item.Key.Segment != next.Key.Segment && item.Summary!.End == next.Summary!.First && !next.Summary.IsCompacted))
+            {
+                chain.Add(item);
+            }
+        }
+
+        chain.Reverse();
+        var (oldest, numbers) = (chain.FirstOrDefault(), chain.Select(static item => item.Key.Segment).ToHashSet());
+        var isWhole = oldest?.Summary is { } first && (first.IsCompacted || first.First.Value <= start);
+        return new AdoptionPlan(
+            Math.Max(start, oldest?.Summary!.First.Value ?? 0),
+            chain,
+            objects.Select(static item => item.Key.Segment.Value).DefaultIfEmpty().Max() + 1,
+            [.. objects.Where(IsUnusable)]);
+
+        bool IsUnusable(TierObject item) => !numbers.Contains(item.Key.Segment)
+            && !(item.Summary?.End.Value <= start)
+            && (item.Key.Segment.Value > oldest?.Key.Segment.Value ? item.Summary is null : !isWhole);
+    }
+
+    /// <summary>
+    /// Returns the requests' contents, newest first, for the objects that end at or before <paramref name="attachedFrom"/>.
+    /// </summary>
+    public IEnumerable<AdoptedSegmentDocument[]> Batches(long attachedFrom, int size) =>
+        Chain.Where(item => item.Summary!.End.Value <= attachedFrom).Reverse().Chunk(size).Select(static batch => batch.Reverse()
+            .Select(static item => new AdoptedSegmentDocument(
+                item.Key.Segment.Value, item.Key.Generation, item.Key.Id, item.Length, item.Summary!.Chunks, item.Summary.First.Value,
+                item.Summary.End.Value, item.Summary.Records, item.Summary.Latest.UnixMilliseconds,
+                item.Summary.FirstArrival.UnixMilliseconds, item.Summary.LastArrival.UnixMilliseconds))
+            .ToArray());
+}

@@ -1,0 +1,123 @@
+using System.Globalization;
+using System.Text;
+using Walrus.ObjectStorage;
+
+namespace Walrus.Cli.Backup;
+
+/// <summary>
+/// Keeps two backups out of one store. A directory has a file lock, which ends with its process. A bucket has a lease, which its holder
+/// renews and which others take over once it has expired.
+/// </summary>
+internal sealed class BackupLock : IAsyncDisposable
+{
+    public const string Key = "lock";
+
+    private const int NoSpace = 28;
+
+    private static readonly TimeSpan Duration = TimeSpan.FromMinutes(2);
+
+    private readonly string _id = $"{Guid.NewGuid():N}";
+    private readonly CancellationTokenSource _stop = new();
+    private FileStream? _file;
+    private IObjectStore? _bucket;
+    private Task _renewal = Task.CompletedTask;
+
+    /// <summary>Locks a directory, and creates it with its subdirectories.</summary>
+    /// <exception cref="BackupException">Another backup holds the lock.</exception>
+    public static BackupLock OfFolder(string folder, string[] subfolders)
+    {
+        var path = Path.GetFullPath(Path.Combine(folder, Key));
+        FileStream? file = null;
+        try
+        {
+            file = FolderObjectStore.Create(path, FileMode.OpenOrCreate);
+            Array.ForEach(subfolders, name => FolderObjectStore.CreateDirectory(Path.Combine(folder, name)));
+            return new BackupLock { _file = file };
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            file?.Dispose();
+            var isFull = failure.HResult == NoSpace || failure.Message.Contains("space", StringComparison.OrdinalIgnoreCase);
+            throw file is null && failure is IOException && File.Exists(path) && !isFull
+                ? new BackupException($"another backup to {folder} is running: wait until it finishes", failure)
+                : new ObjectStoreException($"cannot write the backup to {folder}: {failure.Message.ReplaceLineEndings(" ")}", failure);
+        }
+    }
+
+    /// <summary>Takes a bucket's lease, and renews it until disposal.</summary>
+    /// <exception cref="BackupException">Another backup holds the lease.</exception>
+    public static async Task<BackupLock> OfBucketAsync(IObjectStore bucket, TimeProvider time, CancellationToken cancellationToken)
+    {
+        if (await ReadAsync(bucket, cancellationToken) is { } lease && lease.Until <= time.GetUtcNow().ToUnixTimeMilliseconds())
+        {
+            await bucket.DeleteAsync(Key, cancellationToken);
+        }
+
+        var held = new BackupLock { _bucket = bucket };
+
+        // A retry inside the SDK can report this process's own object as existing.
+        _ = await bucket.TryCreateAsync(Key, held.Lease(time), cancellationToken);
+        await held.CheckAsync(cancellationToken);
+        held._renewal = held.RenewAsync(bucket, time);
+        return held;
+    }
+
+    /// <summary>Checks that this backup still holds the lock.</summary>
+    /// <exception cref="BackupException">Another backup has taken the lease.</exception>
+    public async Task CheckAsync(CancellationToken cancellationToken)
+    {
+        if (_bucket is not null && (await ReadAsync(_bucket, cancellationToken))?.Id != _id)
+        {
+            throw new BackupException(
+                $"another backup to {_bucket.Location} is running: wait until it finishes, or {Duration.TotalMinutes} minutes if it was "
+                    + "killed");
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _stop.CancelAsync();
+        await _renewal.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _stop.Dispose();
+        await (_file?.DisposeAsync() ?? default);
+
+        // A lease that cannot be deleted expires.
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(5));
+        await ReleaseAsync(timeout.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    /// <summary>An object that is no lease counts as expired.</summary>
+    private static async Task<(string Id, long Until)?> ReadAsync(IObjectStore bucket, CancellationToken cancellationToken) =>
+        await bucket.ReadAsync(Key, bytesMax: 128, cancellationToken) is not { } bytes ? null
+        : Encoding.ASCII.GetString(bytes).Split(' ') is [var id, var text]
+            && long.TryParse(text, CultureInfo.InvariantCulture, out var until)
+            ? (id, until)
+            : ("", 0);
+
+    private byte[] Lease(TimeProvider time) =>
+        Encoding.ASCII.GetBytes(
+            string.Create(CultureInfo.InvariantCulture, $"{_id} {(time.GetUtcNow() + Duration).ToUnixTimeMilliseconds()}"));
+
+    private async Task RenewAsync(IObjectStore bucket, TimeProvider time)
+    {
+        while (true)
+        {
+            await Task.Delay(Duration / 4, time, _stop.Token);
+            try
+            {
+                await CheckAsync(_stop.Token);
+                await bucket.PutAsync(Key, Lease(time), _stop.Token);
+            }
+            catch (ObjectStoreException)
+            {
+                // The next renewal is still in time.
+            }
+        }
+    }
+
+    private async Task ReleaseAsync(CancellationToken cancellationToken)
+    {
+        await CheckAsync(cancellationToken);
+        await (_bucket?.DeleteAsync(Key, cancellationToken) ?? Task.CompletedTask);
+    }
+}

@@ -1,0 +1,155 @@
+using System.Globalization;
+using Walrus.ObjectStorage;
+using Walrus.Protocol;
+
+namespace Walrus.Cli.Backup;
+
+/// <summary>
+/// The backups in a directory or bucket. <c>backups/</c> holds one manifest per backup, and <c>topics/</c> holds shared segment files.
+/// </summary>
+internal sealed class BackupStore(IObjectStore objects)
+{
+    private const string Manifests = "backups/";
+    private const string Topics = "topics/";
+    private const string Suffix = ".json";
+    private const string TimeFormat = "yyyy-MM-dd'T'HH-mm-ss.fff'Z'";
+    private const int RequestsAtOnce = 8;
+
+    public IObjectStore Objects => objects;
+
+    public string Location => objects.Location;
+
+    /// <summary>True for a directory that a backup has prepared, even if none has completed.</summary>
+    private bool IsPrepared => Directory.Exists(Path.Combine(Location, Manifests)) && Directory.Exists(Path.Combine(Location, Topics));
+
+    /// <summary>Opens a store to read it.</summary>
+    /// <exception cref="BackupException">There are no backups in it.</exception>
+    public static async Task<BackupStore> ReadAsync(IObjectStore objects, CancellationToken cancellationToken)
+    {
+        var store = new BackupStore(objects);
+        return (objects is FolderObjectStore
+            ? store.IsPrepared : await objects.ListAsync(Manifests, cancellationToken).AnyAsync(cancellationToken))
+            ? store
+            : throw new BackupException($"{store.Location} holds no backups: create one with `backup {store.Location}`") { IsUsage = true };
+    }
+
+    /// <summary>Reads a manifest. Returns null and reports it to <paramref name="damaged"/> if it cannot be used.</summary>
+    public static async Task<BackupManifest?> LoadAsync(
+        IObjectStore objects, ObjectInfo file, Action<string> damaged, CancellationToken cancellationToken)
+    {
+        var problem = file.Length > ManifestFile.BytesMax ? "is too large for a manifest" : "was deleted meanwhile";
+        if (file.Length <= ManifestFile.BytesMax && await objects.ReadAsync(file.Key, (int)file.Length, cancellationToken) is { } bytes
+            && ManifestFile.TryDecode(bytes, out problem) is { } manifest)
+        {
+            return manifest;
+        }
+
+        damaged($"{objects.NameOf(file.Key)} {problem}");
+        return null;
+    }
+
+    /// <summary>Returns the key of the file that holds one offset range of a partition.</summary>
+    public static string KeyOf(BackupTopic topic, BackupPartition partition, BackupRun run) =>
+        KeyOf(run.Of(topic.Saved.Uuid, partition.Partition), new Offset(run.End));
+
+    public static string KeyOf(PortableSegment segment, Offset end) => $"{Topics}{segment.Topic}/{segment.FileName(end)}";
+
+    /// <summary>Locks the store for writing, and creates its directory if needed.</summary>
+    /// <exception cref="BackupException">Another backup runs there, or the store holds something else.</exception>
+    public async Task<BackupLock> LockAsync(TimeProvider time, CancellationToken cancellationToken)
+    {
+        var isFolder = objects is FolderObjectStore;
+        if (isFolder
+            ? File.Exists(Location) || (Directory.Exists(Location) && !IsPrepared && Directory.EnumerateFileSystemEntries(Location)
+                .Any(static entry => Path.GetFileName(entry) is not (BackupLock.Key or "backups" or "lost+found")))
+            : await objects.ListAsync("", cancellationToken).AnyAsync(
+                static item => item.Key.Split('/') is not ([BackupLock.Key] or ["backups", _] or ["topics", _, _]), cancellationToken))
+        {
+            throw new BackupException($"{Location} contains other files: choose a new or empty {(isFolder ? "directory" : "prefix")}")
+            {
+                IsUsage = true,
+            };
+        }
+
+        return isFolder
+            ? BackupLock.OfFolder(Location, [Manifests, Topics]) : await BackupLock.OfBucketAsync(objects, time, cancellationToken);
+    }
+
+    /// <summary>Returns the readable backups, oldest first, and reports the others to <paramref name="damaged"/>.</summary>
+    public async Task<IReadOnlyList<BackupManifest>> LoadAsync(Action<string> damaged, CancellationToken cancellationToken) =>
+        await objects.ListAsync(Manifests, cancellationToken)
+            .Where(static file => file.Key.EndsWith(Suffix, StringComparison.Ordinal))
+            .OrderBy(static file => file.Key, StringComparer.Ordinal)
+            .Select(async (file, token) => await LoadAsync(objects, file, damaged, token))
+            .OfType<BackupManifest>()
+            .ToListAsync(cancellationToken);
+
+    /// <summary>
+    /// Commits a backup. Its files are checked first, because a bucket's lock cannot rule out a second backup that prunes.
+    /// </summary>
+    public async Task SaveAsync(BackupManifest manifest, CancellationToken cancellationToken)
+    {
+        var present = await objects.ListAsync(Topics, cancellationToken).ToHashSetAsync(cancellationToken: cancellationToken);
+        foreach (var (topic, partition, run) in manifest.Files)
+        {
+            if (KeyOf(topic, partition, run) is var key && !present.Contains(new ObjectInfo(key, run.Bytes)))
+            {
+                throw new BackupException($"{objects.NameOf(key)} was deleted or changed during the backup: run the backup again");
+            }
+        }
+
+        await objects.PutAsync(KeyOf(manifest), ManifestFile.Encode(manifest), cancellationToken);
+    }
+
+    /// <summary>
+    /// Keeps the newest <paramref name="count"/> backups and their files. Always keeps <paramref name="made"/>, even if the clock moved
+    /// backwards.
+    /// </summary>
+    public async Task PruneAsync(BackupManifest made, int count, CancellationToken cancellationToken)
+    {
+        var unreadable = false;
+        BackupManifest[] manifests =
+            [.. (await LoadAsync(_ => unreadable = true, cancellationToken)).Where(other => other.Time != made.Time), made];
+        foreach (var old in manifests.SkipLast(count))
+        {
+            await objects.DeleteAsync(KeyOf(old), cancellationToken);
+        }
+
+        if (unreadable)
+        {
+            return; // A backup that cannot be read may need any of the files.
+        }
+
+        var needed = manifests.TakeLast(count)
+            .SelectMany(manifest => manifest.Files)
+            .Select(file => KeyOf(file.Topic, file.Partition, file.Run))
+            .ToHashSet(StringComparer.Ordinal);
+        foreach (var upload in await objects.ListUploadsAsync(Topics, cancellationToken).ToArrayAsync(cancellationToken))
+        {
+            await objects.AbortAsync(upload, cancellationToken);
+        }
+
+        foreach (var file in await objects.ListAsync(Topics, cancellationToken)
+            .Where(file => file.Key.Split('/').Length == 3 && !needed.Contains(file.Key)).ToArrayAsync(cancellationToken))
+        {
+            await objects.DeleteAsync(file.Key, cancellationToken);
+        }
+    }
+
+    /// <summary>Lists a topic's segment files, including those of interrupted backups. Checks only headers and trailers.</summary>
+    public async Task<IReadOnlyList<(int Partition, BackupRun Run)>> FilesOfAsync(Guid topic, CancellationToken cancellationToken)
+    {
+        var files = await objects.ListAsync($"{Topics}{topic}/", cancellationToken)
+            .Where(static file => file.Key.EndsWith(".segment", StringComparison.Ordinal)).ToArrayAsync(cancellationToken);
+        var found = new (int, BackupRun)?[files.Length];
+        await Parallel.ForAsync(
+            0,
+            files.Length,
+            new ParallelOptions { MaxDegreeOfParallelism = RequestsAtOnce, CancellationToken = cancellationToken },
+            async (index, token) => found[index] = await SegmentFile.TryIdentifyAsync(objects, files[index], token));
+        return [.. found.OfType<(int, BackupRun)>()];
+    }
+
+    private static string KeyOf(BackupManifest manifest) =>
+        Manifests + manifest.Time.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture) + Suffix;
+}

@@ -1,0 +1,164 @@
+using Walrus.Client;
+using Walrus.ObjectStorage;
+using Walrus.Protocol;
+
+namespace Walrus.Cli.Backup;
+
+/// <summary>
+/// Rebuilds a lost cluster from its tier without copying records (docs/internals/decisions/0036-tiered-storage.md). Every step is
+/// idempotent, and the cluster deletes nothing from the tier until the last one.
+/// </summary>
+internal sealed class TierAdoption(RetryingClient retrying, IObjectStore store, ICopyProgress progress, Action<string> note)
+{
+    private const int RequestsAtOnce = 16;
+    private const int SegmentsAtOnce = 200;
+
+    /// <summary>Returns the manifest with the offsets that each partition now has.</summary>
+    /// <param name="dropsUnknown">Whether to go on although some objects cannot be attached. The cluster then deletes them.</param>
+    /// <param name="cancellationToken">Interrupts the adoption.</param>
+    public async Task<BackupManifest> RunAsync(bool dropsUnknown, CancellationToken cancellationToken)
+    {
+        var owner = await TierOwner.ReadAsync(store, cancellationToken)
+            ?? throw new BackupException($"{store.Location} is not a tier: it has no object '{TierOwner.Key}'") { IsUsage = true };
+        var cluster = (await retrying.RetryAsync(client => client.SaveAsync(cancellationToken), cancellationToken)).ClusterId;
+        var manifest = await LoadNewestAsync(cancellationToken);
+        if (owner.Cluster == cluster && !owner.IsAdopting)
+        {
+            throw new BackupException($"{store.Location} already belongs to this cluster; nothing was changed");
+        }
+
+        if (manifest.Cluster.ClusterId == cluster)
+        {
+            // The former owner takes the tier back after an adoption that was started by mistake.
+            await store.PutAsync(TierOwner.Key, (owner with { Cluster = cluster, IsAdopting = false }).Encode(), cancellationToken);
+            return manifest with { Topics = [] };
+        }
+
+        var plans = await PlanAsync(manifest, dropsUnknown, cancellationToken);
+        manifest = manifest with
+        {
+            Topics =
+            [
+                .. manifest.Topics.Select(topic => topic with
+                {
+                    Partitions =
+                        [.. plans[topic.Saved.Uuid].Select(static (plan, number) => new BackupPartition(number, plan.Start, plan.End, []))],
+                }),
+            ],
+        };
+        var unused = await CheckTopicsAsync(manifest, cancellationToken);
+        owner = owner with { Cluster = cluster, Epoch = owner.Epoch + 1, IsAdopting = true };
+        await store.PutAsync(TierOwner.Key, owner.Encode(), cancellationToken);
+
+        // First without a topic, so that a node with another store is noticed before the cluster changes.
+        await SendAsync(new AdoptionDocument(), cancellationToken);
+        foreach (var name in unused)
+        {
+            await retrying.Client.DeleteAsync(name, cancellationToken);
+        }
+
+        await new RestoreRunner(retrying, progress, note).ApplyAsync(
+            new RestoreRequest(manifest, Topics: null, Name: null, Resumes: true),
+            manifest.Topics,
+            topic => AttachAsync(topic.Saved, plans[topic.Saved.Uuid], cancellationToken),
+            cancellationToken);
+        await store.PutAsync(TierOwner.Key, (owner with { IsAdopting = false }).Encode(), cancellationToken);
+        return manifest;
+    }
+
+    private async Task<BackupManifest> LoadNewestAsync(CancellationToken cancellationToken) =>
+        await store.ListAsync(TierOwner.Manifests, cancellationToken)
+            .OrderByDescending(static file => file.Key, StringComparer.Ordinal)
+            .Select(async (file, token) => await BackupStore.LoadAsync(store, file, note, token))
+            .FirstOrDefaultAsync(static manifest => manifest is not null, cancellationToken)
+        ?? throw new BackupException($"{store.Location} holds no manifest that can be read");
+
+    private async Task<Dictionary<Guid,
+    AdoptionPlan[]>> PlanAsync(BackupManifest manifest, bool dropsUnknown, CancellationToken cancellationToken)
+    {
+        var objects = await store.ListAsync(SegmentKey.Root, cancellationToken)
+            .Select(static file => SegmentKey.TryParse(file.Key) is { } key ? new TierObject(key, file.Length, null) : null)
+            .OfType<TierObject>()
+            .ToArrayAsync(cancellationToken);
+        await Parallel.ForAsync(
+            0,
+            objects.Length,
+            new ParallelOptions { MaxDegreeOfParallelism = RequestsAtOnce, CancellationToken = cancellationToken },
+            async (index, token) => objects[index] = objects[index] with { Summary = await ReadSummaryAsync(objects[index], token) });
+        var byPartition = objects.ToLookup(static item => (item.Key.Topic, item.Key.Partition.Value));
+        var plans = manifest.Topics.ToDictionary(
+            static topic => topic.Saved.Uuid,
+            topic => topic.Partitions.Select(part => AdoptionPlan.Of([.. byPartition[(topic.Saved.Uuid, part.Partition)]], part.Start))
+                .ToArray());
+        TierObject[] unknown =
+        [
+            .. objects.Where(item => !(item.Key.Partition.Value < plans.GetValueOrDefault(item.Key.Topic)?.Length)),
+            .. plans.Values.SelectMany(static partitions => partitions).SelectMany(static plan => plan.Unusable),
+        ];
+        if (unknown is [var first, ..])
+        {
+            var text = $"{unknown.Length} objects are corrupt, precede a missing object or belong to no known topic, "
+                + $"such as {store.NameOf($"{first.Key}")}";
+            note(dropsUnknown
+                ? $"{text}: the cluster will delete them"
+                : throw new BackupException($"{text}: repair them, or give them up with --drop-unknown; nothing was changed"));
+        }
+
+        return plans;
+    }
+
+    private async Task<SegmentSummary?> ReadSummaryAsync(TierObject item, CancellationToken cancellationToken)
+    {
+        var trailer = new byte[SegmentIndex.TrailerBytes];
+        return item.Length > trailer.Length
+            && await store.ReadAsync($"{item.Key}", item.Length - trailer.Length, trailer, cancellationToken) == trailer.Length
+            && SegmentIndex.TryReadSummary(item.Key, trailer) is { } summary && item.Length > SegmentIndex.BytesOf(summary.Chunks)
+            ? summary
+            : null;
+    }
+
+    /// <summary>Returns the topics that have a name of the manifest but never had a record, and can therefore be replaced.</summary>
+    private async Task<List<string>> CheckTopicsAsync(BackupManifest manifest, CancellationToken cancellationToken)
+    {
+        var saved =
+            manifest.Topics.ToDictionary(static topic => topic.Saved.Name, static topic => topic.Saved.Uuid, StringComparer.Ordinal);
+        var present = (await retrying.RetryAsync(client => client.SaveAsync(cancellationToken), cancellationToken)).Topics;
+        var unused = new List<string>();
+        foreach (
+            var name in present.Where(topic => saved.GetValueOrDefault(topic.Name, topic.Uuid) != topic.Uuid).Select(topic => topic.Name))
+        {
+            var state = await retrying.RetryAsync(client => client.KnownStateAsync(name, cancellationToken), cancellationToken);
+            unused.Add(state.Partitions.All(static partition => partition.EndOffset == 0)
+                ? name
+                : throw new BackupException(
+                    $"topic '{name}' exists and has entries: adopt the tier into an empty cluster; nothing was changed"));
+        }
+
+        return unused;
+    }
+
+    private async Task AttachAsync(SavedTopicDocument topic, AdoptionPlan[] plans, CancellationToken cancellationToken)
+    {
+        await SendAsync(
+            new AdoptionDocument
+            {
+                Topic = new AdoptedTopicDocument(
+                    topic.Name, topic.Uuid, [.. plans.Select(static plan => plan.End)], [.. plans.Select(static plan => plan.NextSegment)],
+                    topic.Settings with { RetentionAge = 0, RetentionBytes = 0 }),
+            },
+            cancellationToken);
+        var state = await retrying.RetryAsync(client => client.KnownStateAsync(topic.Name, cancellationToken), cancellationToken);
+        foreach (var (number, plan) in plans.Index())
+        {
+            foreach (var batch in plan.Batches(state.Partitions[number].StartOffset, SegmentsAtOnce))
+            {
+                await SendAsync(new AdoptionDocument { Segments = new(topic.Name, number, plan.Start, batch) }, cancellationToken);
+            }
+
+            progress.Add(plan.End - plan.Start, 0);
+        }
+    }
+
+    private Task SendAsync(AdoptionDocument step, CancellationToken cancellationToken) =>
+        retrying.RetryAsync(client => client.RestoreAsync(new RestorePatch { Adoption = step }, cancellationToken), cancellationToken);
+}
