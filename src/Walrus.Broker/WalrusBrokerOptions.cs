@@ -1,4 +1,6 @@
 using Walrus.Broker.Configuration;
+using Walrus.Cluster;
+using Walrus.ObjectStorage;
 using Walrus.Peers;
 
 namespace Walrus.Broker;
@@ -70,6 +72,12 @@ public sealed record WalrusBrokerOptions
     /// <summary>Enables HTTP on a free port if <see cref="HttpPort"/> is null. The HTTP port always serves the schema registry.</summary>
     public bool SchemaRegistry { get; init; }
 
+    /// <summary>
+    /// The object store for topics with <c>remote.storage.enable=true</c>, which all nodes must share. The caller disposes it. Null uses
+    /// the subdirectory <c>tier</c> of the data directory, which takes uploads only while the cluster has one node.
+    /// </summary>
+    public IObjectStore? ObjectStore { get; init; }
+
     internal int? EffectiveHttpPort => HttpPort ?? (SchemaRegistry ? 0 : null);
 
     internal NodeOptions ToNodeOptions(string? ownDirectory)
@@ -106,6 +114,10 @@ public sealed record WalrusBrokerOptions
             CreatesLogsTopic = CreateLogsTopic,
             FrameBytesMax = MessageBytesMax,
             HandlesSignals = false,
+            Tier = new TierOptions(ObjectStore ?? new FolderObjectStore(Path.Combine(ownDirectory ?? DataDirectory!, "tier")), Guid.NewGuid)
+            {
+                IsPrivate = ObjectStore is null,
+            },
         };
     }
 

@@ -131,6 +131,9 @@ internal sealed record NodeOptions
     /// <summary>Configures the background checksum verification of sealed replicas.</summary>
     public ScrubOptions Scrub { get; init; } = ScrubOptions.Default;
 
+    /// <summary>The object store of tiered storage, which the caller owns. Null disables uploads and reads of objects.</summary>
+    public TierOptions? Tier { get; init; }
+
     /// <summary>When appends become durable.</summary>
     public FsyncSchedule Fsync { get; init; } = FsyncSchedule.SyncEach;
 

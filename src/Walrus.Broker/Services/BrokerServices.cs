@@ -25,10 +25,15 @@ internal sealed class BrokerServices
         Access = new AccessService(view, Log.Metadata, node.CatchUpAsync);
         Schemas = new SchemaService(view, Log.Metadata, node.CatchUpAsync);
         Status = new ClusterStatusService(
-            node.Group, view, data.ReportAsync, node.LevelOf) { Warning = () => node.PeerPortWarning.Current };
+            node.Group, view, data.ReportAsync, node.LevelOf)
+        {
+            Warning = () => node.PeerPortWarning.Current,
+            Tier = new TierStatus(view, data.Tier, time),
+        };
         Admin = new ClusterAdminService(view, Log.Metadata, HasVote, node.LevelOf, node.Logging.CreateLogger<ClusterAdminService>());
         Backup = new BackupService(view, lookup, data.Reader, time);
-        Restore = new RestoreService(view, lookup, Log.Topics, data, kafkaGroups);
+        Restore = new RestoreService(view, lookup, Log.Topics, data, kafkaGroups, new AdoptionService(view, Log, node.Tiering?.Ownership));
+        node.Tiering?.Manifests.Describe = Backup.DescribeForTierAsync;
         MessageSizes = new MessageSizeLimits(() => view.State, options.FrameBytesMax);
 
         bool HasVote(NodeId member) => GroupMembers.HasVote(node.Group.Status.Members, member);

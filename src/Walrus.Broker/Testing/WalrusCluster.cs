@@ -1,6 +1,7 @@
 using Walrus.Broker.Faults;
 using Walrus.Cluster;
 using Walrus.Kafka;
+using Walrus.ObjectStorage;
 
 namespace Walrus.Broker;
 
@@ -17,12 +18,15 @@ public sealed class WalrusCluster : IAsyncDisposable
     private readonly InjectedErrors _errors = new();
     private readonly ClusterMember[] _members;
 
-    private WalrusCluster(int nodes, WalrusBrokerOptions options) =>
+    private WalrusCluster(int nodes, WalrusBrokerOptions options)
+    {
+        options = options with { ObjectStore = options.ObjectStore ?? new FolderObjectStore(Path.Combine(_folder.FullName, "tier")) };
         _members =
         [
             .. Enumerable.Range(1, nodes)
             .Select(node => new ClusterMember(node, Path.Combine(_folder.FullName, $"node-{node}"), _links, _errors, options)),
         ];
+    }
 
     /// <summary>The comma-separated client addresses, for Kafka's <c>bootstrap.servers</c> or <c>WalrusClientOptions.Address</c>.</summary>
     public string BootstrapServers => string.Join(',', _members.Select(static member => member.Address));

@@ -26,7 +26,7 @@ public static class ClusterChannels
     /// <summary>Requests to a consumer group's coordinator.</summary>
     public static PeerChannel Groups { get; } = new(10, PeerLane.Normal);
 
-    /// <summary>One-way node status notifications.</summary>
+    /// <summary>Node status notifications, and requests for a node's clock.</summary>
     public static PeerChannel Notices { get; } = new(11, PeerLane.Urgent);
 
     /// <summary>Node statistics for the console and admin commands.</summary>

@@ -8,6 +8,6 @@ internal static class TransactionTopic
 {
     public static TopicName Name { get; } = new("__walrus_transactions");
 
-    /// <summary>False if no transaction had started when this metadata was current.</summary>
-    public static bool HasTransactions(this ClusterMetadata state) => state.FindTopic(Name) is not null;
+    /// <summary>False if no transaction had started when this metadata was current, here or in an adopted tier.</summary>
+    public static bool HasTransactions(this ClusterMetadata state) => state.IsRebuilt || state.FindTopic(Name) is not null;
 }

@@ -10,6 +10,9 @@ internal sealed record CompactionDependencies(
     CompactionOptions Options,
     TimeProvider Time)
 {
+    /// <summary>Dates the inputs that have no replicas. If null, they count as new.</summary>
+    public ClusterClock? Clock { get; init; }
+
     public EntryTimestamp Now => new(Math.Max(Time.GetUtcNow().ToUnixTimeMilliseconds(), 0));
 
     /// <summary>Returns a partition's policy at this moment, or null if it is deleted or not compacted.</summary>

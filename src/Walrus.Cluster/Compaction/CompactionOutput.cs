@@ -40,7 +40,7 @@ internal sealed class CompactionOutput
         {
             IReadOnlyList<StoredAge> ages = await OriginalAges.QueryAsync(
                 parts.Peers, new SegmentId(id, input.Number), input.Replicas.Nodes.Where(parts.View.IsLive), input.Replicas.Count,
-                cancellationToken) ?? [default];
+                cancellationToken) ?? [new StoredAge(input.Base, await RemoteAgeAsync(parts, input, cancellationToken))];
             output._ages.AddRange(ages.Select((age, index) => index == 0 ? age with { From = input.Base } : age));
         }
 
@@ -102,6 +102,14 @@ internal sealed class CompactionOutput
             ? null
             : $"only {complete} of {_segment.Replicas.Count} replicas stored the output, and {_segment.Replicas.AckQuorum} are needed";
     }
+
+    /// <summary>Returns the age of a remote segment's last record, or zero if it is unknown.</summary>
+    private static async Task<TimeSpan> RemoteAgeAsync(
+        CompactionDependencies parts, SegmentMetadata input, CancellationToken cancellationToken) =>
+        input is { IsRemote: true, Facts.Times.Last: var last } && parts.Clock is { } clock
+        && await clock.ReadAsync(cancellationToken) is { } now && now > last
+            ? TimeSpan.FromMilliseconds(now.UnixMilliseconds - last.UnixMilliseconds)
+            : TimeSpan.Zero;
 
     private async Task<bool> CopyAsync(NodeId node, CancellationToken cancellationToken)
     {

@@ -93,7 +93,7 @@ internal sealed class LogCompactor : IDisposable
 
         // A command that fails is decided again at the next check.
         await Task.WhenAll(commands.Select(command => _parts.Proposer.ProposeAsync(command, cancellationToken).AsTask()));
-        await _rollover.RollInPlaceAsync(rolls, cancellationToken);
+        await _rollover.RollInPlaceAsync(rolls, RolloverReason.Compaction, cancellationToken);
     }
 
     /// <summary>

@@ -71,13 +71,16 @@ internal sealed class MarkerLookAhead(PartitionReader reader, IClusterView view,
             }
 
             int next = 0;
+            Offset rebuiltAt = view.State.FindPartition(partition)?.RebuiltAt ?? Offset.Zero;
             LookAheadResult extended = await ExtendAsync(partition, scan, until, IsResolved, cancellationToken);
             scan.Undecided = next < open.Count && extended.Status == PartitionReadStatus.Entries ? open[next] : scan.Undecided;
             return extended;
 
             bool IsResolved()
             {
-                for (; next < open.Count && scan.IsCommitted(open[next].Producer!.Value.Id, end) is { } outcome; next++)
+                // The marker of a transaction that was open at the end of the adopted records was lost with its cluster.
+                bool? withoutMarker = end <= rebuiltAt && scan.To >= rebuiltAt ? false : null;
+                for (; next < open.Count && (scan.IsCommitted(open[next].Producer!.Value.Id, end) ?? withoutMarker) is { } outcome; next++)
                 {
                     isCommitted[open[next].Producer!.Value.Id] = outcome;
                 }

@@ -4,7 +4,7 @@ namespace Walrus.Cluster;
 
 /// <summary>
 /// Reads committed records from any node. Tries the local replica, then the leader of an unsealed segment, then the other replicas
-/// round-robin. Skips unreadable or incomplete replicas. Only the leader can report the log end.
+/// round-robin, then the object store. Skips unreadable or incomplete replicas. Only the leader can report the log end.
 /// </summary>
 internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, ISegmentReplicas replicas, ReadLog log, TimeProvider time)
     : IPartitionReader
@@ -18,6 +18,9 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
 
     /// <summary>Proves that this node's metadata is recent. If null, it is assumed to be.</summary>
     public MetadataLease? Lease { get; init; }
+
+    /// <summary>Reads segment objects. Null if this node has no object store.</summary>
+    public RemoteSegmentReader? Remote { get; init; }
 
     /// <summary>
     /// False for a compacted topic while this node's metadata may be stale. Its replicas could then return an old value whose tombstone
@@ -53,6 +56,10 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
         SegmentId segment, Offset from, int bytesMax, CancellationToken cancellationToken) =>
         PersistAsync(segment.Partition, new Place(from, bytesMax, Within: segment.Number, AreBatches: true), cancellationToken);
 
+    /// <summary>Like <see cref="ReadSegmentBatchesAsync"/>, but keeps the batches compressed.</summary>
+    public ValueTask<PartitionRead> ReadStoredAsync(SegmentId segment, Offset from, int bytesMax, CancellationToken cancellationToken) =>
+        PersistAsync(segment.Partition, new Place(from, bytesMax, segment.Number, AreBatches: true, AreStored: true), cancellationToken);
+
     /// <summary>
     /// Finds the first committed entry whose timestamp is at least <paramref name="timestamp"/>. Waits up to
     /// <see cref="Limits.EndWaitMax"/> for a segment that cannot be searched, and never skips one.
@@ -71,7 +78,7 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
             }
 
             SegmentMetadata segment = chain.At(Offset.Max(from, chain.Start)) ?? chain.Last;
-            TimeSearch search = await SearchSegmentAsync(partition, segment, timestamp, cancellationToken);
+            TimeSearch search = await SearchSegmentAsync(partition, segment, chain.Start, timestamp, cancellationToken);
             switch (search.Fate)
             {
                 case PartitionReadStatus.Entries when search.Offset < chain.Start:
@@ -89,8 +96,13 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
     }
 
     private async ValueTask<TimeSearch> SearchSegmentAsync(
-        PartitionId partition, SegmentMetadata segment, EntryTimestamp timestamp, CancellationToken cancellationToken)
+        PartitionId partition, SegmentMetadata segment, Offset start, EntryTimestamp timestamp, CancellationToken cancellationToken)
     {
+        if (segment.Object?.Latest < timestamp)
+        {
+            return new TimeSearch(PartitionReadStatus.AtEnd);
+        }
+
         TimeRequest request = new(new SegmentId(partition, segment.Number), timestamp, segment.SealedEnd);
         foreach (NodeId node in Sources(segment, view.Own.Node))
         {
@@ -112,7 +124,13 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
             }
         }
 
-        return new TimeSearch(PartitionReadStatus.Unavailable);
+        Offset from = Offset.Max(segment.Base, start);
+        return (Remote is null ? null : await Remote.FindTimeAsync(request.Segment, from, timestamp, cancellationToken)) switch
+        {
+            { First: { } match } => new TimeSearch(PartitionReadStatus.Entries, match.Offset, match.Time),
+            null => new TimeSearch(PartitionReadStatus.Unavailable),
+            _ => new TimeSearch(PartitionReadStatus.AtEnd),
+        };
     }
 
     /// <summary>
@@ -238,12 +256,28 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
             reason = piece is null || !segment.IsSealed ? reason : $"the replica on node {node} is not complete or cannot be read";
         }
 
+        if (segment.Object is not null)
+        {
+            using SegmentChunk? piece = Remote is null ? null : await Remote.ReadAsync(request, cancellationToken);
+            if (piece is { Header.Fate: ReplicaReadStatus.Batches } && Unpack(view.Own.Node, request, piece, place) is { } read)
+            {
+                return read with { Start = chain.Start, IsCompacted = chain.Compaction.Last?.Segment == segment.Number };
+            }
+
+            problem = piece is null ? "it is in the object store, but this node was started without --tier" : piece.Problem ?? problem;
+        }
+
         return Ended(PartitionReadStatus.Unavailable, chain.Start, $"segment {view.State.NameOf(request.Segment)}: {problem ?? reason}");
     }
 
     /// <summary>Returns the replicas to try, in order.</summary>
     private IEnumerable<NodeId> Sources(SegmentMetadata segment, NodeId own)
     {
+        if (segment.IsRemote)
+        {
+            yield break;
+        }
+
         // Try this node even if it is not a listed replica, because it may still have the data.
         yield return own;
         if (!segment.IsSealed && segment.Leader.Node != own && view.IsLive(segment.Leader.Node))

@@ -18,6 +18,9 @@ internal sealed class ClusterRetention(
     /// <summary>The time between retention scans.</summary>
     internal TimeSpan Interval { get; init; } = Limits.ClusterRetentionInterval;
 
+    /// <summary>Dates the segments that have no replicas. If null, they never expire by age.</summary>
+    internal ClusterClock? Clock { get; init; }
+
     /// <summary>Runs until cancelled. Unexpected exceptions are logged and rethrown.</summary>
     public Task RunAsync(CancellationToken cancellationToken) => new TriggeredLoop(Interval, time)
         .RunAsync(LookAsync, Limits.FailoverLookPause, cancellationToken)
@@ -35,6 +38,7 @@ internal sealed class ClusterRetention(
         }
 
         ClusterMetadata state = view.State;
+        _look.ClusterTime = Clock is null || state.TierId == Guid.Empty ? null : await Clock.ReadAsync(cancellationToken);
         ConcurrentBag<PartitionStart> starts = [];
         ParallelOptions options = new()
         {

@@ -22,7 +22,7 @@ public static class RepairPolicy
             int factor = state.SettingsOf(topic).ReplicationFactor;
             foreach (SegmentMetadata segment in partition.Segments)
             {
-                if (segment.SealedEnd is not { } end || segment.IsSlot || sound.Contains((segment.Replicas, factor)))
+                if (segment.SealedEnd is not { } end || segment.IsSlot || segment.IsRemote || sound.Contains((segment.Replicas, factor)))
                 {
                     continue; // Most segments share a few replica sets, so check each set once.
                 }

@@ -4,7 +4,8 @@ namespace Walrus.Cluster;
 
 /// <summary>
 /// Computes a partition's new log start offset. A record expires by age only when a majority of replicas agree, so one wrong clock cannot
-/// delete data. Size retention keeps at least the configured bytes. Missing information always keeps data.
+/// delete data. Size retention keeps at least the configured bytes. Missing information always keeps data. A remote segment expires as a
+/// whole, by the time on which a majority of the nodes agree.
 /// </summary>
 internal sealed class RetentionScan(IClusterView view, ISegmentPeers peers, TimeProvider time)
 {
@@ -16,6 +17,9 @@ internal sealed class RetentionScan(IClusterView view, ISegmentPeers peers, Time
 
     private readonly ConcurrentDictionary<PartitionId, (TimeSpan Age, TimeSpan At)> _due = new();
     private readonly ConcurrentDictionary<SegmentId, long> _sizes = new();
+
+    /// <summary>The cluster's time at the start of the scan. If null, no remote segment expires by age.</summary>
+    public EntryTimestamp? ClusterTime { get; set; }
 
     private TimeSpan Now => time.GetElapsedTime(0);
 
@@ -63,6 +67,19 @@ internal sealed class RetentionScan(IClusterView view, ISegmentPeers peers, Time
         foreach (SegmentMetadata segment in partition.Segments.Where(segment =>
             segment.SealedEnd is not { } end || end > Offset.Max(segment.Base, partition.Start)))
         {
+            if (segment is { IsRemote: true, Facts.Times.Last: var last })
+            {
+                rest = ClusterTime is { } now
+                    ? age - TimeSpan.FromMilliseconds(Math.Max(now.UnixMilliseconds - last.UnixMilliseconds, 0)) : default;
+                if (rest >= TimeSpan.Zero)
+                {
+                    break;
+                }
+
+                (start, rest) = (segment.SealedEnd!.Value, age);
+                continue;
+            }
+
             List<ReplicaAges> reported = [];
             foreach (NodeId node in segment.Replicas.Nodes.Where(view.IsLive))
             {
@@ -102,6 +119,11 @@ internal sealed class RetentionScan(IClusterView view, ISegmentPeers peers, Time
             {
                 left -= known.Value;
                 continue;
+            }
+
+            if (segment.IsRemote)
+            {
+                return Offset.Max(partition.Start, segment.Base);
             }
 
             if (await AskAsync(number, segment, left, cancellationToken) is not { } ages)

@@ -182,7 +182,9 @@ public sealed partial class SegmentHost
         if (segment.SealedEnd is { } end)
         {
             // Before level 2, a peer may need the replica of an empty segment to recover producer state.
-            LearnSeal(running, id, end, isHeld, isEmpty: end == segment.Base && (!segment.IsSequenced || state.Level >= FormatLevel.Two));
+            bool isEmpty = end == segment.Base && (!segment.IsSequenced || state.Level >= FormatLevel.Two);
+            LearnSeal(running, id, end, isHeld,
+                isEmpty ? "the segment is sealed and empty" : segment.IsRemote ? "the segment is in the object store" : null);
         }
         else if (isHeld && IncludesThisIncarnation(state))
         {
@@ -198,10 +200,10 @@ public sealed partial class SegmentHost
 
     /// <summary>
     /// Handles a segment whose final end offset is now in the metadata, and truncates the local replica to that offset. Deletes the replica
-    /// if the segment is empty or not assigned to this node (<paramref name="isHeld"/> is false), and schedules a repair if records are
-    /// missing.
+    /// if no node needs one (for the reason <paramref name="obsolete"/>) or it is not assigned to this node, and schedules a repair if
+    /// records are missing.
     /// </summary>
-    private void LearnSeal(Running running, SegmentId id, Offset end, bool isHeld, bool isEmpty)
+    private void LearnSeal(Running running, SegmentId id, Offset end, bool isHeld, string? obsolete)
     {
         LocalReplica? copy = running.Copies.Find(id);
         if (copy is not null && copy.SealedEnd is null)
@@ -211,14 +213,12 @@ public sealed partial class SegmentHost
             running.Copies.ForgetNotes(id);
         }
 
-        if (!isHeld || isEmpty)
+        if (!isHeld || obsolete is not null)
         {
             _ = _lacking.TryRemove(id, out _);
-            if (copy is not null && (isEmpty || !IsKept(copy)))
+            if (copy is not null && (obsolete is not null || !IsKept(copy)))
             {
-                running.Copies.Delete(
-                    copy,
-                    isEmpty ? "the segment is sealed and empty" : "the segment is sealed, and its replicas are assigned to other nodes");
+                running.Copies.Delete(copy, obsolete ?? "the segment is sealed, and its replicas are assigned to other nodes");
             }
         }
         else if (copy is null || copy.End < end)

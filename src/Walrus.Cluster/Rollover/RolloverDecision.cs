@@ -26,6 +26,9 @@ public enum RolloverReason
 
     /// <summary>Log compaction needs the segment to be sealed.</summary>
     Compaction = 7,
+
+    /// <summary>The segment of a tiered topic has reached <c>segment.ms</c>.</summary>
+    Age = 8,
 }
 
 /// <summary>A segment that its leader should roll over now, with the reason and the next segment's placement.</summary>

@@ -85,8 +85,8 @@ internal sealed partial class RolloverMonitor(
         return RollAsync(decisions.ToImmutable(), IsOther, cancellationToken);
     }
 
-    /// <summary>Rolls over segments for log compaction. Their leadership stays on this node.</summary>
-    public Task RollInPlaceAsync(IReadOnlyCollection<OpenSegmentFacts> segments, CancellationToken cancellationToken)
+    /// <summary>Rolls over segments for log compaction or tiered storage. Their leadership stays on this node.</summary>
+    public Task RollInPlaceAsync(IReadOnlyCollection<OpenSegmentFacts> segments, RolloverReason reason, CancellationToken cancellationToken)
     {
         if (segments.Count == 0)
         {
@@ -100,7 +100,7 @@ internal sealed partial class RolloverMonitor(
         {
             if (Next(state, facts.Partition, facts.Segment, ref placement, keepsLeader: true) is { } next)
             {
-                decisions.Add(new RolloverDecision(facts.Partition, facts.Segment, facts.Epoch, RolloverReason.Compaction, next));
+                decisions.Add(new RolloverDecision(facts.Partition, facts.Segment, facts.Epoch, reason, next));
             }
         }
 
@@ -166,7 +166,7 @@ internal sealed partial class RolloverMonitor(
     }
 
     private static bool IsRoutine(RolloverReason reason) =>
-        reason is RolloverReason.Entries or RolloverReason.Bytes or RolloverReason.Compaction;
+        reason is RolloverReason.Entries or RolloverReason.Bytes or RolloverReason.Compaction or RolloverReason.Age;
 
     private static string WordsFor(RolloverReason reason) => reason switch
     {

@@ -56,7 +56,7 @@ internal static class CommandLine
         string? password = environment.GetValueOrDefault("WALRUS_ADMIN_PASSWORD");
         string? problem = (parsed.Errors is [var repeated, ..] ? OneLine(repeated.Message) : Contradiction(parsed, flags))
             ?? (parsed.GetValue(flags.AdminPasswordFile) is { } file ? SecretFile.Read("--admin-password-file", file, out password) : null);
-        return problem is not null
+        OptionsOutcome outcome = problem is not null
             ? new OptionsOutcome.UsageError(problem)
             : flags.Listeners.Apply(parsed, Combine(parsed, flags, EnvironmentSettings.Apply(defaults, environment)) with
             {
@@ -64,6 +64,7 @@ internal static class CommandLine
                 AdminPassword = password,
                 RecoversAccess = parsed.GetValue(flags.RecoverAccess),
             });
+        return outcome is OptionsOutcome.Run run ? flags.Tier.Apply(parsed, run.Options) : outcome;
 
         ParseResult ParseArguments(IReadOnlyList<string> words) =>
             root.Parse(words, new ParserConfiguration { ResponseFileTokenReplacer = null, EnablePosixBundling = false });

@@ -26,7 +26,7 @@ internal enum TlsMode
 /// </summary>
 internal sealed class Flags
 {
-    private delegate bool TryParse<T>(string text, out T value);
+    internal delegate bool TryParse<T>(string text, out T value);
 
     public Option<long> NodeId { get; } = Flag(
         "--node-id",
@@ -76,6 +76,8 @@ internal sealed class Flags
         TryAddress);
 
     public ListenerFlags Listeners { get; } = new();
+
+    public TierFlags Tier { get; } = new();
 
     public Option<OnOff> Kafka { get; } = Switch("--kafka", "Enables the Kafka protocol on the client ports.");
 
@@ -303,7 +305,7 @@ internal sealed class Flags
         Join, InitialPeers, Listeners.Bound, Listeners.Advertised, AdminUser, ClientMemoryBytes,
         ReplicationFactor, Acks, ScrubRate, ScrubEvery, PeerCertificate, PeerKey, PeerAuthorities, CertificatesDirectory,
         ClientTlsMode, ClientCertificateRules, PeerTlsMode, AdminPasswordFile, TokenIssuer, TokenAudience, TokenUserClaim,
-        TokenKeys, RecoverAccess, Version,
+        TokenKeys, .. Tier.All, RecoverAccess, Version,
     ];
 
     private static bool TryNodeId(string text, out long id) =>
@@ -393,7 +395,7 @@ internal sealed class Flags
         return [.. addresses];
     }
 
-    private static bool TryNotEmpty(string text, out string? value)
+    internal static bool TryNotEmpty(string text, out string? value)
     {
         value = text;
         return !string.IsNullOrWhiteSpace(text) && !text.Contains('\0', StringComparison.Ordinal);
@@ -408,12 +410,12 @@ internal sealed class Flags
     private static Option<string?> OptionalPath(string name, string description) =>
         Flag<string?>(name, "PATH", description, null, "a path", TryNotEmpty);
 
-    private static Option<long> Number(string name, string value, string description, long fallback, long min, long max) => Flag(
+    internal static Option<long> Number(string name, string value, string description, long fallback, long min, long max) => Flag(
         name, value, description, fallback, $"a whole number from {min} to {max}",
         (string text, out long number) => FlagParsers.TryNumber(text, min, max, out number));
 
     /// <summary>Defines a flag with a value. The last occurrence wins, so that arguments can override a container's entry point.</summary>
-    private static Option<T> Flag<T>(
+    internal static Option<T> Flag<T>(
         string name, string value, string description, T fallback, string rule, TryParse<T> parse, params string[] aliases) =>
         new(name, aliases)
         {

@@ -1,3 +1,4 @@
+using System.Buffers;
 using Walrus.Storage.Batches;
 using Walrus.Storage.Format;
 using Walrus.Storage.Topics.Replicas;
@@ -70,8 +71,17 @@ public static class RecordBatches
             whole += header.TotalBytes;
         }
 
-        return whole > 0 || batches.IsEmpty ? batches[..whole] : Before(batches.Span, until);
+        return whole > 0 || batches.IsEmpty ? batches[..whole] : Slice(batches.Span, Offset.Zero, until);
     }
+
+    /// <summary>
+    /// Returns validated <paramref name="batches"/> unchanged, unless the first one begins before <paramref name="from"/>: then a new batch
+    /// with its remaining entries. Empty when there are none.
+    /// </summary>
+    public static ReadOnlyMemory<byte> From(ReadOnlyMemory<byte> batches, Offset from) =>
+        BatchHeader.TryRead(batches.Span, out BatchHeader header) && header.BaseOffset < from
+            ? Slice(batches.Span, from, header.NextOffset)
+            : batches;
 
     /// <summary>
     /// Returns the leading validated batches that fit in <paramref name="bytesMax"/>. If <paramref name="hasFirst"/> is true, always
@@ -132,6 +142,37 @@ public static class RecordBatches
     public static IReadOnlyList<Entry> LendChecked(ReadOnlyMemory<byte> batches, Offset from, Offset until) =>
         Entries(Whole(batches.Span, out int count), count, from, until, batches);
 
+    /// <summary>
+    /// Returns an uncompressed copy of the leading validated batches, and stops after the one that reaches <paramref name="bytesMax"/>.
+    /// Returns null if a batch cannot be decompressed.
+    /// </summary>
+    public static ReadOnlyMemory<byte>? TryDecompress(ReadOnlySpan<byte> batches, int bytesMax)
+    {
+        ArrayBufferWriter<byte> result = new(Math.Max(batches.Length, 1));
+        using Codecs codecs = new();
+        using RecordBuffer room = new();
+        for (; result.WrittenCount < bytesMax && BatchHeader.TryRead(batches, out BatchHeader header); batches =
+            batches[header.TotalBytes..])
+        {
+            if (!header.IsCompressed)
+            {
+                result.Write(batches[..header.TotalBytes]);
+            }
+            else if (new BatchDecompressor(codecs).TryDecompressUnchecked(batches[..header.TotalBytes], header, room, out Span<byte> plain)
+                == DecompressFault.None)
+            {
+                BatchHeader.WriteCrc(plain, Crc32C.Compute(plain[BatchHeader.PrefixBytes..]));
+                result.Write(plain);
+            }
+            else
+            {
+                return null;
+            }
+        }
+
+        return result.WrittenMemory;
+    }
+
     /// <summary>The offset after the last of <paramref name="batches"/>, which must be valid. Zero if there are none.</summary>
     public static Offset NextOf(ReadOnlySpan<byte> batches)
     {
@@ -144,18 +185,18 @@ public static class RecordBatches
         return next;
     }
 
-    /// <summary>Returns the first batch's entries below <paramref name="until"/> as an uncompressed batch, or null.</summary>
-    private static byte[]? Before(ReadOnlySpan<byte> batches, Offset until)
+    /// <summary>Returns the first batch's entries in an offset range as an uncompressed batch, or null.</summary>
+    private static byte[]? Slice(ReadOnlySpan<byte> batches, Offset from, Offset until)
     {
         if (!BatchHeader.TryRead(batches, out BatchHeader header) || !header.IsCompressed)
         {
-            return BatchSlicer.TrySlice(batches, Offset.Zero, until);
+            return BatchSlicer.TrySlice(batches, from, until);
         }
 
         using Codecs codecs = new();
         using RecordBuffer plain = new();
         return new BatchDecompressor(codecs).TryDecompress(batches[..header.TotalBytes], header, plain) == DecompressFault.None
-            ? BatchSlicer.TrySlice(plain.Records[RecordFrame.Bytes..], Offset.Zero, until)
+            ? BatchSlicer.TrySlice(plain.Records[RecordFrame.Bytes..], from, until)
             : null;
     }
 

@@ -22,7 +22,8 @@ public sealed class CodecTests
             {
                 ((ChangeSchemas)decoded!).Changes.ShouldBe(schemas.Changes.AsEnumerable());
             }
-            else if (command is not (CreateTopic or AdvanceStarts or AddPartitions or ChangeAccess or RequestCompaction))
+            else if (command is not (
+                CreateTopic or AdvanceStarts or AddPartitions or ChangeAccess or RequestCompaction or DropReplicas or AttachSegments))
             {
                 decoded.ShouldBe(command);
             }

@@ -81,6 +81,12 @@ public sealed class GoldenTests
             new SetSchemaSettings(Subject: null, new(CompatibilityLevel.Full, Mode: null, Normalizes: true)),
             new ReserveSchemaIds(9),
         ]),
+        new BindTier(Seed),
+        new StoreSegment(Partition(1), Segment(4), new SegmentObject(1, 7, 200, 1, new(1_000)), Facts(104, 1_000, 1_005)),
+        new DropReplicas([new StoredSegment(Partition(1), Segment(4), Generation: 1)]),
+        Create("a", On(1)) with { Uuid = TopicUuid.Of(Seed), Starts = [new(20)], FirstSegments = [Segment(5)] },
+        new AttachSegments(
+            Partition(1), [new(Segment(4), new(10), new(20), 2, Facts(104, 1_000, 1_005), new(1, 7, 200, 1, new(1_000)))], new Offset(12)),
     ];
 
     private static Grant Write =>

@@ -11,7 +11,7 @@ internal sealed class CommandDraw(System.Random random)
     private static readonly long[] Odd = [0, 1, 2, 127, 128, 1L << 40, Limits.MetadataNumberMax - 1, Limits.MetadataNumberMax];
 
     /// <summary>One command for <paramref name="state"/>.</summary>
-    public MetadataCommand Next(ClusterMetadata state) => random.Next(32) switch
+    public MetadataCommand Next(ClusterMetadata state) => random.Next(35) switch
     {
         0 => new BootstrapCluster(Chance(90) ? Home : new ClusterId(new Guid(7, 7, 7, new byte[8])), Configuration()),
         1 => new SetClusterConfiguration(Version(state.ConfigurationVersion), Configuration()),
@@ -38,6 +38,7 @@ internal sealed class CommandDraw(System.Random random)
             _ => new SetListeners(
                 AnyLife(state), new([.. Names.Take(random.Next(3)).Select(name => new AdvertisedListener(name, new(name, 1)))])),
         },
+        >= 32 => Tiering(state),
         >= 28 => Compaction(state),
         21 => new RaiseLevel(new FormatLevel(random.Next(1, FormatLevel.Newest.Value + 1)), new Guid(random.Next(), 0, 0, new byte[8])),
         _ => new TrimSegments(AnyPartition(state), AnySegment(state, AnyPartition(state))),
@@ -123,6 +124,30 @@ internal sealed class CommandDraw(System.Random random)
             < 6 => new BeginCompaction(id, new SegmentNumber(Math.Max(0, AnySegment(state, id).Value - 1)), worker.Leader, worker.Replicas),
             _ => new CompleteCompaction(
                 id, new CompactionResult(used, end, default, default, random.Next(3), 1), 100, Chance(50) ? end : default, Chance(50)),
+        };
+    }
+
+    private MetadataCommand Tiering(ClusterMetadata state)
+    {
+        PartitionId id = AnyPartition(state);
+        SegmentNumber number = new(Math.Max(0, AnySegment(state, id).Value - random.Next(3)));
+        SegmentObject stored = new(random.Next(1, 3), random.Next(3), 1_000, 1, default);
+        SealedSegmentStats facts = new(900, new SegmentTimes(default, default));
+        SegmentMetadata? first = state.FindPartition(id)?.First;
+        (SegmentNumber before, Offset end) = (new(Math.Max(0, (first?.Number.Value ?? 0) - random.Next(3))), first?.Base ?? default);
+        return random.Next(10) switch
+        {
+            0 => new BindTier(new Guid(random.Next(3), 0, 0, new byte[8])),
+            1 => CreateTopic(state) with
+            {
+                Uuid = TopicUuid.Of(new Guid(random.Next(), 0, 0, new byte[8])),
+                Partitions = [Assignment(state)],
+                Starts = [new(20)],
+                FirstSegments = [new(random.Next(9))],
+            },
+            2 or 3 => new AttachSegments(id, [new(before, new(Math.Max(0, end.Value - 5)), end, random.Next(2), facts, stored)], new(12)),
+            < 7 => new StoreSegment(id, number, stored, facts),
+            _ => new DropReplicas([new(id, number, 1), new(id, new(number.Value + 1), 1)]),
         };
     }
 

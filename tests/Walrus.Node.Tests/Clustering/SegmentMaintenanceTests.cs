@@ -26,7 +26,8 @@ public sealed class SegmentMaintenanceTests
             NullLoggerFactory.Instance);
         using SegmentPeers others = new(part.View, part.Data.Segments, parts.Time, parts.Logging);
         using SegmentMaintenance care =
-            new(parts, part.View, part.Proposer, (part.Data.Segments, others), () => throw new InvalidOperationException("a defect"));
+            new(parts, part.View, part.Proposer, (part.Data.Segments, others), part.Data.Clock,
+                () => throw new InvalidOperationException("a defect"));
         await using TaskSupervisor loops = new(NullLogger<TaskSupervisor>.Instance);
 
         care.RunIn(loops);

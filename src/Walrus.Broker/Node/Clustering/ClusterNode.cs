@@ -61,11 +61,20 @@ internal sealed partial class ClusterNode : IAsyncDisposable
         };
         CompactionOptions compaction = new() { SpareBytes = () => parts.Engine.SpareBytes, DoubtsClock = () => parts.Engine.DoubtsClock };
         _compactor = new LogCompactor(
-            new CompactionDependencies(View, Proposer, Data.Committed, Data.Segments, Data.Peers, compaction, parts.Time),
+            new CompactionDependencies(
+                View, Proposer, Data.Committed, Data.Segments, Data.Peers, compaction, parts.Time) { Clock = Data.Clock },
             Data.Segments,
             _rollover,
             parts.Logging);
+        Tiering = Data.Tier is not { } tier ? null : new TierController(
+            new TierDependencies(View, Proposer, Data.Reader, Data.Clock, CatchUpAsync, tier.Options, tier.Log, parts.Time),
+            Data.Segments,
+            _rollover,
+            () => _group is { Status.IsLeader: true });
     }
+
+    /// <summary>Null if this node has no object store.</summary>
+    public TierController? Tiering { get; }
 
     /// <summary>This node's view of the cluster metadata and of peer liveness.</summary>
     public ClusterView View { get; }
@@ -356,6 +365,10 @@ internal sealed partial class ClusterNode : IAsyncDisposable
         ListenerPublisher listeners = new(View, Proposer, Advertised.Listeners, _parts.Logging.CreateLogger<ListenerPublisher>());
         _loops.Run("publishing the listeners", listeners.RunAsync);
         Data.RunIn(_loops);
+        if (Tiering is not null)
+        {
+            _loops.Run("tiered storage", Tiering.RunAsync);
+        }
     }
 
     [LoggerMessage(

@@ -38,11 +38,13 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
         _producers = new ProducerHost(parts.Engine, Segments, view, proposer, _calls, parts.Time, parts.Logging);
         Router = new PartitionRouter(view, Segments, parts.Engine.WaitForRoomAsync, _calls, parts.Time, parts.Logging);
         _peers = new SegmentPeers(view, Segments, parts.Time, parts.Logging);
-        Reader = new PartitionReader(view, _peers, Segments, _peers.Log, parts.Time) { Lease = lease };
+        Clock = new ClusterClock(view, _calls, () => parts.Engine.DoubtsClock, parts.Time);
+        Tier = parts.Options.Tier is { } tier ? new TieredStorage(tier, view, parts) : null;
+        Reader = new PartitionReader(view, _peers, Segments, _peers.Log, parts.Time) { Lease = lease, Remote = Tier?.Reader };
         Committed = new CommittedReader(Reader, view, parts.Time);
         Ends = new CommittedEnds(view, _peers, parts.Time);
         Contents = new SegmentContents(view, _peers, parts.Time);
-        _maintenance = new SegmentMaintenance(parts, view, proposer, (Segments, _peers), leads);
+        _maintenance = new SegmentMaintenance(parts, view, proposer, (Segments, _peers), Clock, leads);
         _cursorHost = new CursorHost(view, Segments, Committed, proposer, parts.Time, parts.Logging, Ends);
         Cursors = new SharedCursors(view, _cursorHost, _calls, parts.Time, parts.Logging);
         Groups = new ConsumerGroups(view, _cursorHost, _calls, parts.Time, parts.Logging);
@@ -62,6 +64,11 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
 
     /// <summary>Reads from a local or remote replica.</summary>
     public PartitionReader Reader { get; }
+
+    /// <summary>Null if this node has no object store.</summary>
+    public TieredStorage? Tier { get; }
+
+    public ClusterClock Clock { get; }
 
     /// <summary>Reads without markers, aborted records and open transactions.</summary>
     public CommittedReader Committed { get; }
@@ -103,6 +110,7 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
         Router.RegisterWith(services);
         _producers.RegisterWith(services);
         _peers.RegisterWith(services);
+        Clock.RegisterWith(services);
         _maintenance.RegisterWith(services);
         Cursors.RegisterWith(services);
         Groups.RegisterWith(services);
@@ -148,6 +156,7 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _maintenance.Dispose();
+        Tier?.Dispose();
         _peers.StopWaiting();
         _peers.Dispose();
         await Groups.DisposeAsync();

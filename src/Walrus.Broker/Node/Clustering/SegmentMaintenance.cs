@@ -21,6 +21,7 @@ internal sealed class SegmentMaintenance : IDisposable
         IClusterView view,
         IMetadataProposer proposer,
         (SegmentHost Own, SegmentPeers Others) copies,
+        ClusterClock clock,
         Func<bool> leads)
     {
         _failover = new FailoverController(view, proposer, copies.Others, leads, parts.Time, parts.Logging);
@@ -33,7 +34,7 @@ internal sealed class SegmentMaintenance : IDisposable
             parts.Time,
             new Random(RandomNumberGenerator.GetInt32(int.MaxValue)),
             parts.Logging);
-        _retention = new ClusterRetention(view, proposer, copies.Others, leads, parts.Time, parts.Logging);
+        _retention = new ClusterRetention(view, proposer, copies.Others, leads, parts.Time, parts.Logging) { Clock = clock };
     }
 
     public void RegisterWith(PeerServices services) => _failover.RegisterWith(services);

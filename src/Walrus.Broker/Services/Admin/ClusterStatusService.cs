@@ -17,6 +17,8 @@ internal sealed class ClusterStatusService(
     /// <summary>Returns the current security warning, or null.</summary>
     public Func<string?>? Warning { get; init; }
 
+    public TierStatus? Tier { get; init; }
+
     /// <summary>Queries every reachable node for its missing replicas, and builds the status document.</summary>
     public async Task<ClusterDocument> DescribeAsync()
     {
@@ -32,7 +34,11 @@ internal sealed class ClusterStatusService(
             }
         }
 
-        return Describe(view, group.Status, reports, levelOf) with { Warnings = Warning?.Invoke() is { } warning ? [warning] : null };
+        return Describe(view, group.Status, reports, levelOf) with
+        {
+            Warnings = Warning?.Invoke() is { } warning ? [warning] : null,
+            Tier = Tier?.Describe(),
+        };
     }
 
     /// <summary>Builds the status document from the nodes' reports. Visits every segment.</summary>
@@ -48,7 +54,7 @@ internal sealed class ClusterStatusService(
         {
             int wanted = Math.Min(state.SettingsOf(topic).ReplicationFactor, Math.Max(members, 1));
             led[partition.Last.Leader.Node] = led.GetValueOrDefault(partition.Last.Leader.Node) + 1;
-            foreach (SegmentMetadata segment in partition.Segments)
+            foreach (SegmentMetadata segment in partition.Segments.Where(static segment => !segment.IsRemote))
             {
                 foreach (NodeId node in segment.Replicas.Nodes)
                 {

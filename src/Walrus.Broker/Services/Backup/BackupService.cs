@@ -17,7 +17,8 @@ internal sealed class BackupService(IClusterView view, TopicLookup topics, IPart
 
     private int KafkaShares => view.State.FindTopic(GroupTopic.Name)?.Partitions.Length ?? 0;
 
-    public async ValueTask<Result<SavedClusterDocument>> DescribeAsync() => await topics.CatchUpAsync() is { } stale ? stale : Describe();
+    public async ValueTask<Result<SavedClusterDocument>> DescribeAsync() =>
+        await topics.CatchUpAsync() is { } stale ? stale : Describe(view.State);
 
     public async ValueTask<Result<PositionsDocument>> PositionsAsync(int share)
     {
@@ -32,9 +33,43 @@ internal sealed class BackupService(IClusterView view, TopicLookup topics, IPart
             : BrokerError.Invalid(SavingErrors.UnknownShare);
     }
 
-    private SavedClusterDocument Describe()
+    /// <summary>Returns a tier's manifest, which is that of a backup without files, or an error message.</summary>
+    public async Task<(byte[]? Manifest, string? Problem)> DescribeForTierAsync()
     {
+        DateTimeOffset began = time.GetUtcNow();
+        List<PositionsDocument> shares = [];
+        BrokerError? error = await topics.CatchUpAsync();
+        while (error is null && shares.Count < _positions.Shares + KafkaShares)
+        {
+            Result<PositionsDocument> share = await PositionsAsync(shares.Count);
+            error = share.Error;
+            shares.AddRange(error is null ? [share.Value] : []);
+        }
+
         ClusterMetadata state = view.State;
+        SavedClusterDocument cluster = Describe(state);
+        BackupManifest manifest = new(
+            BackupManifest.CurrentVersion,
+            began,
+            cluster with { Topics = [] },
+            new PositionsDocument(
+                [.. shares.SelectMany(static share => share.Cursors)],
+                [.. shares.SelectMany(static share => share.Groups)],
+                [.. shares.SelectMany(static share => share.KafkaGroups)]),
+            [
+                .. cluster.Topics.Select(topic => new BackupTopic(
+                    topic,
+                    [.. state.Topics[new(topic.Id)].Partitions.Select(
+                        static (chain, n) => new BackupPartition(n, chain.Start.Value, chain.Start.Value, []))])),
+            ])
+        {
+            Registry = SchemaAdmin.CopyOf(state.Schemas),
+        };
+        return error is null ? (ManifestFile.Encode(manifest), null) : (null, error.Message);
+    }
+
+    private SavedClusterDocument Describe(ClusterMetadata state)
+    {
         return new(
             state.Cluster.ToString(),
             state.Level.Value,

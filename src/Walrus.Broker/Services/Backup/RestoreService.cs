@@ -12,11 +12,24 @@ namespace Walrus.Broker.Services;
 
 /// <summary>Recreates topics and consumers' offsets from a backup. The records are restored through ordinary appends.</summary>
 internal sealed class RestoreService(
-    IClusterView view, TopicLookup topics, TopicService topicService, DataPlane data, KafkaGroupClient kafkaGroups)
+    IClusterView view, TopicLookup topics, TopicService topicService, DataPlane data, KafkaGroupClient kafkaGroups,
+    AdoptionService adoption)
 {
     public async ValueTask<BrokerError?> RestoreAsync(RestorePatch patch) =>
         (patch.Topic is null ? null : await RestoreTopicAsync(patch.Topic))
-        ?? (patch.Positions is null ? null : await RestoreOffsetsAsync(patch.Positions));
+        ?? (patch.Positions is null ? null : await RestoreOffsetsAsync(patch.Positions))
+        ?? (patch.Adoption is null ? null : await adoption.AdoptAsync(patch.Adoption));
+
+    /// <summary>Parses a topic's saved settings.</summary>
+    public static Result<TopicConfiguration> ConfigurationOf(TopicName name, OwnSettingsDocument saved, string kept, ClusterMetadata state)
+    {
+        ReadOnlySequence<byte> json = new(JsonSerializer.SerializeToUtf8Bytes(saved, ProtocolJson.Default.OwnSettingsDocument));
+        return SettingsPatchJson.TryRead(json, out SettingsPatch? settings, out string? problem)
+            && ExtraTopicSettings.TryParse(kept) is { } extra
+            ? SettingsMapper.Apply(settings, TopicConfiguration.Default, state.Configuration.TopicDefaults)
+                .Map(own => own with { Kept = extra })
+            : BrokerError.Invalid(SavingErrors.Invalid(problem ?? $"topic {name} has invalid partitions or settings"));
+    }
 
     private async ValueTask<BrokerError?> RestoreTopicAsync(RestoredTopicDocument topic)
     {
@@ -25,19 +38,16 @@ internal sealed class RestoreService(
             return BrokerError.Invalid(SavingErrors.Invalid($"{topic.Name} is not a valid topic name"));
         }
 
-        string? problem = null;
-        if (topic.Starts.Count > Limits.TopicPartitionsMax || topic.Starts.Any(static start => start is < 0 or > Limits.MetadataNumberMax)
-            || !SettingsPatchJson.TryRead(
-                new ReadOnlySequence<byte>(JsonSerializer.SerializeToUtf8Bytes(topic.Settings, ProtocolJson.Default.OwnSettingsDocument)),
-                out SettingsPatch? settings,
-                out problem)
-            || ExtraTopicSettings.TryParse(topic.Kept) is not { } kept)
+        Result<TopicConfiguration> parsed =
+            topic.Starts.Count > Limits.TopicPartitionsMax || topic.Starts.Any(static start => start is < 0 or > Limits.MetadataNumberMax)
+                ? BrokerError.Invalid(SavingErrors.Invalid($"topic {name} has invalid partitions or settings"))
+                : ConfigurationOf(name, topic.Settings, topic.Kept, view.State);
+        if (parsed.Error is { } invalid)
         {
-            return BrokerError.Invalid(SavingErrors.Invalid(problem ?? $"topic {name} has invalid partitions or settings"));
+            return invalid;
         }
 
-        TopicConfiguration configuration =
-            SettingsMapper.Apply(settings, TopicConfiguration.Default, view.State.Configuration.TopicDefaults).Value with { Kept = kept };
+        TopicConfiguration configuration = parsed.Value;
         if (topic.Starts.Count == 0)
         {
             TopicSearch search = await topics.FindAsync(name);

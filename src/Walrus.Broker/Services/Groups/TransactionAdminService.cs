@@ -21,7 +21,7 @@ internal sealed class TransactionAdminService(IClusterView view, TopicLookup top
         TransactionListRequest request, Func<string, bool> showsId, Func<TopicName, bool> showsTopic)
     {
         Result<string[]> ids = await topics.CatchUpAsync()
-            ?? (!view.State.HasTransactions() ? Array.Empty<string>()
+            ?? (view.State.FindTopic(TransactionTopic.Name) is null ? Array.Empty<string>()
                 : request.TransactionalId is { } only ? (IsValid(only) ? new[] { only } : [])
                 : await ListIdsAsync(request.All ? [] : UnfinishedStates));
         if (ids.Error is { } error)

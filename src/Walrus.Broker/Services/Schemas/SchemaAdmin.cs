@@ -9,33 +9,18 @@ namespace Walrus.Broker.Services;
 /// <summary>Converts between the schema registry and the documents that the CLI, backups and the console use.</summary>
 internal sealed class SchemaAdmin(SchemaService schemas, SchemaAccess access)
 {
+    /// <summary>Returns the whole registry, without regard to grants.</summary>
+    public static RegistryCopy CopyOf(SchemaTable table) =>
+        new(ListOf(table, static _ => true), table.Schemas.ToDictionary(static item => item.Key, item => DocumentOf(table, item.Value)));
+
     public async ValueTask<Result<SubjectListDocument>> ListAsync(string? only) =>
-        (await schemas.ReadAsync()).Map(table => new SubjectListDocument(
-        table.NextId,
-        DocumentOf(table.Defaults),
-        [
-            .. from subject in table.Subjects
-               where (only ?? subject.Key) == subject.Key && access.Shows(subject.Key)
-               let versions = subject.Value.Versions
-               select new SubjectDocument(
-                   subject.Key,
-                   DocumentOf(subject.Value.Settings),
-                   [.. versions.Select(static item => new SubjectVersionDocument(item.Key, item.Value.Id, item.Value.IsDeleted))],
-                   versions.IsEmpty ? null : WordOf(table.Schemas[versions.Values.Last().Id].Content.Type)),
-        ]));
+        (await schemas.ReadAsync()).Map(table => ListOf(table, subject => (only ?? subject) == subject && access.Shows(subject)));
 
     public async ValueTask<Result<FoundSchemaDocument>> FindAsync(SchemaRequest request) =>
         (await schemas.FindAsync(request.Id, request.Guid)).Then<FoundSchemaDocument>(found =>
-            found.Schema is not { Content: var content } schema ? new FoundSchemaDocument(null)
+            found.Schema is not { } schema ? new FoundSchemaDocument(null)
             : access.AuthorizeRead(found.Table, schema.Id) is { } denied ? denied
-            : new FoundSchemaDocument(new SchemaDocument(
-                WordOf(content.Type),
-                Encoding.UTF8.GetBytes(content.Text),
-                [
-                    .. content.References.Select(one =>
-                        new SchemaReferenceDocument(one.Name, one.Target.Subject, one.Target.Version, found.Table.SchemaOf(one.Target).Id)),
-                ],
-                schema.Guid)));
+            : new FoundSchemaDocument(DocumentOf(found.Table, schema)));
 
     public async ValueTask<BrokerError?> ImportAsync(ImportSchemaRequest request)
     {
@@ -76,6 +61,29 @@ internal sealed class SchemaAdmin(SchemaService schemas, SchemaAccess access)
     /// <summary>Clients of the native protocol classify an error by its first words.</summary>
     private static BrokerError? ForNative(BrokerError? error) =>
         error?.RegistryCode is null ? error : BrokerError.Invalid($"invalid request: {error.Message}");
+
+    private static SubjectListDocument ListOf(SchemaTable table, Func<string, bool> shows) => new(
+        table.NextId,
+        DocumentOf(table.Defaults),
+        [
+            .. from subject in table.Subjects
+               where shows(subject.Key)
+               let versions = subject.Value.Versions
+               select new SubjectDocument(
+                   subject.Key,
+                   DocumentOf(subject.Value.Settings),
+                   [.. versions.Select(static item => new SubjectVersionDocument(item.Key, item.Value.Id, item.Value.IsDeleted))],
+                   versions.IsEmpty ? null : WordOf(table.Schemas[versions.Values.Last().Id].Content.Type)),
+        ]);
+
+    private static SchemaDocument DocumentOf(SchemaTable table, StoredSchema schema) => new(
+        WordOf(schema.Content.Type),
+        Encoding.UTF8.GetBytes(schema.Content.Text),
+        [
+            .. schema.Content.References.Select(one =>
+                new SchemaReferenceDocument(one.Name, one.Target.Subject, one.Target.Version, table.SchemaOf(one.Target).Id)),
+        ],
+        schema.Guid);
 
     private static SchemaSettingsDocument DocumentOf(SchemaSettings settings) => new(
         settings.Level is { } level ? WordOf(level) : null, settings.Mode is { } mode ? WordOf(mode) : null, settings.Normalizes);

@@ -151,6 +151,7 @@ internal sealed class TopicConfigs(TopicSettings defaults, int messageBytesMax =
             TopicConfig.RetentionMs or TopicConfig.RetentionBytes => DescribeRetention(config, own),
             TopicConfig.SegmentBytes => (Text(own.SegmentBytesMax ?? defaults.SegmentBytesMax), own.SegmentBytesMax is not null),
             _ when own.Kept.Find(config.Name) is { } kept => (kept, true),
+            CompactionSettings.SegmentAge when TierSettings.Of(own.Kept) is { } tier => (Text(tier.SegmentMs), false),
             TopicConfig.MaxMessageBytes => (Text(messageBytesMax), false),
             TopicConfig.MinInSync => (Text(
                 (own.Acks ?? defaults.Acks) == AckPolicy.Quorum ? ((own.ReplicationFactor ?? defaults.ReplicationFactor) / 2) + 1 : 1),

@@ -14,6 +14,12 @@ internal sealed record TopicDefinition(TopicName Name, int Partitions)
     /// <summary>The start offset of each partition of a restored topic.</summary>
     public ImmutableArray<Offset>? Starts { get; init; }
 
+    /// <summary>The UUID of an adopted topic, or null for a new one.</summary>
+    public TopicUuid? Uuid { get; init; }
+
+    /// <inheritdoc cref="CreateTopic.FirstSegments"/>
+    public ImmutableArray<SegmentNumber> FirstSegments { get; init; } = [];
+
     /// <summary>If true, an existing topic with a different partition count is not an error.</summary>
     public bool AcceptsAnyCount { get; init; } = true;
 

@@ -85,7 +85,8 @@ internal sealed class TopicService(IClusterView view, TopicLookup topics, Metada
 
             CreateTopic command = new()
             {
-                Uuid = TopicUuid.Of(Guid.NewGuid()),
+                Uuid = topic.Uuid ?? TopicUuid.Of(Guid.NewGuid()),
+                FirstSegments = topic.FirstSegments,
                 Name = topic.Name,
                 Partitions = assignments,
                 AcceptsAnyCount = topic.AcceptsAnyCount,

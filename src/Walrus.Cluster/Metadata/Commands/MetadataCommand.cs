@@ -22,6 +22,7 @@ internal enum CommandKind : byte
     ConfirmSecret = 11,
     SetListeners = 12,
     ChangeSchemas = 13,
+    BindTier = 14,
     CreateTopic = 16,
     DeleteTopic = 17,
     ConfigureTopic = 18,
@@ -38,4 +39,7 @@ internal enum CommandKind : byte
     CompleteCompaction = 41,
     StartTombstoneRetention = 42,
     RequestCompaction = 43,
+    StoreSegment = 44,
+    DropReplicas = 45,
+    AttachSegments = 46,
 }

@@ -19,6 +19,12 @@ public sealed record CreateTopic : MetadataCommand
     /// <summary>Each partition's first offset, for a restored topic. Empty if all start at 0.</summary>
     public ImmutableArray<Offset> Starts { get; init; } = [];
 
+    /// <summary>
+    /// Each partition's first segment number, for a rebuilt topic. The lower numbers are for <see cref="AttachSegments"/>. Requires
+    /// <see cref="Starts"/>. Empty for any other topic.
+    /// </summary>
+    public ImmutableArray<SegmentNumber> FirstSegments { get; init; } = [];
+
     /// <summary>True if an existing topic with any partition count satisfies the request.</summary>
     public bool AcceptsAnyCount { get; init; }
 

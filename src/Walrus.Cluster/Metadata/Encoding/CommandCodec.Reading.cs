@@ -51,6 +51,10 @@ public static partial class CommandCodec
             new StartTombstoneRetention(from.ReadPartitionId(), from.ReadSegmentNumber(), new EntryTimestamp(from.Number())),
         CommandKind.RequestCompaction => new RequestCompaction(
             new TopicId(from.Number()), from.List(Limits.TopicPartitionsMax, static (ref from) => new Offset(from.Number()))),
+        CommandKind.BindTier => new BindTier(from.Guid()),
+        CommandKind.StoreSegment => new StoreSegment(from.ReadPartitionId(), from.ReadSegmentNumber(), from.ReadObject(), from.ReadFacts()),
+        CommandKind.DropReplicas => from.ReadDropReplicas(),
+        CommandKind.AttachSegments => from.ReadAttachSegments(),
         _ => null,
     };
 
@@ -83,9 +87,12 @@ public static partial class CommandCodec
             Partitions = ReadAssignments(ref from),
         };
         from.Require(version < Third || !create.Partitions.IsEmpty); // Without start offsets, the canonical form is an older version.
-        return version < Third
-            ? create
-            : create with { Starts = from.Items(create.Partitions.Length, static (ref from) => new Offset(from.Number())) };
+        int count = create.Partitions.Length;
+        return create with
+        {
+            Starts = from.Items(version < Third ? 0 : count, static (ref from) => new Offset(from.Number())),
+            FirstSegments = from.Items(version < Fourth ? 0 : count, PartsCodec.ReadSegmentNumber),
+        };
     }
 
     private static ImmutableArray<SegmentAssignment> ReadAssignments(ref MetadataReader from) =>

@@ -48,6 +48,10 @@ public static partial class CommandCodec
         RequestCompaction request => into.Begin(CommandKind.RequestCompaction)
             .Number(request.Topic.Value)
             .List(request.Ends, static (into, end) => into.Number(end.Value)),
+        BindTier bind => into.Begin(CommandKind.BindTier).Guid(bind.Tier),
+        StoreSegment store => into.Begin(CommandKind.StoreSegment, store).Write(store.Object).Write(store.Facts),
+        DropReplicas drop => into.Begin(CommandKind.DropReplicas).Write(drop),
+        AttachSegments attach => into.Begin(CommandKind.AttachSegments).Write(attach),
         _ => throw new ArgumentException($"{command.GetType().Name} has no encoding.", nameof(command)),
     };
 
@@ -72,7 +76,8 @@ public static partial class CommandCodec
 
     private static MetadataWriter WriteCreate(CreateTopic create, MetadataWriter into)
     {
-        byte version = !create.Starts.IsEmpty ? Third : create.Uuid != TopicUuid.None ? Second : First;
+        byte version =
+            !create.FirstSegments.IsEmpty ? Fourth : !create.Starts.IsEmpty ? Third : create.Uuid != TopicUuid.None ? Second : First;
         into.Begin(CommandKind.CreateTopic, version);
         if (version > First)
         {
@@ -83,7 +88,8 @@ public static partial class CommandCodec
             .Flag(create.AcceptsAnyCount)
             .Write(create.Configuration)
             .List(create.Partitions, PartsCodec.Write)
-            .Items(create.Starts, static (into, start) => into.Number(start.Value));
+            .Items(create.Starts, static (into, start) => into.Number(start.Value))
+            .Items(create.FirstSegments, static (into, number) => into.Number(number.Value));
     }
 
     private static MetadataWriter WriteComplete(CompleteSeal complete, MetadataWriter into)

@@ -16,6 +16,9 @@ public static partial class CommandCodec
     /// <summary>Command encoding version 3, introduced with format level 1 like version 2.</summary>
     private const byte Third = 3;
 
+    /// <summary>Command encoding version 4, introduced with format level 2.</summary>
+    private const byte Fourth = 4;
+
     /// <summary>
     /// Encodes a command in the oldest version that can represent it. <see cref="CommandLevels"/> decides whether it may be proposed.
     /// </summary>
@@ -56,7 +59,8 @@ public static partial class CommandCodec
 
     private static byte NewestOf(CommandKind kind) => kind switch
     {
-        CommandKind.CreateTopic or CommandKind.CompleteSeal => Third,
+        CommandKind.CreateTopic => Fourth,
+        CommandKind.CompleteSeal => Third,
         CommandKind.BootstrapCluster => Second,
         _ => First,
     };

@@ -8,6 +8,7 @@ public static class CommandLevels
     {
         CreateSecret or ConfirmSecret or SetListeners or ChangeSchemas => FormatLevel.Two,
         BeginCompaction or AbortCompaction or CompleteCompaction or StartTombstoneRetention or RequestCompaction => FormatLevel.Two,
+        BindTier or StoreSegment or DropReplicas or AttachSegments or CreateTopic { FirstSegments.IsEmpty: false } => FormatLevel.Two,
         _ when SetsPartitioner(command) || WithoutInheritance(command) is not null => FormatLevel.Two,
         ChangeAccess access when access.Changes.Any(static change => change is Security.RevokeUser) => FormatLevel.Two,
         AdvanceStarts or AddPartitions or ChangeAccess or ContinueSegment => FormatLevel.One,
@@ -23,7 +24,7 @@ public static class CommandLevels
     public static MetadataCommand? Fit(MetadataCommand command, FormatLevel level) =>
         Brings(command) > FormatLevel.Newest ? null
         : LevelOf(command) <= level ? command
-        : SetsPartitioner(command) ? null
+        : SetsPartitioner(command) || command is CreateTopic { FirstSegments.IsEmpty: false } ? null
         : WithoutInheritance(command) is { } older ? Fit(older, level)
         : WithoutFacts(command);
 

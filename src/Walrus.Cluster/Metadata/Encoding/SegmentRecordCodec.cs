@@ -19,6 +19,11 @@ internal static class SegmentRecordCodec
     /// </summary>
     private const byte OnNodes = 1;
 
+    private const byte HasObject = 2;
+
+    /// <summary>A flag that means that the segment has no replicas, although the previous one has.</summary>
+    private const byte OnNoNode = 4;
+
     private const byte HasBytes = 1;
     private const byte HasTimes = 2;
     private const byte AllFacts = 3;
@@ -41,11 +46,16 @@ internal static class SegmentRecordCodec
         into.Number(segment.Epoch.Value - (before?.Epoch.Value ?? 0));
         into.Write(segment.Leader);
         into.NumberIfAny(leaderEpoch);
-        bool isMoved = !segment.Replicas.Equals(before?.Replicas);
-        into.Byte(isMoved ? OnNodes : (byte)0);
-        if (isMoved)
+        byte places = PlacesOf(segment.Replicas, segment.Object, before);
+        into.Byte(places);
+        if ((places & OnNodes) != 0)
         {
             into.Write(segment.Replicas);
+        }
+
+        if (segment.Object is { } stored)
+        {
+            into.Write(stored);
         }
 
         if (segment.Status == SegmentStatus.Sealing)
@@ -76,19 +86,21 @@ internal static class SegmentRecordCodec
         LeaderEpoch usual = UsualEpoch(number, before);
         LeaderEpoch leaderEpoch = (flags & HasLeaderEpoch) != 0 ? new LeaderEpoch(from.Number(int.MaxValue)) : usual;
         byte places = from.Byte();
-        ReplicaSet? replicas = places == OnNodes ? from.ReadReplicas() : before?.Replicas;
+        ReplicaSet? replicas =
+            (places & OnNodes) != 0 ? from.ReadReplicas() : (places & OnNoNode) != 0 ? ReplicaSet.None : before?.Replicas;
+        SegmentObject? stored = (places & HasObject) != 0 ? from.ReadObject() : null;
         NodeIncarnation coordinator = status == SegmentStatus.Sealing ? from.ReadNodeIncarnation() : NodeIncarnation.None;
         long length = status == SegmentStatus.Sealed ? from.Number() : 0;
         long holes = (flags & HasHoles) != 0 ? from.Number() : 0;
         SealedSegmentStats facts = (flags & HasFacts) != 0 ? from.ReadFacts(LastOf(before)) : SealedSegmentStats.Unknown;
 
         // Enforce the canonical form: an optional field must differ from its default.
-        bool isSound = status <= SegmentStatus.Sealed && places <= OnNodes
+        bool isSound = status <= SegmentStatus.Sealed
             && (flags & HasLeaderEpoch) != 0 == (leaderEpoch != usual)
             && (flags & HasGap) != 0 == (gap > 0) && (gap == 0 || before is not null)
             && (flags & HasHoles) != 0 == (holes > 0)
             && (flags & HasFacts) != 0 != facts.IsUnknown
-            && replicas is not null && places == OnNodes != replicas.Equals(before?.Replicas)
+            && replicas is not null && places == PlacesOf(replicas, stored, before)
             && length <= Limits.MetadataNumberMax - start.Value - gap && serial.Value <= Limits.MetadataNumberMax
             && epoch.Value <= Limits.MetadataNumberMax;
         from.Require(isSound);
@@ -106,6 +118,7 @@ internal static class SegmentRecordCodec
             Holes = holes,
             Facts = facts,
             Coordinator = coordinator,
+            Object = stored,
             IsSequenced = (flags & IsSequenced) != 0,
             IsSlot = (flags & IsSlot) != 0,
         };
@@ -141,6 +154,9 @@ internal static class SegmentRecordCodec
         from.Require(facts.IsValid);
         return from.IsBroken ? SealedSegmentStats.Unknown : facts;
     }
+
+    private static byte PlacesOf(ReplicaSet replicas, SegmentObject? stored, SegmentMetadata? before) =>
+        (byte)((replicas.Equals(before?.Replicas) ? 0 : replicas.Count == 0 ? OnNoNode : OnNodes) | (stored is null ? 0 : HasObject));
 
     /// <summary>The offset gap after the previous segment. Nonzero only if a failover sealed it below the log start offset.</summary>
     private static long GapOf(SegmentMetadata segment, SegmentMetadata? before) =>

@@ -35,6 +35,7 @@ public static partial class SnapshotCodec
         if (state.Level >= FormatLevel.Two)
         {
             state = state with { Secret = from.ReadSecret(), FirstEpochs = ReadFirstEpochs(ref from), Schemas = from.ReadSchemas() };
+            state = state with { TierId = from.Guid(), IsRebuilt = from.Flag() };
         }
 
         Dictionary<ReplicaSet, ReplicaSet> sets = [];
@@ -133,6 +134,7 @@ public static partial class SnapshotCodec
         {
             Trimmed = trimmed,
             Compaction = level >= FormatLevel.Two ? from.ReadCompaction() : CompactionState.None,
+            RebuiltAt = new Offset(level >= FormatLevel.Two ? from.Number() : 0),
         };
     }
 }

@@ -55,6 +55,7 @@ public static partial class SnapshotCodec
             writer.Number(state.FirstEpochs.Floor.Value);
             writer.List(state.FirstEpochs.Deleted, static (into, deleted) => into.Name(deleted.Key).Number(deleted.Value.Value));
             writer.Write(state.Schemas);
+            writer.Guid(state.TierId).Flag(state.IsRebuilt);
         }
 
         writer.List(state.Nodes.Values, (into, node) => Write(into, node, state.Level));
@@ -134,6 +135,6 @@ public static partial class SnapshotCodec
             before = segment;
         }
 
-        return level >= FormatLevel.Two ? into.Write(partition.Compaction) : into;
+        return level >= FormatLevel.Two ? into.Write(partition.Compaction).Number(partition.RebuiltAt.Value) : into;
     }
 }

@@ -23,6 +23,11 @@ public static class MetadataInvariants
             {
                 found.Add($"CompactionConsistency: partition {id} has an invalid slot or pending pass");
             }
+
+            if (partition.Segments.Find(segment => !IsStored(state, segment)) is { } lost)
+            {
+                found.Add($"ReplicasOrObject: {id} segment {lost.Number} has an invalid object, or records but no replica and no object");
+            }
         }
 
         return found.ToImmutable();
@@ -166,6 +171,10 @@ public static class MetadataInvariants
         && (partition.PendingOutput is not { } output
             || (partition.Find(output.Number)!.IsSlot && output.SealedLength > 0 && output.Base <= partition.Start
                 && IsKnown(state, output)));
+
+    private static bool IsStored(ClusterMetadata state, SegmentMetadata segment) => segment.Object is { } stored
+        ? state.Level >= FormatLevel.Two && stored.IsValid && segment is { SealedLength: > 0, Facts: { Bytes: not null, Times: not null } }
+        : !segment.IsRemote || (state.Level >= FormatLevel.Two && segment is { IsSealed: true, SealedLength: 0 });
 
     /// <summary>True if the segment has exactly the fields that the format level can store.</summary>
     private static bool IsOfLevel(ClusterMetadata state, SegmentMetadata segment) => state.Level == FormatLevel.First

@@ -135,4 +135,10 @@ public enum MetadataError
 
     /// <summary>The segment is not a slot that this compaction pass may write.</summary>
     SlotUnavailable = 60,
+
+    /// <summary>Another upload of the segment has committed first.</summary>
+    ObjectChanged = 61,
+
+    /// <summary>The cluster is bound to another object store.</summary>
+    OtherTier = 62,
 }

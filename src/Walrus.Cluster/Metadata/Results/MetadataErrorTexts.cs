@@ -57,6 +57,8 @@ public static class MetadataErrorTexts
         MetadataError.ReplicasDisjoint => "the reassignment would remove every replica that has the segment's data",
         MetadataError.NotCompacted => "the topic's cleanup.policy does not include compact",
         MetadataError.SlotUnavailable => "the compaction pass was cancelled or replaced",
+        MetadataError.ObjectChanged => "another upload of the segment was committed first",
+        MetadataError.OtherTier => "the cluster already uses another object store; adopt this one into a new cluster",
         _ => "it was refused",
     };
 }

@@ -77,6 +77,12 @@ public sealed record ClusterMetadata
         ? null
         : new PeerAuthentication(Secret, !Nodes.Values.Any(static node => node.LacksSecret && node.Status != NodeStatus.Removed));
 
+    /// <summary>The ID in the owner object of the cluster's object store. Empty until a store is claimed or adopted.</summary>
+    public Guid TierId { get; init; }
+
+    /// <summary>True once segments of a lost cluster were attached.</summary>
+    public bool IsRebuilt { get; init; }
+
     /// <summary>The total number of segments in all topics.</summary>
     public long SegmentCount { get; init; }
 

@@ -20,6 +20,11 @@ public sealed record PartitionMetadata(ImmutableList<SegmentMetadata> Segments)
     /// <summary>The progress of log compaction.</summary>
     public CompactionState Compaction { get; init; } = CompactionState.None;
 
+    /// <summary>
+    /// The end of the records that were adopted from a lost cluster, or 0. A transaction that is open at this offset counts as aborted.
+    /// </summary>
+    public Offset RebuiltAt { get; init; }
+
     /// <summary>The end offset of the first segment if compaction wrote it, and otherwise null.</summary>
     public Offset? CompactedEnd => Compaction.Last?.Segment == First.Number ? First.SealedEnd : null;
 
@@ -49,6 +54,10 @@ public sealed record PartitionMetadata(ImmutableList<SegmentMetadata> Segments)
     /// The last sealed segment with idempotent writes, from which a new leader recovers producer state. Null if there is none.
     /// </summary>
     internal SegmentMetadata? Witness => Segments.FindLast(static segment => segment is { IsSealed: true, IsSequenced: true });
+
+    /// <summary>True if a new leader would recover the producer state from this segment's replicas.</summary>
+    internal bool HoldsProducerState(SegmentMetadata segment) =>
+        segment.IsSequenced && !Last.IsSequenced && Witness?.Number == segment.Number;
 
     /// <summary>
     /// Advances the log start offset and drops the sealed segments below it. Keeps the segment from which producer state is recovered

@@ -2,10 +2,13 @@ using System.Collections.Immutable;
 
 namespace Walrus.Cluster;
 
-/// <summary>A segment's 1 to <see cref="Limits.ReplicationFactorMax"/> replica nodes. Compared by value.</summary>
+/// <summary>A segment's 1 to <see cref="Limits.ReplicationFactorMax"/> replica nodes, or <see cref="None"/>. Compared by value.</summary>
 public sealed class ReplicaSet : IEquatable<ReplicaSet>
 {
     private ReplicaSet(ImmutableArray<NodeId> nodes) => Nodes = nodes;
+
+    /// <summary>The replicas of a sealed segment that is only in the object store. It has no quorum.</summary>
+    public static ReplicaSet None { get; } = new([]);
 
     /// <summary>The nodes, sorted by ID.</summary>
     public ImmutableArray<NodeId> Nodes { get; }

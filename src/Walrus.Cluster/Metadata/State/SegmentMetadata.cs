@@ -35,7 +35,7 @@ public sealed record SegmentMetadata
 
     /// <summary>
     /// The replica nodes. Fixed while the segment is open. A failover may add one node, and replica repair may change the set once the
-    /// segment is sealed.
+    /// segment is sealed. Empty once tiered storage has dropped them.
     /// </summary>
     public required ReplicaSet Replicas { get; init; }
 
@@ -64,6 +64,12 @@ public sealed record SegmentMetadata
     /// True for an empty sealed segment that was never open. It reserves a segment number for the output of a compaction pass.
     /// </summary>
     public bool IsSlot { get; init; }
+
+    /// <summary>The segment's copy in the object store, or null.</summary>
+    public SegmentObject? Object { get; init; }
+
+    /// <summary>True if the segment has no replicas. Its records, if it has any, are only in <see cref="Object"/>.</summary>
+    public bool IsRemote => Replicas.Count == 0;
 
     /// <summary>True once the length is fixed.</summary>
     public bool IsSealed => Status == SegmentStatus.Sealed;

@@ -42,6 +42,9 @@ public static class MetadataRules
             TrimSegments trim => OnPartition(state, trim.Partition, partition => SegmentTransitions.Trim(state, trim, partition)),
             AdvanceStarts advance => StartTransition.Advance(state, advance),
             RequestCompaction request => CompactionTransitions.Request(state, request),
+            BindTier bind => TierTransitions.Bind(state, bind),
+            DropReplicas drop => TierTransitions.Drop(state, drop),
+            AttachSegments attach => OnPartition(state, attach.Partition, chain => TierTransitions.Attach(state, attach, chain, bounds)),
             ReserveProducers reserve => ProducerTransitions.Reserve(state, reserve),
             _ => MetadataTransition.Refused(state, MetadataError.UnknownCommand),
         };
@@ -73,6 +76,7 @@ public static class MetadataRules
             BeginCompaction begin => CompactionTransitions.Begin(state, begin, partition, segment),
             AbortCompaction abort => CompactionTransitions.Abort(state, abort, partition),
             CompleteCompaction complete => CompactionTransitions.Complete(state, complete, partition),
+            StoreSegment store => TierTransitions.Store(state, store, partition, segment),
             StartTombstoneRetention start => CompactionTransitions.StartRetention(state, start, partition),
             _ => MetadataTransition.Refused(state, MetadataError.UnknownCommand),
         };

@@ -100,6 +100,10 @@ internal static class TopicTransitions
         bool areStartsSound = command.Starts.IsEmpty
             || (command.Starts.Length == command.Partitions.Length
                 && command.Starts.All(static start => start.Value <= Limits.MetadataNumberMax));
+        areStartsSound &= command.FirstSegments.IsEmpty
+            || (command.FirstSegments.Length == command.Starts.Length
+                && command.FirstSegments.All(static number => number.Value is > 0 and < Limits.SegmentNumberMax)
+                && state.Topics.Values.All(topic => topic.Uuid != command.Uuid));
         return !command.Configuration.IsValid ? MetadataResult.Refuse(MetadataError.InvalidConfiguration)
             : state.Topics.Count >= bounds.Topics || IdOf(state, command).Value >= Limits.MetadataNumberMax
                 ? MetadataResult.Refuse(MetadataError.TooManyTopics)
@@ -137,11 +141,12 @@ internal static class TopicTransitions
             ConfigurationVersion = ConfigurationVersion.First,
             Partitions = NewPartitions(state, command.Name, command.Partitions, command.Starts),
         };
+        topic = command.FirstSegments.IsEmpty ? topic : topic with { Partitions = Rebuilt(topic.Partitions, command.FirstSegments) };
         ClusterMetadata after = state.With(topic) with
         {
             TopicIds = state.TopicIds.Add(topic.Name, topic.Id),
             NextTopic = topic.Id.Next,
-            NextSerial = state.NextSerial.After(topic.Partitions.Length),
+            NextSerial = topic.Partitions[^1].Last.Serial.After(1),
             SegmentCount = state.SegmentCount + topic.Partitions.Length,
         };
         ImmutableArray<MetadataEvent> events =
@@ -158,6 +163,26 @@ internal static class TopicTransitions
         .. assignments.Select((assignment, number) => new PartitionMetadata(
             [FirstSegment(assignment, state.NextSerial.After(number), starts.ElementAtOrDefault(number), state.FirstEpochs.Of(topic))])),
     ];
+
+    /// <summary>Renumbers the first segments, and leaves an epoch and a serial for each segment that may be attached before them.</summary>
+    private static ImmutableArray<PartitionMetadata> Rebuilt(
+        ImmutableArray<PartitionMetadata> created, ImmutableArray<SegmentNumber> numbers)
+    {
+        long skipped = 0;
+        return
+        [
+            .. created.Zip(numbers, (partition, number) => new PartitionMetadata(
+            [
+                partition.Last with
+                {
+                    Number = number,
+                    Epoch = new SegmentEpoch(number.Value),
+                    LeaderEpoch = new LeaderEpoch(Math.Max(number.Value, partition.Last.LeaderEpoch.Value)),
+                    Serial = new SegmentSerial(partition.Last.Serial.Value + (skipped += number.Value - 1)),
+                },
+            ]) { RebuiltAt = partition.Start }),
+        ];
+    }
 
     private static SegmentMetadata FirstSegment(SegmentAssignment assignment, SegmentSerial serial, Offset start, LeaderEpoch epoch) =>
         new()

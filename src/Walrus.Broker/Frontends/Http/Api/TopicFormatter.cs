@@ -54,7 +54,7 @@ internal sealed class TopicFormatter(ClusterMetadata state, ClusterSample sample
     {
         int wanted = Math.Min(state.SettingsOf(topic).ReplicationFactor, _activeNodes);
         return topic.Partitions.Count(partition =>
-            partition.Segments.Any(segment => segment.Replicas.Nodes.Count(sample.Nodes.ContainsKey) < wanted));
+            partition.Segments.Any(segment => !segment.IsRemote && segment.Replicas.Nodes.Count(sample.Nodes.ContainsKey) < wanted));
     }
 
     private ApiTopic Of(TopicMetadata topic, int partitionsMax) => new()

@@ -21,6 +21,14 @@ export interface Node {
     damaged: number | null;
     raft_role: string;
 }
+export interface Tier {
+    objects: number;
+    bytes: number;
+    pending_segments: number;
+    pending_bytes: number;
+    problems: string[];
+}
+
 export interface Repair {
     waiting: number;
     under_way: number;
@@ -36,6 +44,7 @@ export interface Cluster {
         segments: number;
         under_replicated_segments: number;
         repair: Repair | null;
+        tier?: Tier;
     };
     figures: { node: number; disk_free: number | null; disk_size: number | null; uptime: number; version: string | null }[];
     rate: number | null;

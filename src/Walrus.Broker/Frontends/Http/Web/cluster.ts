@@ -284,7 +284,7 @@ function verdict({ cluster, rate: entries, isolation }: Cluster, nodes: Node[]):
                 : nodes.length === 1
                   ? ["Healthy, with one node and no replication", "good"]
                   : ["All segments are fully replicated", "good"];
-    const repair = cluster.repair;
+    const { repair, tier } = cluster;
     return h(
         "div",
         { class: "verdict" },
@@ -301,6 +301,14 @@ function verdict({ cluster, rate: entries, isolation }: Cluster, nodes: Node[]):
                 .filter(Boolean)
                 .join(", "),
         ),
+        tier !== undefined &&
+            h(
+                "p",
+                null,
+                `Object storage: ${count(tier.objects, "segment")} (${bytes(tier.bytes)}), ` +
+                    `${number(tier.pending_segments)} waiting (${bytes(tier.pending_bytes)})`,
+            ),
+        ...(tier?.problems ?? []).map(problem => h("p", { class: "bad" }, `Object storage: ${problem}`)),
         repair &&
             h(
                 "p",

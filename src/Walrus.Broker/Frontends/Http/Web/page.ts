@@ -74,7 +74,9 @@ export function ribbon(topic: string, partition: Partition, nodes: Node[], chose
                 title:
                     `Segment ${segment.segment}, ${segment.status}: ${count(segment.entries, "entry", "entries")} ` +
                     `from offset ${number(segment.base)}\n` +
-                    `led by ${name(segment.leader)}, replicas on ${segment.replicas.map(name).join(", ")}`,
+                    (segment.replicas.length === 0
+                        ? "in object storage"
+                        : `led by ${name(segment.leader)}, replicas on ${segment.replicas.map(name).join(", ")}`),
                 onclick: () => go(messagesLink(topic, partition.partition, segment.base)),
             },
             segment.leader,

@@ -78,8 +78,11 @@ internal sealed class ListOffsetsHandler(KafkaContext context) : IKafkaHandler
                 Offset end = stable ?? confirmed.HighWatermark;
                 return new FoundOffset(query.Partition, KafkaError.None, -1, end.Value, Epochs.NumberOf(chain.At(end) ?? chain.Last));
             case OffsetQuery.Earliest:
-            case OffsetQuery.EarliestLocal when call.Header.Version >= EarliestLocalFrom:
                 return new FoundOffset(query.Partition, KafkaError.None, -1, chain.Start.Value, Epochs.NumberOf(chain.First));
+            case OffsetQuery.EarliestLocal when call.Header.Version >= EarliestLocalFrom:
+                SegmentMetadata local = chain.Segments.Find(static segment => !segment.IsRemote)!;
+                return new FoundOffset(
+                    query.Partition, KafkaError.None, -1, Offset.Max(local.Base, chain.Start).Value, Epochs.NumberOf(local));
             case OffsetQuery.MaxTimestamp when call.Header.Version >= MaxTimestampFrom:
                 return Respond(id, await FindNewestAsync(id, call.Left), stable);
             case < 0:

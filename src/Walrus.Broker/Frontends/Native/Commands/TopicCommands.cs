@@ -110,7 +110,10 @@ internal sealed class TopicCommands(TopicService topics, SegmentContents sizes, 
             Configs = SettingsMapper.ConfigsOf(topic.Configuration),
             Partitions = [.. topic.Partitions.Select((partition, number) =>
                 new DescribedPartitionDocument(
-                    number, [.. partition.Segments.Select(segment => Describe(segment, endOffsets[number]?.HighWatermark))])
+                    number, [.. partition.Segments.Select(segment => Describe(segment, endOffsets[number]?.HighWatermark) with
+                    {
+                        Object = segment.Object?.KeyOf(topic.Uuid, new PartitionNumber(number), segment.Number).ToString(),
+                    })])
                 {
                     Start = partition.Start.Value,
                     End = endOffsets[number]?.HighWatermark.Value,

@@ -1,0 +1,28 @@
+using Microsoft.Extensions.Logging;
+using Walrus.Cluster;
+
+namespace Walrus.Broker.Node.Clustering;
+
+/// <summary>A node's access to its object store, which reads and the <see cref="TierController"/> share.</summary>
+internal sealed class TieredStorage : IDisposable
+{
+    public TieredStorage(TierOptions options, IClusterView view, NodeDependencies parts)
+    {
+        Options = options;
+        Log = new TierLog(parts.Logging.CreateLogger<TierController>(), view.Own.Node);
+        Reader = new RemoteSegmentReader(view, options, Log, parts.Time);
+        Log.Meter.CreateObservableGauge("walrus.tier.cache", () => Reader.CachedBytes, "By", "Memory of the cache of segment objects.");
+    }
+
+    public TierOptions Options { get; }
+
+    public TierLog Log { get; }
+
+    public RemoteSegmentReader Reader { get; }
+
+    public void Dispose()
+    {
+        Reader.Dispose();
+        Log.Dispose();
+    }
+}

@@ -1,0 +1,51 @@
+using Walrus.Broker.Node.Clustering;
+using Walrus.Cluster;
+using Walrus.Protocol;
+
+namespace Walrus.Broker.Services;
+
+/// <summary>
+/// Describes tiered storage for <c>cluster status</c>. <paramref name="tier"/> is null on a node without an object store.
+/// </summary>
+internal sealed class TierStatus(IClusterView view, TieredStorage? tier, TimeProvider time)
+{
+    /// <summary>Returns null if the cluster does not use tiered storage.</summary>
+    public ClusterTierDocument? Describe()
+    {
+        ClusterMetadata state = view.State;
+        if (state.TierId == Guid.Empty && !TierPolicy.PartitionsOf(state).Any())
+        {
+            return null;
+        }
+
+        TierTotals totals = TierTotals.Of(state, time.GetUtcNow());
+        return new ClusterTierDocument(
+            tier?.Options.Store.Location, totals.Objects, totals.ObjectBytes, totals.Pending, totals.PendingBytes,
+            (long)totals.PendingAge.TotalMilliseconds, [.. ProblemsOf(state, totals)]);
+    }
+
+    private IEnumerable<string> ProblemsOf(ClusterMetadata state, TierTotals totals)
+    {
+        if (tier is null || state.Level < FormatLevel.Two)
+        {
+            return
+            [
+                tier is null
+                    ? "a topic has remote.storage.enable=true or segments in an object store, but this node was started without --tier"
+                    : "nothing is uploaded below format level 2: raise it with `walrus-cli cluster level 2`",
+            ];
+        }
+
+        string?[] others =
+        [
+            totals.PendingAge > tier.Options.SlowInterval
+                ? $"a segment has waited {(long)totals.PendingAge.TotalMinutes} minutes for its upload: check the store and "
+                    + "--tier-upload-rate"
+                : null,
+            state.SegmentCount >= TierPolicy.SegmentsForAgeMax
+                ? $"segment.ms is suspended, because the cluster has {state.SegmentCount} segments: use larger segments or less retention"
+                : null,
+        ];
+        return tier.Log.Problems.Concat(tier.Reader.Damage).Concat(others.OfType<string>());
+    }
+}

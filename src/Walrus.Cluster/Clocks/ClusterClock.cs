@@ -1,0 +1,50 @@
+using System.Buffers.Binary;
+using Walrus.Peers;
+
+namespace Walrus.Cluster;
+
+/// <summary>
+/// Tells the time that the clocks of a majority of the nodes have reached, so that one wrong clock cannot expire a segment which has no
+/// replicas to agree on its age. Requires format level 2.
+/// </summary>
+internal sealed class ClusterClock(IClusterView view, INodeRpcClient calls, Func<bool> doubtsClock, TimeProvider time) : IPeerRequestHandler
+{
+    private static readonly MessageKind Kind = new(2);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
+
+    /// <summary>A node that doubts its clock reports 0, which expires nothing.</summary>
+    private long Own => doubtsClock() ? 0 : Math.Max(time.GetUtcNow().ToUnixTimeMilliseconds(), 0);
+
+    public void RegisterWith(PeerServices services) => services.OnRequest(ClusterChannels.Notices, Kind, this);
+
+    /// <inheritdoc/>
+    public ValueTask<PeerReply> HandleAsync(PeerMessage request, CancellationToken cancellationToken)
+    {
+        byte[] response = new byte[sizeof(long)];
+        BinaryPrimitives.WriteInt64LittleEndian(response, Own);
+        return new(PeerReply.Answer(response));
+    }
+
+    /// <summary>Returns null if no majority responds and trusts its clock.</summary>
+    public async Task<EntryTimestamp?> ReadAsync(CancellationToken cancellationToken)
+    {
+        long[] clocks = await Task.WhenAll(view.State.Nodes.Values
+            .Where(static node => node.Status is NodeStatus.Alive or NodeStatus.Draining)
+            .Select(node => AskAsync(node.Id, cancellationToken)));
+        return clocks.OrderDescending().ElementAtOrDefault(clocks.Length / 2) is > 0 and var now ? new EntryTimestamp(now) : null;
+    }
+
+    private async Task<long> AskAsync(NodeId node, CancellationToken cancellationToken)
+    {
+        if (node == view.Own.Node)
+        {
+            return Own;
+        }
+
+        using NodeResponse response =
+            await calls.AskAsync(node, ClusterChannels.Notices, Kind, PeerPayload.Empty, Timeout, cancellationToken);
+        return response is { Fate: NodeResponseStatus.Answered, Payload.Length: sizeof(long) }
+            ? BinaryPrimitives.ReadInt64LittleEndian(response.Payload.Span)
+            : 0;
+    }
+}

@@ -1,0 +1,26 @@
+using System.Globalization;
+
+namespace Walrus.Cluster;
+
+/// <summary>A tiered topic's settings. The names are Kafka's. A null limit never drops replicas before retention deletes them.</summary>
+internal sealed record TierSettings(long? LocalRetentionMs, long? LocalRetentionBytes, long SegmentMs)
+{
+    public const string Enable = "remote.storage.enable";
+    public const string DisableCopy = "remote.log.copy.disable";
+    public const string LocalAge = "local.retention.ms";
+    public const string LocalBytes = "local.retention.bytes";
+
+    /// <summary>One day instead of Kafka's week, because only sealed segments are uploaded.</summary>
+    public const long SegmentMsDefault = 86_400_000;
+
+    /// <summary>Returns null unless the topic's segments are to be uploaded.</summary>
+    public static TierSettings? Of(ExtraTopicSettings topic)
+    {
+        return topic.Find(Enable) == "true" && topic.Find(DisableCopy) != "true"
+            ? new TierSettings(Find(LocalAge), Find(LocalBytes), Find(CompactionSettings.SegmentAge) ?? SegmentMsDefault)
+            : null;
+
+        long? Find(string name) =>
+            long.TryParse(topic.Find(name), CultureInfo.InvariantCulture, out long value) && value >= 0 ? value : null;
+    }
+}

@@ -1,0 +1,66 @@
+using System.Collections.Concurrent;
+using Walrus.ObjectStorage;
+
+namespace Walrus.Cluster;
+
+/// <summary>Drops the replicas of uploaded segments that are beyond their topic's local retention. Runs on the metadata leader.</summary>
+internal sealed class LocalRetention(TierDependencies parts, TierOwnership ownership)
+{
+    public const string Operation = "check before dropping replicas";
+
+    private readonly ConcurrentDictionary<SegmentId, SegmentObject> _lost = new();
+
+    /// <summary>The segments whose objects were found missing or truncated. They keep their replicas and need a new object.</summary>
+    public IEnumerable<SegmentId> Lost
+    {
+        get
+        {
+            foreach ((SegmentId id, SegmentObject stored) in _lost)
+            {
+                _ = parts.View.State.FindPartition(id.Partition)?.Find(id.Number)?.Object != stored && _lost.TryRemove(id, out _);
+            }
+
+            return _lost.Keys.OrderBy(static id => (id.Partition, id.Number.Value));
+        }
+    }
+
+    public async Task<bool> DropAsync(CancellationToken cancellationToken)
+    {
+        (ClusterMetadata state, EntryTimestamp now) = (parts.View.State, parts.Now);
+        (SegmentId Id, SegmentObject Object)[] expired =
+        [
+            .. (from item in TierPolicy.PartitionsOf(state)
+                from segment in TierPolicy.Expired(item.Partition, item.Settings, now)
+                let id = new SegmentId(item.Id, segment.Number)
+                where _lost.GetValueOrDefault(id) != segment.Object
+                select (id, segment.Object!)).Take(DropReplicas.CountMax),
+        ];
+        if (expired.Length == 0)
+        {
+            parts.Log.Forget(Operation);
+            return true;
+        }
+
+        return await ownership.CheckAsync(mayClaim: false, cancellationToken) is not null && await parts.TryAsync(Operation, async () =>
+        {
+            List<StoredSegment> present = [];
+            foreach ((SegmentId id, SegmentObject stored) in expired)
+            {
+                string key = $"{stored.KeyOf(state.FindTopic(id.Partition.Topic)!.Uuid, id.Partition.Number, id.Number)}";
+                if (await parts.Store.GetLengthAsync(key, cancellationToken) == stored.Length)
+                {
+                    present.Add(new StoredSegment(id.Partition, id.Number, stored.Generation));
+                }
+                else if (parts.View.State.FindPartition(id.Partition)?.Find(id.Number)?.Object == stored)
+                {
+                    _lost[id] = stored;
+                    parts.Log.Damaged($"{parts.Store.NameOf(key)} is missing or truncated, and its segment will be uploaded again");
+                }
+            }
+
+            // A command that fails is decided again at the next check.
+            _ = present.Count > 0 && (await parts.Proposer.ProposeAsync(new DropReplicas([.. present]), cancellationToken)).IsSuccess;
+            return null;
+        });
+    }
+}

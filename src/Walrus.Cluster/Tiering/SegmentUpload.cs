@@ -1,0 +1,142 @@
+using System.Buffers;
+using System.Runtime.CompilerServices;
+using Walrus.ObjectStorage;
+using Walrus.Storage;
+
+namespace Walrus.Cluster;
+
+/// <summary>One attempt to upload a sealed segment: writes an object, reads it back, and only then names it in the metadata.</summary>
+internal sealed class SegmentUpload(TierDependencies parts, RepairThrottle throttle, TopicMetadata topic, SegmentId id)
+{
+    private readonly PartitionMetadata _partition = topic.Find(id.Partition.Number)!;
+    private readonly List<ObjectChunk> _chunks = [];
+    private byte[] _tail = [];
+    private long _records;
+
+    public SegmentKey Key { get; } = new(
+        topic.Uuid.Value,
+        id.Partition.Number,
+        id.Number,
+        (topic.Find(id.Partition.Number)!.Find(id.Number)!.Object?.Generation ?? 0) + 1,
+        BitConverter.ToInt64(parts.Options.NewId().ToByteArray()) & (Limits.MetadataNumberMax - 1));
+
+    private SegmentMetadata Segment => _partition.Find(id.Number)!;
+
+    private long BatchBytes => _chunks is [.., var last] ? last.Position + last.Bytes : 0;
+
+    private EntryTimestamp Latest =>
+        new(Math.Clamp(_chunks.Max(static chunk => chunk.Latest.UnixMilliseconds), 0, Limits.MetadataNumberMax));
+
+    /// <summary>Returns an error message, or null once the metadata has accepted or rejected the object.</summary>
+    /// <exception cref="ObjectStoreException">A request to the store failed.</exception>
+    public async Task<string?> RunAsync(CancellationToken cancellationToken)
+    {
+        // A segment from format level 0 has no arrival times. Its retention then counts from now.
+        SegmentTimes? known = Segment.Facts.Times ?? (await parts.Clock.ReadAsync(cancellationToken) is { } now ? new(now, now) : null);
+        if (known is not { } times)
+        {
+            return "too few nodes are reachable and trust their clocks";
+        }
+
+        await parts.Store.PutAsync($"{Key}", WriteAsync(times, cancellationToken), cancellationToken);
+        bool isIntact = false;
+        try
+        {
+            isIntact = await VerifyAsync(cancellationToken);
+        }
+        finally
+        {
+            // No commit can name an object that was never proposed.
+            await (isIntact ? Task.CompletedTask : parts.Store.DeleteAsync($"{Key}", cancellationToken)).Quietly();
+        }
+
+        if (!isIntact)
+        {
+            return $"{parts.Store.NameOf($"{Key}")} differs from what was uploaded: check the object store";
+        }
+
+        SegmentObject stored = new(Key.Generation, Key.Id, BatchBytes + _tail.Length, _chunks.Count, Latest);
+        StoreSegment command = new(id.Partition, id.Number, stored, new SealedSegmentStats(BatchBytes, times));
+        while ((await parts.Proposer.ProposeAsync(command, cancellationToken)).Fate == ProposalStatus.Unknown)
+        {
+            await Task.Delay(Limits.RolloverRetryPause, parts.Time, cancellationToken);
+        }
+
+        parts.Log.Uploaded(stored.Length);
+        return null;
+    }
+
+    private async IAsyncEnumerable<ReadOnlyMemory<byte>> WriteAsync(
+        SegmentTimes times, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        (Offset first, Offset end) = (Offset.Max(Segment.Base, _partition.Start), Segment.SealedEnd!.Value);
+        for (Offset next = first; next < end; next = _chunks[^1].End)
+        {
+            PartitionRead read = await parts.Reader.ReadStoredAsync(id, next, Limits.SegmentPieceBytesMax, cancellationToken);
+            if (read.Fate != PartitionReadStatus.Entries)
+            {
+                throw new ObjectStoreException($"cannot upload segment {parts.View.State.NameOf(id)}: {read.Reason ?? "it has changed"}");
+            }
+
+            Index(read.Batches.Span);
+            yield return read.Batches;
+            read.Lent?.LetGo();
+            await throttle.WaitAsync(read.Batches.Length, cancellationToken);
+            await Task.Yield(); // Local reads complete synchronously and would otherwise hold a pool thread.
+        }
+
+        bool isCompacted = _partition.Compaction.Last?.Segment == id.Number;
+        yield return _tail =
+            SegmentIndex.Encode(Key, new(first, end, _records, Latest, times.First, times.Last, _chunks.Count, isCompacted), _chunks);
+    }
+
+    /// <summary>Adds batches to the last chunk, or to new ones.</summary>
+    private void Index(ReadOnlySpan<byte> batches)
+    {
+        for (ReadOnlySpan<byte> rest = batches; RecordBatches.TryTake(ref rest, out BatchSummary batch); batches = rest)
+        {
+            ReadOnlySpan<byte> bytes = batches[..^rest.Length];
+            if (_chunks is not [.., var open] || open.Bytes + bytes.Length > parts.Options.ChunkBytes)
+            {
+                _chunks.Add(new ObjectChunk(batch.Next, BatchBytes, 0, batch.Time, 0));
+            }
+
+            ObjectChunk chunk = _chunks[^1];
+            _chunks[^1] = chunk with
+            {
+                End = batch.Next,
+                Bytes = chunk.Bytes + bytes.Length,
+                Latest = batch.Time > chunk.Latest ? batch.Time : chunk.Latest,
+                Checksum = Crc32C.Append(chunk.Checksum, bytes),
+            };
+            _records += batch.Count;
+        }
+    }
+
+    private async Task<bool> VerifyAsync(CancellationToken cancellationToken)
+    {
+        // The extra byte detects an object that is too long.
+        byte[] tail = new byte[_tail.Length + 1];
+        if (await parts.Store.ReadAsync($"{Key}", BatchBytes, tail, cancellationToken) != _tail.Length
+            || !tail.AsSpan().StartsWith(_tail) || SegmentIndex.TryReadChunks(Key, _tail, BatchBytes + _tail.Length) is null)
+        {
+            return false;
+        }
+
+        foreach (ObjectChunk[] chunks in _chunks.Chunk(4))
+        {
+            int bytes = chunks.Sum(static chunk => chunk.Bytes);
+            byte[] buffer = ArrayPool<byte>.Shared.Rent(bytes);
+            bool isIntact = await parts.Store.ReadAsync($"{Key}", chunks[0].Position, buffer.AsMemory(0, bytes), cancellationToken) == bytes
+                && chunks.All(
+                    chunk => Crc32C.Compute(buffer.AsSpan((int)(chunk.Position - chunks[0].Position), chunk.Bytes)) == chunk.Checksum);
+            ArrayPool<byte>.Shared.Return(buffer);
+            if (!isIntact)
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+}

@@ -1,0 +1,184 @@
+using Walrus.ObjectStorage;
+
+namespace Walrus.Cluster;
+
+/// <summary>
+/// Runs tiered storage on one node (docs/internals/decisions/0036-tiered-storage.md). Every node rolls over and uploads its own segments.
+/// The metadata leader also drops replicas, sweeps and writes manifests. Sends no request until a topic is tiered.
+/// </summary>
+internal sealed class TierController
+{
+    private const string Upload = "upload";
+    private const int UploadsMax = 2;
+
+    private readonly TierDependencies _parts;
+    private readonly ILedSegments _led;
+    private readonly RolloverMonitor _rollover;
+    private readonly Func<bool> _leads;
+    private readonly TriggeredLoop _loop;
+    private readonly RepairThrottle _throttle;
+    private readonly TierSweeper _sweeper;
+    private readonly LocalRetention _retention;
+
+    /// <summary>When this node first saw each segment that is next in its partition.</summary>
+    private Dictionary<SegmentId, long> _due = [];
+    private volatile TierOwner? _owner;
+    private long? _checkedAt;
+
+    public TierController(TierDependencies parts, ILedSegments led, RolloverMonitor rollover, Func<bool> leads)
+    {
+        (_parts, _led, _rollover, _leads) = (parts, led, rollover, leads);
+        _loop = new TriggeredLoop(parts.Options.Interval, parts.Time);
+        _throttle = new RepairThrottle(parts.Options.UploadBytesPerSecond, parts.Time);
+        Ownership = new TierOwnership(parts);
+        Manifests = new TierManifests(parts);
+        _sweeper = new TierSweeper(parts, Ownership);
+        _retention = new LocalRetention(parts, Ownership);
+        parts.Log.Meter.CreateObservableGauge(
+            "walrus.tier.pending", () => Totals.PendingBytes, "By", "Bytes of the cluster's sealed segments that wait for their upload.");
+        parts.Log.Meter.CreateObservableGauge(
+            "walrus.tier.pending.age", () => (long)Totals.PendingAge.TotalSeconds, "s",
+            "Age of the oldest segment that waits for its upload.");
+    }
+
+    public TierOwnership Ownership { get; }
+
+    public TierManifests Manifests { get; }
+
+    private TierTotals Totals => TierTotals.Of(_parts.View.State, _parts.Time.GetUtcNow());
+
+    /// <summary>Runs until cancelled. Unexpected exceptions are logged and rethrown.</summary>
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        using CancellationTokenSource stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        using SegmentJobs uploads = new(UploadsMax, _parts.Options.RetryDelay, _parts.Time)
+        {
+            Ended = _loop.Trigger,
+            Failed = (_, defect) => _parts.Log.Report(Upload, defect.ToString()),
+        };
+
+        // Separate loops, so that a long sweep delays neither uploads nor the release of disk space.
+        Task[] loops =
+        [
+            uploads.RunAsync(_loop, token => CheckAsync(uploads, token), _parts.Log.Died, stop.Token),
+            RepeatAsync(DropAsync, stop.Token),
+            RepeatAsync(MaintainAsync, stop.Token),
+        ];
+        Task ended = await Task.WhenAny(loops);
+        await stop.CancelAsync();
+        await Task.WhenAll(loops).Quietly();
+        await ended;
+    }
+
+    private Task RepeatAsync(Func<CancellationToken, Task<bool>> work, CancellationToken cancellationToken)
+    {
+        return LoopAsync().ReportingDefectsAsync(_parts.Log.Died, cancellationToken);
+
+        async Task LoopAsync()
+        {
+            while (true)
+            {
+                bool isDone = _owner is null || await work(cancellationToken);
+                await Task.Delay(isDone ? _parts.Options.Interval : _parts.Options.RetryDelay, _parts.Time, cancellationToken);
+            }
+        }
+    }
+
+    private async ValueTask CheckAsync(SegmentJobs uploads, CancellationToken cancellationToken)
+    {
+        _ = await uploads.SweepAsync();
+        ClusterMetadata state = _parts.View.State;
+        if (state.Level < FormatLevel.Two || (state.TierId == Guid.Empty && !TierPolicy.PartitionsOf(state).Any()))
+        {
+            _parts.Log.Forget(TierOwnership.Operation);
+            return;
+        }
+
+        // While a new store waits to be claimed, there is neither an owner nor a problem.
+        bool isSettled = _owner is not null || _parts.Log.Problems.Count > 0;
+        if (_checkedAt is not { } at || _parts.Time.GetElapsedTime(at) >= (isSettled ? _parts.Options.RetryDelay : TimeSpan.Zero))
+        {
+            (_owner, _checkedAt) = (await Ownership.CheckAsync(_leads(), cancellationToken), _parts.Time.GetTimestamp());
+        }
+
+        if (_owner is not null)
+        {
+            state = _parts.View.State;
+            StartUploads(state, uploads);
+            OpenSegmentFacts[] old = [.. _led.Open.Where(open => TierPolicy.ShouldRoll(state, open, _parts.Now, _parts.Options.Interval))];
+            await _rollover.RollInPlaceAsync(old, RolloverReason.Age, cancellationToken);
+        }
+    }
+
+    /// <summary>Uploads each partition's oldest segment first, so that its objects never have a gap.</summary>
+    private void StartUploads(ClusterMetadata state, SegmentJobs uploads)
+    {
+        (Dictionary<SegmentId, long> due, long now) = ([], _parts.Time.GetTimestamp());
+        List<(SegmentId Id, SegmentSerial Serial)> own = [];
+        foreach ((PartitionId partition, _, PartitionMetadata chain) in TierPolicy.PartitionsOf(state))
+        {
+            if (PartitionTiers.Of(chain).Pending is [var segment, ..]
+                && TierPolicy.UploadRank(segment, _parts.View.Own.Node, _parts.View.IsLive) is { } rank)
+            {
+                // A later replica takes over from one that is live but cannot upload. Two uploads of a segment are harmless.
+                SegmentId id = new(partition, segment.Number);
+                if (_parts.Time.GetElapsedTime(due[id] = _due.GetValueOrDefault(id, now)) >= rank * _parts.Options.SlowInterval)
+                {
+                    own.Add((id, segment.Serial));
+                }
+            }
+        }
+
+        _due = due;
+        SegmentId[] wanted = [.. _retention.Lost, .. own.OrderBy(static item => item.Serial).Select(static item => item.Id)];
+        foreach (SegmentId id in wanted.Where(id => state.FindPartition(id.Partition)?.Find(id.Number) is not null))
+        {
+            _ = uploads.TryBegin(id, token => UploadAsync(state.FindTopic(id.Partition.Topic)!, id, token));
+        }
+
+        if (wanted.Length == 0)
+        {
+            _parts.Log.Forget(Upload);
+        }
+
+        if (wanted.Length == 0 && !_leads())
+        {
+            _parts.Log.Forget(TierManifests.Operation);
+        }
+    }
+
+    private async Task<bool> UploadAsync(TopicMetadata topic, SegmentId id, CancellationToken cancellationToken)
+    {
+        if (await Ownership.CheckAsync(mayClaim: false, cancellationToken) is not { } owner
+            || !await Manifests.EnsureAsync(owner, id.Partition, cancellationToken))
+        {
+            return false;
+        }
+
+        SegmentUpload upload = new(_parts, _throttle, topic, id);
+        bool isDone = await _parts.TryAsync(Upload, () => upload.RunAsync(cancellationToken));
+
+        // Removes earlier attempts, and this object if another has won or the segment is gone.
+        _sweeper.Request(upload.Key.SegmentPrefix);
+        return isDone;
+    }
+
+    private async Task<bool> DropAsync(CancellationToken cancellationToken)
+    {
+        if (_leads())
+        {
+            return await _retention.DropAsync(cancellationToken);
+        }
+
+        _parts.Log.Forget(LocalRetention.Operation);
+        return true;
+    }
+
+    private async Task<bool> MaintainAsync(CancellationToken cancellationToken)
+    {
+        bool isDone = !_leads() || !Manifests.IsDue
+            || (await Ownership.CheckAsync(mayClaim: false, cancellationToken) is { } owner
+                && await Manifests.WriteAsync(owner, cancellationToken));
+        return await _sweeper.SweepAsync(_leads(), cancellationToken) && isDone;
+    }
+}

@@ -1,0 +1,36 @@
+using Walrus.ObjectStorage;
+
+namespace Walrus.Cluster;
+
+/// <summary>The components that tiered storage uses. <c>CatchUp</c> makes the view linearizable, and returns false if that fails.</summary>
+internal sealed record TierDependencies(
+    IClusterView View,
+    IMetadataProposer Proposer,
+    PartitionReader Reader,
+    ClusterClock Clock,
+    Func<CancellationToken, ValueTask<bool>> CatchUp,
+    TierOptions Options,
+    TierLog Log,
+    TimeProvider Time)
+{
+    public IObjectStore Store => Options.Store;
+
+    public EntryTimestamp Now => new(Math.Max(Time.GetUtcNow().ToUnixTimeMilliseconds(), 0));
+
+    /// <summary>Runs an operation that returns its error message or null, and records the outcome. Returns true on success.</summary>
+    public async Task<bool> TryAsync(string operation, Func<Task<string?>> work)
+    {
+        string? problem;
+        try
+        {
+            problem = await work();
+        }
+        catch (ObjectStoreException failure)
+        {
+            problem = failure.Message;
+        }
+
+        Log.Report(operation, problem);
+        return problem is null;
+    }
+}

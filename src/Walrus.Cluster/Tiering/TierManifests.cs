@@ -1,0 +1,66 @@
+using Walrus.ObjectStorage;
+
+namespace Walrus.Cluster;
+
+/// <summary>
+/// Writes the manifests from which a lost cluster gets its topics, users, schemas and consumer offsets back. Thread-safe.
+/// </summary>
+internal sealed class TierManifests(TierDependencies parts)
+{
+    public const string Operation = "manifest upload";
+
+    private const int Kept = 3;
+
+    private readonly AsyncFifoLock _turn = new();
+    private volatile Written? _written;
+
+    /// <summary>Describes the cluster at least as it is at the call, or returns an error message. Null while the node starts.</summary>
+    public Func<Task<(byte[]? Manifest, string? Problem)>>? Describe { get; set; }
+
+    /// <summary>True if the last manifest is old, or lacks a change other than consumer offsets and log start offsets.</summary>
+    public bool IsDue => _written is not var (state, at)
+        || (parts.Time.GetElapsedTime(at) is var age && age >= parts.Options.RetryDelay
+            && (age >= parts.Options.SlowInterval || VersionsOf(state) != VersionsOf(parts.View.State)));
+
+    /// <summary>Writes a manifest unless this node's last one has the partition, without which its objects could not be adopted.</summary>
+    public Task<bool> EnsureAsync(TierOwner owner, PartitionId partition, CancellationToken cancellationToken) =>
+        _turn.RunAsync(async () => _written?.State.FindPartition(partition) is not null || await PutAsync(owner, cancellationToken));
+
+    public Task<bool> WriteAsync(TierOwner owner, CancellationToken cancellationToken) =>
+        _turn.RunAsync(() => PutAsync(owner, cancellationToken));
+
+    private static (TopicId, int, long, long, ConfigurationVersion, long) VersionsOf(ClusterMetadata state) => (
+        state.NextTopic, state.Topics.Count, state.Access.Version, state.Schemas.Revision, state.ConfigurationVersion,
+        state.Topics.Values.Sum(static topic => topic.ConfigurationVersion.Value + topic.Partitions.Length));
+
+    private async Task<bool> PutAsync(TierOwner owner, CancellationToken cancellationToken) =>
+        Describe is { } describe && await parts.TryAsync(Operation, async () =>
+        {
+            ClusterMetadata state = parts.View.State;
+            (byte[]? manifest, string? problem) = await describe().WaitAsync(cancellationToken);
+            if (manifest is null)
+            {
+                return $"cannot describe the cluster for its manifest: {problem}";
+            }
+
+            await parts.Store.PutAsync(owner.ManifestKey(state.Version.Value, parts.Time.GetUtcNow()), manifest, cancellationToken);
+            _written = new Written(state, parts.Time.GetTimestamp());
+            string[] keys = await parts.Store.ListAsync(TierOwner.Manifests, cancellationToken)
+                .Select(static item => item.Key).Order(StringComparer.Ordinal).ToArrayAsync(cancellationToken);
+            foreach (string key in keys.SkipLast(Kept))
+            {
+                await parts.Store.DeleteAsync(key, cancellationToken);
+            }
+
+            // An upload that is older than a completed manifest is of no use.
+            foreach (IncompleteUpload upload in await parts.Store.ListUploadsAsync(TierOwner.Manifests, cancellationToken)
+                .Where(upload => keys.Length >= Kept && string.CompareOrdinal(upload.Key, keys[^Kept]) < 0).ToArrayAsync(cancellationToken))
+            {
+                await parts.Store.AbortAsync(upload, cancellationToken);
+            }
+
+            return null;
+        });
+
+    private sealed record Written(ClusterMetadata State, long At);
+}

@@ -1,0 +1,80 @@
+using Walrus.ObjectStorage;
+
+namespace Walrus.Cluster;
+
+/// <summary>
+/// Checks that the object store belongs to this cluster, and claims an empty one. A node that fails the check neither uploads nor deletes.
+/// </summary>
+internal sealed class TierOwnership(TierDependencies parts)
+{
+    public const string Operation = "ownership check";
+
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
+
+    private string Location => parts.Store.Location;
+
+    /// <summary>Returns the owner if this node may change the store now, and otherwise records the reason.</summary>
+    /// <param name="mayClaim">True on the metadata leader. One claimant suffices, as conditional writes are not atomic everywhere.</param>
+    /// <param name="cancellationToken">Cancels the check.</param>
+    public async Task<TierOwner?> CheckAsync(bool mayClaim, CancellationToken cancellationToken)
+    {
+        TierOwner? owner = null;
+        bool isOwn = await parts.TryAsync(Operation, async () =>
+        {
+            string? problem = null;
+            return await parts.Time.WithinAsync(
+                Timeout, async token => (owner, problem) = await ReadAsync(mayClaim, token).WaitAsync(token), cancellationToken)
+                ? problem
+                : $"{Location} did not respond within {Timeout.TotalSeconds} s";
+        });
+        return isOwn ? owner : null;
+    }
+
+    /// <summary>Binds the cluster to a store that <c>restore --adopt</c> has given to it. Returns an error message, or null.</summary>
+    /// <exception cref="ObjectStoreException">The store cannot be read.</exception>
+    public async Task<string?> BeginAdoptionAsync(CancellationToken cancellationToken) =>
+        await TierOwner.ReadAsync(parts.Store, cancellationToken) is not { IsAdopting: true } owner
+        || owner.Cluster != parts.View.State.Cluster.ToString()
+            ? $"this node's --tier is {Location}, which is not the store that is being adopted"
+            : parts.View.State.TierId == owner.Tier ? null
+            : await parts.Proposer.ProposeAsync(new BindTier(owner.Tier), cancellationToken) is { IsSuccess: false } failed
+            ? failed.Describe()
+            : null;
+
+    /// <summary>Returns neither an owner nor a problem while a new store waits for the metadata leader to claim it.</summary>
+    private async Task<(TierOwner? Owner, string? Problem)> ReadAsync(bool mayClaim, CancellationToken cancellationToken)
+    {
+        ClusterMetadata state = parts.View.State;
+        if (parts.Options.IsPrivate && state.Nodes.Values.Count(static node => node.Status != NodeStatus.Removed) > 1)
+        {
+            return (null, $"only this node can read {Location}: give all nodes one shared object store");
+        }
+
+        TierOwner? owner = await TierOwner.ReadAsync(parts.Store, cancellationToken);
+        if (owner is null && state.TierId == Guid.Empty)
+        {
+            // The sweeper would delete the objects of a tier that has lost its owner object.
+            if (await parts.Store.ListAsync("", cancellationToken).AnyAsync(static item => item.Key != TierOwner.Key, cancellationToken))
+            {
+                return (null, $"{Location} contains other objects: set --tier to an empty prefix or directory");
+            }
+
+            byte[] claim = new TierOwner(state.Cluster.ToString(), parts.Options.NewId(), Epoch: 0, IsAdopting: false).Encode();
+            _ = mayClaim && await parts.Store.TryCreateAsync(TierOwner.Key, claim, cancellationToken);
+            owner = await TierOwner.ReadAsync(parts.Store, cancellationToken);
+        }
+
+        if (mayClaim && state.TierId == Guid.Empty && owner?.Cluster == state.Cluster.ToString())
+        {
+            _ = await parts.Proposer.ProposeAsync(new BindTier(owner.Tier), cancellationToken);
+        }
+
+        state = parts.View.State;
+        return owner is not null && owner.Cluster != state.Cluster.ToString()
+            ? (null, $"{Location} belongs to cluster {owner.Cluster}: change --tier, or rebuild that cluster with `restore --adopt`")
+            : owner is { IsAdopting: true } ? (null, $"the adoption of {Location} is not complete: finish `restore --adopt`")
+            : state.TierId == Guid.Empty ? (null, null)
+            : owner?.Tier != state.TierId ? (null, $"{Location} is not this cluster's object store: set the same --tier on all nodes")
+            : (owner, null);
+    }
+}

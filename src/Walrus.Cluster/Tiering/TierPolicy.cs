@@ -1,0 +1,118 @@
+using System.Runtime.CompilerServices;
+using Walrus.ObjectStorage;
+
+namespace Walrus.Cluster;
+
+/// <summary>Where the sealed records of one version of a partition are. Segments are oldest first.</summary>
+/// <param name="Local">The segments with records and replicas.</param>
+/// <param name="Pending">Those of them that have no object.</param>
+/// <param name="LocalBytes">The size of one replica of <paramref name="Local"/>.</param>
+/// <param name="Objects">The number of objects.</param>
+/// <param name="ObjectBytes">The size of the objects.</param>
+internal sealed record PartitionTiers(SegmentMetadata[] Local, SegmentMetadata[] Pending, long LocalBytes, long Objects, long ObjectBytes)
+{
+    private static readonly ConditionalWeakTable<PartitionMetadata, PartitionTiers> Known = [];
+
+    /// <summary>Visits the segments once for each version of the partition.</summary>
+    public static PartitionTiers Of(PartitionMetadata partition) => Known.GetValue(partition, static partition =>
+    {
+        SegmentMetadata[] local =
+            [.. partition.Segments.Where(segment => !segment.IsRemote && segment.SealedEnd > Offset.Max(segment.Base, partition.Start))];
+        return new PartitionTiers(
+            local,
+            [.. local.Where(static segment => segment.Object is null)],
+            local.Sum(static segment => segment.KnownBytes ?? 0),
+            partition.Segments.Count(static segment => segment.Object is not null),
+            partition.Segments.Sum(static segment => segment.Object?.Length ?? 0));
+    });
+}
+
+/// <summary>Decides which segments are rolled over, uploaded and dropped, and which objects are obsolete.</summary>
+internal static class TierPolicy
+{
+    /// <summary>Rollovers by age stop at half of the segment limit, which leaves the rest for rollovers by size.</summary>
+    public const long SegmentsForAgeMax = Limits.ClusterSegmentsRolloverMax / 2;
+
+    /// <summary>Returns null unless the topic's segments are to be uploaded.</summary>
+    public static TierSettings? SettingsOf(TopicMetadata? topic) =>
+        topic is { IsInternal: false } ? TierSettings.Of(topic.Configuration.Kept) : null;
+
+    /// <summary>The partitions whose segments are to be uploaded.</summary>
+    public static IEnumerable<(PartitionId Id, TierSettings Settings, PartitionMetadata Partition)> PartitionsOf(ClusterMetadata state) =>
+        from topic in state.Topics.Values
+        let settings = SettingsOf(topic)
+        where settings is not null
+        from item in topic.Partitions.Index()
+        select (topic.PartitionId(item.Index), settings, item.Item);
+
+    public static bool ShouldRoll(ClusterMetadata state, OpenSegmentFacts open, EntryTimestamp now, TimeSpan minAge) =>
+        open is { Entries: > 0, IsStuck: false, FirstAppend: { } first }
+        && state.SegmentCount < SegmentsForAgeMax
+        && SettingsOf(state.FindTopic(open.Partition.Topic)) is { } settings
+        && now.UnixMilliseconds - first.UnixMilliseconds >= Math.Max(settings.SegmentMs, minAge.TotalMilliseconds);
+
+    /// <summary>
+    /// Returns a node's place in the order in which live replicas try to upload a segment, or null if it is no replica. The order rotates
+    /// with the segment's serial, which spreads the work.
+    /// </summary>
+    public static int? UploadRank(SegmentMetadata segment, NodeId node, Func<NodeId, bool> isLive)
+    {
+        int first = (int)(segment.Serial.Value % segment.Replicas.Count);
+        NodeId[] order = [.. segment.Replicas.Nodes[first..].Concat(segment.Replicas.Nodes[..first]).Where(isLive)];
+        return Array.IndexOf(order, node) is >= 0 and var rank ? rank : null;
+    }
+
+    /// <summary>
+    /// Returns the uploaded segments that are beyond the local retention. The open segment does not count towards its size.
+    /// </summary>
+    public static IEnumerable<SegmentMetadata> Expired(PartitionMetadata partition, TierSettings settings, EntryTimestamp now)
+    {
+        PartitionTiers tiers = PartitionTiers.Of(partition);
+        long newerBytes = tiers.LocalBytes;
+        foreach (SegmentMetadata segment in tiers.Local)
+        {
+            newerBytes -= segment.KnownBytes ?? 0;
+            if (segment is not { Object: not null, Facts.Times.Last: var last }
+                || !(newerBytes >= settings.LocalRetentionBytes
+                    || now.UnixMilliseconds - last.UnixMilliseconds >= settings.LocalRetentionMs))
+            {
+                yield break;
+            }
+
+            if (!partition.HoldsProducerState(segment))
+            {
+                yield return segment;
+            }
+        }
+    }
+
+    /// <summary>
+    /// True if no commit can ever name the object. <paramref name="topic"/> is the topic with the key's UUID in metadata that is at least
+    /// as new as the listing, or null.
+    /// </summary>
+    public static bool IsObsolete(SegmentKey key, TopicMetadata? topic)
+    {
+        if (topic?.Find(key.Partition) is not { } partition)
+        {
+            return topic is null;
+        }
+
+        // A rebuild needs the inputs of a compaction pass until the output is uploaded.
+        return key.Segment.Value < partition.First.Number.Value
+            ? !(partition is { CompactedEnd: not null, First.Object: null } && SettingsOf(topic) is not null)
+            : partition.Find(key.Segment)?.Object is { } named && named.Generation >= key.Generation && named.Id != key.Id;
+    }
+
+    /// <summary>Returns the key prefixes under which a change of the metadata has made objects obsolete.</summary>
+    public static IEnumerable<string> PrefixesToSweep(ClusterMetadata before, ClusterMetadata after) =>
+        (from id in after.PartitionsChangedSince(before)
+         let old = before.FindTopic(id.Topic)
+         let topic = after.FindTopic(id.Topic)
+         let was = old?.Find(id.Number)
+         where SettingsOf(old) is not null || SettingsOf(topic) is not null || (was is not null && PartitionTiers.Of(was).Objects > 0)
+         let now = topic?.Find(id.Number)
+         where now is null || now.First.Number != (was?.First.Number ?? SegmentNumber.First)
+             || (now.CompactedEnd is not null && now.First.Object != was?.First.Object)
+         select topic is null ? SegmentKey.PrefixOf(old.Uuid.Value) : SegmentKey.PrefixOf(topic.Uuid.Value, id.Number))
+        .Distinct(StringComparer.Ordinal);
+}

@@ -1,0 +1,82 @@
+using System.Collections.Concurrent;
+using Walrus.ObjectStorage;
+
+namespace Walrus.Cluster;
+
+/// <summary>Deletes obsolete objects and abandoned uploads. Keys that it cannot parse are left alone.</summary>
+internal sealed class TierSweeper(TierDependencies parts, TierOwnership ownership)
+{
+    private readonly ConcurrentDictionary<string, long> _requests = new(StringComparer.Ordinal);
+    private ClusterMetadata? _swept;
+    private long _sweptAllAt;
+
+    /// <summary>Adds a key prefix to the next sweep. Thread-safe.</summary>
+    public void Request(string prefix) => _requests.AddOrUpdate(prefix, 1, static (_, count) => count + 1);
+
+    /// <summary>
+    /// Sweeps the requested prefixes. The metadata leader also sweeps what has changed since its last call. It sweeps everything at first,
+    /// daily, and after a node has restarted, which may have abandoned an upload. Not thread-safe.
+    /// </summary>
+    public async Task<bool> SweepAsync(bool isLeader, CancellationToken cancellationToken)
+    {
+        ClusterMetadata state = parts.View.State;
+        bool isAll = !ReferenceEquals(_swept?.Nodes, state.Nodes) || parts.Time.GetElapsedTime(_sweptAllAt) >= parts.Options.SweepInterval;
+        foreach (string prefix in !isLeader ? [] : isAll ? [SegmentKey.Root] : TierPolicy.PrefixesToSweep(_swept!, state))
+        {
+            Request(prefix);
+        }
+
+        (_swept, _sweptAllAt) = (isLeader ? state : null, isAll ? parts.Time.GetTimestamp() : _sweptAllAt);
+        foreach (KeyValuePair<string, long> request in _requests.ToArray().OrderBy(static request => request.Key, StringComparer.Ordinal))
+        {
+            if (!await SweepAsync(request.Key, cancellationToken))
+            {
+                return false;
+            }
+
+            _ = _requests.TryRemove(request); // Keeps a prefix that was requested again meanwhile.
+        }
+
+        return true;
+    }
+
+    private Task<bool> SweepAsync(string prefix, CancellationToken cancellationToken) => parts.TryAsync("sweep", async () =>
+    {
+        Func<string, bool> isObsolete = TestOf(parts.View.State);
+        IncompleteUpload[] uploads = await parts.Store.ListUploadsAsync(prefix, cancellationToken)
+            .Where(upload => isObsolete(upload.Key)).ToArrayAsync(cancellationToken);
+        string[] keys = await parts.Store.ListAsync(prefix, cancellationToken)
+            .Select(static item => item.Key).Where(isObsolete).ToArrayAsync(cancellationToken);
+        if (keys.Length + uploads.Length == 0)
+        {
+            return null;
+        }
+
+        // The order matters: metadata that is read after the listing and after a completed adoption knows every listed topic.
+        if (await ownership.CheckAsync(mayClaim: false, cancellationToken) is null || !await parts.CatchUp(cancellationToken))
+        {
+            return "obsolete objects are kept while the store or the metadata leader is unavailable";
+        }
+
+        isObsolete = TestOf(parts.View.State);
+        foreach (IncompleteUpload upload in uploads.Where(upload => isObsolete(upload.Key)))
+        {
+            await parts.Store.AbortAsync(upload, cancellationToken);
+            parts.Log.Swept();
+        }
+
+        foreach (string key in keys.Where(isObsolete))
+        {
+            await parts.Store.DeleteAsync(key, cancellationToken);
+            parts.Log.Swept();
+        }
+
+        return null;
+    });
+
+    private static Func<string, bool> TestOf(ClusterMetadata state)
+    {
+        ILookup<Guid, TopicMetadata> topics = state.Topics.Values.ToLookup(static topic => topic.Uuid.Value);
+        return text => SegmentKey.TryParse(text) is { } key && TierPolicy.IsObsolete(key, topics[key.Topic].FirstOrDefault());
+    }
+}

@@ -1,0 +1,66 @@
+using System.CommandLine;
+using Walrus.Broker.Configuration;
+using Walrus.Cluster;
+using Walrus.ObjectStorage;
+using Walrus.ObjectStorage.Azure;
+using Walrus.ObjectStorage.S3;
+
+namespace Walrus.Node.Options;
+
+/// <summary>The flags of tiered storage.</summary>
+internal sealed class TierFlags
+{
+    private readonly Option<string?> _location = Flags.Flag<string?>(
+        "--tier",
+        "URL",
+        "Object store for tiered topics, the same on all nodes: s3://BUCKET/PREFIX, azure://ACCOUNT/CONTAINER/PREFIX or a shared "
+            + "directory.",
+        null, "a URL or a path", Flags.TryNotEmpty);
+
+    private readonly Option<Uri?> _endpoint = Flags.Flag<Uri?>(
+        "--tier-endpoint", "URL", "URL of the service behind --tier (default: Amazon's or Azure's).", null,
+        ObjectStoreSettings.EndpointRule, ObjectStoreSettings.TryParseEndpoint);
+
+    private readonly Option<string?> _credentials = Flags.Flag<string?>(
+        "--tier-credentials", "FILE|default", "File with the keys for --tier, or default for the credentials of the environment.", null,
+        "a path or default", Flags.TryNotEmpty);
+
+    private readonly Option<long> _cacheBytes = Flags.Number(
+        "--tier-cache-bytes", "BYTES", "Memory for data that is read from --tier.", TierOptions.CacheBytesDefault, 8 << 20, 1L << 40);
+
+    private readonly Option<long> _uploadRate = Flags.Number(
+        "--tier-upload-rate", "BYTES", "Limit of this node's uploads to --tier, in bytes per second.",
+        TierOptions.UploadBytesPerSecondDefault, 1024, 1L << 40);
+
+    public Option[] All => [_location, _endpoint, _credentials, _cacheBytes, _uploadRate];
+
+    /// <summary>Opens the object store without sending a request, or returns a usage error.</summary>
+    public OptionsOutcome Apply(ParseResult parsed, NodeOptions options)
+    {
+        ObjectStoreSettings settings =
+            new(parsed.GetValue(_location) ?? "") { Endpoint = parsed.GetValue(_endpoint), Credentials = parsed.GetValue(_credentials) };
+        if (settings.Location.Length == 0)
+        {
+            return settings is { Endpoint: null, Credentials: null }
+                ? new OptionsOutcome.Run(options)
+                : new OptionsOutcome.UsageError("--tier-endpoint and --tier-credentials require --tier.");
+        }
+
+        try
+        {
+            IObjectStore store = settings.Open(static s3 => new S3ObjectStore(s3), static azure => new AzureObjectStore(azure));
+            return new OptionsOutcome.Run(options with
+            {
+                Tier = new TierOptions(store, Guid.NewGuid)
+                {
+                    CacheBytes = parsed.GetValue(_cacheBytes),
+                    UploadBytesPerSecond = parsed.GetValue(_uploadRate),
+                },
+            });
+        }
+        catch (ObjectStoreException invalid)
+        {
+            return new OptionsOutcome.UsageError($"--tier: {invalid.Message.TrimEnd('.')}.");
+        }
+    }
+}

@@ -1,0 +1,152 @@
+using Walrus.Cluster.Tests.Compaction;
+using Walrus.ObjectStorage;
+using static Walrus.Cluster.Tests.Compaction.CompactedScene;
+using static Walrus.Cluster.Tests.Scene;
+
+namespace Walrus.Cluster.Tests.Tiering;
+
+/// <summary>The metadata commands and the decisions of tiered storage.</summary>
+public sealed class TierRuleTests
+{
+    private static readonly SealedSegmentStats Facts = new(100, new SegmentTimes(default, default));
+
+    [Fact]
+    public void StoreSegment_OfTwoUploaders_NamesTheFirst_AndMakesOnlyTheOtherObsolete()
+    {
+        Scene scene = Tiered(ends: [10]);
+        IsObsolete(scene, segment: 1, generation: 1, id: 2).ShouldBeFalse("its commit may still arrive");
+
+        scene.Does(Store(1, id: 1));
+
+        scene.IsAlreadyApplied(Store(1, id: 1));
+        scene.Refuses(Store(1, id: 2), MetadataError.ObjectChanged);
+        scene.Refuses(Store(2), MetadataError.SegmentNotSealed);
+        (IsObsolete(scene, 1, 1, id: 1), IsObsolete(scene, 1, 1, id: 2), IsObsolete(scene, 1, 2, id: 3)).ShouldBe((false, true, false));
+        scene.Does(Store(1, generation: 2, id: 3));
+        scene.Refuses(Store(1, id: 1), MetadataError.ObjectChanged);
+        IsObsolete(scene, 1, 1, id: 1).ShouldBeTrue();
+    }
+
+    [Fact]
+    public void TierCommands_AtLevel1_AreRejected()
+    {
+        Scene scene = Tiered(ends: [10], level: 1);
+
+        scene.Refuses(Store(1), MetadataError.UnknownCommand);
+        scene.Refuses(new BindTier(Seed), MetadataError.UnknownCommand);
+        CommandLevels.Fit(Create("a", On(1)) with { Uuid = TopicUuid.Of(Seed), Starts = [default], FirstSegments = [Segment(2)] }, new(1))
+            .ShouldBeNull();
+    }
+
+    [Fact]
+    public void DropReplicas_WithoutTheSeenObjectOrOfTheProducerState_KeepsThem()
+    {
+        Scene scene = Tiered(ends: []);
+        MarkOpenSegment(scene);
+        scene.Roll(10);
+        scene.IsAlreadyApplied(Drop(1));
+        scene.Does(Store(1));
+        scene.IsAlreadyApplied(Drop(1));
+
+        MarkOpenSegment(scene);
+
+        scene.IsAlreadyApplied(Drop(1, generation: 2));
+        scene.Does(Drop(1));
+        scene.Refuses(new SetReplicas(Id, Segment(1), Nodes(1, 2, 3), Nodes(1, 2)), MetadataError.ReplicasChanged);
+        NodeUse.Count(scene.State, new NodeId(1)).ShouldBe(1);
+        RepairPolicy.Decide(scene.State, static _ => default, default, 10).ShouldBeEmpty();
+    }
+
+    [Theory]
+    [InlineData(null, null, 0)]
+    [InlineData(null, 0L, 2)]
+    [InlineData(null, 200L, 1)]
+    [InlineData(null, 201L, 0)]
+    [InlineData(1_000L, null, 2)]
+    [InlineData(1_001L, null, 0)]
+    public void LocalRetention_OfThreeSegmentsWithTwoObjects_ExpiresTheOldestUploadedOnes(long? ms, long? bytes, int expired)
+    {
+        Scene scene = Tiered(ends: [10, 20, 30]);
+        scene.Does(Store(1));
+        scene.Does(Store(2));
+
+        TierPolicy.Expired(scene.Chain(1), new TierSettings(ms, bytes, 1), new EntryTimestamp(1_000))
+            .Select(static segment => segment.Number.Value).ShouldBe(Enumerable.Range(1, expired));
+    }
+
+    [Fact]
+    public void CompactionInputs_UntilTheOutputIsUploaded_AreNotObsolete()
+    {
+        Scene scene = Tiered(ends: [10], policy: "compact");
+        scene.Does(Store(1));
+        scene.Does(Drop(1));
+        scene.Compact(Finish(slot: 2, cleanEnd: 10));
+        ClusterMetadata before = scene.State;
+        IsObsolete(scene, 1, 1, id: 1).ShouldBeFalse();
+
+        scene.Does(Store(2));
+
+        IsObsolete(scene, 1, 1, id: 1).ShouldBeTrue();
+        TierPolicy.PrefixesToSweep(before, scene.State).ShouldHaveSingleItem();
+    }
+
+    [Theory]
+    [InlineData(null, 1_000, null, 0)]
+    [InlineData(1_000L, 1_000, null, 0)]
+    [InlineData(1_001L, 1_000, null, 20)]
+    [InlineData(null, null, 101L, 0)]
+    [InlineData(null, null, 100L, 10)]
+    public async Task Retention_OfRemoteSegments_DeletesWholeOnesByTheClusterTime(long? now, int? ageMs, long? bytes, long start)
+    {
+        Scene scene = Tiered(ends: [10, 20]);
+        Array.ForEach<MetadataCommand>([Store(1), Store(2), Drop(1), Drop(2)], command => scene.Does(command));
+        RetentionScan scan = new(null!, null!, TimeProvider.System) { ClusterTime = now is null ? null : new(now.Value) };
+        PartitionMetadata remoteOnly = new(scene.Chain(1).Segments.RemoveAt(2));
+
+        (await scan.StartOfAsync(Id, remoteOnly, new(ageMs is null ? null : TimeSpan.FromMilliseconds(ageMs.Value), bytes), default))
+            .Value.ShouldBe(start);
+    }
+
+    [Fact]
+    public void AttachSegments_NewestFirst_BuildsAChainThatContinuesIntoTheOpenSegment()
+    {
+        Scene scene = Of(3, level: 2);
+        scene.Does(Create("a", On(1, 2, 3), On(2)) with { Uuid = TopicUuid.Of(Seed), Starts = [new(30), new(0)],
+            FirstSegments = [Segment(9), Segment(1)] });
+        PartitionId id = scene.State.FindTopic(new TopicName("a"))!.PartitionId(0);
+
+        scene.Refuses(Attach((7, 20, 29)), MetadataError.InvalidValue);
+        scene.Does(Attach((7, 20, 30)));
+        scene.IsAlreadyApplied(Attach((7, 20, 30)));
+        scene.Does(Attach((2, 0, 10), (3, 10, 20)));
+
+        PartitionMetadata chain = SnapshotCodec.Read(scene.Snapshot())!.FindPartition(id)!;
+        (chain.Start.Value, chain.RebuiltAt.Value).ShouldBe((5, 30));
+        new long[] { 5, 19, 20, 30 }.Select(offset => chain.At(new(offset))!.Number.Value).ShouldBe([2, 3, 7, 9]);
+
+        AttachSegments Attach(params (int Number, long Base, long End)[] segments) => new(
+            id, [.. segments.Select(static s => new AttachedSegment(new(s.Number), new(s.Base), new(s.End), 0, Facts, Store(1).Object))],
+            new(5));
+    }
+
+    private static Scene Tiered(long[] ends, int level = 2, string policy = "delete")
+    {
+        Scene scene = Of(3, level);
+        TopicConfiguration configuration = WithPolicy(policy);
+        scene.Does(Create(
+            "t", On(1, 2, 3)) with { Configuration = configuration with { Kept = configuration.Kept.With(TierSettings.Enable, "true")! } });
+        Array.ForEach(ends, end => scene.Roll(end));
+        return scene;
+    }
+
+    private static void MarkOpenSegment(Scene scene) =>
+        scene.Does(new MarkSequenced(Id, scene.Chain(1).Last.Number, scene.Chain(1).Last.Epoch, Life(1)));
+
+    private static StoreSegment Store(int segment, int generation = 1, long id = 1) =>
+        new(Id, Segment(segment), new SegmentObject(generation, id, 200, 1, default), Facts);
+
+    private static DropReplicas Drop(int segment, int generation = 1) => new([new(Id, Segment(segment), generation)]);
+
+    private static bool IsObsolete(Scene scene, int segment, int generation, long id) =>
+        TierPolicy.IsObsolete(new SegmentKey(default, default, Segment(segment), generation, id), scene.State.FindTopic(Id.Topic));
+}
