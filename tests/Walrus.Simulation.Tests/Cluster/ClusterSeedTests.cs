@@ -57,6 +57,17 @@ public sealed class ClusterSeedTests
         report.Seeds.ShouldBe(count);
     }
 
+    [Fact]
+    public async Task Seeds_WithAFaultyObjectStore_KeepEveryRecordOnAReplicaOrInItsObject()
+    {
+        int count = Math.Clamp(SeedCount / 10, 4, 300);
+
+        FleetReport report = await ClusterProgram.Fleet().RunAsync(TierPlan.FirstSeed, count, nameof(Mistake), 1, CancellationToken.None);
+
+        report.Failures.ShouldBeEmpty("replay one with: make simulate-cluster SEED=n");
+        report.Seeds.ShouldBe(count);
+    }
+
     [Theory]
     [InlineData(TransactionPlan.FirstSeed)]
     [InlineData(ConsumerGroupWorkload.FirstSeed)]

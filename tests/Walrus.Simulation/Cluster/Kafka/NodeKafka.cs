@@ -17,7 +17,7 @@ internal sealed class NodeKafka : IDataPlane
     public NodeKafka(SimNode node, NodeData data, SegmentPeers peers, INodeRpcClient calls, KafkaMistake? mistake)
     {
         (Segments, Router) = (data.Segments, data.Router);
-        Reader = new PartitionReader(node.View, peers, Segments, peers.Log, node.Clock);
+        Reader = new PartitionReader(node.View, peers, Segments, peers.Log, node.Clock) { Remote = data.Remote };
         Ends = new CommittedEnds(node.View, peers, node.Clock);
         Committed = new CommittedReader(Reader, node.View, node.Clock);
         KafkaRelay = new CoordinatorRelay(node.View, calls);

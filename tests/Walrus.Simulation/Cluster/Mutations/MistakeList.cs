@@ -66,6 +66,8 @@ internal static class MistakeList
         new OmitsAbortedTransactions(),
         new ReportsOpenRecordsAsStable(),
         new AssumesRevocation(),
+        new TrustsUploads(),
+        new DeletesAllAttempts(),
     ];
 
     /// <summary>The seeds that found those that take more than ten: a search begins there, and then goes on from 1.</summary>

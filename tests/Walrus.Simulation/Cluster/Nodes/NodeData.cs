@@ -24,6 +24,8 @@ internal sealed class NodeData
     private readonly PeerRpcClient _calls = new();
     private readonly Scrubber? _scrubber;
     private readonly LogCompactor? _compactor;
+    private readonly ClusterClock _clock;
+    private readonly TierController? _tiering;
 
     public NodeData(SimNode node, NodeSetting setting, Func<bool> leads)
     {
@@ -31,15 +33,7 @@ internal sealed class NodeData
         Mistake mistake = setting.Mistake;
         (SimClock time, ILoggerFactory logs) = (node.Clock, node.Logs);
         IClusterView view = node.View;
-        Segments = new SegmentHost(node.Engine, node.Life, new SegmentHostOptions
-        {
-            Fsync = FsyncSchedule.SyncEach,
-            BootId = setting.BootId,
-            ReplacesStore = setting.StoreNumber > 0 && !mistake.VouchesForNewStore,
-            HasSuccessor = partition => RolloverPolicy.HasSuccessor(view, partition),
-            Time = time,
-            Logging = logs,
-        });
+        Segments = new SegmentHost(node.Engine, node.Life, HostOptionsOf(node, setting));
         _producers = new ProducerHost(node.Engine, Segments, mistake.ProducerView(view), node.Proposer, _calls, time, logs);
         IPartitionAppender appender = mistake.Appender(Segments, setting);
         Router = setting.World.Plan.HasPipelining
@@ -53,8 +47,11 @@ internal sealed class NodeData
             : new PartitionRouter(view, appender, node.Engine.WaitForRoomAsync, mistake.Calls(_calls), time, logs);
         _peers = new SegmentPeers(view, mistake.SealedReplicas(Segments, setting), time, logs);
         ISegmentPeers others = mistake.Peers(_peers, setting);
+        _clock = new ClusterClock(view, _calls, () => node.Engine.DoubtsClock, time);
+        (TierOptions Options, TierLog Log)? tier = TierOf(node, setting);
         PartitionReader reader = new(view, _peers, mistake.ReadReplicas(Segments, setting), _peers.Log, time)
         {
+            Remote = Remote = tier is var (store, log) ? new RemoteSegmentReader(view, store, log, time) : null,
             Lease = mistake.ReadsWithoutLease ? null : MetadataLease.Over(view, node.CatchUpAsync, time),
         };
         CommittedReader committed = new(reader, view, time);
@@ -64,7 +61,8 @@ internal sealed class NodeData
         _gaps = new GapFiller(view, Segments, copies, _peers.Fill, time, logs);
         _repair = new ReplicaRepair(view, node.Proposer, others, leads, time, logs);
         _retention =
-            new ClusterRetention(view, node.Proposer, others, leads, time, logs) { Interval = setting.World.Plan.Disks.RetentionInterval };
+            new ClusterRetention(
+                view, node.Proposer, others, leads, time, logs) { Interval = setting.World.Plan.Disks.RetentionInterval, Clock = _clock };
         _scrubber = setting.World.Plan.Disks.AreDisksStruck
             ? new Scrubber(node.Life.Node, copies, DiskPlan.Scrubbing, time, new Random(setting.Draw()), logs)
             : null;
@@ -85,8 +83,14 @@ internal sealed class NodeData
             EntriesMaxHere = setting.World.Plan.SegmentEntries,
         };
         _compactor = setting.World.Plan.Compaction?.OptionsFor(node) is { } options
-            ? new LogCompactor(new(view, node.Proposer, committed, Segments, others, options, time), Segments, _rollover, logs)
+            ? new LogCompactor(
+                new(view, node.Proposer, committed, Segments, others, options, time) { Clock = _clock }, Segments, _rollover, logs)
             : null;
+        _tiering = tier is { } parts
+            ? new TierController(
+                new(view, node.Proposer, reader, _clock, node.CatchUpAsync, parts.Options, parts.Log, time), Segments, _rollover, leads)
+            : null;
+        _tiering?.Manifests.Describe = static () => Task.FromResult<(byte[]?, string?)>(([], null));
         Kafka = setting.World.Plan.Kafka == KafkaScenario.None ? null : new NodeKafka(node, this, _peers, _calls, mistake as KafkaMistake);
     }
 
@@ -94,6 +98,8 @@ internal sealed class NodeData
     public NodeKafka? Kafka { get; }
 
     public SegmentHost Segments { get; }
+
+    public RemoteSegmentReader? Remote { get; }
 
     public PartitionRouter Router { get; }
 
@@ -110,6 +116,7 @@ internal sealed class NodeData
         _producers.RegisterWith(services);
         _peers.RegisterWith(services);
         _failover.RegisterWith(services);
+        _clock.RegisterWith(services);
         Cursors.RegisterWith(services);
         Groups.RegisterWith(services);
         Kafka?.KafkaRelay.RegisterWith(services);
@@ -155,5 +162,21 @@ internal sealed class NodeData
         BackgroundWork.Start(() => _rollover.RunAsync(stop), CancellationToken.None),
         .. _compactor is null ? Array.Empty<Task>() : [BackgroundWork.Start(() => _compactor.RunAsync(stop), CancellationToken.None)],
         .. _scrubber is null ? Array.Empty<Task>() : [BackgroundWork.Start(() => _scrubber.RunAsync(stop), CancellationToken.None)],
+        .. _tiering is null ? Array.Empty<Task>() : [BackgroundWork.Start(() => _tiering.RunAsync(stop), CancellationToken.None)],
     ];
+
+    private static SegmentHostOptions HostOptionsOf(SimNode node, NodeSetting setting) => new()
+    {
+        Fsync = FsyncSchedule.SyncEach,
+        BootId = setting.BootId,
+        ReplacesStore = setting.StoreNumber > 0 && !setting.Mistake.VouchesForNewStore,
+        HasSuccessor = partition => RolloverPolicy.HasSuccessor(node.View, partition),
+        Time = node.Clock,
+        Logging = node.Logs,
+    };
+
+    private static (TierOptions, TierLog)? TierOf(SimNode node, NodeSetting setting) =>
+        setting.World is { Plan.Tier: { } plan, Bucket: { } bucket }
+        ? (plan.OptionsFor(bucket, setting.Mistake, bucket.Random), new TierLog(node.Logs.CreateLogger<TierController>(), node.Life.Node))
+        : null;
 }

@@ -18,6 +18,9 @@ internal sealed class MetadataOracle(SimLoop loop, RetentionOracle retention, Cl
     /// <summary>Called when the first node applies a completed compaction pass.</summary>
     public Action<PartitionCompacted>? Compacted { get; set; }
 
+    /// <summary>Called when the first node applies a version of the metadata.</summary>
+    public Action<ClusterMetadata>? Changed { get; set; }
+
     /// <summary>Changes of who holds a segment that nobody has looked at yet.</summary>
     public Queue<ReplicasChanged> Moves { get; } = new();
 
@@ -56,6 +59,7 @@ internal sealed class MetadataOracle(SimLoop loop, RetentionOracle retention, Cl
                 retention.Look(Newest, state);
                 ClusterMetadata before = Newest;
                 Newest = state;
+                Changed?.Invoke(state);
                 foreach (MetadataEvent item in events)
                 {
                     Learned?.Invoke(item);

@@ -60,7 +60,7 @@ internal sealed class RetentionOracle(ClusterPlan plan, SimLoop loop, EntryOracl
         long kept = Math.Max(left.Segments.Sum(segment => segment.SealedLength) + gone.SealedLength, entries.CountFrom(id, gone.Base));
         bool isTooLarge = bounds.BytesMax is { } bytes && kept * EntryBytesMax > bytes;
         bool isTooOld = bounds.AgeMax is { } age
-            && (_clocksWrong > gone.Replicas.Count / 2
+            && (_clocksWrong > (gone.IsRemote ? Limits.ReplicationFactorDefault : gone.Replicas.Count) / 2
                 || entries.SentAt(id, gone.SealedEnd!.Value.Value - 1) is not { } sent
                 || sent + age.Ticks <= loop.Now);
         if (!isTooLarge && !isTooOld)

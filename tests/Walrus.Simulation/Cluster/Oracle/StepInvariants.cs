@@ -61,14 +61,18 @@ internal static class StepInvariants
             return;
         }
 
-        if (partition.Start < old.Start)
+        // Only a rebuild inserts segments before the first one.
+        bool isAttached =
+            partition.First.Number.Value < old.First.Number.Value && old.First.Base <= old.RebuiltAt && partition.First.IsRemote;
+        if (partition.Start < old.Start && !isAttached)
         {
             found.Add($"StartNeverBack: {id} began at {old.Start} and begins at {partition.Start}");
         }
 
         // A seal in a compacted topic also adds a slot.
         int added = topic.Configuration.Kept.IsCompacted ? 2 : 1;
-        if (partition.First.Number.Value < old.First.Number.Value || partition.First.Number.Value > old.Last.Number.Value + added
+        if ((partition.First.Number.Value < old.First.Number.Value && !isAttached)
+            || partition.First.Number.Value > old.Last.Number.Value + added
             || partition.Last.Number.Value < old.Last.Number.Value || partition.Last.Epoch < old.Last.Epoch)
         {
             found.Add($"EpochsNeverDecrease: the chain of {id} went back");
@@ -109,9 +113,16 @@ internal static class StepInvariants
             found.Add($"SingleWriterPerSegment: {id} segment {old.Number} had {old.Leader} and has {now.Leader}");
         }
 
+        if (now.Object != old.Object && !(now.Object?.Generation > (old.Object?.Generation ?? 0)))
+        {
+            found.Add($"GenerationsIncrease: {id} segment {old.Number} had {old.Object} and has {now.Object}");
+        }
+
+        SealedSegmentStats factsAfterUpload =
+            now.Object is null ? old.Facts : new(old.Facts.Bytes ?? now.Facts.Bytes, old.Facts.Times ?? now.Facts.Times);
         if (now.Status < old.Status
             || now.Base != old.Base
-            || (old.IsSealed && (now.SealedLength != old.SealedLength || now.Holes != old.Holes || now.Facts != old.Facts)))
+            || (old.IsSealed && (now.SealedLength != old.SealedLength || now.Holes != old.Holes || now.Facts != factsAfterUpload)))
         {
             found.Add($"SealedCountsStable: {id} segment {old.Number}");
         }

@@ -64,8 +64,13 @@ internal sealed record ClusterPlan
     /// <summary>Set if the first topic is compacted. Its clients then run in place of the native ones.</summary>
     public CompactionPlan? Compaction { get; init; }
 
+    /// <summary>Set if the topics are tiered.</summary>
+    public TierPlan? Tier { get; init; }
+
     /// <summary>The plan of a seed.</summary>
-    public static ClusterPlan Of(int seed)
+    public static ClusterPlan Of(int seed) => TierPlan.Includes(seed) ? TierPlan.Of(seed) : Draw(seed);
+
+    private static ClusterPlan Draw(int seed)
     {
         SimRandom random = new((ulong)seed * 0x9E3779B97F4A7C15);
         int nodes = random.Chance(150) ? 5 : 3;

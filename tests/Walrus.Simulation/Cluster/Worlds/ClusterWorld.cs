@@ -39,7 +39,12 @@ internal sealed class ClusterWorld : IDisposable
         _replacement = new StoreReplacement(this);
         _supervisor = new Supervisor(this, _machines);
         _casualties = new Casualties(this, _machines);
+        Bucket = plan.Tier is null ? null : new SimBucket(this, plan.Tier);
+        Oracle.Metadata.Changed = Bucket is null ? null : Bucket.Check;
     }
+
+    /// <summary>Null in a world without tiered topics.</summary>
+    public SimBucket? Bucket { get; }
 
     public ClusterPlan Plan { get; }
 
@@ -209,6 +214,7 @@ internal sealed class ClusterWorld : IDisposable
     {
         Note("everything is healed");
         Network.Heal();
+        Bucket?.StopFaults();
         foreach (int number in Nodes.Union(_up.Keys).ToArray())
         {
             _machines[number].BeforeFlush(-1, null);
@@ -311,6 +317,7 @@ internal sealed class ClusterWorld : IDisposable
         compaction?.Start();
         groups?.Start();
         faults.Start();
+        Bucket?.StartFaults();
         _ = WatchAsync(ObserveAsync());
         await Task.Delay(Plan.Lasts, Clock);
         faults.Stop();

@@ -26,7 +26,7 @@ internal sealed class MemberEnding(ClusterWorld world)
             "sealed segments to have all their copies",
             Patience);
 
-    private bool HasItsCopies(SegmentMetadata segment) => !segment.IsSealed || segment.SealedEnd == segment.Base
+    private bool HasItsCopies(SegmentMetadata segment) => !segment.IsSealed || segment.SealedEnd == segment.Base || segment.IsRemote
         || (segment.Replicas.Count >= Math.Min(Limits.ReplicationFactorDefault, world.Nodes.Count)
             && segment.Replicas.Nodes.All(node => world.Nodes.Contains((int)node.Value)));
 

@@ -28,8 +28,11 @@ internal sealed class RetentionEnd(ClusterWorld world)
             patience);
     }
 
-    private bool IsHeldBack(SegmentMetadata segment) =>
-        segment.Replicas.Nodes.Count(node => world.Up.GetValueOrDefault((int)node.Value)?.Engine.DoubtsClock != true)
+    private TopicConfiguration Unlimited => TopicConfiguration.Default with { Kept = world.Plan.Tier?.Settings ?? ExtraTopicSettings.None };
+
+    /// <summary>A tiered segment can lose its replicas, and then expires by absolute times, which a wrong clock shifts.</summary>
+    private bool IsHeldBack(SegmentMetadata segment) => world.Plan.Tier is not null
+        || segment.Replicas.Nodes.Count(node => world.Up.GetValueOrDefault((int)node.Value)?.Engine.DoubtsClock != true)
         <= segment.Replicas.Count / 2;
 
     public async Task StopAsync(TimeSpan patience)
@@ -46,7 +49,7 @@ internal sealed class RetentionEnd(ClusterWorld world)
             {
                 _ = await node.AskAsync(
                     asked => asked.Proposer.ProposeAsync(
-                        new ConfigureTopic(topic.Id, topic.ConfigurationVersion, TopicConfiguration.Default),
+                        new ConfigureTopic(topic.Id, topic.ConfigurationVersion, Unlimited),
                         CancellationToken.None), world.Clock, patience);
             }
 

@@ -1,0 +1,13 @@
+namespace Walrus.Simulation.Cluster;
+
+/// <summary>A mistake that only the seeds with tiered topics can find. <see cref="SimObjectStore"/> makes it.</summary>
+internal abstract class TierMistake : Mistake
+{
+    public override int FirstSeed => TierPlan.FirstSeed;
+}
+
+/// <summary>An uploader verifies the bytes that it sent, instead of those that the store holds.</summary>
+internal sealed class TrustsUploads : TierMistake;
+
+/// <summary>The deletion of an obsolete object also deletes the other objects of its segment.</summary>
+internal sealed class DeletesAllAttempts : TierMistake;

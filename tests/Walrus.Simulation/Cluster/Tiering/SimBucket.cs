@@ -1,0 +1,98 @@
+using Walrus.Cluster;
+using Walrus.ObjectStorage;
+
+namespace Walrus.Simulation.Cluster;
+
+/// <summary>The object store that all nodes share, and the invariants of tiered storage.</summary>
+internal sealed class SimBucket(ClusterWorld world, TierPlan plan)
+{
+    private long? _beganAt;
+
+    public SortedDictionary<string, (byte[] Bytes, bool IsIntact)> Objects { get; } = new(StringComparer.Ordinal);
+
+    public SortedSet<string> Uploads { get; } = new(StringComparer.Ordinal);
+
+    public SimRandom Random => world.Loop.Random;
+
+    private ClusterMetadata Newest => world.Oracle.Metadata.Newest;
+
+    public void StartFaults() => _beganAt = world.Loop.Now;
+
+    public void StopFaults() => _beganAt = null;
+
+    public bool Fails() => _beganAt is not null && Random.Chance(plan.FaultsPerMille);
+
+    /// <summary>Runs a request after a delay, even if its node has died or given up. It can fail before or after its effect.</summary>
+    public Task<T> RequestAsync<T>(Func<T> effect, CancellationToken cancellationToken)
+    {
+        TaskCompletionSource<T> response = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        _ = world.Clock.CreateTimer(
+            _ => Respond(effect, response), null, TimeSpan.FromMilliseconds(Random.Between(1, Fails() ? 700 : 6)),
+            Timeout.InfiniteTimeSpan);
+        return response.Task.WaitAsync(cancellationToken);
+    }
+
+    /// <summary>Every record from the log start on is on a replica or in the named object, which is intact.</summary>
+    public void Check(ClusterMetadata state)
+    {
+        foreach ((PartitionId id, TopicMetadata topic, PartitionMetadata partition) in state.Partitions())
+        {
+            foreach (SegmentMetadata segment in partition.Segments.Where(segment => segment.Object is not null))
+            {
+                SegmentKey key = segment.Object!.KeyOf(topic.Uuid, id.Number, segment.Number);
+                if (!Objects.TryGetValue($"{key}", out (byte[] Bytes, bool IsIntact) stored) || !stored.IsIntact
+                    || SegmentIndex.TryReadSummary(key, stored.Bytes) is not { } summary
+                    || summary.First > Offset.Max(segment.Base, partition.Start) || summary.End != segment.SealedEnd)
+                {
+                    world.Loop.Fail(new ClusterViolationException("ReplicaOrObject", $"{id} names {key}, which is missing or corrupt."));
+                }
+            }
+        }
+    }
+
+    /// <summary>Waits until all is uploaded, dropped and swept, and then stops tiering, so that the replicas can be compared.</summary>
+    public async Task DemandRestAsync(TimeSpan timeout)
+    {
+        bool areClocksRight =
+            !world.Plan.Faults.Any(fault => fault.Kind is FaultKind.ClockAhead or FaultKind.ClockBehind or FaultKind.ClockStops);
+        await world.UntilAsync(
+            () => Newest.TierId != Guid.Empty && TierPolicy.PartitionsOf(Newest).All(item => PartitionTiers.Of(item.Partition).Local
+                .All(segment => segment.Object is not null && (!areClocksRight || item.Partition.HoldsProducerState(segment)))),
+            "all sealed segments to be uploaded and dropped",
+            timeout);
+        await world.UntilAsync(
+            () => Uploads.Count == 0 && Objects.Keys.Count(key => key.StartsWith(SegmentKey.Root, StringComparison.Ordinal))
+                == TierTotals.Of(Newest, default).Objects,
+            "the bucket to hold only the named objects",
+            timeout);
+        while (Newest.Topics.Values.FirstOrDefault(topic => TierPolicy.SettingsOf(topic) is not null) is { } topic)
+        {
+            ConfigureTopic stop = new(
+                topic.Id, topic.ConfigurationVersion,
+                topic.Configuration with { Kept = topic.Configuration.Kept.With(TierSettings.Enable, null)! });
+            _ = world.Any() is { } node
+                ? await node.AskAsync(asked => asked.Proposer.ProposeAsync(stop, CancellationToken.None), world.Clock, timeout)
+                : null;
+            await Task.Delay(TimeSpan.FromMilliseconds(150), world.Clock);
+        }
+    }
+
+    private void Respond<T>(Func<T> effect, TaskCompletionSource<T> response)
+    {
+        TimeSpan? elapsed = _beganAt is { } began ? new TimeSpan(world.Loop.Now - began) : null;
+        if ((elapsed >= plan.Outage.From && elapsed < plan.Outage.To) || Fails())
+        {
+            response.SetException(new ObjectStoreException("the simulated store is down"));
+            return;
+        }
+
+        int before = Objects.Count;
+        T result = effect();
+        if (Objects.Count < before)
+        {
+            Check(Newest);
+        }
+
+        _ = Fails() ? response.TrySetException(new ObjectStoreException("the response was lost")) : response.TrySetResult(result);
+    }
+}
