@@ -22,9 +22,9 @@ public static class Wait
     public static Task<T> Soon<T>(this ValueTask<T> task) => task.AsTask().Soon();
 
     /// <summary>Polls a condition whose change raises no event.</summary>
-    public static async Task UntilAsync(Func<Task<bool>> condition)
+    public static async Task UntilAsync(Func<Task<bool>> condition, TimeSpan? limit = null)
     {
-        using CancellationTokenSource timeout = new(Timeout);
+        using CancellationTokenSource timeout = new(limit ?? Timeout);
         using PeriodicTimer poll = new(PollInterval);
         while (!await condition())
         {
@@ -32,7 +32,7 @@ public static class Wait
         }
     }
 
-    public static Task UntilAsync(Func<bool> condition) => UntilAsync(() => Task.FromResult(condition()));
+    public static Task UntilAsync(Func<bool> condition, TimeSpan? limit = null) => UntilAsync(() => Task.FromResult(condition()), limit);
 
     /// <summary>Polls other processes. A failed request counts as false. A timeout reports <paramref name="details"/>.</summary>
     public static async Task UntilAsync(Func<Task<bool>> condition, string description, Func<string> details)

@@ -1,0 +1,62 @@
+using System.Text;
+using Walrus.ObjectStorage;
+using Walrus.ObjectStorage.S3;
+using Walrus.Testing;
+
+namespace Walrus.Broker.Tests.Tiering;
+
+public sealed class FolderStoreTests : ObjectStoreContract, IDisposable
+{
+    private readonly TempDirectory _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Theory]
+    [InlineData("../a")]
+    [InlineData("a//b")]
+    [InlineData("/a")]
+    public async Task Key_ThatLeavesTheDirectory_IsRejected(string key)
+    {
+        using IObjectStore store = Open();
+
+        await Should.ThrowAsync<ArgumentException>(() => store.DeleteAsync(key, default));
+    }
+
+    [Theory]
+    [InlineData("utf-8", "[default]\r\n# keys\r\nAWS_ACCESS_KEY_ID = \"id\"\r\naws_secret_access_key=se=cret \r\n")]
+    [InlineData("utf-16", "aws_access_key_id=id\naws_secret_access_key=se=cret")]
+    public void CredentialsFile_AsPeopleSaveIt_IsRead(string encoding, string text)
+    {
+        File.WriteAllText(_folder.File("keys"), text, Encoding.GetEncoding(encoding));
+
+        Dictionary<string, string>? keys = new ObjectStoreSettings("s3://b") { Credentials = _folder.File("keys") }.ReadCredentials();
+
+        (keys!["aws_access_key_id"], keys["aws_secret_access_key"]).ShouldBe(("id", "se=cret"));
+    }
+
+    [Theory]
+    [InlineData("s3://bucket", null, "needs credentials")]
+    [InlineData("s3://bucket", "aws_access_key_id = hidden", "aws_secret_access_key")]
+    [InlineData("s3://bucket", "hidden", "name = value")]
+    [InlineData("s3://bucket/a/../b", "", "not a valid location")]
+    [InlineData("s3://", "", "s3://BUCKET/PREFIX")]
+    public void Settings_ThatAreInvalid_NameTheFixAndNoSecret(string location, string? keys, string fix)
+    {
+        File.WriteAllText(_folder.File("keys"), keys);
+        ObjectStoreSettings settings =
+            new(location) { Endpoint = new Uri("http://127.0.0.1:1"), Credentials = keys is null ? null : _folder.File("keys") };
+
+        string message = Should.Throw<ObjectStoreException>(() => new S3ObjectStore(settings)).Message;
+
+        message.ShouldContain(fix);
+        message.ShouldNotContain("hidden");
+    }
+
+    protected override IObjectStore Open() => new FolderObjectStore(_folder.File($"{Guid.NewGuid()}"));
+
+    protected override IObjectStore OpenRejecting()
+    {
+        Directory.CreateDirectory(_folder.File("a"));
+        return new FolderObjectStore(_folder.Path);
+    }
+}
