@@ -15,7 +15,7 @@ return args switch
     [EchoLine.Bulk] => BulkServer.Run(),
     [LibrdkafkaClient.Command, string port] => LibrdkafkaClient.Run(int.Parse(port)),
     [ComparisonCommand.Workloads or ComparisonCommand.Partitions or ComparisonCommand.Compaction
-        or ComparisonCommand.Transactions or ComparisonCommand.Groups, ..] =>
+        or ComparisonCommand.Transactions or ComparisonCommand.Groups or ComparisonCommand.Tier, ..] =>
         await ComparisonCommand.RunAsync(args[0], args[1..]),
     _ => await BenchCommand.RunAsync(args),
 };

@@ -14,6 +14,7 @@ internal static class ComparisonCommand
     public const string Compaction = "kafka-compaction";
     public const string Transactions = "kafka-transactions";
     public const string Groups = "kafka-groups";
+    public const string Tier = "kafka-tier";
 
     /// <summary>Returns 1 if a run or a message failed, and 2 for invalid options.</summary>
     public static async Task<int> RunAsync(string command, string[] arguments)
@@ -60,9 +61,9 @@ internal static class ComparisonCommand
 
     private static ComparisonOptions WithoutUnavailable(string command, ComparisonOptions options)
     {
-        if (command == Compaction)
+        if (command is Compaction or Tier)
         {
-            return options with { Brokers = [ComparisonOptions.ThisBuild] }; // It uses the native protocol to request a pass.
+            return options with { Brokers = [ComparisonOptions.ThisBuild] }; // These use the native protocol.
         }
 
         string?[] missing =
@@ -107,6 +108,7 @@ internal static class ComparisonCommand
                         : command == Compaction ? CompactionBench.MeasureAsync(broker, options, results, token)
                         : command == Transactions ? TransactionBench.MeasureAsync(broker, options, results, token)
                         : command == Groups ? GroupBench.MeasureAsync(broker, options, results, token)
+                        : command == Tier ? TierBench.MeasureAsync(broker, options, results, token)
                         : PartitionBench.MeasureAsync(broker, options, results, token));
                 }
                 catch (Exception error) when (IsRunFailure(error) && !token.IsCancellationRequested)

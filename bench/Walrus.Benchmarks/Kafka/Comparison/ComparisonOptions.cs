@@ -9,7 +9,7 @@ internal sealed record ComparisonOptions
         usage: bench kafka-workloads [--workloads steady,spread,idle,backlog,backlog-one-node] [--clients librdkafka,java]
                                      [--ramp-up SECONDS] [OPTIONS]
                bench kafka-partitions [--partitions N] [OPTIONS]
-               bench kafka-compaction|kafka-transactions|kafka-groups [OPTIONS]
+               bench kafka-compaction|kafka-transactions|kafka-groups|kafka-tier [OPTIONS]
         OPTIONS: [--brokers walrus,older,kafka] [--walrus PATH] [--older PATH] [--fsync each|none|INTERVAL] [--runs N]
                  [--seconds SECONDS] [--warm-up SECONDS] [--calm SECONDS] [--timeout SECONDS] [--dir DIR]
         """;
@@ -40,6 +40,9 @@ internal sealed record ComparisonOptions
     public string? KafkaLibs { get; init; }
 
     public string Fsync { get; init; } = "each";
+
+    /// <summary>Additional flags for Walrus nodes.</summary>
+    public IReadOnlyList<string> Flags { get; init; } = [];
 
     public int Runs { get; init; } = 3;
 

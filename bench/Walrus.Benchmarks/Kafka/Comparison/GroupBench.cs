@@ -31,7 +31,7 @@ internal sealed class GroupBench(BrokerCluster cluster, IProducer<Null, byte[]> 
     private async Task RunAsync(ComparisonOptions options, Action<Figure> report, CancellationToken token)
     {
         using CancellationTokenSource stop = CancellationTokenSource.CreateLinkedTokenSource(token);
-        Task producer = ProduceAsync(stop.Token);
+        Task producing = ProduceAsync(stop.Token);
         Member[] members = [.. Enumerable.Range(0, Members).Select(_ => Start())];
         try
         {
@@ -57,7 +57,7 @@ internal sealed class GroupBench(BrokerCluster cluster, IProducer<Null, byte[]> 
         finally
         {
             await stop.CancelAsync();
-            await Task.WhenAll([producer, .. members.Select(static member => member.StopAsync())]);
+            await Task.WhenAll([producing, .. members.Select(static member => member.StopAsync())]);
         }
     }
 

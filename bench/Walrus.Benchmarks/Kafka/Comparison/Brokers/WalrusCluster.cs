@@ -4,7 +4,7 @@ using Walrus.Testing.Processes;
 
 namespace Walrus.Benchmarks.Kafka.Comparison.Brokers;
 
-/// <summary>Nodes of a Walrus build. They get only flags that every release has.</summary>
+/// <summary>Nodes of a Walrus build. By default they get only flags that every release has.</summary>
 internal sealed class WalrusCluster(int count, ComparisonOptions options, string? program) : BrokerCluster(count, options)
 {
     private readonly int[] _raftPorts = [.. Enumerable.Range(0, count).Select(static _ => FreePorts.Next())];
@@ -35,6 +35,7 @@ internal sealed class WalrusCluster(int count, ComparisonOptions options, string
     {
         Program = program,
         Fsync = Options.Fsync,
+        Flags = Options.Flags,
         NodeId = node,
         ClientPort = ClientPort(node),
         RaftPort = _raftPorts[node - 1],
