@@ -74,3 +74,9 @@ groups:
         annotations:
           summary: 'A transaction on {{ $labels.instance }} has been open for {{ $value | humanizeDuration }}'
           description: 'Consumers of its partitions wait for it. Find it with `walrus-cli transactions list`, and abort it if its producer is stuck.'
+      - alert: WalrusTierBehind
+        expr: 'walrus_tier_failing > 0 or walrus_tier_pending_age_seconds > 900'
+        for: 5m
+        annotations:
+          summary: '{{ $labels.instance }} cannot use its object store, or uploads are behind'
+          description: 'Nothing is dropped meanwhile, so the disks fill up. `walrus-cli cluster status` on that node names the cause.'
