@@ -28,6 +28,7 @@ public sealed class RegistryClusterTests
         }
 
         await three.ExpectAsync("GET schemas/ids/99 -> 40403");
+        (await three.SendAsync("GET schemas/ids/latest", field: "message")).ShouldMention("latest");
         cluster.Kill(1);
         cluster.Kill(2);
         await three.ExpectAsync("GET schemas/ids/1 -> {'id':1\nGET schemas/ids/99 -> 50002");

@@ -55,6 +55,7 @@ internal sealed partial class RegistryHandler(SchemaService schemas, SecurityCon
             BrokerError.Of(RegistryError.NotPermitted, $"{path[0]} are not supported by this registry"),
         ("GET", ["schemas", "types"]) => List(Enum.GetValues<SchemaType>().Select(SchemaQueries.WordOf)),
         ("GET", ["schemas"]) => await ReadAsync(ListSchemas),
+        ("GET", ["schemas", "ids", var word, ..]) when IdOf(word) == 0 => UnknownSchema(word),
         ("GET", ["schemas", "ids", var id]) => await GetSchemaAsync(IdOf(id), null),
         ("GET", ["schemas", "guids", var word]) => await GetSchemaAsync(null, Guid.TryParse(word, out Guid guid) ? guid : Guid.Empty),
         ("GET", ["schemas", "ids", var id, "versions" or "subjects"]) => await ReadAsync(table => ListUses(table, IdOf(id), path[3])),
