@@ -53,6 +53,7 @@ internal sealed class ProducerStore(LogEngine engine, TimeProvider time)
 
             Topic topic = await engine.CreateTopicAsync(NameOf(partition), cancellationToken: CancellationToken.None);
             PartitionLog log = topic.Partitions[0];
+            log.UsesDiskReserve = true; // Retention and tiering cannot free the previous segment until this snapshot is stored.
             Offset? first = null;
             foreach (byte[] piece in ProducerSnapshotChunks.Cut(
                 segment, state, Math.Min(Limits.ProducerPieceBytes, engine.BatchBytesMax / 2)))
