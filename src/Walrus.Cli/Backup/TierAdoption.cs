@@ -20,7 +20,9 @@ internal sealed class TierAdoption(RetryingClient retrying, IObjectStore store, 
     {
         var owner = await TierOwner.ReadAsync(store, cancellationToken)
             ?? throw new BackupException($"{store.Location} is not a tier: it has no object '{TierOwner.Key}'") { IsUsage = true };
-        var cluster = (await retrying.RetryAsync(client => client.SaveAsync(cancellationToken), cancellationToken)).ClusterId;
+        var target = await retrying.RetryAsync(client => client.SaveAsync(cancellationToken), cancellationToken);
+        var cluster = target.Level >= 2 ? target.ClusterId
+            : throw new BackupException("tiered storage needs format level 2: raise it with `cluster level 2`; nothing was changed");
         var manifest = await LoadNewestAsync(cancellationToken);
         if (owner.Cluster == cluster && !owner.IsAdopting)
         {

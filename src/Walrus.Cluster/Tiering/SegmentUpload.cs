@@ -20,6 +20,10 @@ internal sealed class SegmentUpload(TierDependencies parts, RepairThrottle throt
         (topic.Find(id.Partition.Number)!.Find(id.Number)!.Object?.Generation ?? 0) + 1,
         BitConverter.ToInt64(parts.Options.NewId().ToByteArray()) & (Limits.MetadataNumberMax - 1));
 
+    /// <summary>True once the segment is gone or another upload has won, so that this attempt is of no use.</summary>
+    private bool IsObsolete => parts.View.State.FindPartition(id.Partition)?.Find(id.Number) is not { } current
+        || current.Object?.Generation >= Key.Generation;
+
     private SegmentMetadata Segment => _partition.Find(id.Number)!;
 
     private long BatchBytes => _chunks is [.., var last] ? last.Position + last.Bytes : 0;
@@ -27,9 +31,21 @@ internal sealed class SegmentUpload(TierDependencies parts, RepairThrottle throt
     private EntryTimestamp Latest =>
         new(Math.Clamp(_chunks.Max(static chunk => chunk.Latest.UnixMilliseconds), 0, Limits.MetadataNumberMax));
 
-    /// <summary>Returns an error message, or null once the metadata has accepted or rejected the object.</summary>
+    /// <summary>Returns an error message, or null once the metadata has accepted the object or no longer needs it.</summary>
     /// <exception cref="ObjectStoreException">A request to the store failed.</exception>
     public async Task<string?> RunAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await UploadAsync(cancellationToken) is { } problem && !IsObsolete ? problem : null;
+        }
+        catch (ObjectStoreException) when (IsObsolete)
+        {
+            return null;
+        }
+    }
+
+    private async Task<string?> UploadAsync(CancellationToken cancellationToken)
     {
         // A segment from format level 0 has no arrival times. Its retention then counts from now.
         SegmentTimes? known = Segment.Facts.Times ?? (await parts.Clock.ReadAsync(cancellationToken) is { } now ? new(now, now) : null);
@@ -72,7 +88,9 @@ internal sealed class SegmentUpload(TierDependencies parts, RepairThrottle throt
         (Offset first, Offset end) = (Offset.Max(Segment.Base, _partition.Start), Segment.SealedEnd!.Value);
         for (Offset next = first; next < end; next = _chunks[^1].End)
         {
-            PartitionRead read = await parts.Reader.ReadStoredAsync(id, next, Limits.SegmentPieceBytesMax, cancellationToken);
+            PartitionRead read = IsObsolete
+                ? new PartitionRead(PartitionReadStatus.Gone, [], default)
+                : await parts.Reader.ReadStoredAsync(id, next, Limits.SegmentPieceBytesMax, cancellationToken);
             if (read.Fate != PartitionReadStatus.Entries)
             {
                 throw new ObjectStoreException($"cannot upload segment {parts.View.State.NameOf(id)}: {read.Reason ?? "it has changed"}");
@@ -123,7 +141,7 @@ internal sealed class SegmentUpload(TierDependencies parts, RepairThrottle throt
             return false;
         }
 
-        foreach (ObjectChunk[] chunks in _chunks.Chunk(4))
+        foreach (ObjectChunk[] chunks in _chunks.Chunk(2))
         {
             int bytes = chunks.Sum(static chunk => chunk.Bytes);
             byte[] buffer = ArrayPool<byte>.Shared.Rent(bytes);

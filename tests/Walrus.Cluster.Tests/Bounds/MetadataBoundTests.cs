@@ -117,6 +117,38 @@ public sealed class MetadataBoundTests
         RoundTrip(large)!.FindPartition(Partition(1))!.Segments.Count.ShouldBe(101_000);
     }
 
+    [Fact]
+    [Trait("Run", "long")]
+    public void Rebuild_OfAMillionRemoteSegments_FitsItsCommandsAndASnapshot()
+    {
+        const int Count = 1_000_000;
+        const long Records = 1_000_000;
+        Scene scene = Scene.Of(3, level: 2);
+        scene.Does(Create("a", On(1, 2, 3)) with
+        {
+            Uuid = TopicUuid.Of(Scene.Seed), Starts = [new(Count * Records)], FirstSegments = [new(Count + 1)],
+        });
+        (ClusterMetadata state, PartitionId id) = (scene.State, scene.State.Topics.Values.Single().PartitionId(0));
+
+        foreach (int[] numbers in Enumerable.Range(1, Count).Chunk(AttachSegments.CountMax).Reverse())
+        {
+            AttachSegments attach = new(id, [.. numbers.Select(SegmentOf)], Offset.Zero);
+            CommandCodec.Decode(CommandCodec.Encode(attach), out MetadataCommand? decoded).ShouldBe(MetadataError.None);
+            state = MetadataRules.Apply(state, decoded!).State;
+        }
+
+        PartitionTiers.Of(RoundTrip(state)!.FindPartition(id)!).Objects.ShouldBe(Count);
+        (Snapshot(state).Length / Count).ShouldBeInRange(40, 48);
+
+        static AttachedSegment SegmentOf(int number)
+        {
+            EntryTimestamp time = new(1_800_000_000_000 + (number * 60_000L));
+            return new AttachedSegment(
+                new(number), new((number - 1) * Records), new(number * Records), 0, new(900_000_000, new SegmentTimes(time, time)),
+                new SegmentObject(1, Limits.MetadataNumberMax - number, 900_010_000, 430, time));
+        }
+    }
+
     private static ClusterMetadata WithChain(Scene scene, int segments)
     {
         scene.Does(Create("logs", On(1, 2, 3)));
