@@ -13,6 +13,7 @@ namespace Walrus.ObjectStorage.S3;
 public sealed class S3ObjectStore : IObjectStore
 {
     private const string Pattern = "s3://BUCKET";
+    private const string ContentType = "application/octet-stream";
 
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan AbortTimeout = TimeSpan.FromSeconds(2);
@@ -53,7 +54,8 @@ public sealed class S3ObjectStore : IObjectStore
                     return;
                 }
 
-                id ??= (await WriteAsync(token => _client.InitiateMultipartUploadAsync(_bucket, _prefix + key, token))).UploadId;
+                id ??= (await WriteAsync(token => _client.InitiateMultipartUploadAsync(
+                    new() { BucketName = _bucket, Key = _prefix + key, ContentType = ContentType }, token))).UploadId;
                 UploadPartRequest part = new()
                 {
                     BucketName = _bucket, Key = _prefix + key, UploadId = id, PartNumber = parts.Count + 1,
@@ -240,6 +242,7 @@ public sealed class S3ObjectStore : IObjectStore
     private PutObjectRequest PutRequest(string key, ArraySegment<byte> bytes) => new()
     {
         BucketName = _bucket, Key = _prefix + key, InputStream = StreamOf(bytes), MD5Digest = DigestOf(bytes), UseChunkEncoding = false,
+        ContentType = ContentType,
     };
 
     /// <summary>Adds a timeout, which the SDK lacks. It throws many exception types, such as those of its XML parser.</summary>

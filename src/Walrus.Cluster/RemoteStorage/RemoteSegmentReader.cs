@@ -8,7 +8,7 @@ namespace Walrus.Cluster;
 /// <summary>Reads segment objects through a bounded cache, and verifies every byte before it is served. Thread-safe.</summary>
 internal sealed class RemoteSegmentReader(IClusterView view, TierOptions options, TierLog log, TimeProvider time) : IDisposable
 {
-    private const int ReadAheadChunks = 4;
+    private const int ReadAheadChunks = 3;
     private const int IndexChunk = -1;
     private const int DamagedMax = 100;
 

@@ -19,7 +19,7 @@ public sealed record TierOptions(IObjectStore Store, Func<Guid> NewId)
     public long UploadBytesPerSecond { get; init; } = UploadBytesPerSecondDefault;
 
     /// <summary>The size limit of a chunk with more than one batch.</summary>
-    public int ChunkBytes { get; init; } = 2 * 1024 * 1024;
+    public int ChunkBytes { get; init; } = 4 * 1024 * 1024;
 
     /// <summary>The time between checks for work. It is also the lower bound of <c>segment.ms</c> and the unit of retry delays.</summary>
     public TimeSpan Interval { get; init; } = TimeSpan.FromSeconds(1);

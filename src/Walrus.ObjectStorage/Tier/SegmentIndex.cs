@@ -28,7 +28,7 @@ internal static class SegmentIndex
 {
     public const int TrailerBytes = 72;
 
-    /// <summary>With chunks of 2 MiB, an object can hold 2 TiB.</summary>
+    /// <summary>With chunks of 4 MiB, an object can hold 4 TiB.</summary>
     public const int ChunksMax = 1024 * 1024;
 
     private const int ItemBytes = 24;

@@ -5,7 +5,6 @@ using Walrus.Benchmarks.Kafka.Comparison.Brokers;
 using Walrus.Client;
 using Walrus.ObjectStorage.S3;
 using Walrus.Protocol;
-using Walrus.Testing.Assertions;
 using Walrus.Testing.Processes;
 
 namespace Walrus.Benchmarks.Kafka.Comparison;
@@ -101,9 +100,14 @@ internal sealed class TierBench(BrokerCluster cluster, WalrusClient client, IPro
             Array.ForEach(round == 0 ? [] : [new Figure("plain download, MB/s", plain), new Figure("cold read, MB/s", cold)], report);
         }
 
-        Task UntilAsync(Func<DescribedSegmentDocument, bool> isDone) => Wait.UntilAsync(
-            async () => (await client.DescribeAsync(History, token)).Partitions[0].Segments.All(item => item.Count == 0 || isDone(item)),
-            options.Timeout);
+        async Task UntilAsync(Func<DescribedSegmentDocument, bool> isDone)
+        {
+            using CancellationTokenSource timeout = new(options.Timeout);
+            while (!(await client.DescribeAsync(History, token)).Partitions[0].Segments.All(item => item.Count == 0 || isDone(item)))
+            {
+                await Task.Delay(TimeSpan.FromMilliseconds(500), timeout.Token);
+            }
+        }
     }
 
     private static double P99(IReadOnlyCollection<double> values) => values.Order().ElementAtOrDefault(values.Count * 99 / 100);
