@@ -195,8 +195,9 @@ internal sealed class RemoteSegmentReader(IClusterView view, TierOptions options
         problem = $"{NameOf(source)} is {(length is null ? "missing" : length < buffer.Length ? "truncated" : "corrupt")}: "
             + $"restore that object, or delete the records of segment {view.State.NameOf(source.Segment)}";
         log.CountError("download");
-        if (_damaged.Count < DamagedMax && _damaged.TryAdd((source, position), problem))
+        if (_damaged.TryGetValue((source, position), out string? known) ? known != problem : _damaged.Count < DamagedMax)
         {
+            _damaged[(source, position)] = problem;
             log.Damaged(problem);
         }
 
