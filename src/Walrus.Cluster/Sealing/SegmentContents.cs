@@ -43,7 +43,7 @@ internal sealed class SegmentContents(IClusterView view, ISegmentPeers peers, Ti
     }
 
     /// <summary>Returns the size of one replica of a partition in bytes, or null if a segment's size cannot be determined.</summary>
-    public async Task<long?> MeasureAsync(PartitionId id, PartitionMetadata partition)
+    public async Task<long?> MeasureAsync(PartitionId id, PartitionMetadata partition, Offset? highWatermark)
     {
         long? bytes = 0;
         foreach (SegmentMetadata segment in partition.Segments)
@@ -57,7 +57,8 @@ internal sealed class SegmentContents(IClusterView view, ISegmentPeers peers, Ti
                     Limits.EndWaitMax, async token => replica = await peers.DescribeAsync(node, request, token), CancellationToken.None);
             }
 
-            bytes += segment.KnownBytes ?? replica?.Bytes;
+            // Just after a rollover, the leader may not have created its replica yet.
+            bytes += segment.KnownBytes ?? replica?.Bytes ?? (!segment.IsSealed && highWatermark == segment.Base ? 0 : null);
         }
 
         return bytes;

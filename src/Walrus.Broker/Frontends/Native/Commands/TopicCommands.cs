@@ -99,8 +99,8 @@ internal sealed class TopicCommands(TopicService topics, SegmentContents sizes, 
         }
 
         (TopicMetadata topic, PartitionEnd?[] endOffsets) = found.Value;
-        long?[] bytes =
-            await Task.WhenAll(topic.Partitions.Select((chain, number) => sizes.MeasureAsync(topic.PartitionId(number), chain)));
+        long?[] bytes = await Task.WhenAll(topic.Partitions.Select((chain, number) =>
+            sizes.MeasureAsync(topic.PartitionId(number), chain, endOffsets[number]?.HighWatermark)));
         DescriptionDocument document = new()
         {
             Name = topic.Name.Value,
