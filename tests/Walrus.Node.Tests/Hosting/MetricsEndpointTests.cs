@@ -1,6 +1,8 @@
 using System.Globalization;
 using System.Net;
 using System.Text.RegularExpressions;
+using Walrus.ObjectStorage;
+using Walrus.Testing;
 using Walrus.Testing.Programs;
 
 namespace Walrus.Node.Tests.Hosting;
@@ -84,7 +86,8 @@ public sealed partial class MetricsEndpointTests
     [Fact]
     public async Task Metrics_OfAFreshNode_HaveEveryNameThatIsDocumented()
     {
-        await using NodeFixture node = await NodeFixture.StartAsync();
+        using TempDirectory tier = new();
+        await using NodeFixture node = await StartWithTierAsync(tier);
         using RawConnection client = await node.ConnectAsync();
         (await client.AskAllAsync("PUT logs a", "PUT logs b", "TAKE logs billing 1")).ShouldNotContain("EMPTY");
 
@@ -106,7 +109,8 @@ public sealed partial class MetricsEndpointTests
     [InlineData("docs/monitoring/dashboard.json")]
     public async Task Metrics_ThatAlarmsAndDashboardName_AreThere(string file)
     {
-        await using NodeFixture node = await NodeFixture.StartAsync();
+        using TempDirectory tier = new();
+        await using NodeFixture node = await StartWithTierAsync(tier);
         using RawConnection client = await node.ConnectAsync();
         (await client.AskAllAsync("PUT logs a", "PUT logs b", "TAKE logs billing 1")).ShouldNotContain("EMPTY");
 
@@ -125,6 +129,10 @@ public sealed partial class MetricsEndpointTests
         body.ShouldContain("\nwalrus_node_certificate_expires_seconds +Inf\n");
         body.ShouldContain("\n# TYPE dotnet_thread_pool_thread_count gauge\n");
     }
+
+    /// <summary>The server and the embedded broker always have an object store.</summary>
+    private static Task<NodeFixture> StartWithTierAsync(TempDirectory tier) =>
+        NodeFixture.StartAsync(new() { Tier = new(new FolderObjectStore(tier.Path), Guid.NewGuid) });
 
     [GeneratedRegex("walrus_[a-z_]+", RegexOptions.None, 1000)]
     private static partial Regex MetricName();
