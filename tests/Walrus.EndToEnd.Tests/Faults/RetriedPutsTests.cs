@@ -13,6 +13,7 @@ public sealed class RetriedPutsTests
     private const int Partitions = 2;
 
     [Fact]
+    [Trait("Run", "long")]
     public async Task Producer_WhoseLeadersAreKilled_StoresEveryEntryOnceAndInItsPlace()
     {
         await using TestCluster cluster = await StartAsync();

@@ -13,21 +13,21 @@ public sealed class ConfluentTests
 {
     private const int Entries = 200;
 
-    [Theory]
-    [InlineData(CompressionType.None)]
-    [InlineData(CompressionType.Gzip)]
-    [InlineData(CompressionType.Snappy)]
-    [InlineData(CompressionType.Lz4)]
-    [InlineData(CompressionType.Zstd)]
-    public async Task Consumer_OfWhatAnIdempotentProducerCompressed_ReadsAllInOrder(CompressionType codec)
+    [Fact]
+    public async Task Consumer_OfWhatAnIdempotentProducerCompressed_ReadsAllInOrder()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(1);
-        await ProduceAsync(cluster, "orders", Entries, codec);
+        CompressionType[] codecs = Enum.GetValues<CompressionType>();
+        foreach ((int index, CompressionType codec) in codecs.Index())
+        {
+            await ProduceAsync(cluster, "orders", Entries, codec, first: index * Entries);
+        }
+
         using IConsumer<string, string> consumer = Consumer(cluster, "readers");
         consumer.Subscribe("orders");
-        List<ConsumeResult<string, string>> read = Read(consumer, Entries);
-        read.Select(entry => entry.Message.Value).ShouldBe(Enumerable.Range(0, Entries).Select(number => $"value {number}"));
-        read.Select(entry => entry.Offset.Value).ShouldBe(Enumerable.Range(0, Entries).Select(number => (long)number));
+        List<ConsumeResult<string, string>> read = Read(consumer, codecs.Length * Entries);
+        read.Select(entry => (entry.Offset.Value, entry.Message.Value))
+            .ShouldBe(Enumerable.Range(0, codecs.Length * Entries).Select(number => ((long)number, $"value {number}")));
         consumer.Close();
     }
 

@@ -11,6 +11,7 @@ public sealed class LogsTests
     private const string Topic = "events";
 
     [Fact]
+    [Trait("Run", "long")]
     public async Task ThreeNodes_EachServesWhatAnotherTook_AndNoEntryIsHandedOutTwice()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(3);

@@ -13,6 +13,7 @@ public sealed class RolloverTests
     private const int PerSegment = 10;
 
     [Fact]
+    [Trait("Run", "long")]
     public async Task Topic_OfSixtyEntries_HasSixSealedSegmentsOnAllNodesInTurn_AndReadsBackThroughANonLeader()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(3, settings => settings with { SegmentEntries = PerSegment });
