@@ -78,7 +78,7 @@ internal static class MistakeList
         [nameof(GoesOnWhenRemoved)] = 16,
         [nameof(RemovesWhatIsInUse)] = 16,
         [nameof(MovesOneCopyTooMany)] = 16,
-        [nameof(ForgetsWhatIsDoneAhead)] = 62,
+        [nameof(ForgetsWhatIsDoneAhead)] = 135,
         [nameof(ShowsWhatIsNotCommitted)] = 72,
         [nameof(AcknowledgesAFailedFlush)] = 909,
         [nameof(LeavesDamageAlone)] = 114,
@@ -89,6 +89,7 @@ internal static class MistakeList
         [nameof(GuessesHighWatermark)] = KafkaPlan.FirstSeed + 4,
         [nameof(RestartsSessionsAtRollover)] = KafkaPlan.FirstSeed + 1,
         [nameof(ServesStaleCompactedReplicas)] = CompactionPlan.FirstSeed + 88,
+        [nameof(TrustsUploads)] = TierPlan.FirstSeed + 14,
     };
 
     /// <summary>The seeds to try, the best first.</summary>
