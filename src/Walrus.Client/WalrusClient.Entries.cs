@@ -17,7 +17,7 @@ public sealed partial class WalrusClient
     /// </summary>
     /// <param name="topic">A registered topic.</param>
     /// <param name="entry">The entry.</param>
-    /// <param name="partition">From 0; null selects by key, or round-robin without a key.</param>
+    /// <param name="partition">The zero-based partition. Null selects the partition by key, or round-robin if there is no key.</param>
     /// <param name="cancellationToken">Stops the wait; the entry may still be stored.</param>
     /// <exception cref="BrokerTooOldException">The broker supports only plain text values.</exception>
     /// <exception cref="WalrusException">The request failed.</exception>

@@ -28,8 +28,8 @@ public sealed partial class WalrusClient : IGroupRequests
     /// <param name="group">The group.</param>
     /// <param name="options">The options, or null for the defaults.</param>
     /// <param name="cancellationToken">
-    /// Ends the stream, after the entries in flight, for which it waits up to <see cref="Limits.GroupLookMin"/> when following, and
-    /// <see cref="Limits.ClientLastEntryWait"/> when not.
+    /// Ends the stream after the entries in flight have arrived. The wait for them is limited to <see cref="Limits.GroupLookMin"/> when
+    /// following, and to <see cref="Limits.ClientLastEntryWait"/> otherwise.
     /// </param>
     /// <inheritdoc cref="ReceiveAsync"/>
     public IAsyncEnumerable<Delivery> TakeAsync(
@@ -42,8 +42,8 @@ public sealed partial class WalrusClient : IGroupRequests
     /// <param name="entriesMax">1 to <see cref="Limits.GroupEntriesMax"/>.</param>
     /// <param name="visibility">The visibility timeout. Default: 30 seconds.</param>
     /// <param name="wait">
-    /// The long-poll duration, at most <see cref="Limits.GroupWaitMax"/>, and half of the client's request timeout. It delays all later
-    /// responses on this client.
+    /// The long-poll duration, at most <see cref="Limits.GroupWaitMax"/>. The client also caps it at half the request timeout. A waiting
+    /// poll delays all later responses on this client.
     /// </param>
     /// <param name="cancellationToken">Stops the wait; delivered entries are redelivered after their visibility timeout.</param>
     /// <exception cref="ArgumentException">An argument is out of range.</exception>
@@ -62,8 +62,8 @@ public sealed partial class WalrusClient : IGroupRequests
     /// <param name="group">The group.</param>
     /// <param name="entriesMax">1 to <see cref="Limits.GroupEntriesMax"/>.</param>
     /// <param name="wait">
-    /// The long-poll duration, at most <see cref="Limits.GroupWaitMax"/>, and half of the client's request timeout. It delays all later
-    /// responses on this client.
+    /// The long-poll duration, at most <see cref="Limits.GroupWaitMax"/>. The client also caps it at half the request timeout. A waiting
+    /// poll delays all later responses on this client.
     /// </param>
     /// <param name="cancellationToken">Stops the wait; entries may have been taken.</param>
     /// <exception cref="ArgumentException">An argument is out of range.</exception>

@@ -35,8 +35,8 @@ public sealed partial class WalrusClient
     /// Permanently deletes a partition's earlier segments. Consumers skip ahead, which also unblocks those waiting on a lost segment.
     /// </summary>
     /// <param name="topic">The topic.</param>
-    /// <param name="firstSegment">The first segment that stays, from 1; up to the open one.</param>
-    /// <param name="partition">The zero-based number.</param>
+    /// <param name="firstSegment">The number of the first segment to keep, from 1 up to the open segment's number.</param>
+    /// <param name="partition">The zero-based partition.</param>
     /// <param name="cancellationToken">Stops the wait; the request may still take effect.</param>
     /// <exception cref="WalrusException">The request failed.</exception>
     public Task TrimAsync(string topic, int firstSegment, int partition = 0, CancellationToken cancellationToken = default)
@@ -87,8 +87,8 @@ public sealed partial class WalrusClient
     /// Drains a node and removes it once it is empty. Call repeatedly until the result reports the removal. With <paramref name="force"/>,
     /// the node is removed immediately and data with no other replica is lost.
     /// </summary>
-    /// <param name="node">The number, starting at 1.</param>
-    /// <param name="force">For a node that will not come back.</param>
+    /// <param name="node">The node ID, starting at 1.</param>
+    /// <param name="force">True to remove the node immediately. Use it for a node that will not come back.</param>
     /// <param name="cancellationToken">Stops the wait; the node continues draining.</param>
     /// <exception cref="WalrusException">The request failed.</exception>
     public async Task<RemovalProgress> RemoveNodeAsync(long node, bool force = false, CancellationToken cancellationToken = default)
@@ -113,7 +113,7 @@ public sealed partial class WalrusClient
     /// <summary>
     /// Permanently raises the cluster's format level. Versions that do not support the level can no longer join. Idempotent.
     /// </summary>
-    /// <param name="level">From 0 to 65535; every member's build has to know it.</param>
+    /// <param name="level">The format level, from 0 to 65535. The version on every node must support it.</param>
     /// <param name="cancellationToken">Stops the wait; the request may still take effect.</param>
     /// <exception cref="WalrusException">The request failed. The message names the node that lacks support.</exception>
     public Task RaiseLevelAsync(int level, CancellationToken cancellationToken = default)

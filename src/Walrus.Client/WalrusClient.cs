@@ -43,7 +43,9 @@ public sealed partial class WalrusClient : IAsyncDisposable, IDisposable
     /// <summary>Whether a connection is open. A network failure may not have been detected yet.</summary>
     public bool IsConnected => _pipeline.Link.IsConnected;
 
-    /// <summary>Connects now, with one attempt at each server, to fail early; completes at once when connected.</summary>
+    /// <summary>
+    /// Connects now, so that a connection failure shows early. Tries each server once. Completes immediately if already connected.
+    /// </summary>
     /// <exception cref="ConnectionFailedException">The attempts failed; the last one's cause.</exception>
     public Task ConnectAsync(CancellationToken cancellationToken = default) => _pipeline.Link.ConnectAsync(cancellationToken);
 
@@ -93,7 +95,7 @@ public sealed partial class WalrusClient : IAsyncDisposable, IDisposable
     /// Cancellation throws, and entries that were already sent may be stored.
     /// </summary>
     /// <param name="topic">A registered topic.</param>
-    /// <param name="payloads">Unchanged until the task completes, list and bytes.</param>
+    /// <param name="payloads">The entries' values. Do not modify the list or the bytes until the task completes.</param>
     /// <param name="cancellationToken">Stops the sending and the wait.</param>
     /// <exception cref="ArgumentException">An entry is too long for a request; none was sent.</exception>
     public Task<PutBatchResult> PutBatchAsync(
@@ -118,9 +120,9 @@ public sealed partial class WalrusClient : IAsyncDisposable, IDisposable
 
     /// <summary>Reads one entry by segment and index without consuming it. Returns null at the segment's end.</summary>
     /// <param name="topic">A registered topic.</param>
-    /// <param name="segment">The number, starting at 1.</param>
-    /// <param name="index">From 0, in the segment.</param>
-    /// <param name="partition">From 0; others than 0 are an extension of the protocol.</param>
+    /// <param name="segment">The segment number, starting at 1.</param>
+    /// <param name="index">The entry's zero-based index in the segment.</param>
+    /// <param name="partition">The zero-based partition. Partitions other than 0 use a protocol extension.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     /// <exception cref="WalrusException">The request failed.</exception>
     public ValueTask<FetchedEntry?> FetchAsync(
@@ -175,7 +177,7 @@ public sealed partial class WalrusClient : IAsyncDisposable, IDisposable
     /// <param name="topic">A registered topic.</param>
     /// <param name="options">The options, or null for the defaults.</param>
     /// <param name="cancellationToken">
-    /// Ends the enumeration, after the entry in flight, for which it waits up to <see cref="Limits.ClientLastEntryWait"/>.
+    /// Ends the enumeration after the entry in flight has arrived. The wait for it is limited to <see cref="Limits.ClientLastEntryWait"/>.
     /// </param>
     /// <exception cref="ArgumentException">An option is out of its range.</exception>
     public IAsyncEnumerable<ReadOnlyMemory<byte>> ConsumeAsync(

@@ -58,7 +58,7 @@ public static class DeadLetter
                 returned++;
             }
 
-            // Also acknowledge other entries, or they would be redelivered forever.
+            // Also acknowledge entries without a source topic header, or they would be redelivered forever.
             _ = await letter.AckAsync(CancellationToken.None).ConfigureAwait(false);
         }
 

@@ -14,7 +14,7 @@ public sealed class WalrusHealthCheck(WalrusClient client) : IHealthCheck
         ArgumentNullException.ThrowIfNull(context);
         try
         {
-            // One attempt: a request would wait longer than a health probe does.
+            // Connect first, which tries each server once. A request alone would keep retrying for longer than a health probe waits.
             await client.ConnectAsync(cancellationToken).ConfigureAwait(false);
             ClusterMetrics metrics = await client.MetricsAsync(cancellationToken).ConfigureAwait(false);
             return metrics.CurrentLeader is null

@@ -33,7 +33,9 @@ public sealed class EntryData
     /// </summary>
     public DateTimeOffset? Time { get; init; }
 
-    /// <summary>The stored timestamp of an entry that was read. Unlike <see cref="Time"/>, it can lie outside the calendar.</summary>
+    /// <summary>
+    /// The stored timestamp of an entry that was read. Unlike <see cref="Time"/>, it can be outside the range of .NET dates.
+    /// </summary>
     internal EntryTimestamp? Timestamp { get; private init; }
 
     /// <summary>The value as UTF-8; null when there is none.</summary>
@@ -65,11 +67,11 @@ public sealed class EntryData
     internal BatchRecord ToRecord(DateTimeOffset now) =>
         new(Value) { Key = Key, Headers = ClientTelemetry.WithTrace(Headers), Timestamp = EntryTimestamp.From(Time ?? now) };
 
-    /// <summary>Returns null for an out-of-range timestamp, which a Kafka producer can write.</summary>
     /// <summary>Returns a copy with another key and value.</summary>
     internal EntryData With(ReadOnlyMemory<byte>? key, ReadOnlyMemory<byte>? value) =>
         new() { Key = key, Value = value, Headers = Headers, Time = Time, Timestamp = Timestamp };
 
+    /// <summary>Returns null for an out-of-range timestamp, which a Kafka producer can write.</summary>
     private static DateTimeOffset? TimeOf(EntryTimestamp time) =>
         time >= EntryTimestamp.From(DateTimeOffset.MinValue) && time <= EntryTimestamp.From(DateTimeOffset.MaxValue)
             ? time.ToDateTimeOffset()

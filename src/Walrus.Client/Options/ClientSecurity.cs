@@ -35,9 +35,9 @@ public sealed record ClientSecurity
     public X509Certificate2Collection? Intermediates { get; init; }
 
     /// <summary>Returns a copy with TLS enabled and certificates loaded from PEM files.</summary>
-    /// <param name="authorities">PEM: the authorities to trust; null for those of the machine.</param>
-    /// <param name="certificate">PEM: the client's certificate, followed by any intermediates; null for none.</param>
-    /// <param name="key">PEM: its key without a password; null when it is in the same file.</param>
+    /// <param name="authorities">The PEM file with the trusted CA certificates, or null for the system trust store.</param>
+    /// <param name="certificate">The PEM file with the client certificate, followed by any intermediates. Null for none.</param>
+    /// <param name="key">The PEM file with the unencrypted private key, or null if the key is in the certificate file.</param>
     /// <exception cref="CryptographicException">A file is not valid PEM.</exception>
     /// <exception cref="IOException">A file cannot be read.</exception>
     public ClientSecurity WithFiles(string? authorities, string? certificate = null, string? key = null)

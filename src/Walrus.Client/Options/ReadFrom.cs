@@ -31,8 +31,8 @@ public readonly record struct ReadFrom
     }
 
     /// <summary>At an entry of a segment, as a <see cref="LogEntry"/> names it.</summary>
-    /// <param name="segment">The number, starting at 1.</param>
-    /// <param name="index">The zero-based number.</param>
+    /// <param name="segment">The segment number, starting at 1.</param>
+    /// <param name="index">The entry's zero-based index in the segment.</param>
     public static ReadFrom At(int segment, long index)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(segment, 1);

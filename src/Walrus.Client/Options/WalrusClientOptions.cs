@@ -72,8 +72,8 @@ public sealed class WalrusClientOptions
     public TimeSpan ReconnectDelayMax { get; set; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// Seeds the jitter that keeps many clients from reconnecting in step (each pause is shortened by up to a half). Null takes the clock's
-    /// timestamp.
+    /// The seed of the reconnect jitter, or null to seed it from the clock. Jitter shortens each backoff by up to half, so that many
+    /// clients do not reconnect at the same time.
     /// </summary>
     public int? ReconnectJitterSeed { get; set; }
 

@@ -117,7 +117,7 @@ internal sealed class RequestPipeline : IAsyncDisposable
         TimeSpan left = _time.GetElapsedTime(_time.GetTimestamp(), earliest);
         TimeSpan step = _timeout / DeadlineSteps;
         Volatile.Write(ref _isTimerArmed, 1);
-        // A request submitted meanwhile is due after one timeout.
+        // Wait at most one request timeout, because a request that was submitted during the scan expires by then.
         _timer.Change(left < step ? step : left < _timeout ? left : _timeout, Timeout.InfiniteTimeSpan);
     }
 

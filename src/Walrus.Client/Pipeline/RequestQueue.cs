@@ -181,7 +181,7 @@ internal sealed class RequestQueue
     {
         lock (_lock)
         {
-            // Request objects are reused: the call may come late, and then belongs to an earlier use with another token.
+            // Request objects are pooled. A late cancellation belongs to an earlier use of the object, which had another token.
             if (request.IsSettled || request.CancellationToken != cancellationToken)
             {
                 return;

@@ -169,7 +169,7 @@ internal sealed class SingleRequest :
     ReadOnlyMemory<byte>? IValueTaskSource<ReadOnlyMemory<byte>?>.GetResult(short token)
     {
         Answer answer = TakeAnswer(token);
-        // Typed: a null array would be converted to an empty entry.
+        // The explicit nullable type is needed, because a null array would be converted to an empty entry.
         return answer.Kind == ResponseKind.Empty ? default(ReadOnlyMemory<byte>?) : new ReadOnlyMemory<byte>(answer.Payload);
     }
 
@@ -321,7 +321,7 @@ internal sealed class SingleRequest :
 
     private Answer TakeAnswer(short token)
     {
-        // GetResult throws for a wrong token before anything of this object is touched: it may serve another caller by then.
+        // A stale token must throw before any state changes, because this pooled object may already serve another caller.
         bool isPooled = _core.GetStatus(token) == ValueTaskSourceStatus.Succeeded;
         _registration.Unregister();
         try

@@ -263,8 +263,8 @@ internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int par
         }
         else if (end.Fate == SendAttemptOutcome.OutOfOrder && !head.MayBeStored)
         {
-            // The leader expired this producer, or lost acknowledged batches (acks other than quorum). This batch was not stored, so resend
-            // it under a new id.
+            // The leader expired this producer's state, or lost acknowledged batches, which is possible unless acks is quorum. This batch
+            // was not stored, so resend it under a new producer id.
             Renew(mayBeStored: false);
         }
     }

@@ -16,7 +16,8 @@ internal sealed class BlockReader(IReadRequests client, TopicName topic, int par
     public bool SkipsHidden { get; set; }
 
     /// <summary>
-    /// The index after the last block. It exceeds the last entry's if transaction markers or aborted records follow that.
+    /// The segment index that follows the last block read. It also skips any transaction markers or aborted records after the block's last
+    /// entry.
     /// </summary>
     public long Reached { get; private set; }
 

@@ -24,7 +24,7 @@ internal sealed class ReadAhead
 
     public void Hit(int payloadBytes)
     {
-        // A large entry is remembered for a while: the next ones are likely to be like it.
+        // Let the largest size decay slowly, because a large entry is likely to be followed by similar ones.
         _largest = Math.Max(Math.Max(payloadBytes, _largest - (_largest / 16)), 1);
         _window = Math.Min(_window * 2, _max);
     }

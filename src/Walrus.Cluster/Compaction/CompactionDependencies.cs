@@ -10,7 +10,7 @@ internal sealed record CompactionDependencies(
     CompactionOptions Options,
     TimeProvider Time)
 {
-    /// <summary>Dates the inputs that have no replicas. If null, they count as new.</summary>
+    /// <summary>The clock for computing the age of input segments that have no replicas. If it is null, they count as new.</summary>
     public ClusterClock? Clock { get; init; }
 
     public EntryTimestamp Now => new(Math.Max(Time.GetUtcNow().ToUnixTimeMilliseconds(), 0));

@@ -25,7 +25,10 @@ internal sealed class CompactionOutput
     /// <summary>The size of the local replica.</summary>
     public long Bytes => _parts.Replicas.BytesOf(_id);
 
-    /// <summary>1 if a placeholder stands for a final marker or aborted record, because a sealed segment must end with a record.</summary>
+    /// <summary>
+    /// The number of placeholder records in the output, 0 or 1. A sealed segment must end with a record, so a placeholder replaces a final
+    /// transaction marker or aborted record.
+    /// </summary>
     public int Placeholders { get; private set; }
 
     private bool IsPending => _parts.View.State.FindPartition(_id.Partition)?.PendingOutput?.Number == _id.Number;
@@ -82,8 +85,8 @@ internal sealed class CompactionOutput
     }
 
     /// <summary>
-    /// Copies the output to the replicas that can store it. Returns null if an ack quorum then has all <paramref name="records"/> flushed,
-    /// and otherwise the reason. The remaining replicas are filled by ordinary repair.
+    /// Copies the output to the replicas that can store it. Returns null if enough replicas for the ack quorum have flushed all
+    /// <paramref name="records"/>, and otherwise the failure reason. Ordinary replica repair fills the remaining replicas.
     /// </summary>
     public async Task<string?> ReplicateAsync(long records, Func<NodeId, bool> canStore, CancellationToken cancellationToken)
     {

@@ -5,8 +5,9 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// One compaction of one partition: indexes the dirty keys, writes the remaining records to a slot, replicates it and replaces the input
-/// segments. Methods that return a string return the reason for a failure, or null. A failure leaves the inputs unchanged.
+/// One compaction of one partition. The pass indexes the keys of the dirty range, and writes the surviving records to a slot (an empty
+/// segment reserved for the output). It then replicates the output and replaces the input segments. Methods that return a string return the
+/// reason for a failure, or null on success. A failure leaves the inputs unchanged.
 /// </summary>
 internal sealed class CompactionPass(CompactionDependencies parts, KeyOffsetMap keys, CompactionLog log, PartitionId id)
 {
@@ -16,13 +17,13 @@ internal sealed class CompactionPass(CompactionDependencies parts, KeyOffsetMap 
     private readonly RepairThrottle _throttle = new(parts.Options.BytesPerSecond, parts.Time);
     private Offset _cleanEnd;
 
-    /// <summary>The approximate size of the records that remain of the dirty range.</summary>
+    /// <summary>The approximate size of the dirty range's records that survive compaction.</summary>
     private long _dirtyBytesKept;
 
     /// <summary>True once the pass has tried to reserve a slot. A failure before that leaves nothing behind.</summary>
     public bool HasUsedSlot { get; private set; }
 
-    /// <summary>Runs the pass that <paramref name="policy"/> has found due.</summary>
+    /// <summary>Runs the pass that is due according to <paramref name="policy"/>. Returns null on success, or the failure reason.</summary>
     /// <exception cref="StorageException">The output cannot be written.</exception>
     /// <exception cref="InvalidDataException">An input batch is malformed.</exception>
     public async Task<string?> RunAsync(CompactionPolicy policy, CancellationToken cancellationToken)
@@ -132,7 +133,10 @@ internal sealed class CompactionPass(CompactionDependencies parts, KeyOffsetMap 
         }
     }
 
-    /// <summary>Passes an offset range to <paramref name="consume"/> at the limited rate, until it returns false.</summary>
+    /// <summary>
+    /// Reads the batches of an offset range and passes them to <paramref name="consume"/>, stopping early if it returns false. Reads are
+    /// throttled to <c>CompactionOptions.BytesPerSecond</c>. Returns null on success or an early stop, and otherwise the failure reason.
+    /// </summary>
     private async Task<string?> ReadAsync(
         Offset from, Offset end, Func<ReadOnlyMemory<byte>, ValueTask<bool>> consume, CancellationToken cancellationToken)
     {
@@ -174,7 +178,7 @@ internal sealed class CompactionPass(CompactionDependencies parts, KeyOffsetMap 
         return null;
     }
 
-    /// <summary>Proposes an idempotent command until its outcome is known.</summary>
+    /// <summary>Proposes an idempotent command until its outcome is known. Returns null on success, or the failure reason.</summary>
     private async Task<string?> ProposeAsync(MetadataCommand command, CancellationToken cancellationToken)
     {
         ProposalOutcome outcome;

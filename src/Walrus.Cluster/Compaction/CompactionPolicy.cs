@@ -31,7 +31,7 @@ internal readonly record struct CompactionPolicy(
     private const int MaxSegments = 64;
 
     /// <summary>
-    /// An open segment is rolled over at this age if it outweighs the compacted records, whatever <c>segment.ms</c> says.
+    /// An open segment is rolled over at this age if it is larger than the compacted segment, regardless of <c>segment.ms</c>.
     /// </summary>
     private const long LargeSegmentAgeMs = 10 * 60 * 1000;
 
@@ -54,8 +54,8 @@ internal readonly record struct CompactionPolicy(
     }
 
     /// <summary>
-    /// True once <c>delete.retention.ms</c> has passed for the oldest tombstones. A node can serve the removed values for one more metadata
-    /// lease, so that time is added.
+    /// True once <c>delete.retention.ms</c> has passed for the oldest tombstones. The duration of one metadata lease is added, because a
+    /// node can serve the removed values for that long.
     /// </summary>
     public bool AreTombstonesExpired => TrustsClock
         && Partition.Compaction.Tombstones is { Since: { } since }

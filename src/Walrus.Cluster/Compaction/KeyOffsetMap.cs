@@ -66,7 +66,9 @@ internal sealed class KeyOffsetMap(int maxKeys)
         return ref _slots[index];
     }
 
-    /// <summary>Two halves take 24 bytes with the offset. A <see cref="UInt128"/> would be padded to 32.</summary>
+    /// <summary>
+    /// The hash is stored as two halves, so an entry takes 24 bytes. With a <see cref="UInt128"/>, it would be padded to 32.
+    /// </summary>
     private readonly record struct Slot(ulong High, ulong Low, long OffsetPlusOne)
     {
         public bool IsEmpty => OffsetPlusOne == 0;

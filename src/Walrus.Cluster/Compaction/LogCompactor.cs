@@ -7,7 +7,10 @@ namespace Walrus.Cluster;
 /// <summary>Compacts the partitions that this node leads, one pass at a time (docs/internals/decisions/0032-log-compaction.md).</summary>
 internal sealed class LogCompactor : IDisposable
 {
-    /// <summary>Each failed pass that used a slot leaves two empty segments in the metadata until a pass succeeds.</summary>
+    /// <summary>
+    /// The backoff limit after a failed pass that used a slot. It is long, because each such failure leaves two empty segments in the
+    /// metadata until a pass succeeds.
+    /// </summary>
     private static readonly TimeSpan MaxBackoffAfterSlot = TimeSpan.FromHours(1);
 
     private static readonly TimeSpan MaxBackoff = TimeSpan.FromMinutes(1);
@@ -97,8 +100,8 @@ internal sealed class LogCompactor : IDisposable
     }
 
     /// <summary>
-    /// Cancels the passes that no leader would cancel: this node's failed ones, which look alive to other nodes, and those of topics that
-    /// are no longer compacted.
+    /// Cancels the pending passes that no partition leader would cancel. These are this node's failed passes, which other nodes assume are
+    /// still running, and the passes of topics that are no longer compacted.
     /// </summary>
     private async Task AbortOrphansAsync(ClusterMetadata state, CancellationToken cancellationToken)
     {

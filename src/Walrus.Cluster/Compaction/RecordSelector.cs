@@ -17,7 +17,8 @@ internal sealed class RecordSelector(KeyOffsetMap latest, Offset cleanEnd, Offse
     public long Removed { get; private set; }
 
     /// <summary>
-    /// True if tombstones of the earlier range remain. That range then stays, or frequent passes would postpone it forever.
+    /// True if the output keeps tombstones from the earlier tombstone range. That range then stays unchanged, because otherwise frequent
+    /// passes would postpone its expiry forever.
     /// </summary>
     public bool KeepsEarlierTombstones => _firstTombstone < earlier?.End;
 

@@ -25,7 +25,9 @@ internal sealed class AvroCompatibility(SchemaBudget budget)
             : [];
     });
 
-    /// <summary>Whether the types match or promote, regardless of their content.</summary>
+    /// <summary>
+    /// Whether the writer's type matches the reader's or can be promoted to it. Fields, symbols and items are not compared.
+    /// </summary>
     private bool Resolves(AvroType reader, AvroType writer)
     {
         budget.Spend(1 + reader.Aliases.Count);

@@ -5,7 +5,9 @@ using System.Text.Json;
 
 namespace Walrus.Schemas;
 
-/// <summary>Converts Avro's binary encoding to JSON for people: unions are unwrapped, bytes are base64, and times are ISO 8601.</summary>
+/// <summary>
+/// Converts Avro's binary encoding to human-readable JSON: unions are unwrapped, bytes are base64, and times are ISO 8601.
+/// </summary>
 internal sealed class AvroDecoder(PayloadReader from, Utf8JsonWriter into)
 {
     /// <summary>Longer decimals are shown as bytes, because formatting a huge integer is slow.</summary>

@@ -3,7 +3,8 @@ using System.Text.Json;
 namespace Walrus.Schemas;
 
 /// <summary>
-/// Validates the defaults of Avro fields and enums. This follows parsing, because a default can use a record that is incomplete until then.
+/// Validates the defaults of Avro fields and enums. Validation runs after parsing, because a default can use a record type that is
+/// incomplete until then.
 /// </summary>
 internal sealed class AvroDefaults
 {

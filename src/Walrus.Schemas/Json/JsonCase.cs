@@ -1,12 +1,18 @@
 namespace Walrus.Schemas;
 
-/// <summary>A part of what a writer allows: the values of one kind that satisfy all of <paramref name="Rules"/>.</summary>
+/// <summary>
+/// A subset of the values that a writer schema allows: those of one JSON type (<paramref name="Kind"/>) that satisfy all of
+/// <paramref name="Rules"/>.
+/// </summary>
 internal sealed record JsonCase(JsonKinds Kind, JsonRules[] Rules)
 {
-    /// <summary>The one value of this case, if the writer lists its values.</summary>
+    /// <summary>The canonical text of this case's only value, if the writer has an <c>enum</c> or <c>const</c>. Otherwise null.</summary>
     public string? Value => Rules is [.., var last] ? last.Value : null;
 
-    /// <summary>Splits the values that satisfy all of <paramref name="writer"/> by choice, by kind and by enum value.</summary>
+    /// <summary>
+    /// Splits the values that satisfy all of <paramref name="writer"/> into cases. There is one case for each combination of <c>anyOf</c>
+    /// or <c>oneOf</c> branches, JSON type and enum value.
+    /// </summary>
     public static List<JsonCase> Split(IEnumerable<JsonRules> writer, SchemaBudget budget)
     {
         List<JsonCase> cases = [];

@@ -40,7 +40,10 @@ internal sealed partial class JsonCompatibility
         CheckUndeclared(reader, writer, path.Then("*"), problems);
     }
 
-    /// <summary>Checks the properties that neither side names. Different patterns may overlap.</summary>
+    /// <summary>
+    /// Checks the properties that neither schema declares by name. The check assumes that different <c>patternProperties</c> patterns can
+    /// match the same name.
+    /// </summary>
     private void CheckUndeclared(JsonRules reader, JsonCase writer, SchemaPath path, ProblemList problems)
     {
         JsonRules[] additional = [.. writer.Rules.Select(static rules => rules.AdditionalProperties).OfType<JsonRules>()];

@@ -57,7 +57,7 @@ internal sealed partial class JsonCompatibility(SchemaBudget budget)
         reader.All.ForEach(member => problems.Include(Check(member, writer, path)));
         foreach (JsonRules[] choice in reader.Choices)
         {
-            // The member that fails deepest is most likely the writer's counterpart.
+            // If all branches fail, report the one with the deepest problem. That branch most likely corresponds to the writer's schema.
             problems.Include(
                 choice.Select(member => Check(member, writer, path))
                     .MaxBy(static found => found is [var first, ..] ? first.Path.Depth : int.MaxValue)
@@ -130,7 +130,7 @@ internal sealed partial class JsonCompatibility(SchemaBudget budget)
         }
     }
 
-    /// <summary>Compares each subschema with the writer's one of the same keyword.</summary>
+    /// <summary>Compares each of the reader's subschemas, such as <c>not</c>, with the writer's subschema under the same keyword.</summary>
     private void CheckSubschemas(JsonRules reader, JsonCase writer, SchemaPath path, ProblemList problems)
     {
         foreach ((string keyword, (JsonKinds kinds, JsonRules rules)) in reader.Subschemas)

@@ -28,7 +28,7 @@ internal sealed class JsonKeywords(JsonElement schema, JsonRules rules, Func<str
         }
     }
 
-    /// <summary>Describes a value of an enum as rules, so that it is compared like any other writer.</summary>
+    /// <summary>Converts an enum value to rules, so that the value can be checked like any other writer schema.</summary>
     private static JsonRules Describe(JsonElement value)
     {
         decimal? exact = value.ValueKind == JsonValueKind.Number && value.TryGetDecimal(out decimal number) ? number : null;

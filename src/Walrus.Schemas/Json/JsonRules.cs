@@ -30,7 +30,7 @@ internal sealed record JsonBound(string Keyword, JsonKinds Kinds, double Value, 
         ? (IsLower ? Whole >= other.Whole : Whole <= other.Whole)
         : (IsLower ? Value > other.Value : Value < other.Value) || (Value == other.Value && (IsExclusive || !other.IsExclusive)));
 
-    /// <summary>The outermost integer within the bound.</summary>
+    /// <summary>The smallest integer that a lower bound allows, or the largest integer that an upper bound allows.</summary>
     private double Whole => (IsLower, IsExclusive) switch
     {
         (true, true) => Math.Floor(Value) + 1,
@@ -46,7 +46,10 @@ internal sealed class JsonRules
     /// <summary>The allowed kinds. None for the schema <c>false</c>.</summary>
     public JsonKinds Kinds { get; set; } = JsonKinds.All;
 
-    /// <summary>The values of <c>enum</c> or <c>const</c> by canonical text, each with rules that describe it. Null allows all.</summary>
+    /// <summary>
+    /// Maps the canonical text of each <c>enum</c> or <c>const</c> value to rules that describe the value. Null if the schema has neither
+    /// keyword.
+    /// </summary>
     public Dictionary<string, JsonRules>? Values { get; set; }
 
     /// <summary>The canonical text, if these rules describe one of <see cref="Values"/>.</summary>

@@ -92,7 +92,10 @@ internal sealed class JsonSchemaParser
         return _children.GetValueOrDefault((parent, key));
     }
 
-    /// <summary>Finds the target of a <c>$ref</c>. A reference's name matches even if an <c>$id</c> has changed the base URI.</summary>
+    /// <summary>
+    /// Finds the target of a <c>$ref</c>. A referenced schema is found by its reference name even if an <c>$id</c> has changed the base
+    /// URI.
+    /// </summary>
     private Location Find(Location from, string target)
     {
         string[] parts = target.Split('#', 2);

@@ -9,10 +9,13 @@ public abstract class Schema
 {
     private protected Schema(string text) => Text = text;
 
-    /// <summary>The canonical text. Texts that differ only in white space and comments have the same one.</summary>
+    /// <summary>The canonical text. Schemas that differ only in white space and comments have the same canonical text.</summary>
     public string Text { get; }
 
-    /// <summary>A defect that does not prevent reading, such as a wrong Avro default. Other registries hold such schemas.</summary>
+    /// <summary>
+    /// Describes a defect that does not prevent reading data, such as an invalid Avro default. Other registries contain schemas with such
+    /// defects.
+    /// </summary>
     public string? Defect { get; private protected init; }
 
     /// <summary>The base64 <c>FileDescriptorProto</c> of a Protobuf schema. Null for the other formats.</summary>

@@ -3,7 +3,7 @@ namespace Walrus.Schemas;
 /// <summary>Bounds the work and the recursion of the compatibility checks of one request.</summary>
 public sealed class SchemaBudget
 {
-    /// <summary>Named types nest deeper than the text that defines them.</summary>
+    /// <summary>Exceeds the nesting limit of schema text, because references to named types add depth without nesting the text.</summary>
     private const int DepthMax = 4 * Limits.SchemaDepthMax;
 
     private long _steps;

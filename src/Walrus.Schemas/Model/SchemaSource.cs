@@ -12,7 +12,7 @@ public sealed class SchemaSource(SchemaType type, string text, IReadOnlyList<Key
     /// <summary>The direct references.</summary>
     public IReadOnlyList<KeyValuePair<string, SchemaSource>> References => references ?? [];
 
-    /// <summary>Returns the direct and indirect references. Each one follows those that it references.</summary>
+    /// <summary>Returns the direct and indirect references in dependency order: each schema comes after those that it references.</summary>
     internal List<(string Name, string Text)> Dependencies()
     {
         List<(string Name, string Text)> ordered = [];

@@ -36,7 +36,7 @@ internal sealed class ProtobufCompatibility(ProtobufFile reader, ProtobufFile wr
         return _problems;
     }
 
-    /// <summary>Returns one type for each set of types with the same encoding.</summary>
+    /// <summary>Maps all field types that share an encoding to one representative type.</summary>
     private static FieldType EncodingOf(FieldType type) => type switch
     {
         FieldType.TypeInt32 or FieldType.TypeUint32 or FieldType.TypeUint64 or FieldType.TypeBool or FieldType.TypeEnum =>

@@ -24,7 +24,10 @@ internal sealed class ProtobufFile
 
     public static string ScopeOf(FileDescriptorProto file) => file.Package.Length == 0 ? "" : "." + file.Package;
 
-    /// <summary>Whether the field is in a oneof of the text. A proto3 <c>optional</c> has a oneof only in the descriptor.</summary>
+    /// <summary>
+    /// Whether the field is in a oneof that the <c>.proto</c> text declares. The synthetic oneof of a proto3 <c>optional</c> field exists
+    /// only in the descriptor, and does not count.
+    /// </summary>
     public static bool IsInOneof(FieldDescriptorProto field) => field.ShouldSerializeOneofIndex() && !field.Proto3Optional;
 
     public FieldDescriptorProto? FindField(DescriptorProto message, int number) => _fields.GetValueOrDefault((message, number));

@@ -46,7 +46,10 @@ internal static class ProtobufParser
         return bytes.ToArray();
     }
 
-    /// <summary>The library does not document which exceptions malformed input causes.</summary>
+    /// <summary>
+    /// Converts parser failures to schema errors. The catch is broad, because protobuf-net does not document which exceptions malformed
+    /// input causes.
+    /// </summary>
     private static T Guard<T>(Func<T> parse)
     {
         try
@@ -59,7 +62,9 @@ internal static class ProtobufParser
         }
     }
 
-    /// <summary>Checks the nesting. Comments are removed, so that the library cannot see other brackets than this method.</summary>
+    /// <summary>
+    /// Removes comments and checks the nesting depth. Without comments, protobuf-net sees exactly the brackets that this method counted.
+    /// </summary>
     private static string StripComments(string text)
     {
         StringBuilder kept = new(text.Length);

@@ -53,7 +53,8 @@ internal sealed class ProtobufPrinter(ProtobufFile file, bool sorts)
         ReservedNames(message.ReservedNames);
         Lines(message.ExtensionRanges.Select(static range => $"extensions {Range(range.Start, range.End - 1, FieldNumberMax)};"));
 
-        // A map or a group declares a nested message. Other nested messages go between such fields, so that all keep their indexes.
+        // A map or group field implicitly declares a nested message. The explicit nested messages are printed between such fields, so that
+        // every nested message keeps its index.
         Dictionary<DescriptorProto,
         int> indexes = message.NestedTypes.Index().ToDictionary(static item => item.Item, static item => item.Index);
         FieldDescriptorProto[] fields = sorts && !message.Fields.Exists(field => DeclaredBy(field) is not null)
@@ -149,7 +150,7 @@ internal sealed class ProtobufPrinter(ProtobufFile file, bool sorts)
         Lines(type.ReservedRanges.Select(static range => $"reserved {Range(range.Start, range.End, int.MaxValue)};"));
         ReservedNames(type.ReservedNames);
 
-        // The first value is the default.
+        // The first enum value is the default, so it stays first when the values are sorted.
         Lines(type.Values.Take(1).Concat(type.Values.Skip(1).OrderBy(value => sorts ? value.Number : 0))
             .Select(value => $"{value.Name} = {value.Number}{Bracket(_options.Print(value.Options))};"));
     });

@@ -4,7 +4,10 @@ using Google.Protobuf.Reflection;
 
 namespace Walrus.Schemas;
 
-/// <summary>A Protobuf schema. Its canonical text is the printed descriptor, so a text and its descriptor are the same schema.</summary>
+/// <summary>
+/// A Protobuf schema. Its canonical text is printed from its descriptor, so <c>.proto</c> text and the equivalent binary descriptor give
+/// the same schema.
+/// </summary>
 internal sealed class ProtobufSchema(string text, ProtobufFile file) : Schema(text)
 {
     private ProtobufFile File => file;
@@ -16,7 +19,8 @@ internal sealed class ProtobufSchema(string text, ProtobufFile file) : Schema(te
             : ProtobufParser.Parse(text, dependencies);
         string canonical = ProtobufPrinter.Print(given, normalizes);
 
-        // Validates a descriptor, and proves that the stored text can be parsed later.
+        // Parse the canonical text again if it differs from the input. This validates input that came as a binary descriptor, and proves
+        // that the stored text can be parsed later.
         return new ProtobufSchema(canonical, canonical == text ? given : ProtobufParser.Parse(canonical, dependencies));
     }
 
@@ -31,11 +35,14 @@ internal sealed class ProtobufSchema(string text, ProtobufFile file) : Schema(te
         PayloadReader from = new(payload);
         DescriptorProto? indexed = ReadMessageIndexes(from);
 
-        // The serializer of KafkaJS writes no indexes.
+        // The KafkaJS serializer writes no message indexes. Without them, decode the whole payload as the file's first message type.
         new ProtobufDecoder(file, into).Decode(indexed ?? file.Descriptor.MessageTypes[0], indexed is null ? payload : from.Rest);
     }
 
-    /// <summary>Reads the path from the file to the payload's message. Returns null if the bytes are not such a path.</summary>
+    /// <summary>
+    /// Reads the message indexes that precede the payload, and returns the message type that they select. Returns null if the bytes are not
+    /// valid indexes.
+    /// </summary>
     private DescriptorProto? ReadMessageIndexes(PayloadReader from)
     {
         long count = from.Rest.IsEmpty ? -1 : from.Zigzag();
