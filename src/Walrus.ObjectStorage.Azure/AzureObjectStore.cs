@@ -125,7 +125,7 @@ public sealed class AzureObjectStore : IObjectStore
     /// <inheritdoc/>
     public async Task AbortAsync(IncompleteUpload upload, CancellationToken cancellationToken)
     {
-        // Writing a blob discards its uncommitted blocks. Azurite cannot delete a blob that has only those.
+        // Writing a blob discards its uncommitted blocks. Azurite cannot delete a blob that has only uncommitted blocks.
         _ = await TryCreateAsync(upload.Key, default, cancellationToken);
         await DeleteAsync(upload.Key, cancellationToken);
     }
@@ -169,7 +169,10 @@ public sealed class AzureObjectStore : IObjectStore
 
     private BlockBlobClient BlobOf(string key) => _container.GetBlockBlobClient(_prefix + key);
 
-    /// <summary>The SDK throws many exception types, such as <see cref="AggregateException"/> after its retries.</summary>
+    /// <summary>
+    /// Runs a request and wraps any failure in an <c>ObjectStoreException</c>. The SDK throws many exception types, such as
+    /// <see cref="AggregateException"/> after its retries.
+    /// </summary>
     private async Task<T> SendAsync<T>(string verb, string key, Func<Task<T>> send, CancellationToken cancellationToken)
     {
         try

@@ -245,7 +245,10 @@ public sealed class S3ObjectStore : IObjectStore
         ContentType = ContentType,
     };
 
-    /// <summary>Adds a timeout, which the SDK lacks. It throws many exception types, such as those of its XML parser.</summary>
+    /// <summary>
+    /// Runs a request with a timeout, which the SDK lacks. Wraps any failure in an <c>ObjectStoreException</c>, because the SDK throws many
+    /// exception types, such as those of its XML parser.
+    /// </summary>
     private async Task<T> SendAsync<T>(string verb, string key, Func<CancellationToken, Task<T>> send, CancellationToken cancellationToken)
     {
         using CancellationTokenSource timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);

@@ -9,7 +9,9 @@ public sealed class FolderObjectStore(string directory) : IObjectStore
 {
     private const string PartSuffix = ".part";
 
-    /// <summary>A directory that another writer removes as empty can vanish under a request this often.</summary>
+    /// <summary>
+    /// The maximum number of attempts to create a file. An attempt fails if another writer removes the file's empty directory meanwhile.
+    /// </summary>
     private const int AttemptsMax = 5;
 
     private readonly string _root = Path.TrimEndingDirectorySeparator(Path.GetFullPath(directory));
@@ -203,7 +205,9 @@ public sealed class FolderObjectStore(string directory) : IObjectStore
         }
     }
 
-    /// <summary>Durably deletes a file, and then the directories that it leaves empty below the first level.</summary>
+    /// <summary>
+    /// Durably deletes a file, and then the parent directories that become empty. Keeps the root and its direct subdirectories.
+    /// </summary>
     private void Delete(string path)
     {
         string folder = Path.GetDirectoryName(path)!;

@@ -11,8 +11,8 @@ public interface IObjectStore : IDisposable
     string Location { get; }
 
     /// <summary>
-    /// Durably creates or replaces an object, which is visible only when complete. An exception of <paramref name="content"/> aborts the
-    /// upload. Each of its buffers is valid until the next one is requested.
+    /// Durably creates or replaces an object, which is visible only when complete. If <paramref name="content"/> throws, the upload is
+    /// aborted. Each buffer that it yields is valid until the next buffer is requested.
     /// </summary>
     Task PutAsync(string key, IAsyncEnumerable<ReadOnlyMemory<byte>> content, CancellationToken cancellationToken);
 
@@ -20,8 +20,8 @@ public interface IObjectStore : IDisposable
     Task<bool> TryCreateAsync(string key, ReadOnlyMemory<byte> content, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Fills a non-empty <paramref name="buffer"/> from a position. Returns the number of bytes, which is lower only at the object's end,
-    /// or null if the object does not exist.
+    /// Fills a non-empty <paramref name="buffer"/> from a position in an object. Returns the number of bytes read, or null if the object
+    /// does not exist. The buffer is partly filled only at the object's end.
     /// </summary>
     Task<int?> ReadAsync(string key, long position, Memory<byte> buffer, CancellationToken cancellationToken);
 

@@ -41,7 +41,10 @@ public sealed record ObjectStoreSettings(string Location)
                 $"'{Location}' is not an object store: use s3://BUCKET/PREFIX, azure://ACCOUNT/CONTAINER/PREFIX or a directory"),
         };
 
-    /// <summary>Parses the URL by a pattern such as <c>s3://BUCKET</c>. A non-empty prefix ends with a slash.</summary>
+    /// <summary>
+    /// Splits the URL into the names in <paramref name="pattern"/>, such as the bucket in <c>s3://BUCKET</c>, and the key prefix. A
+    /// non-empty prefix ends with a slash.
+    /// </summary>
     internal (string[] Names, string Prefix) Parse(string pattern)
     {
         string[] expected = pattern.Split('/');

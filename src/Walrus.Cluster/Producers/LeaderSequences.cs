@@ -3,7 +3,7 @@ namespace Walrus.Cluster.Producers;
 /// <summary>What the sender of a batch knows about its producer.</summary>
 /// <param name="TakesUnknown">See <see cref="BatchAppend.TakesUnknownProducers"/>.</param>
 /// <param name="Transaction">See <see cref="BatchAppend.Transaction"/>.</param>
-/// <param name="LogEnd">An offset that the batch will not precede.</param>
+/// <param name="LogEnd">A lower bound for the offset that the batch will get.</param>
 internal readonly record struct SequenceContext(bool TakesUnknown = false, long Transaction = 0, Offset LogEnd = default);
 
 /// <summary>
@@ -20,11 +20,12 @@ internal sealed class LeaderSequences(ProducerTable table, ReplicaProducers copy
     /// </summary>
     private readonly HashSet<ProducerId> _unsettled = [];
 
-    /// <summary>Producers whose marker is appended but not in the table yet.</summary>
+    /// <summary>Producers whose transaction marker has been appended but is not in the producer table yet.</summary>
     private readonly HashSet<ProducerId> _ending = [];
 
     /// <summary>
-    /// Lower bounds for the offsets of transactional batches that are not in the table yet. The high watermark can pass them.
+    /// Lower bounds for the offsets of transactional batches that are not in the producer table yet. The high watermark can pass these
+    /// batches, so the bounds hold back the last stable offset.
     /// </summary>
     private readonly Dictionary<ProducerBatch, Offset> _unplaced = [];
 
@@ -49,7 +50,7 @@ internal sealed class LeaderSequences(ProducerTable table, ReplicaProducers copy
         lock (_gate)
         {
             // Checked before the table, which does not know commit status and forgets in-flight batches after a failure.
-            // A batch of an unsettled producer must not be appended after a later one that may still be stored.
+            // After a failed batch, the producer's batches wait, so that none is appended after a later one that may still be stored.
             if (_inFlight.TryGetValue(batch, out end) || _unsettled.Contains(batch.Stamp.Id) || _ending.Contains(batch.Stamp.Id))
             {
                 return new SequenceDecision(SequenceVerdict.UnderWay);

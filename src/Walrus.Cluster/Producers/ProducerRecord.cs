@@ -23,7 +23,7 @@ internal sealed class ProducerRecord(ProducerEpoch epoch, TimeSpan seen, int run
     /// <summary>The latest stored sequence ranges in offset order, at most <see cref="Limits.ProducerRunsKept"/>.</summary>
     public IReadOnlyList<SequenceRun> Runs => _runs;
 
-    /// <summary>Null for a producer without transactions. A new epoch does not clear them.</summary>
+    /// <summary>The producer's transaction state, or null if it has no transactions. A new epoch does not clear this state.</summary>
     public ProducerTransactions? Transactions { get; set; }
 
     /// <summary>True if the producer has in-flight batches.</summary>

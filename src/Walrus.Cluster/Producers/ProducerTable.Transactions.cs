@@ -13,7 +13,7 @@ internal readonly record struct ProducerSummary(ProducerId Id, ProducerEpoch Epo
 /// <content>Transactions (docs/internals/decisions/0033-transactions.md).</content>
 internal sealed partial class ProducerTable
 {
-    /// <summary>The number in a marker that aborts a transaction which its coordinator has lost.</summary>
+    /// <summary>The transaction number in a marker that aborts an abandoned transaction: one that its coordinator has lost.</summary>
     public const long AbandonedNumber = 0;
 
     private const int OpenTransactionsMax = 10_000;
@@ -28,8 +28,9 @@ internal sealed partial class ProducerTable
     public bool IsPartial { get; init; }
 
     /// <summary>
-    /// Checks that a transactional batch belongs to an ongoing transaction. Returns null if <see cref="Decide"/> must decide.
-    /// <paramref name="number"/> is the transaction that the coordinator has confirmed, or 0.
+    /// Checks that a transactional batch belongs to an ongoing transaction. Returns null if the batch goes on to the epoch and sequence
+    /// checks of <see cref="Decide"/>. <paramref name="number"/> is the transaction number that the coordinator has confirmed, or 0 if it
+    /// has confirmed none.
     /// </summary>
     public SequenceVerdict? CheckTransaction(in ProducerStamp stamp, int count, long number)
     {
@@ -41,7 +42,7 @@ internal sealed partial class ProducerTable
             return null;
         }
 
-        // A new epoch meets an open transaction only if a marker was lost. Joining it could commit records that were aborted.
+        // A new epoch finds an open transaction only if a marker was lost. Joining that transaction could commit aborted records.
         return number == 0 ? SequenceVerdict.Unverified
             : number <= record?.Transactions?.EndedNumber ? SequenceVerdict.TransactionEnded
             : isOpen || CountsTooManyOpen() ? SequenceVerdict.UnderWay
@@ -58,7 +59,10 @@ internal sealed partial class ProducerTable
         transactions.EndedElsewhere = Math.Max(transactions.EndedElsewhere, number - 1);
     }
 
-    /// <summary>Decides whether to append a marker. A duplicate has the offset that must be committed before it is acknowledged.</summary>
+    /// <summary>
+    /// Decides whether to append a transaction marker. For a duplicate, the result holds the offset that must be committed before the
+    /// marker is acknowledged.
+    /// </summary>
     public SequenceDecision DecideMarker(in TransactionMarker marker, TimeSpan now)
     {
         ProducerRecord? record = _producers.GetValueOrDefault(marker.Producer);

@@ -7,8 +7,8 @@ namespace Walrus.Cluster.Producers;
 internal sealed class ProducerTransactions
 {
     /// <summary>
-    /// A transaction starts only after the previous markers are committed, so a failover truncates at most one marker. The others are for
-    /// replicas that lose unflushed records.
+    /// The number of markers to remember. A transaction starts only after the previous markers are committed, so a failover truncates at
+    /// most one marker. The additional markers are kept for replicas that lose unflushed records.
     /// </summary>
     private const int MarkersKept = 4;
 
@@ -23,7 +23,10 @@ internal sealed class ProducerTransactions
     /// <summary>All transactions up to this number have ended here. Numbers start at 1.</summary>
     public long EndedNumber => _ended.Aggregate(EndedElsewhere, static (highest, ended) => Math.Max(highest, ended.Number));
 
-    /// <summary>What the leader knows from the coordinator. It covers markers that were forgotten with an evicted producer.</summary>
+    /// <summary>
+    /// The highest transaction number that the leader knows from the coordinator to have ended. This covers the markers that were forgotten
+    /// when the producer was evicted from the table.
+    /// </summary>
     public long EndedElsewhere { get; set; }
 
     public void AddBatch(Offset offset)

@@ -11,7 +11,7 @@ internal sealed class CachedChunk : IDisposable
     private readonly byte[] _buffer;
     private readonly int _length;
 
-    /// <summary>All batches before a position end at or before its offset.</summary>
+    /// <summary>The sparse index. All batches before an entry's byte <c>Position</c> end at or before its offset <c>From</c>.</summary>
     private readonly List<(Offset From, int Position)> _index = [(Offset.Zero, 0)];
 
     /// <summary>Takes ownership of an array from <see cref="ArrayPool{T}.Shared"/>.</summary>
@@ -28,8 +28,8 @@ internal sealed class CachedChunk : IDisposable
     }
 
     /// <summary>
-    /// Copies about <paramref name="bytesMax"/> bytes of batches, starting at <paramref name="from"/> as a replica does. Returns null
-    /// if one of them cannot be decompressed.
+    /// Copies about <paramref name="bytesMax"/> bytes of batches, starting at <paramref name="from"/>, like a read from a local replica.
+    /// Returns null if a batch cannot be decompressed.
     /// </summary>
     public (ReadOnlyMemory<byte> Batches, IDisposable? Owner)? Read(Offset from, int bytesMax, bool areStored)
     {
@@ -44,7 +44,10 @@ internal sealed class CachedChunk : IDisposable
         return (owner.Memory[..batches.Length], owner);
     }
 
-    /// <summary>Finds the first record from an offset on whose timestamp is at least <paramref name="time"/>. Null on failure.</summary>
+    /// <summary>
+    /// Finds the first record at or after <paramref name="from"/> whose timestamp is at least <paramref name="time"/>. Returns null if a
+    /// batch cannot be decompressed.
+    /// </summary>
     public TimeResponse? FindTime(Offset from, EntryTimestamp time)
     {
         while (Seek(from, time) is { IsEmpty: false } rest)

@@ -13,7 +13,7 @@ internal readonly record struct Download(object? Value, string? Problem = null);
 internal sealed class DownloadCache<TKey>(long capacity, TimeSpan failureLifetime, TimeProvider time)
     where TKey : notnull
 {
-    /// <summary>The smallest charge, which bounds the number of entries.</summary>
+    /// <summary>The minimum size that an entry counts towards the capacity. This bounds the number of entries.</summary>
     private const int EntryBytes = 1024;
 
     private readonly Lock _gate = new();
@@ -28,8 +28,8 @@ internal sealed class DownloadCache<TKey>(long capacity, TimeSpan failureLifetim
     public long Bytes { get; private set; }
 
     /// <summary>
-    /// Passes a download to <paramref name="use"/>, during which it cannot be evicted. The flag tells whether it was already finished.
-    /// <paramref name="download"/> must not throw.
+    /// Waits for a key's download and passes the result to <paramref name="use"/>. The result cannot be evicted during that call. The
+    /// callback's Boolean argument is true if the download had already finished. <paramref name="download"/> must not throw.
     /// </summary>
     public async ValueTask<T> UseAsync<T>(
         TKey key, long bytes, Func<Task<Download>> download, Func<Download, bool, T> use, CancellationToken cancellationToken)
@@ -58,8 +58,8 @@ internal sealed class DownloadCache<TKey>(long capacity, TimeSpan failureLifetim
     }
 
     /// <summary>
-    /// Starts a download if half of the cache stays available to readers. Returns the value if it is already there. Only a value that is
-    /// not disposable may be used, because it can be evicted at any time.
+    /// Returns the key's cached value, or null. For an unknown key, starts a download if half of the cache stays available to readers. The
+    /// caller must not use a disposable value, because the cache can evict it at any time.
     /// </summary>
     public object? Prefetch(TKey key, long bytes, Func<Task<Download>> download)
     {
@@ -99,7 +99,7 @@ internal sealed class DownloadCache<TKey>(long capacity, TimeSpan failureLifetim
         return entry;
     }
 
-    /// <summary>Moves an entry to the list that its state calls for, and starts the downloads that then fit.</summary>
+    /// <summary>Updates the waiting and idle lists after a change to an entry, and starts the waiting downloads that now fit.</summary>
     private void Update(Entry entry)
     {
         if (entry.Node.List == _waiting && entry.Readers == 0)

@@ -20,7 +20,9 @@ internal sealed class RemoteSegmentReader(IClusterView view, TierOptions options
 
     public long CachedBytes => _cache.Bytes;
 
-    /// <summary>The errors of the missing and corrupt objects that reads on this node have found, and that are still needed.</summary>
+    /// <summary>
+    /// The error messages for objects that reads on this node have found missing or corrupt. Omits objects that are no longer needed.
+    /// </summary>
     public IEnumerable<string> Damage
     {
         get
@@ -34,7 +36,9 @@ internal sealed class RemoteSegmentReader(IClusterView view, TierOptions options
         }
     }
 
-    /// <summary>Reads batches like a replica. A failure has <see cref="SegmentChunk.Problem"/>, which names the object.</summary>
+    /// <summary>
+    /// Reads batches from a segment's object, like a read from a replica. On failure, <see cref="SegmentChunk.Problem"/> names the object.
+    /// </summary>
     public async ValueTask<SegmentChunk> ReadAsync(ReadRequest request, CancellationToken cancellationToken)
     {
         if (Find(request.Segment) is not { } source)

@@ -46,7 +46,10 @@ internal sealed partial class TierLog : IDisposable
 
     public void CountError(string operation) => _errors.Add(1, new KeyValuePair<string, object?>("operation", operation));
 
-    /// <summary>Records the outcome of an operation, where null is success. Logs only a change between success and failure.</summary>
+    /// <summary>
+    /// Records the outcome of an operation. A null <paramref name="problem"/> means success. Logs only a change between success and
+    /// failure.
+    /// </summary>
     public void Report(string operation, string? problem)
     {
         if (problem is null)
@@ -68,7 +71,7 @@ internal sealed partial class TierLog : IDisposable
         _problems[operation] = problem;
     }
 
-    /// <summary>Clears an operation's error after it is no longer needed.</summary>
+    /// <summary>Clears the error of an operation that is no longer needed.</summary>
     public void Forget(string operation) => _problems.TryRemove(operation, out _);
 
     public void Damaged(string problem) => LogDamaged(_log, problem);

@@ -10,7 +10,9 @@ public sealed record TierOptions(IObjectStore Store, Func<Guid> NewId)
     public const long CacheBytesDefault = 256 * 1024 * 1024;
     public const long UploadBytesPerSecondDefault = 100 * 1024 * 1024;
 
-    /// <summary>True for a directory that other nodes cannot read. It takes uploads only while the cluster has one node.</summary>
+    /// <summary>
+    /// True if the store is a directory that other nodes cannot read. Segments are then uploaded only while the cluster has one node.
+    /// </summary>
     public bool IsPrivate { get; init; }
 
     /// <summary>The memory for downloaded chunks and indexes.</summary>
@@ -27,7 +29,9 @@ public sealed record TierOptions(IObjectStore Store, Func<Guid> NewId)
     /// <summary>The time between checks of the store's owner, and before a failed upload or sweep is repeated.</summary>
     public TimeSpan RetryDelay => 5 * Interval;
 
-    /// <summary>The time between manifests, and after which the next replica takes over an upload.</summary>
+    /// <summary>
+    /// The time between manifest writes. It is also how long a replica waits before it takes over an upload from the previous replica.
+    /// </summary>
     public TimeSpan SlowInterval { get; init; } = TimeSpan.FromMinutes(5);
 
     /// <summary>The time between sweeps of the whole store.</summary>

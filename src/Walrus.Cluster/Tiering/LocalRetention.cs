@@ -58,7 +58,7 @@ internal sealed class LocalRetention(TierDependencies parts, TierOwnership owner
                 }
             }
 
-            // A command that fails is decided again at the next check.
+            // If the proposal fails, the next check decides again which replicas to drop.
             _ = present.Count > 0 && (await parts.Proposer.ProposeAsync(new DropReplicas([.. present]), cancellationToken)).IsSuccess;
             return null;
         });

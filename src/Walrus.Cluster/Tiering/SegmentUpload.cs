@@ -62,7 +62,7 @@ internal sealed class SegmentUpload(TierDependencies parts, RepairThrottle throt
         }
         finally
         {
-            // No commit can name an object that was never proposed.
+            // Deleting is safe: the object has not been proposed, so the metadata can never refer to it.
             await (isIntact ? Task.CompletedTask : parts.Store.DeleteAsync($"{Key}", cancellationToken)).Quietly();
         }
 

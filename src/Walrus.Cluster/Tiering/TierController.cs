@@ -20,7 +20,7 @@ internal sealed class TierController
     private readonly TierSweeper _sweeper;
     private readonly LocalRetention _retention;
 
-    /// <summary>When this node first saw each segment that is next in its partition.</summary>
+    /// <summary>For each partition's next segment to upload, the timestamp at which this node first saw it waiting.</summary>
     private Dictionary<SegmentId, long> _due = [];
     private volatile TierOwner? _owner;
     private long? _checkedAt;
@@ -110,7 +110,9 @@ internal sealed class TierController
         }
     }
 
-    /// <summary>Uploads each partition's oldest segment first, so that its objects never have a gap.</summary>
+    /// <summary>
+    /// Starts this node's uploads. Each partition's oldest segment goes first, so that the partition's objects never have a gap.
+    /// </summary>
     private void StartUploads(ClusterMetadata state, SegmentJobs uploads)
     {
         (Dictionary<SegmentId, long> due, long now) = ([], _parts.Time.GetTimestamp());
@@ -120,7 +122,7 @@ internal sealed class TierController
             if (PartitionTiers.Of(chain).Pending is [var segment, ..]
                 && TierPolicy.UploadRank(segment, _parts.View.Own.Node, _parts.View.IsLive) is { } rank)
             {
-                // A later replica takes over from one that is live but cannot upload. Two uploads of a segment are harmless.
+                // The next replica in rank takes over if a live replica cannot upload. Two uploads of a segment are harmless.
                 SegmentId id = new(partition, segment.Number);
                 if (_parts.Time.GetElapsedTime(due[id] = _due.GetValueOrDefault(id, now)) >= rank * _parts.Options.SlowInterval)
                 {
@@ -158,7 +160,7 @@ internal sealed class TierController
         SegmentUpload upload = new(_parts, _throttle, topic, id);
         bool isDone = await _parts.TryAsync(Upload, () => upload.RunAsync(cancellationToken));
 
-        // Removes earlier attempts, and this object if another has won or the segment is gone.
+        // The sweep removes earlier attempts. It also removes this object if another upload has won or the segment is gone.
         _sweeper.Request(upload.Key.SegmentPrefix);
         return isDone;
     }

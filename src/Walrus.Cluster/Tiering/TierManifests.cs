@@ -14,7 +14,10 @@ internal sealed class TierManifests(TierDependencies parts)
     private readonly AsyncFifoLock _turn = new();
     private volatile Written? _written;
 
-    /// <summary>Describes the cluster at least as it is at the call, or returns an error message. Null while the node starts.</summary>
+    /// <summary>
+    /// A callback that returns a manifest or an error message. The manifest includes all changes made before the call. The property is null
+    /// while the node starts.
+    /// </summary>
     public Func<Task<(byte[]? Manifest, string? Problem)>>? Describe { get; set; }
 
     /// <summary>True if the last manifest is old, or lacks a change other than consumer offsets and log start offsets.</summary>
@@ -22,7 +25,10 @@ internal sealed class TierManifests(TierDependencies parts)
         || (parts.Time.GetElapsedTime(at) is var age && age >= parts.Options.RetryDelay
             && (age >= parts.Options.SlowInterval || VersionsOf(state) != VersionsOf(parts.View.State)));
 
-    /// <summary>Writes a manifest unless this node's last one has the partition, without which its objects could not be adopted.</summary>
+    /// <summary>
+    /// Writes a manifest unless this node's last manifest lists the partition. A rebuilt cluster can adopt only the objects of listed
+    /// partitions. Returns true on success.
+    /// </summary>
     public Task<bool> EnsureAsync(TierOwner owner, PartitionId partition, CancellationToken cancellationToken) =>
         _turn.RunAsync(async () => _written?.State.FindPartition(partition) is not null || await PutAsync(owner, cancellationToken));
 

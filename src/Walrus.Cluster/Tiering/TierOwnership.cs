@@ -13,8 +13,8 @@ internal sealed class TierOwnership(TierDependencies parts)
 
     private string Location => parts.Store.Location;
 
-    /// <summary>Returns the owner if this node may change the store now, and otherwise records the reason.</summary>
-    /// <param name="mayClaim">True on the metadata leader. One claimant suffices, as conditional writes are not atomic everywhere.</param>
+    /// <summary>Returns the owner if this node may change the store now. Otherwise records the reason and returns null.</summary>
+    /// <param name="mayClaim">True only on the metadata leader, because not every store makes conditional writes atomic.</param>
     /// <param name="cancellationToken">Cancels the check.</param>
     public async Task<TierOwner?> CheckAsync(bool mayClaim, CancellationToken cancellationToken)
     {
@@ -53,7 +53,7 @@ internal sealed class TierOwnership(TierDependencies parts)
         TierOwner? owner = await TierOwner.ReadAsync(parts.Store, cancellationToken);
         if (owner is null && state.TierId == Guid.Empty)
         {
-            // The sweeper would delete the objects of a tier that has lost its owner object.
+            // Claim only an empty store. If a tier has lost its owner object, a claim would let the sweeper delete its objects.
             if (await parts.Store.ListAsync("", cancellationToken).AnyAsync(static item => item.Key != TierOwner.Key, cancellationToken))
             {
                 return (null, $"{Location} contains other objects: set --tier to an empty prefix or directory");

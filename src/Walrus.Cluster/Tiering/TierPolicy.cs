@@ -5,7 +5,7 @@ namespace Walrus.Cluster;
 
 /// <summary>Where the sealed records of one version of a partition are. Segments are oldest first.</summary>
 /// <param name="Local">The segments with records and replicas.</param>
-/// <param name="Pending">Those of them that have no object.</param>
+/// <param name="Pending">The segments in <paramref name="Local"/> that have no object.</param>
 /// <param name="LocalBytes">The size of one replica of <paramref name="Local"/>.</param>
 /// <param name="Objects">The number of objects.</param>
 /// <param name="ObjectBytes">The size of the objects.</param>
@@ -13,7 +13,7 @@ internal sealed record PartitionTiers(SegmentMetadata[] Local, SegmentMetadata[]
 {
     private static readonly ConditionalWeakTable<PartitionMetadata, PartitionTiers> Known = [];
 
-    /// <summary>Visits the segments once for each version of the partition.</summary>
+    /// <summary>Returns the partition's summary, which is computed once for each version of the partition's metadata.</summary>
     public static PartitionTiers Of(PartitionMetadata partition) => Known.GetValue(partition, static partition =>
     {
         SegmentMetadata[] local =
@@ -52,8 +52,8 @@ internal static class TierPolicy
         && now.UnixMilliseconds - first.UnixMilliseconds >= Math.Max(settings.SegmentMs, minAge.TotalMilliseconds);
 
     /// <summary>
-    /// Returns a node's place in the order in which live replicas try to upload a segment, or null if it is no replica. The order rotates
-    /// with the segment's serial, which spreads the work.
+    /// Returns a node's rank in the order in which live replicas try to upload a segment, or null if the node is not a live replica. The
+    /// order rotates with the segment's serial number, which spreads the work.
     /// </summary>
     public static int? UploadRank(SegmentMetadata segment, NodeId node, Func<NodeId, bool> isLive)
     {
@@ -63,7 +63,7 @@ internal static class TierPolicy
     }
 
     /// <summary>
-    /// Returns the uploaded segments that are beyond the local retention. The open segment does not count towards its size.
+    /// Returns the uploaded segments that are beyond the local retention. The open segment does not count towards the size limit.
     /// </summary>
     public static IEnumerable<SegmentMetadata> Expired(PartitionMetadata partition, TierSettings settings, EntryTimestamp now)
     {
@@ -87,8 +87,8 @@ internal static class TierPolicy
     }
 
     /// <summary>
-    /// True if no commit can ever name the object. <paramref name="topic"/> is the topic with the key's UUID in metadata that is at least
-    /// as new as the listing, or null.
+    /// True if the metadata can never refer to the object. <paramref name="topic"/> is the topic with the key's UUID, or null if there is
+    /// none. The topic must come from metadata that is at least as new as the listing that returned the key.
     /// </summary>
     public static bool IsObsolete(SegmentKey key, TopicMetadata? topic)
     {

@@ -14,8 +14,9 @@ internal sealed class TierSweeper(TierDependencies parts, TierOwnership ownershi
     public void Request(string prefix) => _requests.AddOrUpdate(prefix, 1, static (_, count) => count + 1);
 
     /// <summary>
-    /// Sweeps the requested prefixes. The metadata leader also sweeps what has changed since its last call. It sweeps everything at first,
-    /// daily, and after a node has restarted, which may have abandoned an upload. Not thread-safe.
+    /// Sweeps the requested prefixes, and returns false if a sweep fails. The metadata leader also sweeps the prefixes that metadata
+    /// changes since its last call affect. The leader sweeps the whole store on its first call, daily, and after a node restarts, because
+    /// that node may have abandoned an upload. Not thread-safe.
     /// </summary>
     public async Task<bool> SweepAsync(bool isLeader, CancellationToken cancellationToken)
     {

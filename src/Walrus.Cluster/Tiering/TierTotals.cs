@@ -4,8 +4,8 @@ namespace Walrus.Cluster;
 /// <param name="Objects">The segments that have an object.</param>
 /// <param name="ObjectBytes">The size of those objects.</param>
 /// <param name="Pending">The sealed segments that wait for their upload.</param>
-/// <param name="PendingBytes">The size of one replica of those.</param>
-/// <param name="PendingAge">The time since the last record arrived in the oldest of those.</param>
+/// <param name="PendingBytes">The size of one replica of the pending segments.</param>
+/// <param name="PendingAge">The time since the last record arrived in the oldest pending segment.</param>
 internal readonly record struct TierTotals(long Objects, long ObjectBytes, long Pending, long PendingBytes, TimeSpan PendingAge)
 {
     public static TierTotals Of(ClusterMetadata state, DateTimeOffset now)

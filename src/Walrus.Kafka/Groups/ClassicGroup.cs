@@ -29,7 +29,7 @@ internal sealed partial class ClassicGroup(string name, TimeSpan firstDelay, Fun
     // Pending member IDs that were issued with MEMBER_ID_REQUIRED, and their expiry times.
     private readonly Dictionary<string, TimeSpan> _expected = [];
 
-    // The members of the record before Stored. The log still ends with that record if a rollover has rejected the newer one.
+    // The members of the record that preceded Stored. The log still ends with that record if a log rollover has rejected Stored.
     private IReadOnlyList<StoredMember> _storedBefore = [];
 
     // The deadline of the current rebalance phase.
@@ -161,7 +161,7 @@ internal sealed partial class ClassicGroup(string name, TimeSpan firstDelay, Fun
             : error;
     }
 
-    /// <summary>Checks the member that a producer commits offsets for. Producers from before KIP-447 name none.</summary>
+    /// <summary>Checks the member for which a producer commits offsets. Producers that predate KIP-447 name no member.</summary>
     public KafkaError CommitInTransaction(in MemberReference reference) =>
         reference is { MemberId: "", InstanceId: null, Generation: < 0 } ? KafkaError.None
         : Find(reference, out _) is var error and not KafkaError.None ? error

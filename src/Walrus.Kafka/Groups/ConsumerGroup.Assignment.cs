@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Walrus.Kafka.Groups;
 
-/// <content>The target assignment, which is not stored, and each member's way to it.</content>
+/// <content>Computes the target assignment, which is not stored, and reconciles each member with it.</content>
 internal sealed partial class ConsumerGroup
 {
     private Dictionary<string, Regex?> _patterns = [];
@@ -15,7 +15,7 @@ internal sealed partial class ConsumerGroup
         ? Assignors.Range
         : Assignors.Uniform;
 
-    /// <summary>The state that Kafka clients know.</summary>
+    /// <summary>The name of the group's state, as reported to Kafka clients.</summary>
     public string State => !HasMembers ? "Empty"
         : _isTargetStale ? "Assigning"
         : _members.Values.All(static slot => slot.State.Revoking.Count == 0 && slot.Target!.SetEquals(slot.State.Assigned.Keys)) ? "Stable"
@@ -55,7 +55,10 @@ internal sealed partial class ConsumerGroup
         };
     }
 
-    /// <summary>Computes the target if its input has changed. After a failover it starts from what the members hold.</summary>
+    /// <summary>
+    /// Recomputes the target assignment if its input has changed. After a failover, the computation starts from the members' assigned
+    /// partitions.
+    /// </summary>
     private void RefreshTarget(TimeSpan now)
     {
         TopicCatalog catalog = topics();
@@ -96,7 +99,10 @@ internal sealed partial class ConsumerGroup
             .Union(regex is null ? [] : catalog.Match(regex, subscription.Principal))];
     }
 
-    /// <summary>Returns the member's next state: it first revokes what is outside its target, and then gets what nobody holds.</summary>
+    /// <summary>
+    /// Returns the member's next state. The member first revokes the partitions outside its target assignment. It then gets the target
+    /// partitions that no other member holds.
+    /// </summary>
     private ConsumerMember Reconcile(Slot slot, Report report)
     {
         ConsumerMember member = slot.State;

@@ -10,7 +10,10 @@ internal sealed partial class ConsumerGroup
 {
     private bool IsAllClassic => HasMembers && Members.All(static member => member.Classic is not null);
 
-    /// <summary>A classic group has one generation, so it can take over only from members with one epoch.</summary>
+    /// <summary>
+    /// True if no member is revoking partitions and all members have the same epoch. Conversion to a classic group requires this, because a
+    /// classic group has a single generation.
+    /// </summary>
     private bool IsSettled =>
         Members.All(static member => member.Revoking.Count == 0) && Members.DistinctBy(static member => member.Epoch).Count() == 1;
 
@@ -52,7 +55,10 @@ internal sealed partial class ConsumerGroup
             catalog.KeysOf(partitions).Where(held.Add).ToDictionary(static key => key, _ => classic.Generation);
     }
 
-    /// <summary>Returns the classic group that takes over, or null unless only classic members remain and are ready for it.</summary>
+    /// <summary>
+    /// Returns the record that converts this group to a classic group. Returns null unless all members use the classic protocol and
+    /// <c>IsSettled</c> is true.
+    /// </summary>
     public GroupStored? ToClassic()
     {
         if (!IsAllClassic || !IsSettled)

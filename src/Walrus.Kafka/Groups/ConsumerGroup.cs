@@ -14,7 +14,7 @@ internal sealed partial class ConsumerGroup(string name, Func<TopicCatalog> topi
     private readonly Dictionary<string, Slot> _members = new(StringComparer.Ordinal);
     private readonly HashSet<PositionKey> _held = [];
 
-    /// <summary>The log still has these members if a rollover has rejected their removal.</summary>
+    /// <summary>The IDs of removed members. The log still has these members if a log rollover has rejected their removal.</summary>
     private readonly Queue<string> _removed = [];
 
     public GroupSettings Settings { get; set; }
@@ -82,8 +82,8 @@ internal sealed partial class ConsumerGroup(string name, Func<TopicCatalog> topi
     }
 
     /// <summary>
-    /// Checks a commit. An older epoch passes for partitions that the member has held since then (KIP-1251), because the response with
-    /// its new epoch may be in flight.
+    /// Checks whether a member may commit offsets. An older member epoch is accepted for partitions that the member has held since that
+    /// epoch (KIP-1251), because the response with the new epoch may be in flight.
     /// </summary>
     public KafkaError CheckCommit(in MemberReference reference, IEnumerable<PositionKey> partitions, CommitKind kind)
     {
@@ -214,7 +214,7 @@ internal sealed partial class ConsumerGroup(string name, Func<TopicCatalog> topi
     /// <summary>The epoch and partitions that a member says it has. <c>Owned</c> is null if it has not named them.</summary>
     private readonly record struct Report(int Epoch, HashSet<PositionKey>? Owned);
 
-    /// <summary>A member with the state that is not stored.</summary>
+    /// <summary>A member's stored state, together with the state that exists only in memory.</summary>
     private sealed class Slot(ConsumerMember state)
     {
         public ConsumerMember State { get; set; } = state;
@@ -222,7 +222,10 @@ internal sealed partial class ConsumerGroup(string name, Func<TopicCatalog> topi
         /// <summary>Null until the first target assignment that includes the member.</summary>
         public HashSet<PositionKey>? Target { get; set; }
 
-        /// <summary>As in Kafka, a new member first gets the topics that it names, and then those that its pattern matches.</summary>
+        /// <summary>
+        /// True while the member's pattern is ignored. As in Kafka, a new member first gets the topics that it names, and then those that
+        /// its pattern matches.
+        /// </summary>
         public bool DefersPattern { get; set; }
 
         public Subscription Subscription => DefersPattern ? State.Subscription with { Pattern = null } : State.Subscription;

@@ -3,7 +3,8 @@ using System.Collections.ObjectModel;
 namespace Walrus.Kafka.Groups;
 
 /// <summary>
-/// What a member consumes. The topics are sorted and distinct. Only a pattern has a principal, if the member has logged in.
+/// A member's subscription. The topics are sorted and distinct. <c>Principal</c> is set only if the subscription has a pattern and the
+/// member has authenticated.
 /// </summary>
 public sealed record Subscription(IReadOnlyList<string> Topics, string? Pattern = null, GroupPrincipal? Principal = null)
 {
@@ -29,7 +30,7 @@ public sealed record ConsumerMember(string Id, string? InstanceId, GroupClient C
     /// <summary>The <c>client.rack</c>, which is only reported.</summary>
     public string? Rack { get; init; }
 
-    /// <summary>The group epoch whose target the member had nothing to revoke for.</summary>
+    /// <summary>The member epoch: the last group epoch for whose target assignment the member had no partitions left to revoke.</summary>
     public int Epoch { get; init; }
 
     /// <summary>The epoch in the request that raised <see cref="Epoch"/>. The member still sends it if the response was lost.</summary>
@@ -47,10 +48,10 @@ public sealed record ConsumerMember(string Id, string? InstanceId, GroupClient C
     /// <summary>The preferred assignor.</summary>
     public string? Assignor { get; init; }
 
-    /// <summary>The partitions that the member may consume, each with the epoch in which it got it.</summary>
+    /// <summary>The partitions that the member may consume, each with the epoch in which it was assigned.</summary>
     public IReadOnlyDictionary<PositionKey, int> Assigned { get; init; } = NoPartitions;
 
-    /// <summary>The partitions that the member must give up. No other member gets them until it has.</summary>
+    /// <summary>The partitions that the member must revoke. No other member gets them until they are revoked.</summary>
     public IReadOnlyDictionary<PositionKey, int> Revoking { get; init; } = NoPartitions;
 
     /// <summary>Set for a member that uses the classic protocol.</summary>

@@ -26,13 +26,16 @@ public static class ConsumerProtocol
         return from.IsBroken ? [] : topics;
     }
 
-    /// <summary>Returns null if the metadata is malformed. Only a cooperative member owns partitions while it joins.</summary>
+    /// <summary>
+    /// Returns a member's subscribed topics and owned partitions, or null if the metadata is malformed. Only a cooperative member owns
+    /// partitions while it joins.
+    /// </summary>
     internal static (string[] Topics, TopicPartitions[] Owned)? ReadSubscription(ReadOnlyMemory<byte> metadata)
     {
         KafkaReader from = new(metadata, version: 0, isFlexible: false);
         (short version, string[] topics, _) = (from.Int16(), from.Values(static (ref KafkaReader at) => at.Text()), from.NullableBytes());
 
-        // kafkajs writes version 1 without its field.
+        // kafkajs writes version 1 without the owned partitions.
         TopicPartitions[] owned = version >= 1 && from.Remaining > 0 ? from.Structs(TopicPartitions.Read) : [];
         return from.IsBroken ? null : (topics, owned);
     }

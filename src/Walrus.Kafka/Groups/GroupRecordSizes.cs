@@ -13,7 +13,7 @@ internal static class GroupRecordSizes
         FixedBytes + BytesOf(member.Id) + BytesOf(member.InstanceId) + BytesOf(member.Client.ClientId) + BytesOf(member.Client.Host)
         + member.Metadata.Length + member.Assignment.Length);
 
-    /// <summary>An upper bound for the encoded size of everything that the client chooses.</summary>
+    /// <summary>An upper bound for the encoded size of the member's fields that the client supplies.</summary>
     public static long SubscriptionBytes(this ConsumerMember member) =>
         member.Subscription.Topics.Concat([member.Id, member.InstanceId, member.Rack, member.Client.ClientId, member.Subscription.Pattern])
             .Sum(static text => BytesOf(text) + sizeof(int))

@@ -62,7 +62,7 @@ public sealed partial class GroupTable
     public DescribedConsumerGroup DescribeConsumers(string group, TimeSpan now) =>
         _groups.GetValueOrDefault(group)?.Consumer?.Describe(now) ?? new DescribedConsumerGroup(KafkaError.GroupIdNotFound, group);
 
-    /// <summary>Checks the member that an OffsetFetch names. Only the groups of KIP-848 do.</summary>
+    /// <summary>Checks the member that an OffsetFetch names. Only KIP-848 groups make this check.</summary>
     public KafkaError CheckFetch(string group, MemberReference? member) =>
         member is { } named ? _groups.GetValueOrDefault(group)?.Consumer?.CheckFetch(named) ?? KafkaError.None : KafkaError.None;
 
@@ -98,7 +98,9 @@ public sealed partial class GroupTable
         return entry.Consumer;
     }
 
-    /// <summary>Returns the assignment to the members' own assignor once only classic members remain.</summary>
+    /// <summary>
+    /// Converts a KIP-848 group to a classic group once only classic members remain. The members' own assignor then assigns the partitions.
+    /// </summary>
     private void DowngradeIfDue(Entry entry, TimeSpan now, CoordinatorEffects effects)
     {
         if (entry.Consumer?.ToClassic() is { } classic)

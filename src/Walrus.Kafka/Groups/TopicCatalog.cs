@@ -41,7 +41,7 @@ public sealed class TopicCatalog(IReadOnlyList<CatalogTopic> topics, Func<GroupP
     internal IEnumerable<CatalogTopic> Match(Regex pattern, GroupPrincipal? principal) =>
         topics.Where(topic => pattern.IsMatch(topic.Name) && (principal is null || mayDescribe(principal, topic.Name)));
 
-    /// <summary>Omits the partitions of unknown topics, as do the other conversions.</summary>
+    /// <summary>Converts an assignment to partition keys. Like the other conversions, it omits the partitions of unknown topics.</summary>
     internal HashSet<PositionKey> KeysOf(IEnumerable<AssignedTopic> assignment) =>
         [.. assignment.SelectMany(topic => KeysOf(_byUuid[topic.Id].FirstOrDefault(), topic.Partitions))];
 

@@ -1,9 +1,9 @@
 namespace Walrus.Kafka.Transactions;
 
 /// <summary>
-/// Keeps a delayed request of transaction version 1 out of the producer's next transaction, which has the same epoch (KAFKA-17754). A
-/// client abandons a connection when a request times out. A request on a new connection is therefore rejected once with a retriable error:
-/// a live client repeats it there, and an abandoned connection has no second request.
+/// With transaction version 1, consecutive transactions share an epoch, so a delayed request could enter the producer's next transaction
+/// (KAFKA-17754). To prevent that, the first request on a new connection is rejected with a retriable error. A live client repeats the
+/// request on that connection. A client abandons a connection when a request times out, so a delayed request is not repeated there.
 /// </summary>
 /// <param name="Current">The connection of the last accepted request.</param>
 /// <param name="Candidate">The connection of the last rejected request.</param>

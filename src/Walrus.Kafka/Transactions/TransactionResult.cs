@@ -16,7 +16,7 @@ public sealed record TransactionResult(KafkaError Error) : IKafkaResponse
     public bool IsFinalError => Error is not (KafkaError.None or KafkaError.CoordinatorLoading or KafkaError.CoordinatorNotAvailable
         or KafkaError.NotCoordinator or KafkaError.ConcurrentTransactions);
 
-    /// <summary>Decodes a result, which has no producer.</summary>
+    /// <summary>Decodes a result. The encoding does not include <c>Producer</c>.</summary>
     public static TransactionResult Read(ref KafkaReader from) => new((KafkaError)from.Int16()) { Number = from.Int64() };
 
     /// <inheritdoc/>

@@ -6,7 +6,7 @@ namespace Walrus.Kafka.Transactions;
 /// <param name="Now">The monotonic time.</param>
 /// <param name="Effects">Receives the records to store.</param>
 /// <param name="Connection">See <see cref="ConnectionFence.Check"/>.</param>
-/// <param name="UnusedId">A producer ID, after <see cref="TransactionResult.NeedsProducerId"/>.</param>
+/// <param name="UnusedId">A new producer ID, for a request repeated after <see cref="TransactionResult.NeedsProducerId"/>.</param>
 public readonly record struct TransactionCall(TimeSpan Now, CoordinatorEffects Effects, Guid Connection = default, long? UnusedId = null);
 
 /// <content>The handlers of requests. CONCURRENT_TRANSACTIONS means that the request must wait for the markers.</content>
@@ -20,7 +20,9 @@ public sealed partial class TransactionTable
     private static readonly TransactionResult Fenced = new(KafkaError.ProducerFenced);
     private static readonly TransactionResult RepeatOnThisConnection = new(KafkaError.CoordinatorLoading);
 
-    /// <summary>Handles InitProducerId: aborts the open transaction, and gives the ID to the producer with a higher epoch.</summary>
+    /// <summary>
+    /// Handles InitProducerId: aborts the open transaction, and assigns the transactional ID to the caller with a higher epoch.
+    /// </summary>
     public TransactionResult Initialize(string id, TimeSpan timeout, ProducerIdentity claimed, in TransactionCall call)
     {
         if (timeout <= TimeSpan.Zero || timeout > Limits.TransactionTimeoutMax)
@@ -164,7 +166,10 @@ public sealed partial class TransactionTable
     private static TransactionResult Success(TransactionState state) =>
         new(KafkaError.None) { Producer = state.Producer, Number = state.Number };
 
-    /// <summary>Returns the next epoch, or the unused ID if there is none. Returns null if that ID is needed and missing.</summary>
+    /// <summary>
+    /// Returns the producer with its next epoch. If there is no producer or its epochs are exhausted, returns the call's <c>UnusedId</c>
+    /// with epoch 0. Returns null if <c>UnusedId</c> is needed but missing.
+    /// </summary>
     private static ProducerIdentity? Successor(ProducerIdentity? producer, in TransactionCall call) =>
         producer is { Epoch: < ExhaustedEpoch - 1 } current ? current with { Epoch = (short)(current.Epoch + 1) }
         : call.UnusedId is { } id ? new ProducerIdentity(id, 0)
@@ -184,7 +189,9 @@ public sealed partial class TransactionTable
         : Successor(state.Producer, call) is { } next ? Decide(state with { Producer = next }, call)
         : TransactionResult.NeedsProducerId;
 
-    /// <summary>Returns the error if the producer does not own the ID. Otherwise <paramref name="entry"/> is set.</summary>
+    /// <summary>
+    /// Returns an error if the producer does not own the transactional ID. Otherwise returns null and sets <paramref name="entry"/>.
+    /// </summary>
     private TransactionResult? Check(string id, ProducerIdentity producer, out Entry entry) =>
         !_entries.TryGetValue(id, out entry!) || (producer.Id != entry.State.Producer.Id && producer.Id != entry.State.Marker.Id)
             ? new TransactionResult(KafkaError.InvalidProducerIdMapping)

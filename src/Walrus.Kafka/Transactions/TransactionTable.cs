@@ -6,10 +6,12 @@ namespace Walrus.Kafka.Transactions;
 /// The state machine of one transaction coordinator. When a record with <see cref="TransactionState.IsEnding"/> is committed, the caller
 /// writes its markers and then calls <see cref="Complete"/>.
 /// </summary>
-/// <param name="wallClock">Returns Unix milliseconds. They date transactions, and carry their timeouts to the next coordinator.</param>
+/// <param name="wallClock">Returns Unix milliseconds, for transaction start times. The next coordinator resumes timeouts from them.</param>
 public sealed partial class TransactionTable(Func<long> wallClock) : ICoordinatorTable
 {
-    /// <summary>A completion is stored this late, because the next transaction's first record usually supersedes it.</summary>
+    /// <summary>
+    /// The delay before a transaction's completion is stored. The next transaction's first record usually supersedes the completion.
+    /// </summary>
     private static readonly TimeSpan CompletionDelay = TimeSpan.FromSeconds(1);
 
     private readonly Dictionary<string, Entry> _entries = new(StringComparer.Ordinal);
@@ -83,7 +85,10 @@ public sealed partial class TransactionTable(Func<long> wallClock) : ICoordinato
         }
     }
 
-    /// <summary>Aborts the open transaction with the next epoch. <paramref name="mayReturn"/> can ask for a new epoch afterwards.</summary>
+    /// <summary>
+    /// Returns the state that aborts the open transaction and bumps the producer epoch. <paramref name="mayReturn"/> is the producer ID and
+    /// epoch that may still request a new epoch afterwards.
+    /// </summary>
     private static TransactionState Fence(TransactionState state, ProducerIdentity mayReturn)
     {
         ProducerIdentity next = state.Producer with { Epoch = (short)(state.Producer.Epoch + 1) };
@@ -133,7 +138,7 @@ public sealed partial class TransactionTable(Func<long> wallClock) : ICoordinato
         _unfinished[record.Id] = entry;
         if (state.Phase == TransactionPhase.Ongoing)
         {
-            // The clock of an earlier coordinator may differ, so at most one timeout remains.
+            // The previous coordinator's clock may differ, so the remaining time is limited to one full timeout.
             double elapsedMs = Math.Clamp((double)wallClock() - state.StartTime, 0, Math.Max(state.Timeout.TotalMilliseconds, 0));
             SetTimer(entry, now + state.Timeout - TimeSpan.FromMilliseconds(elapsedMs));
         }

@@ -66,7 +66,9 @@ internal static class SegmentIndex
         return bytes;
     }
 
-    /// <summary>Decodes the trailer at the end of <paramref name="tail"/>. Returns null if it is corrupt or of another object.</summary>
+    /// <summary>
+    /// Decodes the trailer at the end of <paramref name="tail"/>. Returns null if the trailer is corrupt or belongs to another object.
+    /// </summary>
     public static SegmentSummary? TryReadSummary(SegmentKey key, ReadOnlySpan<byte> tail)
     {
         if (tail.Length < TrailerBytes

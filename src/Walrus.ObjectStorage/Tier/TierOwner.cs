@@ -5,7 +5,7 @@ namespace Walrus.ObjectStorage;
 
 /// <summary>The object that names the one cluster which may write to a tier (docs/internals/formats/tier.md).</summary>
 /// <param name="Cluster">The cluster's ID.</param>
-/// <param name="Tier">The tier's random ID, which the cluster's metadata also holds. It tells a second, unrelated store apart.</param>
+/// <param name="Tier">The tier's random ID. The cluster's metadata also holds this ID, so an unrelated store is detected.</param>
 /// <param name="Epoch">The number of adoptions so far. It orders the manifests of different clusters.</param>
 /// <param name="IsAdopting">True while a rebuild attaches the objects. The cluster then changes nothing in the tier.</param>
 internal sealed record TierOwner(string Cluster, Guid Tier, int Epoch, bool IsAdopting)

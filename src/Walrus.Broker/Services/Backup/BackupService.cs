@@ -33,7 +33,9 @@ internal sealed class BackupService(IClusterView view, TopicLookup topics, IPart
             : BrokerError.Invalid(SavingErrors.UnknownShare);
     }
 
-    /// <summary>Returns a tier's manifest, which is that of a backup without files, or an error message.</summary>
+    /// <summary>
+    /// Returns the manifest for tiered storage, or an error message. The manifest is a backup manifest that lists no files.
+    /// </summary>
     public async Task<(byte[]? Manifest, string? Problem)> DescribeForTierAsync()
     {
         DateTimeOffset began = time.GetUtcNow();

@@ -30,7 +30,10 @@ internal sealed class InternalKafkaClient(IClusterView view, CoordinatorRelay re
         return BrokerError.Unavailable($"no coordinator responded for {subject}; retry later");
     }
 
-    /// <summary>Concatenates the lists of all nodes that coordinate a part of an internal topic. A null list makes it retry.</summary>
+    /// <summary>
+    /// Calls <paramref name="list"/> for each coordinator node of an internal topic, and concatenates the results. Retries if a call
+    /// returns null.
+    /// </summary>
     public ValueTask<Result<T[]>> ListAsync<T>(TopicName topic, string subject, Func<NodeId, Task<IEnumerable<T>?>> list) =>
         RetryAsync<T[]>(subject, static error => BrokerError.Invalid($"{error}"), async () =>
         {
@@ -43,7 +46,10 @@ internal sealed class InternalKafkaClient(IClusterView view, CoordinatorRelay re
                 : (KafkaError.CoordinatorNotAvailable, null);
         });
 
-    /// <summary>Sends a request to <paramref name="node"/>, or else to its coordinator. Null means no valid response.</summary>
+    /// <summary>
+    /// Sends a request to <paramref name="node"/>, or to the request's coordinator if no node is given. Returns null if there is no valid
+    /// response.
+    /// </summary>
     public async Task<T?> SendAsync<T>(ApiKey key, short version, WriteFields write, ReadItem<T> read, NodeId? node = null)
         where T : class
     {

@@ -73,7 +73,7 @@ internal sealed class TransactionAdminService(IClusterView view, TopicLookup top
             ApiKey.ListTransactions, version: 0, new ListTransactionsRequest(states, []).Write, ListTransactionsResponse.Read, node)
             is { Error: KafkaError.None } response ? response.Transactions.Select(static listed => listed.TransactionalId) : null);
 
-    /// <summary>Omits unknown IDs.</summary>
+    /// <summary>Describes transactional IDs, and omits the unknown ones.</summary>
     private ValueTask<Result<DescribedTransaction[]>> DescribeAsync(string[] ids) =>
         client.RetryAsync<DescribedTransaction[]>("the transaction list", ErrorOf, async () =>
         {

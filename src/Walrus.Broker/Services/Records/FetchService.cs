@@ -10,7 +10,10 @@ namespace Walrus.Broker.Services;
 /// <summary>Reads committed records by offset or timestamp. Only Kafka consumers get markers and aborted records.</summary>
 internal sealed class FetchService(IClusterView view, ITopicResolver resolver, IDataPlane data, MetadataLease lease, TimeProvider time)
 {
-    /// <summary>EMPTY in a sealed segment would make a client continue with the next one.</summary>
+    /// <summary>
+    /// The error for a read that stops at an open transaction. In a sealed segment, the reply EMPTY would make the client skip to the next
+    /// segment.
+    /// </summary>
     private static readonly BrokerError OpenTransaction = new(BrokerErrorCode.Unavailable, ErrorTexts.OpenTransaction);
 
     private readonly PartitionReader _reader = data.Reader;
@@ -99,7 +102,8 @@ internal sealed class FetchService(IClusterView view, ITopicResolver resolver, I
         _committed.ReadAsync(partition, from, bytesMax, cancellationToken);
 
     /// <summary>
-    /// Reads for a Kafka consumer. With <paramref name="stableBelow"/>, a high watermark, the read stops at an open transaction.
+    /// Reads batches for a Kafka consumer. If <paramref name="stableBelow"/> is set, it is the high watermark, and the read stops at the
+    /// first open transaction.
     /// </summary>
     public ValueTask<PartitionRead> ReadBatchesAsync(
         PartitionId partition, Offset from, int bytesMax, bool areStored, Offset? stableBelow, CancellationToken cancellationToken) =>
@@ -108,8 +112,9 @@ internal sealed class FetchService(IClusterView view, ITopicResolver resolver, I
             : _reader.ReadBatchesAsync(partition, from, bytesMax, areStored, cancellationToken);
 
     /// <summary>
-    /// Reads batches from one segment; segment 0 means that the index is a partition offset. <c>Read</c> is null at the end. With
-    /// <paramref name="skipsHidden"/>, a placeholder tells the client where the markers and aborted records before the end stop.
+    /// Reads batches from one segment. If the segment number is 0, the position's index is a partition offset. <c>Read</c> is null at the
+    /// end. If only markers and aborted records remain and <paramref name="skipsHidden"/> is set, returns a placeholder batch that moves
+    /// the client past them.
     /// </summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<Result<(Offset Base, PartitionRead? Read)>> ReadBatchesAsync(SegmentPosition at, int bytesMax, bool skipsHidden)

@@ -7,7 +7,9 @@ using Walrus.Storage;
 
 namespace Walrus.Broker.Services;
 
-/// <summary>The result of a transactional append. The coordinator has rejected it unless <c>Rejection</c> is None.</summary>
+/// <summary>
+/// The result of a transactional append. <c>Rejection</c> is the coordinator's error, or <c>None</c> if the coordinator did not reject it.
+/// </summary>
 internal readonly record struct TransactionalAppend(RoutedAppend Append, KafkaError Rejection = KafkaError.None);
 
 /// <summary>

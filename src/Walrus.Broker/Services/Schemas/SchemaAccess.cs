@@ -32,7 +32,10 @@ internal sealed class SchemaAccess(Authorizer authorizer, ClientSession session)
         return false;
     }
 
-    /// <summary>Whether the client may operate on a subject. The defaults, which null names, require alter on the cluster.</summary>
+    /// <summary>
+    /// Whether the client may operate on a subject. A null subject means the registry's defaults, which require the alter permission on the
+    /// cluster.
+    /// </summary>
     public bool May(Operation operation, string? subject) => subject is null
         ? authorizer.May(session, Operation.Alter, ResourceKind.Cluster, Grant.ClusterName)
         : authorizer.May(session, operation, ResourceKind.Topic, TopicOf(subject));

@@ -38,7 +38,10 @@ internal sealed class SchemaCandidate(SchemaTable table, string subject, SchemaC
             ?? (isNormalized ? newestFirst.FirstOrDefault(at => NormalizesToThis(table.SchemaOf(at!.Value).Content)) : null);
     }
 
-    /// <summary>Lists why the schema violates the subject's level against one version, or against those that the level names.</summary>
+    /// <summary>
+    /// Lists the schema's violations of the subject's compatibility level. Compares with <paramref name="only"/> if it is set, and
+    /// otherwise with the versions that the level requires.
+    /// </summary>
     public IReadOnlyList<string> FindProblems(SubjectVersion? only = null)
     {
         CompatibilityLevel? level = table.EffectiveSettings(subject).Level;

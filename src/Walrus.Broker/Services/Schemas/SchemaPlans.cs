@@ -144,7 +144,7 @@ internal static class SchemaPlans
             : new SchemaPlan<RegisteredSchema>(new(at, schema), new AddSchemaVersion(at, schema, request.IsDeleted));
     }
 
-    /// <summary>Deletes a run of versions. The subject's settings go with its last version.</summary>
+    /// <summary>Deletes the given versions of a subject. Deleting the last version also deletes the subject's settings.</summary>
     private static Result<SchemaPlan<int[]>> Delete(SchemaTable table, string name, int[] versions, bool isPermanent)
     {
         // A soft-deleted schema stays readable, so it still needs its references to exist.

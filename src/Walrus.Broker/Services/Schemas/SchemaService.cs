@@ -35,7 +35,8 @@ internal sealed class SchemaService(IClusterView view, MetadataUpdater metadata,
     }
 
     /// <summary>
-    /// Returns a table that has the schema if the registry has it. A schema never changes, so a local one needs no quorum.
+    /// Finds a schema by ID or GUID, and returns it with the table that was searched. Schemas never change, so a schema in this node's
+    /// table is returned without a quorum read.
     /// </summary>
     public async ValueTask<Result<(SchemaTable Table, StoredSchema? Schema)>> FindAsync(int? id, Guid? guid)
     {
