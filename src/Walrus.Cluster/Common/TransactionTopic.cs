@@ -8,6 +8,9 @@ internal static class TransactionTopic
 {
     public static TopicName Name { get; } = new("__walrus_transactions");
 
-    /// <summary>False if no transaction had started when this metadata was current, here or in an adopted tier.</summary>
+    /// <summary>
+    /// True if the log may contain transactions: the transaction topic exists, or the cluster has adopted a lost cluster's segments from
+    /// tiered storage.
+    /// </summary>
     public static bool HasTransactions(this ClusterMetadata state) => state.IsRebuilt || state.FindTopic(Name) is not null;
 }

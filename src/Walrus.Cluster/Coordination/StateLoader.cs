@@ -66,7 +66,7 @@ internal sealed class StateLoader<TState>(IPartitionReader reader, IClusterView 
             byte[] record = records.Current;
             hasMore = records.MoveNext();
 
-            // A large record waits for those before it: a segment that is still opening buffers only a limited number of bytes.
+            // A large record waits for the earlier appends, because a segment whose log is being created buffers only limited bytes.
             bool isLarge = record.Length > Limits.ReplicationOpeningBytesMax / Limits.CursorSnapshotPiecesInFlight;
             bool couldHideGap = !hasMore && !state.DetectsSnapshotGaps;
             await DrainToAsync(couldHideGap || isLarge ? 0 : Limits.CursorSnapshotPiecesInFlight - 1);

@@ -9,7 +9,7 @@ public static class FailoverPolicy
     /// </summary>
     /// <remarks>
     /// A segment is also sealed if forced removals left fewer replicas than its ack quorum. If fewer than a seal quorum remain, all of them
-    /// must be reachable, so that no longer replica is overlooked.
+    /// must be reachable, so that the longest replica is not overlooked.
     /// </remarks>
     /// <param name="state">The metadata.</param>
     /// <param name="silence">How long a node has been unreachable, or zero.</param>
@@ -45,8 +45,9 @@ public static class FailoverPolicy
     }
 
     /// <summary>
-    /// A segment that opened on two nodes, while the third was down, cannot commit without its follower. Its leader cannot roll it over
-    /// either, because a rollover waits for all records to commit.
+    /// True if too many followers are overdue to form an ack quorum, and a live node outside the replica set can replace one. For example,
+    /// a segment that opened on two nodes while the third was down cannot commit without its follower. The leader cannot roll that segment
+    /// over either, because a rollover waits for all records to commit.
     /// </summary>
     private static bool NeedsOtherFollowers(
         ClusterMetadata state, SegmentMetadata segment, HashSet<NodeId> live, Func<NodeId, bool> isOverdue) =>

@@ -109,7 +109,7 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
 
     bool ISequencePreparer.MayInheritTransactions(SegmentLeader leader)
     {
-        // After the segment is marked, retention may remove the earlier segments before their state has been applied.
+        // Once the segment is marked IsSequenced, retention may remove the earlier segments before their producer state is applied.
         ClusterMetadata state = _view.State;
         return state.HasTransactions()
             && state.FindPartition(leader.Lease.Partition) is { Witness: not null } or { Last.IsSequenced: true };
@@ -167,7 +167,10 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
         }
     }
 
-    /// <summary>Holds a slot for one attempt only, so that partitions without a quorum do not block the others.</summary>
+    /// <summary>
+    /// Makes one recovery attempt in a scheduler slot, and returns false if a retry is needed. The slot is released after each attempt, so
+    /// that partitions without a quorum do not block the others.
+    /// </summary>
     private async Task<bool> TryPrepareInSlotAsync(SegmentLeader leader, Task slot, Recovery recovery, CancellationToken stop)
     {
         await slot;
@@ -345,8 +348,8 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
         public int Round { get; set; }
 
         /// <summary>
-        /// The recovered state. It must not be recovered again: after a mark that timed out but committed, retention or compaction can
-        /// remove the segment that it came from.
+        /// The recovered producer state, which later attempts must reuse. A MarkSequenced proposal can time out and still commit. Retention
+        /// or compaction can then remove the segment that the state came from.
         /// </summary>
         public ProducerTable? Table { get; set; }
     }

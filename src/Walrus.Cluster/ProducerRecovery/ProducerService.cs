@@ -68,7 +68,7 @@ internal sealed class ProducerService(ProducerStore store, SegmentHost segments,
     {
         if (kept is { } later && later.Segment.Value > ask.Segment.Number.Value)
         {
-            // No idempotent write lies in between, or the request would name a later segment.
+            // The later snapshot is valid: any idempotent write before it is in the requested segment or an earlier one.
             return new ProducerStateResponse(ProducerStateCoverage.All, later.Table);
         }
 

@@ -12,7 +12,9 @@ internal sealed class CommittedReader(PartitionReader reader, IClusterView view,
 {
     private const int AttemptsMax = 5;
 
-    /// <summary>A consumer that is further behind has a lag whatever is hidden.</summary>
+    /// <summary>
+    /// The largest consumer lag, in offsets, for which markers and aborted records are skipped. A larger lag is left as it is.
+    /// </summary>
     private const int HiddenLagMax = 1_000;
 
     private readonly MarkerLookAhead _lookAhead = new(reader, view, time);
@@ -143,7 +145,10 @@ internal sealed class CommittedReader(PartitionReader reader, IClusterView view,
         return visible.WrittenMemory;
     }
 
-    /// <summary>Returns null if all batches are plain. <c>Open</c> has the first batch of each transaction without a marker.</summary>
+    /// <summary>
+    /// Finds the aborted and the open transactions in the batches. <c>Open</c> has the first batch of each transaction without a marker.
+    /// Returns null if there are no transactional batches or markers.
+    /// </summary>
     private static (List<AbortedTransaction> Aborted, List<BatchSummary> Open)? FindTransactions(ReadOnlySpan<byte> batches)
     {
         (List<AbortedTransaction> Aborted, Dictionary<ProducerId, BatchSummary> Open)? found = null;
@@ -202,7 +207,8 @@ internal sealed class CommittedReader(PartitionReader reader, IClusterView view,
     }
 
     /// <summary>
-    /// Cuts a read at its first batch with an unknown outcome. A failed look-ahead fails the read only if nothing remains.
+    /// Ends a read before its first batch whose transaction outcome is unknown. If the look-ahead for markers failed, the read fails only
+    /// when no batch remains.
     /// </summary>
     private static PartitionRead Decide(
         PartitionRead read,

@@ -19,10 +19,10 @@ internal sealed class MarkerLookAhead(PartitionReader reader, IClusterView view,
     private const int FirstReadBytes = 64 * 1024;
     private const int ScansPerPartitionMax = 8;
 
-    /// <summary>A larger scan forgets the markers behind the reader that uses it.</summary>
+    /// <summary>A scan above this size discards the markers that its current reader has already passed.</summary>
     private const int TrimSize = 4_096;
 
-    /// <summary>A scan that is larger even so is not kept for later reads.</summary>
+    /// <summary>A scan that still exceeds this size after trimming is not cached for later reads.</summary>
     private const int KeptSizeMax = 100_000;
 
     private static readonly TimeSpan IdleMax = TimeSpan.FromMinutes(1);
@@ -78,7 +78,7 @@ internal sealed class MarkerLookAhead(PartitionReader reader, IClusterView view,
 
             bool IsResolved()
             {
-                // The marker of a transaction that was open at the end of the adopted records was lost with its cluster.
+                // A transaction still open at the end of the records adopted from a lost cluster has no marker. It counts as aborted.
                 bool? withoutMarker = end <= rebuiltAt && scan.To >= rebuiltAt ? false : null;
                 for (; next < open.Count && (scan.IsCommitted(open[next].Producer!.Value.Id, end) ?? withoutMarker) is { } outcome; next++)
                 {
@@ -227,7 +227,9 @@ internal sealed class MarkerLookAhead(PartitionReader reader, IClusterView view,
 
         public AsyncFifoLock Turn { get; } = new();
 
-        /// <summary>The scan as its last user left it, for lookups during another use.</summary>
+        /// <summary>
+        /// The scan's summary after its last use. Lookups read this summary, because another reader may be changing the scan.
+        /// </summary>
         public ScanSummary Published { get; set; }
 
         public long UsedAt { get; set; }

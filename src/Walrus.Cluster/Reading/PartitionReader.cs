@@ -206,7 +206,7 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
             PartitionRead read = await ReadAsync(partition, chain, segment, place, cancellationToken);
             if (read.Fate == PartitionReadStatus.Unavailable && segment.IsSealed && Lease is not null && state.Compacts(partition.Topic))
             {
-                await Lease.RenewAsync(); // The replicas may have deleted the segment after a pass that this node has not seen yet.
+                await Lease.RenewAsync(); // A compaction pass that this node has not seen yet may have deleted the segment.
             }
 
             bool hasMoved = !ReferenceEquals(view.State.FindPartition(partition), chain);

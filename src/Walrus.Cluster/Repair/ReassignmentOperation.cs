@@ -13,7 +13,7 @@ internal sealed class ReassignmentOperation(
             return true; // The segment changed since planning. The next scan replans it.
         }
 
-        // Also complete the reachable replicas that stay, so that dropping the others cannot lose records.
+        // Also bring the reachable replicas that stay in the set up to date, so that dropping the others cannot lose records.
         foreach (NodeId node in move.Wanted.Nodes.Where(node => !move.Expected.Contains(node) || view.IsLive(node)))
         {
             if (await CopyAsync(move, node, cancellationToken) is { } reason)
@@ -42,8 +42,8 @@ internal sealed class ReassignmentOperation(
     }
 
     /// <summary>
-    /// Returns null if old replicas may be dropped, or else the reason. An ack quorum of the remaining replicas must confirm now that they
-    /// are complete, because a disk may have failed during the copy.
+    /// Checks whether the old replicas may be dropped. Returns null if so, and otherwise an error message. An ack quorum of the remaining
+    /// replicas must confirm now that they are complete, because a disk may have failed during the copy.
     /// </summary>
     private async ValueTask<string?> LacksAsync(ReplicaMove move, CancellationToken cancellationToken)
     {

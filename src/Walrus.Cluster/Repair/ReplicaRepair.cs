@@ -59,8 +59,8 @@ internal sealed class ReplicaRepair(
     }
 
     /// <summary>
-    /// Returns the next planned replica reassignment, or null. When the plan is used up, a new one is made immediately if the last one made
-    /// progress, and otherwise once per interval.
+    /// Returns the next planned replica reassignment, or null. When the plan is used up, a new plan is made immediately if the previous
+    /// plan made progress. Otherwise a new plan is made once per repair interval.
     /// </summary>
     private ReplicaMove? Next(ClusterMetadata state, SegmentJobs runs)
     {

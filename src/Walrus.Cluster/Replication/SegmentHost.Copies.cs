@@ -141,7 +141,7 @@ public sealed partial class SegmentHost
     public async ValueTask<SealResponse> CompleteAsync(
         SegmentId segment, SegmentEpoch epoch, Offset expected, ReadOnlyMemory<byte> batches, CancellationToken cancellationToken) =>
         FindReplica(segment) is { } copy
-            // Not cancellable: the batches are borrowed.
+            // The wait is not cancellable, because the caller owns the batches' buffer and may reuse it after this returns.
             ? await copy.Sealing.RunAsync(() => CompleteAsync(copy, epoch, expected, batches, cancellationToken))
             : new SealResponse(SealStatus.NotSealing, Offset.Zero, new SegmentEpoch(0));
 

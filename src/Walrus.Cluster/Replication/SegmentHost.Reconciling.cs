@@ -144,8 +144,8 @@ public sealed partial class SegmentHost
     }
 
     /// <summary>
-    /// Deletes a slot's replica if its compaction pass was cancelled. An unused slot proves nothing: a restarted node replays old metadata,
-    /// and the replica may be the output of a pass that has since completed.
+    /// Deletes the local output of a cancelled compaction pass. A slot is the empty segment reserved for that output. The replica is kept
+    /// if the metadata shows the slot as unused: a restarted node replays old metadata, so a pass may have filled the slot since.
     /// </summary>
     private static void DeleteAbortedOutput(Running running, SegmentId slot, PartitionMetadata partition)
     {

@@ -136,7 +136,10 @@ public sealed partial class SegmentHost : ISealedReplicas
         return true;
     }
 
-    /// <summary>Checksums cannot reveal a missing batch in a compacted segment, whose offsets have gaps anyway.</summary>
+    /// <summary>
+    /// Verifies a compacted replica's record count against the metadata. Checksums cannot reveal a missing batch in a compacted segment,
+    /// whose offsets have gaps anyway.
+    /// </summary>
     private void CheckRecordCount(SegmentId segment, PartitionLog log)
     {
         if (Volatile.Read(ref _known).FindPartition(segment.Partition) is { CompactedEnd: not null, Trimmed: 0, First: var compacted }

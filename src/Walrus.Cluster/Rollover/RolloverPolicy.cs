@@ -107,7 +107,7 @@ public static class RolloverPolicy
             return placement.HaveRoom(settings) ? RolloverReason.LeaderFull : null;
         }
 
-        // Replace a full follower early, because a second one could stall commits and prevent the rollover.
+        // Replace a follower with a full disk early, because a second full follower could stall commits and prevent the rollover.
         ImmutableArray<PlacementCandidate> candidates = placement.Candidates;
         int full = candidates.Count(candidate => candidate.IsFull && segment.Replicas.Contains(candidate.Life.Node));
         int fullNext =
@@ -126,7 +126,7 @@ public static class RolloverPolicy
         ImmutableArray<PlacementCandidate> candidates = placement.Candidates;
         if (placement.AreDraining)
         {
-            return null; // All nodes are draining, so leadership would only circulate.
+            return null; // All reachable nodes are draining, so a rollover would only pass leadership among them.
         }
 
         bool canLead = candidates.Any(candidate => candidate.Life.Node == own);

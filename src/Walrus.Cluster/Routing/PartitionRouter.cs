@@ -138,7 +138,7 @@ internal sealed class PartitionRouter : IAsyncDisposable
 
         if (append is PendingBatch { IsFromKafka: true } && _view.IsCutOffFrom(chain))
         {
-            append.GiveUp(Reachability.CutOffReason); // The client's Metadata request is queued behind this one.
+            append.GiveUp(Reachability.CutOffReason); // Fail now: the client's Metadata request is queued behind this append.
             return null;
         }
 

@@ -34,7 +34,10 @@ internal static class OriginalAges
     public static IEnumerable<StoredAge> From(IReadOnlyList<StoredAge> ages, Offset start) =>
         ages.Where((_, i) => i + 1 >= ages.Count || ages[i + 1].From > start);
 
-    /// <summary>Queries <paramref name="nodes"/> until two have responded, or the segment's only replica. Returns null otherwise.</summary>
+    /// <summary>
+    /// Queries <paramref name="nodes"/> until two have reported record ages, and returns the lower age for each offset. One report suffices
+    /// if the segment has only one replica. Returns null if too few nodes report.
+    /// </summary>
     public static async ValueTask<IReadOnlyList<StoredAge>?> QueryAsync(
         ISegmentPeers peers, SegmentId id, IEnumerable<NodeId> nodes, int replicas, CancellationToken cancellationToken)
     {

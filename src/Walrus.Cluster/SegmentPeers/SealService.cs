@@ -88,7 +88,7 @@ internal sealed partial class SealService(IClusterView view, ISegmentReplicas re
     /// <summary>Copies a segment to this node for one time slice.</summary>
     public async ValueTask<CopyResponse> CopyAsync(CopyRequest request, CancellationToken cancellationToken)
     {
-        // A slot looks empty until this node learns of the pass that filled it.
+        // A compaction slot looks empty until this node's metadata includes the pass that filled the slot.
         if (view.State.FindPartition(request.Segment.Partition)?.FindStored(request.Segment.Number) is not { IsSlot: false } segment
             || segment.SealedEnd != request.SealedEnd)
         {

@@ -9,8 +9,9 @@ public interface ISegmentReplicas
     ReplicaExtent? Find(SegmentId segment);
 
     /// <summary>
-    /// Returns the last stable offset: the high watermark, or the first offset of a transaction that has no committed marker. Null unless
-    /// this node leads the segment and has recovered its open transactions, which the call then starts.
+    /// Returns the last stable offset: the high watermark, or the first offset of a transaction that has no committed marker. Returns null
+    /// if this node does not lead the segment. Also returns null if the leader has not recovered its open transactions yet; the call then
+    /// starts that recovery.
     /// </summary>
     Offset? FindStableEnd(SegmentId segment);
 

@@ -15,7 +15,7 @@ internal sealed class MetadataLease(Func<ValueTask<bool>> catchUp, TimeProvider 
     private long? _confirmedAt;
     private long? _attemptedAt;
 
-    /// <summary>Creates a lease whose renewals time out, and fail at once without a majority.</summary>
+    /// <summary>Creates a lease whose renewals have a timeout. A renewal fails immediately if this node cannot reach a majority.</summary>
     public static MetadataLease Over(IClusterView view, Func<CancellationToken, ValueTask<bool>> catchUp, TimeProvider time) => new(
         async () =>
         {
@@ -26,7 +26,10 @@ internal sealed class MetadataLease(Func<ValueTask<bool>> catchUp, TimeProvider 
         },
         time);
 
-    /// <summary>True if this node has applied every metadata change older than <see cref="Duration"/>. Starts a due renewal.</summary>
+    /// <summary>
+    /// True if this node has applied every metadata change older than <see cref="Duration"/>. Also starts a background renewal if one is
+    /// due.
+    /// </summary>
     public bool Check()
     {
         long now = time.GetTimestamp();

@@ -17,7 +17,10 @@ internal sealed class HighWatermarks : IWatermarkSink
 {
     private readonly Lock _gate = new();
 
-    /// <summary>Changed under the lock. The commit path reads it without, so that unwatched partitions never contend.</summary>
+    /// <summary>
+    /// The watched partitions. Changed only under the lock. The commit path reads this dictionary without the lock, so that commits to
+    /// unwatched partitions never contend for the lock.
+    /// </summary>
     private readonly ConcurrentDictionary<PartitionId, Entry> _entries = [];
     private readonly Dictionary<TopicId, HashSet<PartitionId>> _byTopic = [];
     private readonly AsyncResetEvent _unused = new();
@@ -157,7 +160,10 @@ internal sealed class HighWatermarks : IWatermarkSink
         opened.ForEach(ReadLocalReplica);
     }
 
-    /// <summary>Points an entry at its partition's last segment. Returns that segment if it is new. Requires the lock.</summary>
+    /// <summary>
+    /// Points an entry at its partition's last segment. Returns that segment's ID if the segment has changed, and otherwise null. Requires
+    /// the lock.
+    /// </summary>
     private SegmentId? Track(Entry entry, ClusterMetadata state)
     {
         SegmentMetadata? before = entry.Chain?.Last;
@@ -185,7 +191,10 @@ internal sealed class HighWatermarks : IWatermarkSink
         return isNew ? segment : null;
     }
 
-    /// <summary>Replicas take their own locks, so this must be called outside of the lock.</summary>
+    /// <summary>
+    /// Advances a watched partition's high watermark from the local replica. Call without this object's lock, because replicas take their
+    /// own locks.
+    /// </summary>
     private void ReadLocalReplica(SegmentId segment)
     {
         if (_entries.ContainsKey(segment.Partition) && _replicas.Find(segment) is { } extent)

@@ -11,7 +11,7 @@ internal sealed class LeaderPoll(NodeId leader, WatchPurpose purpose, ISegmentPe
 
     public static readonly TimeSpan FailureBackoff = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>The minimum time between two lists, so that segments added one by one share a request.</summary>
+    /// <summary>The minimum time between two sends of the segment list, so that segments added one by one share a request.</summary>
     private static readonly TimeSpan ListInterval = TimeSpan.FromMilliseconds(10);
 
     private readonly Lock _gate = new();

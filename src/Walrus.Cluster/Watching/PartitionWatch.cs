@@ -1,7 +1,7 @@
 namespace Walrus.Cluster;
 
 /// <summary>What this node knows about a watched partition, without a request to another node.</summary>
-/// <param name="Chain">The segments.</param>
+/// <param name="Chain">The partition's metadata, which lists its segments.</param>
 /// <param name="HighWatermark">Every record below it is committed. The leader's value may be higher. Never decreases in a segment.</param>
 /// <param name="LeaderFailures">Increases whenever a poll of the partition's leader fails.</param>
 internal readonly record struct PartitionTail(PartitionMetadata Chain, Offset HighWatermark, int LeaderFailures);

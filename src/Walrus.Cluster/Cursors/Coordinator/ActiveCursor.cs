@@ -142,7 +142,7 @@ internal sealed class ActiveCursor(CursorCoordinator owner, CursorPosition start
                 _ahead.Add(read.Entries);
                 return true;
             case PartitionReadStatus.OutOfRange when read.Start > _next:
-                _next = read.Start; // Skip the trimmed entries; the next move records that.
+                _next = read.Start; // Skip the records below the log start offset. The next position update stores the skip.
                 return false;
             case PartitionReadStatus.AtEnd:
                 _next = Offset.Max(_next, read.Next);

@@ -63,8 +63,8 @@ internal sealed class TopicReads(CursorCoordinator owner, TopicId topic, bool ar
     }
 
     /// <summary>
-    /// Checks whether the log reaches an offset, even with a marker or an open transaction. The result contains no records. Has no timeout
-    /// and is safe to call concurrently.
+    /// Checks whether the log reaches an offset. A transaction marker or an open transaction's record at that offset also counts. The
+    /// result contains no records. Has no timeout and is safe to call concurrently.
     /// </summary>
     public async ValueTask<PartitionRead> ProbeAsync(PartitionNumber partition, Offset at, CancellationToken cancellationToken)
     {

@@ -6,15 +6,15 @@ namespace Walrus.Cluster;
 public sealed record BindTier(Guid Tier) : MetadataCommand;
 
 /// <summary>
-/// Names a sealed segment's object, which the proposer has read back. The first commit of each generation wins. <paramref name="Facts"/>
-/// must be complete, and fills in the statistics that the segment lacks.
+/// Records a sealed segment's copy in the object store, after the proposer has read that object back. The first commit of each generation
+/// wins. <paramref name="Facts"/> must be complete, and fills in the statistics that the segment lacks.
 /// </summary>
 public sealed record StoreSegment(PartitionId Partition, SegmentNumber Segment, SegmentObject Object, SealedSegmentStats Facts)
     : SegmentCommand(Partition, Segment);
 
 /// <summary>
-/// Removes all replicas of segments whose objects the proposer has seen. Skips a segment that names another generation or holds the
-/// partition's producer state. Nodes delete the data only after this commits.
+/// Removes all replicas of segments whose objects the proposer has seen in the object store. Skips a segment if its object has a different
+/// generation, or if the segment holds the partition's producer state. Nodes delete the data only after this commits.
 /// </summary>
 public sealed record DropReplicas(ImmutableArray<StoredSegment> Segments) : MetadataCommand
 {

@@ -45,7 +45,9 @@ public static class CommandLevels
         && ((CommandKind)command[0] == CommandKind.RaiseLevel
             || ((CommandKind)command[0] == CommandKind.BootstrapCluster && command[1] > 1));
 
-    /// <summary>Level 1 builds would store a partitioner, but hash keys with CRC-32C.</summary>
+    /// <summary>
+    /// True if the command sets a partitioner. Builds of format level 1 would store that setting, but still hash keys with CRC-32C.
+    /// </summary>
     private static bool SetsPartitioner(MetadataCommand command) => command
         is CreateTopic { Configuration.Kept.Partitioner: not null }
         or ConfigureTopic { Configuration.Kept.Partitioner: not null }

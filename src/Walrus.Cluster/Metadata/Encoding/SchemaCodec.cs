@@ -9,7 +9,7 @@ internal static class SchemaCodec
 {
     private const int ChangesMax = 8;
 
-    /// <summary>The greatest ID and version. Its successor still fits an <c>int</c>.</summary>
+    /// <summary>The greatest schema ID or version number. This value plus one still fits an <c>int</c>.</summary>
     private const int NumberMax = int.MaxValue - 1;
 
     private enum ChangeKind : byte

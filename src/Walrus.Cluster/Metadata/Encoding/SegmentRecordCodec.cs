@@ -28,7 +28,9 @@ internal static class SegmentRecordCodec
     private const byte HasTimes = 2;
     private const byte AllFacts = 3;
 
-    /// <summary>Encodes a segment relative to its predecessor <paramref name="before"/>, if the reader will have it.</summary>
+    /// <summary>
+    /// Encodes a segment relative to its predecessor <paramref name="before"/>. Pass null if the decoder will not have the predecessor.
+    /// </summary>
     public static void WriteRecord(this MetadataWriter into, SegmentMetadata segment, SegmentMetadata? before)
     {
         long? gap = GapOf(segment, before) is > 0 and var offsets ? offsets : null;

@@ -6,8 +6,8 @@ namespace Walrus.Cluster;
 /// The leader epoch at which new partitions start. A topic that is created again starts above its predecessor, because running Kafka
 /// clients ignore metadata with a lower epoch. Other topics start at the first epoch, as in Kafka.
 /// </summary>
-/// <param name="Floor">Applies to every name that is not listed. It rises only when the list overflows.</param>
-/// <param name="Deleted">By the name of a deleted topic.</param>
+/// <param name="Floor">The first epoch for every topic name that is not listed. It rises only when the list overflows.</param>
+/// <param name="Deleted">The first epoch for a recreated topic, keyed by the deleted topic's name.</param>
 public sealed record FirstEpochs(LeaderEpoch Floor, ImmutableSortedDictionary<string, LeaderEpoch> Deleted)
 {
     internal const int NamesMax = 10_000;

@@ -36,10 +36,13 @@ public sealed record PartitionMetadata(ImmutableList<SegmentMetadata> Segments)
     /// <summary>Like <see cref="Find"/>, but returns <see cref="PendingOutput"/> in place of its slot.</summary>
     internal SegmentMetadata? FindStored(SegmentNumber number) => (number == Compaction.LastSlot ? PendingOutput : null) ?? Find(number);
 
-    /// <summary>True for a slot that a later pass may still use.</summary>
+    /// <summary>True if the segment is a slot (an empty segment reserved for compaction output) that a later pass may still use.</summary>
     internal bool IsUnused(SegmentMetadata segment) => segment.IsSlot && segment.Number.Value > Compaction.LastSlot.Value;
 
-    /// <summary>True for an unused slot that follows records, none of which are needed to recover producer state.</summary>
+    /// <summary>
+    /// True if a compaction pass may write its output to <paramref name="slot"/>. The slot must be unused and lie above the log start
+    /// offset. No segment before the slot may be needed to recover producer state.
+    /// </summary>
     internal bool CanCompactInto(SegmentMetadata slot) =>
         IsUnused(slot) && slot.Base > Start && (Last.IsSequenced || Witness is not { } needed || needed.Number.Value > slot.Number.Value);
 

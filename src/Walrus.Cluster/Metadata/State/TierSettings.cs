@@ -2,7 +2,10 @@ using System.Globalization;
 
 namespace Walrus.Cluster;
 
-/// <summary>A tiered topic's settings. The names are Kafka's. A null limit never drops replicas before retention deletes them.</summary>
+/// <summary>
+/// A tiered topic's settings, named as in Kafka. A null local retention limit never causes replicas to be dropped before the topic's
+/// retention deletes them.
+/// </summary>
 internal sealed record TierSettings(long? LocalRetentionMs, long? LocalRetentionBytes, long SegmentMs)
 {
     public const string Enable = "remote.storage.enable";
@@ -10,7 +13,7 @@ internal sealed record TierSettings(long? LocalRetentionMs, long? LocalRetention
     public const string LocalAge = "local.retention.ms";
     public const string LocalBytes = "local.retention.bytes";
 
-    /// <summary>One day instead of Kafka's week, because only sealed segments are uploaded.</summary>
+    /// <summary>The default <c>segment.ms</c>: one day instead of Kafka's week, because only sealed segments are uploaded.</summary>
     public const long SegmentMsDefault = 86_400_000;
 
     /// <summary>Returns null unless the topic's segments are to be uploaded.</summary>

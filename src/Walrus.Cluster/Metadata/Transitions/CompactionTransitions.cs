@@ -96,7 +96,10 @@ internal static class CompactionTransitions
             : MetadataTransition.Done(state.With(topic with { Partitions = partitions }), Done);
     }
 
-    /// <summary>The arrival times that span the input segments. Null if those of the newest are unknown.</summary>
+    /// <summary>
+    /// Returns the first and last arrival time across the input segments. Returns null if the times of the newest non-empty input are
+    /// unknown.
+    /// </summary>
     private static SegmentTimes? TimesOf(IEnumerable<SegmentMetadata> inputs)
     {
         SegmentTimes?[] times = [.. inputs.Where(static input => input.SealedLength > 0).Select(static input => input.Facts.Times)];

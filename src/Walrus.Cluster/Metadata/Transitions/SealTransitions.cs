@@ -52,7 +52,7 @@ internal static class SealTransitions
     {
         if (segment.IsSealed)
         {
-            // An epoch has one proposer, so the same epoch and end are the same proposal.
+            // Each epoch has only one proposer, so a command with the same epoch and end offset repeats the applied proposal.
             return segment.Epoch == command.Epoch && segment.SealedEnd == command.End
                 ? MetadataTransition.Unchanged(state, Answer(MetadataOutcome.AlreadyApplied, segment, partition.Last))
                 : Refuse(state, MetadataError.SegmentSealed, partition, segment);

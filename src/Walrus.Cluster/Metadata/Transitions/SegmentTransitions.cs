@@ -19,7 +19,7 @@ internal static class SegmentTransitions
 
         SegmentMetadata changed = segment with { Replicas = command.Replicas };
 
-        // A slot moves with its predecessor. Its own reassignment would copy nothing, and could commit after a pass has filled it.
+        // Move the next compaction slot too. Reassigning a slot separately would copy nothing, and could commit after a pass filled it.
         if (partition.Find(segment.Number.Next) is { IsSlot: true } slot)
         {
             partition = partition.With(slot with { Replicas = command.Replicas });

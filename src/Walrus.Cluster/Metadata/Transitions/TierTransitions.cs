@@ -44,7 +44,7 @@ internal static class TierTransitions
                 continue;
             }
 
-            // A slot has the replicas of its predecessor, and no reassignment of its own.
+            // A compaction slot always has the replicas of the segment before it, and is never reassigned on its own.
             if (partition.Find(number.Next) is { IsSlot: true } slot)
             {
                 partition = partition.With(slot with { Replicas = ReplicaSet.None });
@@ -110,7 +110,10 @@ internal static class TierTransitions
         return next.Serial.Value > next.Number.Value - number;
     }
 
-    /// <summary>The topic's creation has reserved an epoch and a serial for each number below the first segment.</summary>
+    /// <summary>
+    /// Builds the metadata of the attached segments. Creating the topic reserved an epoch and a serial for each segment number below the
+    /// partition's first segment.
+    /// </summary>
     private static IEnumerable<SegmentMetadata> SegmentsOf(ImmutableArray<AttachedSegment> attached, SegmentMetadata next)
     {
         (int index, Offset start) = (0, attached[0].Base);

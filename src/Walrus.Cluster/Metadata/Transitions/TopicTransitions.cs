@@ -164,7 +164,10 @@ internal static class TopicTransitions
             [FirstSegment(assignment, state.NextSerial.After(number), starts.ElementAtOrDefault(number), state.FirstEpochs.Of(topic))])),
     ];
 
-    /// <summary>Renumbers the first segments, and leaves an epoch and a serial for each segment that may be attached before them.</summary>
+    /// <summary>
+    /// Renumbers each partition's first segment for a rebuilt topic. Reserves an epoch and a serial for each segment that may later be
+    /// attached before that first segment.
+    /// </summary>
     private static ImmutableArray<PartitionMetadata> Rebuilt(
         ImmutableArray<PartitionMetadata> created, ImmutableArray<SegmentNumber> numbers)
     {

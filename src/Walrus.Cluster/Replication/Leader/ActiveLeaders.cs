@@ -25,7 +25,9 @@ internal sealed class ActiveLeaders
         }
     }
 
-    /// <summary>Returns true, once, if a follower with suspended replication is connected again.</summary>
+    /// <summary>
+    /// Removes the followers that have reconnected from the set of disconnected followers. Returns true if there were any.
+    /// </summary>
     public bool TakeReconnected(Func<NodeId, bool> isConnected)
     {
         lock (_gate)

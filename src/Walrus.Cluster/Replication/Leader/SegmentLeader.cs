@@ -106,7 +106,7 @@ internal sealed partial class SegmentLeader
 
             _storage = log;
             _opening.Release(value => Append(log, value));
-            Volatile.Write(ref _log, log); // Last: an append that sees it bypasses the queue.
+            Volatile.Write(ref _log, log); // Set last: an append that sees _log bypasses the _opening queue.
         }
 
         _initialized.Raise();

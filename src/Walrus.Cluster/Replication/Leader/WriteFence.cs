@@ -70,7 +70,7 @@ internal sealed class WriteFence
         lock (_gate)
         {
             TaskCompletionSource empty = _empty ?? new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            Volatile.Write(ref _empty, empty); // Before the flag: an append that leaves after it must find the task to complete.
+            Volatile.Write(ref _empty, empty); // Before setting the flag: an Exit call that sees the flag must find this task.
             long before = Interlocked.Or(ref _state, flag);
             if ((before & ~Flags) == 0)
             {

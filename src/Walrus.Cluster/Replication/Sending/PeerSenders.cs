@@ -27,8 +27,8 @@ internal sealed class PeerSenders(PeerNetwork network, ReplicationLog log, Cance
     }
 
     /// <summary>
-    /// Schedules <paramref name="item"/> for the next write to the peer, so that it causes no system call and no wake-up of its own. If the
-    /// result is true, the caller must ensure that <see cref="SendDeferred"/> is called soon.
+    /// Defers <paramref name="item"/> until the next write to the peer, so that the item causes no system call or wake-up of its own.
+    /// Returns true if the item was not deferred already. The caller must then ensure that <see cref="SendDeferred"/> is called soon.
     /// </summary>
     public bool TryDefer(NodeId peer, Sendable item)
     {
@@ -41,7 +41,7 @@ internal sealed class PeerSenders(PeerNetwork network, ReplicationLog log, Cance
         return isNew;
     }
 
-    /// <summary>Schedules the deferred items that no other message has taken along.</summary>
+    /// <summary>Schedules the deferred items that have not been sent together with another message yet.</summary>
     public void SendDeferred()
     {
         lock (_gate)

@@ -86,7 +86,7 @@ internal sealed class FollowerReplica(NodeIncarnation leader, SegmentEpoch epoch
 
         if (message.Next == message.Base && message.Base == Expected && message.Attempt <= _attempt)
         {
-            // Only the high watermark has changed. A probe has a new attempt number.
+            // A high watermark update needs no response. It is not a probe, because a probe has a new attempt number.
             return TakeOutcome.Drop;
         }
 
@@ -121,7 +121,9 @@ internal sealed class FollowerReplica(NodeIncarnation leader, SegmentEpoch epoch
         }
     }
 
-    /// <summary>Records a failed write. Later writes fail too, so messages are dropped until all have completed.</summary>
+    /// <summary>
+    /// Records a failed write. Later writes fail too, so the leader's messages are dropped until all in-flight writes have completed.
+    /// </summary>
     public void Failed()
     {
         _inFlight--;

@@ -7,7 +7,10 @@ internal sealed partial class ActiveGroup
 {
     private int _turn;
 
-    /// <summary>True if the last search may have missed records. No watch reports those again, so the group polls.</summary>
+    /// <summary>
+    /// True if the last search may have missed records. The partition watch does not report those records again, so the group must poll for
+    /// them.
+    /// </summary>
     private bool _isIncomplete;
 
     /// <summary>
@@ -44,7 +47,7 @@ internal sealed partial class ActiveGroup
 
         if (!isAutoAck && search.Found.Count > 0 && !await _owner.IsStillOwnerAsync())
         {
-            // A successor may have acknowledged these records. TAKE needs no check, because its write would fail.
+            // A newer coordinator may have acknowledged these records. TAKE skips this check, because its log write would fail.
             search.Found.Clear();
             search.Problem = GroupRpcResponse.Unconfirmed.Reason;
         }
@@ -73,7 +76,7 @@ internal sealed partial class ActiveGroup
                 return true;
             }
 
-            // EMPTY needs every partition's end confirmed. A poll that has expired during this search gets that in the next one.
+            // EMPTY requires every partition's end to be confirmed. For a poll that expired during this search, the next search does that.
             bool isConclusive = search.Skipped.Count == 0 || search.Problem is not null;
             return lost > 0 || (isConclusive && CompleteExpiredPolls(waiting, search, freshRoom <= 0));
         }
@@ -201,7 +204,7 @@ internal sealed partial class ActiveGroup
             switch (found.Fate)
             {
                 case PartitionReadStatus.Entries:
-                    // If compaction has removed a record that awaited redelivery, the search for new records finds its successor.
+                    // If compaction removed a record that awaited redelivery, the following record is left to the search for new records.
                     if (_deliveries.Of(partition).Reach(at, found.Entry!.Offset) && (!isRedelivery || found.Entry.Offset == at))
                     {
                         search.Add(partition, found.Entry);

@@ -230,7 +230,7 @@ internal sealed partial class ActiveGroup
                 return null;
             }
 
-            // When no more entries may be in flight, a TAKE can still be served.
+            // At the limit on unacknowledged records, a TAKE can still be served, because it leaves no record in flight.
             _deliveries.Expire(Now);
             bool isFull = _deliveries.Tracked >= Limits.GroupInFlightMax || _owner.Parts.Groups.Room == 0;
             return (isFull ? _waiting.Find(static turn => turn.Question.Verb == GroupVerb.Take) : null) ?? _waiting[0];

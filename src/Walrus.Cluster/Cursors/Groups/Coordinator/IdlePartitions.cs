@@ -33,8 +33,8 @@ internal sealed class IdlePartitions(CoordinatorContext context, TopicId topic)
     public bool EndsAt(PartitionNumber partition, Offset offset) => _ends.TryGetValue(partition, out Offset end) && end == offset;
 
     /// <summary>
-    /// Confirms with their leaders that the partitions are still idle, because a watch can lag. Forgets and returns those for which that
-    /// is not confirmed in time. The queries run concurrently, so that they share peer requests.
+    /// Asks the partitions' leaders to confirm that the partitions are still idle, because a watch can lag. Returns the partitions that are
+    /// not confirmed in time, and stops treating them as idle. The queries run concurrently, so that they share peer requests.
     /// </summary>
     public async Task<PartitionNumber[]> TakeUnconfirmedAsync(IReadOnlyList<PartitionNumber> partitions, CancellationToken over)
     {

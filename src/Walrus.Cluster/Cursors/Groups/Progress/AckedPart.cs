@@ -23,8 +23,8 @@ internal readonly record struct AckedPart(
     }
 
     /// <summary>
-    /// Adds the adjoining offsets of <paramref name="all"/>, which already includes this part. Offsets without a record are never
-    /// acknowledged, so the stored ranges of a compacted topic would otherwise not merge.
+    /// Returns this part with each range widened to the enclosing range in <paramref name="all"/>, which must already include this part.
+    /// Consumers never acknowledge offsets without a record, so the stored ranges of a compacted topic would otherwise not merge.
     /// </summary>
     public AckedPart WidenedTo(AckedOffsets all) =>
         Of(Partition, all.Position, Ranges.Select(range => all.RangeAround(range.From)).OfType<OffsetRange>(), Newest);
