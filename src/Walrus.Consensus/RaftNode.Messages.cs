@@ -31,7 +31,7 @@ public sealed partial class RaftNode
             return StepOutcome.Stale;
         }
 
-        // A pre-vote, and its grant, name a term that no node has entered yet.
+        // Pre-vote requests and granted pre-votes carry a term that no node has entered yet, so that term is not adopted.
         bool isOnlyAsked = message is VoteRequest { IsPreVote: true } or VoteReply { IsPreVote: true, IsGranted: true };
         if (message.Term > Term && !isOnlyAsked)
         {

@@ -21,7 +21,7 @@ public sealed class AwakeningQueue : IThreadPoolWorkItem
     {
         Volatile.Write(ref _isThreadCalled, 0);
 
-        // An Add that the loop below misses finds the flag cleared and requests a worker.
+        // If the loop below misses a concurrent Add, that Add sees the cleared flag and schedules another worker.
         Interlocked.MemoryBarrier();
         while (_done.TryDequeue(out IAwakened? caller))
         {

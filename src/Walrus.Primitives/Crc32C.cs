@@ -12,8 +12,8 @@ public static class Crc32C
     public static uint Compute(ReadOnlySpan<byte> bytes) => Append(0, bytes);
 
     /// <summary>
-    /// The checksum of what <paramref name="crc"/> already covers followed by <paramref name="bytes"/>:
-    /// <c>Append(Compute(a), b) == Compute(a ++ b)</c>.
+    /// Extends the checksum <paramref name="crc"/> with <paramref name="bytes"/>. <c>Append(Compute(a), b)</c> equals the checksum of
+    /// <c>a</c> followed by <c>b</c>.
     /// </summary>
     public static uint Append(uint crc, ReadOnlySpan<byte> bytes)
     {

@@ -16,7 +16,7 @@ public readonly record struct CursorName
         ? value
         : throw new ArgumentException($"'{value}' is not a valid cursor name: use {NameRules.NameRule}.", nameof(value));
 
-    /// <summary>The name; empty only for <c>default</c>, which no cursor has.</summary>
+    /// <summary>The name as a string. Empty only for the <c>default</c> instance, which is not a valid name.</summary>
     public string Value => _value ?? string.Empty;
 
     /// <summary>
@@ -25,8 +25,8 @@ public readonly record struct CursorName
     public static CursorName Shared { get; } = new("shared");
 
     /// <summary>
-    /// True for 1 to 249 of <c>[a-zA-Z0-9._-]</c>, not <c>.</c> or <c>..</c>. The embedded engine and clusters at format level 0 accept
-    /// only these names.
+    /// True if the name has 1 to 249 characters from <c>[a-zA-Z0-9._-]</c> and is not <c>.</c> or <c>..</c>. The embedded engine and
+    /// clusters at format level 0 accept only these names.
     /// </summary>
     public bool IsPlain => NameRules.IsPlain(Value);
 

@@ -3,14 +3,14 @@ using System.Globalization;
 namespace Walrus;
 
 /// <summary>
-/// When an entry was appended, in whole milliseconds since 1970-01-01T00:00:00Z: the unit that Kafka's record batch v2
-/// stores. Set by the writer's clock, so neighbours may go backwards when a clock does.
+/// The time at which an entry was appended, in Unix milliseconds, as in Kafka's record batch v2. The writer's clock sets it, so a later
+/// entry can have an earlier timestamp if that clock is set back.
 /// </summary>
 public readonly record struct EntryTimestamp(long UnixMilliseconds) : IComparable<EntryTimestamp>
 {
     /// <summary>The same instant as a <see cref="DateTimeOffset"/> in UTC.</summary>
     /// <exception cref="ArgumentOutOfRangeException">
-    /// The number is outside the years 1 to 9999; a foreign producer may send such.
+    /// The timestamp is outside the years 1 to 9999. A third-party producer may send such a timestamp.
     /// </exception>
     public DateTimeOffset ToDateTimeOffset() => DateTimeOffset.FromUnixTimeMilliseconds(UnixMilliseconds);
 

@@ -4,11 +4,11 @@ namespace Walrus;
 public static partial class Limits
 {
     /// <summary>
-    /// The largest number that metadata may hold (offset, epoch, incarnation, id, byte count): far from overflow when sums are taken.
+    /// Maximum offset, epoch, incarnation, id or byte count in cluster metadata. Leaves headroom so that sums do not overflow.
     /// </summary>
     public const long MetadataNumberMax = 1L << 60;
 
-    /// <summary>The highest segment number: a partition that rolls over every second gets there in 34 years.</summary>
+    /// <summary>Maximum segment number. A partition that rolls over every second reaches it in 34 years.</summary>
     public const int SegmentNumberMax = 1 << 30;
 
     /// <summary>Maximum topics per cluster.</summary>

@@ -6,10 +6,10 @@ public static partial class Limits
     /// <summary>Default journal file size.</summary>
     public const long JournalFileBytesDefault = 64L * 1024 * 1024;
 
-    /// <summary>The smallest journal file that an engine opens with: header, checkpoint and a batch must fit.</summary>
+    /// <summary>Minimum journal file size. A file must fit its header, a metadata checkpoint and one batch.</summary>
     public const long JournalFileBytesMin = 64L * 1024;
 
-    /// <summary>The largest journal file: positions in it are 31 bit.</summary>
+    /// <summary>Maximum journal file size. Byte positions in a journal file must fit in 31 bits.</summary>
     public const long JournalFileBytesMax = 1024L * 1024 * 1024;
 
     /// <summary>Default number of journal files (256 MiB in total).</summary>
@@ -82,7 +82,7 @@ public static partial class Limits
     /// <summary>Retry interval after a disk-full error.</summary>
     public static readonly TimeSpan RoomRetryDelay = TimeSpan.FromSeconds(1);
 
-    /// <summary>The shortest flush interval: below it, flushing each append costs less.</summary>
+    /// <summary>Minimum fsync interval. Flushing every append is cheaper than a shorter interval.</summary>
     public static readonly TimeSpan FsyncIntervalMin = TimeSpan.FromMilliseconds(1);
 
     /// <summary>Maximum fsync interval.</summary>

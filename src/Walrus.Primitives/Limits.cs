@@ -11,10 +11,10 @@ public static partial class Limits
     /// <summary>Default maximum body size of a native protocol frame (<c>--max-frame-bytes</c>).</summary>
     public const int FrameBytesDefault = 1024 * 1024;
 
-    /// <summary>The smallest value that <c>--max-frame-bytes</c> takes: below it no command with a topic name fits.</summary>
+    /// <summary>Minimum value of <c>--max-frame-bytes</c>. A smaller frame could not hold a command with a topic name.</summary>
     public const int FrameBytesMin = 64;
 
-    /// <summary>The largest value that <c>--max-frame-bytes</c> takes: an entry of that size must still fit into one batch.</summary>
+    /// <summary>Maximum value of <c>--max-frame-bytes</c>. An entry of this size must still fit in one batch.</summary>
     public const int FrameBytesMax = 16 * 1024 * 1024;
 
     /// <summary>An oversized frame up to this size is discarded. A larger frame closes the connection.</summary>

@@ -22,10 +22,10 @@ public readonly record struct Offset : IComparable<Offset>
     /// <summary>The offset directly after this one.</summary>
     public Offset Next => new(Value + 1);
 
-    /// <summary>The offset <paramref name="entries"/> further on.</summary>
+    /// <summary>Advances an offset by <paramref name="entries"/>.</summary>
     public static Offset operator +(Offset offset, long entries) => new(offset.Value + entries);
 
-    /// <summary>The number of offsets between two; negative when <paramref name="left"/> comes first.</summary>
+    /// <summary>Returns the distance between two offsets. It is negative if <paramref name="left"/> is the lower offset.</summary>
     public static long operator -(Offset left, Offset right) => left.Value - right.Value;
 
     /// <inheritdoc cref="CompareTo"/>

@@ -24,7 +24,10 @@ public readonly record struct ProducerId(long Value) : IComparable<ProducerId>
     public override string ToString() => Value.ToString(CultureInfo.InvariantCulture);
 }
 
-/// <summary>The generation of a <see cref="ProducerId"/>, 0 to 32767: a lower one than the current is fenced (KIP-98, KIP-360).</summary>
+/// <summary>
+/// The epoch of a <see cref="ProducerId"/>, from 0 to 32767. A producer whose epoch is lower than the current epoch is fenced (KIP-98,
+/// KIP-360).
+/// </summary>
 public readonly record struct ProducerEpoch(short Value) : IComparable<ProducerEpoch>
 {
     /// <inheritdoc cref="CompareTo"/>

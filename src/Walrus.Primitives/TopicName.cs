@@ -19,20 +19,20 @@ public readonly record struct TopicName
         ? value
         : throw new ArgumentException($"'{value}' is not a valid topic name: use {NameRules.NameRule}.", nameof(value));
 
-    /// <summary>The name; empty only for <c>default</c>, which no topic has.</summary>
+    /// <summary>The name as a string. Empty only for the <c>default</c> instance, which is not a valid name.</summary>
     public string Value => _value ?? string.Empty;
 
     /// <summary>True for names that begin with <c>__</c>: a store keeps its own records under such names.</summary>
     public bool IsInternal => Value.StartsWith(InternalPrefix, StringComparison.Ordinal);
 
     /// <summary>
-    /// True for names that begin with <c>__walrus_</c>: they are those of the platform's own topics, and clients may not use them.
+    /// True if the name begins with <c>__walrus_</c>. Such names are reserved for Walrus's own topics, and clients may not use them.
     /// </summary>
     public bool IsReserved => Value.StartsWith(ReservedPrefix, StringComparison.Ordinal);
 
     /// <summary>
-    /// True for a legal Kafka topic name: 1 to 249 of <c>[a-zA-Z0-9._-]</c>, not <c>.</c> or <c>..</c>. The embedded engine and clusters at
-    /// format level 0 accept only these names.
+    /// True for a legal Kafka topic name: 1 to 249 characters from <c>[a-zA-Z0-9._-]</c>, except the names <c>.</c> and <c>..</c>. The
+    /// embedded engine and clusters at format level 0 accept only these names.
     /// </summary>
     public bool IsPlain => NameRules.IsPlain(Value);
 

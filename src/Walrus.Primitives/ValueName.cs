@@ -3,8 +3,8 @@ using System.Diagnostics.CodeAnalysis;
 namespace Walrus;
 
 /// <summary>
-/// The name of a small durable value that a store keeps beside its topics: 1 to 249 of <c>[a-zA-Z0-9._-]</c>, not <c>.</c> or <c>..</c>.
-/// Compared byte for byte.
+/// The key of a small durable value that a store keeps in addition to its topics. It has 1 to 249 characters from <c>[a-zA-Z0-9._-]</c> and
+/// is not <c>.</c> or <c>..</c>. Names are compared byte for byte.
 /// </summary>
 public readonly record struct ValueName
 {
@@ -19,10 +19,10 @@ public readonly record struct ValueName
                 + "The names '.' and '..' are reserved.",
             nameof(value));
 
-    /// <summary>The name; empty only for <c>default</c>, which no value has.</summary>
+    /// <summary>The name as a string. Empty only for the <c>default</c> instance, which is not a valid name.</summary>
     public string Value => _value ?? string.Empty;
 
-    /// <summary>False when <paramref name="value"/> is not a value's name.</summary>
+    /// <summary>Parses a name. Returns false if <paramref name="value"/> is not a valid name.</summary>
     public static bool TryParse([NotNullWhen(true)] string? value, out ValueName name)
     {
         bool isValid = NameRules.IsPlain(value);

@@ -3,10 +3,10 @@ namespace Walrus.Consensus.Runtime;
 /// <summary>Decides when to snapshot the state machine and how far to compact the log.</summary>
 public sealed record SnapshotPolicy
 {
-    /// <summary>Entries applied since the last snapshot after which the next is taken.</summary>
+    /// <summary>A snapshot is due once this many entries have been applied since the last snapshot.</summary>
     public int Entries { get; init; } = Limits.SnapshotEntriesDefault;
 
-    /// <summary>Bytes of entries applied since the last snapshot after which the next is taken.</summary>
+    /// <summary>A snapshot is due once this many bytes of entries have been applied since the last snapshot.</summary>
     public long Bytes { get; init; } = Limits.SnapshotAfterBytesDefault;
 
     /// <summary>

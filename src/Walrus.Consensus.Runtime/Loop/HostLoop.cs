@@ -52,7 +52,7 @@ internal sealed class HostLoop(HostContext parts, RaftNode core, Action roleChan
         LogIndex applied = parts.Machine.Applied.Index;
         parts.Status = new RaftStatus(
             core.Id, core.Role, core.Leader, core.Term, core.Last, core.Committed, applied, core.Members, followers, parts.Store.Loss);
-        parts.Applied.Reached(applied); // After the status, so that a woken waiter sees the index there, too.
+        parts.Applied.Reached(applied); // After the status is set, so that a woken waiter finds this index in the status.
     }
 
     private FollowerStatus? FollowerOf(NodeId member) =>

@@ -1,8 +1,8 @@
 namespace Walrus.Consensus.Runtime;
 
 /// <summary>
-/// Tracks appended proposals until an entry is applied at their index. The same term means that the proposal committed; another term means
-/// that it never will (paper, section 5.4). The caller limits the count.
+/// Tracks each appended proposal until an entry is applied at its index. If that entry has the proposal's term, the proposal committed.
+/// Otherwise it never will (paper, section 5.4). The caller limits the number of proposals.
 /// </summary>
 /// <remarks>
 /// Proposals of different terms can share an index: a re-elected leader may reuse it while a third node still holds the older entry and

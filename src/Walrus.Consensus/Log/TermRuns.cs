@@ -39,7 +39,9 @@ internal sealed class TermRuns
         _last = entry.Index;
     }
 
-    /// <summary>The term at <paramref name="index"/>; false outside of <see cref="Base"/> to <see cref="Last"/>, both included.</summary>
+    /// <summary>
+    /// Gets the term at <paramref name="index"/>. Returns false if the index is before <see cref="Base"/> or after <see cref="Last"/>.
+    /// </summary>
     public bool TryGet(LogIndex index, out Term term)
     {
         bool isKnown = index >= Base.Index && index <= _last;

@@ -30,8 +30,8 @@ public sealed class MemberSet : IEquatable<MemberSet>
     public int Count => Voters.Length + Learners.Length;
 
     /// <summary>
-    /// A set with these members. Null when an id is not positive, named twice, or when there are more than <see cref="Limits.VotersMax"/>
-    /// voters or <see cref="Limits.MembersMax"/> members.
+    /// Creates a membership. Returns null if an ID is not positive or occurs twice, or if there are more than
+    /// <see cref="Limits.VotersMax"/> voters or <see cref="Limits.MembersMax"/> members.
     /// </summary>
     public static MemberSet? TryCreate(IEnumerable<NodeId> voters, IEnumerable<NodeId> learners)
     {

@@ -11,7 +11,7 @@ internal sealed class InFlight(int messagesMax, int bytesMax)
 
     public int Count => _sent.Count;
 
-    /// <summary>A message was sent whose last entry is <paramref name="last"/>.</summary>
+    /// <summary>Records a sent append message whose last entry is <paramref name="last"/>.</summary>
     public void Add(LogIndex last, int bytes)
     {
         _sent.Enqueue((last, bytes));

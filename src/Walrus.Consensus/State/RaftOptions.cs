@@ -15,7 +15,7 @@ public sealed record RaftOptions
     /// <summary>The minimum election timeout, in ticks.</summary>
     public int ElectionTicks { get; init; } = Limits.ElectionTicksDefault;
 
-    /// <summary>Ticks between heartbeats, below <see cref="ElectionTicks"/>.</summary>
+    /// <summary>The heartbeat interval, in ticks. Must be less than <see cref="ElectionTicks"/>.</summary>
     public int HeartbeatTicks { get; init; } = Limits.HeartbeatTicksDefault;
 
     /// <summary>The maximum entry bytes per append message. A larger entry is sent alone.</summary>

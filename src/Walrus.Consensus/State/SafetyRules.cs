@@ -41,7 +41,8 @@ internal class SafetyRules
     public virtual bool AcceptsEntriesAfter(bool holdsPrevious) => holdsPrevious;
 
     /// <summary>
-    /// An entry that differs from the leader's is replaced, with all that follow it (paper, section 5.3); one that is equal never is.
+    /// An entry whose term differs from that of the leader's entry is replaced, along with all later entries (paper, section 5.3). A
+    /// matching entry is never replaced.
     /// </summary>
     public virtual bool IsConflict(Term own, Term leaders) => own != leaders;
 
@@ -60,8 +61,8 @@ internal class SafetyRules
     public virtual LogIndex Applicable(LogIndex committed, LogIndex last) => committed;
 
     /// <summary>
-    /// A leader changes the membership only when no earlier change is uncommitted, and when an entry of its own term is committed:
-    /// otherwise two leaders could each change a membership that the other does not know (thesis 4.1 and its erratum of 2015).
+    /// A leader may change the membership only after all earlier changes and an entry of its own term are committed. Otherwise two leaders
+    /// could each make a change that the other does not know about (thesis 4.1 and its erratum of 2015).
     /// </summary>
     public virtual bool MayChangeMembership(bool isChangePending, bool hasCommittedInTerm) => !isChangePending && hasCommittedInTerm;
 

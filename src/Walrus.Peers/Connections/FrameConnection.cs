@@ -251,7 +251,7 @@ internal abstract class FrameConnection(IDuplexPipe transport, PeerIdentity peer
                     return LinkEndReason.PeerClosed;
                 }
 
-                context.Meter.Sent(lane, frames, bytes); // Counted after release, when the frames no longer suppress a ping.
+                context.Meter.Sent(lane, frames, bytes); // Counted only once the frames have left the queue and cannot suppress a ping.
             }
         }
 

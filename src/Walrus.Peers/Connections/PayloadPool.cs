@@ -32,7 +32,7 @@ internal sealed class PayloadPool
     }
 }
 
-/// <summary>A payload in pooled memory. It has one owner, which calls <see cref="Return"/> once; an empty one holds nothing.</summary>
+/// <summary>A payload in a pooled buffer. Its single owner must call <see cref="Return"/> once. An empty payload has no buffer.</summary>
 internal readonly struct PooledPayload(PayloadPool? pool, byte[]? buffer, int length)
 {
     /// <summary>The payload. Valid until the buffer is returned to the pool.</summary>

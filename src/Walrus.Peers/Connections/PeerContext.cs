@@ -5,7 +5,7 @@ namespace Walrus.Peers;
 /// <summary>The dependencies shared by all inbound and outbound peer connections.</summary>
 internal sealed record PeerContext(PeerOptions Options, PeerServices Services, TimeProvider Time, ILogger Log) : IDisposable
 {
-    /// <summary>How long an outbound connection without the required proof may finish its requests in flight.</summary>
+    /// <summary>How long an outbound connection that has not proved the cluster secret may take to finish its in-flight requests.</summary>
     private static readonly TimeSpan DrainMax = TimeSpan.FromSeconds(1);
 
     private PeerAuthentication? _authentication;
@@ -18,7 +18,7 @@ internal sealed record PeerContext(PeerOptions Options, PeerServices Services, T
 
     public LiveConnections Live { get; } = new(Time);
 
-    /// <summary>Null while this node has no cluster secret.</summary>
+    /// <summary>The cluster secret, and whether peers must prove it. Null while this node has no cluster secret.</summary>
     public PeerAuthentication? Authentication => Volatile.Read(ref _authentication);
 
     public void Authenticate(PeerAuthentication authentication)
@@ -44,8 +44,8 @@ internal sealed record PeerContext(PeerOptions Options, PeerServices Services, T
     }
 
     /// <summary>
-    /// Closes a connection without leaving the outcome of an append unknown. Only the client knows when it has no request in flight, so the
-    /// server gives it time to close first.
+    /// Closes a connection that has not proved the cluster secret, without leaving the outcome of an append unknown. Only the client knows
+    /// when it has no request in flight, so the server gives the client time to close first.
     /// </summary>
     private async Task RetireAsync(FrameConnection connection)
     {

@@ -62,6 +62,6 @@ public enum HandshakeError
     /// <summary>The remote endpoint does not use the peer protocol. Local only.</summary>
     NoPeer = 102,
 
-    /// <summary>TLS failed: one side has it and the other has not, or a certificate is not trusted. Not sent.</summary>
+    /// <summary>The TLS handshake failed: only one side uses TLS, or a certificate is not trusted. Local only.</summary>
     Tls = 103,
 }

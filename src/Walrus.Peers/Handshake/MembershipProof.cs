@@ -4,7 +4,8 @@ namespace Walrus.Peers;
 
 /// <summary>
 /// Mutual challenge-response with the cluster secret (docs/internals/formats/peer-frames.md). Both signatures cover the hello and a nonce
-/// of each side, so a recorded handshake cannot be replayed. Their labels differ, so one cannot be reflected as the other.
+/// of each side, so a recorded handshake cannot be replayed. The client and the server sign with different labels, so one side's signature
+/// cannot be sent back as the other's.
 /// </summary>
 /// <param name="secret">This node's secret.</param>
 /// <param name="hello">The payload of the hello frame as it was sent, including the client's nonce.</param>

@@ -8,7 +8,8 @@ internal sealed class CallTable
     private readonly InFlightLimiter _places = new(Limits.PeerRequestsInFlightMax, Limits.PeerRequestBytesHandledMax);
 
     /// <summary>
-    /// Reserves capacity for a request and returns null, or returns the error code. <see cref="Remove"/> releases the capacity.
+    /// Tries to reserve capacity for a request. Returns null on success, or else the error code with which to reject the request.
+    /// <see cref="Remove"/> releases the capacity.
     /// </summary>
     public PeerErrorCode? Refuses(int bytes) =>
         _places.TryEnter(bytes) ? null : _places.IsClosed ? PeerErrorCode.Stopping : PeerErrorCode.Busy;

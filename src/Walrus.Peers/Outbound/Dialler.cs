@@ -95,7 +95,7 @@ internal sealed class Dialler(IConnectionFactory connections, PeerContext contex
         HandshakeFrame frame = await HandshakeIo.ReceiveAsync(pipes.Input, cancellationToken);
         if (authentication is null || frame.Header.Kind != FrameKind.Challenge)
         {
-            // The three rejections make this node shut down, so they need the same trust as a welcome.
+            // Removed, StaleIncarnation and NodeTwice make this node shut down, so they need the same authentication as a welcome.
             Verdict received = frame.ReadIntroduction(FrameKind.Welcome);
             bool needsTrust = received.IsAccepted
                 || received.Refusal is HandshakeError.Removed or HandshakeError.StaleIncarnation or HandshakeError.NodeTwice;

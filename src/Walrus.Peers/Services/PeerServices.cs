@@ -14,12 +14,12 @@ public sealed class PeerServices
     internal IReadOnlyList<IPeerObserver> Observers => _observers;
 
     /// <summary>Registers a handler of one-way messages.</summary>
-    /// <exception cref="InvalidOperationException">There is one for that channel and kind, or the network has started.</exception>
+    /// <exception cref="InvalidOperationException">The channel and kind already have a handler, or the network has started.</exception>
     public PeerServices OnMessage(PeerChannel channel, MessageKind kind, IPeerMessageHandler handler) =>
         Add(channel, kind, new Registration(Message: handler));
 
     /// <summary>Registers a handler of requests.</summary>
-    /// <exception cref="InvalidOperationException">There is one for that channel and kind, or the network has started.</exception>
+    /// <exception cref="InvalidOperationException">The channel and kind already have a handler, or the network has started.</exception>
     public PeerServices OnRequest(PeerChannel channel, MessageKind kind, IPeerRequestHandler handler) =>
         Add(channel, kind, new Registration(Request: handler));
 

@@ -3,8 +3,8 @@ using System.ComponentModel;
 namespace Walrus;
 
 /// <summary>
-/// Wakes all waiters when something changes. A waiter takes <see cref="Next"/>, checks its condition again, then awaits it. Allocates
-/// nothing without a waiter.
+/// Wakes all waiters when something changes. A waiter gets a task from <see cref="Next"/>, rechecks its condition, and then awaits the
+/// task. Allocates nothing while there are no waiters.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ChangeSignal
@@ -38,8 +38,8 @@ public sealed class ChangeSignal
     /// <summary>Wakes the present waiters, on the thread pool.</summary>
     public void Raise()
     {
-        // Orders the caller's change before the check for waiters: volatile does not order a store before a later load, and a waiter would
-        // miss it.
+        // The fence orders the caller's change before the check for waiters. Volatile access does not order a store before a later load, so
+        // without the fence a waiter could miss the change.
         Interlocked.MemoryBarrier();
         if (Volatile.Read(ref _next) is not null)
         {
@@ -47,7 +47,7 @@ public sealed class ChangeSignal
         }
     }
 
-    /// <summary>Nothing will change any more: all present and future waiters get <paramref name="reason"/>.</summary>
+    /// <summary>Ends the signal permanently. All current and future waiters fail with <paramref name="reason"/>.</summary>
     public void End(Exception reason)
     {
         Volatile.Write(ref _ended, reason);

@@ -25,7 +25,7 @@ public sealed class FreeList<T>(int keptMax)
         return item;
     }
 
-    /// <summary>Keeps <paramref name="item"/>; false when the list is full and the caller still owns it.</summary>
+    /// <summary>Adds <paramref name="item"/> to the pool. Returns false if the pool is full; the caller then still owns the item.</summary>
     public bool Keep(T item)
     {
         bool isKept = false;

@@ -30,7 +30,8 @@ public static class NearestWord
     }
 
     /// <summary>
-    /// Insertions, deletions, changes and swaps of neighbours that make one word the other (restricted Damerau-Levenshtein).
+    /// Returns the restricted Damerau-Levenshtein distance: the number of insertions, deletions, substitutions and swaps of adjacent
+    /// characters that turn one word into the other.
     /// </summary>
     public static int Edits(string left, string right)
     {

@@ -18,7 +18,8 @@ public sealed class WakeSignal : IValueTaskSource
 
     /// <summary>Creates a signal that is not raised.</summary>
     /// <param name="runsWaiterInline">
-    /// True: the waiter resumes inside <see cref="Raise"/>, so do not raise while holding a lock. False: on the thread pool.
+    /// If true, the waiter resumes inside <see cref="Raise"/>, so do not raise the signal while holding a lock. If false, the waiter
+    /// resumes on the thread pool.
     /// </param>
     public WakeSignal(bool runsWaiterInline = false) => _core.RunContinuationsAsynchronously = !runsWaiterInline;
 

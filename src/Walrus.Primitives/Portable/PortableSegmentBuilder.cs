@@ -19,10 +19,10 @@ public sealed class PortableSegmentBuilder(PortableSegment segment)
     /// <summary>The end offset (exclusive) of the batches added so far.</summary>
     public Offset End => _so.End;
 
-    /// <summary>Entries so far.</summary>
+    /// <summary>The number of entries added so far.</summary>
     public long Entries => _so.Entries;
 
-    /// <summary>Bytes of batches so far.</summary>
+    /// <summary>The total size of the batches added so far.</summary>
     public long BatchBytes => _so.BatchBytes;
 
     /// <summary>

@@ -22,9 +22,9 @@ public sealed record ConsistencyMode
     public static ConsistencyMode StrictlyAtOnce => AtMostOnce;
 
     /// <summary>
-    /// Entries are returned first and the position is recorded later, so that many reads share one record and flush: after a crash at most
-    /// <c>persistEvery</c> entries are repeated. An entry counts as read when the next one is requested, so a single reader that finishes
-    /// each entry (or batch) before it asks for the next misses none.
+    /// At-least-once delivery returns entries first and persists the cursor's position later, so many reads share one journal record and
+    /// flush. After a crash, at most <c>persistEvery</c> entries are delivered again. An entry counts as read when the next entry is
+    /// requested. A single reader therefore misses nothing if it finishes each entry (or batch) before it requests the next.
     /// </summary>
     public int PersistEvery { get; }
 

@@ -3,8 +3,8 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage;
 
 /// <summary>
-/// An event of an engine, as <see cref="LogEngine.WatchAsync"/> yields it. Single appends and reads are not events; the meter counts them.
-/// Later versions add kinds: ignore unknown ones.
+/// An engine event, as returned by <see cref="LogEngine.WatchAsync"/>. Individual appends and reads raise no events; metrics count them
+/// instead. Later versions add event types, so ignore types that you do not know.
 /// </summary>
 public abstract record EngineEvent
 {
@@ -15,8 +15,8 @@ public abstract record EngineEvent
     /// <summary>The time of the event, according to the engine's clock.</summary>
     public DateTimeOffset Time { get; internal set; }
 
-    /// <summary>The engine was opened. The first event of every watch, whenever that begins.</summary>
-    /// <param name="Recovery">What opening found and did.</param>
+    /// <summary>The engine was opened. Every subscriber receives this event first, however late it subscribes.</summary>
+    /// <param name="Recovery">The result of recovery.</param>
     public sealed record Opened(RecoveryReport Recovery) : EngineEvent;
 
     /// <summary>Recovery truncated a torn write that was never acknowledged as durable. Follows <see cref="Opened"/>.</summary>
@@ -26,13 +26,13 @@ public abstract record EngineEvent
     public sealed record TailCut(string Path, long Position, long Bytes) : EngineEvent;
 
     /// <summary>A topic was created; it is durable once the creating call has completed.</summary>
-    /// <param name="Topic">Its name.</param>
-    /// <param name="Partitions">How many it has.</param>
+    /// <param name="Topic">The topic name.</param>
+    /// <param name="Partitions">The partition count.</param>
     public sealed record TopicCreated(TopicName Topic, int Partitions) : EngineEvent;
 
     /// <summary>A journal file was full and the next one took over.</summary>
-    /// <param name="Generation">The generation of the new file: it increases with every use of a file.</param>
-    /// <param name="Path">The file that takes records from here on.</param>
+    /// <param name="Generation">The new file's sequence number. It increases each time the journal starts or reuses a file.</param>
+    /// <param name="Path">The path of the new active journal file.</param>
     public sealed record JournalRolled(long Generation, string Path) : EngineEvent;
 
     /// <summary>A journal flush succeeded.</summary>
@@ -52,23 +52,23 @@ public abstract record EngineEvent
     public sealed record JournalFileReclaimed(long Generation, string Path) : EngineEvent;
 
     /// <summary>A segment was sealed and the next one opened.</summary>
-    /// <param name="Topic">Its topic.</param>
-    /// <param name="Partition">Its partition's number in the topic.</param>
-    /// <param name="Segment">Which one.</param>
-    /// <param name="End">Its exclusive end, for ever.</param>
+    /// <param name="Topic">The topic name.</param>
+    /// <param name="Partition">The partition number.</param>
+    /// <param name="Segment">The number of the sealed segment.</param>
+    /// <param name="End">The segment's final end offset (exclusive).</param>
     public sealed record SegmentSealed(TopicName Topic, int Partition, SegmentNumber Segment, Offset End) : EngineEvent;
 
     /// <summary>Entries were trimmed, explicitly or by retention: the partition's start has advanced permanently.</summary>
-    /// <param name="Topic">Its topic.</param>
-    /// <param name="Partition">Its partition's number in the topic.</param>
+    /// <param name="Topic">The topic name.</param>
+    /// <param name="Partition">The partition number.</param>
     /// <param name="Start">The first offset that can be read.</param>
     public sealed record Trimmed(TopicName Topic, int Partition, Offset Start) : EngineEvent;
 
     /// <summary>A partition was truncated: new entries reuse the offsets of the removed ones.</summary>
-    /// <param name="Topic">Its topic.</param>
-    /// <param name="Partition">Its partition's number in the topic.</param>
-    /// <param name="End">The offset from which on entries are gone.</param>
-    /// <param name="Entries">How many they were.</param>
+    /// <param name="Topic">The topic name.</param>
+    /// <param name="Partition">The partition number.</param>
+    /// <param name="End">The new log end offset. Entries at or after it were removed.</param>
+    /// <param name="Entries">The number of entries removed.</param>
     public sealed record Cut(TopicName Topic, int Partition, Offset End, long Entries) : EngineEvent;
 
     /// <summary>A topic was deleted.</summary>
@@ -95,6 +95,6 @@ public abstract record EngineEvent
     public sealed record Closed : EngineEvent;
 
     /// <summary>The watcher fell behind, and its oldest queued events were dropped. Delivered roughly in their place.</summary>
-    /// <param name="Count">How many.</param>
+    /// <param name="Count">The number of events dropped.</param>
     public sealed record EventsDropped(long Count) : EngineEvent;
 }

@@ -4,8 +4,8 @@ namespace Walrus.Storage;
 public static class EntryOrder
 {
     /// <summary>
-    /// The index of the entry at <paramref name="at"/> or, when that offset has none, of the next one; the count when there is no such
-    /// entry. Offsets in <paramref name="entries"/> ascend.
+    /// Returns the index of the first entry at or after offset <paramref name="at"/>, or the entry count if there is none. The offsets in
+    /// <paramref name="entries"/> must be ascending.
     /// </summary>
     public static int Find(IReadOnlyList<Entry> entries, Offset at)
     {

@@ -9,7 +9,9 @@ namespace Walrus.Storage;
 /// </summary>
 public static class NamespaceKey
 {
-    /// <summary>Keys up to this length can be directory names as they are: far below the 255 bytes of every file system.</summary>
+    /// <summary>
+    /// The longest key that can be used unchanged as a directory name. Well below the 255-byte name limit of file systems.
+    /// </summary>
     private const int PlainCharsMax = 64;
 
     /// <summary>Length of the readable prefix of a hashed directory name.</summary>

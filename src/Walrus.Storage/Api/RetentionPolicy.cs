@@ -33,8 +33,9 @@ public sealed record RetentionPolicy
     }
 
     /// <summary>
-    /// Bytes that a partition keeps, as stored (compressed or not). The oldest entries are removed in steps of about
-    /// <see cref="Limits.PackIndexStrideBytes"/> while this many bytes remain, so a little more may stay. Null keeps all.
+    /// The size limit of a partition, in stored bytes (after any compression). Null means unlimited. The oldest entries are removed in
+    /// steps of about <see cref="Limits.PackIndexStrideBytes"/>, as long as at least this many bytes remain. A partition may therefore keep
+    /// slightly more.
     /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">The value is not positive.</exception>
     public long? BytesMax

@@ -19,7 +19,7 @@ internal sealed class Lz4Codec : ICodec
     private const int WindowBytes = 64 * 1024;
     private const int HighLevelFrom = 3;
 
-    // Version 1, independent blocks, the content's size is there; blocks of 256 KiB.
+    // The frame descriptor: version 1, independent blocks, content size present, and a block size of 256 KiB.
     private const byte WrittenFlags = 0b0110_1000;
     private const byte WrittenBlocks = 0b0101_0000;
 

@@ -29,8 +29,8 @@ public readonly struct ReadyBatch
     public ReadOnlyMemory<byte> Bytes { get; }
 
     /// <summary>
-    /// The memory that holds the bytes, if it is reference-counted: then they are not copied, and their header is modified while they are
-    /// stored. Null for bytes that are only borrowed for the call.
+    /// The reference-counted memory that holds the bytes, or null if the bytes are only borrowed for the call. If it is set, an append does
+    /// not copy the bytes, and modifies the batch header in place while storing them.
     /// </summary>
     public IBatchMemory? Memory { get; init; }
 

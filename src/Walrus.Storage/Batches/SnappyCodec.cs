@@ -4,10 +4,11 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage.Batches;
 
 /// <summary>
-/// Reads snappy as Kafka's producers write it: in the framing of snappy-java (<c>82 'S' 'N' 'A' 'P' 'P' 'Y' 0, i32 version, i32 compatible
-/// version</c>, then blocks of <c>i32 big-endian bytes, snappy block</c>), or one bare block as other clients do. A block
-/// (https://github.com/google/snappy/blob/main/format_description.txt) is its plain size as a little-endian base-128 number and then
-/// literals and copies. Never written: the other codecs are better in all respects.
+/// Decompresses Snappy data from Kafka producers. Accepts one bare block, or the snappy-java framing:
+/// <c>82 'S' 'N' 'A' 'P' 'P' 'Y' 0, i32 version, i32 compatible version</c>, then repeated <c>i32 big-endian bytes, snappy block</c>. A
+/// block holds its uncompressed size as a little-endian base-128 number, followed by literals and copies
+/// (https://github.com/google/snappy/blob/main/format_description.txt). Walrus never compresses with Snappy, because the other codecs are
+/// better in all respects.
 /// </summary>
 internal sealed class SnappyCodec : ICodec
 {

@@ -6,9 +6,9 @@ public sealed partial class LogEngine
     private readonly EngineClaims _claims = new();
 
     /// <summary>
-    /// Makes the caller the only owner of <paramref name="name"/> in this engine until the result is disposed, so that two components of
-    /// one process cannot both use the same topics or values. Advisory: code that never claims is not blocked. Between processes the
-    /// directory's lock decides.
+    /// Takes an exclusive lock on <paramref name="name"/> in this engine until the result is disposed. This keeps two components of one
+    /// process from using the same topics or values. The lock is advisory: code that does not take it is not blocked. Other processes are
+    /// excluded by the store's directory lock.
     /// </summary>
     /// <exception cref="AlreadyClaimedException">The name is already claimed.</exception>
     public IDisposable Claim(string name)

@@ -15,10 +15,10 @@ public sealed partial class LogEngine
     public ReadOnlyMemory<byte>? FindValue(ValueName name) => _context.Catalog.Values.Find(name);
 
     /// <summary>
-    /// Sets a durable value, or removes it when <paramref name="value"/> is empty; completes when that is on the disk, regardless of the
-    /// fsync schedule. The last call wins. The bytes are copied before this returns its task. Calls made one after another, awaited or not,
-    /// are written in that order, and what is appended to any partition after this call is ordered after it: if that append survives a
-    /// crash, so does this value. Cancelling stops only the wait.
+    /// Sets a durable value, or removes it if <paramref name="value"/> is empty. Completes when the change is on disk, regardless of the
+    /// fsync schedule. The bytes are copied before the task is returned. Consecutive calls are written in call order, even if they are not
+    /// awaited, and the last call wins. If a later append to any partition survives a crash, so does this value. Cancellation stops only
+    /// the wait.
     /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">More than <see cref="Limits.ValueBytesMax"/> bytes.</exception>
     /// <exception cref="TooManyValuesException">The value count or checkpoint size limit is reached.</exception>
@@ -47,10 +47,10 @@ public sealed partial class LogEngine
         _ = Run(NewSetValue(name, value, durability));
 
     /// <summary>
-    /// Calls made on this thread until the result is disposed are written to the journal as one group, in order, with one flush (unless
-    /// they exceed <see cref="Limits.FlushGroupBytesMax"/>, or the journal moves to its next file among them). Use the asynchronous forms
-    /// and await their tasks after the scope. Do not block inside it: the engine stalls until <see cref="Limits.WriteGroupPatience"/>
-    /// expires, and the group ends.
+    /// Starts a write group, which lasts until the result is disposed. This thread's calls within the group are written to the journal in
+    /// order and share one flush. They need more flushes if they exceed <see cref="Limits.FlushGroupBytesMax"/> or the journal rolls to its
+    /// next file. Use the asynchronous methods, and await their tasks after disposing the group. Do not block inside the group: the engine
+    /// would stall until <see cref="Limits.WriteGroupPatience"/> expires and ends the group.
     /// </summary>
     public WriteGroup BeginGroup() => new(_context.Committer.Together);
 

@@ -32,7 +32,9 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
     /// <summary>The first cause of a failure; null while there is none.</summary>
     public StorageException? Failure => _context.Health.Failure;
 
-    /// <summary>Completes when the engine fails, with the first cause; never when it does not. The host has to act on it.</summary>
+    /// <summary>
+    /// Completes with the first error when the engine fails. Never completes otherwise. The host application must handle the failure.
+    /// </summary>
     public Task<StorageException> Failed => _context.Health.Failed;
 
     /// <summary>True while appends are rejected for lack of disk space. Clears automatically.</summary>
@@ -108,9 +110,9 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
     }
 
     /// <summary>
-    /// Deletes the topic with its entries, cursors and segments, durably regardless of the fsync schedule; false when there is none.
-    /// Further use of it throws <see cref="TopicDeletedException"/>. Its space is freed in the background; on a full disk this works where
-    /// appends do not.
+    /// Deletes a topic with its entries, cursors and segments. Returns false if the topic does not exist. The deletion is durable
+    /// regardless of the fsync schedule. Further use of the topic throws <see cref="TopicDeletedException"/>. Disk space is freed in the
+    /// background. Works on a full disk, even when appends are rejected.
     /// </summary>
     /// <exception cref="StorageException">The engine has failed or is closed.</exception>
     public ValueTask<bool> DeleteTopicAsync(TopicName name, CancellationToken cancellationToken = default) =>

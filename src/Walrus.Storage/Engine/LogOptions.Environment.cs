@@ -7,9 +7,9 @@ public sealed partial record LogOptions
     public const string DirectoryDefault = "./data";
 
     /// <summary>
-    /// Options as Walrus's environment variables set them: <c>WALRUS_DATA_DIR</c> (<see cref="Directory"/>), <c>WALRUS_INSTANCE_KEY</c>
-    /// (<see cref="InstanceKey"/>) and <c>WALRUS_DISABLE_IO_URING</c> (<see cref="MayUseIoUring"/>; anything but <c>0</c> and <c>false</c>
-    /// turns it off). Blank ones count as unset. Change the rest using <c>with</c>.
+    /// Creates options from the environment variables <c>WALRUS_DATA_DIR</c> (<see cref="Directory"/>), <c>WALRUS_INSTANCE_KEY</c>
+    /// (<see cref="InstanceKey"/>) and <c>WALRUS_DISABLE_IO_URING</c> (<see cref="MayUseIoUring"/>). For the last, any value except
+    /// <c>0</c> and <c>false</c> disables io_uring. Blank variables count as unset. Set other options using a <c>with</c> expression.
     /// </summary>
     /// <param name="lookup">The value of a variable; null when it is not set.</param>
     public static LogOptions FromEnvironment(Func<string, string?> lookup)

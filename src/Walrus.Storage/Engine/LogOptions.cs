@@ -28,7 +28,8 @@ public sealed partial record LogOptions
     public ConsistencyMode Consistency { get; init; } = ConsistencyMode.AtMostOnce;
 
     /// <summary>
-    /// Bytes of one journal file, a multiple of 4096. Applies to files created from now on; recycled ones are recreated when it changes.
+    /// The size of a journal file in bytes, a multiple of 4096. Applies to newly created files. A file of another size is recreated when it
+    /// is recycled.
     /// </summary>
     public long JournalFileBytes { get; init; } = Limits.JournalFileBytesDefault;
 

@@ -15,10 +15,13 @@ internal sealed class DirectWrites(SafeFileHandle handle) : IDisposable
             && LibC.TryOpen(path, flags, out _) is { } opened ? new DirectWrites(opened) : null;
 
     /// <summary>
-    /// Writes the leading whole blocks of the buffer's first <paramref name="count"/> bytes and returns how many bytes they were: 0 where
-    /// the position is not at a block, or the file system refuses. The caller writes the rest through the page cache.
+    /// Writes as many whole blocks as the buffer's first <paramref name="count"/> bytes contain, and returns the number of bytes written.
+    /// Returns 0 if the position is not block-aligned or the file system rejects direct I/O. The caller writes the rest through the page
+    /// cache.
     /// </summary>
-    /// <exception cref="IOException">The disk is full or failed; untranslated. How much was written is not known.</exception>
+    /// <exception cref="IOException">
+    /// The disk is full or failed. The error is not translated to a storage exception. The number of bytes written is unknown.
+    /// </exception>
     public int Write(long position, AlignedBuffer buffer, int count)
     {
         const int BlockMask = Limits.DirectIoBlockBytes - 1;

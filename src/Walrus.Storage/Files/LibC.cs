@@ -71,17 +71,17 @@ internal static partial class LibC
         return descriptor < 0 ? null : new SafeFileHandle(descriptor, ownsHandle: true);
     }
 
-    /// <summary>man 2 fdatasync: data, and the metadata that reading it needs (the length).</summary>
+    /// <summary>fdatasync(2). Flushes a file's data, and the metadata needed to read that data, such as the file length.</summary>
     [LibraryImport("libc", EntryPoint = "fdatasync", SetLastError = true)]
     [SupportedOSPlatform("linux")]
     public static partial int FlushData(SafeFileHandle file);
 
-    /// <summary>man 2 fsync; on a directory: its entries.</summary>
+    /// <summary>fsync(2). For a directory, flushes the directory entries.</summary>
     [LibraryImport("libc", EntryPoint = "fsync", SetLastError = true)]
     [SupportedOSPlatform("linux")]
     public static partial int Flush(SafeFileHandle file);
 
-    /// <summary>man 2 fallocate; with mode 0: takes the blocks without writing them, or fails as a whole with ENOSPC.</summary>
+    /// <summary>fallocate(2). With mode 0, allocates blocks without writing them, or fails as a whole with ENOSPC.</summary>
     [LibraryImport("libc", EntryPoint = "fallocate", SetLastError = true)]
     [SupportedOSPlatform("linux")]
     public static partial int Reserve(SafeFileHandle file, int mode, long offset, long length);
@@ -100,7 +100,7 @@ internal static partial class LibC
     /// <summary>SYNC_FILE_RANGE_WRITE: makes sync_file_range start writeback of dirty pages.</summary>
     public const uint StartWrites = 2;
 
-    /// <summary>man 2 sync_file_range: no flush; it tells the kernel when to write pages.</summary>
+    /// <summary>sync_file_range(2). Tells the kernel when to write back pages, but does not make them durable.</summary>
     [LibraryImport("libc", EntryPoint = "sync_file_range", SetLastError = true)]
     [SupportedOSPlatform("linux")]
     public static partial int WriteRange(SafeFileHandle file, long offset, long length, uint flags);
@@ -110,12 +110,16 @@ internal static partial class LibC
     [SupportedOSPlatform("linux")]
     public static unsafe partial nint ReadVector(SafeFileHandle file, Vector* into, int count, long offset, int flags);
 
-    /// <summary>man 2 flock: belongs to the open file, so it keeps out other opens of this process too; gone with the process.</summary>
+    /// <summary>
+    /// flock(2). The lock belongs to the open file, so it also excludes other handles in this process. It is released when the process
+    /// exits.
+    /// </summary>
     [LibraryImport("libc", EntryPoint = "flock", SetLastError = true)]
     public static partial int Lock(SafeFileHandle file, int operation);
 
     /// <summary>
-    /// man 2 open without its variadic third argument, so it cannot create. Opens directories too, and takes no lock, unlike .NET's.
+    /// open(2) without the variadic third argument, so it cannot create files. Unlike .NET's file APIs, it can open directories and takes
+    /// no lock.
     /// </summary>
     [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     public static partial int Open(string path, int flags);

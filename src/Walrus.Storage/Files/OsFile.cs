@@ -38,8 +38,8 @@ internal sealed class OsFile(SafeFileHandle handle, string path) : IFile
         _ = TryReserve(length);
         try
         {
-            // Blocks that were only reserved are "unwritten" and cost a metadata change at the first flush of each; zeros written now do
-            // not.
+            // The file system marks preallocated blocks as "unwritten", so the first flush of each block also changes metadata. Writing
+            // zeros now avoids that cost later.
             byte[] zeros = new byte[(int)Math.Min(length, ZeroBytes)];
             for (long at = 0; at < length; at += zeros.Length)
             {

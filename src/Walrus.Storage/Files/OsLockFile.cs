@@ -32,15 +32,15 @@ internal sealed class OsLockFile : IDisposable, ILockedDirectory
     public bool IsGone => _place is not null && Place() is { } now && now != _place;
 
     /// <summary>
-    /// Takes the lock; <see cref="DirectoryInUseException"/> when another process, or another engine of this one, has it.
+    /// Takes the lock. Throws <see cref="DirectoryInUseException"/> if another process, or another engine in this process, holds it.
     /// </summary>
     public static OsLockFile Take(string path)
     {
         SafeFileHandle handle;
         try
         {
-            // On Unix FileShare.None is flock(LOCK_EX | LOCK_NB) in the runtime; on Windows, Read keeps other writers out and lets the
-            // loser read the holder's process id.
+            // On Unix, .NET implements FileShare.None as flock(LOCK_EX | LOCK_NB). On Windows, FileShare.Read excludes other writers, but
+            // lets a process that fails to get the lock read the holder's process id.
             FileShare share = OperatingSystem.IsWindows() ? FileShare.Read : FileShare.None;
             handle = File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, share);
         }

@@ -64,7 +64,7 @@ internal sealed class OutputFile(OsFile file, DirectWrites? direct) : IFile
     {
         FinishWrites();
 
-        // One descriptor is enough: fdatasync is for the file, and direct writes have reported their own errors.
+        // Flushing one descriptor is enough: fdatasync covers the whole file, and direct writes have already reported their errors.
         file.Flush();
     }
 

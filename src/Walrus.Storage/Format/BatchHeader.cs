@@ -105,7 +105,9 @@ internal readonly record struct BatchHeader
         _ => BatchKind.Marker,
     };
 
-    /// <summary>The idempotent producer's fields, or null. A marker has no sequence number and so no stamp.</summary>
+    /// <summary>
+    /// The idempotent producer's id, epoch and base sequence, or null. Null for a transaction marker, which has no sequence number.
+    /// </summary>
     public ProducerStamp? Stamp => this is { ProducerId: > 0, ProducerEpoch: >= 0, BaseSequence: >= 0 }
         ? new ProducerStamp(new ProducerId(ProducerId), new ProducerEpoch(ProducerEpoch), new SequenceNumber(BaseSequence))
         : null;

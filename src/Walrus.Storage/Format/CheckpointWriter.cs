@@ -1,8 +1,8 @@
 namespace Walrus.Storage.Format;
 
 /// <summary>
-/// Splits a checkpoint into the bodies of <see cref="RecordKind.CheckpointPart"/> records. A body is a u32 part number, counting from 0, a
-/// u8 that is 1 in the last part and 0 before, and whole items, at most <see cref="Limits.CheckpointPartBytesMax"/> in all.
+/// Splits a checkpoint into the bodies of <see cref="RecordKind.CheckpointPart"/> records. Each body holds a zero-based u32 part number, a
+/// u8 flag (1 in the last part, otherwise 0), and whole items. A body has at most <see cref="Limits.CheckpointPartBytesMax"/> bytes.
 /// </summary>
 internal static class CheckpointWriter
 {

@@ -3,8 +3,8 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage;
 
 /// <summary>
-/// One entry, borrowed from the buffer that it was read into: valid as long as that buffer is (for entries of a read result, until it is
-/// disposed). Its layout was checked, so nothing here throws.
+/// A view of one entry in a read buffer, valid only as long as that buffer. For a read result, that is until the result is disposed. The
+/// entry's layout is already validated, so no member throws.
 /// </summary>
 public readonly ref struct EntryView
 {

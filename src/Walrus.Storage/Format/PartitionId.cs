@@ -2,7 +2,9 @@ using System.Globalization;
 
 namespace Walrus.Storage.Format;
 
-/// <summary>A partition's number in this store, from 1, given when its topic is created and never reused; 0 is no partition.</summary>
+/// <summary>
+/// A store-wide partition ID, starting at 1. It is assigned when the topic is created and is never reused. 0 means no partition.
+/// </summary>
 internal readonly record struct PartitionId(uint Value) : IComparable<PartitionId>
 {
     /// <summary>Used by records that belong to no partition.</summary>

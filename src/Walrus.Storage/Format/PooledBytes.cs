@@ -2,11 +2,14 @@ using System.Buffers;
 
 namespace Walrus.Storage.Format;
 
-/// <summary>Grows and returns a buffer of a pool, the shared one unless another is given. An empty array stands for no buffer.</summary>
+/// <summary>
+/// Grows and releases buffers rented from an array pool, by default the shared pool. An empty array means that no buffer is rented.
+/// </summary>
 internal static class PooledBytes
 {
     /// <summary>
-    /// Replaces a buffer that has fewer than <paramref name="bytes"/> by a larger one, and copies its first <paramref name="keptBytes"/>.
+    /// Replaces the buffer with a larger one if it is shorter than <paramref name="bytes"/>. Preserves the first
+    /// <paramref name="keptBytes"/> bytes.
     /// </summary>
     public static void Grow(ref byte[] buffer, int bytes, int keptBytes = 0, ArrayPool<byte>? pool = null)
     {
@@ -19,7 +22,7 @@ internal static class PooledBytes
         }
     }
 
-    /// <summary>Gives the buffer back and leaves an empty one, so a second call does nothing.</summary>
+    /// <summary>Returns the buffer to its pool and replaces it with an empty array, so that a second call does nothing.</summary>
     public static void Return(ref byte[] buffer, ArrayPool<byte>? pool = null)
     {
         if (buffer.Length > 0)

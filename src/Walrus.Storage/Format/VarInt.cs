@@ -4,9 +4,9 @@ using System.Runtime.CompilerServices;
 namespace Walrus.Storage.Format;
 
 /// <summary>
-/// The variable-length integers of Kafka's records: zigzag (small magnitudes of either sign are short), then seven bits a byte, lowest
-/// first, the top bit saying that more follow. 1 to 10 bytes; int32 fields have the same encoding.
-/// Source: https://kafka.apache.org/documentation/#recordbatch and the Protocol Buffers encoding it refers to.
+/// The variable-length integers of Kafka's records, 1 to 10 bytes long. A value is first zigzag-encoded, so that small magnitudes of either
+/// sign are short. Each byte then holds seven bits, lowest first, and its top bit is set if more bytes follow. Int32 fields have the same
+/// encoding. Source: https://kafka.apache.org/documentation/#recordbatch and the Protocol Buffers encoding it refers to.
 /// </summary>
 internal static class VarInt
 {
@@ -39,8 +39,8 @@ internal static class VarInt
     }
 
     /// <summary>
-    /// Reads one number from the start of <paramref name="from"/>. False when the bytes end inside it or it has more than 64 bits.
-    /// Encodings longer than needed are taken, as Kafka takes them.
+    /// Reads one number from the start of <paramref name="from"/>. Returns false if the number is truncated or has more than 64 bits. Like
+    /// Kafka, accepts encodings that are longer than necessary.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static bool TryRead(ReadOnlySpan<byte> from, out long value, out int consumed)

@@ -103,7 +103,7 @@ internal static class HeaderRecovery
         {
             for (int bit = 0; bit < 8; bit++)
             {
-                // A step forwards shifts the lowest bit out and, if that was set, adds the polynomial; only then is the highest bit set.
+                // Undo one CRC step. A step shifts out the low bit and XORs in the polynomial if that bit was set, which sets the high bit.
                 state = state >> 31 == 1 ? ((state ^ Polynomial) << 1) | 1 : state << 1;
             }
 

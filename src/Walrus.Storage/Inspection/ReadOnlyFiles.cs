@@ -44,7 +44,7 @@ internal sealed class ReadOnlyFiles(IFileSystem inner) : IFileSystem
     /// <inheritdoc/>
     public void Delete(string path)
     {
-        // A leftover stays for the engine to remove.
+        // Inspection deletes nothing. The engine removes leftover files.
     }
 
     /// <inheritdoc/>

@@ -16,7 +16,7 @@ internal sealed record SharedStoreLock(SafeFileHandle? Held, bool IsInUse, int? 
 
         try
         {
-            // FileShare.Read: flock(LOCK_SH) in the runtime on Unix; on Windows it shuts out writers, which an engine is.
+            // On Unix, .NET implements FileShare.Read as flock(LOCK_SH). On Windows, it excludes writers, and therefore any engine.
             return new SharedStoreLock(File.OpenHandle(path, FileMode.Open, FileAccess.Read, FileShare.Read), IsInUse: false, null);
         }
         catch (Exception e) when (FileFaults.IsFault(e))

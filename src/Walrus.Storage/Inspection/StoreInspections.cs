@@ -36,13 +36,14 @@ public static class StoreInspections
     }
 
     /// <summary>
-    /// All intact entries, a batch at a time: by topic, partition and offset. Where offsets jump, entries are missing. Intact entries after
-    /// a torn tail are included. Reads the store twice. No engine can open it until the enumeration ends.
+    /// Enumerates all intact entries, one batch at a time, ordered by topic, partition and offset. A jump in the offsets means that entries
+    /// are missing. Intact entries after a torn write are included. Reads the store twice. No engine can open the store until the
+    /// enumeration ends.
     /// </summary>
-    /// <param name="directory">The store's. Nothing in it is changed.</param>
-    /// <param name="topics">The topics, in this order; unknown ones are skipped. Null for all, by name.</param>
+    /// <param name="directory">The store's directory. It is not modified.</param>
+    /// <param name="topics">The topics to read, in order. Unknown topics are skipped. Null reads all topics, ordered by name.</param>
     /// <param name="cancellationToken">Ends the enumeration.</param>
-    /// <exception cref="DirectoryInUseException">An engine has the store open: read through it.</exception>
+    /// <exception cref="DirectoryInUseException">An engine has the store open. Read through that engine instead.</exception>
     /// <exception cref="StorageException">See <see cref="Inspect"/>.</exception>
     public static IEnumerable<FoundEntries> Entries(
         string directory, IReadOnlyList<TopicName>? topics, CancellationToken cancellationToken = default)

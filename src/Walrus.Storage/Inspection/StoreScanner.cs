@@ -130,7 +130,7 @@ internal sealed class StoreScanner(IFileSystem files, StoreFolders folders, Canc
         }
     }
 
-    /// <summary>A file's first block, shorter when the file is; null when it cannot be opened at all.</summary>
+    /// <summary>Reads a file's header block, or the whole file if that is shorter. Returns null if the file cannot be opened.</summary>
     private byte[]? TryReadBlock(string path, out long length)
     {
         length = 0;

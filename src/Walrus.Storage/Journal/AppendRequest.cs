@@ -70,7 +70,7 @@ internal sealed class AppendRequest : IValueTaskSource<AppendResult>, IAwakened
         }
         else
         {
-            // Not awaited yet; a caller that begins to await just now must not resume on the committer's thread.
+            // No caller is awaiting yet. A caller that starts to await concurrently must not resume on the commit thread.
             Complete(mayRunHere: false);
         }
     }

@@ -97,7 +97,7 @@ internal sealed class BackgroundFlusher : IDisposable
         }
         catch (StorageException)
         {
-            // Recorded in EngineHealth by the flusher: from there it reaches every later caller.
+            // The flusher has recorded the error in EngineHealth, which reports it to every later caller.
         }
     }
 }

@@ -181,7 +181,7 @@ internal sealed partial class Committer
 
         if (cause.IsTransient)
         {
-            // A full disk in the middle of a group: parts of it may be in the journal, so the error must not look retryable.
+            // The disk filled up during a group commit. Part of the group may be in the journal, so the error must not look retryable.
             cause = new EngineFailedException(cause);
         }
 

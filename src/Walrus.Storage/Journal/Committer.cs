@@ -72,8 +72,8 @@ internal sealed partial class Committer : IDisposable
     public int Barriers => Volatile.Read(ref _barriers);
 
     /// <summary>
-    /// Held while a caller enqueues commands that must be committed as one group: no group begins meanwhile, for
-    /// <see cref="Limits.WriteGroupPatience"/> at most.
+    /// The lock that a caller holds while it queues commands that must share one group commit. The committer waits for this lock before it
+    /// starts a group, for at most <see cref="Limits.WriteGroupPatience"/>.
     /// </summary>
     public Lock Together { get; } = new();
 

@@ -101,7 +101,7 @@ internal sealed class Flusher(JournalWriter writer, EngineHealth health, Storage
         paced?.CountWait(time.GetElapsedTime(since));
     }
 
-    /// <summary>On return all that was appended before the call is durable and published as such.</summary>
+    /// <summary>Makes all earlier appends durable, and advances the durable end offsets of their partitions.</summary>
     /// <exception cref="FlushFailedException">This flush failed.</exception>
     /// <exception cref="EngineFailedException">An earlier flush failed.</exception>
     public void Flush()

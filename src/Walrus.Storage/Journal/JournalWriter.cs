@@ -337,8 +337,8 @@ internal sealed class JournalWriter(
     }
 
     /// <summary>
-    /// The sequence number of the newest journal file, and of the oldest file that recovery needs according to the newest header and to the
-    /// header before it.
+    /// Three journal file sequence numbers: the newest file, the oldest file that recovery needs according to the newest header, and the
+    /// oldest file that it needs according to the preceding header.
     /// </summary>
     private sealed record Walk(Generation Began, Generation Oldest, Generation OldestBefore);
 }

@@ -13,7 +13,9 @@ internal static class PackFile
     /// <summary>The file name of <paramref name="id"/>, without a directory.</summary>
     public static string Name(PackId id) => string.Create(CultureInfo.InvariantCulture, $"{Prefix}{id.Value:x16}{Suffix}");
 
-    /// <summary>Undoes <see cref="Name"/>; false for every other name, also for other spellings of the same number.</summary>
+    /// <summary>
+    /// Parses a file name produced by <see cref="Name"/>. Returns false for any other name, including another spelling of the same number.
+    /// </summary>
     public static bool TryParseName(ReadOnlySpan<char> name, out PackId id)
     {
         bool isNumber = ulong.TryParse(

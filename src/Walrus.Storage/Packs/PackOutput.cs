@@ -100,7 +100,7 @@ internal sealed class PackOutput : IDisposable
         }
         catch (StorageException)
         {
-            // Already thrown to the writer, or the file is abandoned for another reason. Either way the write is over.
+            // The caller has already seen this error, or is abandoning the file for another reason. Either way, the write has ended.
         }
         finally
         {
@@ -130,7 +130,7 @@ internal sealed class PackOutput : IDisposable
 
     private void WriteBuffered()
     {
-        // Returns only once the write of the other buffer is over, so that one is free to be filled.
+        // StartWrite waits for the other buffer's write to finish, so that buffer can be filled next.
         _file.StartWrite(_written, _filling, _buffered);
         (_filling, _writing) = (_writing, _filling);
         _written += _buffered;

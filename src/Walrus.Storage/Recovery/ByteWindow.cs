@@ -17,8 +17,8 @@ internal abstract class ByteWindow(long end) : IDisposable
     public long End { get; private set; } = end;
 
     /// <summary>
-    /// The bytes from <paramref name="position"/> on: at least <paramref name="wanted"/> of them unless <see cref="End"/> comes before.
-    /// Valid until the next call.
+    /// Returns at least <paramref name="wanted"/> bytes starting at <paramref name="position"/>, or fewer if <see cref="End"/> is reached
+    /// first. The result is valid until the next call.
     /// </summary>
     public ReadOnlySpan<byte> From(long position, int wanted)
     {

@@ -58,14 +58,14 @@ internal sealed class RecordReader(ByteWindow window, Generation generation, Fil
         return at;
     }
 
-    /// <summary>Checks the frame at <paramref name="position"/>, and gives the bytes that were read for that.</summary>
+    /// <summary>Validates the frame header at <paramref name="position"/>, and returns the bytes that were read to do so.</summary>
     private ReadOnlySpan<byte> Peek(long position, out FrameCheck check, out FrameHeader frame)
     {
         ReadOnlySpan<byte> bytes = window.From(position, RecordFrame.Bytes + BatchHeader.PrefixBytes);
         check = RecordFrame.TryPeek(bytes, generation, salt.At(position), RecordFrame.RecordBytesMax, out frame);
         if (check == FrameCheck.Truncated)
         {
-            // A control record's checksum covers all of it: more bytes are needed to tell.
+            // The checksum of a non-batch record covers its whole body, so read more bytes and check again.
             bytes = window.From(position, RecordFrame.Bytes + Limits.CheckpointPartBytesMax);
             check = RecordFrame.TryPeek(bytes, generation, salt.At(position), RecordFrame.RecordBytesMax, out frame);
         }

@@ -28,9 +28,9 @@ public sealed record RepairOptions
     public RepairKeep Keep { get; init; } = RepairKeep.Oldest;
 
     /// <summary>
-    /// Decides from the durable values that were found whether the new store keeps the old <see cref="LogEngine.StoreId"/>. That is only
-    /// safe if no other node relies on entries that this store acknowledged, because some may be missing. Unless this is set, the new store
-    /// gets a new id.
+    /// Receives the recovered key-value pairs, and returns true if the new store should keep the old <see cref="LogEngine.StoreId"/>.
+    /// Keeping the ID is safe only if no other node relies on entries that this store acknowledged, because some may be missing. By
+    /// default, the new store gets a new ID.
     /// </summary>
     public Func<IReadOnlyDictionary<ValueName, ReadOnlyMemory<byte>>, bool> KeepsId { get; init; } = static _ => false;
 }

@@ -14,7 +14,7 @@ public sealed record RepairReport
     /// </summary>
     public required RepairKeep Keep { get; init; }
 
-    /// <summary>Every topic of the corrupt store, and those whose name is lost.</summary>
+    /// <summary>Every topic of the corrupt store, including topics whose name was lost.</summary>
     public required IReadOnlyList<RepairedTopic> Topics { get; init; }
 
     /// <summary>The corruption found in the source store.</summary>

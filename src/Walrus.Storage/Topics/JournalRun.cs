@@ -36,7 +36,7 @@ internal sealed class JournalRun(JournalFile file, Offset first, int countExpect
     {
         get
         {
-            // The count is read first: the array read after it holds at least that many.
+            // Read the count before the array, so that the array has at least that many slots.
             int count = Volatile.Read(ref _count);
             return Volatile.Read(ref _slots).AsSpan(0, count);
         }
@@ -99,7 +99,8 @@ internal sealed class JournalRun(JournalFile file, Offset first, int countExpect
     }
 
     /// <summary>
-    /// The index of the batch that holds <paramref name="offset"/>, or of the first one after it; the count when there is none.
+    /// Returns the index of the batch that contains <paramref name="offset"/>, or of the first batch after that offset. Returns the number
+    /// of slots if there is no such batch.
     /// </summary>
     public static int Find(ReadOnlySpan<BatchSlot> slots, Offset offset) =>
         Sorted.Find(slots, offset, static (in slot, at) => slot.Next <= at);

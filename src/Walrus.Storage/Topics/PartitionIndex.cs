@@ -213,7 +213,9 @@ internal sealed class PartitionIndex(PartitionId partition, Offset start, Offset
     /// <summary>Marks the partition as deleted. Called under the journal write lock after the topic's delete record is written.</summary>
     public void MarkDeleted() => Volatile.Write(ref _isDeleted, true);
 
-    /// <summary>The deletion is durable: nothing can be read any more, and waiters get <paramref name="reason"/>.</summary>
+    /// <summary>
+    /// Makes all entries unreadable and fails waiters with <paramref name="reason"/>. Called once the topic's deletion is durable.
+    /// </summary>
     public void DropAll(TopicDeletedException reason)
     {
         TrimTo(End);

@@ -48,11 +48,11 @@ public sealed partial class PartitionLog
         SyncWait.For(Submit(expected, recordBatches, default, mayRunHere: true));
 
     /// <summary>
-    /// Reads stored batches as bytes, from an offset on: whole, verified batches up to <paramref name="bytesMax"/> bytes, at least one when
-    /// one is visible. A batch is re-encoded, keeping every entry's key, value, headers and time, in two cases: when
-    /// <paramref name="from"/> is in the middle of it (packs join small batches), it begins at that entry, or the next if the offset has
-    /// none; and when it was truncated, only the remaining part is returned. Compressed batches are returned decompressed. Otherwise
-    /// behaves like <see cref="Read"/>. The caller disposes the result.
+    /// Reads whole, verified batches as bytes, starting at an offset. Returns up to <paramref name="bytesMax"/> bytes, and at least one
+    /// batch if one is visible. If <paramref name="from"/> is inside a batch (archiving merges small batches), that batch is re-encoded to
+    /// begin at the first entry at or after the offset. A partly truncated batch is re-encoded with only its remaining entries. Re-encoding
+    /// preserves each entry's key, value, headers and timestamp. Compressed batches are returned decompressed. Otherwise behaves like
+    /// <see cref="Read"/>. The caller disposes the result.
     /// </summary>
     /// <exception cref="StoreCorruptException">The stored data is corrupt. Corrupt data is never skipped.</exception>
     /// <exception cref="TopicDeletedException">The topic was deleted.</exception>

@@ -242,17 +242,17 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>
-    /// Rollover: seals the open segment at its exact end and opens the next. Does nothing when the open segment is not
-    /// <paramref name="expected"/> any more (a retry) or has no entry. Returns the segment then open; durable as the fsync schedule
-    /// requires.
+    /// Rolls over: seals the open segment at its exact end offset and opens the next segment. Does nothing if the open segment is empty or
+    /// is no longer <paramref name="expected"/>, as on a retry. Returns the segment that is open afterwards. The change is durable
+    /// according to the fsync schedule.
     /// </summary>
     public ValueTask<SegmentSpan> SealSegmentAsync(SegmentNumber expected, CancellationToken cancellationToken = default) =>
         RunAsync(new SealSegmentCommand(this, expected, _context), cancellationToken);
 
     /// <summary>
-    /// Removes all entries below <paramref name="start"/> and returns the new start: reads below it are out of range from now on, and their
-    /// space is freed in the background. Does nothing when they are already gone. Durable regardless of the fsync schedule. Works on a full
-    /// disk.
+    /// Removes all entries below <paramref name="start"/> and returns the new log start offset. Later reads below that offset are out of
+    /// range. Disk space is freed in the background. Does nothing if the entries are already removed. The change is durable regardless of
+    /// the fsync schedule. Works on a full disk.
     /// </summary>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="start"/> is beyond the end.</exception>
     /// <exception cref="StorageException">The topic was deleted, or the engine has failed or is closed.</exception>

@@ -36,8 +36,8 @@ public static class RecordBatches
     }
 
     /// <summary>
-    /// Reads the header of the first batch and advances to the next one, to learn the producer without decoding entries. False at the end,
-    /// or when the bytes are not a batch. Verifies no checksum.
+    /// Reads the first batch's header and advances past that batch, so that callers can find its producer without decoding entries. Returns
+    /// false at the end of the input, or if the bytes are not a batch. Does not verify the checksum.
     /// </summary>
     public static bool TryTake(ref ReadOnlySpan<byte> batches, out BatchSummary summary)
     {
@@ -58,8 +58,9 @@ public static class RecordBatches
     }
 
     /// <summary>
-    /// The prefix of validated <paramref name="batches"/> that ends at or before <paramref name="until"/>. If the first batch already
-    /// reaches beyond, a new batch with its entries before <paramref name="until"/>. Empty when there are none.
+    /// Returns the leading validated <paramref name="batches"/> that end at or before <paramref name="until"/>. If the first batch extends
+    /// beyond that offset, returns a new batch with only its entries before <paramref name="until"/>. The result is empty if there are no
+    /// such entries.
     /// </summary>
     public static ReadOnlyMemory<byte> Until(ReadOnlyMemory<byte> batches, Offset until)
     {
@@ -75,8 +76,8 @@ public static class RecordBatches
     }
 
     /// <summary>
-    /// Returns validated <paramref name="batches"/> unchanged, unless the first one begins before <paramref name="from"/>: then a new batch
-    /// with its remaining entries. Empty when there are none.
+    /// Returns validated <paramref name="batches"/> unchanged, unless the first batch begins before <paramref name="from"/>. In that case,
+    /// returns a new batch with only the first batch's remaining entries. The result is empty if no entries remain.
     /// </summary>
     public static ReadOnlyMemory<byte> From(ReadOnlyMemory<byte> batches, Offset from) =>
         BatchHeader.TryRead(batches.Span, out BatchHeader header) && header.BaseOffset < from

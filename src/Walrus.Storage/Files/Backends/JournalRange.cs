@@ -11,7 +11,7 @@ internal static class JournalRange
     /// </summary>
     public static void Check(long position, int count, long length)
     {
-        // No overflow: length is not negative, and count is at most length when the right side is taken.
+        // length - count cannot overflow: length is not negative, and the subtraction runs only if count is at most length.
         if (position < 0 || count > length || position > length - count)
         {
             throw new ArgumentOutOfRangeException(

@@ -128,8 +128,8 @@ internal sealed unsafe class MappedJournalFile : IJournalFile
     /// <inheritdoc/>
     public void Flush()
     {
-        // On Linux fdatasync of the descriptor covers pages dirtied through a shared mapping (fs/sync.c: msync(MS_SYNC) is the same call
-        // for a range), and it reports a write error once per open file. Elsewhere POSIX promises that only of msync.
+        // On Linux, fdatasync also flushes pages dirtied through a shared mapping (fs/sync.c: msync(MS_SYNC) is the same call for a range).
+        // It reports a write error once per open file. On other systems, POSIX guarantees that only msync flushes mapped pages.
         if (!OperatingSystem.IsLinux())
         {
             try
@@ -146,12 +146,12 @@ internal sealed unsafe class MappedJournalFile : IJournalFile
     }
 
     /// <summary>
-    /// Unmaps once the last running call has ended; later calls throw <see cref="ObjectDisposedException"/>. Does not flush.
+    /// Unmaps the file after all calls in progress have ended. Later calls throw <see cref="ObjectDisposedException"/>. Does not flush.
     /// </summary>
     public void Dispose()
     {
-        // Not the accessor's own Dispose: on Unix it would msync the whole map first, an unrequested flush whose failure would surface
-        // here.
+        // Do not call the view accessor's Dispose. On Unix it would first msync the whole map, and a failure of that unrequested flush
+        // would be thrown here.
         _bytes.Dispose();
         _mapping.Dispose();
         _handle.Dispose();

@@ -118,8 +118,9 @@ public sealed partial class Cursor
     }
 
     /// <summary>
-    /// Yields every entry from the position on, moving the cursor as <see cref="ReadNextAsync"/> does. Ends only by cancellation or with
-    /// the engine's error. An entry whose move was pending at cancellation is still yielded, so none is lost between cursor and reader.
+    /// Streams all entries from the cursor's position on, and advances the cursor as <see cref="ReadNextAsync"/> does. Ends only on
+    /// cancellation or an engine error. If cancellation occurs while an entry's position update is pending, that entry is still returned,
+    /// so no entry is lost.
     /// </summary>
     /// <exception cref="EngineClosedException">The engine was disposed meanwhile.</exception>
     /// <exception cref="StorageException">A position update failed, or an entry could not be read.</exception>

@@ -22,8 +22,9 @@ internal sealed class AppendTimeIndex
     /// Adds a range that starts at <paramref name="from"/> and <paramref name="time"/>, and merges older ranges of similar age.
     /// </summary>
     /// <remarks>
-    /// A range copied from another log (<paramref name="copiedAge"/>) has lost its begin, and is assumed to be as wide as possible.
-    /// Otherwise each compaction pass would merge the oldest range into the next one again, and its entries would never expire.
+    /// For a range copied from another log (<paramref name="copiedAge"/> is set), the earliest append time is unknown, so the range is
+    /// assumed to be as wide as possible. Otherwise each compaction pass would merge the oldest range into the next one again, and its
+    /// entries would never expire.
     /// </remarks>
     public AppendTimeIndex With(Offset from, long time, long? copiedAge = null)
     {

@@ -38,7 +38,7 @@ internal sealed class AppendTimeRecorder(StoreClock clock)
     /// <summary>Records the original age of replicated entries starting at <paramref name="from"/>. The space must be reserved.</summary>
     public void Mark(JournalWriter writer, PartitionIndex index, Offset from, TimeSpan age)
     {
-        // An age is that of a range's end. Storing it as the start would make the entries a step younger with each copy.
+        // The age refers to the range's end. Without adding one time step, each copy would make the entries look that much younger.
         long ageMs = (long)(age + Limits.StoredTimeStep).TotalMilliseconds;
         Write(writer, index, from, clock.Now - ageMs, copiedAge: ageMs);
         index.TimedAt = null; // The next local append needs its own time record.
