@@ -277,7 +277,7 @@ internal sealed partial class NodeHost : IAsyncDisposable
         Advertisement advertised = Advertisement.Of(
             options, _links.EndPoint.Port, Client.Port, Named.Select(static listener => listener.Port), Dns.GetHostName());
         await _cluster.EnterAsync(new NodeDependencies(engine, _store.Directory, _links, advertised, options, time, logging), stop.Token);
-        // Other nodes may send requests here before a client does.
+        // Create the Kafka services now, because another node may relay a request before any client connects.
         _ = _app.Services.GetRequiredService<Lazy<KafkaConnectionServices>>().Value;
         _ended = EndAsync(_cluster.Part!);
         if (Http is not null && options.Console != ConsoleMode.Off)

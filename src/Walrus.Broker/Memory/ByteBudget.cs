@@ -4,7 +4,8 @@ namespace Walrus.Broker.Memory;
 internal sealed class ByteBudget(long capacity)
 {
     /// <summary>
-    /// A request for a range of sizes gets at most the free bytes divided by this number, so reservations shrink as the budget fills.
+    /// When a caller accepts a range of sizes, it gets at most the free bytes divided by this number. Reservations therefore shrink as the
+    /// budget fills.
     /// </summary>
     private const int FreeShare = 4;
 

@@ -61,8 +61,8 @@ internal sealed class ClientSession(string host, bool isSecure, bool isLocal = f
     }
 
     /// <summary>
-    /// True for an anonymous client when access is required, and for a login that has expired or whose user was deleted. An ended login
-    /// never falls back to anonymous access, which in an open cluster would widen it. Thread-safe.
+    /// True for an anonymous client when logins are required. Also true if the login has expired or its user was deleted. Such a client
+    /// never falls back to anonymous access, because in an open cluster that would give it more permissions. Thread-safe.
     /// </summary>
     public bool NeedsLogin(AccessTable table) => _identity is { } identity ? !identity.IsValid(table) : table.Mode == AccessMode.Required;
 

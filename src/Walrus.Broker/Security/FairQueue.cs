@@ -3,8 +3,8 @@ using System.Diagnostics.CodeAnalysis;
 namespace Walrus.Broker.Security;
 
 /// <summary>
-/// Serves keys round-robin, and the newest item of a key first. A backlog under one key therefore delays a later item, under any key,
-/// by one turn only. Not thread-safe.
+/// A queue that serves its keys round-robin. Within a key, the newest item is served first. A backlog under one key therefore delays a new
+/// item by only one turn, whichever key the item has. Not thread-safe.
 /// </summary>
 internal sealed class FairQueue<TKey, TItem>
     where TKey : notnull

@@ -68,7 +68,7 @@ internal readonly record struct RequestRight(
         [RequestKind.ListTransactions] = default, // The response is filtered instead.
         [RequestKind.AbortTransaction] = new(Operation.Alter, ResourceKind.Cluster, "abort transactions"),
         [RequestKind.ListSubjects] = default, // The response is filtered instead.
-        [RequestKind.GetSchema] = default, // The subjects that use the schema decide.
+        [RequestKind.GetSchema] = default, // Authorized later, against the subjects that use the schema.
         [RequestKind.ImportSchema] = new(Operation.Alter, ResourceKind.Cluster, "import schemas"),
         [RequestKind.ImportSchemaSettings] = new(Operation.Alter, ResourceKind.Cluster, "import schemas"),
         [RequestKind.Level] = new(Operation.Alter, ResourceKind.Cluster, "change the cluster"),

@@ -6,11 +6,11 @@ namespace Walrus.Cli.Backup;
 /// <summary>A segment object in a tier. <paramref name="Summary"/> is null if its trailer is corrupt.</summary>
 internal sealed record TierObject(SegmentKey Key, long Length, SegmentSummary? Summary);
 
-/// <summary>What a rebuilt partition gets from a tier.</summary>
+/// <summary>The objects in tiered storage from which one partition is rebuilt.</summary>
 /// <param name="Start">The log start offset.</param>
 /// <param name="Chain">The objects to attach, oldest first, without a gap.</param>
-/// <param name="NextSegment">The number of the open segment, above that of every object.</param>
-/// <param name="Unusable">The objects with records that the chain lacks: the corrupt ones, and those before a gap.</param>
+/// <param name="NextSegment">The number of the new open segment, which is higher than that of any object.</param>
+/// <param name="Unusable">The objects whose records cannot be restored: corrupt objects, and objects before a gap.</param>
 internal sealed record AdoptionPlan(long Start, IReadOnlyList<TierObject> Chain, int NextSegment, IReadOnlyList<TierObject> Unusable)
 {
     public long End => Chain is [.., var last] ? last.Summary!.End.Value : Start;
@@ -49,7 +49,8 @@ internal sealed record AdoptionPlan(long Start, IReadOnlyList<TierObject> Chain,
     }
 
     /// <summary>
-    /// Returns the requests' contents, newest first, for the objects that end at or before <paramref name="attachedFrom"/>.
+    /// Splits the objects that end at or before <paramref name="attachedFrom"/> into batches, one per request. The newest batch comes
+    /// first.
     /// </summary>
     public IEnumerable<AdoptedSegmentDocument[]> Batches(long attachedFrom, int size) =>
         Chain.Where(item => item.Summary!.End.Value <= attachedFrom).Reverse().Chunk(size).Select(static batch => batch.Reverse()

@@ -5,8 +5,8 @@ using Walrus.ObjectStorage;
 namespace Walrus.Cli.Backup;
 
 /// <summary>
-/// Keeps two backups out of one store. A directory has a file lock, which ends with its process. A bucket has a lease, which its holder
-/// renews and which others take over once it has expired.
+/// Prevents two backups from writing to one store at the same time. A directory uses a file lock, which is released when the process exits.
+/// A bucket uses a lease: the holder renews it, and another backup can take it over once it has expired.
 /// </summary>
 internal sealed class BackupLock : IAsyncDisposable
 {
@@ -81,12 +81,12 @@ internal sealed class BackupLock : IAsyncDisposable
         _stop.Dispose();
         await (_file?.DisposeAsync() ?? default);
 
-        // A lease that cannot be deleted expires.
+        // If deleting the lease fails, the lease expires by itself.
         using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(5));
         await ReleaseAsync(timeout.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    /// <summary>An object that is no lease counts as expired.</summary>
+    /// <summary>Reads the lease. Returns null if there is none. A malformed lease object is returned as an expired lease.</summary>
     private static async Task<(string Id, long Until)?> ReadAsync(IObjectStore bucket, CancellationToken cancellationToken) =>
         await bucket.ReadAsync(Key, bytesMax: 128, cancellationToken) is not { } bytes ? null
         : Encoding.ASCII.GetString(bytes).Split(' ') is [var id, var text]
@@ -110,7 +110,7 @@ internal sealed class BackupLock : IAsyncDisposable
             }
             catch (ObjectStoreException)
             {
-                // The next renewal is still in time.
+                // The next renewal still comes before the lease expires.
             }
         }
     }

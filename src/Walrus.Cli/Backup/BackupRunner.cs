@@ -14,7 +14,7 @@ internal sealed class BackupRunner(RetryingClient retrying, BackupStore store, I
     /// </summary>
     private const int PartitionsAtOnce = 4;
 
-    /// <summary>The size at which a backup starts a new file, which is held in memory until its name is known.</summary>
+    /// <summary>The size at which a backup starts a new file. Each file is held in memory until its name is known.</summary>
     private const long FileBytesMax = 32 * 1024 * 1024;
 
     /// <summary>Creates a backup with the timestamp <paramref name="time"/>.</summary>
@@ -54,7 +54,7 @@ internal sealed class BackupRunner(RetryingClient retrying, BackupStore store, I
                 [.. positions.KafkaGroups.Where(item => kept.ContainsKey(item.Id))]),
             copied)
         {
-            // After the records, so that it has all of their schemas.
+            // Copy the registry after the records, so that the copy has the schemas of all records.
             Registry = cluster.Level < 2
                 ? null
                 : await retrying.RetryAsync(client => RegistryTransfer.ReadAsync(client, cancellationToken), cancellationToken),
@@ -285,7 +285,7 @@ internal sealed class BackupRunner(RetryingClient retrying, BackupStore store, I
         {
             var segments = described.Segments;
 
-            // A compaction between STATE and DESCRIBE can have removed records in favour of ones beyond the reported end.
+            // A compaction between STATE and DESCRIBE may have removed records that are superseded beyond the end that STATE reported.
             var end = partition.StableOffset is { } stable
                 ? Math.Max(stable, described.Compaction?.CleanEnd ?? 0)
                 : Math.Max(partition.EndOffset!.Value, segments[^1].Base);

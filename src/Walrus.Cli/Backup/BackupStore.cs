@@ -85,7 +85,8 @@ internal sealed class BackupStore(IObjectStore objects)
             .ToListAsync(cancellationToken);
 
     /// <summary>
-    /// Commits a backup. Its files are checked first, because a bucket's lock cannot rule out a second backup that prunes.
+    /// Commits a backup by writing its manifest. First checks that its files still exist, because a bucket's lease cannot guarantee that no
+    /// other backup has pruned them.
     /// </summary>
     public async Task SaveAsync(BackupManifest manifest, CancellationToken cancellationToken)
     {

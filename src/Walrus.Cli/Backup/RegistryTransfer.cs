@@ -23,7 +23,7 @@ internal static class RegistryTransfer
                 }
             }
 
-            // Otherwise a schema was deleted after the listing.
+            // If a schema is missing, it was deleted after the listing. The loop then lists the subjects again.
             if (ids.All(schemas.ContainsKey))
             {
                 return new RegistryCopy(subjects, ids.ToDictionary(static id => id, id => schemas[id]));
@@ -36,7 +36,7 @@ internal static class RegistryTransfer
     /// </summary>
     public static IEnumerable<AdminRequest> Requests(this RegistryCopy copy)
     {
-        // First, so that a concurrent registration cannot take one of the IDs.
+        // Set the next ID first, so that a concurrent registration cannot take one of the imported IDs.
         yield return new ImportSchemaSettingsRequest(new(), NextId: copy.Subjects.NextId);
         var remaining = copy.Subjects.Subjects
             .SelectMany(

@@ -57,7 +57,7 @@ internal sealed class RestoreRunner(RetryingClient retrying, ICopyProgress progr
     public async Task ApplyAsync(
         RestoreRequest request, IReadOnlyList<BackupTopic> topics, Func<BackupTopic, Task> fill, CancellationToken cancellationToken)
     {
-        // Before the records: a conflict of IDs would make them unreadable.
+        // Import the schemas before the records, because a schema ID conflict would make the records unreadable.
         foreach (var import in request is { Topics: null, Backup.Registry: { IsUnused: false } registry } ? registry.Requests() : [])
         {
             await retrying.RetryAsync(client => client.ImportSchemasAsync(import, cancellationToken), cancellationToken);

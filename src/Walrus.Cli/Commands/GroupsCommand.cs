@@ -86,7 +86,7 @@ internal static class GroupsCommand
                 _ => new LogPosition(LogPositionKind.Offset, to.Offset),
             };
 
-            // An offset without a partition is an error here too, unless the topic has only one.
+            // An offset requires --partition, unless the topic has only one partition.
             var only = partition ?? (to.Place != SeekPlace.Offset ? null
                 : (await session.Client.StateAsync(topic, cancellationToken)).Partitions.Count == 1 ? 0
                 : throw new CliException(ExitCode.Usage, $"topic '{topic}' has several partitions: pass --partition with an offset"));

@@ -7,7 +7,7 @@ using Walrus.Protocol;
 
 namespace Walrus.Cli.Groups;
 
-/// <summary>The group that a command changes. A null kind, topic or partition list is not restricted.</summary>
+/// <summary>The group that a command changes. A null kind, topic or partition list matches all.</summary>
 internal sealed record GroupSelection(string Group, GroupKind? Kind, string? Topic, IReadOnlyList<int>? Partitions = null);
 
 /// <summary>Lists, describes, resets and deletes consumer groups of both kinds.</summary>

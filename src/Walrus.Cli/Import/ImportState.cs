@@ -6,11 +6,11 @@ namespace Walrus.Cli.Import;
 /// <param name="Address">The broker, as <c>--addr</c> named it.</param>
 /// <param name="Topic">The topic that takes the lines.</param>
 /// <param name="BaseOffset">
-/// Where the topic ended before the first line was sent. With a single writer, line n (from 0) is the entry n further on.
+/// The topic's end offset before the first line was sent. With a single writer, line n (from 0) is stored at this offset plus n.
 /// </param>
 /// <param name="Lines">Lines acknowledged, from the start of the source, without a gap.</param>
 /// <param name="LastLineStart">Where the last acknowledged line begins in the source, in bytes.</param>
-/// <param name="Bytes">Where it ends, its newline included.</param>
+/// <param name="Bytes">Where the last acknowledged line ends in the source, including its newline, in bytes.</param>
 /// <param name="Complete">True once the whole source was acknowledged.</param>
 internal sealed record ImportState(
     int Version,

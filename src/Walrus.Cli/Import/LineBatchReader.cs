@@ -26,7 +26,7 @@ internal enum BatchEnd
 /// <param name="waitsForLines">
 /// True for a source that may pause, such as a pipe: a batch then ends when the next read would wait, so that lines go out as they come.
 /// </param>
-/// <param name="leavesOpenLine">True leaves a last line without a newline out: it may be half of one.</param>
+/// <param name="leavesOpenLine">True skips a final line that has no newline, because that line may be incomplete.</param>
 internal sealed class LineBatchReader(
     Stream source, int lineBytesMax, long linesBefore, long bytesBefore, bool waitsForLines, bool leavesOpenLine = false)
 {

@@ -60,7 +60,10 @@ internal sealed record StoredPart(TopicName Topic, int Within, int Partition, lo
         ];
     }
 
-    /// <summary>True if this part restarts earlier offsets and ends early, while its neighbours adjoin without it.</summary>
+    /// <summary>
+    /// Whether this part is the output of an unfinished compaction. Such a part starts no later than the previous part and ends earlier,
+    /// and the next part starts exactly where the previous one ends.
+    /// </summary>
     private bool IsUnfinishedCompaction(StoredPart? previous, StoredPart? next) =>
         previous?.Partition == Partition && next?.Partition == Partition && previous.Segment != Segment
         && Start <= previous.Start && End < previous.End && next.Start == previous.End;

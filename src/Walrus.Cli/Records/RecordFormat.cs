@@ -73,7 +73,9 @@ internal sealed partial class RecordFormat
             : (output, record) => output.Write(encode(select(record.Data).GetValueOrDefault()));
     }
 
-    /// <summary>Kafka's serializers write integers in big-endian order. Bytes of another length are shown as hex.</summary>
+    /// <summary>
+    /// Formats bytes as a big-endian integer, as Kafka's serializers write it. Uses hex unless the length is 0, 2, 4 or 8.
+    /// </summary>
     private static string Integer(ReadOnlyMemory<byte> bytes) => bytes.Length switch
     {
         0 => "",

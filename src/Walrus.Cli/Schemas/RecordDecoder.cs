@@ -6,7 +6,10 @@ using Walrus.Schemas;
 
 namespace Walrus.Cli.Schemas;
 
-/// <summary>Replaces keys and values that have a schema with JSON. Others keep their bytes, and each reason is reported once.</summary>
+/// <summary>
+/// Replaces keys and values that have a schema with JSON. Data that cannot be decoded keeps its bytes, and each distinct reason is reported
+/// once.
+/// </summary>
 internal sealed class RecordDecoder(CommandSession session)
 {
     private const int NotesMax = 10;
@@ -53,7 +56,7 @@ internal sealed class RecordDecoder(CommandSession session)
 
         if (_parsed.Count == SchemasMax)
         {
-            _parsed.Clear(); // Binary keys can look like any number of IDs.
+            _parsed.Clear(); // Bound the cache: binary keys can be mistaken for any number of schema IDs.
             _sources.Clear();
         }
 

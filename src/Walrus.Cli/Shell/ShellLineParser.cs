@@ -3,10 +3,9 @@ using System.Globalization;
 namespace Walrus.Cli.Shell;
 
 /// <summary>
-/// Reads a line of the shell: a word, then arguments with blanks between them. The payload of PUT is the rest of the line after one blank,
-/// as it stands; when that rest is one double-quoted string, the quotes go and <c>\"</c>, <c>\\</c>, <c>\n</c>, <c>\r</c> and <c>\t</c>
-/// in it stand for the characters (a backslash before anything else stands for itself). A line that starts with <c>#</c> is a comment.
-/// Pure.
+/// Parses a shell line: a command word, then arguments separated by spaces. A line that starts with <c>#</c> is a comment. The payload of
+/// PUT is the rest of the line after one space, unchanged. If that payload is a single double-quoted string, the quotes are removed and the
+/// escapes <c>\"</c>, <c>\\</c>, <c>\n</c>, <c>\r</c> and <c>\t</c> are decoded. Any other backslash is kept. Parsing has no side effects.
 /// </summary>
 internal static partial class ShellLineParser
 {

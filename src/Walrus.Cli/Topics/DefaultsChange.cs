@@ -20,7 +20,7 @@ internal static class DefaultsChange
             }
             catch (ServerErrorException rejected) when (!rejected.IsTransient)
             {
-                // An older broker has no dry run. Any other cause also fails the change itself.
+                // An older broker has no dry run, so continue. If the error has another cause, the change itself will fail too.
                 report($"cannot list the topics whose retention the new default shortens: {rejected.Message}");
             }
         }

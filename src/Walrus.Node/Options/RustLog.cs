@@ -4,9 +4,9 @@ using Walrus.Broker.Configuration;
 namespace Walrus.Node.Options;
 
 /// <summary>
-/// Reads <c>RUST_LOG</c> as Rust's env_logger writes it (https://docs.rs/env_logger, "Enabling logging"): directives separated by commas,
-/// each <c>level</c>, <c>target=level</c> or <c>target</c> (everything of it), then optionally <c>/</c> and a text filter, which is
-/// ignored.
+/// Parses <c>RUST_LOG</c> in the syntax of Rust's env_logger (https://docs.rs/env_logger, "Enabling logging"). Directives are separated by
+/// commas. Each is <c>level</c>, <c>target=level</c> or <c>target</c>, which enables all levels for that target. An optional text filter
+/// after <c>/</c> is ignored.
 /// </summary>
 internal static class RustLog
 {

@@ -23,7 +23,10 @@ internal static class SettingSources
             ? new ExternalSetting(flag, value, VariableOf(flag))
             : null;
 
-    /// <summary>Warns of variables whose names are close to that of a flag. Other tools use variables with the same prefix.</summary>
+    /// <summary>
+    /// Returns a warning for each <c>WALRUS_</c> variable whose name is close to that of a flag. Other unknown names get no warning,
+    /// because other tools use the same prefix.
+    /// </summary>
     public static IEnumerable<string> FindMisspelt(IReadOnlyDictionary<string, string> environment, IReadOnlyCollection<string> flags) =>
         from name in environment.Keys.Order(StringComparer.Ordinal)
         where name.StartsWith("WALRUS_", StringComparison.Ordinal)

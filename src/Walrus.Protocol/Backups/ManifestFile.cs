@@ -18,7 +18,10 @@ internal static class ManifestFile
         return [.. json, .. ChecksumOf(json)];
     }
 
-    /// <summary>Returns null if the file cannot be used. <paramref name="problem"/> then continues a sentence about the file.</summary>
+    /// <summary>
+    /// Decodes a manifest. Returns null if the file cannot be used. <paramref name="problem"/> is then a phrase to print after the file's
+    /// name, such as "is corrupt".
+    /// </summary>
     public static BackupManifest? TryDecode(ReadOnlySpan<byte> bytes, out string problem)
     {
         ReadOnlySpan<byte> json = bytes[..Math.Max(0, bytes.Length - ChecksumChars)];

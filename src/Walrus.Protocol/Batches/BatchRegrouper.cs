@@ -42,7 +42,7 @@ internal sealed class BatchRegrouper(long next, long end, ProducerStamp producer
     public bool MaySkip { get; init; }
 
     /// <summary>Adds the records of one uncompressed batch that <see cref="RecordBatchReader"/> accepts.</summary>
-    /// <returns>False if it follows a gap that no batch can span.</returns>
+    /// <returns>False if the batch follows an offset gap that no batch can span.</returns>
     public bool TryAdd(ReadOnlySpan<byte> batch)
     {
         _ = PortableBatch.TryMeasure(batch, out PortableBatch header);
@@ -103,7 +103,7 @@ internal sealed class BatchRegrouper(long next, long end, ProducerStamp producer
     /// <summary>
     /// Completes the last batch. If the log ended with transaction markers or aborted records, a control batch reproduces its end offset.
     /// </summary>
-    /// <returns>False if that control batch is needed, but may not follow a gap.</returns>
+    /// <returns>False if a control batch is needed but <c>MaySkip</c> is false.</returns>
     public bool TryFinish()
     {
         Flush();

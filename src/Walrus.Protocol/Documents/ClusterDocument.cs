@@ -55,8 +55,8 @@ public sealed record ClusterTierDocument(
 /// <summary>The Raft group that agrees on metadata.</summary>
 /// <param name="Leader">Null while none is known.</param>
 /// <param name="Term">The Raft term.</param>
-/// <param name="Voters">Ascending.</param>
-/// <param name="Learners">Ascending.</param>
+/// <param name="Voters">The node IDs of the voters, in ascending order.</param>
+/// <param name="Learners">The node IDs of the learners, in ascending order.</param>
 public sealed record ClusterRaftDocument(long? Leader, long Term, IReadOnlyList<long> Voters, IReadOnlyList<long> Learners);
 
 /// <summary>Re-replication progress.</summary>

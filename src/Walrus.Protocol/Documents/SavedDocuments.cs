@@ -30,7 +30,7 @@ public sealed record PositionsDocument(
 
 /// <summary>The offset of a cursor (a named read position) in a backup.</summary>
 /// <param name="Topic">The topic's name.</param>
-/// <param name="Id">The topic's number; another topic may have had the name. RESTORE does not look at it.</param>
+/// <param name="Id">The topic ID, which distinguishes topics that have had the same name. RESTORE ignores it.</param>
 /// <param name="Partition">The zero-based number.</param>
 /// <param name="Cursor">The cursor's name.</param>
 /// <param name="Position">The next offset to deliver.</param>
@@ -50,8 +50,8 @@ public sealed record SavedGroupDocument(string Topic, long Id, int Partition, st
 /// <param name="Id">As in <see cref="SavedCursorDocument"/>.</param>
 /// <param name="Partition">The zero-based number.</param>
 /// <param name="Group">The group's name.</param>
-/// <param name="Position">The next offset that it reads.</param>
-/// <param name="Metadata">The client's own text beside it.</param>
+/// <param name="Position">The next offset that the group reads.</param>
+/// <param name="Metadata">The metadata string that the client committed with the offset.</param>
 public sealed record SavedCommitDocument(string Topic, long Id, int Partition, string Group, long Position, string Metadata);
 
 /// <summary>The argument of RESTORE. Null properties are ignored.</summary>

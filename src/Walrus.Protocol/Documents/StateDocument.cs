@@ -3,8 +3,8 @@ using System.Text.Json.Serialization;
 namespace Walrus.Protocol;
 
 /// <summary>
-/// The response to STATE. The first five fields describe partition 0 and keep their names and shapes for ever; readers skip fields that
-/// they do not know. Maps are keyed by segment number and written in the order of their enumeration: give them sorted.
+/// The response to STATE. The first five fields describe partition 0, and their names and types never change. Readers skip unknown fields.
+/// The dictionaries are keyed by segment number. They are written in enumeration order, so pass sorted ones.
 /// </summary>
 public sealed record StateDocument
 {

@@ -62,7 +62,7 @@ public sealed class FrameBuffer : IBufferWriter<byte>, IDisposable
     {
         WrittenBytes = 0;
         _frameStart = NoFrame;
-        // Four times: a buffer that is a little too large is kept, so that steady load does not rent and return on each write.
+        // Shrink only above four times the initial size, so that a steady load does not rent and return a buffer on each write.
         if (_bytes.Length / 4 > _initialBytes)
         {
             ArrayPool<byte>.Shared.Return(_bytes);

@@ -61,7 +61,7 @@ public static class ResponseParser
             return new Response { Kind = ResponseKind.Ok };
         }
 
-        // Walrus's README allows "OK [payload]" for every success.
+        // The original Walrus's README allows "OK [payload]" for every success.
         return head.StartsWith(ResponseWords.OkAndBlank)
             ? new Response { Kind = ResponseKind.Ok, Payload = body.Slice(ResponseWords.OkAndBlank.Length) }
             : default;

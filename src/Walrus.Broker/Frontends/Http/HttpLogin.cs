@@ -60,7 +60,7 @@ internal sealed class HttpLogin(SecurityContext security, SubjectRules? certific
     /// <summary>Logs a user in to the console and sets the cookie. False for a wrong name or password.</summary>
     public async ValueTask<bool> TryEnterAsync(HttpContext context, string user, string password)
     {
-        // An old password must not get a cookie under the new key.
+        // Read the signing key before the login. If the password changes meanwhile, the old one must not get a valid cookie.
         ImmutableArray<byte>? keyBefore = KeyOf(security.Authorizer.Table, user);
         if (!await security.Authenticator.LogInAsync(Anonymous(context), "the console", user, password) || keyBefore is not { } key)
         {

@@ -71,7 +71,10 @@ internal sealed record ClientOrigin(EndPoint? Remote, IPEndPoint? Local)
     /// <summary>Identifies the connection to a <see cref="Walrus.Kafka.Transactions.ConnectionFence"/>. Empty for exempt clients.</summary>
     public Guid Connection { get; set; }
 
-    /// <summary>Makes this a new connection for the fence, after a request whose forwarded copy may still be in flight.</summary>
+    /// <summary>
+    /// Assigns a new <c>Connection</c> ID, so that the connection fence treats later requests as coming from a new connection. Called after
+    /// a request whose forwarded copy may still be in flight.
+    /// </summary>
     public void RenewConnection() => Connection = Connection == Guid.Empty ? Guid.Empty : Guid.NewGuid();
 }
 

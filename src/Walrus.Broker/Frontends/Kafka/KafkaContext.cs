@@ -37,7 +37,9 @@ internal sealed record KafkaContext(
             : (null, reference.Name is null ? KafkaError.UnknownTopicId : KafkaError.UnknownTopicOrPartition);
     }
 
-    /// <summary>Creates a coordinator topic unless it exists. Returns false if this node does not know it even then.</summary>
+    /// <summary>
+    /// Creates a coordinator topic unless it exists. Returns false if the topic is still missing from this node's metadata.
+    /// </summary>
     public async ValueTask<bool> EnsureCoordinatorsAsync(TopicName topic)
     {
         if (View.HasMajority && View.State.FindTopic(topic) is null)

@@ -5,7 +5,10 @@ namespace Walrus.Broker.Frontends.Kafka;
 /// <summary>Maps the transaction coordinator's errors for Produce and TxnOffsetCommit, which have their own codes.</summary>
 internal static class TransactionErrors
 {
-    /// <summary><paramref name="knowsAbortable"/> is true for the versions that have TRANSACTION_ABORTABLE (KIP-890).</summary>
+    /// <summary>
+    /// Converts a coordinator error. <paramref name="knowsAbortable"/> is true if the request version supports TRANSACTION_ABORTABLE
+    /// (KIP-890).
+    /// </summary>
     public static KafkaError ForParticipant(KafkaError error, bool knowsAbortable, KafkaError retriable) => error switch
     {
         KafkaError.ProducerFenced => KafkaError.InvalidProducerEpoch,

@@ -125,7 +125,7 @@ internal abstract class CoordinatorHost<TTable, TCoordinator> : ICoordinatorHost
         TCoordinator coordinator, CoordinatorDecision<TTable> decide, Func<KafkaError, IKafkaResponse> refuse,
         CancellationToken stopWaiting)
     {
-        // A JoinGroup can wait for minutes, which must not hold its client at a node that has been cut off.
+        // A JoinGroup can wait for minutes. Recheck leadership meanwhile, so that the client is not stuck on an isolated node.
         Task<IKafkaResponse?> response = coordinator.AskAsync(decide);
         do
         {

@@ -10,7 +10,10 @@ internal static class CoordinatorTopics
     /// <summary>The partition count at creation. Lookups must use the existing topic's actual count.</summary>
     public const int Partitions = 16;
 
-    /// <summary>The same as the cursor topic: quorum acks, small segments that load quickly, and no retention limit.</summary>
+    /// <summary>
+    /// The configuration of the coordinator topics, which is the same as the cursor topic's: quorum acks, small segments that load quickly,
+    /// and no retention limit.
+    /// </summary>
     public static TopicConfiguration Configuration => CursorTopic.Configuration;
 
     /// <summary>
@@ -19,7 +22,7 @@ internal static class CoordinatorTopics
     public static PartitionNumber PartitionOf(string key, int partitions) =>
         new((int)(Crc32C.Compute(Encoding.UTF8.GetBytes(key)) % (uint)partitions));
 
-    /// <summary>Returns null while this node does not know the topic.</summary>
+    /// <summary>Returns the key's partition, or null while the topic is missing from this node's metadata.</summary>
     public static PartitionId? PartitionOf(IClusterView view, TopicName topic, string key) =>
         view.State.FindTopic(topic) is { } known ? known.PartitionId(PartitionOf(key, known.Partitions.Length).Value) : null;
 

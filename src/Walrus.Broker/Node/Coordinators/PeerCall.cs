@@ -4,7 +4,9 @@ using Walrus.Peers;
 
 namespace Walrus.Broker.Node.Coordinators;
 
-/// <summary>A request to a coordinator on the group channel, in Kafka's flexible encoding. A malformed response counts as none.</summary>
+/// <summary>
+/// A request to a coordinator on the group channel, in Kafka's flexible encoding. A malformed response is treated as a missing response.
+/// </summary>
 internal sealed class PeerCall<T>(
     INodeRpcClient calls, MessageKind kind, Func<Task<T>> execute, Func<ReadOnlyMemory<byte>> encode, ReadItem<T> read)
     : ICoordinatorRequest<T?>

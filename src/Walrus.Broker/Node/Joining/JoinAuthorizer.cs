@@ -13,7 +13,7 @@ internal readonly record struct JoinAuthorization(string? Rejection, byte[]? Log
 
 /// <summary>
 /// Decides who may register a node. Over TLS, the certificate must name the node. Without TLS, a cluster that requires logins needs an
-/// administrator's password. Keeps no state for a login in progress, so strangers cannot fill a table of them.
+/// administrator's password. No state is kept for a login in progress, so unauthenticated peers cannot fill a table of pending logins.
 /// </summary>
 /// <param name="key">Random bytes that only this process knows.</param>
 internal sealed class JoinAuthorizer(byte[] key)

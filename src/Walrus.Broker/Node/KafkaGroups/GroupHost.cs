@@ -36,7 +36,7 @@ internal sealed class GroupHost : CoordinatorHost<GroupTable, GroupCoordinator>
     protected override GroupCoordinator CreateCoordinator(OwnedSegment segment, CoordinatorLog<GroupTable> log) =>
         new(segment, log, _sessions, Time);
 
-    /// <summary>Restarts the group's sessions, because an outage of the quorum is not the members' fault.</summary>
+    /// <summary>Restarts the session timeouts of the group's members, so that they do not expire because of a quorum outage.</summary>
     protected override void OnOutage(GroupCoordinator coordinator, string key) =>
         coordinator.Update((table, now, _) => table.Resume(key, now));
 }

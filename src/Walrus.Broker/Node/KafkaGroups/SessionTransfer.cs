@@ -8,9 +8,9 @@ using Walrus.Peers;
 namespace Walrus.Broker.Node.KafkaGroups;
 
 /// <summary>
-/// Carries members' sessions across a rollover of the group log, which does not store heartbeats. Best effort: without a transfer,
-/// each member gets a full session. A failover raises the segment's epoch and so transfers nothing, because the members may have been
-/// unable to reach the failed coordinator. Thread-safe.
+/// Passes group members' session timers to the next coordinator when the group log rolls over, because the log does not store heartbeats.
+/// The transfer is best effort: without it, each member gets a full session timeout. Nothing is transferred after a failover (which raises
+/// the segment's epoch), because the members may have been unable to reach the failed coordinator. Thread-safe.
 /// </summary>
 /// <param name="view">The metadata.</param>
 /// <param name="calls">Reaches the previous coordinator.</param>

@@ -4,7 +4,10 @@ using Walrus.Security;
 
 namespace Walrus.Broker.Node.KafkaGroups;
 
-/// <summary>Derives the <see cref="TopicCatalog"/> from the metadata. A segment rollover keeps the instance. Thread-safe.</summary>
+/// <summary>
+/// Derives the <see cref="TopicCatalog"/> from the metadata and caches it. A segment rollover does not invalidate the cached catalog.
+/// Thread-safe.
+/// </summary>
 internal sealed class TopicCatalogs(IClusterView view)
 {
     private readonly Lock _gate = new();

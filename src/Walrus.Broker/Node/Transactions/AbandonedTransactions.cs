@@ -9,8 +9,8 @@ using Walrus.Storage;
 namespace Walrus.Broker.Node.Transactions;
 
 /// <summary>
-/// Aborts transactions that are open in a local partition or group although no coordinator has them. That takes a loss of acknowledged
-/// records, such as a power failure of several nodes with <c>--fsync none</c>.
+/// Aborts transactions that are open in a local partition or group but unknown to every coordinator. This can happen only after
+/// acknowledged records were lost, for example in a power failure of several nodes with <c>--fsync none</c>.
 /// </summary>
 internal sealed partial class AbandonedTransactions(
     IClusterView view, SegmentHost segments, GroupHost groups, TransactionService transactions, TimeProvider time, ILogger log)

@@ -18,8 +18,9 @@ internal sealed class TransactionHost(CoordinatorDependencies parts, LeadershipC
         [.. Serving.SelectMany(static coordinator => coordinator.Read(static (table, _) => table.Unfinished.ToArray()) ?? [])];
 
     /// <summary>
-    /// Runs a request on this node's coordinator of a transactional ID. A request that must wait for markers is repeated after them, so
-    /// clients need no backoff. With <paramref name="awaitsMarkers"/>, a success also waits for the markers that the request has caused.
+    /// Runs a request on the local coordinator of a transactional ID. If the request must wait for transaction markers, it is retried once
+    /// they are written, so clients need no backoff. With <paramref name="awaitsMarkers"/>, a successful request also waits for the markers
+    /// that it has caused.
     /// </summary>
     public async Task<TransactionResult> RunAsync(string id, TransactionDecision decide, bool awaitsMarkers, CancellationToken stopWaiting)
     {

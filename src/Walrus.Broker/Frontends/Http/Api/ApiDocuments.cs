@@ -94,12 +94,14 @@ internal sealed record ApiEntries(int Partition, long Start, IReadOnlyList<ApiEn
 /// </summary>
 internal sealed record ApiBytes(string? Text, string? Base64, int Bytes)
 {
-    /// <summary>Present if the bytes name a schema.</summary>
+    /// <summary>The decoded form of the bytes. Present only if they carry a schema ID or GUID.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ApiDecoded? Decoded { get; init; }
 }
 
-/// <summary>A key or value as JSON text, which is truncated like the bytes, or the reason why it cannot be decoded.</summary>
+/// <summary>
+/// A decoded key or value. <c>Json</c> is truncated like the raw bytes. If decoding fails, <c>Problem</c> gives the reason.
+/// </summary>
 internal sealed record ApiDecoded(int? SchemaId, string? Type, string? Json, string? Problem);
 
 /// <summary>A record. <c>Time</c> is its timestamp in Unix milliseconds. A tombstone has an empty <c>Value</c>.</summary>

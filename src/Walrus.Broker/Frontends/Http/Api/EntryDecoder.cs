@@ -9,10 +9,12 @@ namespace Walrus.Broker.Frontends.Http.Api;
 /// <summary>A key or value with a schema: its UTF-8 JSON, or the reason why it cannot be decoded.</summary>
 internal sealed record DecodedBytes(int? SchemaId, SchemaType? Type, ReadOnlyMemory<byte>? Json, string? Problem);
 
-/// <summary>A record's decoded key and value. Each is null if it names no schema.</summary>
+/// <summary>A record's decoded key and value. Each is null if it carries no schema ID or GUID.</summary>
 internal readonly record struct DecodedEntry(DecodedBytes? Key, DecodedBytes? Value);
 
-/// <summary>Decodes the records of one request. It uses this node's table, so reading stays possible during an outage.</summary>
+/// <summary>
+/// Decodes the records of one request. It uses this node's copy of the schema registry, so records stay readable during an outage.
+/// </summary>
 internal sealed class EntryDecoder(SchemaTable table, SchemaAccess access)
 {
     private readonly Dictionary<int, Result<Schema>> _parsed = [];

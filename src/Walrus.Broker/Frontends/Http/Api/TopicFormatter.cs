@@ -46,7 +46,10 @@ internal sealed class TopicFormatter(ClusterMetadata state, ClusterSample sample
         ],
     };
 
-    /// <summary>Only a rate's order of magnitude counts, so that a live list does not keep changing its order.</summary>
+    /// <summary>
+    /// Returns the sort key for <c>order=activity</c>. The key uses only the order of magnitude of the produce rate, so that a live topic
+    /// list does not keep changing its order.
+    /// </summary>
     private (bool IsUnhealthy, double Magnitude, bool HasRecords) ActivityOf(TopicMetadata topic) =>
         (UnderReplicated(topic) > 0, Math.Ceiling(Math.Log10(1 + (sample.RateOf(topic.Id) ?? 0))), sample.SumOf(topic.Id) > 0);
 
@@ -72,7 +75,9 @@ internal sealed class TopicFormatter(ClusterMetadata state, ClusterSample sample
         Partitions = [.. topic.Partitions.Take(partitionsMax).Select((partition, number) => Of(topic.PartitionId(number), partition))],
     };
 
-    /// <summary>An estimate if retention has deleted a part of the compacted segment.</summary>
+    /// <summary>
+    /// Returns the partition's record count. The count is an estimate if retention has deleted part of the compacted segment.
+    /// </summary>
     private long RecordsOf(PartitionId id, PartitionMetadata partition) => partition.CompactedEnd is { } end && end > partition.Start
         ? Math.Min(partition.First.SealedEntries, end - partition.Start) + Math.Max(0, sample.EndOf(id) - end)
         : Math.Max(0, sample.EndOf(id) - partition.Start);

@@ -43,7 +43,10 @@ internal sealed partial class RegistryJson : JsonSerializerContext;
 /// <summary>Decodes the parameters and bodies of the REST API.</summary>
 internal static class RegistryCall
 {
-    /// <summary>Features of Confluent's registry that would change what clients do. Ignoring them would be unsafe.</summary>
+    /// <summary>
+    /// Request fields for features of Confluent's registry that Walrus does not support. These features change what clients do, so ignoring
+    /// the fields would be unsafe.
+    /// </summary>
     private static readonly string[] Unsupported =
     [
         "metadata", "ruleSet", "schemaTagsToAdd", "schemaTagsToRemove", "alias", "compatibilityGroup", "defaultMetadata",

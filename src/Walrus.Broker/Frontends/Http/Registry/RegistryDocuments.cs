@@ -14,7 +14,10 @@ internal static class RegistryDocuments
 {
     public const string ContentType = "application/vnd.schemaregistry.v1+json";
 
-    /// <summary>People read schemas in these responses. The content type and <c>nosniff</c> keep browsers from running them.</summary>
+    /// <summary>
+    /// Relaxed JSON escaping, which keeps the schemas in responses readable. It is safe because the content type and <c>nosniff</c> stop
+    /// browsers from executing a response.
+    /// </summary>
     private static readonly JsonSerializerOptions Readable = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     public static ApiResponse Encode(Result<JsonNode> result) =>

@@ -41,7 +41,10 @@ internal sealed partial class RegistryHandler
 
     private BrokerError? MayConfigure(string? subject) => _access.Authorize(Operation.AlterConfigs, subject, "configure");
 
-    /// <summary>KafkaJS fails if it reads a level other than its own, so the default is returned only on request.</summary>
+    /// <summary>
+    /// Returns a subject's own settings, or the defaults for a null subject. A subject falls back to the defaults only with
+    /// <c>defaultToGlobal</c>, because KafkaJS fails if it reads a compatibility level other than the one it is configured with.
+    /// </summary>
     private SchemaSettings SettingsOf(SchemaTable table, string? subject) =>
         subject is null || call.Flag("defaultToGlobal") ? table.EffectiveSettings(subject) : table.OwnSettings(subject);
 

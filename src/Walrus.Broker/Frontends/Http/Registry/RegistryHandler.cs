@@ -143,7 +143,10 @@ internal sealed partial class RegistryHandler(SchemaService schemas, SecurityCon
             ? Describe(table, table.SchemaOf(at), at)
             : BrokerError.Of(RegistryError.SchemaNotFound, $"Schema not found in subject '{subject}'."));
 
-    /// <summary>Checks against one version, or without <paramref name="word"/> against those that a registration would.</summary>
+    /// <summary>
+    /// Checks a schema's compatibility with the version in <paramref name="word"/>. If that is null, checks against the same versions as a
+    /// registration would.
+    /// </summary>
     private Result<JsonNode> Check(SchemaTable table, string subject, string? word)
     {
         Result<int?> version = RegistryCall.VersionOf(word ?? "latest");

@@ -40,8 +40,8 @@ internal sealed class FilteredDispatch(KafkaDispatcher requests, bool createsTop
     private static ValueTask<KafkaReply> Respond(IKafkaResponse response) => ValueTask.FromResult(new KafkaReply(response));
 
     /// <summary>
-    /// A group request may be relayed as bytes to a coordinator that does not authorize it again. So the frame is encoded from the
-    /// allowed items, and a relayed response is decoded.
+    /// Executes the authorized part of a group request. The request may be relayed as bytes to a coordinator that does not authorize it
+    /// again, so this method encodes a new frame with only the allowed items. It also decodes a relayed response.
     /// </summary>
     private async ValueTask<KafkaReply> CoordinateAsync<T>(KafkaCall call, IKafkaRequest request, ReadItem<T> read, short minVersion = 0)
         where T : IKafkaResponse

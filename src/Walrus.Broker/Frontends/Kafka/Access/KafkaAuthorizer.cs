@@ -59,7 +59,9 @@ internal sealed class KafkaAuthorizer(KafkaDispatcher requests, KafkaContext con
             : requests.HandleAsync(call);
     }
 
-    /// <summary>DescribeTopicPartitions is a page of a Metadata response, and is authorized as that.</summary>
+    /// <summary>
+    /// Handles DescribeTopicPartitions: authorizes and runs it as a Metadata request, then returns one page of the response.
+    /// </summary>
     private async ValueTask<KafkaReply> DescribeAsync(KafkaCall call, DescribeTopicPartitionsRequest request)
     {
         ApiRange metadata = ApiVersionTable.Find((short)ApiKey.Metadata)!.Value;

@@ -44,7 +44,9 @@ internal sealed class ConfigsHandler(KafkaContext context) : IKafkaHandler
         return new KafkaReply(new AlterConfigsResponse(altered));
     }
 
-    /// <summary>Omits groups, because every group with configs is in the response to ListGroups.</summary>
+    /// <summary>
+    /// Lists topics and live brokers. Groups are omitted, because ListGroups already returns every group that has configs.
+    /// </summary>
     private async ValueTask<ListConfigResourcesResponse> ListAsync(ListConfigResourcesRequest request)
     {
         if (!await context.Topics.TryCatchUpAsync())

@@ -146,7 +146,7 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
             return false;
         }
 
-        // Records stay in memory until they are acknowledged. Other requests release at once: a JoinGroup may wait for further ones.
+        // Produce keeps its memory lease until acknowledged. Other requests release theirs now: a JoinGroup may wait for other requests.
         bool isProduce = header.Range.Key == ApiKey.Produce;
         MemoryLease? lease = _requests.TakeLease();
         if (!isProduce)

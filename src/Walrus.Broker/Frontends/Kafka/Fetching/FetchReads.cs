@@ -44,7 +44,7 @@ internal sealed class FetchReads(KafkaContext context, FetchSession session, Kaf
     /// <summary>True if a read is in flight that is not the retry of a failed one.</summary>
     public bool HasFirstAttempt { get; private set; }
 
-    /// <summary>The time until all reads in flight count as slow.</summary>
+    /// <summary>The time until all reads in flight count as slow. A slow read no longer delays the response.</summary>
     public TimeSpan Grace { get; private set; }
 
     private long ResponseBytesMax => Math.Min(_request.BytesMax, KafkaLimits.FetchBytesMax);
@@ -79,7 +79,10 @@ internal sealed class FetchReads(KafkaContext context, FetchSession session, Kaf
         }
     }
 
-    /// <summary>Frees the memory of a request that must wait for more records. Returns true if it starts to count them now.</summary>
+    /// <summary>
+    /// Frees the buffers of a request that must wait for more records. Returns true if this call switches the request to counting mode, in
+    /// which it counts the bytes of new records without keeping them.
+    /// </summary>
     public bool ReleaseWhileWaiting()
     {
         if (_inFlight > 0)
@@ -95,7 +98,7 @@ internal sealed class FetchReads(KafkaContext context, FetchSession session, Kaf
         return starts;
     }
 
-    /// <summary>Returns true if the request has only counted its records so far, which must now be read.</summary>
+    /// <summary>Leaves counting mode. Returns true if the request was in that mode, so its records must now be read again.</summary>
     public bool StopCounting()
     {
         foreach (SessionPartition partition in _isCounting ? session.Active : [])

@@ -94,7 +94,7 @@ internal sealed class FetchRun(KafkaContext context, FetchSession session, Kafka
 
         if (_catchUp is { IsCompleted: false } && context.View.State.Nodes.Count == 1)
         {
-            return WaitSliceMax; // A single node waits for no peer, so the exact error is worth the wait.
+            return WaitSliceMax; // On a single node, the metadata catch-up needs no peer. Wait for it to get the exact error.
         }
 
         TimeSpan grace = StragglersWaitMax - context.Time.GetElapsedTime(_readyAt ??= context.Time.GetTimestamp());

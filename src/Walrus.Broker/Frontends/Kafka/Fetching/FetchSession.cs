@@ -6,12 +6,16 @@ using Walrus.Kafka;
 namespace Walrus.Broker.Frontends.Kafka.Fetching;
 
 /// <summary>
-/// The partitions that one connection fetches. They stay registered with one watch across requests, also for a client that sends only full
-/// requests. A request examines just the <see cref="Active"/> ones. Not thread-safe.
+/// The partitions that one connection fetches. They stay registered across requests with one <c>PartitionWatch</c>, which reports changes
+/// to them. This also applies to a client that sends only full Fetch requests. A request examines only the <see cref="Active"/> partitions.
+/// Not thread-safe.
 /// </summary>
 internal sealed class FetchSession(KafkaContext context, SessionQuota quota) : IDisposable
 {
-    /// <summary>Clients omit a partition while they have its records buffered. It is kept this long, with any I/O in flight.</summary>
+    /// <summary>
+    /// How long the session keeps a partition that the client omits, including any I/O in flight. Clients omit a partition while they have
+    /// its records buffered.
+    /// </summary>
     private static readonly TimeSpan OmittedMin = TimeSpan.FromSeconds(10);
 
     private readonly Dictionary<TopicReference, Dictionary<int, SessionPartition>> _topics = [];
@@ -90,7 +94,10 @@ internal sealed class FetchSession(KafkaContext context, SessionQuota quota) : I
     /// <summary>A topic's partitions by number, including omitted ones.</summary>
     public IReadOnlyDictionary<int, SessionPartition> PartitionsOf(TopicReference topic) => _topics.GetValueOrDefault(topic) ?? [];
 
-    /// <summary>Wakes the session's request when the operation ends. A cancelled one returns <paramref name="whenCancelled"/>.</summary>
+    /// <summary>
+    /// Wraps an operation so that its completion wakes the waiting Fetch request. If the operation is cancelled, the task returns
+    /// <paramref name="whenCancelled"/>.
+    /// </summary>
     public Task<T> WakingAsync<T>(ValueTask<T> operation, T whenCancelled)
     {
         Task<T> task = CatchAsync();
@@ -120,7 +127,7 @@ internal sealed class FetchSession(KafkaContext context, SessionQuota quota) : I
         }
     }
 
-    /// <summary>Activates the partitions that have changed, or all if their high watermarks may be too stale.</summary>
+    /// <summary>Activates the partitions that have changed. Activates all partitions if their high watermarks may be too stale.</summary>
     public void Refresh()
     {
         foreach (PartitionId id in Watch.TakeChanged())
@@ -145,7 +152,7 @@ internal sealed class FetchSession(KafkaContext context, SessionQuota quota) : I
         }
     }
 
-    /// <summary>Makes the watch report a partition under its current topic ID, or not at all.</summary>
+    /// <summary>Registers a partition with the watch under its current topic ID. A null <paramref name="id"/> unregisters it.</summary>
     public void Bind(SessionPartition partition, PartitionId? id)
     {
         if (partition.Id is { } old && _watched.Remove(old))
@@ -161,7 +168,10 @@ internal sealed class FetchSession(KafkaContext context, SessionQuota quota) : I
         }
     }
 
-    /// <summary>Moves a partition that has returned records behind all others, so that full responses starve none.</summary>
+    /// <summary>
+    /// Moves a partition that has returned records to the end of the serving order, so that no partition starves when responses reach their
+    /// size limit.
+    /// </summary>
     public void MoveToBack(SessionPartition partition) => (partition.Order, _isSorted) = (++_order, false);
 
     /// <summary>Deactivates the idle partitions after a response, and regularly removes omitted ones.</summary>

@@ -6,8 +6,9 @@ using Walrus.Kafka;
 namespace Walrus.Broker.Frontends.Kafka.Fetching;
 
 /// <summary>
-/// One partition of a <see cref="FetchSession"/>. Its leader confirms the high watermark once, so that the consumer never sees a lower one
-/// than on another node. After that, the watch's value is served. A position is rejected only by a confirmed log end. Not thread-safe.
+/// One partition of a <see cref="FetchSession"/>. The partition's leader confirms the high watermark once, so that the consumer never sees
+/// a lower value here than it saw on another node. After that, responses use the high watermark from the session's watch. A fetch offset is
+/// rejected only after the leader has confirmed the log end offset. Not thread-safe.
 /// </summary>
 internal sealed class SessionPartition(TopicReference topic)
 {
@@ -18,7 +19,7 @@ internal sealed class SessionPartition(TopicReference topic)
     private int _leaderFailures;
     private bool _isConfirmed;
 
-    /// <summary>True if the consumer may have read from another node since the confirmation in flight has started.</summary>
+    /// <summary>True if the consumer may have read from another node since the pending high watermark confirmation started.</summary>
     private bool _isConfirmingTooOld;
 
     public TopicReference Topic => topic;
@@ -29,7 +30,7 @@ internal sealed class SessionPartition(TopicReference topic)
     /// <summary>Null while the partition is unknown.</summary>
     public PartitionId? Id { get; private set; }
 
-    /// <summary>Partitions are served in ascending order.</summary>
+    /// <summary>The partition's rank in the session. Partitions with a lower value are served first.</summary>
     public long Order { get; set; }
 
     /// <summary>False while the client omits the partition.</summary>
@@ -56,7 +57,10 @@ internal sealed class SessionPartition(TopicReference topic)
     /// <summary>The bytes that the current request has found, and the offset that follows them.</summary>
     public (long Bytes, Offset Next) Found { get; set; }
 
-    /// <summary>The open transaction's offset at which a read has stopped. It holds until the high watermark advances.</summary>
+    /// <summary>
+    /// The offset at which a read stopped because of an open transaction, and the high watermark at that time. The value applies until the
+    /// high watermark advances.
+    /// </summary>
     public (Offset Offset, Offset HighWatermark)? Undecided { get; set; }
 
     /// <summary>The offset up to which the partition has records for this consumer. Requires <see cref="Tail"/>.</summary>
@@ -104,7 +108,10 @@ internal sealed class SessionPartition(TopicReference topic)
         HasFailed = error == KafkaError.NotLeader;
     }
 
-    /// <summary>Sets <see cref="Tail"/> or <see cref="Rejection"/>. Sets neither while a confirmation that it needs is in flight.</summary>
+    /// <summary>
+    /// Validates the fetch position, and sets <see cref="Tail"/> or <see cref="Rejection"/>. Sets neither while it must wait for the
+    /// leader's confirmation.
+    /// </summary>
     public void Validate(PartitionId id, PartitionWatch watch, Func<PartitionId, Task<ConfirmedPartition?>> confirm)
     {
         Tail = null;

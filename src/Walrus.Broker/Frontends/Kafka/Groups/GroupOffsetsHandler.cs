@@ -11,11 +11,11 @@ namespace Walrus.Broker.Frontends.Kafka.Groups;
 /// <summary>Handles OffsetCommit, TxnOffsetCommit, OffsetFetch and OffsetDelete.</summary>
 internal sealed class GroupOffsetsHandler(KafkaContext context, GroupHost groups) : IKafkaHandler
 {
-    // The TxnOffsetCommit versions that have TRANSACTION_ABORTABLE, and that add the group to the transaction.
+    // The first TxnOffsetCommit version with TRANSACTION_ABORTABLE, and the first that implicitly adds the group to the transaction.
     private const short AbortableFrom = 4;
     private const short AddsFrom = 5;
 
-    /// <summary>The first OffsetCommit version that members of KIP-848 may send.</summary>
+    /// <summary>The first OffsetCommit version that members of a KIP-848 consumer group may send.</summary>
     private const short EpochsFrom = 9;
 
     /// <inheritdoc/>
@@ -79,7 +79,7 @@ internal sealed class GroupOffsetsHandler(KafkaContext context, GroupHost groups
             Answer(TransactionErrors.ForParticipant(error, version >= AbortableFrom, KafkaError.CoordinatorLoading));
     }
 
-    /// <summary>Returns null if it is uncertain whether the partitions exist.</summary>
+    /// <summary>Validates each offset of a commit. Returns null if this node cannot determine whether the partitions exist.</summary>
     private async ValueTask<ValidatedCommit?> ValidateAsync(IReadOnlyList<TopicItems<CommittedPosition>> topics)
     {
         if (!await ResolveAsync(topics, static position => position.Partition))

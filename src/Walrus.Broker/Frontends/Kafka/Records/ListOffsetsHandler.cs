@@ -131,7 +131,7 @@ internal sealed class ListOffsetsHandler(KafkaContext context) : IKafkaHandler
             return new EpochEnd(query.Partition, KafkaError.None);
         }
 
-        // Only consumers send their current epoch. Their Fetch can have passed the epoch's end only if records follow it.
+        // Only consumers send their current epoch. A concurrent Fetch can have passed the epoch's end only if later records exist.
         bool mayBeOvertaken = query.CurrentEpoch >= 0 && end < confirmed.HighWatermark;
         bool isFenced = mayBeOvertaken
             && call.EpochRequestGuard is { } guard

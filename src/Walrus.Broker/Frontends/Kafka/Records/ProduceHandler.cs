@@ -19,7 +19,7 @@ internal sealed class ProduceHandler(KafkaContext context, ProduceService produc
     private const byte Zstd = 4;
     private const short ZstdFrom = 7;
 
-    // The Produce versions that have TRANSACTION_ABORTABLE, and that add the partition to the transaction.
+    // The first Produce version with TRANSACTION_ABORTABLE, and the first that implicitly adds the partition to the transaction.
     private const short AbortableFrom = 11;
     private const short AddsFrom = 12;
 

@@ -6,7 +6,8 @@ using Walrus.Kafka;
 namespace Walrus.Broker.Frontends.Kafka.Relaying;
 
 /// <summary>
-/// Routes group or transaction requests to their coordinator. The wrapped handler runs only after this node is confirmed as that.
+/// Routes group or transaction requests to their coordinator. The wrapped handler runs only after this node is confirmed as the
+/// coordinator.
 /// </summary>
 internal sealed class RelayingHandler(IKafkaHandler here, ICoordinatorHost coordinators, KafkaContext context, ControlledShutdown shutdown)
     : IKafkaHandler
@@ -181,7 +182,10 @@ internal sealed class RelayingHandler(IKafkaHandler here, ICoordinatorHost coord
         return results;
     }
 
-    /// <summary>Returns the groups or transactional IDs that a request names. Lists name none: clients send them to every broker.</summary>
+    /// <summary>
+    /// Returns the group IDs or transactional IDs in a request. List requests such as ListGroups have none, because clients send them to
+    /// every broker.
+    /// </summary>
     private static IReadOnlyList<string> KeysOf(object request) => request switch
     {
         JoinGroupRequest join => [join.Group],

@@ -10,7 +10,7 @@ namespace Walrus.Broker.Frontends.Kafka.Transactions;
 /// <summary>Handles DescribeTransactions, ListTransactions and DescribeProducers.</summary>
 internal sealed class TransactionAdminHandler(KafkaContext context) : IKafkaHandler
 {
-    /// <summary>Kafka also has these states, which no transaction is in here.</summary>
+    /// <summary>Kafka's transaction state names. Walrus never uses the last two, PrepareEpochFence and Dead.</summary>
     private static readonly string[] KnownStates = [.. Enum.GetNames<TransactionPhase>(), "PrepareEpochFence", "Dead"];
 
     /// <inheritdoc/>
@@ -82,7 +82,10 @@ internal sealed class TransactionAdminHandler(KafkaContext context) : IKafkaHand
         ]);
     }
 
-    /// <summary>Only the partition's leader has its producers. Admin clients look it up again after NOT_LEADER_OR_FOLLOWER.</summary>
+    /// <summary>
+    /// Describes a partition's producers, which only its leader knows. After NOT_LEADER_OR_FOLLOWER, admin clients look up the leader
+    /// again.
+    /// </summary>
     private async Task<PartitionProducers> DescribeAsync(string name, int partition, CancellationToken cancellationToken)
     {
         (TopicMetadata? topic, KafkaError error) =

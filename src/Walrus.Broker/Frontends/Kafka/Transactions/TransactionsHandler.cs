@@ -35,7 +35,7 @@ internal sealed class TransactionsHandler(KafkaContext context) : IKafkaHandler
             return new KafkaReply(new InitProducerIdResponse(KafkaError.None, id.Value.Value, 0));
         }
 
-        // After COORDINATOR_NOT_AVAILABLE, Java would look up a transaction coordinator that this producer does not have.
+        // After COORDINATOR_NOT_AVAILABLE, the Java client would look up a transaction coordinator, but this producer has none.
         // Clients retry on an open connection, so closing it makes them try a node that may reach the majority.
         return new KafkaReply(new InitProducerIdResponse(KafkaError.CoordinatorLoading)) { EndsConnection = true };
     }

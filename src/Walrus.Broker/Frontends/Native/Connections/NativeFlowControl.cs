@@ -81,7 +81,7 @@ internal sealed class NativeFlowControl(FlowControl flow, ClientSession session,
     {
         if (!admission.IsCompleted)
         {
-            window.Added.Raise(); // Earlier responses must be written meanwhile: they may hold the memory.
+            window.Added.Raise(); // Wake the write loop: earlier responses may hold the memory that this request needs.
         }
 
         try

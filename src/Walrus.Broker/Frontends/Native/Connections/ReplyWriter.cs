@@ -14,7 +14,7 @@ namespace Walrus.Broker.Frontends.Native.Connections;
 /// </summary>
 internal sealed class ReplyWriter(PipeWriter output, RequestWindow window, ConnectionServices services, ClientSession session)
 {
-    // Flushes at this size at the latest, so that sending overlaps with encoding.
+    // The writer flushes once this many bytes are buffered, so that sending overlaps with encoding.
     private const int FlushBytes = 32 * 1024;
 
     private bool _isBroken;
