@@ -260,7 +260,7 @@ public sealed partial class WalrusClient : IAsyncDisposable, IDisposable
         if (bodyBytes > _frameBytesMax)
         {
             throw new ArgumentException(
-                $"An entry of {payloadBytes} bytes makes a request of {bodyBytes}; "
+                $"An entry of {payloadBytes} bytes needs a request of {bodyBytes} bytes, but "
                     + $"{nameof(WalrusClientOptions.MaxFrameBytes)} is {_frameBytesMax}.",
                 nameof(payloadBytes));
         }

@@ -70,7 +70,7 @@ public sealed record ObjectStoreSettings(string Location)
         if (Credentials is null)
         {
             throw new ObjectStoreException(
-                $"{Location} needs credentials: name a file with {lines}, or '{DefaultCredentials}' for those of the environment");
+                $"{Location} needs credentials: specify a file that contains {lines}, or '{DefaultCredentials}' to use the environment's");
         }
 
         Dictionary<string, string> values = new(StringComparer.OrdinalIgnoreCase);

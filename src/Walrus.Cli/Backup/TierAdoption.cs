@@ -133,7 +133,7 @@ internal sealed class TierAdoption(RetryingClient retrying, IObjectStore store, 
             unused.Add(state.Partitions.All(static partition => partition.EndOffset == 0)
                 ? name
                 : throw new BackupException(
-                    $"topic '{name}' exists and has entries: adopt the tier into an empty cluster; nothing was changed"));
+                    $"topic '{name}' already has records, and --adopt needs an empty cluster; nothing was changed"));
         }
 
         return unused;

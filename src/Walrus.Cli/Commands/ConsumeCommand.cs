@@ -66,11 +66,12 @@ internal sealed class ConsumeCommand
             Option[] excluded = group is null ? [own._ack, own._visibility] : [own._from, own._partitions];
             if (excluded.FirstOrDefault(option => result.GetResult(option) is { Implicit: false }) is { } wrong)
             {
-                result.AddError(group is null ? $"{wrong.Name} needs --group" : $"{wrong.Name} excludes --group: use `groups reset`");
+                result.AddError(
+                    group is null ? $"{wrong.Name} needs --group" : $"{wrong.Name} cannot be used with --group: use `groups reset`");
             }
             else if (group is not null && result.GetResult(own._contains) is not null)
             {
-                result.AddError("--contains excludes --group, because the group would lose the other records");
+                result.AddError("--contains cannot be used with --group: the group would skip the records that do not match");
             }
             else if (group is not null)
             {
@@ -86,7 +87,7 @@ internal sealed class ConsumeCommand
         var format = result.GetValue(_format) is { } text ? new RecordFormat(text) : null;
         if (format is not null && session.Settings.Format == OutputFormat.Json)
         {
-            throw new CliException(ExitCode.Usage, "--format excludes --output json");
+            throw new CliException(ExitCode.Usage, "--format cannot be used with --output json");
         }
 
         return result.GetValue(_group) is { } group

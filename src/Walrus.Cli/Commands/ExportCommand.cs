@@ -41,7 +41,7 @@ internal static class ExportCommand
             if (result.GetValue(directory) is { } store)
             {
                 var stored = result.GetValue(decode)
-                    ? throw new CliException(ExitCode.Usage, "--decode excludes --data-dir, because it needs a running broker")
+                    ? throw new CliException(ExitCode.Usage, "--decode cannot be used with --data-dir: it needs a running broker")
                     : new StoreExporter(session, name, store);
                 await RunAsync(session, stored.WriteAsync, target, cancellationToken);
                 return stored.HasHoles ? ExitCode.Refused : ExitCode.Done;

@@ -90,7 +90,7 @@ internal sealed class ProduceCommand
         var delimiter = result.GetValue(_delimiter) is { } text ? Encoding.UTF8.GetBytes(text == @"\t" ? "\t" : text) : null;
         if (delimiter is [] || (delimiter is not null && fixedKey is not null))
         {
-            throw new CliException(ExitCode.Usage, "--key-delimiter must not be empty, and excludes --key");
+            throw new CliException(ExitCode.Usage, "--key-delimiter must not be empty, and cannot be used with --key");
         }
 
         return line =>

@@ -88,7 +88,7 @@ internal static class PutCommand
         {
             addError(
                 isNull
-                    ? "'PAYLOAD' and --null exclude each other"
+                    ? "'PAYLOAD' and --null cannot be used together"
                     : "'PAYLOAD' is missing: pass the entry's value, or - for standard input");
         }
     }

@@ -9,8 +9,8 @@ internal sealed class ConversionOptions
 {
     private readonly Option<string?> _format = new("--format")
     {
-        Description = "lines stores each line; csv stores each row as a JSON object; json reads the output of `export --output json` "
-            + "(default: lines)",
+        Description = "Input format: `lines` (one record per line, the default), `csv` (one JSON object per row), "
+            + "or `json` (the output of `export --output json`)",
         HelpName = "lines|csv|json",
     };
 
@@ -59,7 +59,8 @@ internal sealed class ConversionOptions
             result.GetValue(_repartition));
         return conversion switch
         {
-            { Format: "json", KeyField: not null } => throw Usage("--key-field excludes --format json, whose records have their own keys"),
+            { Format: "json", KeyField: not null } =>
+                throw Usage("--key-field cannot be used with --format json, whose records have their own keys"),
             { Format: not "json", Repartitions: true } => throw Usage("--repartition needs --format json"),
             { Format: "lines", KeyField: null, Encoding: null } when !result.GetValue(_crlf) =>
                 conversion.Skip == 0 ? null : throw Usage("--skip needs a conversion option: continue other imports with --resume"),

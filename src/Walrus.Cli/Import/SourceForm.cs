@@ -23,7 +23,7 @@ internal readonly record struct SourceForm(bool IsUtf16, bool HasMark, bool Ends
 
             if (HasReturnWithin)
             {
-                yield return @"line 1 holds \r, and only \n ends a line: with --crlf, \r ends a line too";
+                yield return @"line 1 contains \r, which does not end a line: use --crlf to treat \r as a line ending";
             }
             else if (EndsWithReturn)
             {

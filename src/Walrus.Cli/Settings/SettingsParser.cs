@@ -10,7 +10,7 @@ internal static class SettingsParser
     /// <summary>The syntax summary for help and error messages.</summary>
     public const string Usage = "replication_factor=N, acks=none|leader|quorum, segment_entries=N, segment_bytes=SIZE, "
         + "retention_age=TIME|none, retention_bytes=SIZE|none, partitioner=crc32c|murmur2|crc32, "
-        + "or a Kafka setting such as retention.ms=7d or cleanup.policy=compact; each also =default";
+        + "or a Kafka setting such as retention.ms=7d or cleanup.policy=compact; SETTING=default restores a default";
 
     private const string DefaultWord = "default";
     private const string NoneWord = "none";

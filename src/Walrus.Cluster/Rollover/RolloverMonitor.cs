@@ -174,7 +174,7 @@ internal sealed partial class RolloverMonitor(
         RolloverReason.LeaderFull => "has a full disk",
         RolloverReason.FollowerFull => "has followers with full disks",
         RolloverReason.Balance => "leads too many partitions compared with other nodes",
-        _ => "leads segments that need other replicas",
+        _ => "leads segments whose replica set must change",
     };
 
     /// <summary>

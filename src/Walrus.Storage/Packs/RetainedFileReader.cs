@@ -207,7 +207,7 @@ internal sealed class RetainedFileReader(IReadOnlyFile pack, IReadOnlyFile kept,
         return found < stretches.Length && stretches[found].Position <= position
             ? found
             : throw pack.Corrupt(
-                0, $"the pack file's index is corrupt: it lists no batch at byte {position} of the journal file that holds the data");
+                0, $"the pack file's index is corrupt: it has no entry for byte {position} of its journal file");
     }
 
     /// <summary>Loads the index of the byte ranges that hold one partition's batches, and caches it with a weak reference.</summary>

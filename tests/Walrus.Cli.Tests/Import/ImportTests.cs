@@ -46,7 +46,7 @@ public sealed class ImportTests
 
     [Theory]
     [InlineData("a\r\nb\r\n", "line 1 ends with \\r\\n")]
-    [InlineData("a\rb\r", "only \\n ends a line")]
+    [InlineData("a\rb\r", "use --crlf")]
     [InlineData("\uFEFFa\n", "byte order mark")]
     [InlineData("a\0b\0\n\0", "looks like UTF-16")]
     public async Task Import_OfAFileAsOtherSystemsSaveIt_StoresItsBytesAndSaysWhatIsInThem(string text, string note)
