@@ -18,6 +18,6 @@ internal sealed class ProducerItem(in BatchRecord record, PutTarget target, long
     /// <summary>The approximate serialized size.</summary>
     public int Bytes { get; init; }
 
-    /// <summary>The group of puts, made between two flush calls, to which this put belongs. Null unless the put is pending.</summary>
+    /// <summary>This record's generation: the records sent between two flush calls. Null unless the record is pending.</summary>
     public FlushGeneration? Round { get; set; }
 }

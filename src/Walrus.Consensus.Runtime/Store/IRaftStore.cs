@@ -60,8 +60,8 @@ internal interface IWrittenSnapshot
 internal static class StoreCapacityError
 {
     /// <summary>
-    /// True if the disk is full or the engine's topic or value limit is reached. Stopping at that limit would stop Raft on all nodes, and
-    /// then no topic could be deleted.
+    /// True if the disk is full or the engine holds its maximum number of topics or values. Raft must keep running then: all nodes
+    /// reach that maximum together, and deleting a topic needs Raft.
     /// </summary>
     public static bool Is(StorageException fault) => fault.IsTransient || fault is TooManyTopicsException or TooManyValuesException;
 }

@@ -17,7 +17,7 @@ public enum ResourceKind : byte
     /// <summary>The cluster; its name is always <see cref="Grant.ClusterName"/>.</summary>
     Cluster = 4,
 
-    /// <summary>Transactional IDs, by name. Accepted for compatibility, although transactions are not supported.</summary>
+    /// <summary>Transactional IDs, by name.</summary>
     TransactionalId = 5,
 }
 

@@ -51,7 +51,7 @@ internal sealed partial class NodeRegistration(
 
         if (record.Phase == NodePhase.Joining)
         {
-            // Persist the membership before activation grants a vote. Otherwise a restart would join again, which needs a leader, whose
+            // Persist the membership before this node becomes a voter. Otherwise a restart could deadlock: joining needs a leader, and its
             // election might need this node's vote.
             await FollowAsync(cancellationToken);
             await becomeMember();

@@ -55,7 +55,7 @@ internal sealed class FetchReads(KafkaContext context, FetchSession session, Kaf
         (FoundBytes, _heldBytes, _inFlight, _prompt, HasFirstAttempt, Grace) = (0, 0, 0, 0, false, TimeSpan.Zero);
         session.Active.ForEach(Collect);
 
-        // Only earlier partitions reduce a partition's share of the response, even if later ones were ready first.
+        // The response's byte limit applies in request order, not in the order in which the reads finish.
         long earlierBytes = 0;
         foreach (SessionPartition partition in session.Active)
         {

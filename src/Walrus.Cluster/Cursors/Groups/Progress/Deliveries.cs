@@ -184,7 +184,7 @@ internal sealed class Deliveries(GroupProgress progress)
         }
     }
 
-    /// <summary>Validates a receipt for acknowledgement.</summary>
+    /// <summary>Checks whether the delivery with this offset and stamp can still be acknowledged.</summary>
     public ReceiptVerdict Judge(Offset at, DeliveryStamp stamp)
     {
         if (stamp <= Era)
