@@ -28,9 +28,9 @@ internal sealed partial class ProducerTable
     public bool IsPartial { get; init; }
 
     /// <summary>
-    /// Checks that a transactional batch belongs to an ongoing transaction. Returns null if the batch goes on to the epoch and sequence
-    /// checks of <see cref="Decide"/>. <paramref name="number"/> is the transaction number that the coordinator has confirmed, or 0 if it
-    /// has confirmed none.
+    /// Checks that a transactional batch belongs to an ongoing transaction. Returns null if <see cref="Decide"/> must check the
+    /// batch's epoch and sequence next. <paramref name="number"/> is the transaction number that the coordinator has confirmed, or 0 if
+    /// it has confirmed none.
     /// </summary>
     public SequenceVerdict? CheckTransaction(in ProducerStamp stamp, int count, long number)
     {

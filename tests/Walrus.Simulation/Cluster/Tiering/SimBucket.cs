@@ -50,8 +50,8 @@ internal sealed class SimBucket(ClusterWorld world, TierPlan plan)
         }
     }
 
-    /// <summary>Waits until all is uploaded, dropped and swept, and then stops tiering, so that the replicas can be compared.</summary>
-    public async Task DemandRestAsync(TimeSpan timeout)
+    /// <summary>Waits until no upload, replica drop or sweep is pending. Then stops tiering, so that replicas can be compared.</summary>
+    public async Task WaitForIdleAndStopAsync(TimeSpan timeout)
     {
         bool areClocksRight =
             !world.Plan.Faults.Any(fault => fault.Kind is FaultKind.ClockAhead or FaultKind.ClockBehind or FaultKind.ClockStops);

@@ -36,7 +36,7 @@ internal sealed class ClusterEnding(ClusterWorld world, ClusterClients clients, 
             await Task.WhenAll(world.Nodes.Select(node => clients.AppendUntilTakenAsync(node, partition, Patience)));
         }
 
-        await (world.Bucket?.DemandRestAsync(Patience) ?? Task.CompletedTask);
+        await (world.Bucket?.WaitForIdleAndStopAsync(Patience) ?? Task.CompletedTask);
         await (members?.DemandCopiesAsync() ?? Task.CompletedTask);
         await world.UntilAsync(() => world.AreAllUp && world.Partitions.All(_copies.AreWhole), "all copies to be whole", Patience);
         if (world.Plan.Disks.AreDisksStruck)
