@@ -8,14 +8,13 @@ internal sealed class CommittedEnds(IClusterView view, ISegmentPeers peers, Time
     private readonly LeaderConfirmation _leadership = new(view, peers, time);
 
     /// <summary>
-    /// The segments whose leader timed out on the last high watermark query, so that further queries fail without retrying. Keyed by the
-    /// immutable metadata object, so a segment drops out as soon as its metadata changes.
+    /// The segments whose leader timed out on the last high watermark query. Further queries for them make only one attempt. The key is the
+    /// immutable metadata object, so an entry stops applying when the segment's metadata changes.
     /// </summary>
     private readonly ConditionalWeakTable<SegmentMetadata, SegmentMetadata> _silent = [];
 
     /// <summary>
-    /// Confirms that the open segment's leader has not been replaced, so that it knows every acknowledged write. Returns false if that
-    /// cannot be confirmed.
+    /// Returns true if the open segment's leader is confirmed to still be the leader, and therefore has every acknowledged write.
     /// </summary>
     public ValueTask<bool> IsLedAsync(PartitionId partition, CancellationToken cancellationToken) =>
         view.State.FindPartition(partition)?.Last is { } last && _leadership.IsLed(last)
@@ -23,9 +22,9 @@ internal sealed class CommittedEnds(IClusterView view, ISegmentPeers peers, Time
             : new ValueTask<bool>(false);
 
     /// <summary>
-    /// Returns the confirmed leader's high watermark, or zero for a nonexistent partition. Returns null after
-    /// <see cref="Limits.EndWaitMax"/>, because a follower's value could be too low. After a timeout, calls skip the retries until the
-    /// leader responds or the segment changes.
+    /// Returns the partition's high watermark from its leader, or zero for a nonexistent partition. Returns null if no leader is confirmed
+    /// within <see cref="Limits.EndWaitMax"/>. Followers are not queried, because their value could be too low. After a timeout, later
+    /// calls make only one attempt, until the leader responds or the segment changes.
     /// </summary>
     public async ValueTask<Offset?> FindAsync(PartitionId partition, CancellationToken cancellationToken) =>
         (await FindEndsAsync(partition, needsStable: false, cancellationToken))?.Ends.Committed;
@@ -35,8 +34,8 @@ internal sealed class CommittedEnds(IClusterView view, ISegmentPeers peers, Time
         (await FindEndsAsync(partition, needsStable: true, cancellationToken))?.Ends.Stable;
 
     /// <summary>
-    /// Like <see cref="FindAsync"/>, but returns the leader's segment and all its offsets. <paramref name="needsStable"/> also waits for a
-    /// new leader to recover its open transactions.
+    /// Like <see cref="FindAsync"/>, but returns the last segment's number, high watermark, log end offset and last stable offset. If
+    /// <paramref name="needsStable"/> is true, also waits for a new leader to recover its open transactions.
     /// </summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public async ValueTask<(SegmentNumber Segment, ReplicaEnds Ends)?> FindEndsAsync(
@@ -75,7 +74,7 @@ internal sealed class CommittedEnds(IClusterView view, ISegmentPeers peers, Time
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            _silent.AddOrUpdate(first!, first!); // first is assigned before any cancellable await.
+            _silent.AddOrUpdate(first!, first!); // The variable 'first' is not null, because it is assigned before any cancellable await.
             return null;
         }
     }

@@ -6,20 +6,25 @@ namespace Walrus.Cluster;
 
 /// <summary>
 /// Reads with Kafka's <c>read_committed</c> isolation: stops at the first batch of an open transaction, and hides aborted records and
-/// control batches. A transactional batch has the outcome of its producer's next marker, so any node decides from the log alone.
+/// control batches. The producer's next transaction marker determines whether a batch is committed or aborted, so any node can determine
+/// that from the log alone.
 /// </summary>
 internal sealed class CommittedReader(PartitionReader reader, IClusterView view, TimeProvider time) : IPartitionReader
 {
     private const int AttemptsMax = 5;
 
     /// <summary>
-    /// The largest consumer lag, in offsets, for which markers and aborted records are skipped. A larger lag is left as it is.
+    /// The largest consumer lag, in offsets, from which transaction markers and aborted records are excluded. A larger lag is reported
+    /// uncorrected.
     /// </summary>
     private const int HiddenLagMax = 1_000;
 
     private readonly MarkerLookAhead _lookAhead = new(reader, view, time);
 
-    /// <summary>The last hidden range that <see cref="SkipHiddenAsync"/> has found, keyed by the partition's last segment.</summary>
+    /// <summary>
+    /// Caches the offset range that <see cref="SkipHiddenAsync"/> last found to contain only transaction markers and aborted records. The
+    /// key is the partition's last segment.
+    /// </summary>
     private readonly ConditionalWeakTable<SegmentMetadata, StrongBox<OffsetRange>> _hidden = [];
 
     /// <inheritdoc/>
@@ -38,8 +43,8 @@ internal sealed class CommittedReader(PartitionReader reader, IClusterView view,
     public IPartitionWatch Watch() => reader.Watch();
 
     /// <summary>
-    /// Reads uncompressed batches without the hidden ones, optionally within one segment. Returns
-    /// <see cref="PartitionReadStatus.AtEnd"/> if there are none before the end or an open transaction.
+    /// Reads uncompressed batches, omitting transaction markers and aborted batches. If <paramref name="within"/> is set, reads only that
+    /// segment. Returns <see cref="PartitionReadStatus.AtEnd"/> if no batch is left to return before the end or before an open transaction.
     /// </summary>
     public async ValueTask<PartitionRead> ReadBatchesAsync(
         PartitionId partition, SegmentNumber? within, Offset from, int bytesMax, CancellationToken cancellationToken)
@@ -70,8 +75,9 @@ internal sealed class CommittedReader(PartitionReader reader, IClusterView view,
     }
 
     /// <summary>
-    /// Reads for a Kafka consumer, which drops the hidden batches itself with the help of <see cref="PartitionRead.Aborted"/>. A
-    /// transaction without a marker below <paramref name="highWatermark"/> may count as open.
+    /// Reads batches for a Kafka consumer, stopping at the first open transaction. Transaction markers and aborted batches are included,
+    /// because the consumer filters them out using <see cref="PartitionRead.Aborted"/>. A transaction whose marker is not below
+    /// <paramref name="highWatermark"/> may be treated as open.
     /// </summary>
     public ValueTask<PartitionRead> ReadDecidedAsync(
         PartitionId partition, Offset from, int bytesMax, bool areStored, Offset highWatermark, CancellationToken cancellationToken) =>
@@ -207,8 +213,8 @@ internal sealed class CommittedReader(PartitionReader reader, IClusterView view,
     }
 
     /// <summary>
-    /// Ends a read before its first batch whose transaction outcome is unknown. If the look-ahead for markers failed, the read fails only
-    /// when no batch remains.
+    /// Truncates a read result before the first batch whose transaction is not known to be committed or aborted. If the search for
+    /// transaction markers failed, returns an error only when the truncated result is empty.
     /// </summary>
     private static PartitionRead Decide(
         PartitionRead read,
@@ -258,7 +264,7 @@ internal sealed class CommittedReader(PartitionReader reader, IClusterView view,
 
         public bool AreStored { get; init; }
 
-        /// <summary>Where a look-ahead may stop. Null means the confirmed log end.</summary>
+        /// <summary>The offset at which the search for transaction markers may stop. If null, it continues to the log end.</summary>
         public Offset? Until { get; init; }
 
         public bool IsBeyondSegment(IClusterView view) =>

@@ -37,12 +37,12 @@ public sealed class EntryLookup(IPartitionReader reader)
 
             if (before.Fate == PartitionReadStatus.Unavailable)
             {
-                return before; // Share the failure instead of waiting for a second timeout.
+                return before; // Return the earlier read's failure instead of waiting for a second timeout.
             }
 
             if (before.Fate != PartitionReadStatus.Entries)
             {
-                // The earlier read reached the log end, which may have advanced since.
+                // The earlier read reached the log end, but records may have been appended since, so read again.
                 return await ReadAloneAsync(own, cancellationToken);
             }
         }
@@ -98,7 +98,7 @@ public sealed class EntryLookup(IPartitionReader reader)
     /// <summary>An in-flight read.</summary>
     private sealed record PendingRead(SegmentId Segment, Offset At)
     {
-        /// <summary>The read's result. AtEnd if it was cancelled.</summary>
+        /// <summary>Completes with the read's result. A cancelled read has the status <see cref="PartitionReadStatus.AtEnd"/>.</summary>
         public TaskCompletionSource<EntryRead> End { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 }
@@ -109,6 +109,6 @@ public readonly record struct EntryRead(PartitionReadStatus Fate, Entry? Entry, 
     /// <inheritdoc cref="PartitionRead.Next"/>
     internal Offset Next { get; init; }
 
-    /// <summary>True if an open transaction has stopped the read.</summary>
+    /// <summary>True if the read stopped at a record of an open transaction.</summary>
     internal bool IsUndecided { get; init; }
 }

@@ -64,18 +64,20 @@ public readonly record struct PartitionRead(PartitionReadStatus Fate, IReadOnlyL
     /// </summary>
     public SegmentNumber Newest { get; init; }
 
-    /// <summary>True if the batches come from the output of a compaction pass, which has no transactions.</summary>
+    /// <summary>True if the batches come from a segment that log compaction wrote. Such a segment has no transactions.</summary>
     internal bool IsCompacted { get; init; }
 
-    /// <summary>The aborted transactions among <see cref="Batches"/>, in offset order. Null if all batches are plain.</summary>
+    /// <summary>
+    /// The aborted transactions in <see cref="Batches"/>, in offset order. Null if there are no transactional batches or markers.
+    /// </summary>
     internal IReadOnlyList<AbortedTransaction>? Aborted { get; init; }
 
-    /// <summary>The offset of the open transaction's record at which the read has stopped, or null.</summary>
+    /// <summary>If the read stopped at a record of an open transaction, that record's offset; otherwise null.</summary>
     internal Offset? Undecided { get; init; }
 
     /// <summary>
-    /// For <see cref="PartitionReadStatus.AtEnd"/>: the offsets from the requested one up to this one hold only markers and aborted
-    /// records. It can be lower than the requested offset.
+    /// For <see cref="PartitionReadStatus.AtEnd"/>: the end (exclusive) of the transaction markers and aborted records that the read
+    /// skipped. If nothing was skipped, the value can be lower than the requested offset.
     /// </summary>
     internal Offset Next { get; init; }
 

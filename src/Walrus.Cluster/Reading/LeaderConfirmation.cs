@@ -10,8 +10,9 @@ internal sealed class LeaderConfirmation(IClusterView view, ISegmentPeers peers,
         segment.Status == SegmentStatus.Open && view.State.FindNode(segment.Leader.Node)?.Life == segment.Leader;
 
     /// <summary>
-    /// Confirms leadership, which validates the leader's earlier responses. Topics with quorum acks need a quorum check. For others, the
-    /// leader's own confirmation suffices, provided that it has not restarted.
+    /// Returns true if the segment's leader is still the leader, so that its earlier responses can be trusted. For a topic with quorum
+    /// acks, a majority of the replicas must confirm this. For other topics the leader alone confirms it, which a restarted leader never
+    /// does.
     /// </summary>
     public async ValueTask<bool> HoldsAsync(PartitionId partition, SegmentMetadata segment, CancellationToken cancellationToken) =>
         view.State.FindTopic(partition.Topic) is { } topic && view.State.SettingsOf(topic).Acks != AckPolicy.Quorum

@@ -2,7 +2,7 @@ using Walrus.Storage;
 
 namespace Walrus.Cluster;
 
-/// <summary>The result of a look-ahead.</summary>
+/// <summary>The result of reading ahead in a partition to find transaction markers.</summary>
 /// <param name="Status">
 /// <see cref="PartitionReadStatus.Entries"/> on success. <see cref="PartitionReadStatus.Gone"/> if compaction, retention or truncation
 /// has changed the log, so that the caller must read its batches again.
@@ -11,42 +11,48 @@ namespace Walrus.Cluster;
 internal readonly record struct LookAheadResult(PartitionReadStatus Status, string? Reason = null);
 
 /// <summary>
-/// Finds the outcomes of transactional batches by reading on to their markers. Readers at nearby offsets share one
-/// <see cref="MarkerScan"/>, so a node scans each offset about once. Thread-safe.
+/// Determines whether transactional batches were committed or aborted, by reading ahead to their transaction markers. Readers at nearby
+/// offsets share one <see cref="MarkerScan"/>, so a node scans each offset about once. Thread-safe.
 /// </summary>
 internal sealed class MarkerLookAhead(PartitionReader reader, IClusterView view, TimeProvider time)
 {
     private const int FirstReadBytes = 64 * 1024;
     private const int ScansPerPartitionMax = 8;
 
-    /// <summary>A scan above this size discards the markers that its current reader has already passed.</summary>
+    /// <summary>
+    /// When <see cref="MarkerScan.Size"/> exceeds this value, the scan discards the transaction markers before its current reader's
+    /// position.
+    /// </summary>
     private const int TrimSize = 4_096;
 
-    /// <summary>A scan that still exceeds this size after trimming is not cached for later reads.</summary>
+    /// <summary>A scan is removed from the cache if its <see cref="MarkerScan.Size"/> still exceeds this value after trimming.</summary>
     private const int KeptSizeMax = 100_000;
 
     private static readonly TimeSpan IdleMax = TimeSpan.FromMinutes(1);
 
     private readonly Lock _gate = new();
 
-    /// <summary>The most recently used scan of a partition is last.</summary>
+    /// <summary>Each partition's cached scans for transaction markers, least recently used first.</summary>
     private readonly Dictionary<PartitionId, List<SharedScan>> _scans = [];
     private long _sweptAt = time.GetTimestamp();
     private volatile bool _hasScans;
 
     /// <summary>
-    /// If a reader has stopped at the batch that contains <paramref name="from"/>, checks whether that batch is still undecided. This
-    /// spares a waiting reader from reading the batch again whenever the high watermark advances.
+    /// Returns true if an earlier read stopped at the batch that contains <paramref name="from"/> because its transaction was open, and the
+    /// transaction is still open. A waiting reader then need not read that batch again each time the high watermark advances.
     /// </summary>
     public ValueTask<bool> IsStillUndecidedAsync(PartitionId partition, Offset from, Offset? until, CancellationToken cancellationToken) =>
         _hasScans ? CheckAgainAsync(partition, from, until, cancellationToken) : default;
 
-    /// <summary>Looks for the markers of <paramref name="open"/>, and adds their outcomes to <paramref name="isCommitted"/>.</summary>
+    /// <summary>
+    /// Reads ahead to the transaction markers of the batches in <paramref name="open"/>, and adds each outcome to
+    /// <paramref name="isCommitted"/>.
+    /// </summary>
     /// <param name="partition">The partition.</param>
     /// <param name="read">The batches after which the search starts.</param>
     /// <param name="open">The first batch of each transaction without a marker in <paramref name="read"/>, in offset order.</param>
     /// <param name="until">A high watermark at which to stop, or null to read to the confirmed log end.</param>
-    /// <param name="isCommitted">Receives the decided transactions.</param>
+    /// <param name="isCommitted">Receives, by producer, true for a committed transaction and false for an aborted one.</param>
     /// <param name="cancellationToken">Cancels the search.</param>
     public async ValueTask<LookAheadResult> ResolveAsync(
         PartitionId partition,
@@ -62,7 +68,7 @@ internal sealed class MarkerLookAhead(PartitionReader reader, IClusterView view,
         {
             if (scan.From > end)
             {
-                return new LookAheadResult(PartitionReadStatus.Gone); // Another reader has trimmed the scan.
+                return new LookAheadResult(PartitionReadStatus.Gone); // Another reader trimmed the shared scan past this read's end.
             }
 
             if (scan.Size > TrimSize)
@@ -78,7 +84,8 @@ internal sealed class MarkerLookAhead(PartitionReader reader, IClusterView view,
 
             bool IsResolved()
             {
-                // A transaction still open at the end of the records adopted from a lost cluster has no marker. It counts as aborted.
+                // In a cluster rebuilt from a lost cluster's object store, a transaction that was open at the end of the restored records
+                // never gets a marker. It counts as aborted.
                 bool? withoutMarker = end <= rebuiltAt && scan.To >= rebuiltAt ? false : null;
                 for (; next < open.Count && (scan.IsCommitted(open[next].Producer!.Value.Id, end) ?? withoutMarker) is { } outcome; next++)
                 {
@@ -228,7 +235,8 @@ internal sealed class MarkerLookAhead(PartitionReader reader, IClusterView view,
         public AsyncFifoLock Turn { get; } = new();
 
         /// <summary>
-        /// The scan's summary after its last use. Lookups read this summary, because another reader may be changing the scan.
+        /// The scan's offset range and pending batch as of its last use. Cache lookups use this copy, because another reader may be
+        /// changing the scan itself.
         /// </summary>
         public ScanSummary Published { get; set; }
 

@@ -2,7 +2,9 @@ using Walrus.Storage;
 
 namespace Walrus.Cluster;
 
-/// <summary>The range and the undecided batch of a <see cref="MarkerScan"/>.</summary>
+/// <summary>
+/// The offset range that a <see cref="MarkerScan"/> covers, and the batch of an open transaction at which a reader last stopped, if any.
+/// </summary>
 internal readonly record struct ScanSummary(Offset From, Offset To, BatchSummary? Undecided)
 {
     public bool StopsAt(Offset offset) => Undecided is { } batch && batch.First <= offset && offset < batch.Next;
@@ -21,15 +23,21 @@ internal sealed class MarkerScan(Offset from, SegmentNumber newest)
     /// <inheritdoc cref="PartitionRead.Newest"/>
     public SegmentNumber Newest { get; private set; } = newest;
 
-    /// <summary>The number of producers and aborts in memory. Commits take no space.</summary>
+    /// <summary>
+    /// A measure of memory use: the number of producers plus the number of abort markers. Commit markers are not stored individually.
+    /// </summary>
     public int Size { get; private set; }
 
-    /// <summary>The batch at which a reader last stopped, until its marker is added.</summary>
+    /// <summary>
+    /// The batch of an open transaction at which a reader last stopped. Reset to null when that transaction's marker is scanned.
+    /// </summary>
     public BatchSummary? Undecided { get; set; }
 
     public ScanSummary Summary => new(From, To, Undecided);
 
-    /// <summary>Extends the range by the batches that follow it.</summary>
+    /// <summary>
+    /// Records the transaction markers in <paramref name="batches"/>, which must continue the scanned range, and extends that range.
+    /// </summary>
     public void Add(ReadOnlySpan<byte> batches, SegmentNumber newest)
     {
         Newest = newest;
@@ -44,13 +52,16 @@ internal sealed class MarkerScan(Offset from, SegmentNumber newest)
         }
     }
 
-    /// <summary>Returns whether the producer's first marker from <paramref name="offset"/> on is a commit, or null without one.</summary>
+    /// <summary>
+    /// Returns true if the producer's first transaction marker at or after <paramref name="offset"/> is a commit, and false if it is an
+    /// abort. Returns null if the scanned range has no such marker.
+    /// </summary>
     public bool? IsCommitted(ProducerId producer, Offset offset) =>
         _producers.TryGetValue(producer, out Markers? markers) && markers.Last >= offset
             ? !markers.Aborts.Exists(abort => abort.From <= offset && offset <= abort.Marker)
             : null;
 
-    /// <summary>Forgets the markers below an offset in the range.</summary>
+    /// <summary>Discards the transaction markers below <paramref name="offset"/>, which must be within the scanned range.</summary>
     public void TrimTo(Offset offset)
     {
         (From, Size) = (offset, 0);
@@ -88,7 +99,9 @@ internal sealed class MarkerScan(Offset from, SegmentNumber newest)
     {
         public Offset Last { get; set; }
 
-        /// <summary>Each abort marker, with the offset after the producer's previous marker.</summary>
+        /// <summary>
+        /// The producer's aborted offset ranges. Each starts after its previous transaction marker and ends at an abort marker.
+        /// </summary>
         public List<(Offset From, Offset Marker)> Aborts { get; } = [];
     }
 }

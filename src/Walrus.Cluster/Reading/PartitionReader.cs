@@ -16,15 +16,15 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
 
     public HighWatermarks Watermarks { get; } = new(view, peers, replicas, time);
 
-    /// <summary>Proves that this node's metadata is recent. If null, it is assumed to be.</summary>
+    /// <summary>Checks that this node's metadata is up to date. If null, the metadata is assumed to be up to date.</summary>
     public MetadataLease? Lease { get; init; }
 
-    /// <summary>Reads segment objects. Null if this node has no object store.</summary>
+    /// <summary>Reads segments from the object store. Null if this node has no object store.</summary>
     public RemoteSegmentReader? Remote { get; init; }
 
     /// <summary>
-    /// False for a compacted topic while this node's metadata may be stale. Its replicas could then return an old value whose tombstone
-    /// the other nodes have already removed.
+    /// Returns false if the topic is compacted and this node's metadata may be stale. The node's replicas could then return an old value
+    /// whose tombstone the other nodes have already removed.
     /// </summary>
     public ValueTask<bool> MayServeAsync(TopicId topic) =>
         Lease is not null && view.State.Compacts(topic) ? Lease.EnsureAsync() : new(true);
@@ -116,7 +116,7 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
                 return new TimeSearch(PartitionReadStatus.Entries, match.Offset, match.Time);
             }
 
-            // Followers lag, so only the confirmed leader can rule out a match in an open segment.
+            // A follower may lag, so for an open segment "no match" is accepted only from a confirmed leader.
             bool isLeader = node == segment.Leader.Node && _leadership.IsLed(segment);
             if (segment.IsSealed || (isLeader && await _leadership.HoldsAsync(partition, segment, cancellationToken)))
             {
@@ -145,7 +145,7 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
             PartitionRead read = await ReadAsync(partition, from, Limits.CursorLoadReadBytes, cancellationToken);
             if (read.Fate != PartitionReadStatus.Entries)
             {
-                // Out of range means that retention overtook the scan. A retry starts at the new start offset.
+                // OutOfRange means that retention deleted the records during the scan. A retry begins at the new log start offset.
                 return new TimeSearch(read.Fate == PartitionReadStatus.OutOfRange ? PartitionReadStatus.Unavailable : read.Fate);
             }
 
@@ -206,7 +206,7 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
             PartitionRead read = await ReadAsync(partition, chain, segment, place, cancellationToken);
             if (read.Fate == PartitionReadStatus.Unavailable && segment.IsSealed && Lease is not null && state.Compacts(partition.Topic))
             {
-                await Lease.RenewAsync(); // A compaction pass that this node has not seen yet may have deleted the segment.
+                await Lease.RenewAsync(); // Refresh the metadata: compaction may have deleted the segment without this node knowing yet.
             }
 
             bool hasMoved = !ReferenceEquals(view.State.FindPartition(partition), chain);

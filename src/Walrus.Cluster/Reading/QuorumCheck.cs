@@ -1,14 +1,14 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Confirms that a segment's leader is still the leader, like Raft's ReadIndex (thesis 6.4). A partitioned or paused leader may have been
-/// replaced without knowing it. If a majority of replicas, including the leader, still accept it, no failover can have completed, so no
-/// successor has acknowledged a write. Thread-safe.
+/// Confirms that a segment's leader is still the leader, like ReadIndex (Raft thesis 6.4). A partitioned or paused leader may have been
+/// replaced without knowing it. If a majority of replicas, including the leader, still accept that leader, no failover can have completed,
+/// so no successor has acknowledged a write. Thread-safe.
 /// </summary>
 internal sealed class QuorumCheck(ISegmentPeers peers, Func<NodeId, bool> isLive)
 {
     private readonly Lock _gate = new();
-    // Rounds in progress, with the callers that wait for the next one.
+    // The leadership checks in flight. A non-null value is awaited by callers that arrived during a check and need the next one.
     private readonly Dictionary<ConfirmLeaderRequest, TaskCompletionSource<bool>?> _open = [];
 
     /// <summary>The number of segments whose leadership is being confirmed right now.</summary>
@@ -24,7 +24,8 @@ internal sealed class QuorumCheck(ISegmentPeers peers, Func<NodeId, bool> isLive
     }
 
     /// <summary>
-    /// Returns true if leadership is confirmed. Concurrent callers share a round of requests, but never one that started before their call.
+    /// Returns true if the segment's leader is confirmed. Concurrent callers share one round of requests to the replicas, but a caller
+    /// never uses a round that started before its call.
     /// </summary>
     public Task<bool> HoldsAsync(PartitionId partition, SegmentMetadata segment, CancellationToken cancellationToken)
     {

@@ -34,7 +34,9 @@ internal sealed class RecentEntries
         }
     }
 
-    /// <summary>Caches a read, up to the size limit of a range, and evicts the least recently used ranges.</summary>
+    /// <summary>
+    /// Caches the records of one read as a range, dropping any beyond the size limit per range. Evicts the least recently used ranges.
+    /// </summary>
     public void Keep(SegmentId segment, IReadOnlyList<Entry> entries)
     {
         int count = 0;

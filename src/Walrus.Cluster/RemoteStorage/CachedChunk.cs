@@ -11,7 +11,9 @@ internal sealed class CachedChunk : IDisposable
     private readonly byte[] _buffer;
     private readonly int _length;
 
-    /// <summary>The sparse index. All batches before an entry's byte <c>Position</c> end at or before its offset <c>From</c>.</summary>
+    /// <summary>
+    /// A sparse index from offsets to byte positions. A search for offset <c>From</c> or later can skip the bytes before <c>Position</c>.
+    /// </summary>
     private readonly List<(Offset From, int Position)> _index = [(Offset.Zero, 0)];
 
     /// <summary>Takes ownership of an array from <see cref="ArrayPool{T}.Shared"/>.</summary>

@@ -58,8 +58,9 @@ internal sealed class DownloadCache<TKey>(long capacity, TimeSpan failureLifetim
     }
 
     /// <summary>
-    /// Returns the key's cached value, or null. For an unknown key, starts a download if half of the cache stays available to readers. The
-    /// caller must not use a disposable value, because the cache can evict it at any time.
+    /// Returns the key's cached value, or null. If the key is not cached or being downloaded, starts its download, provided that half of
+    /// the capacity remains available for regular reads. The caller must not use a disposable value, because the cache can evict and
+    /// dispose it at any time.
     /// </summary>
     public object? Prefetch(TKey key, long bytes, Func<Task<Download>> download)
     {

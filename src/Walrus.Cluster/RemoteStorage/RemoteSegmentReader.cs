@@ -5,7 +5,9 @@ using Walrus.ObjectStorage;
 
 namespace Walrus.Cluster;
 
-/// <summary>Reads segment objects through a bounded cache, and verifies every byte before it is served. Thread-safe.</summary>
+/// <summary>
+/// Reads uploaded segments from the object store through a bounded cache, and verifies all data before returning it. Thread-safe.
+/// </summary>
 internal sealed class RemoteSegmentReader(IClusterView view, TierOptions options, TierLog log, TimeProvider time) : IDisposable
 {
     private const int ReadAheadChunks = 3;
@@ -179,7 +181,7 @@ internal sealed class RemoteSegmentReader(IClusterView view, TierOptions options
         }
         catch (Exception failure)
         {
-            // Any exception must reach the readers, who would otherwise wait for this download forever.
+            // Report every exception as a failed download. Otherwise the readers would wait for this download forever.
             problem = failure is ObjectStoreException ? failure.Message : $"cannot read {NameOf(source)}: {failure.Message}";
         }
 

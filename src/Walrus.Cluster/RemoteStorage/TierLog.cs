@@ -31,7 +31,7 @@ internal sealed partial class TierLog : IDisposable
 
     public Meter Meter { get; }
 
-    /// <summary>The error of each kind of operation whose last attempt failed.</summary>
+    /// <summary>One error message for each kind of tiered storage operation whose last attempt failed.</summary>
     public IReadOnlyList<string> Problems =>
         [.. _problems.ToArray().OrderBy(static item => item.Key, StringComparer.Ordinal).Select(static item => item.Value)
             .Distinct(StringComparer.Ordinal)];

@@ -20,20 +20,29 @@ public sealed record TierOptions(IObjectStore Store, Func<Guid> NewId)
 
     public long UploadBytesPerSecond { get; init; } = UploadBytesPerSecondDefault;
 
-    /// <summary>The size limit of a chunk with more than one batch.</summary>
+    /// <summary>
+    /// The size limit of a chunk, the unit in which an uploaded segment is checksummed and downloaded. A single larger batch forms its own
+    /// chunk.
+    /// </summary>
     public int ChunkBytes { get; init; } = 4 * 1024 * 1024;
 
-    /// <summary>The time between checks for work. It is also the lower bound of <c>segment.ms</c> and the unit of retry delays.</summary>
+    /// <summary>
+    /// How often tiered storage checks for work. It is also the minimum effective <c>segment.ms</c>, and retry delays are multiples of it.
+    /// </summary>
     public TimeSpan Interval { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>The time between checks of the store's owner, and before a failed upload or sweep is repeated.</summary>
+    /// <summary>
+    /// The delay before a failed upload or cleanup of obsolete objects is retried. It is also how often the node checks that the object
+    /// store belongs to this cluster.
+    /// </summary>
     public TimeSpan RetryDelay => 5 * Interval;
 
     /// <summary>
-    /// The time between manifest writes. It is also how long a replica waits before it takes over an upload from the previous replica.
+    /// How often the manifest (a backup of the cluster's metadata) is rewritten in the object store. It is also how long each replica has
+    /// to upload a segment before the next replica tries too.
     /// </summary>
     public TimeSpan SlowInterval { get; init; } = TimeSpan.FromMinutes(5);
 
-    /// <summary>The time between sweeps of the whole store.</summary>
+    /// <summary>How often the whole object store is scanned for obsolete objects.</summary>
     public TimeSpan SweepInterval { get; init; } = TimeSpan.FromDays(1);
 }

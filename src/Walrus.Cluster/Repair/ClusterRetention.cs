@@ -18,7 +18,7 @@ internal sealed class ClusterRetention(
     /// <summary>The time between retention scans.</summary>
     internal TimeSpan Interval { get; init; } = Limits.ClusterRetentionInterval;
 
-    /// <summary>Dates the segments that have no replicas. If null, they never expire by age.</summary>
+    /// <summary>The clock by which segments that exist only in the object store expire. If null, they never expire by age.</summary>
     internal ClusterClock? Clock { get; init; }
 
     /// <summary>Runs until cancelled. Unexpected exceptions are logged and rethrown.</summary>
@@ -26,7 +26,7 @@ internal sealed class ClusterRetention(
         .RunAsync(LookAsync, Limits.FailoverLookPause, cancellationToken)
         .ReportingDefectsAsync(defect => _log.Died("Retention", defect), cancellationToken);
 
-    /// <summary>Call only after <see cref="RunAsync"/> has completed.</summary>
+    /// <summary>Releases the metrics. Call only after <see cref="RunAsync"/> has completed.</summary>
     public void Dispose() => _log.Dispose();
 
     private async ValueTask LookAsync(CancellationToken cancellationToken)

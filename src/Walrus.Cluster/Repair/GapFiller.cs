@@ -29,7 +29,7 @@ internal sealed class GapFiller(
         await runs.RunAsync(_loop, _ => LookAsync(runs), defect => _log.Died("Filling gaps", defect), cancellationToken);
     }
 
-    /// <summary>Call only after <see cref="RunAsync"/> has completed.</summary>
+    /// <summary>Releases the metrics. Call only after <see cref="RunAsync"/> has completed.</summary>
     public void Dispose() => _log.Dispose();
 
     private async ValueTask LookAsync(SegmentJobs runs)
@@ -64,7 +64,7 @@ internal sealed class GapFiller(
         long start = time.GetTimestamp();
         string? retryReason = await TrySourcesAsync(gap.Segment, async source =>
         {
-            // The gap list may be stale, so start at the replica's current end.
+            // The replica may have grown since its missing range was computed, so start at its current end offset.
             Offset from = Offset.Max(gap.From, replicas.Find(gap.Segment)?.End ?? gap.From);
             (CopyProgress fate, _) = await fill.RunAsync(gap.Segment, source, from, gap.SealedEnd, Limits.PeerWaitMax, cancellationToken);
             if (fate != CopyProgress.Whole)
@@ -88,8 +88,8 @@ internal sealed class GapFiller(
     }
 
     /// <summary>
-    /// Builds a new replica and swaps it for the corrupt one. Without a source, the corrupt replica keeps serving its readable records and
-    /// this returns false.
+    /// Replaces a corrupt replica with a new copy from another node. Returns false if that fails, for example because no node can serve the
+    /// segment. The corrupt replica then serves the records that are still readable.
     /// </summary>
     private async Task<bool> HealAsync(SegmentId segment, CancellationToken cancellationToken)
     {

@@ -4,7 +4,7 @@ namespace Walrus.Cluster;
 internal sealed class ReassignmentOperation(
     IClusterView view, IMetadataProposer proposer, ISegmentPeers peers, RepairLog log, TimeProvider time)
 {
-    /// <summary>Returns true if the reassignment is committed or obsolete.</summary>
+    /// <summary>Runs the reassignment. Returns true if it was committed or is no longer needed, and false if it failed.</summary>
     public async Task<bool> RunAsync(ReplicaMove move, CancellationToken cancellationToken)
     {
         long start = time.GetTimestamp();
@@ -42,8 +42,8 @@ internal sealed class ReassignmentOperation(
     }
 
     /// <summary>
-    /// Checks whether the old replicas may be dropped. Returns null if so, and otherwise an error message. An ack quorum of the remaining
-    /// replicas must confirm now that they are complete, because a disk may have failed during the copy.
+    /// Returns null if the reassignment may drop the old replicas, and otherwise an error message. A majority of the new replica set must
+    /// confirm again that their replicas are complete, because a disk may have failed during the copy.
     /// </summary>
     private async ValueTask<string?> LacksAsync(ReplicaMove move, CancellationToken cancellationToken)
     {
@@ -79,7 +79,7 @@ internal sealed class ReassignmentOperation(
                 return "the segment's metadata changed during the reassignment";
             }
 
-            // With no other source, the node only verifies its own replica.
+            // If there is no other node to copy from, the node is its own source and only verifies that its replica is complete.
             NodeId source = sources.Length > 0 ? sources[turn % sources.Length] : node;
             CopyResponse? response = await peers.CopyAsync(node, new CopyRequest(move.Segment, source, move.SealedEnd), cancellationToken);
             switch (response?.Progress)
@@ -106,7 +106,9 @@ internal sealed class ReassignmentOperation(
     private IEnumerable<NodeId> Sources(ReplicaMove move, NodeId node) =>
         move.Expected.Nodes.Where(source => source != node && view.IsLive(source));
 
-    /// <summary>Returns the segment if its replica set is unchanged since planning.</summary>
+    /// <summary>
+    /// Returns the segment's metadata, or null if the segment was deleted or its replica set changed since the move was planned.
+    /// </summary>
     private SegmentMetadata? Present(ReplicaMove move) =>
         view.State.FindPartition(move.Segment.Partition)?.Find(move.Segment.Number) is { } segment && segment.Replicas.Equals(move.Expected)
             ? segment

@@ -72,7 +72,7 @@ public static class RepairPolicy
             return present;
         }
 
-        // Replicas within the grace period still count towards the replication factor.
+        // A replica whose node is expected to return soon is kept, and still counts towards the replication factor.
         ReplicaSet others = SegmentPlacement.ForRepair(
             nodes.Facts,
             ReplicaSet.Of([.. present.Nodes.Where(node => !away.Contains(node))]),

@@ -31,7 +31,7 @@ internal sealed class ReplicaRepair(
         await runs.RunAsync(_loop, _ => LookAsync(runs), defect => _log.Died("Repairing replicas", defect), cancellationToken);
     }
 
-    /// <summary>Call only after <see cref="RunAsync"/> has completed.</summary>
+    /// <summary>Releases the metrics. Call only after <see cref="RunAsync"/> has completed.</summary>
     public void Dispose() => _log.Dispose();
 
     private async ValueTask LookAsync(SegmentJobs runs)

@@ -4,21 +4,26 @@ namespace Walrus.Cluster;
 
 /// <summary>
 /// Computes a partition's new log start offset. A record expires by age only when a majority of replicas agree, so one wrong clock cannot
-/// delete data. Size retention keeps at least the configured bytes. Missing information always keeps data. A remote segment expires as a
-/// whole, by the time on which a majority of the nodes agree.
+/// delete data. Size retention keeps at least the configured bytes. If an age or size is unknown, the data is kept. A segment that exists
+/// only in the object store expires as a whole, based on <see cref="ClusterTime"/>.
 /// </summary>
 internal sealed class RetentionScan(IClusterView view, ISegmentPeers peers, TimeProvider time)
 {
-    /// <summary>Records may outlive the retention time by 1/32, to reduce metadata updates.</summary>
+    /// <summary>
+    /// Records may be kept longer than the retention time by 1/32 of that time, so that the metadata is updated less often.
+    /// </summary>
     private const int AgeShare = 32;
 
-    /// <summary>A partition may exceed the retention size by 1/16, to reduce metadata updates.</summary>
+    /// <summary>A partition may exceed the retention size by 1/16 of that size, so that the metadata is updated less often.</summary>
     private const int BytesShare = 16;
 
     private readonly ConcurrentDictionary<PartitionId, (TimeSpan Age, TimeSpan At)> _due = new();
     private readonly ConcurrentDictionary<SegmentId, long> _sizes = new();
 
-    /// <summary>The cluster's time at the start of the scan. If null, no remote segment expires by age.</summary>
+    /// <summary>
+    /// The time that a majority of the nodes' clocks had reached at the start of the scan. If null, segments that exist only in the object
+    /// store do not expire by age.
+    /// </summary>
     public EntryTimestamp? ClusterTime { get; set; }
 
     private TimeSpan Now => time.GetElapsedTime(0);

@@ -21,7 +21,9 @@ internal sealed record HostContext(
     /// <inheritdoc cref="ISegmentReplicas.Observe"/>
     public required Action<SegmentId> OnMoved { get; init; }
 
-    /// <summary>True if no reader on the follower waits for the segment's high watermark.</summary>
+    /// <summary>
+    /// Returns true if no reader on the given follower waits for the segment, so that sending it a new high watermark can be delayed.
+    /// </summary>
     public required Func<NodeId, SegmentId, bool> MayDeferWatermark { get; init; }
 
     public ActiveLeaders Active { get; } = new();

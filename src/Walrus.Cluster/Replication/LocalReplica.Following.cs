@@ -69,13 +69,15 @@ internal sealed partial class LocalReplica
 
         ReplicationCodec.Write(message, _response);
         _ = await link.SendAsync(ClusterChannels.Replication, ReplicationCodec.AnswerKind, new PeerPayload(_response), cancellationToken);
-        return false; // A new response schedules itself. The leader probes if this one is lost.
+
+        // No more to send: the next response is scheduled when it is created. If this response is lost, the leader requests another.
+        return false;
     }
 
     /// <inheritdoc/>
     public override void OnNoLink()
     {
-        // The leader probes after reconnecting.
+        // Nothing to do: after reconnecting, the leader requests this follower's log end offset again.
     }
 
     /// <summary>Starts the local write. Returns the record count, or 0 if the write is rejected.</summary>

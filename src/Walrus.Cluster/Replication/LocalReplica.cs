@@ -135,15 +135,17 @@ internal sealed partial class LocalReplica(SegmentId id, Offset start, bool wasL
     }
 
     /// <summary>
-    /// The local arrival times of the first and last record. Null if the replica is empty or predates startup, or if the clock went
-    /// backwards.
+    /// The local arrival times of the first and last record. Null if the replica is empty, if it was created before this node last started,
+    /// or if the clock went backwards.
     /// </summary>
     public SegmentTimes? Times =>
         Volatile.Read(ref _firstAt) is var first and > 0 && Volatile.Read(ref _lastAt) is var last && last >= first
             ? new SegmentTimes(new EntryTimestamp(first), new EntryTimestamp(last))
             : null;
 
-    /// <summary>Raises <see cref="Moved"/> and calls the host's observers. The caller must hold no replica's or leader's lock.</summary>
+    /// <summary>
+    /// Raises <see cref="Moved"/> and notifies the high watermark observers. The caller must not hold the lock of any replica or leader.
+    /// </summary>
     public void RaiseMoved()
     {
         Moved.Raise();
@@ -191,8 +193,8 @@ internal sealed partial class LocalReplica(SegmentId id, Offset start, bool wasL
     }
 
     /// <summary>
-    /// True if a failover made this replica reject its old leader at an epoch before <paramref name="epoch"/>. For a segment that is open
-    /// in that epoch, this means that it was reopened under a new leader.
+    /// True if a failover with an epoch below <paramref name="epoch"/> made this replica reject its old leader. If the metadata shows the
+    /// segment as open in <paramref name="epoch"/>, the segment has since been reopened under a new leader.
     /// </summary>
     public bool HasContinued(SegmentEpoch epoch)
     {

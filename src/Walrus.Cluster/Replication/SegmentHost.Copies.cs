@@ -34,8 +34,8 @@ public sealed partial class SegmentHost
     }
 
     /// <summary>
-    /// Returns a local replica that is newer than anything in <paramref name="state"/>, or null. If the state is current, such a replica
-    /// indicates lost metadata.
+    /// Returns the ID of a local replica whose topic or segment number has not been allocated yet in <paramref name="state"/>, or null. If
+    /// <paramref name="state"/> is up to date, such a replica shows that metadata was lost.
     /// </summary>
     public SegmentId? FindUnknown(ClusterMetadata state) =>
         AllCopies.FirstOrDefault(copy => state.FindPartition(copy.Id.Partition) is { } partition
@@ -121,8 +121,8 @@ public sealed partial class SegmentHost
             return FindLed(segment) is { IsAcceptingAppends: true } leader && leader.Lease.Epoch == epoch;
         }
 
-        // A restarted node replays old metadata, in which a sealed segment can look open after its fence was discarded. It also does not
-        // know what its previous incarnation acknowledged as leader.
+        // Do not confirm the leader while this node replays old metadata after a restart: a sealed segment can look open there, and its
+        // fence record is gone. A restarted node also cannot confirm itself, because it does not know which writes it acknowledged before.
         ClusterMetadata known = Volatile.Read(ref _known);
         if (!IncludesThisIncarnation(known)
             || known.FindPartition(segment.Partition)?.Find(segment.Number) is not { } metadata
@@ -150,7 +150,8 @@ public sealed partial class SegmentHost
     {
         if (Volatile.Read(ref _running) is not { } running || FindSegment(segment) is not { SealedEnd: { } end, IsSlot: false } metadata)
         {
-            return Offset.Zero; // Not sealed locally, or deleted. The unexpected end offset makes the caller stop.
+            // The segment was deleted, or is not sealed in this node's metadata. Returning offset 0 makes the caller stop.
+            return Offset.Zero;
         }
 
         if (running.Copies.Find(segment) is null && !_lacking.ContainsKey(segment) && !_kept.ContainsKey(segment))
@@ -161,7 +162,7 @@ public sealed partial class SegmentHost
         LocalReplica copy = running.Copies.Make(segment, metadata.Base, _ => { });
         if (copy.Damage is not null)
         {
-            return Offset.Zero; // A corrupt replica is replaced, not filled.
+            return Offset.Zero; // A corrupt replica is replaced as a whole, so it is not appended to.
         }
 
         if (copy.SealedEnd is null)
@@ -174,8 +175,8 @@ public sealed partial class SegmentHost
     }
 
     /// <summary>
-    /// Describes batches copied from another replica to the storage engine. Offset gaps are allowed, because the source replica has the
-    /// same gaps.
+    /// Returns the storage engine's append options for batches copied from another replica. Offset gaps are allowed, because the source
+    /// replica has the same gaps.
     /// </summary>
     private static ReplicaOrigin Origin(in CopiedBatches batches) => new() { MayLeaveOut = true, HasInflated = true, Ages = batches.Ages };
 
@@ -198,10 +199,11 @@ public sealed partial class SegmentHost
             }
 
             copy.Promise(epoch);
-            leader = copy.Leader; // No leader can be installed after the fence.
+            leader = copy.Leader; // This value cannot become stale, because a fenced replica cannot get a new leader.
         }
 
-        // The leader's messages are now rejected. Earlier ones are queued in the engine, so the flush covers them.
+        // The replica now rejects the leader's appends. Appends accepted earlier are queued in the storage engine, so the flush below makes
+        // them durable.
         if (leader is not null)
         {
             await leader.EndAsync();
@@ -216,8 +218,8 @@ public sealed partial class SegmentHost
             _log.Promised(copy.Id, epoch, log.End);
         }
 
-        // A sole replica is authoritative even after a crash, because the fsync policy permits that loss. A replaced disk is always
-        // reported as possibly truncated.
+        // A segment's only replica determines the end offset even if a crash lost unflushed records, because the fsync policy accepts that
+        // loss. After a disk replacement, even an only replica is reported as possibly truncated.
         SealStatus fate = !copy.IsDoubted ? SealStatus.Sealed
             : _options.ReplacesStore || FindSegment(copy.Id)?.Replicas.Count != 1 ? SealStatus.MaybeTruncated
             : Volatile.Read(ref _known).Level == FormatLevel.First ? SealStatus.Sealed : SealStatus.SealedAsLeft;

@@ -57,7 +57,7 @@ public sealed partial class SegmentHost
             return null;
         }
 
-        KeepDuringCopy(segment); // Ensures later cleanup if the seal commits concurrently.
+        KeepDuringCopy(segment); // Registers the replica for later cleanup, in case the segment is sealed concurrently without it.
         return running.Copies.Make(segment, sealing.Base, static _ => { });
     }
 
@@ -77,7 +77,7 @@ public sealed partial class SegmentHost
 
         foreach (KeyValuePair<SegmentId, long> asked in _kept)
         {
-            // TryRemove fails if a concurrent request renewed the timestamp.
+            // TryRemove compares the timestamp too, so it fails if a concurrent copy request has just extended the grace period.
             if (_options.Time.GetElapsedTime(asked.Value) >= Limits.CopyKeptMax
                 && _kept.TryRemove(asked)
                 && running.Copies.Find(asked.Key) is { } copy)

@@ -75,7 +75,7 @@ public sealed partial class SegmentHost
         }
         else if (Volatile.Read(ref _known).FindNode(message.From.Node) is { } node && message.From.Incarnation < node.Incarnation)
         {
-            // Ignore an old incarnation's acknowledgement, because the restart may have lost that data.
+            // Ignore an acknowledgement that the follower sent before it restarted, because the restart may have lost that data.
             _meter.Refused(FollowerResponseStatus.Unknown);
         }
         else if (FindLed(read.Segment) is { } leader && leader.Lease.Epoch == read.Epoch)

@@ -15,14 +15,15 @@ public sealed partial class SegmentHost
 
     /// <summary>
     /// Merges a sealed segment's producer state into <paramref name="table"/>. Returns false if the local replica is missing or incomplete.
-    /// A replica that predates startup is scanned once.
+    /// A replica that was loaded from disk at startup is scanned on first use.
     /// </summary>
     /// <exception cref="StorageException">The replica cannot be read.</exception>
     internal async Task<bool> AddProducersAsync(SegmentId segment, Offset end, ProducerTable table, CancellationToken cancellationToken)
     {
         if (FindReplica(segment) is not { Log: { } log, Leader: null } copy)
         {
-            return false; // If the local leader has not seen the seal yet, the requester retries.
+            // There is no local replica, or this node still leads the segment because it has not applied the seal yet. The caller retries.
+            return false;
         }
 
         await copy.LeaderEnded.WaitAsync(cancellationToken);
@@ -38,7 +39,7 @@ public sealed partial class SegmentHost
 
         lock (copy.Gate)
         {
-            // Appending and indexing both hold this lock, so the index covers the log.
+            // Appends update the log and the producer index under this lock, so the index includes every batch in the log.
             copy.Producers?.AddTo(table, end);
             return log.End >= end;
         }

@@ -32,7 +32,7 @@ public sealed partial class SegmentHost
             return;
         }
 
-        ClusterMetadata before = _known; // Written by this caller alone.
+        ClusterMetadata before = _known; // No volatile read is needed, because only this method writes the field.
         bool isFirst = before.Cluster == ClusterId.None;
         bool isBegun = IncludesThisIncarnation(before) != IncludesThisIncarnation(state);
         bool isSame = ReferenceEquals(before.Topics, state.Topics) && !isBegun;
@@ -47,7 +47,8 @@ public sealed partial class SegmentHost
 
         if (!isSame)
         {
-            // Revisit the segments that were skipped before this incarnation was registered.
+            // Unsealed segments are skipped until the metadata includes this node's latest registration. At that point, process them
+            // all.
             ReconcileTopics(running, isBegun ? ClusterMetadata.Empty : before, state);
         }
 
@@ -75,8 +76,8 @@ public sealed partial class SegmentHost
 
     /// <summary>
     /// True once the metadata includes this node's registration since its latest start, and therefore everything committed before the
-    /// restart. The node must not follow leaders based on older metadata, because it no longer remembers that it fenced the leaders of
-    /// sealed segments.
+    /// restart. Until then the node must not follow any leader. Older metadata can show a sealed segment as open, and the node no longer
+    /// has a record of having fenced that segment's leader.
     /// </summary>
     private bool IncludesThisIncarnation(ClusterMetadata state) =>
         state.FindNode(_own.Node) is { } known && known.Incarnation >= _own.Incarnation;
@@ -144,8 +145,9 @@ public sealed partial class SegmentHost
     }
 
     /// <summary>
-    /// Deletes the local output of a cancelled compaction pass. A slot is the empty segment reserved for that output. The replica is kept
-    /// if the metadata shows the slot as unused: a restarted node replays old metadata, so a pass may have filled the slot since.
+    /// Deletes the local replica that a cancelled compaction pass wrote. <paramref name="slot"/> is the empty segment that was reserved for
+    /// the pass's output. The replica is kept if the metadata shows that no pass has used the slot yet. A restarted node replays old
+    /// metadata, so the replica may belong to a pass that appears later.
     /// </summary>
     private static void DeleteAbortedOutput(Running running, SegmentId slot, PartitionMetadata partition)
     {
@@ -157,9 +159,9 @@ public sealed partial class SegmentHost
     }
 
     /// <summary>
-    /// Deletes the records below the log start offset from the local replica of the partition's oldest segment. A closed segment is skipped
-    /// if the replica is incomplete or still needed to recover producer sequence numbers. A segment still being written is trimmed only
-    /// when large, to free disk space; lagging followers then skip the deleted part.
+    /// Deletes the records below the log start offset from the local replica of the partition's oldest segment. A sealed segment is skipped
+    /// if the replica is incomplete or still needed to recover producer sequence numbers. An unsealed segment is trimmed only when it is
+    /// large, to free disk space. Lagging followers then skip the deleted part.
     /// </summary>
     private static void TrimFront(Running running, PartitionId id, PartitionMetadata partition)
     {
@@ -181,7 +183,7 @@ public sealed partial class SegmentHost
         bool isHeld = segment.Replicas.Contains(_own.Node);
         if (segment.SealedEnd is { } end)
         {
-            // Before level 2, a peer may need the replica of an empty segment to recover producer state.
+            // An empty segment needs no replica, except below format level 2, where a peer may query the replica to recover producer state.
             bool isEmpty = end == segment.Base && (!segment.IsSequenced || state.Level >= FormatLevel.Two);
             LearnSeal(running, id, end, isHeld,
                 isEmpty ? "the segment is sealed and empty" : segment.IsRemote ? "the segment is in the object store" : null);
@@ -199,9 +201,9 @@ public sealed partial class SegmentHost
     }
 
     /// <summary>
-    /// Handles a segment whose final end offset is now in the metadata, and truncates the local replica to that offset. Deletes the replica
-    /// if no node needs one (for the reason <paramref name="obsolete"/>) or it is not assigned to this node, and schedules a repair if
-    /// records are missing.
+    /// Applies a segment's seal from the metadata: truncates the local replica to <paramref name="end"/>, and schedules a repair if records
+    /// are missing. Deletes the replica if it is not assigned to this node, or if <paramref name="obsolete"/> gives a reason why no node
+    /// needs one.
     /// </summary>
     private void LearnSeal(Running running, SegmentId id, Offset end, bool isHeld, string? obsolete)
     {
@@ -223,7 +225,7 @@ public sealed partial class SegmentHost
         }
         else if (copy is null || copy.End < end)
         {
-            // The Gaps property later drops this segment if no records are actually missing.
+            // Schedule a repair. If no records turn out to be missing, the Gaps property removes the entry.
             _lacking[id] = end;
         }
     }
@@ -268,7 +270,7 @@ public sealed partial class SegmentHost
         SegmentLeader leader = new(_own.Node, copy, lease, state.SettingsOf(topic).Acks, running.Parts) { Stores = StoresOf(lease, state) };
         if (!copy.TryLead(leader))
         {
-            return; // A seal has already fenced the replica.
+            return; // A failover has already fenced the replica.
         }
 
         _led[lease.Partition] = leader;
@@ -276,7 +278,8 @@ public sealed partial class SegmentHost
         SegmentMetadata? previous = partition?.Find(new SegmentNumber(lease.Segment.Value - 1));
         if (previous is { IsSequenced: true } || (previous is { IsSlot: true } && partition!.Witness is not null))
         {
-            // Recover eagerly: idempotent writes are likely, and compaction waits for the new producer snapshot.
+            // Recover producer state now instead of on the first idempotent write. An earlier segment had such writes, so more are likely,
+            // and compaction waits for the producer snapshot that the recovery stores.
             Preparer?.Prepare(leader, isUrgent: false);
         }
 
@@ -300,7 +303,7 @@ public sealed partial class SegmentHost
     }
 
     /// <summary>
-    /// Deletes the replicas of deleted topics and trimmed segments. Keeps replicas that are merely unknown to this metadata.
+    /// Deletes the replicas of deleted topics and trimmed segments. Keeps replicas whose topic or segment is newer than this metadata.
     /// </summary>
     private void DeleteObsoleteReplicas(Running running, ClusterMetadata state)
     {

@@ -12,7 +12,8 @@ public sealed partial class SegmentHost
 
     /// <summary>
     /// Completes once the replicas affected by a disk replacement are marked as possibly truncated. Until then, the node neither leads nor
-    /// follows, and should not become active. Without <see cref="SegmentHostOptions.ReplacesStore"/>, completes on the first metadata.
+    /// follows, and should not become active. If <see cref="SegmentHostOptions.ReplacesStore"/> is false, completes as soon as metadata is
+    /// first applied.
     /// </summary>
     public Task Settled => _settled.Task;
 
@@ -40,7 +41,8 @@ public sealed partial class SegmentHost
             return _settled.TrySetResult();
         }
 
-        // Wait for this incarnation's registration. Older metadata may lack segments that the lost disk held.
+        // Wait until the metadata includes this node's registration after startup. Older metadata may lack segments that the lost disk
+        // held.
         if (!Volatile.Read(ref _isSettling) && IncludesThisIncarnation(state))
         {
             Volatile.Write(ref _isSettling, true);

@@ -8,8 +8,8 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Hosts this node's segment replicas as engine topics, leading those that it has leases for and following the rest. Thread-safe, except
-/// for <see cref="Reconcile"/>.
+/// Stores this node's segment replicas, each as a topic in the storage engine. Leads the segments whose leadership the metadata assigns to
+/// this node, and follows the rest. Thread-safe, except for <see cref="Reconcile"/>.
 /// </summary>
 /// <remarks>
 /// <para>Startup order: <see cref="RegisterWith"/>, create the network, <see cref="StartAsync"/>, start the network, then
@@ -82,7 +82,8 @@ public sealed partial class SegmentHost
         {
             OnMoved = segment => _observers?.Invoke(segment),
 
-            // Below level 2, a follower does not report which segments it watches.
+            // Below format level 2, followers do not report which segments their readers wait for, so high watermark updates are never
+            // delayed.
             MayDeferWatermark = (follower, segment) =>
                 Volatile.Read(ref _known).Level >= FormatLevel.Two && _isWatched?.Invoke(follower, segment) == false,
         };
@@ -91,7 +92,8 @@ public sealed partial class SegmentHost
         await copies.LoadAsync(BootMark.Of(_options.Fsync, _options.BootId), cancellationToken);
         if (_options.ReplacesStore && _engine.FindValue(SettledMark) is null)
         {
-            copies.MarkAllPossiblyTruncated(); // Marking did not finish in the previous run, and restarts with the first metadata.
+            // The previous run did not finish recording the disk replacement. Recording starts again when metadata is first applied.
+            copies.MarkAllPossiblyTruncated();
         }
 
         _startedAt = _options.Time.GetTimestamp();

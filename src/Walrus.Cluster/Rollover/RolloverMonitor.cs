@@ -5,8 +5,8 @@ using Microsoft.Extensions.Logging;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Rolls over the segments that this node leads, when <see cref="RolloverPolicy"/> says so and on graceful shutdown. It drains a segment
-/// and proposes its exact end; new appends wait for the next segment.
+/// Rolls over the segments that this node leads, as decided by <see cref="RolloverPolicy"/> and on graceful shutdown. A rollover waits
+/// until the segment's appends are committed, then proposes its end offset to the metadata. New appends wait for the next segment.
 /// </summary>
 internal sealed partial class RolloverMonitor(
     IClusterView view, IMetadataProposer proposer, ILedSegments led, TimeSpan interval, TimeProvider time, ILogger<RolloverMonitor> log)
@@ -23,12 +23,12 @@ internal sealed partial class RolloverMonitor(
     public SegmentContents? Contents { get; init; }
 
     /// <summary>
-    /// Requests an immediate check for segments that should be closed and continued on other replicas. Called when a node connects or a
-    /// disk fills, so that partitions stay under-replicated for less time.
+    /// Requests an immediate check for segments that should be rolled over to other replicas. Called when a node connects or a disk fills,
+    /// to shorten the time for which partitions are under-replicated.
     /// </summary>
     public void Trigger() => _loop.Trigger();
 
-    /// <summary>Requests a check if the nodes in the metadata changed. Not thread-safe.</summary>
+    /// <summary>Requests a rollover check if the list of nodes in the metadata has changed. Not thread-safe.</summary>
     public void Reconcile(ClusterMetadata state)
     {
         if (!ReferenceEquals(_nodes, state.Nodes))
@@ -47,7 +47,7 @@ internal sealed partial class RolloverMonitor(
         }
         catch (OperationCanceledException)
         {
-            // The node stops.
+            // The node is stopping.
         }
     }
 
@@ -122,7 +122,8 @@ internal sealed partial class RolloverMonitor(
     }
 
     /// <summary>
-    /// Runs the rollovers in parallel. Those not caused by size are logged in one line per reason, because there can be thousands.
+    /// Runs the rollovers in parallel. Rollovers that only change the leader or replicas are summarized in one log line per reason, because
+    /// there can be thousands.
     /// </summary>
     private async Task RollAsync(
         ImmutableArray<RolloverDecision> decisions, Func<NodeId, bool> mayLead, CancellationToken cancellationToken)
@@ -178,8 +179,8 @@ internal sealed partial class RolloverMonitor(
     };
 
     /// <summary>
-    /// Serializes rollovers per segment. Otherwise an aborted rollover could reopen the segment after a concurrent one has read its end
-    /// offset.
+    /// Rolls over one segment, and returns the next segment's leader or null on failure. Rollovers of the same segment run one at a time.
+    /// Otherwise an aborted rollover could resume appends after another had read the final end offset.
     /// </summary>
     private async ValueTask<NodeId?> RollAsync(RolloverDecision decision, Func<NodeId, bool> mayLead, CancellationToken cancellationToken)
     {
@@ -196,7 +197,7 @@ internal sealed partial class RolloverMonitor(
             if (!await time.WithinAsync(
                 Limits.RolloverDrainMax, async token => end = await led.DrainAsync(segment, decision.Epoch, token), cancellationToken))
             {
-                // Too few replicas respond. Nothing was proposed yet, so reopening is safe.
+                // The pending appends did not commit in time. No end offset has been proposed yet, so it is safe to accept appends again.
                 LogTookTooLong(segment, Limits.RolloverDrainMax);
                 led.Reopen(segment);
                 return null;
@@ -212,9 +213,9 @@ internal sealed partial class RolloverMonitor(
     }
 
     /// <summary>
-    /// Proposes the metadata command that closes the segment at <paramref name="end"/>, retrying until the outcome is known. Returns the
-    /// next segment's leader, or null on failure. Appends resume only if no proposal can still commit, because a late commit would truncate
-    /// them.
+    /// Proposes the metadata command that seals the segment at <paramref name="end"/>, retrying until the outcome is known. Returns the
+    /// next segment's leader, or null on failure. After a failure, appends resume only if no earlier proposal can still commit, because
+    /// sealing would discard the records appended after <paramref name="end"/>.
     /// </summary>
     private async ValueTask<NodeId?> SealAsync(
         RolloverDecision decision, Offset end, Func<NodeId, bool> mayLead, CancellationToken cancellationToken)
@@ -234,11 +235,11 @@ internal sealed partial class RolloverMonitor(
                 return next.Leader.Node;
             }
 
-            // The proposal is idempotent, so an unknown outcome is retried.
+            // A proposal with an unknown outcome may still commit. Retrying it is safe, because it is idempotent.
             mayBeInFlight |= outcome.Fate == ProposalStatus.Unknown;
             if (outcome.Fate == ProposalStatus.Rejected)
             {
-                return null; // This node stops.
+                return null; // This node is stopping.
             }
 
             if (outcome.Result is { } refused)

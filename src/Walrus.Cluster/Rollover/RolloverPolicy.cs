@@ -3,8 +3,8 @@ using System.Collections.Immutable;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Decides which open segments to roll over. Rollovers for size limits and full disks happen immediately. Those for draining, replication
-/// and balance are limited to <see cref="Limits.TidyRolloversPerLookMax"/> per check.
+/// Decides which open segments to roll over. Rollovers for size limits and full disks happen immediately. Rollovers to drain a node, change
+/// replicas or balance leadership are limited to <see cref="Limits.TidyRolloversPerLookMax"/> per check.
 /// </summary>
 public static class RolloverPolicy
 {
@@ -31,7 +31,9 @@ public static class RolloverPolicy
         {
             if (facts.IsStuck || Find(state, own, facts, entriesMaxHere) is not var (settings, segment))
             {
-                continue; // A stalled segment cannot drain, and trying would block producers with weaker acks.
+                // A segment whose records cannot commit cannot be rolled over. Trying would only block producers that do not wait for a
+                // quorum.
+                continue;
             }
 
             RolloverReason? reason = Length(facts, settings)
@@ -107,7 +109,8 @@ public static class RolloverPolicy
             return placement.HaveRoom(settings) ? RolloverReason.LeaderFull : null;
         }
 
-        // Replace a follower with a full disk early, because a second full follower could stall commits and prevent the rollover.
+        // Replace a follower as soon as its disk is full. If a second follower's disk filled up too, commits could stall, and a rollover
+        // would no longer be possible.
         ImmutableArray<PlacementCandidate> candidates = placement.Candidates;
         int full = candidates.Count(candidate => candidate.IsFull && segment.Replicas.Contains(candidate.Life.Node));
         int fullNext =
@@ -146,10 +149,11 @@ public static class RolloverPolicy
         PlacementCandidate self = candidates.First(candidate => candidate.Life.Node == own);
         if (self.IsFull)
         {
-            return null; // No other node can write either, so keep leading and report the full disk.
+            // This node's disk is full, but no other node can take over. Keep leading, so that appends fail with a disk-full error.
+            return null;
         }
 
-        // The extra margin prevents leadership from oscillating.
+        // Rebalance only if this node leads clearly more partitions than the least loaded node, so that leadership does not oscillate.
         int least = placement.Leaders.Min(candidate => candidate.Leaderships);
         return self.Leaderships > least + Limits.LeadershipSlackSegments + 1 ? RolloverReason.Balance : null;
     }

@@ -14,9 +14,9 @@ internal sealed class AppendBackpressure(Func<CancellationToken, ValueTask> engi
         _released.IsCompleted ? engineRoom(cancellationToken) : WaitBehindReleasesAsync(cancellationToken);
 
     /// <summary>
-    /// Slows the resending of queued appends while the storage engine's write buffer is full. New appends then wait for
-    /// <paramref name="release"/>, which completes when the resending ends. Waits at most <see cref="Limits.RouteProbeMax"/>, so that
-    /// queued appends still time out on a stalled disk.
+    /// Slows the resending of queued appends while the storage engine's write buffer is full, and gives them priority: new appends wait for
+    /// <paramref name="release"/>, which completes when the resending ends. This method waits at most <see cref="Limits.RouteProbeMax"/>,
+    /// so that queued appends still time out on a stalled disk.
     /// </summary>
     public async ValueTask PaceAsync(Task release, CancellationToken cancellationToken)
     {

@@ -2,7 +2,9 @@ namespace Walrus.Cluster;
 
 /// <summary>The header of a forwarded append.</summary>
 /// <param name="Partition">The target partition.</param>
-/// <param name="Segment">The only segment that may accept the append, so that it cannot overtake a rejected append.</param>
+/// <param name="Segment">
+/// The only segment that may accept the append. If a later segment accepted it, it could overtake an earlier append that was rejected.
+/// </param>
 /// <param name="Run">The ID of the sender's pipeline of ordered appends (<see cref="AppendRun"/>), or 0 for an idempotent batch.</param>
 internal readonly record struct AppendRequestHeader(PartitionId Partition, SegmentNumber Segment, long Run = 0);
 

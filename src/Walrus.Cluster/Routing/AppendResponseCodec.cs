@@ -13,7 +13,9 @@ internal readonly record struct ForwardedAppendResponse(
 internal static class AppendResponseCodec
 {
     private const byte Version = 1;
-    private const int HeadBytes = (2 * sizeof(byte)) + sizeof(long) + sizeof(int) + sizeof(long); // The error message follows.
+
+    // The size of the fixed fields. The error message follows them.
+    private const int HeadBytes = (2 * sizeof(byte)) + sizeof(long) + sizeof(int) + sizeof(long);
 
     public static byte[] Encode(in ForwardedAppendResponse response)
     {

@@ -52,8 +52,9 @@ internal sealed class AppendRun(AppendRuns runs, PartitionId partition, SegmentE
     }
 
     /// <summary>
-    /// True if later appends need not wait for this pipeline of forwarded appends. After a leader change, the pipeline is abandoned once
-    /// <see cref="Limits.RouteProbeMax"/> has passed and no retry is being queued, because the old leader may respond very late.
+    /// Returns true if later appends need not wait for this pipeline of forwarded appends, because it has finished or was abandoned. A
+    /// replaced leader may respond very late, so this method abandons the pipeline <see cref="Limits.RouteProbeMax"/> after it first sees a
+    /// leader change, unless a retry is being queued.
     /// </summary>
     public bool TryPass(SegmentEpoch open, TimeProvider time)
     {

@@ -47,7 +47,7 @@ internal sealed class AppendRuns(TimeProvider time)
                 return false;
             }
 
-            Remove(partition, run); // The thread that finished the run may not have removed it yet.
+            Remove(partition, run); // The thread that finished this pipeline may not have removed it yet.
         }
     }
 

@@ -105,7 +105,10 @@ internal sealed class AppendService(
 
     private static NodeIncarnation Sender(in PeerMessage request) => new(request.From.Node, request.From.Incarnation);
 
-    /// <summary>True if this node leads the requested segment. A mismatch means that one side's metadata is stale.</summary>
+    /// <summary>
+    /// True if the requested segment is the partition's last segment and this node leads it. Otherwise the metadata on the sender or on
+    /// this node is stale.
+    /// </summary>
     private bool IsOpenHere(SegmentMetadata? last, SegmentNumber segment) =>
         last is not null && last.Number == segment && last.Leader == view.Own;
 

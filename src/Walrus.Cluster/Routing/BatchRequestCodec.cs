@@ -12,10 +12,16 @@ internal static class BatchRequestCodec
     private const int FlagsAt = AcksAt + sizeof(byte);
     private const byte TakesUnknownFlag = 1;
 
-    /// <summary>From format level 2: the batch's base offset field holds <see cref="ReadyBatch.Gap"/>.</summary>
+    /// <summary>
+    /// Set if the batch's base offset field carries <see cref="ReadyBatch.Gap"/>, the number of offsets to skip before the batch. Requires
+    /// format level 2.
+    /// </summary>
     private const byte GapFlag = 2;
 
-    /// <summary>From format level 2: that field holds <see cref="BatchAppend.Transaction"/> instead.</summary>
+    /// <summary>
+    /// Set if the batch's base offset field carries the transaction number (<see cref="BatchAppend.Transaction"/>). Requires format level
+    /// 2.
+    /// </summary>
     private const byte TransactionFlag = 4;
 
     /// <summary>Bytes before the batch.</summary>

@@ -62,12 +62,13 @@ internal sealed class PartitionRouter : IAsyncDisposable
         .OnRequest(ClusterChannels.Appends, AppendService.BatchKind, Service);
 
     /// <summary>
-    /// Appends one record and waits for its acknowledgement. The record is ordered and <paramref name="value"/> is copied before the task
-    /// is returned. Does not allocate if this node is the leader.
+    /// Appends one record and waits for its acknowledgement. Before this method returns, the record's place in the send order is fixed and
+    /// <paramref name="value"/> is copied. Does not allocate if this node is the leader.
     /// </summary>
     public ValueTask<RoutedAppend> AppendAsync(PartitionId partition, in ReadOnlySequence<byte> value)
     {
-        // Check in this order: a rejected append enters the retry queue before it stops counting as in flight.
+        // Check for in-flight appends before checking the retry queue. A rejected append is queued before it stops counting as in flight,
+        // so this order cannot miss it.
         if (_runs.IsUnderWay(partition) || _gates.IsClosed(partition))
         {
             return Submit(_gates, new PendingAppend(this, partition, value));
@@ -106,7 +107,7 @@ internal sealed class PartitionRouter : IAsyncDisposable
         RetryQueues<PartitionId> gates = isSequenced ? _sequencedGates : _gates;
         if ((isSequenced || !_runs.IsUnderWay(partition)) && !gates.IsClosed(partition))
         {
-            // The producer's previous batch may still be in flight to another leader.
+            // If the producer's previous batch is still in flight to another leader, this batch must not be accepted as its first.
             bool mayOvertake =
                 append.TakesUnknownProducers && append.Batch.Producer is { } stamp && Producers.IsUnderWay(partition, stamp.Id);
             if (_appender.AppendAsync(partition, mayOvertake ? append with { TakesUnknownProducers = false } : append)
@@ -138,7 +139,8 @@ internal sealed class PartitionRouter : IAsyncDisposable
 
         if (append is PendingBatch { IsFromKafka: true } && _view.IsCutOffFrom(chain))
         {
-            append.GiveUp(Reachability.CutOffReason); // Fail now: the client's Metadata request is queued behind this append.
+            // Fail without retrying, because the Kafka client's next Metadata request would wait behind this append.
+            append.GiveUp(Reachability.CutOffReason);
             return null;
         }
 
@@ -208,8 +210,8 @@ internal sealed class PartitionRouter : IAsyncDisposable
         new(state, "earlier entries for this partition are still waiting for a leader") { Before = run?.Over };
 
     /// <summary>
-    /// True if an earlier append has re-entered the retry queue since this append left it. Call after checking for forwarded appends in
-    /// flight.
+    /// True if sending this append now would overtake an earlier append that has returned to the retry queue. Call after checking for
+    /// forwarded appends in flight, because a rejected append is queued before it stops counting as in flight.
     /// </summary>
     private bool IsOvertaking(PendingCall append) => !append.HasOwnOrder && _gates.IsBehind(append.Partition, append);
 
@@ -240,7 +242,7 @@ internal sealed class PartitionRouter : IAsyncDisposable
 
             if (run.TryBreak())
             {
-                retry = retryReason with { Run = run }; // The append leaves the run once its retry is queued.
+                retry = retryReason with { Run = run }; // The append counts as in flight in its pipeline until its retry is queued.
                 return retry;
             }
 

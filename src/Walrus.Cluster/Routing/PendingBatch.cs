@@ -14,15 +14,15 @@ internal sealed class PendingBatch : PendingCall
     {
         append.Batch.Bytes.Span.CopyTo(Values.Span);
 
-        // The leader overwrites the base offset.
+        // The leader assigns the base offset, so that field is free to carry the transaction number or the number of offsets to skip.
         BinaryPrimitives.WriteInt64BigEndian(Values.Span, append.Transaction > 0 ? append.Transaction : append.Batch.Gap);
         _ = ReadyBatch.TryTrust(Values, out ReadyBatch own);
         _append = append with { Batch = own with { Gap = append.Batch.Gap } };
     }
 
     /// <summary>
-    /// The batch to append. A producer that the leader does not know may normally start at any sequence number; that is disabled while the
-    /// producer's previous batch is in flight.
+    /// The batch to append. A leader normally accepts any first sequence number from a producer that it does not know. That is disabled
+    /// while the producer's previous batch is in flight, so that this batch cannot overtake the previous one.
     /// </summary>
     private BatchAppend Append => MayOvertake ? _append with { TakesUnknownProducers = false } : _append;
 

@@ -69,7 +69,10 @@ internal abstract class PendingCall : RoutedCall
 
     public override void GiveUp(string reason) => Complete(new RoutedAppend(RoutingOutcome.Unavailable, default, reason));
 
-    /// <summary>Completes the append, or requests a retry if its sequence error may be due to overtaking the previous batch.</summary>
+    /// <summary>
+    /// Completes the append with <paramref name="end"/> and returns null. Returns a retry reason instead if the append failed with a
+    /// sequence error and may have overtaken the producer's previous batch.
+    /// </summary>
     public RetryReason? TryComplete(ClusterMetadata state, bool mayOvertake, RoutedAppend end)
     {
         if (mayOvertake && end.Fate is RoutingOutcome.OutOfOrder or RoutingOutcome.UnknownProducer)
@@ -81,7 +84,9 @@ internal abstract class PendingCall : RoutedCall
         return null;
     }
 
-    /// <summary>Completes the append and returns its buffer. Call once, and never while an attempt uses the buffer.</summary>
+    /// <summary>
+    /// Completes the append and returns its buffer to the pool. Call once, and never while a send attempt uses the buffer.
+    /// </summary>
     public void Complete(RoutedAppend end)
     {
         ArrayPool<byte>.Shared.Return(_request);

@@ -27,10 +27,11 @@ internal sealed class RejectedAppendRuns(TimeProvider time)
     {
         if (run == 0)
         {
-            return; // Idempotent batches, and all batches from older builds, belong to no run.
+            return; // Pipeline ID 0 means no pipeline. Idempotent batches use it, and so do all batches from older Walrus versions.
         }
 
-        // A sender's pipeline IDs increase until it restarts. A late rejection must not replace that of a newer pipeline.
+        // Keep the entry with the higher pipeline ID, because a rejection in an older pipeline can arrive late. A sender's IDs increase
+        // until it restarts.
         Refusal refused = new(run, fate, time.GetTimestamp());
         _ = _last.AddOrUpdate(
             (sender, partition),

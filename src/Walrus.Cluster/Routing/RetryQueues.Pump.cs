@@ -34,7 +34,7 @@ internal sealed partial class RetryQueues<TKey>
 
             Task<RetryReason?> attempt = first.TryAsync(first.AttemptTimeout(time));
 
-            // Rejections return quickly, so treat a slower attempt as accepted.
+            // A rejection arrives quickly. If there is no response in this time, assume that the request was accepted and send the rest.
             await attempt.WaitAsync(Limits.RouteProbeMax, time, Stopping).Quietly();
             if (!attempt.IsCompleted)
             {
@@ -57,8 +57,8 @@ internal sealed partial class RetryQueues<TKey>
     }
 
     /// <summary>
-    /// Drains the queue after its first request got through. Returns true if the queue is empty and removed, or false after another
-    /// rejection.
+    /// Sends the remaining queued requests after the first one was accepted. Returns true if the queue is now empty and removed, or false
+    /// if another request was rejected.
     /// </summary>
     private async ValueTask<bool> ReleaseAsync(RetryQueue<TKey> gate, RetryReason? last)
     {
@@ -90,8 +90,8 @@ internal sealed partial class RetryQueues<TKey>
     }
 
     /// <summary>
-    /// Waits for the backoff, a metadata change, a reconnect or the completion of earlier requests. Returns true if the key's route has
-    /// changed, which resets the backoff.
+    /// Waits until a retry is due: the backoff has elapsed, the metadata has changed, the target has reconnected, or earlier requests have
+    /// completed. Returns true if the routing metadata for <paramref name="key"/> has changed, which resets the backoff.
     /// </summary>
     private async Task<bool> WaitAsync(TKey key, RetryReason? retryReason, int round)
     {

@@ -3,8 +3,9 @@ using Walrus.Peers;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Retries routed requests while preserving their order per key. Normally a request is sent immediately. After a rejection, it and all
-/// later requests of its key are queued; the first is retried, and once it gets through the rest are pipelined.
+/// Retries routed requests while preserving their order per destination (the key). Normally a request is sent immediately. After a
+/// rejection, that request and all later requests for its destination are queued. The first is retried until it is accepted, and then the
+/// rest are pipelined.
 /// </summary>
 internal sealed partial class RetryQueues<TKey>(
     IClusterView view, INodeRpcClient calls, PeerLane lane, TimeProvider time, RoutingLog log, AppendBackpressure? room = null)
@@ -26,15 +27,18 @@ internal sealed partial class RetryQueues<TKey>(
     public CancellationToken Stopping => _stopping.Token;
 
     /// <summary>
-    /// Returns a task that completes when the metadata that routes a key differs from the given version. If null, every metadata change
-    /// triggers a retry.
+    /// A callback whose task completes when a destination's routing metadata differs from the given metadata. If the callback is null,
+    /// every metadata change triggers a retry.
     /// </summary>
     public Func<TKey, ClusterMetadata, Task>? RouteChanged { get; init; }
 
     /// <summary>True if the key has a retry queue, which new requests must join. Lock-free while no queue exists.</summary>
     public bool IsClosed(TKey key) => IsBehind(key, call: null);
 
-    /// <summary>True if the request must wait for others: it is new and a queue exists, or an older request was just requeued.</summary>
+    /// <summary>
+    /// True if the request must wait in the destination's retry queue. A new request must wait whenever that queue exists. A request that
+    /// is being retried must wait only if an older request is in the queue.
+    /// </summary>
     public bool IsBehind(TKey key, RoutedCall? call)
     {
         if (_gateCount == 0)

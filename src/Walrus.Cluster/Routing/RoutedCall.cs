@@ -52,7 +52,9 @@ internal sealed record RetryReason(ClusterMetadata Seen, string Reason, NodeId U
     /// <summary>The earlier requests or the leader initialization that this request waits for, if any.</summary>
     public Task? Before { get; init; }
 
-    /// <summary>True if an event signals when a retry can succeed, so that the request needs no short backoff.</summary>
+    /// <summary>
+    /// True if an event will signal when a retry can succeed. The request then uses the longest backoff instead of retrying frequently.
+    /// </summary>
     public bool IsSignalled { get; init; }
 
     /// <summary>The pipeline of forwarded appends that counts this request as in flight until its retry is queued.</summary>

@@ -5,7 +5,10 @@ namespace Walrus.Cluster;
 /// <summary>The RPC client for requests to other nodes. Tests substitute their own network.</summary>
 internal interface INodeRpcClient
 {
-    /// <summary>Sends a request and waits for the result. The request is ordered and copied before the task is returned.</summary>
+    /// <summary>
+    /// Sends a request and waits for the result. Before this method returns, the request is copied and its place in the send order is
+    /// fixed.
+    /// </summary>
     /// <exception cref="OperationCanceledException">The token was cancelled. The request may still be executed.</exception>
     ValueTask<NodeResponse> AskAsync(
         NodeId node, PeerChannel channel, MessageKind kind, PeerPayload request, TimeSpan timeout, CancellationToken cancellationToken);

@@ -32,7 +32,8 @@ public interface ISealedReplicas
     ValueTask<bool> ReplaceAsync(SegmentId segment, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Lets a corrupt replica serve its readable records while no intact replica is available. Returns true if this is a change.
+    /// Lets a corrupt replica serve its readable records while no intact replica is available. Returns false if it already does, or if the
+    /// replica is missing or not corrupt.
     /// </summary>
     bool ServeDamaged(SegmentId segment);
 }

@@ -20,7 +20,7 @@ internal sealed partial class Scrubber(
     public Task RunAsync(CancellationToken cancellationToken) =>
         ScrubAllAsync(cancellationToken).ReportingDefectsAsync(LogDied, cancellationToken);
 
-    /// <summary>Call only after <see cref="RunAsync"/> has completed.</summary>
+    /// <summary>Releases the metrics. Call only after <see cref="RunAsync"/> has completed.</summary>
     public void Dispose() => _counted.Meter.Dispose();
 
     /// <summary>Scrubs replicas one at a time, and starts a new round when one is due.</summary>

@@ -5,15 +5,19 @@ namespace Walrus.Cluster;
 /// <see cref="SealEffect"/>s come out, starting with the first <see cref="Tick"/>.
 /// </summary>
 /// <remarks>
-/// <para>No acknowledged record is lost: it was durable on an ack quorum before fencing, and every seal quorum overlaps every ack quorum.
-/// The longest replica of a fenced seal quorum therefore contains it. Possibly truncated replicas do not count.</para>
-/// <para>Before the end is proposed, the segment is completed on an ack quorum. With an even replica count, the smaller seal quorum
-/// suffices after <see cref="Limits.SealCopiesPatience"/>, because half of the replicas still survive the loss of any minority.</para>
+/// <para>Fencing makes a replica reject the old leader. Of N replicas, an ack quorum is a majority, and a seal quorum is the smallest
+/// number that overlaps every majority.</para>
+/// <para>No acknowledged record is lost. It was durable on an ack quorum before fencing, so the longest replica of a fenced seal quorum
+/// contains it. Replicas that may have lost records do not count towards the seal quorum.</para>
+/// <para>Before the end offset is proposed, missing records are copied until an ack quorum has the whole segment. If N is even, a seal
+/// quorum (N/2) suffices after <see cref="Limits.SealCopiesPatience"/>, because losing any minority still leaves one complete
+/// replica.</para>
 /// <para>An under-replicated segment always needs an ack quorum (<see cref="NeedsAckQuorum"/>), because sealing makes its uncommitted
-/// records readable. A possibly truncated replica or a spare node can then receive the data, but does not influence the end offset.</para>
-/// <para>If too few replicas are known to be complete, for example after a cluster-wide power failure without fsync, the longest replica
-/// wins once all remaining replicas have reported (<see cref="IsDoubtful"/>). An unreadable replica blocks this and requires an
-/// operator.</para>
+/// records readable. A replica that may have lost records, or a spare node, can then receive the data. Neither influences the end
+/// offset.</para>
+/// <para>Too few replicas may be known to be intact, for example after a cluster-wide power failure without fsync
+/// (<see cref="IsDoubtful"/>). The longest replica then determines the end offset, once all replicas on nodes that were not removed have
+/// reported. An unreadable replica blocks this until an operator intervenes.</para>
 /// </remarks>
 internal sealed class SealCoordinator(ReplicaSet set, SegmentEpoch epoch, TimeSpan begun, Func<NodeId, bool>? isRemoved = null)
 {
@@ -40,7 +44,8 @@ internal sealed class SealCoordinator(ReplicaSet set, SegmentEpoch epoch, TimeSp
     public NodeId? Spare => _spare?.Held >= End ? _spare!.Node : null;
 
     /// <summary>
-    /// True if too few replicas are known to be intact to overlap every write majority, so that acknowledged records may be lost.
+    /// True if acknowledged records may have been lost: so few replicas are known to be intact that a majority could have stored a record
+    /// without any of them.
     /// </summary>
     public bool IsDoubtful { get; private set; }
 
@@ -139,21 +144,23 @@ internal sealed class SealCoordinator(ReplicaSet set, SegmentEpoch epoch, TimeSp
                 replica.Lose(doubted.Promised == epoch ? doubted.End : null);
                 break;
             case { Fate: SealStatus.Sealed } spare when spare.Promised == epoch && replica == _spare && !isCompletion:
-                replica.Lose(spare.End); // A spare never followed the leader, so it cannot determine the end offset.
+                // A spare node never replicated from the leader, so its end offset must not determine the segment's.
+                replica.Lose(spare.End);
                 break;
             case { Fate: SealStatus.Sealed or SealStatus.SealedAsLeft } promised when promised.Promised == epoch:
                 replica.MayHaveLostUnflushed |= promised.Fate == SealStatus.SealedAsLeft;
 
-                // For a possibly truncated replica, ignore late fence responses, which may predate the loss.
+                // For a replica that may have lost records, only the response to a copy updates its end offset. A delayed response to the
+                // fence request could report an end offset from before the loss.
                 bool isMore = replica.Doubtful is not null && isCompletion ? replica.Completed(promised.End) : replica.Has(promised.End);
                 if (!isMore)
                 {
-                    replica.Rest(now, isHeard: true); // No progress, so back off.
+                    replica.Rest(now, isHeard: true); // The replica's end offset did not advance, so back off.
                 }
 
                 break;
             default:
-                // NotSealing usually means stale metadata, so keep waiting for that replica.
+                // NotSealing usually means that the replica's metadata is stale, so retry and keep waiting for that replica's end offset.
                 replica.Rest(now, isHeard: response?.Fate != SealStatus.NotSealing);
                 break;
         }
@@ -218,7 +225,7 @@ internal sealed class SealCoordinator(ReplicaSet set, SegmentEpoch epoch, TimeSp
         return IsDoubtful ? Math.Min(wanted, _replicas.Count(replica => !replica.IsRemoved)) : wanted;
     }
 
-    /// <summary>True if every remaining replica has reported its end offset.</summary>
+    /// <summary>True if some replicas are on nodes that are still cluster members, and all of those have reported an end offset.</summary>
     private bool HaveAllReported() =>
         Array.TrueForAll(_replicas, replica => replica.IsRemoved || replica.End is not null || replica.Doubtful is not null)
         && Array.Exists(_replicas, replica => !replica.IsRemoved);
@@ -246,7 +253,10 @@ internal sealed class SealCoordinator(ReplicaSet set, SegmentEpoch epoch, TimeSp
         }
     }
 
-    /// <summary>Catches up enough replicas to form an ack quorum, longest first.</summary>
+    /// <summary>
+    /// Starts copying missing records to enough lagging replicas that a majority will have the whole segment. Prefers the replicas that
+    /// lack the fewest records.
+    /// </summary>
     private void Copy(SealReplica[] known, SealReplica[] holders, Offset end, TimeSpan now)
     {
         SealReplica[] behind = [.. known.Where(replica => replica.Held < end).OrderByDescending(replica => replica.Held)];

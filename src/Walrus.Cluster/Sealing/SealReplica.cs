@@ -27,7 +27,10 @@ internal sealed class SealReplica(NodeId node, bool isRemoved = false)
     /// <summary>The offset up to which the replica has durable records, even if it may have lost later ones. Null if unknown.</summary>
     public Offset? Held => End ?? Doubtful;
 
-    /// <summary>True if this sole replica may have lost unflushed records, as its fsync policy permits.</summary>
+    /// <summary>
+    /// True if this is the segment's only replica and it may have lost unflushed records in a crash. The node's fsync policy accepts that
+    /// loss.
+    /// </summary>
     public bool MayHaveLostUnflushed { get; set; }
 
     /// <summary>True if the node was removed from the cluster.</summary>
@@ -86,7 +89,10 @@ internal sealed class SealReplica(NodeId node, bool isRemoved = false)
         return true;
     }
 
-    /// <summary>Ends a failed request and backs off.</summary>
+    /// <summary>
+    /// Records that a request to this replica failed, and delays the next one. If <paramref name="isHeard"/> is true, the failover need no
+    /// longer wait for this replica's first response.
+    /// </summary>
     public void Rest(TimeSpan now, bool isHeard)
     {
         IsBusy = false;
@@ -94,7 +100,7 @@ internal sealed class SealReplica(NodeId node, bool isRemoved = false)
         Avoid(now);
     }
 
-    /// <summary>Backs off exponentially, without affecting an in-flight request.</summary>
+    /// <summary>Delays the next request to this replica, with exponential backoff. Does not affect a request in flight.</summary>
     public void Avoid(TimeSpan now)
     {
         RetryAt = now + _pause;

@@ -14,7 +14,8 @@ internal sealed class SegmentContents(IClusterView view, ISegmentPeers peers, Ti
     {
         command = await QueryAsync(command, cancellationToken);
 
-        // Compaction needs an upper bound of the arrival times, also of earlier segments whose times are unknown.
+        // If no replica reported arrival times, use the current time for a compacted topic. Compaction needs an upper bound on when the
+        // records of this segment, and of earlier segments with unknown times, arrived.
         EntryTimestamp now = new(Math.Max(time.GetUtcNow().ToUnixTimeMilliseconds(), 0));
         return command.Facts.Times is null && view.State.Compacts(command.Partition.Topic)
             ? command with { Facts = new SealedSegmentStats(command.Facts.Bytes, new SegmentTimes(now, now)) }
@@ -57,7 +58,7 @@ internal sealed class SegmentContents(IClusterView view, ISegmentPeers peers, Ti
                     Limits.EndWaitMax, async token => replica = await peers.DescribeAsync(node, request, token), CancellationToken.None);
             }
 
-            // Just after a rollover, the leader may not have created its replica yet.
+            // An empty open segment counts as 0 bytes, because just after a rollover its leader may not have created the replica yet.
             bytes += segment.KnownBytes ?? replica?.Bytes ?? (!segment.IsSealed && highWatermark == segment.Base ? 0 : null);
         }
 
@@ -65,8 +66,8 @@ internal sealed class SegmentContents(IClusterView view, ISegmentPeers peers, Ti
     }
 
     /// <summary>
-    /// Takes size and record count from a complete replica. Uses the median of the times, to tolerate one wrong clock; with an even count,
-    /// the later time, which retains data longer.
+    /// Adds the replicas' statistics to the command that seals a segment. The size and record count come from a complete replica. The
+    /// arrival times are the medians, which tolerates one wrong clock. Of two middle values the later is used, so data is retained longer.
     /// </summary>
     public static CompleteSeal Describe(CompleteSeal command, Offset start, IReadOnlyList<ReplicaStats> copies)
     {

@@ -3,18 +3,18 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Builds a new local replica for a reassignment. It is protected from deletion until <see cref="Limits.CopyKeptMax"/> after the last
-/// request. Thread-safe.
+/// Copies a segment to this node for a reassignment. The new replica is protected from deletion until <see cref="Limits.CopyKeptMax"/>
+/// after the last copy request. Thread-safe.
 /// </summary>
 internal sealed class CopyWork(ISegmentReplicas replicas, SegmentFill fill, TimeProvider time) : IDisposable
 {
-    // Never disposed, because that would hang waiters and block shutdown.
+    // Limits concurrent copies. The semaphore is never disposed, because its waiters would then hang and block shutdown.
     private readonly SemaphoreSlim _places = new(Limits.RepairsPerNodeMax);
     private volatile bool _isDisposed;
 
     /// <summary>
-    /// Copies for up to <see cref="Limits.CopyTurnMax"/> and reports the progress, which survives cancellation. <paramref name="start"/> is
-    /// the segment's base offset.
+    /// Copies records for up to <see cref="Limits.CopyTurnMax"/> and returns the progress. Records already copied are kept if the call is
+    /// cancelled. <paramref name="start"/> is the segment's base offset.
     /// </summary>
     /// <exception cref="StorageException">The records could not be stored.</exception>
     public async ValueTask<CopyResponse> RunTurnAsync(CopyRequest request, Offset start, CancellationToken cancellationToken)
@@ -39,7 +39,7 @@ internal sealed class CopyWork(ISegmentReplicas replicas, SegmentFill fill, Time
                 return filled;
             }
 
-            // Flush first, because other replicas are deleted on the strength of this response.
+            // Flush before reporting the replica as complete, because that report allows other replicas to be deleted.
             Offset end = await replicas.FillAsync(request.Segment, request.SealedEnd, default, cancellationToken);
             return new CopyResponse(end < request.SealedEnd ? CopyProgress.NotNow : CopyProgress.Whole, end);
         }

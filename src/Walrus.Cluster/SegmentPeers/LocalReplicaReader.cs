@@ -7,7 +7,8 @@ namespace Walrus.Cluster;
 internal sealed class LocalReplicaReader(ISegmentReplicas replicas, RepairProgress progress, ReadLog log, TimeProvider time)
 {
     /// <summary>
-    /// Reads up to the request's limit, or else the high watermark. The last batch may cross that limit. The caller disposes the result.
+    /// Reads batches up to the request's end offset, or up to the high watermark if the request has none. The last batch may extend beyond
+    /// that offset. The caller disposes the result.
     /// </summary>
     public SegmentChunk Read(in ReadRequest request)
     {
@@ -65,7 +66,8 @@ internal sealed class LocalReplicaReader(ISegmentReplicas replicas, RepairProgre
     }
 
     /// <summary>
-    /// Returns a sealed replica's size and last timestamp, or null if it is incomplete or unreadable. Used only by older builds.
+    /// Returns a sealed replica's size and last timestamp, or null if it is incomplete or unreadable. Only nodes that run an older Walrus
+    /// version request this.
     /// </summary>
     public SegmentSize? Measure(in SizeRequest request)
     {
@@ -81,7 +83,9 @@ internal sealed class LocalReplicaReader(ISegmentReplicas replicas, RepairProgre
             : null;
     }
 
-    /// <summary>Returns the replica's record ages, or null if it is unavailable.</summary>
+    /// <summary>
+    /// Returns the replica's size and how long its records have been stored, for retention. Returns null if the replica is unavailable.
+    /// </summary>
     public ReplicaAges? AgesOf(in AgesRequest request)
     {
         try
@@ -90,7 +94,7 @@ internal sealed class LocalReplicaReader(ISegmentReplicas replicas, RepairProgre
         }
         catch (StorageException)
         {
-            return null; // Deleted concurrently, or corrupt, which a read will report.
+            return null; // The replica was deleted concurrently or is corrupt. A read of the records will report any corruption.
         }
     }
 

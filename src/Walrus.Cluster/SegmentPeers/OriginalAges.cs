@@ -3,15 +3,15 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Determines how old a newly copied replica's records are for time-based retention, using the younger of the ages that two existing
-/// replicas report. Records expire when a majority of replicas agree, so taking the ages from one replica would let one wrong clock count
-/// twice.
+/// Determines how old a newly copied replica's records are for time-based retention, using the lower of the ages that two existing replicas
+/// report. Records expire when a majority of replicas agree that they are too old. If the ages came from a single replica, that replica's
+/// wrong clock would count twice towards the majority.
 /// </summary>
 internal static class OriginalAges
 {
     /// <summary>
-    /// Queries the replicas. Returns null if too few respond or the segment is not sealed; the records then count as new and are retained
-    /// longer.
+    /// Returns the ages of a segment's records as its existing replicas report them. Returns null if too few respond or the segment is not
+    /// sealed. The copied records then count as new and are retained longer.
     /// </summary>
     public static async ValueTask<IReadOnlyList<StoredAge>?> AskAsync(
         IClusterView view, ISegmentPeers peers, SegmentId id, CancellationToken cancellationToken)
@@ -22,7 +22,7 @@ internal static class OriginalAges
             return null;
         }
 
-        // A compaction worker has already merged the ages of two replicas.
+        // For compaction output, query only the node that wrote it. That node has already merged the record ages of two replicas.
         return partition.PendingOutput?.Number == id.Number
             ? await QueryAsync(peers, id, [partition.Compaction.Pending!.Worker.Node], replicas: 1, cancellationToken)
             : await QueryAsync(

@@ -11,7 +11,7 @@ internal sealed class ReadService(LocalReplicaReader copies, WatchService watche
     /// <inheritdoc/>
     public async ValueTask<PeerReply> HandleAsync(PeerMessage request, CancellationToken cancellationToken)
     {
-        // Keep disk reads off the channel's dispatch loop.
+        // Yield, so that disk reads do not block the loop that dispatches peer requests.
         await Task.Yield();
         ReadOnlyMemory<byte> payload = request.Payload;
         return request.Kind.Value switch

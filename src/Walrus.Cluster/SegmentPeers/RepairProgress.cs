@@ -48,7 +48,7 @@ internal sealed class RepairProgress
     /// <summary>Sets the number of reassignments that are planned but not started.</summary>
     public void Planned(int moves) => _waitingMoves = moves;
 
-    /// <summary>Marks repair as idle if no job is running or planned.</summary>
+    /// <summary>Marks repair as idle if no job is running or planned, so that the totals reset when the next job starts.</summary>
     public void Rested()
     {
         lock (_gate)

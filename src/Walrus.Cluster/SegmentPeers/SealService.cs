@@ -85,10 +85,10 @@ internal sealed partial class SealService(IClusterView view, ISegmentReplicas re
         }
     }
 
-    /// <summary>Copies a segment to this node for one time slice.</summary>
+    /// <summary>Copies a segment to this node for at most <see cref="Limits.CopyTurnMax"/>, and returns the progress.</summary>
     public async ValueTask<CopyResponse> CopyAsync(CopyRequest request, CancellationToken cancellationToken)
     {
-        // A compaction slot looks empty until this node's metadata includes the pass that filled the slot.
+        // Reject a segment that is still only reserved for compaction output in this node's metadata. It would wrongly appear to be empty.
         if (view.State.FindPartition(request.Segment.Partition)?.FindStored(request.Segment.Number) is not { IsSlot: false } segment
             || segment.SealedEnd != request.SealedEnd)
         {
@@ -116,7 +116,8 @@ internal sealed partial class SealService(IClusterView view, ISegmentReplicas re
     /// <summary>Returns the local replica's end offsets, or null if there is no usable replica.</summary>
     public ReplicaEnds? EndsOf(SegmentId segment)
     {
-        Offset? stable = replicas.FindStableEnd(segment); // Read first, so that it cannot exceed the high watermark.
+        // Read the last stable offset first, so that it cannot exceed the high watermark that is read next.
+        Offset? stable = replicas.FindStableEnd(segment);
         return replicas.Find(segment) is { } extent ? new ReplicaEnds(extent.Committed, extent.End, stable) : null;
     }
 

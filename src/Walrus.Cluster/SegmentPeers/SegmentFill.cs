@@ -9,8 +9,8 @@ internal sealed class SegmentFill(
     public RepairProgress Progress { get; init; } = new();
 
     /// <summary>
-    /// Extends the local replica from <paramref name="from"/> to <paramref name="sealedEnd"/>, for at most the time
-    /// <paramref name="turn"/>. Progress survives cancellation.
+    /// Extends the local replica from <paramref name="from"/> to <paramref name="sealedEnd"/>, stopping after the duration
+    /// <paramref name="turn"/>. Records already copied are kept if the call is cancelled.
     /// </summary>
     /// <exception cref="StorageException">The records could not be stored.</exception>
     public ValueTask<CopyResponse> RunAsync(

@@ -132,7 +132,8 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
             return (await _statuses.QueryAsync(node, new ConfirmLeaderRequest(segment, default)).WaitAsync(cancellationToken))?.Ends;
         }
 
-        // A read beyond the end returns only the replica's offsets. There are no transactions below level 2.
+        // Below format level 2 there is no status request, so read beyond the log end, which returns only the replica's offsets. That level
+        // has no transactions, so the last stable offset equals the high watermark.
         ReadRequest beyond = new(segment, new Offset(Limits.MetadataNumberMax), null, 1);
         using SegmentChunk? chunk = await ((ISegmentPeers)this).ReadAsync(node, beyond, cancellationToken);
         return chunk?.Header is { Fate: ReplicaReadStatus.AtEnd } header
@@ -249,7 +250,7 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
         }
         catch (StorageException)
         {
-            return null; // Already logged.
+            return null; // The storage error was logged where it occurred.
         }
     }
 

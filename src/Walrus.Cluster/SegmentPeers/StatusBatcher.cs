@@ -9,7 +9,7 @@ internal sealed class StatusBatcher(Func<NodeId, ConfirmLeaderRequest[], ValueTa
 {
     private readonly Lock _gate = new();
 
-    /// <summary>A peer has a queue exactly while its send loop runs.</summary>
+    /// <summary>The pending queries for each peer. A peer has an entry only while the loop that sends its queries is running.</summary>
     private readonly Dictionary<NodeId, Queue<Query>> _queues = [];
 
     /// <summary>Returns a remote replica's status, or null if there is no valid response.</summary>

@@ -2,13 +2,19 @@ using System.Collections.Immutable;
 
 namespace Walrus.Cluster;
 
-/// <summary>Serves <see cref="WatchRequest"/>. Keeps each peer's list, so a poll visits only advanced segments. Thread-safe.</summary>
+/// <summary>
+/// Serves long polls for high watermarks (<see cref="WatchRequest"/>). Stores each peer's list of watched segments, so that a poll examines
+/// only the segments that have advanced. Thread-safe.
+/// </summary>
 internal sealed class WatchService
 {
     private readonly ISegmentReplicas _replicas;
     private readonly TimeProvider _time;
 
-    /// <summary>Sorted, because a tuple's hash code differs between processes and the simulator needs a fixed order.</summary>
+    /// <summary>
+    /// Each peer's watched segments. The dictionary is sorted because deterministic simulation needs a fixed iteration order, and a tuple's
+    /// hash code differs between processes.
+    /// </summary>
     private ImmutableSortedDictionary<(NodeId, WatchPurpose), WatchList> _byPeer =
         ImmutableSortedDictionary<(NodeId, WatchPurpose), WatchList>.Empty;
 
@@ -20,7 +26,9 @@ internal sealed class WatchService
         replicas.SetWatchCheck(IsWatched);
     }
 
-    /// <summary>Responds when a segment has advanced, another poll has replaced this one, or after the timeout.</summary>
+    /// <summary>
+    /// Responds when a watched segment's high watermark has advanced, when the peer has sent a new segment list, or after the timeout.
+    /// </summary>
     public async ValueTask<WatchResponse> PollAsync(NodeId from, WatchRequest request, CancellationToken cancellationToken)
     {
         (NodeId, WatchPurpose) key = (from, request.Purpose);
@@ -115,7 +123,7 @@ internal sealed class WatchService
                 (moved, _moved) = (_moved, []);
             }
 
-            // Replicas take their own locks, so they are read outside of this one.
+            // Read the high watermarks without holding _gate, because each replica takes its own lock.
             List<SegmentWatermark> advanced = [.. moved.Select(id => new SegmentWatermark(id, replicas.Find(id)?.Committed ?? default))];
             lock (_gate)
             {

@@ -1,8 +1,8 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Checks that a follower is not fenced against the leader epoch, or that the leader still accepts appends
-/// (docs/internals/formats/segment-requests.md).
+/// Checks that a segment's leader is still its leader. A follower confirms that no failover has made it reject that leader, and the leader
+/// confirms that it still accepts appends (docs/internals/formats/segment-requests.md).
 /// </summary>
 internal readonly record struct ConfirmLeaderRequest(SegmentId Segment, SegmentEpoch Epoch)
 {

@@ -34,6 +34,6 @@ internal readonly record struct ContentRequest(SegmentId Segment)
 
 /// <summary>
 /// A replica's end offset, record count and size. <paramref name="Times"/> holds the local arrival times of the first and last record, or
-/// null if the node restarted since.
+/// null if the node has restarted since it created the replica.
 /// </summary>
 public readonly record struct ReplicaStats(Offset End, long Entries, long Bytes, SegmentTimes? Times);

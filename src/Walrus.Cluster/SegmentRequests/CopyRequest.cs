@@ -1,7 +1,8 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Makes a node start or resume copying a sealed segment from <paramref name="Source"/>. The end offset must match the node's metadata.
+/// Makes a node start or resume copying a sealed segment from <paramref name="Source"/>. <paramref name="SealedEnd"/> must match the
+/// segment's end offset in the receiving node's metadata.
 /// </summary>
 internal readonly record struct CopyRequest(SegmentId Segment, NodeId Source, Offset SealedEnd)
 {

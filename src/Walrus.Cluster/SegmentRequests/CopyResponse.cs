@@ -9,7 +9,7 @@ internal enum CopyProgress : byte
     /// <summary>The copy is in progress. Repeat the request to continue.</summary>
     UnderWay = 1,
 
-    /// <summary>The node's metadata differs, or it cannot store the replica now. Retry later.</summary>
+    /// <summary>The node's metadata does not match the request, or the node cannot store the replica now. Retry later.</summary>
     NotNow = 2,
 
     /// <summary>The source could not serve the records. Retry with another source.</summary>

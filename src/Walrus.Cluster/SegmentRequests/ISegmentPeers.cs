@@ -12,19 +12,24 @@ internal interface ISegmentPeers
     /// <summary>Long-polls a remote node for the high watermarks of many replicas.</summary>
     ValueTask<WatchResponse?> WatchAsync(NodeId node, WatchRequest request, CancellationToken cancellationToken);
 
-    /// <summary>Gets a replica's end offsets. Also null if the node has no usable replica.</summary>
+    /// <summary>Gets a replica's end offsets. Returns null if the node does not respond or has no usable replica.</summary>
     ValueTask<ReplicaEnds?> FindEndsAsync(NodeId node, SegmentId segment, CancellationToken cancellationToken);
 
-    /// <summary>Gets a replica's retention data. Also null if the node has no replica or runs an older build.</summary>
+    /// <summary>
+    /// Gets a replica's size and record ages, for retention. Returns null if the node does not respond, has no replica or runs a Walrus
+    /// version without this request.
+    /// </summary>
     ValueTask<ReplicaAges?> AgesAsync(NodeId node, AgesRequest request, CancellationToken cancellationToken);
 
-    /// <summary>Finds the first record at or after a timestamp. Also null if the node has no complete replica.</summary>
+    /// <summary>
+    /// Finds the first record at or after a timestamp. Returns null if the node does not respond or has no complete replica.
+    /// </summary>
     ValueTask<TimeResponse?> FindTimeAsync(NodeId node, TimeRequest request, CancellationToken cancellationToken);
 
-    /// <summary>Checks that a replica is not fenced against the segment's leader.</summary>
+    /// <summary>Returns true if the node's replica still accepts the segment's leader, or null if the node does not respond.</summary>
     ValueTask<bool?> ConfirmLeaderAsync(NodeId node, ConfirmLeaderRequest request, CancellationToken cancellationToken);
 
-    /// <summary>Gets a replica's statistics. Also null if the node has no replica.</summary>
+    /// <summary>Gets a replica's statistics. Returns null if the node does not respond or has no replica.</summary>
     ValueTask<ReplicaStats?> DescribeAsync(NodeId node, ContentRequest request, CancellationToken cancellationToken);
 
     /// <summary>Fences a replica and gets its end offset.</summary>
@@ -34,6 +39,6 @@ internal interface ISegmentPeers
     ValueTask<SealResponse?> CompleteAsync(
         NodeId node, CompleteHeader header, ReadOnlyMemory<byte> batches, CancellationToken cancellationToken);
 
-    /// <summary>Makes a node copy a sealed segment for one time slice.</summary>
+    /// <summary>Makes a node copy a sealed segment for at most <see cref="Limits.CopyTurnMax"/>, and returns the progress.</summary>
     ValueTask<CopyResponse?> CopyAsync(NodeId node, CopyRequest request, CancellationToken cancellationToken);
 }

@@ -9,9 +9,9 @@ public interface ISegmentReplicas
     ReplicaExtent? Find(SegmentId segment);
 
     /// <summary>
-    /// Returns the last stable offset: the high watermark, or the first offset of a transaction that has no committed marker. Returns null
-    /// if this node does not lead the segment. Also returns null if the leader has not recovered its open transactions yet; the call then
-    /// starts that recovery.
+    /// Returns the last stable offset: the first offset of the oldest transaction whose marker is not committed yet, or else the high
+    /// watermark. Returns null if this node does not lead the segment. Also returns null if the leader has not recovered its open
+    /// transactions yet; the call then starts that recovery.
     /// </summary>
     Offset? FindStableEnd(SegmentId segment);
 
@@ -36,8 +36,8 @@ public interface ISegmentReplicas
     void Observe(Action<SegmentId> observer);
 
     /// <summary>
-    /// Registers the check for whether a follower has readers that wait for a segment. Other followers may then receive a new high
-    /// watermark later, together with other messages. The check runs on the commit path. Call before the host starts.
+    /// Registers a callback that returns whether readers on a follower are waiting for a segment. If none are, the leader may delay that
+    /// follower's high watermark update until its next message. The callback runs on the commit path. Call before replication starts.
     /// </summary>
     void SetWatchCheck(Func<NodeId, SegmentId, bool> isWatched);
 
@@ -56,9 +56,9 @@ public interface ISegmentReplicas
     ValueTask<SealResponse> SealAsync(SegmentId segment, SegmentEpoch epoch, CancellationToken cancellationToken);
 
     /// <summary>
-    /// True if the replica is not fenced above the leader's <paramref name="epoch"/>. On the leader, true if it accepts appends in that
-    /// epoch. False if this cannot be known: without a replica, after a disk replacement, on a restarted leader, or before the metadata has
-    /// caught up.
+    /// True if this replica still accepts the leader of <paramref name="epoch"/>. On a follower, this means that no failover has fenced it
+    /// with a higher epoch. On the leader, it means that it accepts appends in that epoch. False if this node cannot be sure: it has no
+    /// replica, its disk was replaced, it is a restarted leader, or its metadata has not caught up.
     /// </summary>
     bool AcceptsLeader(SegmentId segment, SegmentEpoch epoch);
 
@@ -77,8 +77,8 @@ public interface ISegmentReplicas
     IReadOnlyList<SegmentId> Damaged { get; }
 
     /// <summary>
-    /// Stops reads from a corrupt sealed replica until it is replaced, or no other replica is available. Ignores unsealed replicas.
-    /// Thread-safe and non-blocking.
+    /// Stops reads from a corrupt sealed replica until it is replaced. Reads continue if no other replica is available. Ignores unsealed
+    /// replicas. Thread-safe and non-blocking.
     /// </summary>
     void MarkDamaged(SegmentId segment, StorageException damage);
 
@@ -95,7 +95,7 @@ public interface ISegmentReplicas
     /// </summary>
     void KeepDuringCopy(SegmentId segment);
 
-    /// <summary>True if the last reconciliation saw a compaction pass that writes this segment.</summary>
+    /// <summary>True if a running compaction pass is writing this segment, according to the metadata that was last applied.</summary>
     bool IsPendingOutput(SegmentId segment);
 
     /// <summary>Returns the local replica's statistics, or null.</summary>
@@ -134,8 +134,8 @@ public enum SealStatus
     NotSealing = 3,
 
     /// <summary>
-    /// The sole replica is fenced, and may have lost unflushed records as its fsync policy permits. Format level 0 reports
-    /// <see cref="Sealed"/> instead.
+    /// The segment's only replica is fenced, and may have lost unflushed records in a crash, which its fsync policy accepts. At format
+    /// level 0, <see cref="Sealed"/> is reported instead.
     /// </summary>
     SealedAsLeft = 4,
 }

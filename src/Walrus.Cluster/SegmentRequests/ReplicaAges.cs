@@ -3,10 +3,10 @@ using Walrus.Storage;
 
 namespace Walrus.Cluster;
 
-/// <summary>A replica's retention data.</summary>
+/// <summary>A replica's size and the ages of its records, as needed to enforce retention.</summary>
 /// <param name="End">The high watermark.</param>
 /// <param name="Bytes">The approximate size.</param>
-/// <param name="Within">The start offset that retains at least the requested bytes.</param>
+/// <param name="Within">The log start offset that would keep at least the number of bytes given in the request.</param>
 /// <param name="Ages">How long the node has stored the records, in offset order.</param>
 public sealed record ReplicaAges(Offset End, long Bytes, Offset Within, ImmutableArray<StoredAge> Ages)
 {
@@ -23,7 +23,9 @@ public sealed record ReplicaAges(Offset End, long Bytes, Offset Within, Immutabl
     /// <summary>Returns the first offset that is not older than <paramref name="age"/>, or the end offset.</summary>
     public Offset FindYounger(TimeSpan age) => FirstWithin(age) is { } stored ? Offset.Min(stored.From, End) : End;
 
-    /// <summary>Returns the time until the next record reaches <paramref name="age"/>, or null.</summary>
+    /// <summary>
+    /// Returns the time until the oldest record younger than <paramref name="age"/> reaches that age, or null if there is no such record.
+    /// </summary>
     public TimeSpan? Until(TimeSpan age) => age - FirstWithin(age)?.Age;
 
     /// <summary>Encodes the response. Null means that the node has no complete replica.</summary>

@@ -8,7 +8,7 @@ namespace Walrus.Cluster;
 /// <param name="Waiting">Repair jobs not started yet.</param>
 /// <param name="UnderWay">Repair jobs in progress.</param>
 /// <param name="Done">Jobs completed since repair was last idle.</param>
-/// <param name="Bytes">Bytes received since then.</param>
+/// <param name="Bytes">Bytes received since repair was last idle.</param>
 /// <param name="Damaged">Corrupt replicas not yet replaced.</param>
 /// <param name="Segments">The affected segments, at most <see cref="Limits.RepairReportSegmentsMax"/>.</param>
 public sealed record ReplicaRepairReport(

@@ -6,15 +6,17 @@ internal readonly record struct SegmentWatermark(SegmentId Segment, Offset Commi
 /// <summary>Why a node watches a leader's segments. The leader keeps one list per node and purpose.</summary>
 internal enum WatchPurpose : byte
 {
-    /// <summary>The node has no replica, so it depends on the watch for every new record.</summary>
+    /// <summary>The node has no replica of the segment, so it learns of new records only through this long poll.</summary>
     NoReplica = 0,
 
-    /// <summary>The node is a follower. The watch matters only if replication to it stalls.</summary>
+    /// <summary>
+    /// The node is a follower and normally learns of new records through replication. The long poll is a fallback if that stalls.
+    /// </summary>
     Follower = 1,
 }
 
-/// <summary>Long-polls a leader until any of the listed segments has a higher high watermark. From format level 2.</summary>
-/// <param name="Purpose">Selects the list.</param>
+/// <summary>Long-polls a leader until any of the listed segments has a higher high watermark. Requires format level 2.</summary>
+/// <param name="Purpose">Selects which of the requester's segment lists on the leader to use.</param>
 /// <param name="Version">Identifies the list's content. The requester increments it whenever it sends a new list.</param>
 /// <param name="Segments">The new list with the known high watermarks. Empty to reuse the list that the leader has.</param>
 internal readonly record struct WatchRequest(WatchPurpose Purpose, long Version, SegmentWatermark[] Segments)

@@ -10,7 +10,9 @@ internal sealed class LocalRetention(TierDependencies parts, TierOwnership owner
 
     private readonly ConcurrentDictionary<SegmentId, SegmentObject> _lost = new();
 
-    /// <summary>The segments whose objects were found missing or truncated. They keep their replicas and need a new object.</summary>
+    /// <summary>
+    /// The segments whose copy in the object store was found missing or truncated. They keep their replicas and must be uploaded again.
+    /// </summary>
     public IEnumerable<SegmentId> Lost
     {
         get

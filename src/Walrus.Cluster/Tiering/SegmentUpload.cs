@@ -5,7 +5,9 @@ using Walrus.Storage;
 
 namespace Walrus.Cluster;
 
-/// <summary>One attempt to upload a sealed segment: writes an object, reads it back, and only then names it in the metadata.</summary>
+/// <summary>
+/// One attempt to upload a sealed segment: writes an object, verifies it by reading it back, and only then records it in the metadata.
+/// </summary>
 internal sealed class SegmentUpload(TierDependencies parts, RepairThrottle throttle, TopicMetadata topic, SegmentId id)
 {
     private readonly PartitionMetadata _partition = topic.Find(id.Partition.Number)!;
@@ -20,7 +22,9 @@ internal sealed class SegmentUpload(TierDependencies parts, RepairThrottle throt
         (topic.Find(id.Partition.Number)!.Find(id.Number)!.Object?.Generation ?? 0) + 1,
         BitConverter.ToInt64(parts.Options.NewId().ToByteArray()) & (Limits.MetadataNumberMax - 1));
 
-    /// <summary>True once the segment is gone or another upload has won, so that this attempt is of no use.</summary>
+    /// <summary>
+    /// True if this upload is no longer needed: the segment was deleted, or the metadata already records another upload of it.
+    /// </summary>
     private bool IsObsolete => parts.View.State.FindPartition(id.Partition)?.Find(id.Number) is not { } current
         || current.Object?.Generation >= Key.Generation;
 
@@ -47,7 +51,7 @@ internal sealed class SegmentUpload(TierDependencies parts, RepairThrottle throt
 
     private async Task<string?> UploadAsync(CancellationToken cancellationToken)
     {
-        // A segment from format level 0 has no arrival times. Its retention then counts from now.
+        // A segment sealed at format level 0 has no recorded arrival times, so its retention period starts now.
         SegmentTimes? known = Segment.Facts.Times ?? (await parts.Clock.ReadAsync(cancellationToken) is { } now ? new(now, now) : null);
         if (known is not { } times)
         {
@@ -62,7 +66,7 @@ internal sealed class SegmentUpload(TierDependencies parts, RepairThrottle throt
         }
         finally
         {
-            // Deleting is safe: the object has not been proposed, so the metadata can never refer to it.
+            // Delete an object that failed verification. This is safe, because it was never proposed to the metadata.
             await (isIntact ? Task.CompletedTask : parts.Store.DeleteAsync($"{Key}", cancellationToken)).Quietly();
         }
 
@@ -108,7 +112,9 @@ internal sealed class SegmentUpload(TierDependencies parts, RepairThrottle throt
             SegmentIndex.Encode(Key, new(first, end, _records, Latest, times.First, times.Last, _chunks.Count, isCompacted), _chunks);
     }
 
-    /// <summary>Adds batches to the last chunk, or to new ones.</summary>
+    /// <summary>
+    /// Adds batches to the uploaded object's index of chunks, starting a new chunk whenever the size limit would be exceeded.
+    /// </summary>
     private void Index(ReadOnlySpan<byte> batches)
     {
         for (ReadOnlySpan<byte> rest = batches; RecordBatches.TryTake(ref rest, out BatchSummary batch); batches = rest)

@@ -4,7 +4,8 @@ namespace Walrus.Cluster;
 
 /// <summary>
 /// Runs tiered storage on one node (docs/internals/decisions/0036-tiered-storage.md). Every node rolls over and uploads its own segments.
-/// The metadata leader also drops replicas, sweeps and writes manifests. Sends no request until a topic is tiered.
+/// The metadata leader also drops the replicas of uploaded segments, deletes obsolete objects and writes metadata backups (manifests). No
+/// request is sent to the object store until a topic is tiered.
 /// </summary>
 internal sealed class TierController
 {
@@ -57,7 +58,7 @@ internal sealed class TierController
             Failed = (_, defect) => _parts.Log.Report(Upload, defect.ToString()),
         };
 
-        // Separate loops, so that a long sweep delays neither uploads nor the release of disk space.
+        // The loops are separate, so that a long cleanup of the object store delays neither uploads nor the freeing of local disk space.
         Task[] loops =
         [
             uploads.RunAsync(_loop, token => CheckAsync(uploads, token), _parts.Log.Died, stop.Token),
@@ -94,7 +95,7 @@ internal sealed class TierController
             return;
         }
 
-        // While a new store waits to be claimed, there is neither an owner nor a problem.
+        // Having neither an owner nor an error means that no cluster has claimed the object store yet. Check again without the usual delay.
         bool isSettled = _owner is not null || _parts.Log.Problems.Count > 0;
         if (_checkedAt is not { } at || _parts.Time.GetElapsedTime(at) >= (isSettled ? _parts.Options.RetryDelay : TimeSpan.Zero))
         {
@@ -122,7 +123,8 @@ internal sealed class TierController
             if (PartitionTiers.Of(chain).Pending is [var segment, ..]
                 && TierPolicy.UploadRank(segment, _parts.View.Own.Node, _parts.View.IsLive) is { } rank)
             {
-                // The next replica in rank takes over if a live replica cannot upload. Two uploads of a segment are harmless.
+                // Each replica waits in proportion to its rank, so the next one takes over if an earlier one cannot upload. Uploading a
+                // segment twice is harmless.
                 SegmentId id = new(partition, segment.Number);
                 if (_parts.Time.GetElapsedTime(due[id] = _due.GetValueOrDefault(id, now)) >= rank * _parts.Options.SlowInterval)
                 {
@@ -160,7 +162,8 @@ internal sealed class TierController
         SegmentUpload upload = new(_parts, _throttle, topic, id);
         bool isDone = await _parts.TryAsync(Upload, () => upload.RunAsync(cancellationToken));
 
-        // The sweep removes earlier attempts. It also removes this object if another upload has won or the segment is gone.
+        // Request a cleanup of the segment's earlier upload attempts. It also deletes this upload if the metadata recorded another one or
+        // the segment was deleted.
         _sweeper.Request(upload.Key.SegmentPrefix);
         return isDone;
     }

@@ -2,7 +2,10 @@ using Walrus.ObjectStorage;
 
 namespace Walrus.Cluster;
 
-/// <summary>The components that tiered storage uses. <c>CatchUp</c> makes the view linearizable, and returns false if that fails.</summary>
+/// <summary>
+/// The components that tiered storage uses. <paramref name="CatchUp"/> waits until this node has applied all committed metadata changes,
+/// and returns false if that fails.
+/// </summary>
 internal sealed record TierDependencies(
     IClusterView View,
     IMetadataProposer Proposer,

@@ -3,7 +3,8 @@ using Walrus.ObjectStorage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Writes the manifests from which a lost cluster gets its topics, users, schemas and consumer offsets back. Thread-safe.
+/// Writes manifests to the object store. A manifest is a backup of the topics, users, schemas and consumer offsets, from which a lost
+/// cluster can be rebuilt. Thread-safe.
 /// </summary>
 internal sealed class TierManifests(TierDependencies parts)
 {
@@ -20,14 +21,17 @@ internal sealed class TierManifests(TierDependencies parts)
     /// </summary>
     public Func<Task<(byte[]? Manifest, string? Problem)>>? Describe { get; set; }
 
-    /// <summary>True if the last manifest is old, or lacks a change other than consumer offsets and log start offsets.</summary>
+    /// <summary>
+    /// True if a new metadata backup (manifest) should be written, because the last one is old or the metadata has changed. Changes to
+    /// consumer offsets and log start offsets do not count.
+    /// </summary>
     public bool IsDue => _written is not var (state, at)
         || (parts.Time.GetElapsedTime(at) is var age && age >= parts.Options.RetryDelay
             && (age >= parts.Options.SlowInterval || VersionsOf(state) != VersionsOf(parts.View.State)));
 
     /// <summary>
-    /// Writes a manifest unless this node's last manifest lists the partition. A rebuilt cluster can adopt only the objects of listed
-    /// partitions. Returns true on success.
+    /// Writes a metadata backup (manifest) unless this node's last one already lists the partition. A rebuilt cluster can restore uploaded
+    /// segments only for the partitions that a manifest lists. Returns true on success.
     /// </summary>
     public Task<bool> EnsureAsync(TierOwner owner, PartitionId partition, CancellationToken cancellationToken) =>
         _turn.RunAsync(async () => _written?.State.FindPartition(partition) is not null || await PutAsync(owner, cancellationToken));
@@ -58,7 +62,7 @@ internal sealed class TierManifests(TierDependencies parts)
                 await parts.Store.DeleteAsync(key, cancellationToken);
             }
 
-            // An upload that is older than a completed manifest is of no use.
+            // Abort the incomplete manifest uploads that are older than all retained manifests.
             foreach (IncompleteUpload upload in await parts.Store.ListUploadsAsync(TierOwner.Manifests, cancellationToken)
                 .Where(upload => keys.Length >= Kept && string.CompareOrdinal(upload.Key, keys[^Kept]) < 0).ToArrayAsync(cancellationToken))
             {

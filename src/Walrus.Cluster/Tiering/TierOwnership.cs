@@ -13,8 +13,13 @@ internal sealed class TierOwnership(TierDependencies parts)
 
     private string Location => parts.Store.Location;
 
-    /// <summary>Returns the owner if this node may change the store now. Otherwise records the reason and returns null.</summary>
-    /// <param name="mayClaim">True only on the metadata leader, because not every store makes conditional writes atomic.</param>
+    /// <summary>
+    /// Returns the object store's ownership record if this node may modify the store now. Otherwise records the reason and returns null.
+    /// </summary>
+    /// <param name="mayClaim">
+    /// Whether to claim an unowned store for this cluster. Only the metadata leader may, because conditional writes are not atomic in every
+    /// object store.
+    /// </param>
     /// <param name="cancellationToken">Cancels the check.</param>
     public async Task<TierOwner?> CheckAsync(bool mayClaim, CancellationToken cancellationToken)
     {
@@ -30,7 +35,10 @@ internal sealed class TierOwnership(TierDependencies parts)
         return isOwn ? owner : null;
     }
 
-    /// <summary>Binds the cluster to a store that <c>restore --adopt</c> has given to it. Returns an error message, or null.</summary>
+    /// <summary>
+    /// Records in the metadata that this cluster uses the object store that <c>restore --adopt</c> transferred to it from a lost cluster.
+    /// Returns an error message, or null on success.
+    /// </summary>
     /// <exception cref="ObjectStoreException">The store cannot be read.</exception>
     public async Task<string?> BeginAdoptionAsync(CancellationToken cancellationToken) =>
         await TierOwner.ReadAsync(parts.Store, cancellationToken) is not { IsAdopting: true } owner
@@ -41,7 +49,10 @@ internal sealed class TierOwnership(TierDependencies parts)
             ? failed.Describe()
             : null;
 
-    /// <summary>Returns neither an owner nor a problem while a new store waits for the metadata leader to claim it.</summary>
+    /// <summary>
+    /// Returns the object store's ownership record, or an error message if this cluster may not use the store. Both are null until the
+    /// metadata leader has claimed a new store.
+    /// </summary>
     private async Task<(TierOwner? Owner, string? Problem)> ReadAsync(bool mayClaim, CancellationToken cancellationToken)
     {
         ClusterMetadata state = parts.View.State;
@@ -53,7 +64,8 @@ internal sealed class TierOwnership(TierDependencies parts)
         TierOwner? owner = await TierOwner.ReadAsync(parts.Store, cancellationToken);
         if (owner is null && state.TierId == Guid.Empty)
         {
-            // Claim only an empty store. If a tier has lost its owner object, a claim would let the sweeper delete its objects.
+            // Claim only an empty store. A non-empty store may hold a cluster's segments and have lost its ownership record. After a claim,
+            // this cluster would delete those segments as obsolete.
             if (await parts.Store.ListAsync("", cancellationToken).AnyAsync(static item => item.Key != TierOwner.Key, cancellationToken))
             {
                 return (null, $"{Location} contains other objects: set --tier to an empty prefix or directory");

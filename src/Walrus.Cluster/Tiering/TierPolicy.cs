@@ -3,12 +3,15 @@ using Walrus.ObjectStorage;
 
 namespace Walrus.Cluster;
 
-/// <summary>Where the sealed records of one version of a partition are. Segments are oldest first.</summary>
-/// <param name="Local">The segments with records and replicas.</param>
-/// <param name="Pending">The segments in <paramref name="Local"/> that have no object.</param>
+/// <summary>
+/// Summarizes which of a partition's sealed segments are on local disks and which are in the object store. Segments are listed oldest
+/// first.
+/// </summary>
+/// <param name="Local">The non-empty segments that have replicas on local disks.</param>
+/// <param name="Pending">The segments in <paramref name="Local"/> that have not been uploaded.</param>
 /// <param name="LocalBytes">The size of one replica of <paramref name="Local"/>.</param>
-/// <param name="Objects">The number of objects.</param>
-/// <param name="ObjectBytes">The size of the objects.</param>
+/// <param name="Objects">The number of uploaded segments.</param>
+/// <param name="ObjectBytes">The total size of the uploaded segments.</param>
 internal sealed record PartitionTiers(SegmentMetadata[] Local, SegmentMetadata[] Pending, long LocalBytes, long Objects, long ObjectBytes)
 {
     private static readonly ConditionalWeakTable<PartitionMetadata, PartitionTiers> Known = [];
@@ -30,10 +33,13 @@ internal sealed record PartitionTiers(SegmentMetadata[] Local, SegmentMetadata[]
 /// <summary>Decides which segments are rolled over, uploaded and dropped, and which objects are obsolete.</summary>
 internal static class TierPolicy
 {
-    /// <summary>Rollovers by age stop at half of the segment limit, which leaves the rest for rollovers by size.</summary>
+    /// <summary>
+    /// Rollovers by age stop when the cluster has this many segments. The other half of the cluster's segment limit is reserved for
+    /// rollovers by size.
+    /// </summary>
     public const long SegmentsForAgeMax = Limits.ClusterSegmentsRolloverMax / 2;
 
-    /// <summary>Returns null unless the topic's segments are to be uploaded.</summary>
+    /// <summary>Returns the topic's tiered storage settings, or null if its segments are not to be uploaded.</summary>
     public static TierSettings? SettingsOf(TopicMetadata? topic) =>
         topic is { IsInternal: false } ? TierSettings.Of(topic.Configuration.Kept) : null;
 
@@ -97,7 +103,7 @@ internal static class TierPolicy
             return topic is null;
         }
 
-        // A rebuild needs the inputs of a compaction pass until the output is uploaded.
+        // Keep the segments that compaction replaced until the compacted segment is uploaded. Rebuilding a lost cluster would need them.
         return key.Segment.Value < partition.First.Number.Value
             ? !(partition is { CompactedEnd: not null, First.Object: null } && SettingsOf(topic) is not null)
             : partition.Find(key.Segment)?.Object is { } named && named.Generation >= key.Generation && named.Id != key.Id;

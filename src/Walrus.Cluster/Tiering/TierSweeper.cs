@@ -3,7 +3,9 @@ using Walrus.ObjectStorage;
 
 namespace Walrus.Cluster;
 
-/// <summary>Deletes obsolete objects and abandoned uploads. Keys that it cannot parse are left alone.</summary>
+/// <summary>
+/// Deletes obsolete objects and abandoned uploads from the object store (a "sweep"). Objects with unrecognized keys are kept.
+/// </summary>
 internal sealed class TierSweeper(TierDependencies parts, TierOwnership ownership)
 {
     private readonly ConcurrentDictionary<string, long> _requests = new(StringComparer.Ordinal);
@@ -14,9 +16,9 @@ internal sealed class TierSweeper(TierDependencies parts, TierOwnership ownershi
     public void Request(string prefix) => _requests.AddOrUpdate(prefix, 1, static (_, count) => count + 1);
 
     /// <summary>
-    /// Sweeps the requested prefixes, and returns false if a sweep fails. The metadata leader also sweeps the prefixes that metadata
-    /// changes since its last call affect. The leader sweeps the whole store on its first call, daily, and after a node restarts, because
-    /// that node may have abandoned an upload. Not thread-safe.
+    /// Deletes the obsolete objects under the requested key prefixes, and returns false on failure. The metadata leader adds the prefixes
+    /// affected by metadata changes since its last call. It scans the whole store on its first call, daily, and after a node restarts,
+    /// because that node may have abandoned an upload. Not thread-safe.
     /// </summary>
     public async Task<bool> SweepAsync(bool isLeader, CancellationToken cancellationToken)
     {
@@ -35,7 +37,8 @@ internal sealed class TierSweeper(TierDependencies parts, TierOwnership ownershi
                 return false;
             }
 
-            _ = _requests.TryRemove(request); // Keeps a prefix that was requested again meanwhile.
+            // TryRemove also compares the request count, so a prefix that was requested again meanwhile stays queued.
+            _ = _requests.TryRemove(request);
         }
 
         return true;
@@ -53,7 +56,8 @@ internal sealed class TierSweeper(TierDependencies parts, TierOwnership ownershi
             return null;
         }
 
-        // The order matters: metadata that is read after the listing and after a completed adoption knows every listed topic.
+        // Catch up with the metadata only now, after listing the objects and checking that no "restore --adopt" is in progress. Older
+        // metadata could lack a listed topic, whose objects would then appear obsolete.
         if (await ownership.CheckAsync(mayClaim: false, cancellationToken) is null || !await parts.CatchUp(cancellationToken))
         {
             return "obsolete objects are kept while the store or the metadata leader is unavailable";

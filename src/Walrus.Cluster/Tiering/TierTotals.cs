@@ -1,9 +1,9 @@
 namespace Walrus.Cluster;
 
 /// <summary>The totals of a cluster's tiered storage.</summary>
-/// <param name="Objects">The segments that have an object.</param>
-/// <param name="ObjectBytes">The size of those objects.</param>
-/// <param name="Pending">The sealed segments that wait for their upload.</param>
+/// <param name="Objects">The number of uploaded segments.</param>
+/// <param name="ObjectBytes">The total size of the uploaded segments.</param>
+/// <param name="Pending">The number of sealed segments that are waiting to be uploaded.</param>
 /// <param name="PendingBytes">The size of one replica of the pending segments.</param>
 /// <param name="PendingAge">The time since the last record arrived in the oldest pending segment.</param>
 internal readonly record struct TierTotals(long Objects, long ObjectBytes, long Pending, long PendingBytes, TimeSpan PendingAge)

@@ -15,7 +15,9 @@ public sealed class ClusterView(NodeIncarnation own, MetadataFeed feed, PeerLive
     /// <inheritdoc/>
     public bool HasMajority => MajorityCheck?.Invoke() ?? true;
 
-    /// <summary>Computes <see cref="HasMajority"/> from the Raft membership, which this assembly does not know.</summary>
+    /// <summary>
+    /// A callback that computes <see cref="HasMajority"/>. It is injected because this assembly has no access to the Raft membership.
+    /// </summary>
     internal Func<bool>? MajorityCheck { get; init; }
 
     /// <inheritdoc/>

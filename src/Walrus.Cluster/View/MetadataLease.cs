@@ -1,12 +1,12 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Bounds how long a node serves reads without learning of a failover or a compaction. While consumers read, the node regularly catches up
-/// with the metadata leader. That is one request for all partitions and clients. Thread-safe.
+/// Limits how long a node can serve reads from stale metadata, unaware of a failover or a compaction. While consumers read, the node
+/// regularly catches up with the metadata leader. One request covers all partitions and clients. Thread-safe.
 /// </summary>
 internal sealed class MetadataLease(Func<ValueTask<bool>> catchUp, TimeProvider time)
 {
-    /// <summary>How long a catch-up, or a confirmation by a partition's leader, stays valid.</summary>
+    /// <summary>How long a check against the metadata leader, or a confirmation by a partition's leader, stays valid.</summary>
     public static readonly TimeSpan Duration = TimeSpan.FromSeconds(4);
 
     private static readonly TimeSpan RenewalInterval = TimeSpan.FromSeconds(1.5);

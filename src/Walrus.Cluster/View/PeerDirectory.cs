@@ -46,7 +46,8 @@ public sealed class PeerDirectory(NodeId own, PeerNetwork network, Func<NodeId, 
             }
             else
             {
-                // Recheck next time, because leaving Raft does not change the metadata.
+                // A removed node is still a Raft member. Force another check on the next call, because its leaving Raft will not change the
+                // metadata.
                 _seen = node.Status == NodeStatus.Removed ? null : _seen;
                 Set(node.Id, new PeerAddress(node.PeerAddress.Host, node.PeerAddress.Port), node.Incarnation);
             }

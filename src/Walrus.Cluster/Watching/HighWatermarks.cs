@@ -128,7 +128,10 @@ internal sealed class HighWatermarks : IWatermarkSink
         }
     }
 
-    /// <summary>Reports the partitions whose metadata has changed. Readers call it too, so that they see every applied change.</summary>
+    /// <summary>
+    /// Notifies the watchers of partitions whose metadata has changed. Readers also call this method, so that they see every change that
+    /// this node has applied.
+    /// </summary>
     public void ApplyMetadata()
     {
         if (ReferenceEquals(_state, _view.State))
@@ -161,8 +164,8 @@ internal sealed class HighWatermarks : IWatermarkSink
     }
 
     /// <summary>
-    /// Points an entry at its partition's last segment. Returns that segment's ID if the segment has changed, and otherwise null. Requires
-    /// the lock.
+    /// Updates a watched partition's entry to track the partition's last segment. Returns that segment's ID if it differs from the
+    /// previously tracked segment, and otherwise null. The caller must hold the lock.
     /// </summary>
     private SegmentId? Track(Entry entry, ClusterMetadata state)
     {
@@ -240,7 +243,7 @@ internal sealed class HighWatermarks : IWatermarkSink
 
         public int LeaderFailures { get; set; }
 
-        /// <summary>The registration with the remote leader. Null if this node is the leader.</summary>
+        /// <summary>The subscription to the remote leader's high watermark. Null if this node is the leader.</summary>
         public IDisposable? Poll { get; set; }
 
         public void Notify()

@@ -1,12 +1,15 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Keeps one long poll in flight for all watched segments of one leader. Sends the list only when it has changed or the leader may have
-/// lost it. Thread-safe.
+/// Keeps one long poll in flight for the high watermarks of all watched segments of one leader. Sends the list of segments only when it has
+/// changed or the leader may have lost it. Thread-safe.
 /// </summary>
 internal sealed class LeaderPoll(NodeId leader, WatchPurpose purpose, ISegmentPeers peers, IWatermarkSink sink, TimeProvider time)
 {
-    /// <summary>The pause between a follower's polls. A reader lags by this much if replication to its node has stalled.</summary>
+    /// <summary>
+    /// The pause between polls when this node is a follower. If replication to this node stalls, its readers learn of new records up to
+    /// this much later.
+    /// </summary>
     public static readonly TimeSpan FollowerInterval = TimeSpan.FromSeconds(1);
 
     public static readonly TimeSpan FailureBackoff = TimeSpan.FromMilliseconds(500);
@@ -42,7 +45,7 @@ internal sealed class LeaderPoll(NodeId leader, WatchPurpose purpose, ISegmentPe
         }
     }
 
-    /// <summary>Removes a segment. The leader's list is corrected when the leader next reports that segment.</summary>
+    /// <summary>Stops watching a segment. The leader is sent the shortened list only after it next reports that segment.</summary>
     public void Remove(SegmentId segment)
     {
         lock (_gate)
@@ -59,7 +62,8 @@ internal sealed class LeaderPoll(NodeId leader, WatchPurpose purpose, ISegmentPe
             listedAt = request.Segments.Length > 0 ? time.GetTimestamp() : listedAt;
             Task<WatchResponse?> poll = peers.WatchAsync(leader, request, CancellationToken.None).AsTask();
 
-            // The leader ends an abandoned poll when the new list arrives. That list has the known offsets, so no report is lost.
+            // If the segment list changes, abandon the poll; the leader ends it when the new list arrives. No update is lost, because the
+            // new list includes the high watermarks that this node has seen.
             bool hasFailed = await Task.WhenAny(poll, _listChanged.WhenSet) == poll && !Apply(request, await poll);
             TimeSpan pause = purpose == WatchPurpose.Follower ? FollowerInterval
                 : hasFailed ? FailureBackoff
@@ -82,7 +86,9 @@ internal sealed class LeaderPoll(NodeId leader, WatchPurpose purpose, ISegmentPe
         }
     }
 
-    /// <summary>Passes a poll's result to the sink. Returns false if the poll has failed.</summary>
+    /// <summary>
+    /// Reports the new high watermarks, or the poll's failure, to the <see cref="IWatermarkSink"/>. Returns false if the poll failed.
+    /// </summary>
     private bool Apply(WatchRequest request, WatchResponse? response)
     {
         SegmentWatermark[] advanced = response?.Advanced ?? [];

@@ -3,7 +3,9 @@ namespace Walrus.Cluster;
 /// <summary>Receives the results of polling remote leaders. Never called under a poller's lock.</summary>
 internal interface IWatermarkSink
 {
-    /// <summary>Records a committed offset. Ignores one that is not higher, or not of a watched partition's last segment.</summary>
+    /// <summary>
+    /// Records a segment's new high watermark. Does nothing unless the value is higher and the segment is the last of a watched partition.
+    /// </summary>
     void Advance(SegmentId segment, Offset committed);
 
     /// <summary>Records that the segment's leader did not respond.</summary>
@@ -16,7 +18,9 @@ internal sealed class RemoteWatermarks(ISegmentPeers peers, IWatermarkSink sink,
     private readonly Dictionary<(NodeId, WatchPurpose), LeaderPoll> _polls = [];
     private int _singlePolls;
 
-    /// <summary>Reports a segment's progress beyond <paramref name="known"/> until the result is disposed.</summary>
+    /// <summary>
+    /// Polls a segment's leader and reports each high watermark above <paramref name="known"/>, until the result is disposed.
+    /// </summary>
     public IDisposable Watch(NodeId leader, WatchPurpose purpose, SegmentWatermark known, FormatLevel level)
     {
         if (!_polls.TryGetValue((leader, purpose), out LeaderPoll? poll))
@@ -34,13 +38,16 @@ internal sealed class RemoteWatermarks(ISegmentPeers peers, IWatermarkSink sink,
         return single;
     }
 
-    /// <summary>Polls one segment with the request that older builds support.</summary>
+    /// <summary>
+    /// Polls a single segment's high watermark. Used for older Walrus versions, which cannot poll many segments in one request.
+    /// </summary>
     private async Task PollSingleAsync(NodeId leader, WatchPurpose purpose, SegmentWatermark known, Registration registration)
     {
         (SegmentId segment, Offset seen) = known;
         while (!registration.IsDisposed)
         {
-            // Long polls compete with reads for request slots. Those beyond the limit return at once.
+            // Long polls and reads share a limited number of request slots. When too many polls are in flight, send this one with no wait
+            // time.
             TimeSpan wait = Interlocked.Increment(ref _singlePolls) <= Limits.SegmentWaitsMax ? Limits.SegmentWaitMax : TimeSpan.Zero;
             ReplicaReadHeader? response = await peers.WaitAsync(leader, new WaitRequest(segment, seen, wait), CancellationToken.None);
             _ = Interlocked.Decrement(ref _singlePolls);

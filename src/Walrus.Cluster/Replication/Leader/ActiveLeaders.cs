@@ -36,7 +36,10 @@ internal sealed class ActiveLeaders
         }
     }
 
-    /// <summary>Visits the scheduled leaders. Returns true if one has a follower timeout running. Called by one thread.</summary>
+    /// <summary>
+    /// Handles the timeouts of the scheduled leaders. Returns true if any still has a backoff or response timeout running for a follower.
+    /// Not safe for concurrent calls.
+    /// </summary>
     public bool Tick()
     {
         bool isSoon = false;

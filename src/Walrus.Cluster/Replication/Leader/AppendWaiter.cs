@@ -32,7 +32,7 @@ internal sealed class AppendWaiter : IValueTaskSource<AppendOutcome>, IAwakened
     /// <summary>The local write of an idempotent producer's batch, which updates the producer state. Null for other appends.</summary>
     public SegmentLeader.LocalAppend? Sequence { get; set; }
 
-    /// <summary>The next waiter in a linked list of completions.</summary>
+    /// <summary>The next node in a linked list of appends that are about to be completed together.</summary>
     public AppendWaiter? NextDone { get; set; }
 
     /// <summary>The task for the current append.</summary>
@@ -56,8 +56,8 @@ internal sealed class AppendWaiter : IValueTaskSource<AppendOutcome>, IAwakened
     }
 
     /// <summary>
-    /// Completes the append. Quorum waiters resume on the thread pool, so that they cannot block the peer connection. Others resume inline,
-    /// so the caller must not hold a lock.
+    /// Completes the append. A caller that awaited a quorum resumes on the thread pool, so that it cannot block the peer connection. Other
+    /// callers resume inline, so this method must not be called under a lock.
     /// </summary>
     public void Complete(in AppendOutcome outcome)
     {

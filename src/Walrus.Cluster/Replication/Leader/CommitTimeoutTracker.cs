@@ -18,7 +18,7 @@ internal sealed class CommitTimeoutTracker(TimeSpan max)
     /// <summary>Takes a sample. Returns true while a record older than the timeout is uncommitted.</summary>
     public bool IsOver(Offset committed, Offset written, TimeSpan now)
     {
-        // Cap the interval, so that a local process pause does not count against the followers.
+        // Cap the elapsed time, so that a pause of this process is not mistaken for slow followers.
         TimeSpan passed = now - _lookedAt < Limits.ReplicationRestInterval ? now - _lookedAt : Limits.ReplicationRestInterval;
         _waited += passed;
         _stood = committed > _committed || committed >= written ? TimeSpan.Zero : _stood + passed;

@@ -36,7 +36,8 @@ internal sealed partial class SegmentLeader
             _fence.Exit();
             Failed(failure);
 
-            // Records are replicated before the local flush, so a failed write can still survive on followers.
+            // Records are replicated before the local flush, so followers may have a record whose local write failed. The outcome is
+            // therefore unknown, unless the error means that nothing was written.
             bool isNowhere = failure.IsTransient || failure is TopicDeletedException;
             Complete(waiter, new AppendOutcome(isNowhere ? AppendStatus.Failed : AppendStatus.Unknown, Failure: failure));
             return;
@@ -59,7 +60,7 @@ internal sealed partial class SegmentLeader
         int bytes = checked((int)value.Length);
         byte[] whole = ArrayPool<byte>.Shared.Rent(bytes);
         value.CopyTo(whole);
-        // The engine copies synchronously. After an exception, the array is left to the GC.
+        // The array can be returned at once, because the storage engine copies it synchronously. After an exception, the GC frees it.
         ValueTask<AppendResult> append = log.AppendAsync(whole.AsSpan(0, bytes));
         ArrayPool<byte>.Shared.Return(whole);
         return append;

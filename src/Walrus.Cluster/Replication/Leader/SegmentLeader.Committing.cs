@@ -32,7 +32,7 @@ internal sealed partial class SegmentLeader
 
         if (here is not null)
         {
-            _fence.Exit(); // Before any continuation runs.
+            _fence.Exit(); // Stop counting the append as in flight before any caller's continuation runs.
         }
 
         Finish(done, hasMoved, wanted);
@@ -47,7 +47,7 @@ internal sealed partial class SegmentLeader
     {
         if (hasMoved)
         {
-            _copy.RaiseMoved(); // First, so that a Fetch that follows an acknowledgement sees the records.
+            _copy.RaiseMoved(); // Notify readers before producers, so that a Fetch sent after an acknowledgement sees the records.
         }
 
         CompleteAll(done, AppendStatus.Acknowledged);

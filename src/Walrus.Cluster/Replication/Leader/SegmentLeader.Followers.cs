@@ -60,7 +60,7 @@ internal sealed partial class SegmentLeader
 
         if (_fence.IsClosed)
         {
-            _copy.RaiseMoved(); // A rollover also waits for follower progress.
+            _copy.RaiseMoved(); // Wake a rollover that is waiting for the followers to catch up.
         }
 
         if (outcome == FollowerResponseOutcome.Contradiction)
@@ -180,7 +180,7 @@ internal sealed partial class SegmentLeader
 
     public void CountSent(int bytes) => _parts.Meter.Sent(bytes);
 
-    /// <summary>True if the follower has an urgent message pending.</summary>
+    /// <summary>True if the leader has a message for this follower that must be sent without delay.</summary>
     public bool Wants(int follower)
     {
         lock (_gate)
@@ -189,7 +189,10 @@ internal sealed partial class SegmentLeader
         }
     }
 
-    /// <summary>Reserves a slot for a quorum append. Returns false if replication is stalled or too many are pending.</summary>
+    /// <summary>
+    /// Counts one more append as waiting for a majority of replicas. Returns false if replication is stalled or too many appends are
+    /// already waiting.
+    /// </summary>
     private bool TryPend()
     {
         if (_isStuck || _isLate)
@@ -289,7 +292,10 @@ internal sealed partial class SegmentLeader
         }
     }
 
-    /// <summary>Returns a bit mask of the followers with urgent messages, and defers the other messages. Requires the lock.</summary>
+    /// <summary>
+    /// Returns a bit mask of the followers that need a message now. A high watermark update that no reader waits for is deferred instead.
+    /// The caller must hold the lock.
+    /// </summary>
     private int Wanted()
     {
         int wanted = 0;
@@ -333,7 +339,7 @@ internal sealed partial class SegmentLeader
         }
         catch (Exception end) when (end is OperationCanceledException or StorageException)
         {
-            // The host is stopping, or storage failed, which the appends report.
+            // Either the node is stopping, or storage failed. A storage failure is reported through the failed appends.
         }
         catch (Exception defect)
         {

@@ -38,7 +38,7 @@ internal sealed partial class SegmentLeader
     {
         if (ProducerBatch.Of(append.Batch) is { } sequenced)
         {
-            // A committed transaction must not lose a record or a marker in a failover.
+            // Transactional batches and markers always wait for a quorum, so that a failover cannot lose part of a committed transaction.
             ReadyBatch batch = append.Batch;
             AckPolicy policy = batch.Kind is BatchKind.Transactional or BatchKind.Marker ? AckPolicy.Quorum : Weaken(append.Acks);
             SequenceContext context = new(append.TakesUnknownProducers, append.Transaction);
@@ -161,8 +161,9 @@ internal sealed partial class SegmentLeader
     }
 
     /// <summary>
-    /// Returns a sequence error only after confirming leadership. A deposed leader has stale producer state, and its false out-of-order
-    /// error would not be retriable.
+    /// Returns the sequence error <paramref name="refusal"/> if this node is confirmed to still be the leader, and otherwise a retriable
+    /// error. A replaced leader has stale producer state, so it could wrongly report an out-of-order sequence, which producers do not
+    /// retry.
     /// </summary>
     private async ValueTask<AppendOutcome> RefuseAsync(AppendOutcome refusal)
     {
@@ -246,7 +247,7 @@ internal sealed partial class SegmentLeader
             }
         }
 
-        /// <summary>Completes the retries that wait for this batch.</summary>
+        /// <summary>Passes this batch's outcome to any duplicates of it that the producer sent while it was in flight.</summary>
         public void Finish(TaskCompletionSource<AppendOutcome> own, in AppendOutcome outcome) => sequences.Finish(batch, own, outcome);
 
         private void Take(ValueTask<AppendResult> stored) => Stored = stored;

@@ -87,7 +87,7 @@ internal sealed partial class SegmentLeader
             NeedsStableLeader = _needsStableLeader,
             FirstAppend = _copy.Times?.First,
 
-            // A replica with a replaced disk cannot count towards a seal quorum if the leader fails.
+            // A replica whose disk was replaced may have lost records, so a failover could not rely on it.
             HasReplicaLostItsStore = Stores.Any(had => now.FindNode(had.Node)?.StoreNumber > had.Store),
         };
 
@@ -121,7 +121,9 @@ internal sealed partial class SegmentLeader
         }
     }
 
-    /// <summary>Fails all appends because the log could not be created, until <see cref="Open"/> is called.</summary>
+    /// <summary>
+    /// Fails the buffered appends because the local log could not be created. New appends fail too, until <see cref="Open"/> is called.
+    /// </summary>
     public void FailToOpen(StorageException failure)
     {
         lock (_openGate)
@@ -175,7 +177,7 @@ internal sealed partial class SegmentLeader
         Offset end = log.End;
         await _copy.Moved.UntilAsync(() => _fence.IsEnded || Committed >= end, cancellationToken);
 
-        // Give streaming followers a moment to catch up. Repair completes the others later.
+        // Wait briefly for the actively replicating followers to catch up. Background repair later completes any that still lag.
         _ = await _parts.Time.WithinAsync(
             Limits.ReplicationEvenPatience, token => _copy.Moved.UntilAsync(() => _fence.IsEnded || IsEven(end), token), cancellationToken);
         return _fence.IsEnded ? null : end;

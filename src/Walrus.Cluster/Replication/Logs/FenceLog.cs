@@ -82,7 +82,7 @@ internal sealed class FenceLog(LogEngine engine, PartitionLog log)
         {
             if (_adding > 0)
             {
-                return; // An in-flight record has no known offset yet. A later call trims.
+                return; // A record that is still being written has no offset yet, so leave the trimming to a later call.
             }
 
             start = _oldest.Count == 0 ? log.End : _oldest.Values.Min();

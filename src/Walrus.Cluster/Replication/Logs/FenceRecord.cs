@@ -20,8 +20,9 @@ internal enum FenceRecordKind : byte
 }
 
 /// <summary>
-/// A persistent fence or data-loss marker for a replica of an unsealed segment (docs/internals/formats/replication.md).
-/// <paramref name="Epoch"/> is 0 unless it is a fence. <paramref name="End"/> is the replica's end offset at that time.
+/// A stored record that a replica of an unsealed segment was fenced against its leader, was reopened, or may have lost data
+/// (docs/internals/formats/replication.md). <paramref name="Epoch"/> is the failover's epoch for a fence, and otherwise 0.
+/// <paramref name="End"/> is the replica's end offset when the record was written.
 /// </summary>
 internal readonly record struct FenceRecord(FenceRecordKind Kind, SegmentId Segment, SegmentEpoch Epoch, Offset End)
 {

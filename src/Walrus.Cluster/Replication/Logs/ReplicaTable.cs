@@ -43,7 +43,7 @@ internal sealed class ReplicaTable(HostContext parts, SegmentWork work, Cancella
             await MarkPossiblyTruncatedAsync(cancellationToken);
         }
 
-        // Write the boot mark last. Otherwise a crash here would hide the possible data loss from the next startup.
+        // Store the current OS boot ID last. If it were stored first, a crash here would hide the possible data loss from the next startup.
         await parts.Engine.SetValueAsync(BootMark.Name, now.Encode(), cancellationToken);
         parts.Log.Started(Count, All.Count(copy => copy.IsFenceDurable), All.Count(copy => copy.IsDoubted));
     }
@@ -92,11 +92,11 @@ internal sealed class ReplicaTable(HostContext parts, SegmentWork work, Cancella
         LocalReplica copy = new(former.Id, former.Base, wasLoaded: false, parts) { Replaced = former.Replaced };
         TaskCompletionSource<bool> noted = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-        // Take the lock first, so that a later fence is logged after this record.
+        // Hold the replica's failover lock until the reopening is stored, so that a later failover's fence record is written after it.
         _ = copy.Sealing.RunAsync(() => noted.Task);
         if (!_copies.TryUpdate(copy.Id, copy, former))
         {
-            return former; // It was deleted meanwhile.
+            return former; // The replica was deleted concurrently.
         }
 
         former.SetGone();
@@ -235,7 +235,7 @@ internal sealed class ReplicaTable(HostContext parts, SegmentWork work, Cancella
         work.Begin("Deleting the replica", copy.Id, async cancellationToken =>
         {
             _ = await parts.Engine.DeleteTopicAsync(SegmentNames.Of(copy.Id, copy.Replaced), cancellationToken);
-            // A replacement may be in progress.
+            // A corrupt replica may have an unfinished replacement log. Delete that too.
             _ = await parts.Engine.DeleteTopicAsync(SegmentNames.Of(copy.Id, copy.Replaced + 1), cancellationToken);
             _ = done.TrySetResult();
             await deletion.WaitAsync(cancellationToken);
@@ -262,7 +262,10 @@ internal sealed class ReplicaTable(HostContext parts, SegmentWork work, Cancella
         (await parts.Engine.CreateTopicAsync(
             SegmentNames.Of(copy.Id, copy.Replaced + 1), copy.Base, cancellationToken: cancellationToken)).Partitions[0];
 
-    /// <summary>Registers a log found at startup. If a segment has two, the later is an unfinished replacement and is deleted.</summary>
+    /// <summary>
+    /// Registers a replica log found at startup. If a segment has two logs, the newer is an unfinished replacement for a corrupt replica,
+    /// and is deleted.
+    /// </summary>
     private void Take(SegmentId id, int replaced, PartitionLog log)
     {
         if (_copies.TryGetValue(id, out LocalReplica? known))
@@ -299,7 +302,7 @@ internal sealed class ReplicaTable(HostContext parts, SegmentWork work, Cancella
         }
         else if (note.Kind == FenceRecordKind.Doubted || copy.End < note.End)
         {
-            copy.IsDoubted = true; // A replica shorter than its fenced end has lost data.
+            copy.IsDoubted = true; // A replica that is now shorter than when it was fenced has lost data.
         }
         else
         {

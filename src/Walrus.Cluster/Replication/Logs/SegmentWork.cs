@@ -3,7 +3,8 @@ using Walrus.Storage;
 namespace Walrus.Cluster.Replication;
 
 /// <summary>
-/// Creates, truncates and deletes replica logs in the background. Retries while the disk or the topic limit is full, until the host stops.
+/// Creates, truncates and deletes replica logs in the background. While the disk is full or the storage engine is at its topic limit,
+/// retries until the node stops.
 /// </summary>
 internal sealed class SegmentWork(TimeProvider time, ReplicationLog log, CancellationToken stop)
 {

@@ -27,8 +27,8 @@ internal sealed class PeerSenders(PeerNetwork network, ReplicationLog log, Cance
     }
 
     /// <summary>
-    /// Defers <paramref name="item"/> until the next write to the peer, so that the item causes no system call or wake-up of its own.
-    /// Returns true if the item was not deferred already. The caller must then ensure that <see cref="SendDeferred"/> is called soon.
+    /// Defers <paramref name="item"/> until the next write to the peer, so that it causes no extra system call or thread wake-up. Returns
+    /// true if the item was not already deferred. In that case, the caller must ensure that <see cref="SendDeferred"/> is called soon.
     /// </summary>
     public bool TryDefer(NodeId peer, Sendable item)
     {

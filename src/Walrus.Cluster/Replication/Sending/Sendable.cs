@@ -14,10 +14,12 @@ internal abstract class Sendable
     /// <summary>Marks this message source as no longer scheduled. Called before sending, so that new work schedules it again.</summary>
     public void Unmark() => Interlocked.Exchange(ref _isWaiting, false);
 
-    /// <summary>Sets whether this source is among the peer's deferred ones. Returns the previous value.</summary>
+    /// <summary>Sets whether this source's message is deferred until the next write to the peer. Returns the previous value.</summary>
     public bool ExchangeDeferred(bool isDeferred) => Interlocked.Exchange(ref _isDeferred, isDeferred);
 
-    /// <summary>Sends at most one message, waiting for queue capacity. Returns true if more are pending.</summary>
+    /// <summary>
+    /// Sends at most one message, waiting for space in the connection's send queue. Returns true if more messages are pending.
+    /// </summary>
     public abstract ValueTask<bool> SendAsync(PeerLink link, CancellationToken cancellationToken);
 
     /// <summary>Called instead of <see cref="SendAsync"/> if the peer is unknown.</summary>

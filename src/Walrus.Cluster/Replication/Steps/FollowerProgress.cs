@@ -15,7 +15,9 @@ internal enum FollowerState
     /// <summary>The leader backs off after a failure.</summary>
     Paused = 3,
 
-    /// <summary>Replication has stopped permanently: the follower is fenced or inconsistent.</summary>
+    /// <summary>
+    /// Replication has stopped permanently: the follower rejects this leader, or reported more records than the leader has.
+    /// </summary>
     Stopped = 4,
 }
 
@@ -73,10 +75,12 @@ internal sealed class FollowerProgress(NodeId node, Offset start)
         _ => null,
     };
 
-    /// <summary>Starts streaming without a probe, because a new segment is empty on all replicas.</summary>
+    /// <summary>
+    /// Starts sending records without first requesting the follower's log end offset, because a new segment is empty on all replicas.
+    /// </summary>
     public void BeginStreaming() => State = FollowerState.Streaming;
 
-    /// <summary>Starts probing for the follower's log end.</summary>
+    /// <summary>Switches to requesting the follower's log end offset with an empty message, before sending more records.</summary>
     public void Probe() => Restart(Durable, FollowerState.Probing);
 
     /// <summary>Discards the in-flight messages after a disconnect.</summary>
@@ -88,7 +92,7 @@ internal sealed class FollowerProgress(NodeId node, Offset start)
     /// </summary>
     public void MoveTo(Offset next) => Restart(next, FollowerState.Streaming);
 
-    /// <summary>Backs off exponentially.</summary>
+    /// <summary>Pauses replication to this follower, with exponential backoff.</summary>
     public void Pause(TimeSpan now)
     {
         Restart(Durable, FollowerState.Paused);

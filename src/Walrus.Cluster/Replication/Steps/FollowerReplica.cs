@@ -23,8 +23,8 @@ internal readonly record struct LeaderMessage(
     NodeIncarnation From, SegmentEpoch Epoch, long Attempt, Offset Base, Offset Next, Offset Committed);
 
 /// <summary>
-/// The follower's replication state machine. Accepts the leader's batches in order until fenced, and reports its log end. The initial range
-/// up to <paramref name="end"/> must be durable. No I/O; not thread-safe.
+/// The follower's replication state machine. Accepts the leader's batches in order until a failover fences it, and reports its log end. The
+/// existing records, up to <paramref name="end"/>, must already be durable. No I/O; not thread-safe.
 /// </summary>
 internal sealed class FollowerReplica(NodeIncarnation leader, SegmentEpoch epoch, Offset start, Offset end)
 {
@@ -86,7 +86,8 @@ internal sealed class FollowerReplica(NodeIncarnation leader, SegmentEpoch epoch
 
         if (message.Next == message.Base && message.Base == Expected && message.Attempt <= _attempt)
         {
-            // A high watermark update needs no response. It is not a probe, because a probe has a new attempt number.
+            // This empty message only updates the high watermark, so it needs no response. An empty message that requests the follower's
+            // log end offset would have a new attempt number.
             return TakeOutcome.Drop;
         }
 
@@ -106,7 +107,7 @@ internal sealed class FollowerReplica(NodeIncarnation leader, SegmentEpoch epoch
         return TakeOutcome.Append;
     }
 
-    /// <summary>The entries up to <paramref name="end"/> are durable.</summary>
+    /// <summary>Records a successful local write: the records up to <paramref name="end"/> are now durable.</summary>
     public void Stored(Offset end)
     {
         _inFlight--;
@@ -122,7 +123,8 @@ internal sealed class FollowerReplica(NodeIncarnation leader, SegmentEpoch epoch
     }
 
     /// <summary>
-    /// Records a failed write. Later writes fail too, so the leader's messages are dropped until all in-flight writes have completed.
+    /// Records a failed local write. The other writes in flight will fail too, so the leader's messages are dropped until those writes have
+    /// completed.
     /// </summary>
     public void Failed()
     {

@@ -1,6 +1,8 @@
 namespace Walrus.Cluster.Replication;
 
-/// <summary>The next message for a follower. An empty message is a probe or a high watermark update.</summary>
+/// <summary>
+/// The next message for a follower. An empty message either requests the follower's log end offset or updates its high watermark.
+/// </summary>
 internal readonly record struct SendPlan(long Attempt, Offset From, bool IsEmpty, Offset Committed);
 
 internal enum FollowerResponseOutcome
@@ -165,7 +167,7 @@ internal sealed class LeaderReplica(NodeId own, ReplicaSet replicas, Offset star
             return false;
         }
 
-        Written = Offset.Max(Written, next); // The read may be ahead of the last Grow call.
+        Written = Offset.Max(Written, next); // Records may have been read from the log before Grow was called with the new log end.
         progress.Sent(next, bytes, plan.Committed, now);
         return true;
     }
@@ -173,7 +175,9 @@ internal sealed class LeaderReplica(NodeId own, ReplicaSet replicas, Offset star
     /// <summary>Backs off after the follower's missing records could not be read.</summary>
     public void Pause(int follower, TimeSpan now) => Followers[follower].Pause(now);
 
-    /// <summary>Probes the followers whose backoff or response timeout has expired. Returns true if there were any.</summary>
+    /// <summary>
+    /// Requests the log end offset again from each follower whose backoff or response timeout has expired. Returns true if there were any.
+    /// </summary>
     public bool Tick(TimeSpan now)
     {
         bool any = false;
@@ -211,7 +215,7 @@ internal sealed class LeaderReplica(NodeId own, ReplicaSet replicas, Offset star
 
     private bool Commit()
     {
-        // The high watermark is the AckQuorum-th highest durable end.
+        // The high watermark is the highest offset that a majority of the replicas has stored durably.
         Span<long> ends = stackalloc long[Limits.ReplicationFactorMax];
         ends[0] = Durable.Value;
         int count = 1;
