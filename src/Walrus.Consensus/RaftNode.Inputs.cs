@@ -1,6 +1,6 @@
 namespace Walrus.Consensus;
 
-/// <content>Ticks, proposals, reads and reports.</content>
+/// <content>Handles clock ticks, proposals, reads, and reports of snapshot installs and unreachable nodes.</content>
 public sealed partial class RaftNode
 {
     /// <summary>Advances the logical clock. Irregular ticks affect election timing, but never safety.</summary>
@@ -41,7 +41,8 @@ public sealed partial class RaftNode
     }
 
     /// <summary>
-    /// Proposes a command. Leader only; the host handles forwarding. The caller must not modify <paramref name="data"/> afterwards.
+    /// Proposes a command. Only the leader accepts proposals, so the caller must forward them there. The caller must not modify
+    /// <paramref name="data"/> afterwards.
     /// </summary>
     public ProposalResult Propose(ReadOnlyMemory<byte> data)
     {
@@ -66,7 +67,7 @@ public sealed partial class RaftNode
     }
 
     /// <summary>
-    /// Transfers leadership to <paramref name="to"/> (thesis 3.10). Proposals are rejected as busy for up to one election timeout.
+    /// Transfers leadership to <paramref name="to"/> (Raft thesis 3.10). Proposals are rejected as busy for up to one election timeout.
     /// </summary>
     public TransferOutcome TransferLeadership(NodeId to)
     {
@@ -87,7 +88,7 @@ public sealed partial class RaftNode
         return outcome;
     }
 
-    /// <summary>Starts a linearizable read (thesis 6.4). Leader only. The result appears in <see cref="Ready.Reads"/>.</summary>
+    /// <summary>Starts a linearizable read (Raft thesis 6.4). Leader only. The result appears in <see cref="Ready.Reads"/>.</summary>
     public ReadOutcome ReadIndex(ReadRequest request)
     {
         Enter();
@@ -148,8 +149,8 @@ public sealed partial class RaftNode
     }
 
     /// <summary>
-    /// Whether a learner lags too far to be promoted to voter. A learner with no acknowledged entry always does, because data loss may have
-    /// barred it from voting.
+    /// True if a learner lags too far to be promoted to voter. A learner that has acknowledged no entry always counts as lagging, because
+    /// it may have lost data and been barred from voting.
     /// </summary>
     private bool IsBehind(LogIndex matched) => matched == LogIndex.Zero || Last.Index - matched > Limits.PromotionLagEntriesMax;
 

@@ -1,6 +1,6 @@
 namespace Walrus.Consensus;
 
-/// <content>Messages, and the changes of role that they lead to.</content>
+/// <content>Handles inbound messages and the role changes that they cause.</content>
 public sealed partial class RaftNode
 {
     /// <summary>Processes an inbound message. An invalid message yields an outcome, never an exception.</summary>
@@ -17,7 +17,7 @@ public sealed partial class RaftNode
         return outcome;
     }
 
-    /// <summary>Adopts a newer term and rejects messages of older terms (paper, section 5.1).</summary>
+    /// <summary>Adopts a newer term and rejects messages of older terms (Raft paper, section 5.1).</summary>
     private StepOutcome CheckTerm(Message message)
     {
         if (message is VoteRequest request && message.Term >= Term && _voting.Ignores(request))

@@ -72,7 +72,7 @@ public sealed partial class RaftNode
 
     /// <summary>
     /// Divides outgoing messages into those that may be sent before the disk flush and those that must wait. Once its term and vote are
-    /// durable, a leader may replicate in parallel with its own disk write (thesis 10.2.1).
+    /// durable, a leader may replicate in parallel with its own disk write (Raft thesis 10.2.1).
     /// </summary>
     private void FillMessages()
     {

@@ -29,7 +29,8 @@ public sealed partial class RaftNode
         options.Check();
         RaftLog raftLog = LogRecovery.Open(log, restored);
 
-        // A crash can persist entries but not their term. No vote was sent in that term, so the node starts in it without a vote.
+        // A crash can leave entries on disk whose term is newer than the stored term. This node cannot have sent a vote in the newer term,
+        // so it starts in that term with no vote cast.
         HardState hard = restored.HardState;
         bool isBehindLog = raftLog.Last.Term > hard.Term;
         TermAndRole standing = isBehindLog
@@ -85,8 +86,9 @@ public sealed partial class RaftNode
         _leadership?.Table.Find(node) is { } progress ? (progress.State, progress.Matched) : null;
 
     /// <summary>
-    /// Compacts the in-memory log up to <paramref name="through"/>. The host may delete the entries only if this returns true: they must be
-    /// applied, durable, and covered by a snapshot that has members and fits <see cref="Limits.SnapshotBytesMax"/>.
+    /// Compacts the in-memory log up to <paramref name="through"/>. The caller may delete those entries from disk only if this returns
+    /// true. That requires them to be applied, durable and covered by a snapshot. The snapshot must have voters and fit
+    /// <see cref="Limits.SnapshotBytesMax"/>.
     /// </summary>
     public bool Compact(LogIndex through)
     {

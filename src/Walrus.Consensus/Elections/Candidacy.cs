@@ -12,7 +12,7 @@ internal enum ElectionState
     Lost = 2,
 }
 
-/// <summary>The candidate's side of an election: pre-vote (thesis 9.6), then the vote (paper, section 5.2).</summary>
+/// <summary>The candidate's side of an election: pre-vote (Raft thesis 9.6), then the vote (Raft paper, section 5.2).</summary>
 internal sealed class Candidacy(NodeContext parts)
 {
     private readonly Dictionary<NodeId, bool> _votes = []; // Only the first response of each node counts.
@@ -25,7 +25,9 @@ internal sealed class Candidacy(NodeContext parts)
         return Ask(parts.TermAndRole.Term.Next, isPreVote: true);
     }
 
-    /// <summary>Increments the term and requests votes. <paramref name="isTransfer"/> marks a leadership transfer.</summary>
+    /// <summary>
+    /// Increments the term and requests votes. <paramref name="isTransfer"/> is true if a leadership transfer triggered the election.
+    /// </summary>
     public ElectionState BecomeCandidate(bool isTransfer)
     {
         _isTransfer = isTransfer;

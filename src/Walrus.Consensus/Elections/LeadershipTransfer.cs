@@ -1,6 +1,8 @@
 namespace Walrus.Consensus;
 
-/// <summary>Tracks a leadership transfer (thesis 3.10). The leader rejects proposals until the transfer completes or times out.</summary>
+/// <summary>
+/// Tracks a leadership transfer (Raft thesis 3.10). The leader rejects proposals until the transfer completes or times out.
+/// </summary>
 internal sealed class LeadershipTransfer
 {
     private bool _isTold;
@@ -19,7 +21,10 @@ internal sealed class LeadershipTransfer
         _ticks = 0;
     }
 
-    /// <summary>Returns true once, when the target has caught up with the leader's log.</summary>
+    /// <summary>
+    /// Returns true if <paramref name="node"/> is the transfer target and has caught up with the leader's log. Returns true only once per
+    /// transfer.
+    /// </summary>
     public bool IsReady(NodeId node, LogIndex matched, LogIndex last)
     {
         bool isReady = node == To && !_isTold && matched == last;

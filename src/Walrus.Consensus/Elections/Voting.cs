@@ -1,14 +1,14 @@
 namespace Walrus.Consensus;
 
 /// <summary>
-/// The voter's side of an election. A node responds regardless of its membership, because it may not know yet that it was promoted (thesis
-/// 4.1). The candidate counts only voters.
+/// The voter's side of an election. A node responds regardless of its membership, because it may not know yet that it was promoted (Raft
+/// thesis 4.1). The candidate counts only voters.
 /// </summary>
 internal sealed class Voting(NodeContext parts)
 {
     /// <summary>
-    /// Whether to ignore a vote request: this node may not vote, or the leader is alive and the request is not part of a leadership
-    /// transfer.
+    /// True if a vote request must be ignored. That is the case if this node may not vote, or if the current leader is alive and the
+    /// request is not part of a leadership transfer.
     /// </summary>
     public bool Ignores(VoteRequest request) => !parts.Options.MayVote || (parts.TermAndRole.HasLiveLeader && !request.IsTransfer);
 

@@ -1,6 +1,6 @@
 namespace Walrus.Consensus;
 
-/// <summary>Raft's persistent state other than the log (paper, figure 2).</summary>
+/// <summary>Raft's persistent state other than the log (Raft paper, figure 2).</summary>
 /// <param name="Term">The current term.</param>
 /// <param name="Vote">The vote cast in that term.</param>
 /// <param name="Committed">

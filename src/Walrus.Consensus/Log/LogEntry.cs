@@ -6,15 +6,15 @@ public enum EntryKind
     /// <summary>A state machine command, opaque to Raft.</summary>
     Command = 0,
 
-    /// <summary>The empty entry that a leader appends at the start of its term (paper, section 8).</summary>
+    /// <summary>The empty entry that a leader appends at the start of its term (Raft paper, section 8).</summary>
     NoOp = 1,
 
-    /// <summary>A membership, encoded by <see cref="MembershipCodec"/>. Takes effect when appended (thesis 4.1).</summary>
+    /// <summary>A membership, encoded by <see cref="MembershipCodec"/>. Takes effect when appended (Raft thesis 4.1).</summary>
     Membership = 2,
 
     /// <summary>
-    /// A command that older builds must not skip. Builds up to commit 5ac2a0a reject this entry kind, so they stop replicating here instead
-    /// of diverging.
+    /// A command that older Walrus versions must not skip. Version 0.1.0 (format level 0) rejects this entry kind, so it stops replicating
+    /// at this entry instead of diverging.
     /// </summary>
     Barrier = 3,
 }
@@ -37,12 +37,12 @@ public sealed class LogEntry(LogIndex index, Term term, EntryKind kind, ReadOnly
     /// <summary>The command or the encoded membership; empty for <see cref="EntryKind.NoOp"/>.</summary>
     public ReadOnlyMemory<byte> Data => data;
 
-    /// <summary>Index and term.</summary>
+    /// <summary>The entry's index and term.</summary>
     public LogPosition Position => new(index, term);
 
     /// <summary>The size counted against byte limits: the payload plus <see cref="Limits.LogEntryOverheadBytes"/>.</summary>
     public int Bytes => data.Length + Limits.LogEntryOverheadBytes;
 
-    /// <summary>Position and kind, without the payload.</summary>
+    /// <summary>Formats the entry's position, kind and size, without its payload.</summary>
     public override string ToString() => $"{Position} {Kind} {data.Length} B";
 }

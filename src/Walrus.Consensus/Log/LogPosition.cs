@@ -1,7 +1,7 @@
 namespace Walrus.Consensus;
 
 /// <summary>
-/// The index and term of an entry. Two logs that contain the same position are identical up to it (paper, section 5.3, Log Matching).
+/// The index and term of an entry. Two logs that contain the same position are identical up to it (Raft paper, section 5.3, Log Matching).
 /// </summary>
 public readonly record struct LogPosition(LogIndex Index, Term Term)
 {

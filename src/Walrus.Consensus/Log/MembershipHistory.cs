@@ -1,8 +1,8 @@
 namespace Walrus.Consensus;
 
 /// <summary>
-/// The memberships in the log, by index. The latest takes effect when appended, even if uncommitted (thesis 4.1). Truncating it restores
-/// the previous membership.
+/// The cluster memberships in the Raft log, by index. The latest takes effect when appended, even if uncommitted (Raft thesis 4.1). If its
+/// entry is truncated, the previous membership applies again.
 /// </summary>
 internal sealed class MembershipHistory
 {
@@ -35,7 +35,7 @@ internal sealed class MembershipHistory
         _known.RemoveRange(kept, _known.Count - kept);
     }
 
-    /// <summary>Forgets memberships before <paramref name="through"/>.</summary>
+    /// <summary>Discards the memberships that were superseded at or before index <paramref name="through"/>.</summary>
     public void Compact(LogIndex through) => _known.RemoveRange(0, Find(through));
 
     /// <summary>Returns the membership in effect at <paramref name="index"/>.</summary>

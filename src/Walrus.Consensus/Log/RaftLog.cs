@@ -53,7 +53,7 @@ internal sealed class RaftLog(ILogReader reader, TermRuns terms, MembershipHisto
         }
     }
 
-    /// <summary>Drops the entries from <paramref name="first"/> on. None of them is committed.</summary>
+    /// <summary>Removes the entries at and after <paramref name="first"/>, which must all be uncommitted.</summary>
     public void Truncate(LogIndex first, bool rollsBackMembership)
     {
         Invariant.Holds(first > Committed, "a committed entry must never be truncated");
@@ -82,14 +82,16 @@ internal sealed class RaftLog(ILogReader reader, TermRuns terms, MembershipHisto
     /// <inheritdoc cref="UnstableTail.Persisted"/>
     public void Persisted(LogPosition written) => _tail.Persisted(written);
 
-    /// <summary>Records that the host discards the entries up to <paramref name="through"/>.</summary>
+    /// <summary>
+    /// Discards the term and membership information for the entries up to <paramref name="through"/>, which are being compacted.
+    /// </summary>
     public void Compact(LogIndex through)
     {
         terms.Compact(through);
         Memberships.Compact(through);
     }
 
-    /// <summary>Replaces the whole log with a snapshot (paper, section 7).</summary>
+    /// <summary>Replaces the whole log with a snapshot (Raft paper, section 7).</summary>
     public void Install(Snapshot snapshot)
     {
         LogIndex index = snapshot.Position.Index;

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Walrus.Consensus;
 
-/// <summary>A Raft term (paper, section 5.1). Each term has at most one leader.</summary>
+/// <summary>A Raft term (Raft paper, section 5.1). Each term has at most one leader.</summary>
 public readonly record struct Term(long Value) : IComparable<Term>
 {
     /// <summary>The term before the first election.</summary>

@@ -1,7 +1,7 @@
 namespace Walrus.Consensus;
 
 /// <summary>
-/// A run-length encoded, in-memory index of the log's terms. Conflict search skips whole terms without reading entries (paper, section
+/// A run-length encoded, in-memory index of the log's terms. Conflict search skips whole terms without reading entries (Raft paper, section
 /// 5.3).
 /// </summary>
 internal sealed class TermRuns
@@ -66,8 +66,8 @@ internal sealed class TermRuns
 
     /// <summary>
     /// Returns the last position at or before <paramref name="index"/> whose term is at most <paramref name="term"/>, or
-    /// <see cref="LogPosition.Zero"/> if it was compacted. This skips entries that cannot match another node's log, given that log's term
-    /// at <paramref name="index"/>.
+    /// <see cref="LogPosition.Zero"/> if that position was compacted. If another node's log has <paramref name="term"/> at
+    /// <paramref name="index"/>, no entry between the result and that index can match the other log.
     /// </summary>
     public LogPosition LastAtMost(LogIndex index, Term term)
     {

@@ -20,7 +20,9 @@ internal sealed class UnstableTail(LogIndex stable)
 
     public void Add(LogEntry entry) => _entries.Add(entry);
 
-    /// <summary>Forgets everything from <paramref name="first"/> on, durable or not.</summary>
+    /// <summary>
+    /// Discards the entries at and after <paramref name="first"/>. Durable entries in that range stop counting as stable.
+    /// </summary>
     public void Truncate(LogIndex first)
     {
         Stable = LogIndex.Min(Stable, first.Previous);

@@ -3,8 +3,8 @@ using System.Collections.Immutable;
 namespace Walrus.Consensus;
 
 /// <summary>
-/// The members of the cluster: voters, whose majority elects and commits, and learners, which receive the log and count in no quorum
-/// (thesis 4.2.1). Immutable; sorted; no node is both.
+/// The members of the cluster: voters, whose majority elects and commits, and learners, which receive the log and count in no quorum (Raft
+/// thesis 4.2.1). Immutable; sorted; no node is both.
 /// </summary>
 public sealed class MemberSet : IEquatable<MemberSet>
 {

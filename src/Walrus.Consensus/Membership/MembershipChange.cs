@@ -19,13 +19,13 @@ public enum MembershipChangeKind
 }
 
 /// <summary>
-/// A single-server membership change (thesis 4.1). The old and new majorities always overlap, so joint consensus is not needed.
+/// A single-server membership change (Raft thesis 4.1). The old and new majorities always overlap, so joint consensus is not needed.
 /// </summary>
 public readonly record struct MembershipChange(MembershipChangeKind Kind, NodeId Node)
 {
     /// <summary>
-    /// Returns the resulting membership. Returns null if the change does not fit the node's role, removes the last voter, or exceeds a
-    /// limit.
+    /// Returns the membership after this change. Returns null if the change is invalid for the node's current role, removes the last voter,
+    /// or exceeds a limit.
     /// </summary>
     public MemberSet? ApplyTo(MemberSet members)
     {

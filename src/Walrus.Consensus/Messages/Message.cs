@@ -7,8 +7,8 @@ namespace Walrus.Consensus;
 public abstract record Message(NodeId From, NodeId To, Term Term);
 
 /// <summary>
-/// RequestVote (paper, section 5.2) or PreVote (thesis 9.6). <paramref name="Last"/> is the candidate's last log position.
-/// <paramref name="IsTransfer"/> marks a leadership transfer, which voters honour even while the leader is alive (thesis 4.2.3).
+/// RequestVote (Raft paper, section 5.2) or PreVote (Raft thesis 9.6). <paramref name="Last"/> is the candidate's last log position.
+/// <paramref name="IsTransfer"/> marks a leadership transfer, which voters honour even while the leader is alive (Raft thesis 4.2.3).
 /// </summary>
 public sealed record VoteRequest(NodeId From, NodeId To, Term Term, LogPosition Last, bool IsPreVote, bool IsTransfer)
     : Message(From, To, Term);
@@ -20,8 +20,8 @@ public sealed record VoteRequest(NodeId From, NodeId To, Term Term, LogPosition 
 public sealed record VoteReply(NodeId From, NodeId To, Term Term, bool IsPreVote, bool IsGranted) : Message(From, To, Term);
 
 /// <summary>
-/// AppendEntries (paper, section 5.3). <paramref name="Previous"/> is the position before the first entry. <paramref name="Entries"/> is
-/// empty in a probe or a commit index update.
+/// AppendEntries (Raft paper, section 5.3). <paramref name="Previous"/> is the position before the first entry. <paramref name="Entries"/>
+/// is empty in a probe or a commit index update.
 /// </summary>
 public sealed record AppendRequest(
     NodeId From, NodeId To, Term Term, LogPosition Previous, IReadOnlyList<LogEntry> Entries, LogIndex Committed)
@@ -32,15 +32,15 @@ public sealed record AppendRequest(
 /// rejection, it is the index that did not match, and <paramref name="Hint"/> is the last position that could match.
 /// </summary>
 /// <remarks>
-/// A rejection with index 0 comes from a node in a newer term, or from a node that may not vote. The latter reports in the hint how far it
-/// has received the log.
+/// A rejection with index 0 comes from a node in a newer term, or from a node that may not vote. A node that may not vote uses
+/// <paramref name="Hint"/> to report how far it has received the log.
 /// </remarks>
 public sealed record AppendReply(NodeId From, NodeId To, Term Term, LogIndex Index, bool IsRejected, LogPosition Hint)
     : Message(From, To, Term);
 
 /// <summary>
-/// Maintains leadership and confirms it for the ReadIndex round <paramref name="Round"/> (thesis 6.4). <paramref name="Committed"/> never
-/// exceeds the receiver's match index.
+/// Maintains leadership and confirms it for the ReadIndex round <paramref name="Round"/> (Raft thesis 6.4). <paramref name="Committed"/>
+/// never exceeds the receiver's match index.
 /// </summary>
 public sealed record Heartbeat(NodeId From, NodeId To, Term Term, LogIndex Committed, long Round) : Message(From, To, Term);
 
@@ -50,8 +50,8 @@ public sealed record Heartbeat(NodeId From, NodeId To, Term Term, LogIndex Commi
 public sealed record HeartbeatReply(NodeId From, NodeId To, Term Term, long Round) : Message(From, To, Term);
 
 /// <summary>
-/// One chunk of InstallSnapshot (paper, section 7). <paramref name="Position"/> is the byte offset of <paramref name="Data"/> within the
-/// snapshot.
+/// One chunk of InstallSnapshot (Raft paper, section 7). <paramref name="Position"/> is the byte offset of <paramref name="Data"/> within
+/// the snapshot.
 /// </summary>
 public sealed record SnapshotChunk(NodeId From, NodeId To, Term Term, Snapshot Snapshot, long Position, ReadOnlyMemory<byte> Data)
     : Message(From, To, Term);
@@ -62,5 +62,5 @@ public sealed record SnapshotChunk(NodeId From, NodeId To, Term Term, Snapshot S
 /// </summary>
 public sealed record SnapshotReply(NodeId From, NodeId To, Term Term, LogPosition Snapshot, long Next) : Message(From, To, Term);
 
-/// <summary>Makes the target of a leadership transfer start an election immediately (thesis 3.10).</summary>
+/// <summary>Makes the target of a leadership transfer start an election immediately (Raft thesis 3.10).</summary>
 public sealed record TimeoutNow(NodeId From, NodeId To, Term Term) : Message(From, To, Term);

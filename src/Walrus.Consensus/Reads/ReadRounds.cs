@@ -1,8 +1,8 @@
 namespace Walrus.Consensus;
 
 /// <summary>
-/// Implements ReadIndex (thesis 6.4). A read records the commit index and waits until a majority acknowledges a later heartbeat. All reads
-/// between two <see cref="Ready"/> batches share one heartbeat round.
+/// Implements ReadIndex (Raft thesis 6.4). A read records the commit index and waits until a majority acknowledges a later heartbeat. All
+/// reads between two <see cref="Ready"/> batches share one heartbeat round.
 /// </summary>
 internal sealed class ReadRounds(SafetyRules rules)
 {

@@ -1,6 +1,6 @@
 namespace Walrus.Consensus;
 
-/// <summary>The follower's side of log replication (paper, section 5.3). The caller has already checked the term.</summary>
+/// <summary>The follower's side of log replication (Raft paper, section 5.3). The caller has already checked the term.</summary>
 internal sealed class AppendHandler(NodeContext parts)
 {
     /// <summary>Appends the leader's entries and queues the response.</summary>
@@ -9,7 +9,8 @@ internal sealed class AppendHandler(NodeContext parts)
         RaftLog log = parts.Log;
         if (request.Previous.Index < log.Committed)
         {
-            // The request is stale. Committed entries always match the leader's, so point the leader at the commit index.
+            // The request starts below this node's commit index. Committed entries always match the leader's, so acknowledge the commit
+            // index, and the leader continues from there.
             parts.Acknowledge(request.From, log.Committed);
             return StepOutcome.Taken;
         }
@@ -35,7 +36,7 @@ internal sealed class AppendHandler(NodeContext parts)
         LogIndex matched = request.Previous.Index + request.Entries.Count;
         log.Commit(LogIndex.Min(request.Committed, matched));
 
-        // Acknowledge only the verified prefix. Later entries may come from an earlier leader.
+        // Acknowledge only the entries that this request proved to match. Any later entries in the log may come from an earlier leader.
         parts.Acknowledge(request.From, matched);
         return StepOutcome.Taken;
     }

@@ -10,8 +10,8 @@ internal sealed class Leadership
     private bool _isHeartbeatDue;
 
     /// <summary>
-    /// Appends a no-op entry, so that entries of earlier terms can commit (paper, sections 8 and 5.4.2). A cluster's first leader appends
-    /// the initial membership instead, so that every log starts with one.
+    /// Appends a no-op entry, so that entries of earlier terms can commit (Raft paper, sections 8 and 5.4.2). A cluster's first leader
+    /// appends the initial membership instead, so that every log starts with one.
     /// </summary>
     public Leadership(NodeContext parts)
     {
@@ -89,7 +89,7 @@ internal sealed class Leadership
         }
     }
 
-    /// <summary>Advances the commit index to the highest entry replicated on a majority (paper, sections 5.3 and 5.4.2).</summary>
+    /// <summary>Advances the commit index to the highest entry replicated on a majority (Raft paper, sections 5.3 and 5.4.2).</summary>
     public void AdvanceCommit()
     {
         RaftLog log = _parts.Log;
@@ -128,8 +128,8 @@ internal sealed class Leadership
     }
 
     /// <summary>
-    /// CheckQuorum (thesis 6.2): true if a majority responded since the last check. A partitioned leader steps down, so that clients find
-    /// the new leader.
+    /// CheckQuorum (Raft thesis 6.2): true if a majority responded since the last check. A partitioned leader steps down, so that clients
+    /// find the new leader.
     /// </summary>
     public bool TakeQuorumCheck()
     {

@@ -1,7 +1,7 @@
 namespace Walrus.Consensus;
 
 /// <summary>
-/// The leader's replication state for one follower (nextIndex and matchIndex in the paper). Matched is always less than Next.
+/// The leader's replication state for one follower (nextIndex and matchIndex in the Raft paper). Matched is always less than Next.
 /// </summary>
 internal sealed class Progress(NodeId id, LogIndex next, RaftOptions options)
 {
@@ -77,8 +77,8 @@ internal sealed class Progress(NodeId id, LogIndex next, RaftOptions options)
     }
 
     /// <summary>
-    /// Records progress of a follower that may not vote. Advances <see cref="Next"/> but not <see cref="Matched"/>, so it never counts
-    /// towards a commit.
+    /// Records how far a follower that may not vote has received the log. Advances <see cref="Next"/> but not <see cref="Matched"/>, so
+    /// that this follower never counts towards a commit.
     /// </summary>
     public void Received(LogIndex index, LogIndex logBase)
     {
@@ -95,8 +95,8 @@ internal sealed class Progress(NodeId id, LogIndex next, RaftOptions options)
     }
 
     /// <summary>
-    /// Backs up after a rejected append, and ignores stale rejections. A follower that rejects entries it once acknowledged has lost data:
-    /// it is probed once per heartbeat and makes no progress until it is removed and re-added.
+    /// Lowers <see cref="Next"/> after a rejected AppendEntries request, and ignores stale rejections. A follower that rejects entries that
+    /// it once acknowledged has lost data. It is probed once per heartbeat and makes no progress until it is removed and added again.
     /// </summary>
     public void Rejected(LogIndex rejected, LogIndex candidate)
     {

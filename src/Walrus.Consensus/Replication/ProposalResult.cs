@@ -16,7 +16,7 @@ public enum ProposalOutcome
     TooLarge = 3,
 
     /// <summary>
-    /// Another membership change is uncommitted, or this leader has not committed in its term yet. Nothing was done; try again later.
+    /// Rejected: another membership change is uncommitted, or this leader has not committed an entry in its term yet. Retry later.
     /// </summary>
     ChangePending = 4,
 
@@ -24,8 +24,8 @@ public enum ProposalOutcome
     Invalid = 5,
 
     /// <summary>
-    /// The learner lacks more than <see cref="Limits.PromotionLagEntriesMax"/> entries, or has acknowledged none yet. Nothing was done; try
-    /// again later.
+    /// Rejected: the learner to promote lacks more than <see cref="Limits.PromotionLagEntriesMax"/> entries, or has acknowledged none yet.
+    /// Retry later.
     /// </summary>
     NotCaughtUp = 6,
 }

@@ -1,7 +1,7 @@
 namespace Walrus.Consensus;
 
 /// <summary>
-/// The follower's side of InstallSnapshot (paper, section 7). Chunks are stored in order. After the last chunk, the log and the state
+/// The follower's side of InstallSnapshot (Raft paper, section 7). Chunks are stored in order. After the last chunk, the log and the state
 /// machine are frozen until the host reports the install.
 /// </summary>
 internal sealed class SnapshotReceiver(NodeContext parts)
@@ -25,7 +25,7 @@ internal sealed class SnapshotReceiver(NodeContext parts)
         Snapshot snapshot = chunk.Snapshot;
         if (!parts.Rules.IsNews(snapshot, parts.Log.Committed) || parts.Log.Holds(snapshot.Position))
         {
-            // The log already covers this snapshot, which only proves that its position is committed.
+            // The log already includes everything in this snapshot, so skip the install and only advance the commit index.
             parts.Log.Commit(snapshot.Position.Index);
             AnswerInstalled(chunk.From);
             return StepOutcome.Taken;

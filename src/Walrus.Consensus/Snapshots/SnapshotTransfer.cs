@@ -8,7 +8,8 @@ namespace Walrus.Consensus;
 internal sealed class SnapshotTransfer(Snapshot snapshot)
 {
     /// <summary>
-    /// The largest timeout multiplier. It suits links down to 32 KB/s, and still retransmits a lost chunk within seconds.
+    /// The largest multiplier of the retransmission timeout. It is high enough for links as slow as 32 KB/s, and low enough that a lost
+    /// chunk is retransmitted within seconds.
     /// </summary>
     private const int TimeoutFactorMax = 16;
 
@@ -49,7 +50,9 @@ internal sealed class SnapshotTransfer(Snapshot snapshot)
         IsWaiting = false;
     }
 
-    /// <summary>Resets the backoff, because the chunk was lost and not just slow.</summary>
+    /// <summary>
+    /// Resets the retransmission backoff. Called when a chunk is known to be lost, so that the delay does not indicate a slow link.
+    /// </summary>
     public void Lost() => _timeoutFactor = 1;
 
     /// <summary>Schedules a retransmission, and doubles the timeout, when the in-flight chunk times out.</summary>

@@ -11,8 +11,8 @@ internal sealed record NodeContext(RaftOptions Options, SafetyRules Rules, TermA
     public MemberSet Members => Log.Memberships.Current;
 
     /// <summary>
-    /// True if this node may campaign: it is a voter, or its demotion is not committed yet (thesis 4.2.2). In the second case it may have
-    /// the longest log, so that no other node can win.
+    /// True if this node may start an election: it is a voter, or its removal from the voters is not committed yet (Raft thesis 4.2.2). The
+    /// second case is needed because this node may have the longest log, in which case no other node could win.
     /// </summary>
     public bool IsElectable => Options.MayVote && (IsVoterIn(Members) || IsVoterIn(Log.Memberships.At(Log.Committed)));
 

@@ -44,7 +44,7 @@ public sealed class Ready
     /// <summary>The results of finished ReadIndex requests.</summary>
     public IReadOnlyList<ReadResult> Reads => ReadList;
 
-    /// <summary>Role and leader; null when unchanged since the last <see cref="Ready"/>.</summary>
+    /// <summary>The node's role and known leader, or null if neither has changed since the last <see cref="Ready"/>.</summary>
     public SoftState? SoftState { get; internal set; }
 
     internal List<Message> EarlyMessageList { get; } = [];

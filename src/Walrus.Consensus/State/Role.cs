@@ -6,7 +6,7 @@ public enum Role
     /// <summary>Waits for a leader's messages.</summary>
     Follower = 0,
 
-    /// <summary>Runs a pre-vote before incrementing the term (thesis 9.6).</summary>
+    /// <summary>Runs a pre-vote before incrementing the term (Raft thesis 9.6).</summary>
     PreCandidate = 1,
 
     /// <summary>Requests votes.</summary>

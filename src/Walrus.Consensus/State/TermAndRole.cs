@@ -13,12 +13,12 @@ internal sealed class TermAndRole(RaftOptions options, SafetyRules rules, Electi
 
     public NodeId Leader { get; private set; }
 
-    /// <summary>Ticks since the leader was last heard of, or since the role began.</summary>
+    /// <summary>The ticks since the last message from the leader, or since this node entered its current role.</summary>
     public int ElectionTicksElapsed { get; private set; }
 
     /// <summary>
-    /// True if the leader was heard from within the election timeout. Vote requests are then ignored, so that a partitioned or removed node
-    /// cannot disrupt the cluster (thesis 4.2.3).
+    /// True if a message from the leader arrived within the election timeout. Vote requests are then ignored, so that a partitioned or
+    /// removed node cannot disrupt the cluster (Raft thesis 4.2.3).
     /// </summary>
     public bool HasLiveLeader => !Leader.IsNone && ElectionTicksElapsed < options.ElectionTicks;
 

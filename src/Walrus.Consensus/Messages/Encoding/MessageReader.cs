@@ -73,7 +73,7 @@ public static class MessageReader
         LogIndex committed = reader.Index();
         int count = reader.Int32();
 
-        // Every entry needs at least a header, which limits the count before anything is allocated.
+        // Reject a count for which the remaining bytes could not even hold the entry headers, before allocating anything.
         bool isPossible = count is >= 0 and <= Limits.AppendEntriesMax && count * MessageFormat.EntryHeaderBytes <= reader.Remaining
             && previous.Index.Value is >= 0 and <= Limits.LogPositionMax;
         if (reader.IsFailed || !isPossible)
