@@ -4,15 +4,17 @@ using Walrus.Peers;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Provides the cluster time: the latest time that the clocks of a majority of the nodes have reached. A segment without replicas expires
-/// by this time, so one wrong clock cannot expire it. Requires format level 2.
+/// Provides the cluster time: the latest time that a majority of the nodes' clocks have reached. Retention uses it for segments that exist
+/// only in the object store, so that one node's wrong clock cannot expire them early. Requires format level 2.
 /// </summary>
 internal sealed class ClusterClock(IClusterView view, INodeRpcClient calls, Func<bool> doubtsClock, TimeProvider time) : IPeerRequestHandler
 {
     private static readonly MessageKind Kind = new(2);
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
 
-    /// <summary>This node's time in Unix milliseconds. A node that distrusts its clock reports 0, which expires nothing.</summary>
+    /// <summary>
+    /// This node's time in Unix milliseconds, or 0 if its clock may be wrong. A time of 0 cannot make any segment expire.
+    /// </summary>
     private long Own => doubtsClock() ? 0 : Math.Max(time.GetUtcNow().ToUnixTimeMilliseconds(), 0);
 
     public void RegisterWith(PeerServices services) => services.OnRequest(ClusterChannels.Notices, Kind, this);
@@ -25,7 +27,9 @@ internal sealed class ClusterClock(IClusterView view, INodeRpcClient calls, Func
         return new(PeerReply.Answer(response));
     }
 
-    /// <summary>Returns the cluster time, or null unless a majority of the nodes respond and trust their clocks.</summary>
+    /// <summary>
+    /// Returns the cluster time. Returns null unless a majority of the nodes respond and consider their own clocks reliable.
+    /// </summary>
     public async Task<EntryTimestamp?> ReadAsync(CancellationToken cancellationToken)
     {
         long[] clocks = await Task.WhenAll(view.State.Nodes.Values

@@ -8,8 +8,8 @@ internal static class AppendRejections
         fate is AppendStatus.NotLeader or AppendStatus.RollingOver or AppendStatus.Busy or AppendStatus.Unprepared;
 
     /// <summary>
-    /// Returns false if the append was rejected synchronously. Otherwise the caller must await <paramref name="taken"/> instead of the
-    /// original task. Does not allocate.
+    /// Checks, without waiting or allocating, whether an append was accepted. Returns false if it has already failed with a retriable
+    /// rejection. This can consume the original task, so the caller must await <paramref name="taken"/> instead.
     /// </summary>
     public static bool IsTaken(this ValueTask<AppendOutcome> append, out ValueTask<AppendOutcome> taken, out AppendStatus fate)
     {

@@ -24,7 +24,9 @@ internal sealed class AsyncResetEvent
         }
     }
 
-    /// <summary>Waits for the event. The timeout and the token set it instead of throwing, because long polls often end that way.</summary>
+    /// <summary>
+    /// Waits for the event. A timeout or cancellation sets the event instead of throwing, because both are routine in long polls.
+    /// </summary>
     public async ValueTask WaitAsync(TimeSpan timeout, TimeProvider time, CancellationToken cancellationToken)
     {
         if (WhenSet is { IsCompleted: false } set)

@@ -2,7 +2,9 @@ using Walrus.Peers;
 
 namespace Walrus.Cluster;
 
-/// <summary>All peer channels, in one place to keep their numbers unique. Raft uses channels 1 and 2.</summary>
+/// <summary>
+/// The channels on which nodes exchange messages, declared together to keep their numbers unique. Raft uses channels 1 and 2.
+/// </summary>
 public static class ClusterChannels
 {
     /// <summary>Metadata proposals and read barriers forwarded to the Raft leader.</summary>
@@ -11,7 +13,7 @@ public static class ClusterChannels
     /// <summary>Replication from segment leaders to followers, and the acknowledgements.</summary>
     public static PeerChannel Replication { get; } = new(4, PeerLane.Normal);
 
-    /// <summary>Requests to fence and complete replicas during sealing.</summary>
+    /// <summary>Requests for sealing and repairing segments, for example to fence a replica or to copy missing records to it.</summary>
     public static PeerChannel Sealing { get; } = new(5, PeerLane.Urgent);
 
     /// <summary>Reads from remote replicas.</summary>

@@ -3,7 +3,9 @@ using System.Text.Unicode;
 
 namespace Walrus.Cluster;
 
-/// <summary>Fixed-length fields of peer requests. An out-of-range value marks the reader as failed and reads as zero.</summary>
+/// <summary>
+/// Reads and writes the fixed-length fields of peer requests. Reading an out-of-range value returns zero and marks the reader as failed.
+/// </summary>
 internal static class ClusterFields
 {
     /// <summary>The encoded size of a segment ID.</summary>
@@ -15,7 +17,7 @@ internal static class ClusterFields
         return reader.Checked(value, value <= max);
     }
 
-    /// <summary>Fails the reader unless the next byte equals <paramref name="value"/>.</summary>
+    /// <summary>Reads one byte, and marks the reader as failed unless the byte equals <paramref name="value"/>.</summary>
     public static void Require(this ref SpanReader reader, byte value) => _ = reader.Checked(value, reader.Byte() == value);
 
     public static int Int32(this ref SpanReader reader, int max)

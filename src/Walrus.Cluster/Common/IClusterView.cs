@@ -16,8 +16,8 @@ public interface IClusterView
     bool IsLive(NodeId node);
 
     /// <summary>
-    /// True if the node is reachable and its incarnation (start counter) matches <see cref="State"/>. A restarted node must register first,
-    /// or it would be assigned segments under its old incarnation.
+    /// True if the node is reachable and runs with the incarnation (start counter) that is registered in <see cref="State"/>. A restarted
+    /// node cannot lead until it has registered again, because new segments would be assigned to its old incarnation.
     /// </summary>
     bool CanLead(NodeId node) => IsLive(node);
 

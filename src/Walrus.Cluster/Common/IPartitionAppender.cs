@@ -7,14 +7,14 @@ namespace Walrus.Cluster;
 public interface IPartitionAppender
 {
     /// <summary>
-    /// Appends one record if this node leads the partition, and waits as the topic's <see cref="AckPolicy"/> requires. The record is
-    /// ordered and <paramref name="value"/> is copied before the task is returned. Does not allocate in steady state.
+    /// Appends one record if this node leads the partition, and waits as the topic's <see cref="AckPolicy"/> requires. The record's order
+    /// is fixed, and <paramref name="value"/> is copied, before this method returns. Does not allocate in steady state.
     /// </summary>
     ValueTask<AppendOutcome> AppendAsync(PartitionId partition, in ReadOnlySequence<byte> value);
 
     /// <summary>
-    /// Appends an idempotent producer's batch atomically. A duplicate gets the original's result, once that is acknowledged. The batch must
-    /// be valid; it is ordered and copied before the task is returned.
+    /// Appends an idempotent producer's batch atomically. The batch must be valid. A duplicate waits for the original's acknowledgement and
+    /// gets the same result. The batch's order is fixed, and its values are copied, before this method returns.
     /// </summary>
     ValueTask<AppendOutcome> AppendAsync(PartitionId partition, in SequencedEntries entries);
 
@@ -24,8 +24,9 @@ public interface IPartitionAppender
     ValueTask<AppendOutcome> AppendAsync(PartitionId partition, in BatchAppend append);
 
     /// <summary>
-    /// Returns a task that completes when an append that is rejected as <see cref="AppendStatus.Unprepared"/> is worth retrying. Call
-    /// before the append. The task is already complete if the partition has no local leader that is initializing.
+    /// Returns a task that completes when the partition's local leader has finished initializing, so that an append rejected as
+    /// <see cref="AppendStatus.Unprepared"/> can be retried. Call before the append. If no local leader is initializing, the task is
+    /// already complete.
     /// </summary>
     Task WhenInitialized(PartitionId partition) => Task.CompletedTask;
 }
@@ -37,18 +38,21 @@ public interface IPartitionAppender
 public readonly record struct BatchAppend(ReadyBatch Batch, AckPolicy Acks)
 {
     /// <summary>
-    /// Accepts any first sequence number from an unknown producer, as Kafka clients require. If the producer's state has expired, a retry
-    /// can then be stored twice.
+    /// True to accept any first sequence number from an unknown producer, as Kafka clients require. The cost is that a retry can be stored
+    /// twice if the producer's state has expired.
     /// </summary>
     public bool TakesUnknownProducers { get; init; }
 
     /// <summary>
-    /// For a transactional batch: the number of the transaction that the coordinator has confirmed for this partition, or 0. Only a
-    /// transaction's first batch needs it.
+    /// The number of the batch's transaction, if the transaction coordinator has confirmed that it includes this partition; otherwise 0.
+    /// Only the first batch of a transaction needs this number.
     /// </summary>
     public long Transaction { get; init; }
 
-    /// <summary>True for a Kafka client of this node. Such clients follow leader changes by themselves. Not sent to peers.</summary>
+    /// <summary>
+    /// True if the batch comes from a Kafka client connected to this node. Such clients find a new leader by themselves. The flag is not
+    /// forwarded to other nodes.
+    /// </summary>
     internal bool IsFromKafka { get; init; }
 }
 
@@ -87,7 +91,9 @@ public enum AppendStatus
     /// <summary>Rejected: the producer is fenced. <see cref="AppendOutcome.Number"/> is the newer epoch.</summary>
     Fenced = 8,
 
-    /// <summary>Rejected: the partition's producer table is full. Only builds of format level 0 return this.</summary>
+    /// <summary>
+    /// Rejected: the partition's producer table is full. Only older builds, which support just format level 0, return this.
+    /// </summary>
     TooManyProducers = 9,
 
     /// <summary>
@@ -96,7 +102,10 @@ public enum AppendStatus
     /// </summary>
     UnknownProducer = 10,
 
-    /// <summary>Rejected: the batch would start a transaction. Repeat it with <see cref="BatchAppend.Transaction"/>.</summary>
+    /// <summary>
+    /// Rejected: the batch would start a transaction that its coordinator has not confirmed. Get the confirmation, then retry with
+    /// <see cref="BatchAppend.Transaction"/> set.
+    /// </summary>
     Unverified = 11,
 
     /// <summary>Rejected: the batch's transaction has ended.</summary>

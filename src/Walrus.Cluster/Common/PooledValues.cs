@@ -1,8 +1,9 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// A reference-counted buffer that holds the values of a read. The creator holds the first reference, and the last release disposes
-/// <paramref name="lender"/>. A missed release only leaves the buffer to the garbage collector. Thread-safe.
+/// A reference-counted pooled buffer that holds the record values returned by one read. The creator holds the first reference, and
+/// releasing the last one disposes <paramref name="lender"/>. If a reference is never released, the buffer is garbage collected instead of
+/// reused. Thread-safe.
 /// </summary>
 public sealed class PooledValues(IDisposable lender, long bytes)
 {

@@ -7,8 +7,9 @@ internal static class Reachability
     public const string CutOffReason = "this node cannot reach a majority of the cluster; retry on another node";
 
     /// <summary>
-    /// True if this node can reach neither the partition's leader together with enough replicas to acknowledge writes, nor the cluster
-    /// majority needed for a failover. The other nodes may already have a new leader, so clients should go there instead of waiting here.
+    /// True if this node cannot serve writes to the partition. It reaches neither the leader plus enough replicas to acknowledge a write,
+    /// nor the cluster majority that a failover needs. The other nodes may already have chosen a new leader, so clients should retry on
+    /// those nodes.
     /// </summary>
     public static bool IsCutOffFrom(this IClusterView view, PartitionMetadata partition)
     {

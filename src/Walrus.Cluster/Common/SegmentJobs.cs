@@ -3,8 +3,8 @@ using System.Collections.Concurrent;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Runs up to <paramref name="runsMax"/> background jobs, at most one per segment. After a failure, the segment backs off for
-/// <paramref name="rest"/>. Must be driven by a single loop.
+/// Runs up to <paramref name="runsMax"/> background jobs, at most one per segment. After a job fails, its segment gets no new job for the
+/// backoff time <paramref name="rest"/>. All calls must come from a single loop.
 /// </summary>
 internal sealed class SegmentJobs(int runsMax, TimeSpan rest, TimeProvider time) : IDisposable
 {
@@ -22,7 +22,7 @@ internal sealed class SegmentJobs(int runsMax, TimeSpan rest, TimeProvider time)
 
     public bool HasRoom => _running.Count < runsMax;
 
-    /// <summary>The number of jobs started and not yet collected by <see cref="SweepAsync"/>.</summary>
+    /// <summary>The number of jobs that are running, or have finished since the last <see cref="SweepAsync"/>.</summary>
     public int Count => _running.Count;
 
     /// <summary>The number of segments in backoff.</summary>
@@ -45,7 +45,7 @@ internal sealed class SegmentJobs(int runsMax, TimeSpan rest, TimeProvider time)
         }
     }
 
-    /// <summary>Collects finished jobs and expires backoffs. Returns true if anything changed.</summary>
+    /// <summary>Removes finished jobs and expired backoffs. Returns true if anything was removed.</summary>
     public async ValueTask<bool> SweepAsync()
     {
         bool any = false;
@@ -74,8 +74,8 @@ internal sealed class SegmentJobs(int runsMax, TimeSpan rest, TimeProvider time)
     }
 
     /// <summary>
-    /// Starts a job unless the limit is reached or the segment is busy or in backoff. The job returns whether it succeeded, and must honour
-    /// cancellation.
+    /// Starts a job for a segment. Returns false if the job limit is reached, or the segment already has a job or is in backoff.
+    /// <paramref name="work"/> returns true on success, and must honour cancellation.
     /// </summary>
     public bool TryBegin(SegmentId segment, Func<CancellationToken, Task<bool>> work)
     {

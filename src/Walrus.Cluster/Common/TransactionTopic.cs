@@ -9,8 +9,8 @@ internal static class TransactionTopic
     public static TopicName Name { get; } = new("__walrus_transactions");
 
     /// <summary>
-    /// True if the log may contain transactions: the transaction topic exists, or the cluster has adopted a lost cluster's segments from
-    /// tiered storage.
+    /// True if any partition may contain transactional records: the transaction topic exists, or this cluster was rebuilt from the segments
+    /// that a lost cluster left in tiered storage.
     /// </summary>
     public static bool HasTransactions(this ClusterMetadata state) => state.IsRebuilt || state.FindTopic(Name) is not null;
 }

@@ -10,7 +10,9 @@ internal sealed record CompactionDependencies(
     CompactionOptions Options,
     TimeProvider Time)
 {
-    /// <summary>The clock for computing the age of input segments that have no replicas. If it is null, they count as new.</summary>
+    /// <summary>
+    /// The clock for computing the age of segments that exist only in the object store. If it is null, compaction treats their age as zero.
+    /// </summary>
     public ClusterClock? Clock { get; init; }
 
     public EntryTimestamp Now => new(Math.Max(Time.GetUtcNow().ToUnixTimeMilliseconds(), 0));

@@ -7,21 +7,21 @@ internal sealed record CompactionOptions
     public TimeSpan Interval { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// The lower bound of <c>segment.ms</c> and <c>min.compaction.lag.ms</c>. It limits metadata changes, and lets consumers that keep up
-    /// see every record.
+    /// The minimum effective value of <c>segment.ms</c> and <c>min.compaction.lag.ms</c>. It limits the rate of metadata changes, and gives
+    /// consumers at the end of the log time to read every record before compaction removes it.
     /// </summary>
     public TimeSpan MinAge { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>The limit of the read rate, in uncompressed bytes.</summary>
+    /// <summary>The maximum rate at which compaction reads records, in uncompressed bytes per second.</summary>
     public long BytesPerSecond { get; init; } = 128L * 1024 * 1024;
 
     /// <summary>The number of distinct keys that one pass can deduplicate. Each takes 32 bytes of memory.</summary>
     public int MaxKeys { get; init; } = 2 * 1024 * 1024;
 
-    /// <summary>The size of one read, and of one write of the output.</summary>
+    /// <summary>The number of bytes that a compaction pass reads or writes at a time.</summary>
     public int ChunkBytes { get; init; } = Limits.SegmentPieceBytesMax;
 
-    /// <summary>Returns the free disk space that a pass may use.</summary>
+    /// <summary>Returns the free disk space that a compaction pass may use.</summary>
     public required Func<long> SpareBytes { get; init; }
 
     /// <summary>Returns true while the node's clock may be wrong. Tombstones do not expire then.</summary>

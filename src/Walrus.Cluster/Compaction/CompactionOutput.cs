@@ -3,7 +3,9 @@ using Walrus.Storage;
 
 namespace Walrus.Cluster;
 
-/// <summary>Writes the output of a pass to the local replica of its slot, and then has the other replicas copy it.</summary>
+/// <summary>
+/// Writes a compaction pass's output to the local replica of the segment reserved for it, and then has the other replicas copy it.
+/// </summary>
 internal sealed class CompactionOutput
 {
     private readonly CompactionDependencies _parts;
@@ -19,21 +21,26 @@ internal sealed class CompactionOutput
     private CompactionOutput(CompactionDependencies parts, PartitionId partition, SegmentMetadata segment)
     {
         (_parts, _id, _segment, _end) = (parts, new SegmentId(partition, segment.Number), segment, segment.Base);
-        _throttle = new RepairThrottle(Limits.RepairBytesPerSecond, parts.Time); // The output shares the journal with producers.
+
+        // Throttle the output, because it is written through the same write-ahead journal as client appends.
+        _throttle = new RepairThrottle(Limits.RepairBytesPerSecond, parts.Time);
     }
 
     /// <summary>The size of the local replica.</summary>
     public long Bytes => _parts.Replicas.BytesOf(_id);
 
     /// <summary>
-    /// The number of placeholder records in the output, 0 or 1. A sealed segment must end with a record, so a placeholder replaces a final
-    /// transaction marker or aborted record.
+    /// The number of placeholder records in the compacted output, 0 or 1. A sealed segment must have a record at its last offset. If the
+    /// input has a transaction marker or an aborted record there, a placeholder replaces it.
     /// </summary>
     public int Placeholders { get; private set; }
 
     private bool IsPending => _parts.View.State.FindPartition(_id.Partition)?.PendingOutput?.Number == _id.Number;
 
-    /// <summary>Prepares the pending output. It inherits the inputs' record ages, or every pass would restart their retention.</summary>
+    /// <summary>
+    /// Prepares to write the output segment of the running pass. The output inherits the ages of the input records, because otherwise every
+    /// pass would restart their retention period.
+    /// </summary>
     public static async Task<CompactionOutput> OpenAsync(
         CompactionDependencies parts, PartitionId id, PartitionMetadata partition, CancellationToken cancellationToken)
     {
@@ -49,7 +56,7 @@ internal sealed class CompactionOutput
 
         output._agesReadAt = parts.Time.GetTimestamp();
 
-        // The replica host applies metadata shortly after the view does.
+        // The component that hosts local replicas applies a metadata change slightly later than the cluster view, so wait for it.
         while (output.IsPending && !parts.Replicas.IsPendingOutput(output._id))
         {
             await Task.Delay(Limits.ReadPause, parts.Time, cancellationToken);
@@ -58,7 +65,7 @@ internal sealed class CompactionOutput
         return output;
     }
 
-    /// <summary>Buffers or appends batches. Returns false if the pass was cancelled.</summary>
+    /// <summary>Adds batches to the output, possibly buffering them. Returns false if the compaction pass was cancelled.</summary>
     public async ValueTask<bool> WriteAsync(ReadOnlyMemory<byte> batches, CancellationToken cancellationToken)
     {
         if (_buffer.WrittenCount + batches.Length > _parts.Options.ChunkBytes && !await FlushAsync(cancellationToken))
@@ -71,7 +78,7 @@ internal sealed class CompactionOutput
         return IsPending;
     }
 
-    /// <summary>Flushes the local replica. Returns true if it is complete.</summary>
+    /// <summary>Flushes the output's local replica. Returns true if that replica is complete.</summary>
     public async ValueTask<bool> FinishAsync(CancellationToken cancellationToken)
     {
         Offset end = _segment.SealedEnd!.Value;
@@ -85,8 +92,9 @@ internal sealed class CompactionOutput
     }
 
     /// <summary>
-    /// Copies the output to the replicas that can store it. Returns null if enough replicas for the ack quorum have flushed all
-    /// <paramref name="records"/>, and otherwise the failure reason. Ordinary replica repair fills the remaining replicas.
+    /// Has the replica nodes that satisfy <paramref name="canStore"/> copy the compacted output. Returns null once a majority of the
+    /// replicas have flushed all <paramref name="records"/>, and otherwise the failure reason. Replica repair fills the remaining replicas
+    /// later.
     /// </summary>
     public async Task<string?> ReplicateAsync(long records, Func<NodeId, bool> canStore, CancellationToken cancellationToken)
     {
@@ -106,7 +114,9 @@ internal sealed class CompactionOutput
             : $"only {complete} of {_segment.Replicas.Count} replicas stored the output, and {_segment.Replicas.AckQuorum} are needed";
     }
 
-    /// <summary>Returns the age of a remote segment's last record, or zero if it is unknown.</summary>
+    /// <summary>
+    /// Returns the age of the last record of a segment that exists only in the object store, or zero if the age is unknown.
+    /// </summary>
     private static async Task<TimeSpan> RemoteAgeAsync(
         CompactionDependencies parts, SegmentMetadata input, CancellationToken cancellationToken) =>
         input is { IsRemote: true, Facts.Times.Last: var last } && parts.Clock is { } clock
@@ -128,7 +138,7 @@ internal sealed class CompactionOutput
 
             if (response?.Progress != CopyProgress.UnderWay)
             {
-                // The node may not have applied BeginCompaction yet.
+                // The target node may not have applied the BeginCompaction metadata command yet, so retry after a pause.
                 await Task.Delay(Limits.ReadPause * ++failures, _parts.Time, cancellationToken);
             }
         }

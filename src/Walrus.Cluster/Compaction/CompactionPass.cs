@@ -20,7 +20,9 @@ internal sealed class CompactionPass(CompactionDependencies parts, KeyOffsetMap 
     /// <summary>The approximate size of the dirty range's records that survive compaction.</summary>
     private long _dirtyBytesKept;
 
-    /// <summary>True once the pass has tried to reserve a slot. A failure before that leaves nothing behind.</summary>
+    /// <summary>
+    /// True once the pass has tried to reserve a segment for its output. If the pass fails earlier, the metadata is unchanged.
+    /// </summary>
     public bool HasUsedSlot { get; private set; }
 
     /// <summary>Runs the pass that is due according to <paramref name="policy"/>. Returns null on success, or the failure reason.</summary>
@@ -91,7 +93,7 @@ internal sealed class CompactionPass(CompactionDependencies parts, KeyOffsetMap 
 
     private async Task<string?> RewriteAsync(SegmentNumber slot, CancellationToken cancellationToken)
     {
-        // No other pass can complete while this one is pending, so the tombstone range is stable from here on.
+        // No other compaction pass can complete while this one is pending, so the tombstone state read here stays valid.
         if (parts.PolicyOf(id) is not { Partition: { PendingOutput: { SealedEnd: { } end } output } partition } policy
             || output.Number != slot)
         {
@@ -145,7 +147,7 @@ internal sealed class CompactionPass(CompactionDependencies parts, KeyOffsetMap 
             PartitionRead read = await parts.Reader.ReadBatchesAsync(id, within: null, from, parts.Options.ChunkBytes, cancellationToken);
             if (read.Fate == PartitionReadStatus.OutOfRange)
             {
-                from = read.Start; // Retention has deleted the records before it.
+                from = read.Start; // Retention has deleted the records below the log start offset.
                 continue;
             }
 

@@ -5,16 +5,18 @@ internal enum CompactionStep
 {
     None,
 
-    /// <summary>Cancel the pending pass, because its worker has stopped.</summary>
+    /// <summary>Cancel the pending compaction pass, because the node that was writing its output is no longer running it.</summary>
     Abort,
 
     /// <summary>Propose <see cref="StartTombstoneRetention"/>.</summary>
     StartTombstoneRetention,
 
-    /// <summary>Roll over the open segment, which makes its records compactable and creates a slot.</summary>
+    /// <summary>
+    /// Roll over the open segment. This makes its records compactable, and reserves an empty segment for the compaction output.
+    /// </summary>
     Roll,
 
-    /// <summary>Run a pass.</summary>
+    /// <summary>Run a compaction pass.</summary>
     Compact,
 }
 
@@ -27,11 +29,14 @@ internal enum CompactionStep
 internal readonly record struct CompactionPolicy(
     PartitionMetadata Partition, CompactionSettings Settings, TimeSpan MinAge, EntryTimestamp Now, bool TrustsClock)
 {
-    /// <summary>More compactable segments than this are merged regardless of the dirty ratio, which bounds the metadata.</summary>
+    /// <summary>
+    /// Above this number of compactable segments, a pass merges them regardless of the dirty ratio. This bounds the metadata size.
+    /// </summary>
     private const int MaxSegments = 64;
 
     /// <summary>
-    /// An open segment is rolled over at this age if it is larger than the compacted segment, regardless of <c>segment.ms</c>.
+    /// The age at which an open segment is rolled over regardless of <c>segment.ms</c>, if it has grown larger than the output of the last
+    /// compaction pass.
     /// </summary>
     private const long LargeSegmentAgeMs = 10 * 60 * 1000;
 
@@ -54,8 +59,8 @@ internal readonly record struct CompactionPolicy(
     }
 
     /// <summary>
-    /// True once <c>delete.retention.ms</c> has passed for the oldest tombstones. The duration of one metadata lease is added, because a
-    /// node can serve the removed values for that long.
+    /// True once <c>delete.retention.ms</c>, plus the duration of a <see cref="MetadataLease"/>, has passed for the oldest tombstones. The
+    /// extra time is needed because a node with stale metadata can still serve the deleted values for that long.
     /// </summary>
     public bool AreTombstonesExpired => TrustsClock
         && Partition.Compaction.Tombstones is { Since: { } since }
@@ -64,7 +69,10 @@ internal readonly record struct CompactionPolicy(
 
     private bool IsRequested => Partition.Compaction.RequestedEnd > DirtyStart;
 
-    /// <summary>Returns the next step. <paramref name="isRunning"/> tells whether a worker is still running its pass.</summary>
+    /// <summary>
+    /// Returns the partition's next compaction step. <paramref name="isRunning"/> returns true if the given node is still running its
+    /// pending pass.
+    /// </summary>
     public CompactionStep Decide(OpenSegmentFacts open, Func<NodeIncarnation, bool> isRunning)
     {
         CompactionState state = Partition.Compaction;
@@ -85,13 +93,17 @@ internal readonly record struct CompactionPolicy(
             return CompactionStep.Compact;
         }
 
-        // An unused slot can be waiting for the producer snapshot of the open segment. Another rollover would only delay that.
+        // A slot (a segment reserved for compaction output) can be unusable until the open segment's producer snapshot is stored. Do not
+        // roll over to create another slot, because that would only delay the snapshot.
         PartitionMetadata partition = Partition;
         bool needsSlot = isDue && !partition.Segments.Exists(slot => partition.IsUnused(slot) && slot.Base >= dirtyEnd);
         return !open.IsStuck && (needsSlot || ShouldRoll(open)) ? CompactionStep.Roll : CompactionStep.None;
     }
 
-    /// <summary>Returns the slot that makes a pass copy the fewest records beyond <paramref name="cleanEnd"/>, or null.</summary>
+    /// <summary>
+    /// Chooses a slot (an empty segment reserved for compaction output) at or after <paramref name="cleanEnd"/>. A pass copies all records
+    /// before its slot, so the slot with the lowest offset is best. Returns null if no slot is usable.
+    /// </summary>
     public SegmentMetadata? FindSlot(Offset cleanEnd)
     {
         (PartitionMetadata partition, Offset? stableEnd) = (Partition, StableEnd);
@@ -128,7 +140,8 @@ internal readonly record struct CompactionPolicy(
     {
         if (open.Entries == 0)
         {
-            // Segments from before the topic became compacted may have no arrival times. A rollover bounds their age.
+            // Segments sealed before compaction was enabled may lack the arrival times that decide when they can be compacted. Rolling over
+            // records a time that is later than all their records.
             return Partition.Last.Base > DirtyStart && !Partition.Segments.Exists(static segment => segment.IsSlot);
         }
 

@@ -23,7 +23,7 @@ internal sealed class KeyOffsetMap(int maxKeys)
         Count = 0;
         if (_slots.Length < _size)
         {
-            // Growing in large steps keeps the garbage small compared with the final table.
+            // Grow in large steps, so that the discarded arrays stay small compared with the final table.
             _slots = new Slot[_capacity > maxKeys / 8 ? SizeFor(maxKeys) : 2 * _size];
         }
         else

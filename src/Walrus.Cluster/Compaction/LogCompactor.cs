@@ -8,8 +8,8 @@ namespace Walrus.Cluster;
 internal sealed class LogCompactor : IDisposable
 {
     /// <summary>
-    /// The backoff limit after a failed pass that used a slot. It is long, because each such failure leaves two empty segments in the
-    /// metadata until a pass succeeds.
+    /// The maximum backoff after a pass that failed once it had reserved its output segment. The backoff is long, because each such failure
+    /// leaves two empty segments in the metadata until a pass succeeds.
     /// </summary>
     private static readonly TimeSpan MaxBackoffAfterSlot = TimeSpan.FromHours(1);
 
@@ -34,7 +34,7 @@ internal sealed class LogCompactor : IDisposable
         _loop = new TriggeredLoop(parts.Options.Interval, parts.Time);
     }
 
-    /// <summary>Runs until cancelled, then waits for the pass to stop. Unexpected exceptions are logged and rethrown.</summary>
+    /// <summary>Runs until cancelled, then waits for any running pass to stop. Unexpected exceptions are logged and rethrown.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         using CancellationTokenSource stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -94,14 +94,14 @@ internal sealed class LogCompactor : IDisposable
             }
         }
 
-        // A command that fails is decided again at the next check.
+        // Failed proposals can be ignored: the next periodic check proposes them again if they are still needed.
         await Task.WhenAll(commands.Select(command => _parts.Proposer.ProposeAsync(command, cancellationToken).AsTask()));
         await _rollover.RollInPlaceAsync(rolls, RolloverReason.Compaction, cancellationToken);
     }
 
     /// <summary>
-    /// Cancels the pending passes that no partition leader would cancel. These are this node's failed passes, which other nodes assume are
-    /// still running, and the passes of topics that are no longer compacted.
+    /// Cancels pending compaction passes that the partition's leader would never cancel. One case is a pass that failed on this node, which
+    /// a leader on another node assumes is still running. The other is a pass of a topic that is no longer compacted.
     /// </summary>
     private async Task AbortOrphansAsync(ClusterMetadata state, CancellationToken cancellationToken)
     {

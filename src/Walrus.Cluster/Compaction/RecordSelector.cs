@@ -2,11 +2,11 @@ using Walrus.Storage;
 
 namespace Walrus.Cluster;
 
-/// <summary>Decides which records one pass keeps, and counts them. Receives the records in offset order.</summary>
+/// <summary>Decides which records a compaction pass keeps, and counts them. Receives the records in offset order.</summary>
 /// <param name="latest">The latest offset of each key in the dirty range.</param>
 /// <param name="cleanEnd">The end of the dirty range.</param>
 /// <param name="end">The end offset of the output.</param>
-/// <param name="earlier">The tombstones that earlier passes kept.</param>
+/// <param name="earlier">The offset range of the tombstones that earlier passes kept, or null if there are none.</param>
 /// <param name="areExpired">True if <paramref name="earlier"/> has outlived <c>delete.retention.ms</c>.</param>
 internal sealed class RecordSelector(KeyOffsetMap latest, Offset cleanEnd, Offset end, TombstoneRange? earlier, bool areExpired)
 {
@@ -17,8 +17,8 @@ internal sealed class RecordSelector(KeyOffsetMap latest, Offset cleanEnd, Offse
     public long Removed { get; private set; }
 
     /// <summary>
-    /// True if the output keeps tombstones from the earlier tombstone range. That range then stays unchanged, because otherwise frequent
-    /// passes would postpone its expiry forever.
+    /// True if the output still contains tombstones from the range that an earlier pass recorded. The range and its retention timer then
+    /// stay unchanged, because otherwise frequent passes would postpone the expiry of those tombstones forever.
     /// </summary>
     public bool KeepsEarlierTombstones => _firstTombstone < earlier?.End;
 
@@ -27,7 +27,7 @@ internal sealed class RecordSelector(KeyOffsetMap latest, Offset cleanEnd, Offse
 
     public bool Keeps(in EntryView record)
     {
-        // A sealed segment must end with a record, so that every reader reaches the end offset.
+        // Never remove the record at the segment's last offset. Readers rely on it to reach the segment's end offset.
         bool isRemovable = record.HasKey && record.Offset.Next < end;
         if (isRemovable
             && (latest.IsSuperseded(record.Key, record.Offset) || (record.IsTombstone && areExpired && record.Offset < earlier?.End)))

@@ -11,7 +11,7 @@ internal sealed partial class CoordinationLog(ILogger logger, NodeId node)
 
     public void Released(PartitionId partition, SegmentNumber segment) => LogReleased(logger, node, partition, segment);
 
-    /// <summary>Loads are retried indefinitely, so only failures 1, 2, 4, 8 and so on are logged.</summary>
+    /// <summary>Loading a coordinator's state is retried indefinitely, so only failures 1, 2, 4, 8 and so on are logged.</summary>
     public void LoadFailed(PartitionId partition, SegmentNumber segment, string problem)
     {
         long count = Interlocked.Increment(ref _failedLoads);

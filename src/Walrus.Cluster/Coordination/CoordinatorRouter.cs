@@ -11,7 +11,10 @@ internal interface ICoordinatorRequest<TResponse>
     TResponse Decode(NodeId coordinator, ReadOnlySpan<byte> payload);
 }
 
-/// <summary>The coordinator's response if the outcome is <see cref="NodeResponseStatus.Answered"/>; otherwise, why there is none.</summary>
+/// <summary>
+/// The result of one attempt to reach a coordinator. <paramref name="Response"/> is set if the outcome is
+/// <see cref="NodeResponseStatus.Answered"/>. Otherwise <paramref name="Reason"/> describes the failure.
+/// </summary>
 internal readonly record struct CoordinatorResult<TResponse>(NodeResponseStatus Outcome, TResponse? Response, string Reason);
 
 /// <summary>

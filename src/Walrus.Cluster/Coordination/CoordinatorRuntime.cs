@@ -4,8 +4,8 @@ using Microsoft.Extensions.Logging;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// The coordinator runtime of one internal topic. For each partition that this node leads, it replays the log, writes a snapshot at the
-/// start of the open segment, starts a coordinator and trims earlier segments. Thread-safe.
+/// Starts and stops the coordinators of one internal topic. For each partition that this node leads, it replays the log and writes a
+/// snapshot at the start of the open segment. It then starts a coordinator and deletes the earlier segments. Thread-safe.
 /// </summary>
 /// <param name="topic">The internal topic.</param>
 /// <param name="parts">The dependencies.</param>
@@ -136,7 +136,8 @@ public sealed class CoordinatorRuntime<TState, TOwner>(
     }
 
     /// <summary>
-    /// Releases a partition. Disposal and cancellation are deferred to <paramref name="effects"/>, which run outside the lock.
+    /// Stops this node's coordinator of a partition. Disposal and cancellation are added to <paramref name="effects"/>, which the caller
+    /// runs outside the lock.
     /// </summary>
     private static void Retire(OwnedPartition<TOwner> owned, List<Action> effects)
     {
@@ -166,7 +167,7 @@ public sealed class CoordinatorRuntime<TState, TOwner>(
         }
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
         {
-            // The load was superseded, or the partition was released.
+            // A newer load replaced this one, or this node no longer coordinates the partition.
         }
         catch (Exception e)
         {
@@ -179,7 +180,7 @@ public sealed class CoordinatorRuntime<TState, TOwner>(
                 handedOn?.Abandon();
             }
 
-            // Schedule a retry, unless this load succeeded or was superseded.
+            // Schedule a retry, unless this load succeeded or a newer load replaced it.
             lock (_gate)
             {
                 if (owned.Loading == cancellation)
@@ -204,7 +205,7 @@ public sealed class CoordinatorRuntime<TState, TOwner>(
         }
     }
 
-    /// <summary>Trims the segments that the latest snapshot supersedes.</summary>
+    /// <summary>Deletes the segments that the coordinator's latest snapshot has made obsolete.</summary>
     private async Task TrimAsync(OwnedPartition<TOwner> owned, SegmentNumber through)
     {
         string? problem;

@@ -10,8 +10,8 @@ public sealed class CoordinatorStateReader(IPartitionReader reader, IClusterView
     private const int AttemptsMax = 5;
 
     /// <summary>
-    /// Replays the partition to its end. Returns a null state and the reason if it is unreadable. <paramref name="newState"/> receives true
-    /// if replay starts at the partition's first record.
+    /// Rebuilds the state by replaying the partition to its end. If the partition is unreadable, returns a null state and the reason.
+    /// <paramref name="newState"/> creates an empty state, and its argument is true if replay starts at the partition's first record.
     /// </summary>
     public async Task<(TState? State, string? Problem)> ReadAsync<TState>(
         PartitionId partition, Func<bool, TState> newState, CancellationToken cancellationToken)

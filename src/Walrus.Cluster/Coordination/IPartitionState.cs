@@ -7,8 +7,8 @@ public interface IPartitionState
     bool IsWhole { get; }
 
     /// <summary>
-    /// True if replay can detect that a record is missing from a snapshot. If it cannot, the snapshot's last record is written only after
-    /// all its other records are stored.
+    /// True if replay can detect that a record is missing from a snapshot. If false, the writer stores the snapshot's last record only
+    /// after all the others, so that a snapshot with a gap never looks complete.
     /// </summary>
     bool DetectsSnapshotGaps => false;
 
@@ -19,8 +19,8 @@ public interface IPartitionState
     void RemoveDeletedTopics(ClusterMetadata metadata);
 
     /// <summary>
-    /// Serializes the state as the first records of <paramref name="segment"/>. Once all are stored, they supersede earlier records.
-    /// <paramref name="number"/> is unique within this node's incarnation.
+    /// Serializes the state as a snapshot, to be written at the start of <paramref name="segment"/>. Once all its records are stored,
+    /// earlier records are obsolete. <paramref name="number"/> identifies the snapshot, and is unique until this node restarts.
     /// </summary>
     IEnumerable<byte[]> Snapshot(SegmentNumber segment, long number);
 
@@ -44,8 +44,8 @@ public interface ICoordinator<out TState> : IDisposable
     bool IsBroken { get; }
 
     /// <summary>
-    /// Stops serving and returns the state for reuse by this node's coordinator of the next segment. Returns null, which forces a reload,
-    /// unless this coordinator has acknowledged every record up to <paramref name="end"/>.
+    /// Stops the coordinator and returns its state, so that this node's coordinator of the next segment need not reload it from the log.
+    /// Returns null, which forces a reload, unless every write up to the offset <paramref name="end"/> has been acknowledged.
     /// </summary>
     TState? TryTransferState(Offset end);
 

@@ -1,8 +1,8 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// This node's coordinator lifecycle for one internal partition. Guarded by the lock of <see cref="CoordinatorRuntime{TState, TOwner}"/>,
-/// except for reads of <see cref="Owner"/>.
+/// Tracks this node's coordinator of one internal topic partition, from loading to shutdown. Guarded by the lock of
+/// <see cref="CoordinatorRuntime{TState, TOwner}"/>, except for reads of <see cref="Owner"/>.
 /// </summary>
 internal sealed class OwnedPartition<TOwner>(PartitionId partition)
     where TOwner : class

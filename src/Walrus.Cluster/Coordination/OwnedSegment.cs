@@ -3,8 +3,8 @@ using System.Buffers;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// The internal topic segment that a coordinator writes, as its only writer. Tracks the acknowledged end across reloads, so that a reload
-/// can verify that it has read everything.
+/// The segment of an internal topic that a coordinator writes to, as its only writer. Remembers the end offset of the acknowledged writes,
+/// so that a reload of the coordinator's state can verify that it has read them all.
 /// </summary>
 public sealed class OwnedSegment(PartitionId partition, SegmentMetadata segment, IClusterView view, IPartitionAppender appender)
 {
@@ -43,8 +43,9 @@ public sealed class OwnedSegment(PartitionId partition, SegmentMetadata segment,
     }
 
     /// <summary>
-    /// Returns true, and advances the acknowledged end offset, if the append was committed in this segment. The local metadata is at least
-    /// as new as that used for the append, so an outdated coordinator detects here that its record went to a later segment.
+    /// Returns true, and advances <see cref="AcknowledgedEnd"/>, if the append was committed in this segment. An outdated coordinator's
+    /// record can land in a later segment. This check always detects that, because the local metadata is at least as new as it was during
+    /// the append.
     /// </summary>
     public bool TryAcknowledge(in AppendOutcome outcome)
     {

@@ -10,7 +10,7 @@ internal enum OwnershipState
 
     Serving = 2,
 
-    /// <summary>A load failed or a write had an unknown outcome. A reload is needed.</summary>
+    /// <summary>Loading the state failed, or a write had an unknown outcome. The state must be reloaded from the log.</summary>
     Broken = 3,
 }
 
@@ -54,7 +54,7 @@ internal static class OwnershipRules
             return state == OwnershipState.None ? OwnershipStep.Stay : OwnershipStep.Release;
         }
 
-        // The backoff applies to one segment. A new segment is loaded immediately.
+        // The backoff after a failure applies only to the same segment. For a new segment, the state is loaded immediately.
         bool isOther = number != segment;
         return state switch
         {

@@ -10,8 +10,8 @@ internal sealed class StateLoader<TState>(IPartitionReader reader, IClusterView 
     where TState : class, IPartitionState
 {
     /// <summary>
-    /// Replays the latest complete snapshot before <paramref name="segment"/> and all later records. Starts empty if there are no earlier
-    /// segments, including after a TRIM by an operator.
+    /// Replays the latest complete snapshot before <paramref name="segment"/>, and all later records. Starts from an empty state if there
+    /// are no earlier segments, for example because an operator has trimmed them.
     /// </summary>
     /// <exception cref="IOException">Part of the log is currently unreadable.</exception>
     public async Task<TState> ReadAsync(PartitionMetadata chain, OwnedSegment segment, CancellationToken cancellationToken)
@@ -53,7 +53,7 @@ internal sealed class StateLoader<TState>(IPartitionReader reader, IClusterView 
             : throw new IOException("the consumer groups cannot be loaded: the offsets topic has no complete snapshot of them");
     }
 
-    /// <summary>Writes a snapshot, without deleted topics, and waits for its acknowledgement.</summary>
+    /// <summary>Writes a snapshot of the state, omitting deleted topics, and waits until it is acknowledged.</summary>
     /// <exception cref="IOException">The snapshot is incomplete, so the coordinator must not start.</exception>
     public async Task WriteAsync(TState state, OwnedSegment segment, long snapshot, CancellationToken cancellationToken)
     {
@@ -66,7 +66,8 @@ internal sealed class StateLoader<TState>(IPartitionReader reader, IClusterView 
             byte[] record = records.Current;
             hasMore = records.MoveNext();
 
-            // A large record waits for the earlier appends, because a segment whose log is being created buffers only limited bytes.
+            // Send a large record only after the earlier appends have finished. While a new segment's log is still being created, its
+            // leader buffers only a limited number of bytes.
             bool isLarge = record.Length > Limits.ReplicationOpeningBytesMax / Limits.CursorSnapshotPiecesInFlight;
             bool couldHideGap = !hasMore && !state.DetectsSnapshotGaps;
             await DrainToAsync(couldHideGap || isLarge ? 0 : Limits.CursorSnapshotPiecesInFlight - 1);

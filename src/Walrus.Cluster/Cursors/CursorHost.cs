@@ -3,8 +3,8 @@ using Microsoft.Extensions.Logging;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Hosts this node's coordinators for cursors and native groups. A cursor delivers a record only after its new position commits to the
-/// cursor topic. Only the segment leader can write there, so two nodes never deliver the same record.
+/// Hosts this node's coordinators for cursors and native groups. A cursor delivers a record only after its new position has committed to
+/// the internal cursor topic. Each partition of that topic has one writer at a time, so two nodes never deliver the same record.
 /// </summary>
 internal sealed class CursorHost : IAsyncDisposable
 {
@@ -74,7 +74,7 @@ internal sealed class CursorHost : IAsyncDisposable
         ClusterMetadata state = _parts.View.State;
         if (!turn.Question.IsKnownIn(state))
         {
-            // A topic ID at or above NextTopic was just created and has not reached the local metadata.
+            // A topic ID below NextTopic belongs to a deleted topic. Any other ID is new and has not reached this node's metadata yet.
             turn.Complete(
                 turn.Question.Topic < state.NextTopic
                     ? TResponse.Gone

@@ -20,8 +20,8 @@ public sealed class OffsetSnapshotReader(CoordinatorStateReader survey, ICluster
     public int Shares => view.State.FindTopic(CursorTopic.Name)?.Partitions.Length ?? 0;
 
     /// <summary>
-    /// Reads the positions in cursor topic partition <paramref name="share"/>, including all previously acknowledged updates. Returns an
-    /// error message if it is unavailable.
+    /// Reads the cursor and group positions stored in partition <paramref name="share"/> of the internal cursor topic. The result includes
+    /// every update that was acknowledged before the call. Returns an error message if the partition is unavailable.
     /// </summary>
     public async Task<(ImmutableArray<CursorOffset> Cursors, ImmutableArray<GroupAcknowledgements> Groups, string? Problem)> ReadAsync(
         int share, CancellationToken cancellationToken)
@@ -73,7 +73,9 @@ public sealed class OffsetSnapshotReader(CoordinatorStateReader survey, ICluster
             [.. part.Ranges.Where(range => range.From < end).Select(range => range with { To = Offset.Min(range.To, end) })]);
     }
 
-    /// <summary>Rewinds a position if the log was truncated below it, because those offsets have been reused.</summary>
+    /// <summary>
+    /// If the log was truncated below a position, returns the truncation point instead, because the offsets beyond it have been reused.
+    /// </summary>
     private static Offset Still(PartitionMetadata? partition, Offset position, SegmentNumber newest) =>
         partition?.FindTruncation(position, newest) ?? position;
 }

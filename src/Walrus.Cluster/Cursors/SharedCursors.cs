@@ -26,16 +26,16 @@ internal sealed class SharedCursors : IAsyncDisposable
     public void RegisterWith(PeerServices services) => services.OnRequest(ClusterChannels.Cursors, CursorService.Kind, Service);
 
     /// <summary>
-    /// Consumes the next committed record, at most once, so cancelling can lose it. A new cursor, or one below the log start, begins at the
-    /// log start. The request is ordered before the task is returned.
+    /// Consumes the next committed record at most once: cancelling the call can lose the record. A cursor that is new, or below the log
+    /// start offset, begins at the log start offset. The request's order is fixed before this method returns.
     /// </summary>
     public ValueTask<CursorRpcResponse> NextAsync(PartitionId partition, CursorName name, CancellationToken cancellationToken) =>
         CallAsync(new CursorRpcRequest(CursorVerb.Next, new CursorKey(partition, name)), cancellationToken);
 
     /// <summary>
-    /// Consumes a record from any partition, starting the search at <paramref name="first"/>. Unreadable partitions are skipped, then
-    /// retried for up to <see cref="Limits.RouteWaitMax"/>. Returns Empty only if all partitions are empty. With several partitions,
-    /// requests are not ordered.
+    /// Consumes a record from any partition, starting the search at partition <paramref name="first"/>. Unreadable partitions are skipped,
+    /// then retried for up to <see cref="Limits.RouteWaitMax"/>. Returns Empty only if all partitions are empty. If the topic has several
+    /// partitions, concurrent calls may be served in any order.
     /// </summary>
     public ValueTask<CursorRpcResponse> NextOfAnyAsync(TopicMetadata topic, int first, CursorName name) =>
         topic.Partitions.Length == 1
@@ -43,8 +43,8 @@ internal sealed class SharedCursors : IAsyncDisposable
             : NextOfSeveralAsync(topic, first, name);
 
     /// <summary>
-    /// Sets the cursor's next offset. An offset below the log start is raised to it, and one beyond the committed end is rejected. A
-    /// cancelled request may have taken effect.
+    /// Sets the cursor's next offset. An offset below the log start offset is raised to it, and an offset beyond the high watermark is
+    /// rejected. A cancelled request may have taken effect.
     /// </summary>
     public ValueTask<CursorRpcResponse> CommitAsync(
         PartitionId partition, CursorName name, Offset position, CancellationToken cancellationToken) =>

@@ -1,8 +1,8 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// The segments that need a failover. Checks only the partitions that have changed, unless the nodes or their liveness have changed too.
-/// No I/O; not thread-safe.
+/// Tracks the segments that need a failover. An update rechecks only the partitions that have changed, or all partitions if node membership
+/// or liveness has changed. No I/O; not thread-safe.
 /// </summary>
 internal sealed class FailoverBacklog
 {

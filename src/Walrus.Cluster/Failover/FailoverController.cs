@@ -5,8 +5,8 @@ using Walrus.Peers;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Seals the open segments of failed, removed or restarted leaders, and finishes interrupted seals. Active only on the Raft leader. Two
-/// briefly active controllers are safe, because each seal has its own epoch and the first commit wins.
+/// Seals the open segments of failed, removed or restarted leaders, and finishes interrupted seals. Active only on the Raft leader. It is
+/// safe if two controllers briefly overlap: each seal attempt has its own epoch, and only the first to commit takes effect.
 /// </summary>
 internal sealed class FailoverController : IDisposable
 {
@@ -46,8 +46,8 @@ internal sealed class FailoverController : IDisposable
     public void Trigger() => _loop.Trigger();
 
     /// <summary>
-    /// Runs until cancelled, then waits for all seals to stop. On any other exception the node should stop, or the cluster has no failover
-    /// while it leads.
+    /// Runs until cancelled, then waits for all running seals to stop. If this task fails, the node should stop, because otherwise no
+    /// failover happens while it is the Raft leader.
     /// </summary>
     public Task RunAsync(CancellationToken cancellationToken) => _runs.RunAsync(_loop, LookAsync, _log.Died, cancellationToken);
 
@@ -60,7 +60,7 @@ internal sealed class FailoverController : IDisposable
 
     private async ValueTask LookAsync(CancellationToken cancellationToken)
     {
-        // Collect finished seals before reading the metadata, so that they are not started again.
+        // Remove finished seal jobs before reading the metadata. Older metadata could still show their segments as needing a seal.
         _ = await _runs.SweepAsync();
         ClusterMetadata state = _view.State;
         _silence.Look(state);

@@ -23,8 +23,8 @@ internal sealed partial class FailoverLog(ILogger log, Meter meter)
             "Failover duration, from fencing the old leader until the partition accepts writes again.");
 
     /// <summary>
-    /// Segments whose seal is blocked by a full disk, to suppress repeated warnings. The value is true if the current attempt is blocked
-    /// too.
+    /// The segments for which a full disk has already been logged as blocking the seal, so that the warning is not repeated. The value is
+    /// true if the current seal attempt is blocked too.
     /// </summary>
     private readonly ConcurrentDictionary<SegmentId, bool> _lackRoom = new();
 
@@ -35,7 +35,8 @@ internal sealed partial class FailoverLog(ILogger log, Meter meter)
     private readonly HashSet<NodeId> _silent = [];
 
     /// <summary>
-    /// Logs one summary line per affected node, once no seal is pending. <paramref name="silent"/> lists the unreachable nodes.
+    /// Logs one summary line per node whose segments failed over. Called once no seal is pending. <paramref name="silent"/> lists the
+    /// unreachable nodes.
     /// </summary>
     public void Rest(IEnumerable<NodeId> silent)
     {

@@ -4,16 +4,17 @@ namespace Walrus.Cluster;
 public static class FailoverPolicy
 {
     /// <summary>
-    /// Returns the segments whose leader has failed, restarted or been removed, and those with an unfinished seal. A seal quorum must be
-    /// reachable, because otherwise the leader would be fenced in vain.
+    /// Returns the segments whose leader has failed, restarted or been removed, and those with an unfinished seal. Skips a segment unless
+    /// <see cref="ReplicaSet.SealQuorum"/> of its replicas are reachable, because the failover would fence the leader and then be unable to
+    /// finish.
     /// </summary>
     /// <remarks>
-    /// A segment is also sealed if forced removals left fewer replicas than its ack quorum. If fewer than a seal quorum remain, all of them
-    /// must be reachable, so that the longest replica is not overlooked.
+    /// A segment is also returned if forced node removals left it too few replicas to acknowledge writes. If fewer replicas than the seal
+    /// quorum remain, all of them must be reachable, so that the longest replica is not overlooked.
     /// </remarks>
     /// <param name="state">The metadata.</param>
-    /// <param name="silence">How long a node has been unreachable, or zero.</param>
-    /// <param name="isOverdue">Identifies unreachable followers that are no longer waited for.</param>
+    /// <param name="silence">Returns how long a node has been unreachable, or zero if it is reachable.</param>
+    /// <param name="isOverdue">Returns true for a follower that has been unreachable for so long that it should be replaced.</param>
     public static IEnumerable<SegmentToSeal> Decide(
         ClusterMetadata state, Func<NodeId, TimeSpan> silence, Func<NodeId, bool>? isOverdue = null) =>
         Decide(state, state.Partitions().Select(static item => item.Id), silence, isOverdue);
@@ -45,9 +46,9 @@ public static class FailoverPolicy
     }
 
     /// <summary>
-    /// True if too many followers are overdue to form an ack quorum, and a live node outside the replica set can replace one. For example,
-    /// a segment that opened on two nodes while the third was down cannot commit without its follower. The leader cannot roll that segment
-    /// over either, because a rollover waits for all records to commit.
+    /// True if so many followers have been unreachable for too long that the segment cannot commit, and a live node outside the replica set
+    /// can replace one. An example is a segment that opened on two nodes while the third was down, and then lost its follower. The leader
+    /// cannot fix this with a rollover, because a rollover waits for all records to commit.
     /// </summary>
     private static bool NeedsOtherFollowers(
         ClusterMetadata state, SegmentMetadata segment, HashSet<NodeId> live, Func<NodeId, bool> isOverdue) =>

@@ -4,8 +4,8 @@ using Walrus.Peers;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// The failure detector: tracks how long each node has been unreachable. A failed reconnect marks a node as dead immediately. So does an
-/// idle timeout, which already exceeds <see cref="Limits.LeaderSilenceMax"/>.
+/// Tracks how long each node has been unreachable. A node is marked dead immediately if reconnecting to it fails. It is also marked dead if
+/// its connection times out as idle, because that timeout is longer than <see cref="Limits.LeaderSilenceMax"/>.
 /// </summary>
 internal sealed class FailureDetector(IClusterView view, TimeProvider time) : IPeerObserver
 {
@@ -54,8 +54,8 @@ internal sealed class FailureDetector(IClusterView view, TimeProvider time) : IP
     }
 
     /// <summary>
-    /// True if a node has been unreachable for longer than appends wait. A failover aborts the appends in flight, so a follower gets this
-    /// long to restart before it is replaced.
+    /// True if a node has been unreachable for <see cref="Limits.RouteWaitMax"/>, the longest time that an append waits. A follower gets
+    /// this long to restart before it is replaced, because the failover that replaces it aborts the appends in flight.
     /// </summary>
     public bool IsOverdue(NodeId node) =>
         _since.TryGetValue(node, out TimeSpan since) && time.GetElapsedTime(_start) - since >= Limits.RouteWaitMax;

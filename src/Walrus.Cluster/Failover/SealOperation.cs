@@ -191,8 +191,8 @@ internal sealed class SealOperation(
     }
 
     /// <summary>
-    /// Reassigns a never-written segment to its restarted leader instead of sealing it, and returns true on success. Internal topics are
-    /// excluded, because their segment numbers fence coordinators.
+    /// Reassigns a segment that was never written to its restarted leader, instead of sealing it. Returns true on success. Internal topics
+    /// are excluded, because each new group or cursor coordinator needs a new segment number to fence its predecessor.
     /// </summary>
     private async ValueTask<bool> ContinueAsync(
         SegmentToSeal wanted, SegmentMetadata segment, FoundEnd end, long start, CancellationToken cancellationToken)
@@ -252,7 +252,10 @@ internal sealed class SealOperation(
         }
     }
 
-    /// <summary>True if the proposal can be retried: its outcome is unknown, or only the next segment's placement was rejected.</summary>
+    /// <summary>
+    /// True if the proposal can be retried: its outcome is unknown, or it was rejected only because of the nodes chosen for the next
+    /// segment.
+    /// </summary>
     private static bool MayRepeat(ProposalOutcome outcome) => outcome.Fate == ProposalStatus.Unknown
         || outcome.Result is
         {
@@ -261,8 +264,9 @@ internal sealed class SealOperation(
         };
 
     /// <summary>
-    /// A segment's end offset (exclusive). <paramref name="IsCertain"/> means that no replica ever had more. <paramref name="Spare"/> is an
-    /// additional node with a full replica.
+    /// The end offset (exclusive) that a failover determined for a segment. <paramref name="IsCertain"/> is true if no replica can ever
+    /// have held records beyond it. <paramref name="Spare"/> is a node outside the replica set that received a full copy during the
+    /// failover, or null.
     /// </summary>
     private readonly record struct FoundEnd(Offset Offset, bool IsCertain, NodeId? Spare = null);
 }

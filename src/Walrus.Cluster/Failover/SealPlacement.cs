@@ -1,8 +1,8 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Places the successors of failed-over segments. Caches node load and updates it with each placement, so that concurrent failovers spread
-/// evenly. Thread-safe.
+/// Chooses the leader and replicas of the segment that opens after a failover. Caches node load and updates it with each choice, so that
+/// concurrent failovers spread evenly. Thread-safe.
 /// </summary>
 internal sealed class SealPlacement(IClusterView view, TimeProvider time)
 {
@@ -29,8 +29,9 @@ internal sealed class SealPlacement(IClusterView view, TimeProvider time)
     }
 
     /// <summary>
-    /// True if a failover must store the sealed segment on a majority of its replica count, because the segment is under-replicated and
-    /// that count is even. Always false at format level 0, where a failover cannot add a replica on another node.
+    /// True if the segment has an even number of replicas, fewer than it should have. A failover must then store the sealed segment on more
+    /// than half that number of nodes, for example on two nodes for two replicas. Always false at format level 0, where a failover cannot
+    /// add a replica on another node.
     /// </summary>
     public bool NeedsAckQuorum(PartitionId partition, ReplicaSet replicas)
     {
@@ -41,8 +42,8 @@ internal sealed class SealPlacement(IClusterView view, TimeProvider time)
     }
 
     /// <summary>
-    /// Picks a node to receive an additional replica during a failover: one that is live, has disk space and is not a replica yet. The
-    /// choice is deterministic, so that a retry resumes a long copy.
+    /// Picks a node to receive an additional replica during a failover, or returns null if none qualifies. The node must be live, have disk
+    /// space and not be a replica yet. The choice is deterministic, so that a retried failover resumes the same copy.
     /// </summary>
     public NodeId? Spare(ReplicaSet replicas) => PlacementFacts.Uncounted(view.State, view.CanLead, view.IsFull).Candidates
         .Where(candidate => !candidate.IsFull && !replicas.Contains(candidate.Life.Node))

@@ -1,6 +1,6 @@
 namespace Walrus.Cluster;
 
-/// <summary>Why a segment is sealed by the controller.</summary>
+/// <summary>Why the failover controller seals a segment.</summary>
 public enum SealReason
 {
     /// <summary>The segment's leader restarted. A node does not keep its leaderships across a restart.</summary>
@@ -15,7 +15,7 @@ public enum SealReason
     /// <summary>A seal was begun and not completed.</summary>
     Unfinished = 3,
 
-    /// <summary>Fewer replicas than the ack quorum remain after node removals.</summary>
+    /// <summary>Node removals have left too few replicas to acknowledge a write.</summary>
     ReplicasRemoved = 4,
 
     /// <summary>The leader is running, but too few of its followers are reachable to commit, and another node can replace them.</summary>

@@ -19,8 +19,8 @@ public sealed class LeaseSet
     public static LeaseSet Of(ClusterMetadata state, NodeIncarnation own) => Empty.Advance(ClusterMetadata.Empty, state, own).Leases;
 
     /// <summary>
-    /// Returns the leases in <paramref name="state"/> and their difference to this set, which must be the leases in
-    /// <paramref name="before"/>. Visits only the partitions that have changed.
+    /// Returns the leases in <paramref name="state"/>, and how they differ from this set. This set must hold the leases of the metadata
+    /// <paramref name="before"/>, because only the partitions that have changed since then are visited.
     /// </summary>
     internal (LeaseSet Leases, LeaseDiff Diff) Advance(ClusterMetadata before, ClusterMetadata state, NodeIncarnation own)
     {
@@ -54,7 +54,10 @@ public sealed class LeaseSet
         return (new LeaseSet(leases.ToImmutable()), new LeaseDiff([.. revoked], [.. granted]));
     }
 
-    /// <summary>Returns the difference to <paramref name="next"/>. A partition whose segment changed is both revoked and granted.</summary>
+    /// <summary>
+    /// Returns the leases to revoke and to grant to get from this set to <paramref name="next"/>. A partition whose segment changed appears
+    /// in both lists.
+    /// </summary>
     public LeaseDiff To(LeaseSet next)
     {
         ImmutableArray<Lease> revoked = [.. Leases.Values.Where(lease => next.Leases.GetValueOrDefault(lease.Partition) != lease)];
@@ -67,8 +70,8 @@ public sealed class LeaseSet
 }
 
 /// <summary>
-/// A node's right to append to a segment, according to its local metadata. This is only a first check: replicas enforce fencing by the
-/// epoch in each append.
+/// A node's right to append to a segment as its leader, according to the node's local metadata. That metadata can be stale, so the replicas
+/// also check the epoch of each append to fence a replaced leader.
 /// </summary>
 public sealed record Lease(PartitionId Partition, SegmentNumber Segment, SegmentEpoch Epoch, Offset Base, ReplicaSet Replicas);
 

@@ -25,7 +25,7 @@ public sealed partial class Reconciler(
                     part(state);
                 }
 
-                // Reuse pending waits, which would otherwise accumulate.
+                // Reuse a wait that has not completed. Starting new ones on every iteration would accumulate pending tasks.
                 change = change.IsCompleted ? view.ChangedAsync(state, cancellationToken) : change;
                 interval = interval.IsCompleted ? timer.WaitForNextTickAsync(cancellationToken).AsTask() : interval;
                 await await Task.WhenAny(change, interval);
@@ -33,7 +33,7 @@ public sealed partial class Reconciler(
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
-            // The node stops.
+            // The node is shutting down.
         }
         catch (Exception defect)
         {

@@ -56,16 +56,18 @@ public sealed class MetadataMachine(IMetadataListener? listener = null)
                 $"The snapshot of the metadata at log index {index}, {snapshot.Length} bytes, is malformed or inconsistent.");
         }
 
-        // The version may be below the index, because not every Raft entry is a command.
+        // The snapshot's metadata version may be below its Raft index, because not every Raft entry is a metadata command.
         Volatile.Write(ref _state, state);
         listener?.Restored(state);
     }
 }
 
-/// <summary>Observes changes of the metadata: for traces, routing, leases, and waits for a version.</summary>
+/// <summary>Observes metadata changes. Used for tracing, routing, leases and waiting for a metadata version.</summary>
 public interface IMetadataListener
 {
-    /// <summary>A command was applied. <paramref name="events"/> are empty when it changed nothing but the version.</summary>
+    /// <summary>
+    /// Called after a command was applied. <paramref name="events"/> is empty if the command changed nothing but the metadata version.
+    /// </summary>
     void Applied(ClusterMetadata before, ClusterMetadata after, ImmutableArray<MetadataEvent> events);
 
     /// <summary>Called after a snapshot replaced the state. No events are emitted for the skipped changes.</summary>

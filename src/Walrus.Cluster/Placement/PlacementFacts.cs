@@ -16,8 +16,8 @@ public sealed record PlacementFacts(ImmutableArray<PlacementCandidate> Candidate
         Candidates.All(static candidate => candidate.IsFull) ? Candidates : Candidates.Where(static candidate => !candidate.IsFull);
 
     /// <summary>
-    /// True if the reachable nodes form a majority of the intended replica count. With fewer, one disk failure could lose acknowledged
-    /// data, so placement waits.
+    /// True if the reachable nodes form a majority of the intended replica count. Otherwise no segment is opened, because one disk failure
+    /// could lose its acknowledged data.
     /// </summary>
     internal bool AreEnough(int replicationFactor)
     {
@@ -34,8 +34,9 @@ public sealed record PlacementFacts(ImmutableArray<PlacementCandidate> Candidate
     }
 
     /// <summary>
-    /// Computes node load from every partition's last segment. Reachable active nodes are eligible; if there are none, draining nodes are
-    /// used to keep topics writable. A null <paramref name="isFull"/> means that no disk is full.
+    /// Collects the nodes that can receive new segments, with their load from every partition's last segment. These are the reachable
+    /// active nodes or, if there are none, the draining nodes, which keeps topics writable. A null <paramref name="isFull"/> means that no
+    /// disk is full.
     /// </summary>
     public static PlacementFacts From(ClusterMetadata state, Func<NodeId, bool> isLive, Func<NodeId, bool>? isFull = null)
     {
@@ -53,7 +54,9 @@ public sealed record PlacementFacts(ImmutableArray<PlacementCandidate> Candidate
         return Uncounted(state, isLive, isFull).Loaded(loads.GetValueOrDefault);
     }
 
-    /// <summary>As <see cref="From"/>, without counting load: for callers that only ask whether a placement exists.</summary>
+    /// <summary>
+    /// Like <see cref="From"/>, but reports every node's load as zero. For callers that only check whether a placement is possible.
+    /// </summary>
     internal static PlacementFacts Uncounted(ClusterMetadata state, Func<NodeId, bool> isLive, Func<NodeId, bool>? isFull)
     {
         ILookup<(NodeStatus Status, bool IsLive), NodeMetadata> nodes = state.Nodes.Values.ToLookup(node => (node.Status, isLive(node.Id)));
@@ -90,8 +93,8 @@ public sealed record PlacementFacts(ImmutableArray<PlacementCandidate> Candidate
 }
 
 /// <summary>
-/// A node eligible for placement, with the numbers of unsealed segments that it leads and replicates. The replica count includes led
-/// segments.
+/// A node that can receive new segments. <paramref name="Leaderships"/> counts the unsealed segments that it leads.
+/// <paramref name="Replicas"/> counts those that it stores, as leader or follower.
 /// </summary>
 public readonly record struct PlacementCandidate(NodeIncarnation Life, int Leaderships, int Replicas)
 {

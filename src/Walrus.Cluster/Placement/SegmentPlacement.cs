@@ -33,9 +33,10 @@ public static class SegmentPlacement
     }
 
     /// <summary>
-    /// Places the next segment after a rollover, or returns null if too few nodes are eligible. Leadership rotates in node ID order,
-    /// skipping nodes whose load exceeds the minimum by more than <see cref="Limits.LeadershipSlackSegments"/> + 1.
-    /// <paramref name="keepsLeader"/> keeps an eligible leader, for internal topics and <see cref="OpenSegmentFacts.NeedsStableLeader"/>.
+    /// Chooses the next segment's leader and replicas after a rollover, or returns null if too few nodes are eligible. Leadership rotates
+    /// in node ID order. A node is skipped if it leads more than <see cref="Limits.LeadershipSlackSegments"/> + 1 segments above the least
+    /// loaded node. If <paramref name="keepsLeader"/> is true, the current leader stays if it is eligible, as internal topics and
+    /// <see cref="OpenSegmentFacts.NeedsStableLeader"/> require.
     /// </summary>
     public static SegmentAssignment? AfterRollover(
         PlacementFacts facts, SegmentMetadata current, int replicationFactor, bool keepsLeader = false)
@@ -51,8 +52,8 @@ public static class SegmentPlacement
             return new SegmentAssignment(current.Leader, Around(others, current.Leader.Node, replicationFactor));
         }
 
-        // Include the current segment, as RolloverPolicy does. Otherwise a slightly underloaded leader would keep the partition
-        // indefinitely.
+        // The minimum load counts the segment being replaced, as in RolloverPolicy. Otherwise a leader with slightly less load than the
+        // other nodes would keep the partition indefinitely.
         int bound = facts.Leaders.Min(candidate => candidate.Leaderships) + Limits.LeadershipSlackSegments + 1;
         PlacementCandidate leader = Rotation(others.Leaders, current.Leader.Node).First(candidate => candidate.Leaderships <= bound);
         return new SegmentAssignment(leader.Life, Around(others, leader.Life.Node, replicationFactor));
@@ -75,8 +76,9 @@ public static class SegmentPlacement
     }
 
     /// <summary>
-    /// Returns a sealed segment's target replicas: its eligible replicas, then the least loaded nodes, then its unreachable replicas.
-    /// Draining and removed nodes are dropped. Returns the current set if no eligible node can be the copy source.
+    /// Chooses the replica set that repair should give a sealed segment. In order of preference, it uses the current replicas on eligible
+    /// nodes, the least loaded other nodes, and the current replicas that are unreachable. Draining and removed nodes are left out. Returns
+    /// the current set if no eligible node has a replica to copy from.
     /// </summary>
     public static ReplicaSet ForRepair(PlacementFacts facts, ReplicaSet present, int replicationFactor)
     {

@@ -12,7 +12,7 @@ internal readonly record struct FetchProducerStateRequest(SegmentId Segment, Off
     private const byte Second = 2;
     private const int Bytes = sizeof(byte) + ClusterFields.SegmentBytes + sizeof(long); // Version, segment, end.
 
-    /// <summary>The format level for the response.</summary>
+    /// <summary>The format level, which selects the encoding version of the request and its response.</summary>
     public FormatLevel Level { get; init; }
 
     public byte[] Encode()

@@ -8,8 +8,8 @@ namespace Walrus.Cluster;
 
 /// <summary>
 /// Recovers producer state before a leader accepts idempotent writes (docs/internals/decisions/0010-producer-state.md). On a segment's
-/// first such batch, the leader fetches the state at the base offset, stores it on an ack quorum and marks the segment in the metadata.
-/// Later leaders recover from the last marked segment.
+/// first idempotent batch, the leader fetches the producer state as of the segment's base offset and stores it on a majority of the
+/// replicas. It then marks the segment in the metadata. Later leaders recover the state from the last marked segment.
 /// </summary>
 /// <remarks>
 /// Call <see cref="RegisterWith"/> and <see cref="Load"/> before the network starts. Dispose this before the <see cref="SegmentHost"/>.
@@ -109,7 +109,8 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
 
     bool ISequencePreparer.MayInheritTransactions(SegmentLeader leader)
     {
-        // Once the segment is marked IsSequenced, retention may remove the earlier segments before their producer state is applied.
+        // Check IsSequenced too. Once it is set, retention may remove the earlier segments (and so the Witness), although this leader has
+        // not yet applied the producer state that it recovered from them.
         ClusterMetadata state = _view.State;
         return state.HasTransactions()
             && state.FindPartition(leader.Lease.Partition) is { Witness: not null } or { Last.IsSequenced: true };
@@ -119,12 +120,13 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
     {
         try
         {
-            // The segment already accepts idempotent writes, so this Raft proposal only verifies that it is still open.
+            // The segment is already marked as accepting idempotent writes. Proposing the mark again changes nothing, and succeeds only if
+            // the segment is still open.
             return await MarkAsync(leader, _stop.Token) is { Result: { } result } ? result.IsSuccess : null;
         }
         catch (OperationCanceledException)
         {
-            return null; // The node stops.
+            return null; // The node is shutting down.
         }
     }
 
@@ -136,7 +138,7 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
         }
         catch (Exception fault) when (fault is StorageException or OperationCanceledException)
         {
-            // The engine logs its own failures, and the next startup retries the deletion.
+            // Safe to ignore: the storage engine logs its own failures, and the next startup retries the deletion.
         }
     }
 
@@ -152,7 +154,7 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
         }
         catch (OperationCanceledException)
         {
-            // The node stops.
+            // The node is shutting down.
         }
         catch (Exception defect)
         {
@@ -168,8 +170,8 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
     }
 
     /// <summary>
-    /// Makes one recovery attempt in a scheduler slot, and returns false if a retry is needed. The slot is released after each attempt, so
-    /// that partitions without a quorum do not block the others.
+    /// Makes one attempt to recover producer state, once the scheduler's concurrency limit allows it. Returns false if a retry is needed.
+    /// The scheduler slot is released after each attempt, so that partitions without a quorum do not block the others.
     /// </summary>
     private async Task<bool> TryPrepareInSlotAsync(SegmentLeader leader, Task slot, Recovery recovery, CancellationToken stop)
     {
@@ -207,7 +209,8 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
             return false;
         }
 
-        // The state at offset 0 is empty and needs no snapshot. Before level 2, a later leader may still require one.
+        // The producer state at offset 0 is empty and needs no snapshot. Below format level 2 it is stored anyway, because a later leader
+        // may still require one.
         bool isKept = (leader.Lease.Base == Offset.Zero && state.Level >= FormatLevel.Two)
             || await KeepAsync(leader.Lease, ProducerTableCodec.Encode(table, state.Level, ProducerClock.Now(_time)), timeout, stop);
         if (!isKept || await MarkAsync(leader, stop) is not { IsSuccess: true })
@@ -230,8 +233,8 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
     }
 
     /// <summary>
-    /// Assembles the producer state at the end of <paramref name="last"/>, locally or else from all peers. Returns null if it is still
-    /// incomplete.
+    /// Assembles the producer state as of the end of segment <paramref name="last"/>. Uses local data if that is sufficient, and otherwise
+    /// queries all other nodes. Returns null if the state is still incomplete.
     /// </summary>
     private async Task<ProducerTable?> RecoverStateAsync(
         ClusterMetadata state, SegmentId segment, SegmentMetadata last, TimeSpan timeout, CancellationToken stop)
@@ -263,7 +266,7 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
 
         if (known == ProducerStateCoverage.Batches && answered == others.Length)
         {
-            // Every node responded and none has the base snapshot, so waiting cannot help.
+            // Every node responded, and none has the producer snapshot from the start of the segment. Waiting cannot help.
             _log.BaseLost(segment, last.Number);
             return table;
         }
@@ -308,7 +311,7 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
             : null;
     }
 
-    /// <summary>Stores the producer snapshot on an ack quorum of the replicas.</summary>
+    /// <summary>Stores the producer snapshot on the segment's replicas. Returns true once a majority of them have stored it.</summary>
     private async Task<bool> KeepAsync(Lease lease, byte[] table, TimeSpan timeout, CancellationToken stop)
     {
         SegmentId segment = new(lease.Partition, lease.Segment);
@@ -348,8 +351,9 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
         public int Round { get; set; }
 
         /// <summary>
-        /// The recovered producer state, which later attempts must reuse. A MarkSequenced proposal can time out and still commit. Retention
-        /// or compaction can then remove the segment that the state came from.
+        /// The producer state that an earlier attempt recovered, or null. Later attempts must reuse it, because its source segment may be
+        /// gone: a <see cref="MarkSequenced"/> proposal that timed out can still commit, which lets retention or compaction remove that
+        /// segment.
         /// </summary>
         public ProducerTable? Table { get; set; }
     }

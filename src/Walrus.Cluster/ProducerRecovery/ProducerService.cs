@@ -68,7 +68,7 @@ internal sealed class ProducerService(ProducerStore store, SegmentHost segments,
     {
         if (kept is { } later && later.Segment.Value > ask.Segment.Number.Value)
         {
-            // The later snapshot is valid: any idempotent write before it is in the requested segment or an earlier one.
+            // The later segment's snapshot can be returned instead, because no segment between the two has idempotent writes.
             return new ProducerStateResponse(ProducerStateCoverage.All, later.Table);
         }
 

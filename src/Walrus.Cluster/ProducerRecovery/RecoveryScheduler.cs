@@ -50,7 +50,7 @@ internal sealed class RecoveryScheduler(int runningMax)
         {
             while (_urgent.TryDequeue(out Waiter? next) || _others.TryDequeue(out next))
             {
-                // A promoted waiter is in both queues.
+                // Promote leaves a waiter in both queues, so skip one that has already been given a slot.
                 if (next.TrySetResult())
                 {
                     _ = _waiting.Remove(next.Segment);

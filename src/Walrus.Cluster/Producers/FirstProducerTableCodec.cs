@@ -1,7 +1,8 @@
 namespace Walrus.Cluster.Producers;
 
 /// <summary>
-/// The producer snapshot encoding of format level 0. It holds only the <see cref="Limits.ProducersKeptSilentMax"/> most recent producers.
+/// The producer snapshot encoding of format level 0. It holds only the <see cref="Limits.ProducersKeptSilentMax"/> most recently active
+/// producers.
 /// </summary>
 internal static class FirstProducerTableCodec
 {

@@ -1,6 +1,6 @@
 namespace Walrus.Cluster.Producers;
 
-/// <summary>What the sender of a batch knows about its producer.</summary>
+/// <summary>The inputs, besides the batch itself, for validating a producer's batch.</summary>
 /// <param name="TakesUnknown">See <see cref="BatchAppend.TakesUnknownProducers"/>.</param>
 /// <param name="Transaction">See <see cref="BatchAppend.Transaction"/>.</param>
 /// <param name="LogEnd">A lower bound for the offset that the batch will get.</param>
@@ -16,7 +16,8 @@ internal sealed class LeaderSequences(ProducerTable table, ReplicaProducers copy
     private readonly Dictionary<ProducerBatch, Task<AppendOutcome>> _inFlight = [];
 
     /// <summary>
-    /// Producers with a failed batch and others still in flight. Their next sequence number is unknown until all have finished.
+    /// Producers that have a failed batch and other batches still in flight. Their next sequence number is unknown until all those batches
+    /// have finished.
     /// </summary>
     private readonly HashSet<ProducerId> _unsettled = [];
 
@@ -24,8 +25,8 @@ internal sealed class LeaderSequences(ProducerTable table, ReplicaProducers copy
     private readonly HashSet<ProducerId> _ending = [];
 
     /// <summary>
-    /// Lower bounds for the offsets of transactional batches that are not in the producer table yet. The high watermark can pass these
-    /// batches, so the bounds hold back the last stable offset.
+    /// A lower bound for the offset of each transactional batch that is not in the producer table yet. The high watermark can pass such a
+    /// batch before the table has it, so these bounds keep the last stable offset from passing it too.
     /// </summary>
     private readonly Dictionary<ProducerBatch, Offset> _unplaced = [];
 
@@ -33,8 +34,8 @@ internal sealed class LeaderSequences(ProducerTable table, ReplicaProducers copy
     private int _displaced;
 
     /// <summary>
-    /// Checks a batch and, if it is the next one, calls <paramref name="append"/>, which must not block. If that call throws, nothing was
-    /// appended. For an appended batch, <paramref name="own"/> is the completion source that the caller must later pass to
+    /// Validates a batch and, if it is next in sequence, calls <paramref name="append"/>, which must not block. If that call throws,
+    /// nothing was appended. For an appended batch, <paramref name="own"/> is the completion source that the caller must later pass to
     /// <see cref="Finish"/>. For a retry of a batch in flight, <paramref name="end"/> is the original's pending result. Both are null
     /// otherwise.
     /// </summary>
@@ -49,8 +50,8 @@ internal sealed class LeaderSequences(ProducerTable table, ReplicaProducers copy
         own = null;
         lock (_gate)
         {
-            // Checked before the table, which does not know commit status and forgets in-flight batches after a failure.
-            // After a failed batch, the producer's batches wait, so that none is appended after a later one that may still be stored.
+            // Check for a retry here first: the producer table does not track commits, and drops in-flight batches after a failure. After a
+            // failure, the producer's batches must wait, because a later batch may still be stored and would then be out of order.
             if (_inFlight.TryGetValue(batch, out end) || _unsettled.Contains(batch.Stamp.Id) || _ending.Contains(batch.Stamp.Id))
             {
                 return new SequenceDecision(SequenceVerdict.UnderWay);
@@ -98,7 +99,7 @@ internal sealed class LeaderSequences(ProducerTable table, ReplicaProducers copy
         }
     }
 
-    /// <summary>Completes an in-flight batch and its waiting duplicates.</summary>
+    /// <summary>Completes an in-flight batch, and gives the same result to the retries that wait for it.</summary>
     public void Finish(in ProducerBatch batch, TaskCompletionSource<AppendOutcome> own, in AppendOutcome outcome)
     {
         lock (_gate)

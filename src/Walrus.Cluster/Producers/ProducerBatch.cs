@@ -17,7 +17,9 @@ internal readonly record struct ProducerBatch(ProducerStamp Stamp, int Count)
         : batch.Marker is { } marker ? Of(marker)
         : null;
 
-    /// <summary>Returns null for a batch without a producer. Sequence numbers also cover offset gaps within the batch.</summary>
+    /// <summary>
+    /// Returns null for a batch without a producer. The count includes offsets without a record, because those use up sequence numbers too.
+    /// </summary>
     public static ProducerBatch? Of(in BatchSummary batch) =>
         batch.Producer is { } stamp
             ? new ProducerBatch(stamp, (int)(batch.Next - batch.First)) { IsTransactional = batch.Kind == BatchKind.Transactional }

@@ -107,7 +107,7 @@ internal sealed class ProducerRecord(ProducerEpoch epoch, TimeSpan seen, int run
             }
             else if (_runs[index].Overlaps(run))
             {
-                _runs.RemoveAt(index); // The old range was truncated and its offsets reused.
+                _runs.RemoveAt(index); // The old range was lost in a log truncation, and its offsets have been reused.
             }
         }
 
@@ -130,7 +130,7 @@ internal sealed class ProducerRecord(ProducerEpoch epoch, TimeSpan seen, int run
     }
 
     /// <summary>
-    /// Rolls back a failed batch and all later in-flight batches. <see cref="Add"/> restores any that are stored nevertheless.
+    /// Rolls back a failed batch and all later in-flight batches. If one of them is stored after all, <see cref="Add"/> records it again.
     /// </summary>
     public void Fail(SequenceNumber first, int count)
     {
@@ -142,7 +142,7 @@ internal sealed class ProducerRecord(ProducerEpoch epoch, TimeSpan seen, int run
         }
     }
 
-    /// <summary>Truncates the history at offset <paramref name="end"/>. No batch may be in flight.</summary>
+    /// <summary>Forgets the producer's batches at or after the offset <paramref name="end"/>. No batch may be in flight.</summary>
     public void Cut(Offset end)
     {
         Transactions?.Cut(end);

@@ -3,8 +3,8 @@ using System.Buffers.Binary;
 namespace Walrus.Cluster.Producers;
 
 /// <summary>
-/// Splits a producer snapshot into log records and reassembles it (docs/internals/formats/producers.md). A small snapshot is one record, as
-/// in format level 0. Incomplete snapshots are ignored.
+/// Splits a producer snapshot into log records and reassembles it (docs/internals/formats/producers.md). A small snapshot is written as a
+/// single record, which is also the encoding of format level 0. Incomplete snapshots are ignored.
 /// </summary>
 internal sealed class ProducerSnapshotChunks
 {

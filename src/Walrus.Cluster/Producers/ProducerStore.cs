@@ -5,8 +5,8 @@ using Walrus.Storage;
 namespace Walrus.Cluster.Producers;
 
 /// <summary>
-/// Persists each partition's latest producer snapshot, taken at a segment's base offset. Each partition has an internal engine topic, whose
-/// last complete snapshot is used (docs/internals/formats/producers.md). Thread-safe.
+/// Persists each partition's latest producer snapshot, taken at a segment's base offset. A partition's snapshots are appended to an
+/// internal topic of the local storage engine, and the last complete one is used (docs/internals/formats/producers.md). Thread-safe.
 /// </summary>
 internal sealed class ProducerStore(LogEngine engine, TimeProvider time)
 {

@@ -13,24 +13,29 @@ internal readonly record struct ProducerSummary(ProducerId Id, ProducerEpoch Epo
 /// <content>Transactions (docs/internals/decisions/0033-transactions.md).</content>
 internal sealed partial class ProducerTable
 {
-    /// <summary>The transaction number in a marker that aborts an abandoned transaction: one that its coordinator has lost.</summary>
+    /// <summary>
+    /// The transaction number in a marker that aborts an abandoned transaction, which is open in the partition but unknown to its
+    /// coordinator.
+    /// </summary>
     public const long AbandonedNumber = 0;
 
     private const int OpenTransactionsMax = 10_000;
 
-    /// <summary>Includes every producer whose transaction is open or has an uncommitted marker.</summary>
+    /// <summary>
+    /// The producers that may hold back the last stable offset: at least all whose transaction is open or has an uncommitted marker.
+    /// </summary>
     private readonly HashSet<ProducerRecord> _unstable = [];
 
     /// <summary>
-    /// True for a table that covers only one segment. It must not evict an idle producer with a marker, which may end a transaction of an
-    /// earlier segment.
+    /// True for a table that covers only one segment. Such a table must not evict an idle producer that has a transaction marker, because
+    /// the marker may end a transaction that began in an earlier segment.
     /// </summary>
     public bool IsPartial { get; init; }
 
     /// <summary>
-    /// Checks that a transactional batch belongs to an ongoing transaction. Returns null if <see cref="Decide"/> must check the
-    /// batch's epoch and sequence next. <paramref name="number"/> is the transaction number that the coordinator has confirmed, or 0 if
-    /// it has confirmed none.
+    /// Checks that a transactional batch belongs to an ongoing transaction. Returns the reason to reject or delay the batch, or null if
+    /// <see cref="Decide"/> should check its epoch and sequence next. <paramref name="number"/> is the transaction number that the
+    /// coordinator has confirmed, or 0 if it has confirmed none.
     /// </summary>
     public SequenceVerdict? CheckTransaction(in ProducerStamp stamp, int count, long number)
     {
@@ -42,7 +47,8 @@ internal sealed partial class ProducerTable
             return null;
         }
 
-        // A new epoch finds an open transaction only if a marker was lost. Joining that transaction could commit aborted records.
+        // If a transaction is still open at this point, it belongs to an older producer epoch and its marker was lost. The batch must wait,
+        // because joining that transaction could commit aborted records.
         return number == 0 ? SequenceVerdict.Unverified
             : number <= record?.Transactions?.EndedNumber ? SequenceVerdict.TransactionEnded
             : isOpen || CountsTooManyOpen() ? SequenceVerdict.UnderWay
@@ -52,7 +58,10 @@ internal sealed partial class ProducerTable
             && _unstable.Count(static other => other.Transactions!.OpenFrom is not null) >= OpenTransactionsMax;
     }
 
-    /// <summary>Records that the producer has started this transaction, so that a delayed marker of an earlier one cannot end it.</summary>
+    /// <summary>
+    /// Records that the producer has started transaction <paramref name="number"/>, so that a delayed marker of an earlier transaction
+    /// cannot end it.
+    /// </summary>
     public void Verified(ProducerId producer, long number)
     {
         ProducerTransactions transactions = _producers[producer].Transactions ??= new();

@@ -2,7 +2,8 @@ namespace Walrus.Cluster.Producers;
 
 /// <summary>
 /// A partition's idempotent producer state (KIP-98, KIP-360). Accepts the next batch in sequence and detects recent duplicates. Stored
-/// batches may be replayed repeatedly and in any order. Size-limited, uses monotonic time, and is not thread-safe.
+/// batches may be replayed repeatedly and in any order. The number of producers is limited, and idle times use a monotonic clock. Not
+/// thread-safe.
 /// </summary>
 internal sealed partial class ProducerTable
 {
@@ -30,7 +31,10 @@ internal sealed partial class ProducerTable
 
     public int Count => _producers.Count;
 
-    /// <summary>The number of producers evicted before <see cref="Limits.ProducerIdleMin"/> because the table was full.</summary>
+    /// <summary>
+    /// The number of producers that were evicted because the table was full, before they had been idle for
+    /// <see cref="Limits.ProducerIdleMin"/>.
+    /// </summary>
     public int Displaced { get; private set; }
 
     public IEnumerable<KeyValuePair<ProducerId, ProducerRecord>> All => _producers;

@@ -10,7 +10,7 @@ internal static class ProducerTableCodec
 {
     private const byte Version = 2;
 
-    /// <summary>Used only for a table with transactions, which implies format level 2.</summary>
+    /// <summary>The encoding version for a table with transaction state. Such tables exist only from format level 2.</summary>
     private const byte TransactionsVersion = 3;
 
     /// <summary>

@@ -7,8 +7,9 @@ namespace Walrus.Cluster.Producers;
 internal sealed class ProducerTransactions
 {
     /// <summary>
-    /// The number of markers to remember. A transaction starts only after the previous markers are committed, so a failover truncates at
-    /// most one marker. The additional markers are kept for replicas that lose unflushed records.
+    /// The number of transaction markers to remember, so that a log truncation can reopen their transactions. A failover truncates at most
+    /// one marker, because a transaction starts only after the previous markers are committed. The rest are for replicas that lose
+    /// unflushed records.
     /// </summary>
     private const int MarkersKept = 4;
 
@@ -20,11 +21,11 @@ internal sealed class ProducerTransactions
     /// <summary>The offset of the last marker, or null.</summary>
     public Offset? LastMarker => _ended is [.., var last] ? last.Marker : null;
 
-    /// <summary>All transactions up to this number have ended here. Numbers start at 1.</summary>
+    /// <summary>The producer's transactions up to this number have ended in this partition. Transaction numbers start at 1.</summary>
     public long EndedNumber => _ended.Aggregate(EndedElsewhere, static (highest, ended) => Math.Max(highest, ended.Number));
 
     /// <summary>
-    /// The highest transaction number that the leader knows from the coordinator to have ended. This covers the markers that were forgotten
+    /// The highest transaction number that has ended according to the transaction coordinator. It replaces the markers that were forgotten
     /// when the producer was evicted from the table.
     /// </summary>
     public long EndedElsewhere { get; set; }
@@ -50,7 +51,7 @@ internal sealed class ProducerTransactions
             return;
         }
 
-        // The marker ends the batches before it, which were attributed to the following transaction so far.
+        // Until now, the batches before this marker were counted as part of the next transaction. Move them to this marker's.
         Offset? first = (index < 0 ? OpenFrom : _ended[index].First) is { } earlier && earlier < offset ? earlier : null;
         if (first is not null && index < 0)
         {

@@ -15,7 +15,8 @@ internal sealed class ReplicaProducers(TimeProvider time)
     {
         lock (_gate)
         {
-            // After a restart, the expiry time restarts. Expiring late is safe.
+            // The producer's idle time counts from now, even for a batch that was stored before a restart. Expiring a producer late is
+            // safe.
             _table.Stored(batch, offset, ProducerClock.ElapsedOf(time));
         }
     }
@@ -34,7 +35,7 @@ internal sealed class ReplicaProducers(TimeProvider time)
             here.Merge(_table);
         }
 
-        here.Cut(end); // Later batches were truncated or never stored.
+        here.Cut(end); // Indexed batches beyond the end offset were truncated or never stored.
         table.Merge(here);
     }
 }

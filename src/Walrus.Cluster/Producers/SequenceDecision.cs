@@ -9,7 +9,7 @@ internal enum SequenceVerdict
     /// <summary>The batch is already stored at <see cref="SequenceDecision.Offset"/>.</summary>
     Duplicate = 1,
 
-    /// <summary>The same batch is in flight, or the batch must wait for others.</summary>
+    /// <summary>The same batch is already in flight, or this batch must wait until other batches or transactions have finished.</summary>
     UnderWay = 2,
 
     /// <summary>The batch is not a known duplicate and does not start at <see cref="SequenceDecision.Expected"/>.</summary>

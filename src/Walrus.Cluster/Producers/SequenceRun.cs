@@ -19,7 +19,8 @@ internal readonly record struct SequenceRun(SequenceNumber First, int Count, Off
     }
 
     /// <summary>
-    /// Merges adjacent or overlapping ranges whose sequence numbers and offsets agree. Drops the oldest records beyond the size limit.
+    /// Merges two adjacent or overlapping ranges. Returns false if there is a gap, or if they map sequence numbers to different offsets. If
+    /// the result exceeds <see cref="Limits.ProducerRunEntriesMax"/> records, its oldest records are dropped.
     /// </summary>
     public bool TryJoin(SequenceRun other, out SequenceRun joined)
     {

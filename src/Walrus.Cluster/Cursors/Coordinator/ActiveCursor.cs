@@ -4,8 +4,8 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// An active cursor on its coordinator, with a request queue and a read-ahead buffer. Position updates are pipelined, and responses are
-/// sent in order once each update commits.
+/// The in-memory state of a cursor on its coordinator, with a request queue and a read-ahead buffer. Position updates are pipelined.
+/// Responses are sent in request order, each once its update has committed.
 /// </summary>
 internal sealed class ActiveCursor(CursorCoordinator owner, CursorPosition start)
 {
@@ -102,8 +102,8 @@ internal sealed class ActiveCursor(CursorCoordinator owner, CursorPosition start
     }
 
     /// <summary>
-    /// Fills the read-ahead buffer. Returns false if it stays empty; at the log end or on failure, completes the requests that were
-    /// waiting.
+    /// Fills the read-ahead buffer, and returns false if it stays empty. If the read reaches the log end or fails, this also completes the
+    /// requests that were waiting for a record.
     /// </summary>
     private async Task<bool> ReadAsync()
     {
@@ -204,7 +204,9 @@ internal sealed class ActiveCursor(CursorCoordinator owner, CursorPosition start
         _ = TryPlace(new CursorPosition(_key, position, NewestOf(owner.Parts.View.State.FindPartition(_key.Partition))), [turn]);
     }
 
-    /// <summary>Writes a seek record. Returns false, without changes, if the append is rejected synchronously.</summary>
+    /// <summary>
+    /// Writes a seek to the internal cursor topic. Returns false, and changes nothing, if the append is rejected immediately.
+    /// </summary>
     private bool TryPlace(CursorPosition to, List<QueuedCursorRequest> turns)
     {
         if (!Append(new CursorPlaced(owner.Segment, to), turns, null))
@@ -218,8 +220,8 @@ internal sealed class ActiveCursor(CursorCoordinator owner, CursorPosition start
     }
 
     /// <summary>
-    /// Returns the latest known segment number of the consumed partition. The result never decreases, because a previous coordinator may
-    /// have had newer metadata.
+    /// Returns the number of the consumed partition's newest known segment. The result is never below the number stored with the cursor,
+    /// which a previous coordinator with newer metadata may have written.
     /// </summary>
     private SegmentNumber NewestOf(PartitionMetadata? partition) =>
         partition?.Last.Number is { } last && last.Value > _newest.Value ? last : _newest;
@@ -276,7 +278,7 @@ internal sealed class ActiveCursor(CursorCoordinator owner, CursorPosition start
 
     /// <summary>
     /// Builds the response for a failed write of the cursor position. Even a rejected write is reported as an unknown outcome, because a
-    /// later position update may have committed and skipped these records.
+    /// later position update may have committed and moved the cursor past the undelivered records.
     /// </summary>
     private static CursorRpcResponse Failed(in AppendOutcome outcome) => CursorRpcResponse.Unknown(outcome.Failure is { } failure
         ? $"the cursor update failed: {failure.Message}"

@@ -6,10 +6,10 @@ internal sealed record CoordinatorContext(
 {
     private readonly long _began = Time.GetTimestamp();
 
-    /// <summary>A monotonic clock shared by successive coordinators on this node.</summary>
+    /// <summary>The current time on a monotonic clock that all cursor coordinators on this node share.</summary>
     public TimeSpan Now => Time.GetElapsedTime(_began);
 
-    /// <summary>Confirms with a quorum that a partition's leader has not been replaced.</summary>
+    /// <summary>Returns true if a quorum confirms that the partition's leader has not been replaced.</summary>
     public Func<PartitionId, CancellationToken, ValueTask<bool>> IsLed { get; init; } = static (_, _) => new ValueTask<bool>(true);
 
     /// <inheritdoc cref="CommittedEnds.FindAsync"/>

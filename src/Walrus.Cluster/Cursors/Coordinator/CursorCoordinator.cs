@@ -1,8 +1,8 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// The coordinator for the cursors and native groups of one cursor topic partition. Discarded on loss of leadership or after a write with
-/// an unknown outcome; a new instance then reloads the log.
+/// The coordinator for the cursors and native groups stored in one partition of the internal cursor topic. It is discarded when this node
+/// loses leadership or a write has an unknown outcome. A new instance then reloads the state from the log.
 /// </summary>
 internal sealed class CursorCoordinator : ICoordinator<CursorTable>
 {
@@ -83,7 +83,7 @@ internal sealed class CursorCoordinator : ICoordinator<CursorTable>
         }
     }
 
-    /// <summary>False if creating this cursor would exceed the limit.</summary>
+    /// <summary>True if the cursor exists already, or can be created without exceeding the limit on the number of cursors.</summary>
     public bool HasRoomFor(in CursorKey key)
     {
         lock (_gate)
@@ -141,12 +141,14 @@ internal sealed class CursorCoordinator : ICoordinator<CursorTable>
                 partition, acked?.Position ?? Offset.Zero, acked?.CountAbove ?? 0, inFlight.GetValueOrDefault(partition));
         })]);
 
-    /// <summary>Confirms with a quorum that this node is still the coordinator, so that its state is current.</summary>
+    /// <summary>
+    /// Returns true if a quorum confirms that this node is still the coordinator, which means that its in-memory state is current.
+    /// </summary>
     public async ValueTask<bool> IsStillOwnerAsync()
     {
         try
         {
-            // The quorum confirms the leader of the last segment, which may already be this coordinator's successor.
+            // The quorum check covers the partition's last segment, which may belong to a newer coordinator. So also check that it is ours.
             return await Parts.IsLed(_segment.Partition, Over) && _segment.IsLast;
         }
         catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException)
@@ -171,7 +173,8 @@ internal sealed class CursorCoordinator : ICoordinator<CursorTable>
     }
 
     /// <summary>
-    /// Applies a finished append and returns true if it committed. Otherwise the coordinator stops. Call in append order per cursor.
+    /// Handles the outcome of an append. If the record committed, applies it to the state and returns true. Otherwise stops the coordinator
+    /// and returns false. Call in append order per cursor.
     /// </summary>
     public bool Finish(CursorRecord record, in AppendOutcome outcome)
     {
@@ -232,9 +235,9 @@ internal sealed class CursorCoordinator : ICoordinator<CursorTable>
     }
 
     /// <summary>
-    /// Stops serving and returns the table for reuse in the next segment. Returns null unless every record up to <paramref name="end"/> is
-    /// acknowledged. The caller, which may hold a lock, must later call <see cref="Dispose"/> to fail waiting requests and transfer
-    /// in-flight deliveries.
+    /// Stops serving and returns the state, for reuse by this node's coordinator of the next segment. Returns null unless every write up to
+    /// <paramref name="end"/> is acknowledged. Safe to call under a lock. The caller must later call <see cref="Dispose"/>, which fails
+    /// waiting requests and transfers in-flight deliveries.
     /// </summary>
     public CursorTable? TryTransferState(Offset end)
     {

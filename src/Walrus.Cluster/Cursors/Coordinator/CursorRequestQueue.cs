@@ -1,6 +1,6 @@
 namespace Walrus.Cluster;
 
-/// <summary>The FIFO request queue of one cursor. Also tracks whether a serving loop is running.</summary>
+/// <summary>The FIFO request queue of one cursor. Also tracks whether the loop that serves these requests is running.</summary>
 internal sealed class CursorRequestQueue(TimeProvider time)
 {
     private readonly Lock _gate = new();
@@ -9,11 +9,15 @@ internal sealed class CursorRequestQueue(TimeProvider time)
     private bool _isServed;
     private bool _isClosed;
 
-    /// <summary>Completes when all requests with an in-flight write have their response. Set only by the serving loop.</summary>
+    /// <summary>
+    /// Completes once every request whose position update is in flight has received its response. Set only by the loop that serves the
+    /// queue.
+    /// </summary>
     public Task Answered { get; set; } = Task.CompletedTask;
 
     /// <summary>
-    /// Queues a request, or returns false if closed. If <paramref name="begins"/> is true, the caller must start the serving loop.
+    /// Queues a request, or returns false if the queue is closed. If <paramref name="begins"/> is true, no loop is serving the queue and
+    /// the caller must start one.
     /// </summary>
     public bool TryAdd(QueuedCursorRequest turn, out bool begins)
     {

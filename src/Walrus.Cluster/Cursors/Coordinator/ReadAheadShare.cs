@@ -1,7 +1,8 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// One coordinator's share of the node's read-ahead budget. Disposal releases the whole share, including that of idle cursors.
+/// The part of the node's read-ahead memory that one coordinator uses. Disposal releases all of it, including the bytes still held by idle
+/// cursors.
 /// </summary>
 internal sealed class ReadAheadShare(ReadAheadBudget node) : IDisposable
 {

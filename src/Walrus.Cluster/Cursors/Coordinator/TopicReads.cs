@@ -3,8 +3,8 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Reads a topic's partitions for a cursor or group, so that a slow partition does not block the others. A timed-out read continues in the
-/// background and the next call uses its result. A slow but responsive partition gets a longer timeout. Not thread-safe.
+/// Reads a topic's partitions for a cursor or group, with a timeout so that a slow partition does not block the others. A timed-out read
+/// continues in the background, and the next call uses its result. A partition that responds late gets a longer timeout. Not thread-safe.
 /// </summary>
 internal sealed class TopicReads(CursorCoordinator owner, TopicId topic, bool areLent)
 {
@@ -30,7 +30,9 @@ internal sealed class TopicReads(CursorCoordinator owner, TopicId topic, bool ar
 
             if (late.At == at && brought.Fate != PartitionReadStatus.AtEnd)
             {
-                return brought; // An old end-of-log result is not reused. Callers detect truncation with PartitionRead.Newest.
+                // Reuse the result of the timed-out read, unless it found the log end, which may have advanced since.
+                // Callers use PartitionRead.Newest to detect whether the log was truncated in the meantime.
+                return brought;
             }
 
             brought.Lent?.LetGo();
@@ -63,8 +65,9 @@ internal sealed class TopicReads(CursorCoordinator owner, TopicId topic, bool ar
     }
 
     /// <summary>
-    /// Checks whether the log reaches an offset. A transaction marker or an open transaction's record at that offset also counts. The
-    /// result contains no records. Has no timeout and is safe to call concurrently.
+    /// Checks whether the partition's log has reached the offset <paramref name="at"/>, and reports that in the result's status, without
+    /// records. An offset that consumers cannot see, such as a transaction marker or an open transaction's record, also counts. Has no
+    /// timeout and is safe to call concurrently.
     /// </summary>
     public async ValueTask<PartitionRead> ProbeAsync(PartitionNumber partition, Offset at, CancellationToken cancellationToken)
     {

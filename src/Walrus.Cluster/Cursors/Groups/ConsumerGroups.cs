@@ -37,8 +37,8 @@ internal sealed class ConsumerGroups : IAsyncDisposable
             .OnRequest(ClusterChannels.Groups, GroupService.EndWaits, Service);
 
     /// <summary>
-    /// Consumes records at most once: they are acknowledged before delivery, so cancelling can lose them. Long-polls for up to
-    /// <paramref name="wait"/>. A new group starts at the beginning of the topic.
+    /// Consumes records at most once. The records are acknowledged before they are delivered, so cancelling the call can lose them.
+    /// Long-polls for up to <paramref name="wait"/>. A new group starts at the beginning of the topic.
     /// </summary>
     public ValueTask<GroupRpcResponse> TakeAsync(
         TopicId topic, CursorName group, int entriesMax, TimeSpan wait, CancellationToken cancellationToken) =>
@@ -61,7 +61,8 @@ internal sealed class ConsumerGroups : IAsyncDisposable
             cancellationToken);
 
     /// <summary>
-    /// Durably acknowledges records. A receipt for a record that has since been redelivered is reported as late and ignored.
+    /// Durably acknowledges the deliveries that <paramref name="receipts"/> identify. If a record has been redelivered since, its receipt
+    /// is ignored and listed in <see cref="GroupSettlement.Late"/>.
     /// </summary>
     public ValueTask<GroupSettlement> AcknowledgeAsync(
         TopicId topic, CursorName group, ImmutableArray<DeliveryReceipt> receipts, CancellationToken cancellationToken) =>
@@ -84,7 +85,7 @@ internal sealed class ConsumerGroups : IAsyncDisposable
 
     /// <summary>
     /// Sets the group's position in a partition and invalidates its in-flight deliveries. Creates the group if needed. The caller must
-    /// check that <paramref name="position"/> is not beyond the committed end.
+    /// check that <paramref name="position"/> is not beyond the high watermark.
     /// </summary>
     public ValueTask<GroupRpcResponse> SeekAsync(
         PartitionId partition, CursorName group, Offset position, CancellationToken cancellationToken) =>
@@ -149,7 +150,8 @@ internal sealed class ConsumerGroups : IAsyncDisposable
     }
 
     /// <summary>
-    /// Ends and disables this node's long polls for shutdown. Runs until cancelled; cancel it once all consumers have disconnected.
+    /// At shutdown, ends the long polls of this node's clients and disables new ones. Runs until cancelled; cancel it once all consumers
+    /// have disconnected.
     /// </summary>
     public Task EndWaitsAsync(CancellationToken cancellationToken) => _waits.EndAsync(cancellationToken);
 

@@ -9,8 +9,8 @@ public readonly record struct DeliveryReceipt(PartitionNumber Partition, Offset 
     private const int Parts = 5;
 
     /// <summary>
-    /// Formats the receipt as five dot-separated numbers, opaque to clients. The topic ID guards against a topic that is recreated under
-    /// the same name.
+    /// Formats the receipt as five dot-separated numbers, opaque to clients. It includes the topic ID, so that it is not valid for a topic
+    /// that is recreated under the same name.
     /// </summary>
     public string ToText(TopicId topic) =>
         string.Create(CultureInfo.InvariantCulture, $"{topic.Value}.{Partition.Value}.{Offset.Value}.{Stamp.Segment.Value}.{Stamp.Number}");

@@ -1,8 +1,8 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// A logical timestamp that orders a group's deliveries and seeks across coordinators. It consists of the cursor topic segment, which has a
-/// single writer, and that writer's counter.
+/// A logical timestamp that orders a group's deliveries and seeks, even across coordinator changes. <paramref name="Segment"/> is the
+/// segment of the internal cursor topic that the issuing coordinator writes, and <paramref name="Number"/> is that coordinator's counter.
 /// </summary>
 public readonly record struct DeliveryStamp(SegmentNumber Segment, long Number) : IComparable<DeliveryStamp>
 {

@@ -5,12 +5,14 @@ namespace Walrus.Cluster;
 
 /// <summary>A record delivered to a group's consumer.</summary>
 /// <param name="Receipt">Identifies the delivery. For TAKE, it only gives the partition and offset.</param>
-/// <param name="Count">The delivery count, from 1. Restarts when the coordinator moves to another node.</param>
+/// <param name="Count">
+/// How many times the record has been delivered, from 1. The count restarts when the coordinator moves to another node.
+/// </param>
 /// <param name="Entry">The record, without key and headers.</param>
 public readonly record struct GroupDelivery(DeliveryReceipt Receipt, int Count, Entry Entry);
 
 /// <summary>
-/// The result of an acknowledge, release or extend request. <paramref name="Late"/> lists the stale receipts, which were ignored.
+/// The result of an acknowledge, release or extend request. <paramref name="Late"/> lists the delivery receipts that were ignored as stale.
 /// </summary>
 public readonly record struct GroupSettlement(CursorStatus Fate, ImmutableArray<DeliveryReceipt> Late, string? Reason = null);
 
@@ -21,5 +23,7 @@ public readonly record struct GroupSettlement(CursorStatus Fate, ImmutableArray<
 /// <param name="InFlight">The number of records leased to consumers.</param>
 public readonly record struct GroupPartitionProgress(PartitionNumber Partition, Offset Position, long DoneAbove, int InFlight);
 
-/// <summary>A group's committed progress. Partitions missing from <paramref name="Places"/> are at their start.</summary>
+/// <summary>
+/// A group's committed progress. In a partition that is missing from <paramref name="Places"/>, the group is at the log start.
+/// </summary>
 public sealed record GroupProgressSummary(TopicId Topic, CursorName Name, ImmutableArray<GroupPartitionProgress> Places);

@@ -12,7 +12,7 @@ internal readonly record struct GroupKey(TopicId Topic, CursorName Name) : IHasD
 }
 
 /// <summary>
-/// The key of a group's retry queue. Consume requests have their own queue, so that an unreadable partition does not block
+/// The key of a group's retry queue. Consume requests have a separate queue, so that an unreadable partition does not block
 /// acknowledgements.
 /// </summary>
 internal readonly record struct GroupGate(GroupKey Key, bool IsForEntries)

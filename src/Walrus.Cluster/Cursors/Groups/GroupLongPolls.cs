@@ -3,8 +3,8 @@ using Walrus.Peers;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Limits the long polls that this node forwards, and ends them at shutdown. The coordinator must end them, because cancelling a TAKE
-/// locally could lose records that it has just consumed.
+/// Limits the number of long polls that this node forwards to coordinators, and ends them at shutdown. It asks the coordinators to end
+/// them, because cancelling a TAKE on this node could lose records that the coordinator has just marked as consumed.
 /// </summary>
 internal sealed class GroupLongPolls(CoordinatorRoute route)
 {
@@ -14,7 +14,9 @@ internal sealed class GroupLongPolls(CoordinatorRoute route)
     /// <summary>True once long polling is disabled for shutdown.</summary>
     public bool AreOver => _areOver;
 
-    /// <summary>Forwards a request. Drops its long-poll time if too many long polls are already forwarded.</summary>
+    /// <summary>
+    /// Forwards a request to its coordinator. If too many long polls are already in flight, the request's wait time is set to zero.
+    /// </summary>
     public async ValueTask<NodeResponse> ForwardAsync(
         NodeId owner, GroupRpcRequest request, TimeSpan timeout, CancellationToken cancellationToken)
     {
@@ -51,7 +53,7 @@ internal sealed class GroupLongPolls(CoordinatorRoute route)
         }
         catch (OperationCanceledException)
         {
-            // No consumer is left.
+            // The caller cancels once all consumers have disconnected.
         }
     }
 

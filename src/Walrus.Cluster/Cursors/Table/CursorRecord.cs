@@ -3,27 +3,29 @@ using System.Collections.Immutable;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// A record of the cursor topic (docs/internals/formats/cursors.md). <paramref name="Segment"/> fences the writer: a record stored in
-/// another segment came from a deposed coordinator and is ignored.
+/// A record of the internal cursor topic (docs/internals/formats/cursors.md). <paramref name="Segment"/> is the segment that its writer was
+/// coordinating. A record that is stored in any other segment came from a replaced coordinator and is ignored.
 /// </summary>
 internal abstract record CursorRecord(SegmentNumber Segment);
 
 /// <summary>Advances a cursor after a delivery. Never moves it backwards.</summary>
 internal sealed record CursorMoved(SegmentNumber Segment, CursorPosition To) : CursorRecord(Segment);
 
-/// <summary>A seek of the cursor, forwards or back.</summary>
+/// <summary>Sets a cursor's position after a seek. May move it forwards or backwards.</summary>
 internal sealed record CursorPlaced(SegmentNumber Segment, CursorPosition To) : CursorRecord(Segment);
 
 /// <summary>Deletes a cursor.</summary>
 internal sealed record CursorDropped(SegmentNumber Segment, CursorKey Key) : CursorRecord(Segment);
 
-/// <summary>Starts a snapshot of <paramref name="Cursors"/> items.</summary>
+/// <summary>Starts a snapshot. <paramref name="Cursors"/> is the number of items in it, counting both cursors and group state.</summary>
 internal sealed record CursorsBegin(SegmentNumber Segment, long Snapshot, int Cursors) : CursorRecord(Segment);
 
 /// <summary>A snapshot chunk that contains cursors.</summary>
 internal sealed record CursorsPiece(SegmentNumber Segment, long Snapshot, ImmutableArray<CursorPosition> Cursors) : CursorRecord(Segment);
 
-/// <summary>Ends a snapshot. If the item count matches, the snapshot replaces all earlier state.</summary>
+/// <summary>
+/// Ends a snapshot. If <paramref name="Cursors"/> matches the number of items that were read, the snapshot replaces all earlier state.
+/// </summary>
 internal sealed record CursorsEnd(SegmentNumber Segment, long Snapshot, int Cursors) : CursorRecord(Segment);
 
 /// <summary>Identifies a shared cursor by partition and name.</summary>

@@ -10,8 +10,8 @@ internal static class CursorSnapshot
     private const int RangeBytes = 8; // The estimated encoded size of a range.
 
     /// <summary>
-    /// Returns a begin record, chunks of about <paramref name="pieceBytes"/> and an end record. The item count includes cursors and group
-    /// items.
+    /// Returns a snapshot's records: a begin record, chunks of about <paramref name="pieceBytes"/> bytes and an end record. The item count
+    /// in the begin and end records includes both cursors and group state.
     /// </summary>
     public static IEnumerable<CursorRecord> Records(
         SegmentNumber segment,

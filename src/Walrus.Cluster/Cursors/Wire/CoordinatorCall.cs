@@ -25,7 +25,7 @@ internal abstract class CoordinatorCall<TRequest, TResponse>(CoordinatorRoute ro
 
     protected CoordinatorRoute Route => route;
 
-    /// <summary>The error message suffix for an unknown outcome.</summary>
+    /// <summary>The text that is appended to the error message when the request's outcome is unknown.</summary>
     protected abstract string Doubt { get; }
 
     /// <summary>Submits the request to the retry queue <paramref name="gate"/> and waits for its final response.</summary>
@@ -126,7 +126,8 @@ internal abstract class CoordinatorCall<TRequest, TResponse>(CoordinatorRoute ro
     }
 
     /// <summary>
-    /// Waits for the local response. On timeout, a queued request is cancelled and a started request has an unknown outcome.
+    /// Waits for the local coordinator's response. On timeout, a request that is still queued is cancelled, and one that has started is
+    /// reported with an unknown outcome.
     /// </summary>
     protected async Task<TResponse> WaitAsync(QueuedCoordinatorRequest<TRequest, TResponse> turn, TimeSpan timeout, string doubt)
     {

@@ -11,7 +11,7 @@ internal static class CursorResponseCodec
     private const byte Version = 1;
     private const byte PositionFlag = 1;
     private const byte EntryFlag = 2;
-    private const int HeadBytes = (3 * sizeof(byte)) + (3 * sizeof(long)); // Before the value or the reason.
+    private const int HeadBytes = (3 * sizeof(byte)) + (3 * sizeof(long)); // Precedes the record value or error message.
 
     /// <summary>Encodes everything but the record value, which the caller appends.</summary>
     public static byte[] EncodeHead(in CursorRpcResponse response)
@@ -44,7 +44,7 @@ internal static class CursorResponseCodec
         string? reason = entry is null ? ClusterFields.ReasonOf(rest) : null;
         response = new CursorRpcResponse(fate, (flags & PositionFlag) == 0 ? null : position, entry, reason is "" ? null : reason);
 
-        // Fields whose flag is clear must be zero.
+        // For each optional field that the flags mark as absent, the encoded value must be zero.
         return !reader.IsFailed
             && (response.Position is not null || position == default)
             && (entry is not null || (reason is not null && offset == default && timestamp == default));

@@ -17,14 +17,14 @@ public sealed record BootstrapCluster(ClusterId Cluster, ClusterConfiguration Co
 public sealed record SetClusterConfiguration(ConfigurationVersion Expected, ClusterConfiguration Configuration) : MetadataCommand;
 
 /// <summary>
-/// Irreversibly raises the cluster's format level. The proposer must check that all nodes support it, because an older node stops at this
-/// command. <paramref name="Seed"/> is a random value for <see cref="ClusterMetadata.Seed"/>.
+/// Irreversibly raises the cluster's format level. The proposer must check that all nodes support the level, because a node that does not
+/// stops applying metadata at this command. <paramref name="Seed"/> is a random value for <see cref="ClusterMetadata.Seed"/>.
 /// </summary>
 public sealed record RaiseLevel(FormatLevel Level, Guid Seed) : MetadataCommand;
 
 /// <summary>
-/// Atomically applies 1 to <see cref="Limits.AccessChangesMax"/> changes to users, grants or the access mode, if the table's version is
-/// still <paramref name="Expected"/>. Idempotent.
+/// Atomically applies 1 to <see cref="Limits.AccessChangesMax"/> changes to users, grants or the access mode, if the access table's version
+/// is still <paramref name="Expected"/>. Idempotent.
 /// </summary>
 public sealed record ChangeAccess(long Expected, ImmutableArray<AccessChange> Changes) : MetadataCommand;
 

@@ -4,22 +4,26 @@ namespace Walrus.Cluster;
 
 /// <summary>
 /// Registers a starting node's identity and addresses. A new node, or an active node with a replaced disk, becomes
-/// <see cref="NodeStatus.Joining"/>. Any change requires a higher incarnation.
+/// <see cref="NodeStatus.Joining"/>. Changing an existing registration requires a higher incarnation (start counter).
 /// </summary>
 public sealed record RegisterNode : MetadataCommand
 {
     /// <summary>The cluster to join. A mismatch is rejected.</summary>
     public required ClusterId Cluster { get; init; }
 
-    /// <summary>The node ID, or <see cref="NodeId.None"/> to look it up by store or assign a new one.</summary>
+    /// <summary>
+    /// The node ID. With <see cref="NodeId.None"/>, the node is looked up by <see cref="Store"/>, and gets a new ID if it is not found.
+    /// </summary>
     public required NodeId Node { get; init; }
 
-    /// <summary>The ID of the data directory. A mismatch indicates a duplicate node ID and is rejected.</summary>
+    /// <summary>
+    /// The ID of the node's data directory. If the node is registered with another one, the command is rejected as a duplicate node ID.
+    /// </summary>
     public required StoreId Store { get; init; }
 
     /// <summary>
-    /// True if this data directory replaces the registered one, which is known to be lost. The incarnation must still increase; a rejection
-    /// reports the registered value.
+    /// True if this data directory replaces the node's registered one, which is known to be lost. <see cref="Incarnation"/> must still be
+    /// higher than the registered incarnation, which a rejection reports.
     /// </summary>
     public bool ReplacesStore { get; init; }
 
@@ -53,7 +57,10 @@ public sealed record RemoveNode(NodeId Node, bool IsForced) : MetadataCommand;
 /// <param name="Listeners">All its named listeners.</param>
 public sealed record SetListeners(NodeIncarnation Life, AdvertisedListeners Listeners) : MetadataCommand;
 
-/// <summary>Sets the cluster secret unless there is one. Each node that is registered at that moment must confirm it.</summary>
+/// <summary>
+/// Sets the cluster secret, with which nodes authenticate each other, unless one exists. Each node that is registered at that moment must
+/// then propose <see cref="ConfirmSecret"/>.
+/// </summary>
 public sealed record CreateSecret(ClusterSecret Secret) : MetadataCommand;
 
 /// <summary>Records that a node has durably stored the cluster secret.</summary>

@@ -8,7 +8,7 @@ public sealed record ChangeSchemas(long Expected, ImmutableArray<SchemaChange> C
 /// <summary>One change of the schema registry.</summary>
 public abstract record SchemaChange;
 
-/// <summary>Adds a version, and its schema if that is new.</summary>
+/// <summary>Adds a version to a subject. Also adds the version's schema if the registry does not have it yet.</summary>
 public sealed record AddSchemaVersion(SubjectVersion At, StoredSchema Schema, bool IsDeleted) : SchemaChange;
 
 /// <summary>Soft-deletes or removes the versions of a subject from <paramref name="First"/> to <paramref name="Last"/>.</summary>
@@ -17,5 +17,5 @@ public sealed record DeleteSchemaVersions(string Subject, int First, int Last, b
 /// <summary>Replaces the settings of a subject, or the defaults if <paramref name="Subject"/> is null.</summary>
 public sealed record SetSchemaSettings(string? Subject, SchemaSettings Settings) : SchemaChange;
 
-/// <summary>Prevents the assignment of IDs below <paramref name="NextId"/>.</summary>
+/// <summary>Prevents the registry from assigning schema IDs below <paramref name="NextId"/>.</summary>
 public sealed record ReserveSchemaIds(int NextId) : SchemaChange;

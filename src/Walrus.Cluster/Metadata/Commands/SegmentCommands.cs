@@ -6,15 +6,17 @@ namespace Walrus.Cluster;
 public abstract record SegmentCommand(PartitionId Partition, SegmentNumber Segment) : MetadataCommand;
 
 /// <summary>
-/// Starts a failover, or takes over an unfinished one, if the segment's epoch is still <paramref name="Expected"/>. Increments the epoch,
-/// with which the coordinator then fences the replicas. The coordinator's incarnation must be registered.
+/// Starts a failover, or takes over an unfinished one, if the segment's epoch is still <paramref name="Expected"/>. Increments the epoch.
+/// <paramref name="Coordinator"/> is the node that runs the failover and fences the replicas with the new epoch. Its incarnation must be
+/// the registered one.
 /// </summary>
 public sealed record BeginSeal(PartitionId Partition, SegmentNumber Segment, SegmentEpoch Expected, NodeIncarnation Coordinator)
     : SegmentCommand(Partition, Segment);
 
 /// <summary>
-/// Atomically fixes a segment's end offset (exclusive) and opens the next segment. In a rollover, the leader proposes this after draining
-/// the segment. In a failover, the seal coordinator does. Any other proposer or epoch is rejected, so the first commit wins.
+/// Atomically fixes a segment's end offset (exclusive) and opens the next segment. In a rollover, the leader proposes this once its
+/// in-flight appends have finished. In a failover, the node that runs the failover proposes it. Any other proposer or epoch is rejected, so
+/// only one seal takes effect.
 /// </summary>
 public sealed record CompleteSeal(
     PartitionId Partition, SegmentNumber Segment, SegmentEpoch Epoch, NodeIncarnation Proposer, Offset End, SegmentAssignment Next)
@@ -31,8 +33,8 @@ public sealed record CompleteSeal(
 }
 
 /// <summary>
-/// Ends a failover by reopening a never-written, single-replica segment under its restarted leader. Restarting an idle broker therefore
-/// creates no empty segments. Proposed by the seal coordinator.
+/// Ends a failover by reopening a single-replica segment that was never written, under its restarted leader. This keeps restarts of an idle
+/// broker from creating empty segments. Proposed by the node that runs the failover.
 /// </summary>
 public sealed record ContinueSegment(
     PartitionId Partition, SegmentNumber Segment, SegmentEpoch Epoch, NodeIncarnation Coordinator, NodeIncarnation Leader)
@@ -51,8 +53,8 @@ public sealed record SetReplicas(PartitionId Partition, SegmentNumber Segment, R
 public sealed record TrimSegments(PartitionId Partition, SegmentNumber Through) : MetadataCommand;
 
 /// <summary>
-/// Advances log start offsets, possibly into the middle of a segment. Ignores deleted partitions and lower offsets. Nodes delete the data
-/// only after this commits.
+/// Advances log start offsets, possibly into the middle of a segment. Ignores deleted partitions, and offsets below the current log start
+/// offset. Nodes delete the data only after this commits.
 /// </summary>
 /// <param name="Starts">
 /// 1 to <see cref="Limits.StartsAtOnceMax"/> distinct partitions in ascending order. The proposer must ensure that no offset exceeds the
@@ -64,8 +66,8 @@ public sealed record AdvanceStarts(ImmutableArray<PartitionStart> Starts) : Meta
 public readonly record struct PartitionStart(PartitionId Partition, Offset Start);
 
 /// <summary>
-/// Marks an open segment as accepting idempotent writes. Its leader proposes this after storing the producer snapshot on an ack quorum,
-/// where later leaders recover it (docs/internals/decisions/0010-producer-state.md).
+/// Marks an open segment as accepting idempotent writes. Its leader proposes this after storing the producer snapshot on a majority of the
+/// replicas, from which later leaders recover it (docs/internals/decisions/0010-producer-state.md).
 /// </summary>
 public sealed record MarkSequenced(PartitionId Partition, SegmentNumber Segment, SegmentEpoch Epoch, NodeIncarnation Leader)
     : SegmentCommand(Partition, Segment);

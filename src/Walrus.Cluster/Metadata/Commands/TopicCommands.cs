@@ -20,12 +20,12 @@ public sealed record CreateTopic : MetadataCommand
     public ImmutableArray<Offset> Starts { get; init; } = [];
 
     /// <summary>
-    /// Each partition's first segment number, for a rebuilt topic. The lower numbers are for <see cref="AttachSegments"/>. Requires
-    /// <see cref="Starts"/>. Empty for any other topic.
+    /// Each partition's first segment number, for a topic that is rebuilt from tiered storage; otherwise empty. The lower numbers are
+    /// reserved for <see cref="AttachSegments"/>. Requires <see cref="Starts"/>.
     /// </summary>
     public ImmutableArray<SegmentNumber> FirstSegments { get; init; } = [];
 
-    /// <summary>True if an existing topic with any partition count satisfies the request.</summary>
+    /// <summary>True if the command should succeed when the topic already exists with a different partition count.</summary>
     public bool AcceptsAnyCount { get; init; }
 
     /// <summary>The topic's overrides of the cluster defaults.</summary>

@@ -10,8 +10,8 @@ internal static class AccessCodec
     private const int KeyBytesMax = 64;
 
     /// <summary>
-    /// A flag in the access table's encoded mode byte, set when a list of revocations follows the grants. Only commands of format level 2
-    /// create revocations.
+    /// A flag in the access table's encoded mode byte. It is set when a list of revocations follows the grants, which is possible only from
+    /// format level 2.
     /// </summary>
     private const int HasRevocations = 0x80;
 

@@ -86,7 +86,9 @@ public static partial class CommandCodec
             Configuration = from.ReadConfiguration(),
             Partitions = ReadAssignments(ref from),
         };
-        from.Require(version < Third || !create.Partitions.IsEmpty); // Without start offsets, the canonical form is an older version.
+
+        // From version 3, the command has a start offset per partition. Without partitions, it must be encoded as an older version.
+        from.Require(version < Third || !create.Partitions.IsEmpty);
         int count = create.Partitions.Length;
         return create with
         {
@@ -115,7 +117,7 @@ public static partial class CommandCodec
         complete = complete with { Holes = from.Number(), Facts = from.ReadFacts() };
         return version == Third
             ? complete with { Spare = new NodeId(from.Number()) }
-            // Without these fields, the canonical form is version 1.
+            // Reject version 2 if both added fields are unset, because such a command must be encoded as version 1.
             : from.Checked(complete, complete is not { Holes: 0, Facts.IsUnknown: true });
     }
 

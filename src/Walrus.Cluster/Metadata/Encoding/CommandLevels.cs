@@ -37,8 +37,8 @@ public static class CommandLevels
     };
 
     /// <summary>
-    /// True if the encoded command raises the cluster's format level. Builds that support only level 0 would skip the unknown command, so
-    /// it must be written as a Raft barrier entry, which they cannot skip.
+    /// True if the encoded command raises the cluster's format level. Such a command must be written as a Raft barrier entry, a type that
+    /// older builds cannot skip. As an ordinary entry, builds that support only level 0 would ignore it as unknown.
     /// </summary>
     public static bool IsBarrier(ReadOnlySpan<byte> command) =>
         command.Length > 1
@@ -46,7 +46,8 @@ public static class CommandLevels
             || ((CommandKind)command[0] == CommandKind.BootstrapCluster && command[1] > 1));
 
     /// <summary>
-    /// True if the command sets a partitioner. Builds of format level 1 would store that setting, but still hash keys with CRC-32C.
+    /// True if the command sets a partitioner. That needs format level 2, because level 1 builds would store the setting but still hash
+    /// keys with CRC-32C.
     /// </summary>
     private static bool SetsPartitioner(MetadataCommand command) => command
         is CreateTopic { Configuration.Kept.Partitioner: not null }
@@ -57,13 +58,15 @@ public static class CommandLevels
         (command is CreateTopic create && create.Configuration.Kept != ExtraTopicSettings.None)
         || (command is ConfigureTopic configure && configure.Configuration.Kept != ExtraTopicSettings.None);
 
-    /// <summary>True if level 0 builds would reject the topic name or treat it as internal.</summary>
+    /// <summary>
+    /// True if the command creates a topic whose name builds of format level 0 would reject, or would wrongly treat as internal.
+    /// </summary>
     private static bool HasNewName(MetadataCommand command) =>
         command is CreateTopic { Name: var name } && (!name.IsPlain || (name.IsInternal && !name.IsReserved));
 
     /// <summary>
-    /// Converts a topic command for format level 1, which cannot store that only one retention limit (time or size) follows the cluster
-    /// default: both limits become explicit. Returns null if no conversion is needed.
+    /// Converts a topic command for format level 1. That level cannot express a topic that sets one retention limit (time or size) and
+    /// inherits the other, so both limits become explicit. Returns null if no conversion is needed.
     /// </summary>
     private static MetadataCommand? WithoutInheritance(MetadataCommand command) => command switch
     {
@@ -75,8 +78,8 @@ public static class CommandLevels
     };
 
     /// <summary>
-    /// Converts a command for format level 0 by dropping the optional fields that level 1 added. Returns null if it has none, or if the
-    /// command needs level 1.
+    /// Converts a command for format level 0 by dropping the optional fields that level 1 added. Returns null if the command has no such
+    /// fields, or cannot be expressed at level 0.
     /// </summary>
     private static MetadataCommand? WithoutFacts(MetadataCommand command) => command switch
     {

@@ -83,7 +83,7 @@ internal static class ConfigurationCodec
     private static ExtraTopicSettings ReadKept(this ref MetadataReader from)
     {
         ExtraTopicSettings kept = ExtraTopicSettings.TryParse(from.Text(Limits.KeptSettingsCharsMax)) ?? ExtraTopicSettings.None;
-        return from.Checked(kept, kept != ExtraTopicSettings.None); // The canonical form omits empty settings.
+        return from.Checked(kept, kept != ExtraTopicSettings.None); // Empty settings are invalid, because the encoder omits them.
     }
 
     private static void Write(this MetadataWriter into, RetentionBounds retention)

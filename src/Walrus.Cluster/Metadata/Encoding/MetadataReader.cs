@@ -5,7 +5,7 @@ using System.Text.Unicode;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Decodes the output of <see cref="MetadataWriter"/>. Never throws, and limits allocations by the input size. The first error sets
+/// Decodes the output of <see cref="MetadataWriter"/>. Never throws, and bounds its allocations by the input size. The first error sets
 /// <see cref="IsBroken"/>, and later reads return zero.
 /// </summary>
 internal ref struct MetadataReader(ReadOnlySpan<byte> bytes)

@@ -15,13 +15,13 @@ internal static class SegmentRecordCodec
     private const byte IsSlot = 0x80;
 
     /// <summary>
-    /// A flag that means that the segment's replica set is encoded next. Without it, the segment has the previous segment's replicas.
+    /// A flag that is set if the segment's replica set is encoded next. Without it, the segment has the previous segment's replicas.
     /// </summary>
     private const byte OnNodes = 1;
 
     private const byte HasObject = 2;
 
-    /// <summary>A flag that means that the segment has no replicas, although the previous one has.</summary>
+    /// <summary>A flag that is set if the segment has no replicas, although the previous segment has some.</summary>
     private const byte OnNoNode = 4;
 
     private const byte HasBytes = 1;
@@ -126,7 +126,7 @@ internal static class SegmentRecordCodec
         };
     }
 
-    /// <summary>Optional segment statistics. Times are encoded relative to <paramref name="near"/>.</summary>
+    /// <summary>Writes a sealed segment's optional statistics. Times are encoded relative to <paramref name="near"/>.</summary>
     public static MetadataWriter Write(this MetadataWriter into, SealedSegmentStats facts, EntryTimestamp near = default)
     {
         into.Byte((byte)((facts.Bytes is null ? 0 : HasBytes) | (facts.Times is null ? 0 : HasTimes)));
@@ -160,7 +160,10 @@ internal static class SegmentRecordCodec
     private static byte PlacesOf(ReplicaSet replicas, SegmentObject? stored, SegmentMetadata? before) =>
         (byte)((replicas.Equals(before?.Replicas) ? 0 : replicas.Count == 0 ? OnNoNode : OnNodes) | (stored is null ? 0 : HasObject));
 
-    /// <summary>The offset gap after the previous segment. Nonzero only if a failover sealed it below the log start offset.</summary>
+    /// <summary>
+    /// The number of offsets between the previous segment's end and this segment's base. Nonzero only if a failover sealed the previous
+    /// segment below the log start offset.
+    /// </summary>
     private static long GapOf(SegmentMetadata segment, SegmentMetadata? before) =>
         before is null ? 0 : segment.Base - before.SealedEnd!.Value;
 

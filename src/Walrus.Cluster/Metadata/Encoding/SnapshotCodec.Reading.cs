@@ -51,7 +51,7 @@ public static partial class SnapshotCodec
             Nodes = nodes.ToImmutableSortedDictionary(static node => node.Id, static node => node),
             Topics = topics.ToImmutableSortedDictionary(static topic => topic.Id, static topic => topic),
 
-            // The invariant check detects duplicate names.
+            // Duplicate topic names are not rejected here, but by the invariant check after decoding.
             TopicIds = state.TopicIds.SetItems(topics.Select(static topic => KeyValuePair.Create(topic.Name, topic.Id))),
             SegmentCount = topics.Sum(topic => topic.Partitions.Sum(partition => (long)partition.Segments.Count)),
         };

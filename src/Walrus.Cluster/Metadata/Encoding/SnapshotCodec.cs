@@ -12,7 +12,10 @@ public static partial class SnapshotCodec
     /// <summary>The snapshot version of format level 0.</summary>
     private const byte First = 1;
 
-    /// <summary>The snapshot version from format level 1. In all later versions, the level must directly follow the version byte.</summary>
+    /// <summary>
+    /// The snapshot version from format level 1. Every future version must also put the format level directly after the version byte, so
+    /// that older builds can read it.
+    /// </summary>
     private const byte Second = 2;
 
     /// <summary>
@@ -67,7 +70,7 @@ public static partial class SnapshotCodec
             writer.Write(state.Access);
         }
 
-        // An optional trailer at level 0, which keeps older snapshots valid.
+        // At format level 0, the next producer ID is an optional trailer, so that snapshots written without it stay valid.
         if (isFirst && state.NextProducer > ClusterMetadata.Empty.NextProducer)
         {
             writer.Number(state.NextProducer.Value);

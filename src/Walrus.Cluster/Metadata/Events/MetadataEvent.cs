@@ -1,6 +1,9 @@
 namespace Walrus.Cluster;
 
-/// <summary>A metadata change, named as in traces and the specification. Rejected and already applied commands emit no events.</summary>
+/// <summary>
+/// A change that a metadata command made. Event names match those in traces and in the TLA+ specification. Rejected and already applied
+/// commands emit no events.
+/// </summary>
 public abstract record MetadataEvent;
 
 /// <summary>The cluster was bootstrapped.</summary>
@@ -13,8 +16,8 @@ public sealed record LevelRaised(FormatLevel Level) : MetadataEvent;
 public sealed record ClusterConfigured(ConfigurationVersion Version, ClusterConfiguration Configuration) : MetadataEvent;
 
 /// <summary>
-/// A node registered after starting, so any segments that it led before need a failover. <paramref name="HasNewStore"/> means that a known
-/// node lost its disk and replicas.
+/// A node registered after starting, so any open segments that it led before need a failover. <paramref name="HasNewStore"/> is true if a
+/// known node came back with a new data directory, and so has lost its replicas.
 /// </summary>
 public sealed record NodeRegistered(NodeMetadata Node, bool IsNew, bool HasNewStore) : MetadataEvent;
 
@@ -45,7 +48,9 @@ public sealed record TopicConfigured(TopicId Topic, ConfigurationVersion Version
 /// <summary>A segment was opened for writes.</summary>
 public sealed record SegmentOpened(PartitionId Partition, SegmentMetadata Segment) : MetadataEvent;
 
-/// <summary>A failover started in a new epoch, superseding the leader and earlier seal coordinators.</summary>
+/// <summary>
+/// A failover of a segment started in a new epoch, which supersedes the segment's leader and any earlier failover attempt.
+/// </summary>
 public sealed record SealBegan(PartitionId Partition, SegmentNumber Segment, SegmentEpoch Epoch, NodeIncarnation Coordinator)
     : MetadataEvent;
 
@@ -55,10 +60,13 @@ public sealed record SegmentSealed(PartitionId Partition, SegmentMetadata Segmen
 /// <summary>A sealed segment's replica set changed.</summary>
 public sealed record ReplicasChanged(PartitionId Partition, SegmentNumber Segment, ReplicaSet Before, ReplicaSet After) : MetadataEvent;
 
-/// <summary>A compaction pass replaced the segments before its slot.</summary>
+/// <summary>The output of a compaction pass replaced the segments before it.</summary>
 public sealed record PartitionCompacted(PartitionId Partition, CompactionResult Result) : MetadataEvent;
 
-/// <summary>A log start offset advanced into a segment. Follows any <see cref="SegmentsTrimmed"/> event.</summary>
+/// <summary>
+/// A log start offset advanced into the middle of a segment. If the command also removed segments, <see cref="SegmentsTrimmed"/> comes
+/// first.
+/// </summary>
 public sealed record StartAdvanced(PartitionId Partition, Offset Start) : MetadataEvent;
 
 /// <summary>

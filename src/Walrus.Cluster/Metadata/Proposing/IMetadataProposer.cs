@@ -25,7 +25,8 @@ public enum ProposalStatus
 }
 
 /// <summary>
-/// The result of a proposal. <paramref name="Result"/> is null unless the command was applied or the format level is too low.
+/// The result of a proposal. <paramref name="Result"/> is set if the command was committed, or was rejected because the format level is too
+/// low. Otherwise it is null.
 /// </summary>
 public readonly record struct ProposalOutcome(ProposalStatus Fate, MetadataResult? Result)
 {

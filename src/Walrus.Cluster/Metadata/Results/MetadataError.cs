@@ -21,22 +21,24 @@ public enum MetadataError
     /// <summary>The cluster ID does not match.</summary>
     WrongCluster = 5,
 
-    /// <summary>A configuration with a value outside its range.</summary>
+    /// <summary>A configuration value is out of range.</summary>
     InvalidConfiguration = 6,
 
     /// <summary>The configuration changed concurrently. <see cref="MetadataResult.Version"/> is its current version.</summary>
     ConfigurationChanged = 7,
 
-    /// <summary>A name, address, id, incarnation or offset outside its range.</summary>
+    /// <summary>A name, address, ID, incarnation or offset is out of range.</summary>
     InvalidValue = 8,
 
-    /// <summary>The command requires a higher format level. Never sent to peers, because level 0 builds do not know this value.</summary>
+    /// <summary>
+    /// The command requires a higher format level. Never sent to other nodes, because builds of format level 0 cannot decode this value.
+    /// </summary>
     LevelTooLow = 9,
 
     /// <summary>Users or grants changed concurrently. <see cref="MetadataResult.Count"/> is their current version.</summary>
     AccessChanged = 10,
 
-    /// <summary>Authentication is required, and no administrator would remain.</summary>
+    /// <summary>The change would leave no administrator while authentication is required.</summary>
     NoAdministrator = 11,
 
     /// <summary>The user or grant limit is reached.</summary>
@@ -48,22 +50,23 @@ public enum MetadataError
     /// <summary>The schema registry is at one of its size limits.</summary>
     TooManySchemas = 14,
 
-    /// <summary>No such node; <see cref="MetadataResult.Node"/> names it.</summary>
+    /// <summary>The node in <see cref="MetadataResult.Node"/> does not exist.</summary>
     UnknownNode = 16,
 
     /// <summary>The node was removed. Its ID cannot be reused.</summary>
     NodeRemoved = 17,
 
-    /// <summary>The node has not caught up yet.</summary>
+    /// <summary>The node is still joining, and has not caught up with the cluster yet.</summary>
     NodeNotActive = 18,
 
     /// <summary>
-    /// The incarnation is stale, or is registered with different details. <see cref="MetadataResult.Node"/> has the registered incarnation.
+    /// The node's incarnation (start counter) is outdated, or is already registered with different details.
+    /// <see cref="MetadataResult.Node"/> has the registered incarnation.
     /// </summary>
     StaleIncarnation = 19,
 
     /// <summary>
-    /// Another data directory is registered under this id: two nodes have been given one id, or a node lost its directory.
+    /// Another data directory is registered under this node ID. Either two nodes have the same ID, or the node lost its data directory.
     /// </summary>
     NodeIdTaken = 20,
 
@@ -79,10 +82,10 @@ public enum MetadataError
     /// <summary>No such topic.</summary>
     UnknownTopic = 32,
 
-    /// <summary>The topic exists with another number of partitions: <see cref="MetadataResult.Count"/>.</summary>
+    /// <summary>The topic exists with a different partition count, which is in <see cref="MetadataResult.Count"/>.</summary>
     PartitionCountDiffers = 33,
 
-    /// <summary>No partitions, or more than <see cref="Limits.TopicPartitionsMax"/>.</summary>
+    /// <summary>The partition count is zero or exceeds <see cref="Limits.TopicPartitionsMax"/>.</summary>
     InvalidPartitionCount = 34,
 
     /// <summary>The topic limit is reached.</summary>
@@ -109,13 +112,13 @@ public enum MetadataError
     /// <summary>The segment is not sealed.</summary>
     SegmentNotSealed = 51,
 
-    /// <summary>The segment is in another epoch: <see cref="MetadataResult.Segment"/>.</summary>
+    /// <summary>The command's epoch is not the segment's current epoch; see <see cref="MetadataResult.Segment"/>.</summary>
     WrongEpoch = 52,
 
     /// <summary>Only the leader may seal its open segment.</summary>
     NotTheLeader = 53,
 
-    /// <summary>Only the coordinator that started a seal may complete it.</summary>
+    /// <summary>Only the node that started a segment's failover may complete it.</summary>
     NotTheCoordinator = 54,
 
     /// <summary>The end offset is below the segment's base offset.</summary>
@@ -133,7 +136,7 @@ public enum MetadataError
     /// <summary>The topic's cleanup policy does not include <c>compact</c>.</summary>
     NotCompacted = 59,
 
-    /// <summary>The segment is not a slot that this compaction pass may write.</summary>
+    /// <summary>The segment is not reserved for compaction output, or this compaction pass may not write to it.</summary>
     SlotUnavailable = 60,
 
     /// <summary>Another upload of the segment has committed first.</summary>

@@ -8,13 +8,13 @@ public readonly record struct AdvertisedListener(string Name, NodeAddress Addres
 /// <summary>A node's named client listeners, sorted by name and compared by value.</summary>
 public sealed record AdvertisedListeners(ImmutableArray<AdvertisedListener> Items)
 {
-    /// <summary>The most named listeners of one node.</summary>
+    /// <summary>The maximum number of named listeners per node.</summary>
     public const int CountMax = 16;
 
-    /// <summary>The longest listener name.</summary>
+    /// <summary>The maximum length of a listener name.</summary>
     public const int NameCharsMax = 32;
 
-    /// <summary>A node that has only its default client listener.</summary>
+    /// <summary>No named listeners: the node has only its default client listener.</summary>
     public static AdvertisedListeners None { get; } = new([]);
 
     /// <summary>True if the names are valid, unique and sorted, and each has an address.</summary>
@@ -23,7 +23,10 @@ public sealed record AdvertisedListeners(ImmutableArray<AdvertisedListener> Item
         && Items.All(static item => IsName(item.Name) && item.Address.Port > 0)
         && Items.Zip(Items.Skip(1)).All(static pair => string.CompareOrdinal(pair.First.Name, pair.Second.Name) < 0);
 
-    /// <summary>A name consists of lower-case ASCII letters, digits, hyphens and underscores.</summary>
+    /// <summary>
+    /// True if the text is a valid listener name: 1 to <see cref="NameCharsMax"/> lower-case ASCII letters, digits, hyphens and
+    /// underscores.
+    /// </summary>
     public static bool IsName(string name) =>
         name.Length is > 0 and <= NameCharsMax && name.All(static c => c is (>= 'a' and <= 'z') or (>= '0' and <= '9') or '-' or '_');
 

@@ -48,7 +48,9 @@ public sealed record ClusterMetadata
     /// <summary>The id of the next topic.</summary>
     public TopicId NextTopic { get; init; } = TopicId.First;
 
-    /// <summary>The cluster-wide serial number that the next opened segment gets. None at format level 0.</summary>
+    /// <summary>
+    /// The cluster-wide serial number that the next opened segment gets. <see cref="SegmentSerial.None"/> at format level 0.
+    /// </summary>
     public SegmentSerial NextSerial { get; init; }
 
     /// <summary>The next automatically assigned node ID, above every ID ever registered.</summary>
@@ -66,7 +68,9 @@ public sealed record ClusterMetadata
     /// <summary>The schema registry. Empty below format level 2.</summary>
     public SchemaTable Schemas { get; init; } = SchemaTable.Empty;
 
-    /// <summary>The key with which peers prove their membership. Created once, at level 2.</summary>
+    /// <summary>
+    /// The secret with which nodes prove their cluster membership to each other. Created once, from format level 2; null until then.
+    /// </summary>
     public ClusterSecret? Secret { get; init; }
 
     /// <summary>
@@ -77,10 +81,13 @@ public sealed record ClusterMetadata
         ? null
         : new PeerAuthentication(Secret, !Nodes.Values.Any(static node => node.LacksSecret && node.Status != NodeStatus.Removed));
 
-    /// <summary>The ID in the owner object of the cluster's object store. Empty until a store is claimed or adopted.</summary>
+    /// <summary>
+    /// The ID of the object store used for tiered storage, as stored in its <c>owner</c> object. Empty until the cluster is bound to a
+    /// store.
+    /// </summary>
     public Guid TierId { get; init; }
 
-    /// <summary>True once segments of a lost cluster were attached.</summary>
+    /// <summary>True once this cluster has taken over segments that a lost cluster left in tiered storage.</summary>
     public bool IsRebuilt { get; init; }
 
     /// <summary>The total number of segments in all topics.</summary>

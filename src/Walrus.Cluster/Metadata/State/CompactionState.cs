@@ -6,10 +6,13 @@ public sealed record CompactionState
     /// <summary>The state of a partition that was never compacted.</summary>
     public static CompactionState None { get; } = new();
 
-    /// <summary>The slot of the latest pass. A slot is used at most once, so a segment number always identifies the same records.</summary>
+    /// <summary>
+    /// The number of the segment that the latest compaction pass reserved for its output. Each such segment is used by at most one pass, so
+    /// a segment number always identifies the same records.
+    /// </summary>
     public SegmentNumber LastSlot { get; init; }
 
-    /// <summary>The pass that is writing <see cref="LastSlot"/>, or null.</summary>
+    /// <summary>The compaction pass that is writing to <see cref="LastSlot"/>, or null.</summary>
     public PendingCompaction? Pending { get; init; }
 
     /// <summary>The latest completed pass, or null.</summary>
@@ -26,7 +29,7 @@ public sealed record CompactionState
 }
 
 /// <summary>A running compaction pass.</summary>
-/// <param name="Worker">The node that writes the output. The pass ends with this incarnation.</param>
+/// <param name="Worker">The node that writes the output. The pass does not survive a restart of that node.</param>
 /// <param name="Base">The output's base offset: the log start offset when the pass began.</param>
 /// <param name="Replicas">The output's replicas.</param>
 public sealed record PendingCompaction(NodeIncarnation Worker, Offset Base, ReplicaSet Replicas);
@@ -41,10 +44,10 @@ public sealed record PendingCompaction(NodeIncarnation Worker, Offset Base, Repl
 public sealed record CompactionResult(
     SegmentNumber Segment, Offset CleanEnd, EntryTimestamp FinishedAt, TimeSpan Duration, long Kept, long Removed);
 
-/// <summary>The tombstones below <paramref name="End"/>, whose keys have no older records.</summary>
+/// <summary>The tombstones below <paramref name="End"/>. Compaction has already removed all older records of their keys.</summary>
 /// <param name="End">The exclusive end offset.</param>
 /// <param name="Since">
-/// When <c>delete.retention.ms</c> started for them. Null until a node has read its clock after the pass committed, because a time from
-/// before the commit could shorten the retention.
+/// When the <c>delete.retention.ms</c> period of these tombstones started. Null until a node sets it after the compaction pass has
+/// committed, because a time read before the commit could shorten the period.
 /// </param>
 public sealed record TombstoneRange(Offset End, EntryTimestamp? Since);

@@ -8,13 +8,16 @@ namespace Walrus.Cluster;
 /// </summary>
 public sealed record ExtraTopicSettings
 {
-    /// <summary>Kafka's list of <c>delete</c>, <c>compact</c>, both or neither.</summary>
+    /// <summary>The name of Kafka's cleanup policy setting. Its value lists <c>delete</c>, <c>compact</c>, both or neither.</summary>
     public const string CleanupPolicy = "cleanup.policy";
 
-    /// <summary>The largest record batch that the topic accepts.</summary>
+    /// <summary>The name of the setting for the largest record batch that the topic accepts.</summary>
     public const string MaxMessageBytes = "max.message.bytes";
 
-    /// <summary>The <see cref="Walrus.Partitioner"/>. Kafka has no such setting, so its admin API neither shows nor resets it.</summary>
+    /// <summary>
+    /// The name of the setting for the topic's <see cref="Walrus.Partitioner"/>. Kafka has no such setting, so the Kafka admin API neither
+    /// shows nor resets it.
+    /// </summary>
     public const string PartitionerName = "partitioner";
 
     private const char EndOfName = '=';

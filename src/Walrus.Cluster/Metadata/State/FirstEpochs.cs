@@ -3,10 +3,13 @@ using System.Collections.Immutable;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// The leader epoch at which new partitions start. A topic that is created again starts above its predecessor, because running Kafka
+/// The leader epochs at which new partitions start. A recreated topic starts above the deleted topic's last epoch, because running Kafka
 /// clients ignore metadata with a lower epoch. Other topics start at the first epoch, as in Kafka.
 /// </summary>
-/// <param name="Floor">The first epoch for every topic name that is not listed. It rises only when the list overflows.</param>
+/// <param name="Floor">
+/// The first epoch for every topic name that is not in <paramref name="Deleted"/>. It rises only when that map reaches its size limit and
+/// is cleared.
+/// </param>
 /// <param name="Deleted">The first epoch for a recreated topic, keyed by the deleted topic's name.</param>
 public sealed record FirstEpochs(LeaderEpoch Floor, ImmutableSortedDictionary<string, LeaderEpoch> Deleted)
 {

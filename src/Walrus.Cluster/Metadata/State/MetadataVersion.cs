@@ -3,8 +3,8 @@ using System.Globalization;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// The Raft index of the last applied metadata command, or 0. Not every Raft entry is a command, so wait on Raft's applied index and not on
-/// this value.
+/// The Raft index of the last applied metadata command, or 0. To wait for a Raft index, use Raft's applied index instead: not every Raft
+/// entry is a command, so this value may never reach it.
 /// </summary>
 public readonly record struct MetadataVersion(long Value) : IComparable<MetadataVersion>
 {

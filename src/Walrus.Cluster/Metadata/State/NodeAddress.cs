@@ -30,8 +30,8 @@ public readonly record struct NodeAddress
     public int Port { get; }
 
     /// <summary>
-    /// False when the host is empty, longer than <see cref="Limits.NodeHostCharsMax"/> or not printable ASCII, or the port is not 1 to
-    /// 65535.
+    /// Creates an address. Returns false if the host is empty, longer than <see cref="Limits.NodeHostCharsMax"/> or not printable ASCII, or
+    /// if the port is not 1 to 65535.
     /// </summary>
     public static bool TryCreate([NotNullWhen(true)] string? host, int port, out NodeAddress address)
     {
@@ -40,7 +40,7 @@ public readonly record struct NodeAddress
         return isValid;
     }
 
-    /// <summary><c>host:port</c>, IPv6 addresses in brackets.</summary>
+    /// <summary>Formats the address as <c>host:port</c>, with an IPv6 address in brackets.</summary>
     public override string ToString() => Host.Contains(':', StringComparison.Ordinal)
         ? string.Create(CultureInfo.InvariantCulture, $"[{Host}]:{Port}")
         : string.Create(CultureInfo.InvariantCulture, $"{Host}:{Port}");

@@ -62,7 +62,8 @@ public sealed record NodeMetadata
 }
 
 /// <summary>
-/// One run of a node, between two restarts. Leadership and seal coordination belong to an incarnation and are not inherited by the next.
+/// Identifies one run of a node, from a start to the next restart. The right to lead a segment or run a failover belongs to one
+/// incarnation, and is lost when the node restarts.
 /// </summary>
 public readonly record struct NodeIncarnation(NodeId Node, Incarnation Incarnation)
 {

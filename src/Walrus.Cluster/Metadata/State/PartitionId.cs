@@ -1,6 +1,6 @@
 namespace Walrus.Cluster;
 
-/// <summary>Identifies a partition in the cluster. Never reused, because topic IDs are not.</summary>
+/// <summary>Identifies a partition in the cluster. Never reused, because a recreated topic gets a new topic ID.</summary>
 public readonly record struct PartitionId(TopicId Topic, PartitionNumber Number) : IComparable<PartitionId>
 {
     /// <inheritdoc cref="CompareTo"/>

@@ -21,19 +21,25 @@ public sealed record PartitionMetadata(ImmutableList<SegmentMetadata> Segments)
     public CompactionState Compaction { get; init; } = CompactionState.None;
 
     /// <summary>
-    /// The end of the records that were adopted from a lost cluster, or 0. A transaction that is open at this offset counts as aborted.
+    /// For a partition rebuilt from tiered storage: the end offset of the records taken over from the lost cluster; otherwise 0. A
+    /// transaction that is still open at this offset counts as aborted.
     /// </summary>
     public Offset RebuiltAt { get; init; }
 
     /// <summary>The end offset of the first segment if compaction wrote it, and otherwise null.</summary>
     public Offset? CompactedEnd => Compaction.Last?.Segment == First.Number ? First.SealedEnd : null;
 
-    /// <summary>The segment that a running compaction pass is writing, or null. Readers still see its empty slot.</summary>
+    /// <summary>
+    /// The segment that a running compaction pass is writing, as it will be once complete, or null. Until then, <see cref="Segments"/> has
+    /// an empty segment under that number.
+    /// </summary>
     internal SegmentMetadata? PendingOutput => Compaction.Pending is { } pass && Find(Compaction.LastSlot) is { } slot
         ? slot with { IsSlot = false, Base = pass.Base, SealedLength = slot.Base - pass.Base, Replicas = pass.Replicas }
         : null;
 
-    /// <summary>Like <see cref="Find"/>, but returns <see cref="PendingOutput"/> in place of its slot.</summary>
+    /// <summary>
+    /// Like <see cref="Find"/>, but returns <see cref="PendingOutput"/> instead of the empty segment that is reserved for it.
+    /// </summary>
     internal SegmentMetadata? FindStored(SegmentNumber number) => (number == Compaction.LastSlot ? PendingOutput : null) ?? Find(number);
 
     /// <summary>True if the segment is a slot (an empty segment reserved for compaction output) that a later pass may still use.</summary>
@@ -46,7 +52,7 @@ public sealed record PartitionMetadata(ImmutableList<SegmentMetadata> Segments)
     internal bool CanCompactInto(SegmentMetadata slot) =>
         IsUnused(slot) && slot.Base > Start && (Last.IsSequenced || Witness is not { } needed || needed.Number.Value > slot.Number.Value);
 
-    /// <summary>The segment of that number; null when it is trimmed or not there yet.</summary>
+    /// <summary>Returns the segment with that number, or null if it has been trimmed or does not exist yet.</summary>
     public SegmentMetadata? Find(SegmentNumber number)
     {
         int index = number.Value - First.Number.Value;
@@ -86,18 +92,20 @@ public sealed record PartitionMetadata(ImmutableList<SegmentMetadata> Segments)
 
     /// <summary>
     /// Detects log truncation (as in KIP-320) for a consumer that reached offset <paramref name="place"/> while <paramref name="newest"/>
-    /// was the last segment. Returns the offset to rewind to, or null. Truncation occurs when a segment's only replica loses records, whose
-    /// offsets are then reused.
+    /// was the last segment. Returns the offset to rewind to, or null if the consumer is unaffected. Truncation occurs when a segment's
+    /// only replica loses records, whose offsets are then reused.
     /// </summary>
     public Offset? FindTruncation(Offset place, SegmentNumber newest)
     {
-        // A segment that compaction has merged ended somewhere in the first segment.
+        // If compaction has merged the consumer's segment into the first segment, its end is unknown. Use the end of the compacted segment
+        // as an upper bound.
         Offset? end = newest.Value < First.Number.Value ? CompactedEnd ?? First.Base : Find(newest.Next)?.Base;
         return newest.Value > 0 && end < place ? end : null;
     }
 
     /// <summary>
-    /// Returns the segment that contains <paramref name="offset"/>, the last segment for future offsets, or null below <see cref="Start"/>.
+    /// Returns the segment that contains <paramref name="offset"/>. Returns the last segment for an offset beyond the log end, and null for
+    /// an offset below <see cref="Start"/>.
     /// </summary>
     public SegmentMetadata? At(Offset offset)
     {

@@ -7,7 +7,7 @@ public sealed class ReplicaSet : IEquatable<ReplicaSet>
 {
     private ReplicaSet(ImmutableArray<NodeId> nodes) => Nodes = nodes;
 
-    /// <summary>The replicas of a sealed segment that is only in the object store. It has no quorum.</summary>
+    /// <summary>The empty set, for a sealed segment that exists only in the object store. It cannot form a quorum.</summary>
     public static ReplicaSet None { get; } = new([]);
 
     /// <summary>The nodes, sorted by ID.</summary>
@@ -20,7 +20,8 @@ public sealed class ReplicaSet : IEquatable<ReplicaSet>
     public int AckQuorum => (Count / 2) + 1;
 
     /// <summary>
-    /// The number of replicas that a failover must fence: N - <see cref="AckQuorum"/> + 1, so that it overlaps every ack quorum.
+    /// The number of replicas that a failover must fence: N - <see cref="AckQuorum"/> + 1. The remaining replicas are then too few to
+    /// acknowledge a write.
     /// </summary>
     public int SealQuorum => Count - AckQuorum + 1;
 
@@ -52,7 +53,7 @@ public sealed class ReplicaSet : IEquatable<ReplicaSet>
     /// <summary>Formats the set as <c>{1 2 3}</c>.</summary>
     public override string ToString() => $"{{{string.Join(' ', Nodes)}}}";
 
-    /// <summary>As <see cref="TryCreate"/>, and null also when the nodes are out of order.</summary>
+    /// <summary>Like <see cref="TryCreate"/>, but also returns null if the nodes are not sorted.</summary>
     internal static ReplicaSet? TryOfSorted(ImmutableArray<NodeId> nodes) =>
         nodes.Length is > 0 and <= Limits.ReplicationFactorMax && nodes[0] > NodeId.None && nodes.AscendBy(static node => node)
             ? new ReplicaSet(nodes)

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Walrus.Cluster;
 
-/// <summary>The state of the schema registry. A schema exists as long as a version uses it.</summary>
+/// <summary>The state of the schema registry. A schema is kept as long as a version of some subject uses it.</summary>
 public sealed record SchemaTable
 {
     private SchemaTable()
@@ -15,7 +15,7 @@ public sealed record SchemaTable
     /// <summary>Counts the commands that have changed the table.</summary>
     public long Revision { get; internal init; }
 
-    /// <summary>Greater than every ID that was ever used.</summary>
+    /// <summary>The next schema ID, greater than every ID that was ever used.</summary>
     public int NextId { get; internal init; } = 1;
 
     /// <summary>The settings of the subjects that have none of their own.</summary>
@@ -38,7 +38,7 @@ public sealed record SchemaTable
 
     private Index<SubjectVersion, int> Referrers { get; init; } = new([]);
 
-    /// <summary>The IDs by GUID and by content hash. An imported schema's GUID differs from its hash.</summary>
+    /// <summary>The schema IDs, indexed both by GUID and by content hash. The two keys can differ only for an imported schema.</summary>
     private Index<Guid, int> Ids { get; init; } = new([]);
 
     /// <summary>Returns a subject, which is empty if it does not exist.</summary>
@@ -51,7 +51,7 @@ public sealed record SchemaTable
     /// <summary>Returns the schema with this GUID, or null.</summary>
     public StoredSchema? Find(Guid guid) => SchemasOf(guid).FirstOrDefault(schema => schema.Guid == guid);
 
-    /// <summary>Returns the schemas with this content, by ID. Only an import can create several.</summary>
+    /// <summary>Returns the schemas with this content, ordered by ID. There can be several only if they were imported.</summary>
     public IEnumerable<StoredSchema> Find(SchemaContent content) => SchemasOf(content.Hash).Where(schema => schema.Content == content);
 
     /// <summary>Returns the schema of a version that exists.</summary>
@@ -72,7 +72,7 @@ public sealed record SchemaTable
         Referrers = schema.Content.References.Aggregate(Referrers, (index, reference) => index.With(reference.Target, schema.Id)),
     };
 
-    /// <summary>Adds a version, or changes its deletion mark.</summary>
+    /// <summary>Adds a version, or changes whether it is soft-deleted.</summary>
     internal SchemaTable With(SubjectVersion at, SchemaVersion version)
     {
         SchemaSubject subject = Subject(at.Subject);

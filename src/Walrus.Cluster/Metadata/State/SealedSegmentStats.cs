@@ -3,7 +3,8 @@ namespace Walrus.Cluster;
 /// <summary>Optional statistics of a sealed segment. Unknown values are null, as for all segments sealed at format level 0.</summary>
 public readonly record struct SealedSegmentStats
 {
-    // Stored as value + 1, with 0 for unknown. This is smaller than nullable fields, and there can be millions.
+    // Each value is stored plus one, with 0 for unknown. This takes less memory than nullable fields, and there can be millions of
+    // segments.
     private readonly long _bytes;
     private readonly long _first;
     private readonly long _last;
@@ -37,5 +38,7 @@ public readonly record struct SealedSegmentStats
         && _first == 0 == (_last == 0);
 }
 
-/// <summary>The arrival times of a segment's first and last record, as the median of its replicas' clocks.</summary>
+/// <summary>
+/// The times at which a segment's first and last record arrived. Each is the median of the times that the replicas recorded.
+/// </summary>
 public readonly record struct SegmentTimes(EntryTimestamp First, EntryTimestamp Last);

@@ -19,7 +19,7 @@ public sealed record SegmentMetadata
     /// <summary>The segment's sequence number within its partition.</summary>
     public required SegmentNumber Number { get; init; }
 
-    /// <summary>The cluster-wide unique segment ID. None at format level 0.</summary>
+    /// <summary>The cluster-wide unique segment ID. <see cref="SegmentSerial.None"/> at format level 0.</summary>
     public SegmentSerial Serial { get; init; }
 
     /// <summary>The leader epoch that Kafka clients see.</summary>
@@ -35,14 +35,14 @@ public sealed record SegmentMetadata
 
     /// <summary>
     /// The replica nodes. Fixed while the segment is open. A failover may add one node, and replica repair may change the set once the
-    /// segment is sealed. Empty once tiered storage has dropped them.
+    /// segment is sealed. Empty if the segment exists only in the object store.
     /// </summary>
     public required ReplicaSet Replicas { get; init; }
 
     /// <summary>Open, sealing or sealed.</summary>
     public SegmentStatus Status { get; init; }
 
-    /// <summary>The offset of its first entry.</summary>
+    /// <summary>The segment's base offset: the first offset of its range.</summary>
     public required Offset Base { get; init; }
 
     /// <summary>The number of offsets in a sealed segment, or 0 if unsealed. The last offset always has a record.</summary>

@@ -7,7 +7,7 @@ namespace Walrus.Cluster;
 /// <param name="Id">The random part of the object's key.</param>
 /// <param name="Length">The object's length in bytes.</param>
 /// <param name="Chunks">The number of items in the object's index.</param>
-/// <param name="Latest">The largest record timestamp, and at least 0.</param>
+/// <param name="Latest">The largest record timestamp in the segment, or 0 if that is negative.</param>
 public sealed record SegmentObject(int Generation, long Id, long Length, int Chunks, EntryTimestamp Latest)
 {
     /// <summary>True if all values are in range.</summary>

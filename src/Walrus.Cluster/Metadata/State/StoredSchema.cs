@@ -10,7 +10,10 @@ public readonly record struct SubjectVersion(string Subject, int Version);
 /// <summary>A schema's dependency. <paramref name="Name"/> is the type name, import path or URI that the schema's text uses.</summary>
 public sealed record SchemaReference(string Name, SubjectVersion Target);
 
-/// <summary>The identity of a schema. The metadata never parses <paramref name="Text"/>, so builds cannot disagree about it.</summary>
+/// <summary>
+/// The content that identifies a schema. The metadata state machine never parses <paramref name="Text"/>, so nodes with different builds
+/// cannot interpret it differently.
+/// </summary>
 public sealed record SchemaContent(SchemaType Type, string Text, ImmutableArray<SchemaReference> References)
 {
     /// <summary>The first half of the SHA-256 hash of the type, the references and the text.</summary>
@@ -32,5 +35,5 @@ public sealed record SchemaContent(SchemaType Type, string Text, ImmutableArray<
         new(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\n', lines))).AsSpan(0, 16), bigEndian: true);
 }
 
-/// <summary>A schema with the two identifiers that records use.</summary>
+/// <summary>A registered schema. Serialized records refer to it by either <paramref name="Id"/> or <paramref name="Guid"/>.</summary>
 public sealed record StoredSchema(int Id, Guid Guid, SchemaContent Content);

@@ -3,8 +3,8 @@ using System.Globalization;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// A tiered topic's settings, named as in Kafka. A null local retention limit never causes replicas to be dropped before the topic's
-/// retention deletes them.
+/// A tiered topic's settings, named as in Kafka. A null local retention limit does not apply. If both are null, replicas are kept until the
+/// topic's ordinary retention deletes them.
 /// </summary>
 internal sealed record TierSettings(long? LocalRetentionMs, long? LocalRetentionBytes, long SegmentMs)
 {
@@ -16,7 +16,7 @@ internal sealed record TierSettings(long? LocalRetentionMs, long? LocalRetention
     /// <summary>The default <c>segment.ms</c>: one day instead of Kafka's week, because only sealed segments are uploaded.</summary>
     public const long SegmentMsDefault = 86_400_000;
 
-    /// <summary>Returns null unless the topic's segments are to be uploaded.</summary>
+    /// <summary>Returns a topic's tiered storage settings, or null if the topic does not upload its segments.</summary>
     public static TierSettings? Of(ExtraTopicSettings topic)
     {
         return topic.Find(Enable) == "true" && topic.Find(DisableCopy) != "true"

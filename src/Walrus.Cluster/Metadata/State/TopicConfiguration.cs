@@ -26,8 +26,8 @@ public sealed record TopicConfiguration
     public RetentionBounds? Retention { get; init; }
 
     /// <summary>
-    /// Which limit of <see cref="Retention"/> (time or size) follows the cluster default because the topic does not set it. Below format
-    /// level 2 this property is not stored, so that limit is fixed at the default that applied when the topic set the other limit.
+    /// Which limit of <see cref="Retention"/> (time or size) follows the cluster default, because the topic does not set it. Below format
+    /// level 2 this property is not stored. There, setting one limit also fixes the other at the cluster default of that moment.
     /// </summary>
     public RetentionLimits InheritedRetention { get; init; }
 
@@ -74,7 +74,7 @@ public sealed record TopicConfiguration
     }
 }
 
-/// <summary>Selects limits of <see cref="RetentionBounds"/>. The values are stored.</summary>
+/// <summary>Selects limits of <see cref="RetentionBounds"/>. The numeric values are persisted.</summary>
 [Flags]
 public enum RetentionLimits
 {
@@ -155,7 +155,9 @@ public sealed record TopicSettings(
     /// <summary>The hash function that maps keys to partitions.</summary>
     public Partitioner Partitioner { get; init; }
 
-    /// <summary>Returns overrides that set every one of these settings, except for a partitioner that has its default.</summary>
+    /// <summary>
+    /// Converts these settings to topic overrides that set each one explicitly. The partitioner is omitted if it is the default, CRC-32C.
+    /// </summary>
     public TopicConfiguration AsOverrides() => new()
     {
         ReplicationFactor = ReplicationFactor,

@@ -8,7 +8,7 @@ public sealed record TopicMetadata
     /// <summary>The numeric ID within this cluster.</summary>
     public required TopicId Id { get; init; }
 
-    /// <summary>The globally unique topic ID. None at format level 0.</summary>
+    /// <summary>The globally unique topic ID. <see cref="TopicUuid.None"/> at format level 0.</summary>
     public TopicUuid Uuid { get; init; }
 
     /// <summary>The name, unique among existing topics.</summary>
@@ -24,8 +24,8 @@ public sealed record TopicMetadata
     public required ImmutableArray<PartitionMetadata> Partitions { get; init; }
 
     /// <summary>
-    /// True for the broker's own topics, such as <c>__walrus_cursors</c>, which clients cannot see. Kafka tools may use other names that
-    /// start with two underscores.
+    /// True for the broker's own topics, such as <c>__walrus_cursors</c>, which clients cannot see. False for other names that start with
+    /// two underscores, because Kafka tools use such names.
     /// </summary>
     public bool IsInternal => Name.IsReserved;
 

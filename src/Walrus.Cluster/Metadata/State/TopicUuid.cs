@@ -14,7 +14,8 @@ public readonly record struct TopicUuid
     public Guid Value { get; }
 
     /// <summary>
-    /// Creates a topic UUID from a random GUID. Fixes two bits to avoid Kafka's reserved IDs and a leading hyphen in the text form.
+    /// Creates a topic UUID from a random GUID. Sets two bits to fixed values, so that the result is not one of Kafka's reserved IDs and
+    /// its text form does not start with a hyphen.
     /// </summary>
     public static TopicUuid Of(Guid random)
     {

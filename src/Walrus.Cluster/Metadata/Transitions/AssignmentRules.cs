@@ -1,11 +1,11 @@
 namespace Walrus.Cluster;
 
-/// <summary>Validates segment assignments. Each check returns the rejection, or null.</summary>
+/// <summary>Validates the leader and replicas chosen for a segment. Each check returns the rejection, or null if it passes.</summary>
 internal static class AssignmentRules
 {
     /// <summary>
-    /// Requires active replicas, and a leader among them with its registered incarnation. Draining nodes are allowed, because there may be
-    /// no others.
+    /// Requires that all replicas are on active nodes, and that the leader is one of them and has its registered incarnation. Draining
+    /// nodes are also allowed, because there may be no others.
     /// </summary>
     public static MetadataResult? Check(ClusterMetadata state, SegmentAssignment assignment) =>
         assignment.Replicas.Contains(assignment.Leader.Node)

@@ -18,7 +18,8 @@ public static class MetadataRules
 
         if (CommandLevels.LevelOf(command) > state.Level)
         {
-            return MetadataTransition.Refused(state, MetadataError.UnknownCommand); // Must match the result on older builds.
+            // Older builds do not know this command. All nodes must compute the same result, so reject it as they do.
+            return MetadataTransition.Refused(state, MetadataError.UnknownCommand);
         }
 
         return state.Cluster == ClusterId.None ? MetadataTransition.Refused(state, MetadataError.NotFounded) : command switch

@@ -1,6 +1,9 @@
 namespace Walrus.Cluster;
 
-/// <summary>Applies <see cref="ChangeSchemas"/>. The proposer checks the registry's rules. This only keeps the table consistent.</summary>
+/// <summary>
+/// Applies <see cref="ChangeSchemas"/>. This class only keeps the schema table consistent. The proposer must check the registry's rules,
+/// such as schema compatibility.
+/// </summary>
 internal static class SchemaTransition
 {
     public static MetadataTransition Change(ClusterMetadata state, ChangeSchemas command)

@@ -52,7 +52,8 @@ internal static class SealTransitions
     {
         if (segment.IsSealed)
         {
-            // Each epoch has only one proposer, so a command with the same epoch and end offset repeats the applied proposal.
+            // Each epoch has only one proposer, so a command with the same epoch and end offset is a retry of the one that sealed the
+            // segment.
             return segment.Epoch == command.Epoch && segment.SealedEnd == command.End
                 ? MetadataTransition.Unchanged(state, Answer(MetadataOutcome.AlreadyApplied, segment, partition.Last))
                 : Refuse(state, MetadataError.SegmentSealed, partition, segment);
@@ -157,7 +158,8 @@ internal static class SealTransitions
             Facts = command.Facts,
             Coordinator = NodeIncarnation.None,
         };
-        // A failover can end below the log start offset. Trimmed offsets must not be reused.
+        // A failover can seal a segment below the log start offset. The next segment then starts at the log start offset, so that trimmed
+        // offsets are not reused.
         Offset next = Offset.Max(command.End, partition.Start);
         SegmentMetadata[] slots = state.Compacts(command.Partition.Topic) && HasNumbersForSlot(done)
             ? [SlotAfter(done, next, state.NextSerial)]

@@ -1,6 +1,9 @@
 namespace Walrus.Cluster;
 
-/// <summary>Distributes the cluster secret in two phases, so that requiring it never locks a member out.</summary>
+/// <summary>
+/// Distributes the cluster secret in two phases: it is created, and then each node confirms that it has stored it. Only then is the secret
+/// required, so no member is locked out.
+/// </summary>
 internal static class SecretTransitions
 {
     public static MetadataTransition Create(ClusterMetadata state, CreateSecret command) => state.Secret is null

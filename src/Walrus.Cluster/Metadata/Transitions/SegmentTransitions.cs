@@ -19,7 +19,8 @@ internal static class SegmentTransitions
 
         SegmentMetadata changed = segment with { Replicas = command.Replicas };
 
-        // Move the next compaction slot too. Reassigning a slot separately would copy nothing, and could commit after a pass filled it.
+        // If a slot (an empty segment reserved for compaction output) follows, give it the same replicas. Reassigning it separately would
+        // copy no data, and could commit after a compaction pass has filled the slot.
         if (partition.Find(segment.Number.Next) is { IsSlot: true } slot)
         {
             partition = partition.With(slot with { Replicas = command.Replicas });

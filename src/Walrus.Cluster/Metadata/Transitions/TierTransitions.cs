@@ -44,7 +44,8 @@ internal static class TierTransitions
                 continue;
             }
 
-            // A compaction slot always has the replicas of the segment before it, and is never reassigned on its own.
+            // A slot (an empty segment reserved for compaction output) always has the replicas of the segment before it, so drop its
+            // replicas too.
             if (partition.Find(number.Next) is { IsSlot: true } slot)
             {
                 partition = partition.With(slot with { Replicas = ReplicaSet.None });
@@ -68,7 +69,7 @@ internal static class TierTransitions
             return MetadataTransition.Refused(state, MetadataError.InvalidValue);
         }
 
-        // Once the partition starts inside a segment, everything before that segment is obsolete.
+        // Attach nothing if the log start offset has advanced into the first segment, because all earlier segments are then obsolete.
         if (oldest.Number.Value >= first.Number.Value || partition.Trimmed > 0)
         {
             return MetadataTransition.Unchanged(state, AlreadyApplied);
@@ -111,8 +112,8 @@ internal static class TierTransitions
     }
 
     /// <summary>
-    /// Builds the metadata of the attached segments. Creating the topic reserved an epoch and a serial for each segment number below the
-    /// partition's first segment.
+    /// Builds the metadata of segments taken over from a lost cluster. Their epochs and serial numbers were reserved when the topic was
+    /// created, one for each segment number below the partition's first segment.
     /// </summary>
     private static IEnumerable<SegmentMetadata> SegmentsOf(ImmutableArray<AttachedSegment> attached, SegmentMetadata next)
     {

@@ -119,8 +119,8 @@ internal static class TopicTransitions
         : assignments.Select(assignment => AssignmentRules.Check(state, assignment)).FirstOrDefault(static refusal => refusal is not null);
 
     /// <summary>
-    /// Chooses a new topic's ID. A topic restored from a backup skips a random number of IDs, so that readers and delivery receipts from
-    /// the old cluster do not match it by accident.
+    /// Chooses a new topic's ID. A topic restored from a backup skips a random number of IDs, so that the topic IDs held by clients of the
+    /// old cluster, for example in delivery receipts, do not match it by accident.
     /// </summary>
     private static TopicId IdOf(ClusterMetadata state, CreateTopic command) => command.Starts.IsEmpty
         ? state.NextTopic
@@ -165,8 +165,8 @@ internal static class TopicTransitions
     ];
 
     /// <summary>
-    /// Renumbers each partition's first segment for a rebuilt topic. Reserves an epoch and a serial for each segment that may later be
-    /// attached before that first segment.
+    /// For a topic rebuilt from tiered storage, gives each partition's first segment its number from <paramref name="numbers"/>. Reserves
+    /// an epoch and a serial number for each lower segment number, which <see cref="AttachSegments"/> may fill later.
     /// </summary>
     private static ImmutableArray<PartitionMetadata> Rebuilt(
         ImmutableArray<PartitionMetadata> created, ImmutableArray<SegmentNumber> numbers)

@@ -75,7 +75,9 @@ internal sealed partial class ActiveGroup
         }
     }
 
-    /// <summary>Applies acknowledgements in memory, writes them and responds after the commit. Requires the lock.</summary>
+    /// <summary>
+    /// Applies acknowledgements in memory, appends them to the log and responds once they commit. The caller must hold the lock.
+    /// </summary>
     private void Acknowledge(ClusterMetadata state, AckedRuns done, QueuedGroupRequest turn, GroupRpcResponse response)
     {
         ImmutableArray<AckedPart> parts = done.ToParts(partition => Renew(state, partition, out _));
@@ -95,8 +97,9 @@ internal sealed partial class ActiveGroup
     }
 
     /// <summary>
-    /// Adds receipts for nonexistent records to <paramref name="missing"/>, so that a forged receipt cannot acknowledge future records.
-    /// Reads only offsets that this coordinator did not deliver. Returns an error message if a read fails.
+    /// Finds the acknowledgements in <paramref name="receipts"/> that name offsets beyond the log end, and adds them to
+    /// <paramref name="missing"/>. This keeps a forged receipt from acknowledging future records. Only offsets that this coordinator did
+    /// not deliver are looked up. Returns an error message if a read fails, and otherwise null.
     /// </summary>
     private async Task<string?> FindMissingAsync(ImmutableArray<DeliveryReceipt> receipts, HashSet<(PartitionNumber, Offset)> missing)
     {
@@ -158,14 +161,14 @@ internal sealed partial class ActiveGroup
     }
 
     /// <summary>
-    /// True if the target offset of a seek is beyond the log end that this node knows. Such a seek must be retried, because an offset
-    /// stored with outdated segment metadata would later be mistaken for a sign that the log was truncated.
+    /// True if the target offset of a seek is beyond the log end that this node can see. Such a seek must be retried. Otherwise the offset
+    /// would be stored with an outdated segment number, which would later look like a log truncation.
     /// </summary>
     private async Task<bool> IsUnknownAsync(PartitionNumber partition, Offset position) =>
         position > Offset.Zero
         && (await _entries.LookAsync(partition, new Offset(position.Value - 1), _owner.Over)).Fate == PartitionReadStatus.AtEnd;
 
-    /// <summary>Executes a request that delivers no records. Requires the lock.</summary>
+    /// <summary>Executes a request that delivers no records. The caller must hold the lock.</summary>
     private void Change(QueuedGroupRequest turn, HashSet<(PartitionNumber, Offset)> missing)
     {
         GroupRpcRequest request = turn.Question;
@@ -173,7 +176,7 @@ internal sealed partial class ActiveGroup
         {
             case GroupVerb.Acknowledge:
                 Acknowledge(turn, missing);
-                return; // Acknowledge wakes the serving loop only if it frees capacity.
+                return; // Acknowledge itself wakes the waiting consumers, and only if the group was at its in-flight limit.
             case GroupVerb.Release or GroupVerb.Extend:
                 Return(turn);
                 break;
@@ -206,7 +209,7 @@ internal sealed partial class ActiveGroup
         Wake();
     }
 
-    /// <summary>Applies a seek in memory, writes it and responds after the commit. Requires the lock.</summary>
+    /// <summary>Applies a seek in memory, appends it to the log and responds once it commits. The caller must hold the lock.</summary>
     private void Place(PartitionNumber partition, Offset position, SegmentNumber newest, QueuedGroupRequest? turn)
     {
         DeliveryStamp stamp = NextStamp();
@@ -223,7 +226,7 @@ internal sealed partial class ActiveGroup
         return new GroupPartitionProgress(partition, part.Acked.Position, part.Acked.CountAbove, part.InFlight);
     }
 
-    /// <summary>Validates a receipt. It is stale if the group or partition does not exist.</summary>
+    /// <summary>Checks whether a delivery receipt is still valid. It counts as stale if the group or partition does not exist.</summary>
     private ReceiptVerdict Judge(in DeliveryReceipt receipt)
     {
         if (!_deliveries.IsCreated || _owner.Parts.View.State.FindPartition(new PartitionId(_key.Topic, receipt.Partition)) is null)

@@ -8,8 +8,8 @@ internal sealed partial class ActiveGroup
     private int _turn;
 
     /// <summary>
-    /// True if the last search may have missed records. The partition watch does not report those records again, so the group must poll for
-    /// them.
+    /// True if the last search for deliverable records may have missed some. No change notification will arrive for those records, so the
+    /// group must poll for them.
     /// </summary>
     private bool _isIncomplete;
 
@@ -47,7 +47,8 @@ internal sealed partial class ActiveGroup
 
         if (!isAutoAck && search.Found.Count > 0 && !await _owner.IsStillOwnerAsync())
         {
-            // A newer coordinator may have acknowledged these records. TAKE skips this check, because its log write would fail.
+            // This node may have been replaced as coordinator, and its successor may have acknowledged these records. TAKE needs no such
+            // check: it writes to the log before it responds, and that write would fail.
             search.Found.Clear();
             search.Problem = GroupRpcResponse.Unconfirmed.Reason;
         }
@@ -76,7 +77,8 @@ internal sealed partial class ActiveGroup
                 return true;
             }
 
-            // EMPTY requires every partition's end to be confirmed. For a poll that expired during this search, the next search does that.
+            // Respond EMPTY only if no partition was skipped as idle. If a long poll expired during this search, the next search checks the
+            // skipped partitions.
             bool isConclusive = search.Skipped.Count == 0 || search.Problem is not null;
             return lost > 0 || (isConclusive && CompleteExpiredPolls(waiting, search, freshRoom <= 0));
         }
@@ -107,7 +109,9 @@ internal sealed partial class ActiveGroup
         }
     }
 
-    /// <summary>Reads the partitions that were skipped as idle, unless their leaders confirm that they have no new records.</summary>
+    /// <summary>
+    /// Reads the partitions that the search skipped because they appeared idle, unless their leaders confirm that they have no new records.
+    /// </summary>
     private async Task FindSkippedAsync(GroupSearch search)
     {
         foreach (PartitionNumber partition in await _idle.TakeUnconfirmedAsync(search.Skipped, _owner.Over))
@@ -151,7 +155,7 @@ internal sealed partial class ActiveGroup
                 return;
             }
 
-            // Stop reading a partition once it has yielded records.
+            // Do not start another read of this partition once it has contributed records to the response.
             if (!search.Wants(search.FreshRoom) || search.Found.Count > before
                 || await LookAsync(search, partition, at, isRedelivery: false) is not { } next)
             {
@@ -204,7 +208,8 @@ internal sealed partial class ActiveGroup
             switch (found.Fate)
             {
                 case PartitionReadStatus.Entries:
-                    // If compaction removed a record that awaited redelivery, the following record is left to the search for new records.
+                    // A redelivery must be the record at exactly this offset. If compaction removed it, the read returns a later record,
+                    // which is not delivered here but by the search for new records.
                     if (_deliveries.Of(partition).Reach(at, found.Entry!.Offset) && (!isRedelivery || found.Entry.Offset == at))
                     {
                         search.Add(partition, found.Entry);
@@ -230,7 +235,7 @@ internal sealed partial class ActiveGroup
     }
 
     /// <summary>
-    /// Rewinds the group and returns true if the partition was truncated below the group's progress. Called after each read.
+    /// If the partition's log was truncated below the group's progress, rewinds the group and returns true. Called after each read.
     /// </summary>
     private bool RewindIfTruncated(PartitionNumber partition)
     {
@@ -255,8 +260,9 @@ internal sealed partial class ActiveGroup
     }
 
     /// <summary>
-    /// Returns a partition's delivery state and records its latest segment. Sets <paramref name="cut"/> instead if the log was truncated
-    /// below the group's progress (<see cref="PartitionMetadata.FindTruncation"/>). Requires the lock.
+    /// Returns a partition's delivery state, after updating it with the number of the partition's newest segment. If the log was truncated
+    /// below the group's progress (<see cref="PartitionMetadata.FindTruncation"/>), skips the update and sets <paramref name="cut"/> to the
+    /// offset to rewind to. The caller must hold the lock.
     /// </summary>
     private Deliveries Renew(ClusterMetadata state, PartitionNumber partition, out (Offset End, SegmentNumber Newest)? cut)
     {
@@ -267,7 +273,8 @@ internal sealed partial class ActiveGroup
             return deliveries;
         }
 
-        // A trim can move the group into a newer segment than the recorded one, which is not a truncation.
+        // Skip the truncation check at or below the log start offset. A trim can move the group past the end of the segment that it last
+        // recorded, which would look like a truncation.
         SegmentNumber last = metadata.Last.Number;
         if (deliveries.Reached > metadata.Start && metadata.FindTruncation(deliveries.Reached, deliveries.Newest) is { } end)
         {
@@ -281,7 +288,7 @@ internal sealed partial class ActiveGroup
         return deliveries;
     }
 
-    /// <summary>Delivers the selected records to a consumer. Requires the lock.</summary>
+    /// <summary>Delivers the selected records to a consumer. The caller must hold the lock.</summary>
     private void HandOut(QueuedGroupRequest turn, GroupSearch search)
     {
         if (!_waiting.Remove(turn) || !MayBegin(turn))

@@ -3,8 +3,8 @@ using System.Collections.Immutable;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// An active native group on its coordinator. Consume requests are served in arrival order and share one long poll; other requests run
-/// immediately. A response is sent only after the writes it depends on have committed.
+/// The in-memory state of a native consumer group on its coordinator. Consume requests are served in arrival order and share one wait for
+/// new records. Other requests run immediately. A response is sent only after the writes it depends on have committed.
 /// </summary>
 internal sealed partial class ActiveGroup
 {
@@ -103,8 +103,8 @@ internal sealed partial class ActiveGroup
     }
 
     /// <summary>
-    /// Frees an idle group's read cache. Closes the group and returns true if its topic is deleted, or after a longer idle time with
-    /// nothing in flight.
+    /// Frees the read cache if the group is idle. Also closes an idle group if its topic is deleted, or if it has nothing in flight after
+    /// <see cref="Limits.GroupIdleMax"/>. Returns true if the group was closed.
     /// </summary>
     public bool TryRetire()
     {
@@ -147,9 +147,9 @@ internal sealed partial class ActiveGroup
     }
 
     /// <summary>
-    /// Returns the group's in-flight deliveries for the coordinator that this node starts next, or null if there are none. Call after
-    /// <see cref="Retire"/>. Unfinished requests are retried on that coordinator, so deliveries that were never sent are withdrawn, and
-    /// records whose acknowledgement was not written stay leased to their consumer.
+    /// Returns the group's in-flight deliveries for this node's next coordinator, or null if there are none. Call after
+    /// <see cref="Retire"/>. Unfinished requests will be retried on that coordinator, so their effects are undone. A delivery that was
+    /// never sent is dropped, and a record whose acknowledgement was not written stays leased to its consumer.
     /// </summary>
     public GroupDeliveries? HandOn()
     {

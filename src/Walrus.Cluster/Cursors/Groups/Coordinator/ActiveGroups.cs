@@ -7,7 +7,8 @@ internal sealed class ActiveGroups(CursorCoordinator owner)
     private readonly Dictionary<GroupKey, ActiveGroup> _live = [];
 
     /// <summary>
-    /// Takes over the in-flight deliveries from before a rollover, and clears <paramref name="inherited"/>. Call before the first request.
+    /// Takes over the in-flight deliveries of this node's previous coordinator, and clears <paramref name="inherited"/>. Call before the
+    /// first request.
     /// </summary>
     public void Inherit(Dictionary<GroupKey, GroupDeliveries> inherited)
     {
@@ -60,7 +61,8 @@ internal sealed class ActiveGroups(CursorCoordinator owner)
     }
 
     /// <summary>
-    /// Stops all groups. Saves their in-flight deliveries in <paramref name="inherited"/> if this node also leads the next segment.
+    /// Stops all groups, and saves their in-flight deliveries in <paramref name="inherited"/>. Pass null unless this node also runs the
+    /// next coordinator.
     /// </summary>
     public void Retire(Dictionary<GroupKey, GroupDeliveries>? inherited)
     {
@@ -84,8 +86,8 @@ internal sealed class ActiveGroups(CursorCoordinator owner)
     }
 
     /// <summary>
-    /// Gets or activates a group. Returns null once the coordinator has stopped. Closed groups are removed under the lock, so a retry never
-    /// finds the same closed group.
+    /// Returns a group's in-memory instance, creating it if needed. Returns null once the coordinator has stopped. A group is closed and
+    /// removed under the same lock, so a caller that retries never gets the same closed instance.
     /// </summary>
     private ActiveGroup? Find(GroupKey key)
     {

@@ -11,8 +11,8 @@ internal readonly record struct FoundEntry(PartitionReadStatus Fate, Entry? Entr
 }
 
 /// <summary>
-/// A group's read cache. Keeps one read per partition until its last record is taken. Values stay in pooled buffers, which callers retain
-/// through <see cref="ValueHolds"/>. Not thread-safe.
+/// A group's read cache. Keeps the result of one read per partition until its last record has been looked up. Record values stay in pooled
+/// buffers, which callers retain through <see cref="ValueHolds"/>. Not thread-safe.
 /// </summary>
 internal sealed class GroupEntries(CursorCoordinator owner, TopicId topic)
 {
@@ -34,8 +34,8 @@ internal sealed class GroupEntries(CursorCoordinator owner, TopicId topic)
 
         PartitionRead read = await _reads.ReadAsync(partition, at, Limits.GroupAnswerBytes, cancellationToken);
 
-        // The rest of the previous read is acknowledged or in flight, so its last entry will never be looked up: drop it even if there is
-        // nothing new yet.
+        // Drop the previously cached read, even if the new read is empty. Its remaining records are all acknowledged or in flight, so the
+        // lookup of its last record, which normally evicts it, will never happen.
         Forget(partition);
         if (read.Fate != PartitionReadStatus.Entries)
         {
@@ -87,7 +87,7 @@ internal sealed class GroupEntries(CursorCoordinator owner, TopicId topic)
         if (owner.Parts.View.State.FindPartition(
             new PartitionId(topic, partition))?.FindTruncation(found.Offset.Next, read.Newest) is not null)
         {
-            Forget(partition); // The record was truncated after it was cached.
+            Forget(partition); // A log truncation removed the record after it was cached.
             return false;
         }
 

@@ -32,7 +32,8 @@ internal enum GroupVerb
 }
 
 /// <summary>
-/// A request to a group's coordinator. Fields that the operation does not use have default values. For List, the key has no name.
+/// A request to a group's coordinator. Fields that the operation does not use have default values. For a request that lists groups, the key
+/// has no group name.
 /// </summary>
 internal sealed record GroupRpcRequest(GroupVerb Verb, GroupKey Key) : INativeCoordinatorRequest
 {
@@ -60,7 +61,7 @@ internal sealed record GroupRpcRequest(GroupVerb Verb, GroupKey Key) : INativeCo
     /// <summary>The target offset of a seek.</summary>
     public Offset Position { get; init; }
 
-    /// <summary>For a request that lists groups: the partition of the internal consumer offsets topic whose groups are listed.</summary>
+    /// <summary>For a request that lists groups: the partition of the internal cursor topic whose groups are listed.</summary>
     public PartitionNumber Share { get; init; }
 
     public bool IsForEntries => Verb is GroupVerb.Take or GroupVerb.Receive;
@@ -69,8 +70,8 @@ internal sealed record GroupRpcRequest(GroupVerb Verb, GroupKey Key) : INativeCo
     public bool OnlyAsks => Verb is GroupVerb.Describe or GroupVerb.List;
 
     /// <summary>
-    /// True if a retry after an unknown outcome is safe. Records of a lost Receive response are redelivered, but a repeated seek or delete
-    /// would discard newer acknowledgements.
+    /// True if the request can be retried safely after an unknown outcome. Receive can, because the records of a lost response are
+    /// redelivered. Take would lose records, and a repeated seek or delete would discard newer acknowledgements.
     /// </summary>
     public bool IsRepeatable => Verb is not (GroupVerb.Take or GroupVerb.Place or GroupVerb.Drop);
 

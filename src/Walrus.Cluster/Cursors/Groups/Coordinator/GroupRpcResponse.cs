@@ -20,7 +20,7 @@ public readonly record struct GroupRpcResponse(CursorStatus Fate, string? Reason
     /// </summary>
     public ImmutableArray<int> Late { get; init; } = [];
 
-    /// <summary>The group's position per partition. Omitted partitions are at their start.</summary>
+    /// <summary>The group's position per partition. In an omitted partition, the group is at the log start.</summary>
     public ImmutableArray<GroupPartitionProgress> Places { get; init; } = [];
 
     /// <summary>The groups of a topic.</summary>

@@ -1,8 +1,8 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Orders a group's log writes and responses, so that no response depends on an uncommitted write. Items are queued under the group's lock
-/// and processed outside it, because an append can run other code inline. Thread-safe.
+/// Orders a group's log writes and responses, so that no response depends on an uncommitted write. Items are queued under the group's lock,
+/// but processed outside it, because an append can run continuations synchronously. Thread-safe.
 /// </summary>
 internal sealed class GroupWriteQueue(CursorCoordinator owner, GroupKey key)
 {
@@ -64,7 +64,7 @@ internal sealed class GroupWriteQueue(CursorCoordinator owner, GroupKey key)
 
     private async Task ServeAsync()
     {
-        // Yield because the caller holds the group's lock.
+        // Yield, so that the rest of this method does not run under the group's lock, which the caller holds.
         await Task.Yield();
         while (TryNext(out Move move))
         {
@@ -139,8 +139,8 @@ internal sealed class GroupWriteQueue(CursorCoordinator owner, GroupKey key)
     }
 
     /// <summary>
-    /// Sends a response that needs no log write. If an earlier write of the group was never appended, sends a retriable error instead,
-    /// because the in-memory state includes that write and could confirm an acknowledgement that is not stored.
+    /// Sends a response that needs no log write of its own. If an earlier write of the group was never appended, sends a retriable error
+    /// instead. The in-memory state includes that write, so the response could confirm an acknowledgement that is not stored.
     /// </summary>
     private async Task AnswerAsync(Move move, Task before)
     {

@@ -9,10 +9,14 @@ internal sealed class IdlePartitions(CoordinatorContext context, TopicId topic)
     private readonly Dictionary<PartitionNumber, Offset> _ends = [];
     private int _watched;
 
-    /// <summary>Reports changes since the last <see cref="Refresh"/>. Null before the first one.</summary>
+    /// <summary>
+    /// Reports the partitions that have changed since the last <see cref="Refresh"/>. Null until that method is first called.
+    /// </summary>
     public IPartitionWatch? Watch { get; private set; }
 
-    /// <summary>Forgets the partitions that have changed, and watches new ones. Call before reading.</summary>
+    /// <summary>
+    /// Stops treating changed partitions as idle, and starts watching partitions that were added to the topic. Call before reading.
+    /// </summary>
     public void Refresh(int partitions)
     {
         Watch ??= context.Reader.Watch();
@@ -33,8 +37,9 @@ internal sealed class IdlePartitions(CoordinatorContext context, TopicId topic)
     public bool EndsAt(PartitionNumber partition, Offset offset) => _ends.TryGetValue(partition, out Offset end) && end == offset;
 
     /// <summary>
-    /// Asks the partitions' leaders to confirm that the partitions are still idle, because a watch can lag. Returns the partitions that are
-    /// not confirmed in time, and stops treating them as idle. The queries run concurrently, so that they share peer requests.
+    /// Queries the partitions' leaders to confirm that the partitions still have no new records, because change notifications can lag.
+    /// Returns the partitions that are not confirmed in time, and stops treating them as idle. The queries run concurrently, so that they
+    /// can be batched into fewer peer requests.
     /// </summary>
     public async Task<PartitionNumber[]> TakeUnconfirmedAsync(IReadOnlyList<PartitionNumber> partitions, CancellationToken over)
     {

@@ -23,8 +23,9 @@ internal readonly record struct AckedPart(
     }
 
     /// <summary>
-    /// Returns this part with each range widened to the enclosing range in <paramref name="all"/>, which must already include this part.
-    /// Consumers never acknowledge offsets without a record, so the stored ranges of a compacted topic would otherwise not merge.
+    /// Returns a copy in which each range is widened to the enclosing range in <paramref name="all"/>, which must already include these
+    /// acknowledgements. Consumers never acknowledge the offsets that compaction removed, so without widening, the stored ranges would
+    /// never merge.
     /// </summary>
     public AckedPart WidenedTo(AckedOffsets all) =>
         Of(Partition, all.Position, Ranges.Select(range => all.RangeAround(range.From)).OfType<OffsetRange>(), Newest);

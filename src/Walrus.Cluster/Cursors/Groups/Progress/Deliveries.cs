@@ -19,8 +19,8 @@ internal enum ReceiptVerdict
 
 /// <summary>A group's delivery state for one partition. Only <see cref="Acked"/> is persistent. No I/O; not thread-safe.</summary>
 /// <remarks>
-/// Offsets below the acknowledged position are finished. From there to <see cref="Next"/>, records are in flight, released or individually
-/// acknowledged. Deliveries inherited at a rollover may lie beyond <see cref="Next"/>.
+/// All offsets below the position of <see cref="Acked"/> are acknowledged. From there to <see cref="Next"/>, each record is in flight,
+/// awaiting redelivery or individually acknowledged. Deliveries taken over from the previous coordinator may be beyond <see cref="Next"/>.
 /// </remarks>
 internal sealed class Deliveries(GroupProgress progress)
 {
@@ -107,9 +107,9 @@ internal sealed class Deliveries(GroupProgress progress)
     public bool IsAvailable(Offset at) => !Acked.Contains(at) && !_flying.ContainsKey(at);
 
     /// <summary>
-    /// Handles a read at <paramref name="from"/> that returned the record at <paramref name="at"/>. The skipped offsets have no records, so
-    /// they are marked as acknowledged. Returns true if the record can be delivered. A record awaiting redelivery qualifies only if it was
-    /// read at its exact offset, so that one response cannot contain it twice.
+    /// Handles a read that started at <paramref name="from"/> and found its first record at <paramref name="at"/>. The offsets in between
+    /// have no records, so they are marked as acknowledged. Returns true if the record can be delivered. If the record awaits redelivery,
+    /// that also requires the two offsets to be equal, so that one response cannot contain it twice.
     /// </summary>
     public bool Reach(Offset from, Offset at)
     {
@@ -139,8 +139,8 @@ internal sealed class Deliveries(GroupProgress progress)
     }
 
     /// <summary>
-    /// Takes over the in-flight and released records from this node's coordinator of the previous segment. Takes nothing if that
-    /// coordinator applied a seek that did not commit.
+    /// Takes over the records that are in flight or awaiting redelivery from this node's previous coordinator. Takes nothing if that
+    /// coordinator applied a seek in memory that never committed.
     /// </summary>
     public void Inherit(Deliveries before)
     {
@@ -162,7 +162,10 @@ internal sealed class Deliveries(GroupProgress progress)
         }
     }
 
-    /// <summary>Restores a lease from the previous coordinator, unless the record is already acknowledged or tracked.</summary>
+    /// <summary>
+    /// Marks a record as leased to the consumer that received it from the previous coordinator. Does nothing if the record is already
+    /// acknowledged, in flight or awaiting redelivery.
+    /// </summary>
     public void Resume(Offset at, DeliveryStamp stamp, TimeSpan until, int count)
     {
         if (!Acked.Contains(at) && !IsTracked(at))
@@ -173,8 +176,7 @@ internal sealed class Deliveries(GroupProgress progress)
     }
 
     /// <summary>
-    /// Drops a record's lease, taken over from the previous coordinator, when the record was never sent to the consumer. Call before the
-    /// first new delivery.
+    /// Cancels a delivery that the previous coordinator prepared but never sent to the consumer. Call before the first new delivery.
     /// </summary>
     public void Withdraw(Offset at, DeliveryStamp stamp)
     {

@@ -87,7 +87,7 @@ internal sealed class GroupDeliveries(GroupState? logged)
         }
     }
 
-    /// <summary>A seek; creates the group if it does not exist.</summary>
+    /// <summary>Sets the group's position in a partition. Creates the group if it does not exist.</summary>
     public void Place(PartitionNumber partition, Offset position, DeliveryStamp stamp)
     {
         if (!IsCreated)

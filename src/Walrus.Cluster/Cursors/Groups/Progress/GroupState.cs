@@ -3,7 +3,7 @@ namespace Walrus.Cluster;
 /// <summary>A group's committed state.</summary>
 internal sealed record GroupState(DeliveryStamp Created)
 {
-    /// <summary>The committed progress per partition. Omitted partitions are at their start.</summary>
+    /// <summary>The committed progress per partition. In an omitted partition, the group is at the log start.</summary>
     public Dictionary<PartitionNumber, GroupProgress> Partitions { get; private init; } = [];
 
     public GroupProgress Of(PartitionNumber partition) =>

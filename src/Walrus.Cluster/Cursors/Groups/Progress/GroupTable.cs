@@ -107,10 +107,10 @@ internal readonly record struct GroupItem(GroupKey Key, DeliveryStamp Stamp, Ack
 /// <summary>Creates a group unless it exists.</summary>
 internal sealed record GroupCreated(SegmentNumber Segment, GroupKey Key, DeliveryStamp Stamp) : CursorRecord(Segment);
 
-/// <summary>Marks records as acknowledged, by ACK or TAKE.</summary>
+/// <summary>Marks records as acknowledged, by an ACK request or automatically by TAKE.</summary>
 internal sealed record GroupAcknowledged(SegmentNumber Segment, GroupKey Key, ImmutableArray<AckedPart> Parts) : CursorRecord(Segment);
 
-/// <summary>A seek of the group in one partition. Creates the group if it does not exist.</summary>
+/// <summary>A log record that sets the group's position in one partition. Creates the group if it does not exist.</summary>
 internal sealed record GroupPlaced(
     SegmentNumber Segment, GroupKey Key, PartitionNumber Partition, DeliveryStamp Stamp, Offset Position, SegmentNumber Newest)
     : CursorRecord(Segment);

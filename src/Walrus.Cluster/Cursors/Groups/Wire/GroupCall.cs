@@ -7,7 +7,7 @@ internal sealed class GroupCall(CoordinatorRoute route, GroupLongPolls waits, Gr
     private const int ReceiptBytes = 32;
 
     private long _askedAt;
-    private string? _lost; // Set if an earlier attempt may have taken effect.
+    private string? _lost; // The error of an earlier attempt that may have taken effect, or null.
 
     public override int Bytes => base.Bytes + (Question.Receipts.Length * ReceiptBytes);
 
@@ -17,7 +17,8 @@ internal sealed class GroupCall(CoordinatorRoute route, GroupLongPolls waits, Gr
     {
         if (waits.AreOver)
         {
-            Question = Question with { Wait = TimeSpan.Zero }; // The skipped wait does not extend the routing deadline.
+            // The node is shutting down, so do not long-poll. The skipped wait time is not added to the deadline for retries.
+            Question = Question with { Wait = TimeSpan.Zero };
         }
 
         _askedAt = Route.Time.GetTimestamp();
