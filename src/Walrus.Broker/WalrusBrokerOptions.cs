@@ -133,5 +133,7 @@ public sealed record WalrusBrokerOptions
         ?? CheckRange(nameof(MessageBytesMax), MessageBytesMax, Limits.FrameBytesMin, Limits.FrameBytesMax)
         ?? CheckRange(nameof(HttpPort), HttpPort ?? 0, 0, ushort.MaxValue)
         ?? Topics.Select(CheckTopic).FirstOrDefault(static problem => problem is not null)
-        ?? (Users.Count > 0 && AdminPassword is null ? $"{nameof(Users)}: logins are disabled; set {nameof(AdminPassword)} too." : null);
+        ?? (Users.Count > 0 && AdminPassword is null
+            ? $"{nameof(Users)}: users need authentication to be enabled; set {nameof(AdminPassword)} too."
+            : null);
 }

@@ -237,8 +237,8 @@ internal sealed partial class ClientConnectionHandler(
         [LoggerMessage(
             1106,
             LogLevel.Warning,
-            "Rejected a connection: the open file limit of {Max} is nearly reached, and {Kept} descriptors are reserved. "
-                + "Raise the limit (ulimit -n)")]
+            "Rejected a connection: the open file limit of {Max} is nearly reached, and {Kept} descriptors are reserved for storage and "
+                + "the runtime. Raise the limit (ulimit -n)")]
         public static partial void OutOfDescriptors(ILogger logger, int max, int kept);
 
         [LoggerMessage(1102, LogLevel.Warning, "Rejected a connection: the limit of {Max} connections is reached (--max-connections)")]

@@ -337,8 +337,8 @@ internal sealed partial class NodeHost : IAsyncDisposable
         [LoggerMessage(
             1008,
             LogLevel.Warning,
-            "Every client that reaches {Client} may read, write and delete. Create users, then require authentication with: "
-                + "walrus-cli access required")]
+            "Authentication is off: every client that reaches {Client} may read, write and delete. Create users, then require "
+                + "authentication with: walrus-cli access required")]
         public static partial void Open(ILogger logger, IPEndPoint client);
 
         [LoggerMessage(1006, LogLevel.Information, "SIGHUP: reopened the log file and reloaded the certificates")]

@@ -16,8 +16,8 @@ internal static class StartFailure
             UnauthorizedAccessException => $"Not permitted: {exception.Message}",
             SocketException socket => $"Cannot listen: {socket.Message}.",
             ArgumentOutOfRangeException { ParamName: nameof(LogOptions.JournalFilesMax) } =>
-                "--journal-files: too many for this file size, because each journal file reserves space for every other file. "
-                    + "Use fewer files, or a larger --journal-file-bytes.",
+                "--journal-files is too high for this --journal-file-bytes: each journal file must have space for one bookkeeping record "
+                    + "per other file. Lower --journal-files, or raise --journal-file-bytes.",
             IOException => exception.Message, // Kestrel's bind failures and file system errors.
             _ => null,
         };

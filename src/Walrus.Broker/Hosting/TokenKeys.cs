@@ -39,7 +39,7 @@ internal sealed partial class TokenKeys(string file, TokenKeySet initial, ILogge
 
     private static TokenKeySet Parse(string text) => new JsonWebKeySet(text).GetSigningKeys() is { Count: > 0 } keys
         ? new TokenKeySet([.. keys])
-        : throw new InvalidDataException("The key set is empty.");
+        : throw new InvalidDataException("The JSON Web Key Set contains no signing keys.");
 
     private static bool IsBadFile(Exception failure) =>
         failure is IOException or UnauthorizedAccessException or ArgumentException or InvalidDataException;

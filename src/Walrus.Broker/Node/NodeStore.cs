@@ -77,7 +77,7 @@ internal sealed partial class NodeStore(NodeOptions options, OpenEngine openEngi
         [LoggerMessage(1013, LogLevel.Information, "Store closed")]
         public static partial void Closed(ILogger logger);
 
-        [LoggerMessage(1014, LogLevel.Error, "The store was not closed within {Max}; the next start recovers it")]
+        [LoggerMessage(1014, LogLevel.Error, "The store was not closed within {Max}; crash recovery will run at the next start")]
         public static partial void CloseTookTooLong(ILogger logger, TimeSpan max);
 
         [LoggerMessage(1015, LogLevel.Error, "The store was not closed cleanly: {Reason}")]

@@ -65,7 +65,7 @@ internal static class AccessMapper
         {
             // A user of certificates or tokens may be known only from its grants.
             bool isKnown = table.Users.ContainsKey(name) || (name != Grant.Any && table.Grants.Any(grant => grant.User == name));
-            problem ??= isKnown ? null : $"there is no user {name}";
+            problem ??= isKnown ? null : $"user {name} does not exist";
             changes.AddRange(AccessChanges.DeleteUser(table, name, level));
         }
 
@@ -118,7 +118,7 @@ internal static class AccessMapper
     {
         if (patch.IsNew == (known is not null))
         {
-            return known is null ? $"there is no user {patch.Name}" : $"there is a user {patch.Name} already";
+            return known is null ? $"user {patch.Name} does not exist" : $"user {patch.Name} already exists";
         }
 
         User user = known ?? new User(patch.Name);

@@ -82,7 +82,7 @@ internal sealed class Authenticator(Func<ClusterMetadata> state, JwtValidator? t
     public async ValueTask<bool> LogInAsync(ClientSession session, string mechanism, string token)
     {
         (ValidatedToken? valid, string? problem) = tokens is null
-            ? (null, "this node has no --token-issuer")
+            ? (null, "token logins are disabled, because this node was started without --token-issuer")
             : await tokens.CheckAsync(token);
         if (valid is var (user, expires))
         {
@@ -105,7 +105,7 @@ internal sealed class Authenticator(Func<ClusterMetadata> state, JwtValidator? t
             : rules.Map(subject);
         if (string.IsNullOrEmpty(user))
         {
-            audit.LoginFailed(session, Certificate, $"the subject '{subject}' maps to no user (--client-cert-rules)");
+            audit.LoginFailed(session, Certificate, $"the certificate subject '{subject}' maps to no user; check --client-cert-rules");
             return;
         }
 
@@ -121,7 +121,8 @@ internal sealed class Authenticator(Func<ClusterMetadata> state, JwtValidator? t
         }
     }
 
-    private static string Deleted(string user) => $"user {user} was deleted; `walrus-cli users create` enables the name again";
+    private static string Deleted(string user) =>
+        $"user {user} was deleted; recreate it with `walrus-cli users create` to allow logins again";
 
     private ValueTask<bool> AdmitAsync(ClientSession session, string mechanism, string user, LoginTerms terms)
     {

@@ -78,7 +78,7 @@ internal sealed partial class IssuerKeys(Uri issuer, TimeProvider time, ILogger<
                 timeout.Token);
             return document.SigningKeys.Count > 0
                 ? new TokenKeySet([.. document.SigningKeys], document.Issuer)
-                : throw new InvalidDataException("The key set is empty.");
+                : throw new InvalidDataException("The issuer's JSON Web Key Set contains no signing keys.");
         }
         catch (Exception failure)
         {

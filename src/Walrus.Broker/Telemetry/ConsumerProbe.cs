@@ -27,7 +27,7 @@ internal sealed class ConsumerProbe
         _cluster = cluster;
         _time = time;
         meter.CreateObservableGauge(
-            "walrus.topic.end.offset", Ends, "{entries}", "Sum of the end offsets of a topic's partitions that this node leads.");
+            "walrus.topic.end.offset", Ends, "{entries}", "Sum of the log end offsets of the partitions that this node leads, by topic.");
         meter.CreateObservableGauge(
             "walrus.group.lag", Lags, "{entries}", "Consumer lag in records, by group and topic, reported by the group's coordinator.");
         meter.CreateObservableGauge(

@@ -30,14 +30,14 @@ internal sealed class NodeProbe
                 ? (IEnumerable<Measurement<double>>)[new Measurement<double>(runtime.View.State.Topics.Count)]
                 : [],
             "{topics}",
-            "Topics of the cluster, internal ones included.");
+            "Number of topics in the cluster, including internal topics.");
         meter.CreateObservableGauge(
             "walrus.node.segments",
             () => cluster.Part is { } runtime
                 ? (IEnumerable<Measurement<double>>)[new Measurement<double>(runtime.View.State.SegmentCount)]
                 : [],
             "{segments}",
-            "Segments of the cluster.");
+            "Number of segments in the cluster.");
         meter.CreateObservableGauge(
             "walrus.cluster.nodes.silent",
             () => InCluster(cluster, static runtime => runtime.SilentNodes),
@@ -59,13 +59,18 @@ internal sealed class NodeProbe
             "s",
             "Earliest expiry of the node's TLS certificates, in Unix seconds; +Inf without TLS.");
         Recovery("clean", null, "1 if the store was closed cleanly before this start, otherwise 0.", recovery => recovery.WasClean ? 1 : 0);
-        Recovery("duration", "s", "How long opening the store took.", recovery => recovery.Duration.TotalSeconds);
+        Recovery(
+            "duration", "s", "Time to open the store at startup, including recovery.", recovery => recovery.Duration.TotalSeconds);
         Recovery("scanned", "By", "Bytes of journal records that recovery read.", recovery => recovery.BytesScanned);
         Recovery(
             "records", "{records}", "Valid write-ahead log records found by crash recovery at startup.", recovery => recovery.RecordsValid);
         Recovery("cut", "By", "Bytes of unacknowledged, torn writes that recovery truncated.", recovery => recovery.BytesCut);
-        Recovery("packs.opened", "{packs}", "Packs that were opened.", recovery => recovery.PacksOpened);
-        Recovery("packs.deleted", "{packs}", "Unpublished packs that were deleted.", recovery => recovery.PacksDeleted);
+        Recovery("packs.opened", "{packs}", "Pack files (long-term data files) opened at startup.", recovery => recovery.PacksOpened);
+        Recovery(
+            "packs.deleted",
+            "{packs}",
+            "Pack files deleted at startup because no write-ahead log record references them.",
+            recovery => recovery.PacksDeleted);
 
         void Recovery(string name, string? unit, string description, Func<RecoveryReport, double> value) =>
             meter.CreateObservableGauge($"walrus.node.recovery.{name}", () => Observe(engine => value(engine.Recovery)), unit, description);

@@ -132,7 +132,7 @@ internal sealed class Flags
         "--certs-dir", "Enables TLS on all ports with ca.crt, node.crt and node.key from this directory. walrus-cli certs creates them.");
 
     public Option<TlsMode> ClientTlsMode { get; } = TlsModeFlag(
-        "--client-tls", "When TLS is configured, require rejects plaintext clients. accept allows them, for a migration to TLS.");
+        "--client-tls", "With TLS configured, 'require' rejects plaintext clients, and 'accept' allows them during a migration.");
 
     public Option<ClientCertificateOptions?> ClientCertificateRules { get; } = Flag<ClientCertificateOptions?>(
         "--client-cert-rules", "RULES",
@@ -140,7 +140,7 @@ internal sealed class Flags
         null, "NONE, or a list of DEFAULT and rules such as RULE:CN=([^,]+),O=Acme/$1/", ClientCertificateOptions.TryParse);
 
     public Option<TlsMode> PeerTlsMode { get; } = TlsModeFlag(
-        "--peer-tls", "When peer TLS is configured, require rejects plaintext nodes. accept allows them, for a migration to TLS.");
+        "--peer-tls", "With peer TLS configured, 'require' rejects plaintext nodes, and 'accept' allows them during a migration.");
 
     public Option<string?> AdminPasswordFile { get; } = OptionalPath(
         "--admin-password-file",
@@ -241,7 +241,7 @@ internal sealed class Flags
 
     public Option<BackendChoice> JournalBackend { get; } = Flag(
         "--journal-backend", "auto|mapped|mapped-reads|positioned|io-uring",
-        "I/O backend of the journal. auto selects the best one for --fsync on this system.",
+        "I/O backend of the journal. 'auto' selects the best one for --fsync on this system.",
         default,
         "auto, mapped, mapped-reads, positioned or io-uring",
         (string text, out BackendChoice choice) => BackendChoice.TryParse(text, out choice));

@@ -21,7 +21,7 @@ internal sealed class ListenerFlags
     {
         HelpName = "NAME://HOST:PORT",
         Description =
-            "Address advertised for the --listener of this name (default: its bind address). The name kafka refers to --kafka-port.",
+            "Address advertised for the --listener of this name (default: its bind address). The name 'kafka' refers to --kafka-port.",
     };
 
     /// <summary>Adds the listeners to <paramref name="options"/>, or returns a usage error.</summary>
@@ -99,5 +99,5 @@ internal sealed class ListenerFlags
     }
 
     private static OptionsOutcome.UsageError Malformed(Option flag, string text) =>
-        new($"{flag.Name}: '{text}' is not a name with a usable address, such as external://localhost:19092.");
+        new($"{flag.Name}: '{text}' is not a valid NAME://HOST:PORT, such as external://localhost:19092.");
 }

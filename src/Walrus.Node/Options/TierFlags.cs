@@ -18,15 +18,15 @@ internal sealed class TierFlags
         null, "a URL or a path", Flags.TryNotEmpty);
 
     private readonly Option<Uri?> _endpoint = Flags.Flag<Uri?>(
-        "--tier-endpoint", "URL", "URL of the service behind --tier (default: Amazon's or Azure's).", null,
+        "--tier-endpoint", "URL", "Endpoint URL for --tier (default: Amazon S3 or Azure).", null,
         ObjectStoreSettings.EndpointRule, ObjectStoreSettings.TryParseEndpoint);
 
     private readonly Option<string?> _credentials = Flags.Flag<string?>(
-        "--tier-credentials", "FILE|default", "File with the keys for --tier, or default for the credentials of the environment.", null,
+        "--tier-credentials", "FILE|default", "File with the access keys for --tier, or 'default' for the environment's credentials.", null,
         "a path or default", Flags.TryNotEmpty);
 
     private readonly Option<long> _cacheBytes = Flags.Number(
-        "--tier-cache-bytes", "BYTES", "Memory for data that is read from --tier.", TierOptions.CacheBytesDefault, 8 << 20, 1L << 40);
+        "--tier-cache-bytes", "BYTES", "Size of the in-memory read cache for --tier.", TierOptions.CacheBytesDefault, 8 << 20, 1L << 40);
 
     private readonly Option<long> _uploadRate = Flags.Number(
         "--tier-upload-rate", "BYTES", "Limit of this node's uploads to --tier, in bytes per second.",

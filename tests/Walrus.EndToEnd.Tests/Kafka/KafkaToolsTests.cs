@@ -38,7 +38,7 @@ public sealed class KafkaToolsTests
                 "(?s)Partition: 0.*Partition: 1.*Partition: 2"),
             ("ConfigCommand --alter --user shop --add-config producer_byte_rate=5000", "Completed"),
             ("ConfigCommand --describe --entity-type users", "'shop' are producer_byte_rate=5000"),
-            ("ConfigCommand --alter --client app --add-config producer_byte_rate=5000", "only to single users"),
+            ("ConfigCommand --alter --client app --add-config producer_byte_rate=5000", "only for a named user"),
             ("ConfigCommand --alter --group billing --add-config consumer.session.timeout.ms=9000", "Completed"),
             ("ConfigCommand --describe --entity-type groups", "consumer.session.timeout.ms=9000"),
             ("MetadataQuorumCommand describe --replication", @"(?s)Leader.*Follower.*Follower"),

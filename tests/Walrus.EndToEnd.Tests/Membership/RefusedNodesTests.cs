@@ -57,7 +57,7 @@ public sealed class RefusedNodesTests
         Finished refused = await NodeStarts.RefusedAsync(cluster.StrangerOf(member: 1, node: 2));
 
         refused.ExitCode.ShouldBe(1);
-        refused.Errors.ShouldMention("node id 2", "another data directory");
+        refused.Errors.ShouldMention("node id 2", "different data directory");
         await cluster[1].FindLogAsync(line =>
             line.Contains("Rejected the join", StringComparison.Ordinal) && line.Contains("node id 2 ", StringComparison.Ordinal));
         await GoesOnAsync(cluster);

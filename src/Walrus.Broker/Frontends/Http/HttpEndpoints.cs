@@ -69,7 +69,8 @@ internal sealed class HttpEndpoints(
 
         if (!await login.Value.MayDescribeAsync(context))
         {
-            await WriteAsync(context, context.Response.StatusCode, PlainText, "log in as a user that may describe the cluster\n");
+            await WriteAsync(context, context.Response.StatusCode, PlainText,
+                "log in as a user with the describe permission on the cluster\n");
             return;
         }
 

@@ -41,7 +41,7 @@ internal sealed class RegistryEndpoints(
             security.Value.Audit.NotLoggedIn(session, "the schema registry");
             context.Response.Headers.WWWAuthenticate = "Basic realm=\"walrus\"";
             return RegistryDocuments.Error(
-                (int)RegistryError.Unauthenticated, "log in with HTTP Basic or Bearer authentication, over HTTPS or the loopback");
+                (int)RegistryError.Unauthenticated, "log in with HTTP Basic or Bearer authentication, over HTTPS or from localhost");
         }
 
         bool hasBody = HttpMethods.IsPost(context.Request.Method) || HttpMethods.IsPut(context.Request.Method);
@@ -50,7 +50,8 @@ internal sealed class RegistryEndpoints(
         if ((hasBody ? await HttpBodies.ReadAsync(context, BodyBytesMax) : []) is not { } body)
         {
             return RegistryDocuments.Error(
-                (int)RegistryError.TooLarge, $"the request exceeds {BodyBytesMax} bytes; a schema has at most {Limits.SchemaBytesMax}");
+                (int)RegistryError.TooLarge,
+                $"the request exceeds {BodyBytesMax} bytes; the schema size limit is {Limits.SchemaBytesMax} bytes");
         }
 
         (string[] path, string query) = ApiPaths.Parse(context.Features.Get<IHttpRequestFeature>()!.RawTarget[1..]);

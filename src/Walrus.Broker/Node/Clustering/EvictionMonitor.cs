@@ -49,13 +49,13 @@ internal sealed class EvictionMonitor(NodeIncarnation own) : IPeerObserver
         else if (known.Incarnation > own.Incarnation)
         {
             Evict(
-                $"Node {own.Node} is registered as incarnation {known.Incarnation} at {known.PeerAddress}, with store {known.Store}; "
-                    + $"this process is incarnation {own.Incarnation}.");
+                $"A newer process has replaced this one as node {own.Node}. It is registered as incarnation {known.Incarnation} at "
+                    + $"{known.PeerAddress}, with store {known.Store}; this process is incarnation {own.Incarnation}.");
         }
     }
 
     private void Evict(string why) =>
         _ = _told.TrySetResult(new NodeStartException(
-            $"{why} Its data directory can no longer be used. To rejoin, start with an empty directory, "
-                + $"and with a new --node-id if the node was removed."));
+            $"{why} This node's data directory can no longer be used. To rejoin, start with an empty directory. If the node was removed, "
+                + $"also use a new --node-id."));
 }

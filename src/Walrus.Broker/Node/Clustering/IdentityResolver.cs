@@ -53,8 +53,8 @@ internal static class IdentityResolver
         if (ask.IsEmpty)
         {
             throw new NodeStartException(
-                $"--join: the store in {parts.Directory} belongs to a node that has not finished joining a cluster; "
-                    + $"specify a member's peer address.");
+                $"--join: the node in {parts.Directory} has not finished joining a cluster. Set --join to the peer address of a cluster "
+                    + $"member.");
         }
 
         JoinClient client = Client(parts, plan with { Ask = ask });

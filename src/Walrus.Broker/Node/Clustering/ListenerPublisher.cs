@@ -40,6 +40,9 @@ internal sealed partial class ListenerPublisher(
         }
     }
 
-    [LoggerMessage(1333, LogLevel.Warning, "Other nodes cannot advertise this node's --listener yet. Run `walrus-cli cluster level 2`")]
+    [LoggerMessage(
+        1333,
+        LogLevel.Warning,
+        "Other nodes cannot advertise this node's --listener addresses to clients below format level 2. Run `walrus-cli cluster level 2`")]
     private partial void LogLevelTooLow();
 }

@@ -156,10 +156,11 @@ internal sealed partial class NodeRegistration(
 
     private string Advice(MetadataResult refused) => refused.Refusal switch
     {
-        MetadataError.StaleIncarnation => $"{MetadataErrorTexts.Describe(refused)}, and this is incarnation {view.Own.Incarnation}. "
-            + $"Either the data directory {parts.Directory} is an outdated copy, or another process runs on a copy of it. "
-            + "If no such process is running, delete the directory and restart with --join set to the peer address of another node. "
-            + "The node then copies its data from the other nodes.",
+        MetadataError.StaleIncarnation =>
+            $"{MetadataErrorTexts.Describe(refused)}, and this process is incarnation {view.Own.Incarnation} (the node's start counter). "
+                + $"Either the data directory {parts.Directory} is an outdated copy, or another process runs on a copy of it. If no such "
+                + $"process is running, delete the directory and restart with --join set to the peer address of another node. The node "
+                + $"then copies its data from the other nodes.",
         MetadataError.NodeIdTaken => $"{MetadataErrorTexts.Describe(refused)}. "
             + $"If `walrus-cli repair` created {parts.Directory}, do not start a cluster node from it. "
             + "Start the node with an empty data directory, and set --join to the peer address of another node. "

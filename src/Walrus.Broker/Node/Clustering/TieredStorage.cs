@@ -11,7 +11,8 @@ internal sealed class TieredStorage : IDisposable
         Options = options;
         Log = new TierLog(parts.Logging.CreateLogger<TierController>(), view.Own.Node);
         Reader = new RemoteSegmentReader(view, options, Log, parts.Time);
-        Log.Meter.CreateObservableGauge("walrus.tier.cache", () => Reader.CachedBytes, "By", "Memory of the cache of segment objects.");
+        Log.Meter.CreateObservableGauge(
+            "walrus.tier.cache", () => Reader.CachedBytes, "By", "Memory used to cache segments read from tiered storage.");
     }
 
     public TierOptions Options { get; }

@@ -54,7 +54,8 @@ internal sealed record StartPlan(NodeRecord Record, ImmutableArray<PeerAddress> 
         bool founds = options.Join is null && (options.InitialPeers.IsEmpty || options.InitialPeers[0] == own);
         if (!founds && ask.IsEmpty)
         {
-            throw new NodeStartException("--initial-peer: the list contains no other node to join.");
+            throw new NodeStartException(
+                "--initial-peer: the list contains no other node to join. List the peer addresses of all initial nodes.");
         }
 
         return new StartPlan(

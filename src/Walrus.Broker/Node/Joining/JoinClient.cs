@@ -33,7 +33,7 @@ internal sealed partial class JoinClient(
         long began = time.GetTimestamp();
         while (true)
         {
-            string problem = "no member is configured";
+            string problem = "no address of a cluster member is configured";
             foreach (PeerAddress member in members)
             {
                 (JoinResponse? response, problem) = await RegisterAsync(member, registration, cancellationToken);
@@ -92,8 +92,8 @@ internal sealed partial class JoinClient(
             if (identity.Cluster != own)
             {
                 throw new NodeStartException(
-                    $"--join: {member} belongs to cluster {identity.Cluster}, the data directory {directory} to cluster {own}. "
-                        + $"Leave the flag out, or start with an empty directory to join.");
+                    $"--join: {member} belongs to cluster {identity.Cluster}, but the data directory {directory} belongs to cluster {own}. "
+                        + $"Omit --join to stay in the current cluster, or start with an empty directory to join the other.");
             }
 
             asked.Add(new FoundMember(identity.Node, identity.Advertised));
@@ -147,10 +147,10 @@ internal sealed partial class JoinClient(
                 if (time.GetElapsedTime(began) > Limits.JoinWaitMax)
                 {
                     throw new NodeStartException(
-                        $"--initial-peer: all initial peers must confirm that they have no cluster before one is bootstrapped, and "
-                            + $"{members.Length - waiting.Count} did not respond within {Limits.JoinWaitMax.TotalSeconds:F0} s "
-                            + $"({problem}). "
-                            + "Start all of them; if this node has lost its data, it will rejoin them.");
+                        $"--initial-peer: {members.Length - waiting.Count} of the initial peers did not respond within "
+                            + $"{Limits.JoinWaitMax.TotalSeconds:F0} s ({problem}). A new cluster is bootstrapped only after every peer "
+                            + $"confirms that it is not in one already. Start all initial peers. If they already form a cluster, this node "
+                            + $"will join it.");
                 }
 
                 await PauseAsync(began, cancellationToken);
@@ -237,7 +237,7 @@ internal sealed partial class JoinClient(
             if (isNoPeer)
             {
                 throw new NodeStartException(
-                    $"{member} is not a peer address ({problem}). Name the member's --raft-host and --raft-port (6000 unless set), "
+                    $"{member} is not a peer address ({problem}). Use the member's --raft-host and --raft-port (default: 6000), "
                         + $"not its client or HTTP port.");
             }
 
@@ -264,7 +264,7 @@ internal sealed partial class JoinClient(
     [LoggerMessage(
         1303,
         LogLevel.Warning,
-        "Node {Node} was registered with a different data directory. This one replaces it as incarnation {Incarnation}, "
+        "Node {Node} was registered with a different data directory. The current directory replaces it as incarnation {Incarnation}, "
             + "as assigned by the member at {Member}")]
     private partial void LogReplaces(long node, PeerAddress member, long incarnation);
 

@@ -124,15 +124,15 @@ internal sealed partial class JoinService(
         {
             return Refuse(
                 response,
-                $"the joining node's data directory belongs to cluster {asked.Cluster} already, this node to cluster {view.State.Cluster}; "
-                    + $"start it with an empty directory to join this one");
+                $"the joining node's data directory belongs to cluster {asked.Cluster}, not to cluster {view.State.Cluster}; start the "
+                    + $"joining node with an empty directory");
         }
 
         if (!NodeAddress.TryCreate(asked.ClientHost, asked.ClientPort, out NodeAddress client)
             || !NodeAddress.TryCreate(asked.PeerHost, asked.PeerPort, out NodeAddress peer)
             || !NodeMetadata.IsName(asked.Name) || asked.Node <= 0)
         {
-            return Refuse(response, "the joining node's name, id or addresses are out of range");
+            return Refuse(response, "the joining node's name, ID, client address or peer address is invalid");
         }
 
         if (await ResolveAsync(peer.Host, cancellationToken) is { } unresolved)
@@ -189,8 +189,8 @@ internal sealed partial class JoinService(
         NodeMetadata? known = view.State.FindNode(new NodeId(node));
         return Refuse(
             response,
-            $"node id {node} belongs to another data directory, whose node is running at {known?.PeerAddress}; "
-                + $"give each node an id of its own",
+            $"node id {node} is in use by the node running at {known?.PeerAddress}, which has a different data directory; give each node a "
+                + $"unique --node-id",
             mayPass: true) with { IsIdInUse = true };
     }
 
@@ -207,7 +207,7 @@ internal sealed partial class JoinService(
 
         try
         {
-            return (await Dns.GetHostAddressesAsync(host, cancellationToken)).Length > 0 ? null : "it has no address";
+            return (await Dns.GetHostAddressesAsync(host, cancellationToken)).Length > 0 ? null : "DNS returned no IP address";
         }
         catch (SocketException problem)
         {

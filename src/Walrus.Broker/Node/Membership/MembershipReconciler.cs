@@ -97,7 +97,7 @@ internal sealed partial class MembershipReconciler(RaftHost raft, IClusterView v
     [LoggerMessage(
         1310,
         LogLevel.Information,
-        "The Raft membership changed: {Kind} node {Node}, whose data directory has been replaced {Store} times. "
+        "Applied the Raft membership change {Kind} to node {Node} (data directory replacements so far: {Store}). "
             + "The voters are now nodes {Voters}")]
     private partial void LogChanged(MembershipChangeKind kind, NodeId node, long store, string voters);
 }

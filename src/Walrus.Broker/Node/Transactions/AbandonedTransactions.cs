@@ -59,7 +59,7 @@ internal sealed partial class AbandonedTransactions(
     [LoggerMessage(
         1620,
         LogLevel.Warning,
-        "Aborted a transaction of producer {Producer} in {Participant}, because no coordinator has it. Acknowledged records were lost; "
-            + "check the fsync setting")]
+        "Aborted a transaction of producer {Producer} in {Participant}, because it is unknown to every transaction coordinator. This "
+            + "happens only after acknowledged records were lost, such as in a power failure with --fsync none")]
     private static partial void LogAborted(ILogger logger, ProducerId producer, string participant);
 }

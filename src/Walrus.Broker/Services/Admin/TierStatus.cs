@@ -32,18 +32,19 @@ internal sealed class TierStatus(IClusterView view, TieredStorage? tier, TimePro
             [
                 tier is null
                     ? "a topic has remote.storage.enable=true or segments in an object store, but this node was started without --tier"
-                    : "nothing is uploaded below format level 2: raise it with `walrus-cli cluster level 2`",
+                    : "uploads to tiered storage need format level 2: run `walrus-cli cluster level 2`",
             ];
         }
 
         string?[] others =
         [
             totals.PendingAge > tier.Options.SlowInterval
-                ? $"a segment has waited {(long)totals.PendingAge.TotalMinutes} minutes for its upload: check the store and "
+                ? $"a segment has waited {(long)totals.PendingAge.TotalMinutes} minutes for its upload: check the object store and "
                     + "--tier-upload-rate"
                 : null,
             state.SegmentCount >= TierPolicy.SegmentsForAgeMax
-                ? $"segment.ms is suspended, because the cluster has {state.SegmentCount} segments: use larger segments or less retention"
+                ? $"segments no longer roll over by age (segment.ms), because the cluster has too many segments ({state.SegmentCount}): "
+                    + $"use larger segments or shorter retention"
                 : null,
         ];
         return tier.Log.Problems.Concat(tier.Reader.Damage).Concat(others.OfType<string>());

@@ -80,7 +80,8 @@ internal sealed class AdoptionService(IClusterView view, LogServices log, TierOw
         if (!TopicName.TryParse(adopted.Topic, out TopicName name) || adopted.Partition < 0 || !AreOffsets(adopted.Start)
             || segments.Length != adopted.Segments.Count || segments.Length > AttachSegments.CountMax)
         {
-            return Invalid($"the segments of topic {adopted.Topic} are invalid");
+            return Invalid(
+                $"the request to attach tiered segments to topic {adopted.Topic} has an invalid name, partition, offset or segment list");
         }
 
         TopicSearch search = await log.Lookup.FindAsync(name);

@@ -58,7 +58,7 @@ internal sealed class TransactionAdminService(IClusterView view, TopicLookup top
             ((await client.SendAsync(ApiKey.InitProducerId, version: 4, fence.Write, InitProducerIdResponse.Read))?.Error
                 ?? KafkaError.NotCoordinator, id));
         return fenced.Error?.Code == BrokerErrorCode.Unavailable
-            ? BrokerError.OutcomeUnknown($"the coordinator of transactional ID {id} did not finish in time")
+            ? BrokerError.OutcomeUnknown($"the coordinator of transactional ID {id} did not confirm the abort in time")
             : fenced.Error;
     }
 

@@ -20,7 +20,9 @@ internal sealed class BatchValidator(BatchIntake intake, TimeProvider time)
         if (batch.Length > bytesMax)
         {
             return new BatchValidation(
-                IntakeFault.TooLarge, $"the batch has {batch.Length} bytes; raise the topic's max.message.bytes above {bytesMax}");
+                IntakeFault.TooLarge,
+                $"the batch has {batch.Length} bytes, but the limit is {bytesMax}; "
+                    + "send smaller batches, or raise the topic's max.message.bytes");
         }
 
         IntakeRules rules = RulesOf(topic, time.GetUtcNow()) with
@@ -47,7 +49,8 @@ internal sealed class BatchValidator(BatchIntake intake, TimeProvider time)
         IntakeFault.Checksum => "the batch does not match its checksum",
         IntakeFault.TooLarge => "the batch's content exceeds the size limit; send smaller batches",
         IntakeFault.Marks =>
-            "the batch is a control batch, is transactional without a transactional producer, or its producer has no epoch or sequence",
+            "the batch header is not allowed: it marks a control batch, marks a transactional batch from a non-transactional producer, or "
+                + "has a producer ID without an epoch or sequence number",
         IntakeFault.Time =>
             $"a record's timestamp is further ahead of this broker's clock than the topic allows ({AheadMax}, 1 hour unless set)",
         IntakeFault.Key => "a record has no key, but a compacted topic requires one",

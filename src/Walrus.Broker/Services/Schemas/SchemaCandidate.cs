@@ -83,7 +83,8 @@ internal sealed class SchemaCandidate(SchemaTable table, string subject, SchemaC
             is { Target: var (name, version) } invalid
             ? BrokerError.Of(
                 RegistryError.InvalidSchema,
-                $"invalid reference '{invalid.Name}': it needs a name, and version {version} of subject '{name}' must be registered first")
+                $"invalid reference '{invalid.Name}': a reference needs a valid name, and version {version} of subject '{name}' must be "
+                    + $"registered first")
             : null;
 
     private bool NormalizesToThis(SchemaContent other) => other.Type == content.Type

@@ -115,7 +115,7 @@ internal static class SchemaPlans
         mode == SchemaMode.Import && !forces && table.EffectiveSettings(subject).Mode != mode
             && (subject is null ? table.Subjects.Values : [table.Subject(subject)])
                 .Any(static one => one.Numbers(includesDeleted: false).Any())
-            ? NotPermitted("schemas are already registered: use force=true to set the mode IMPORT anyway")
+            ? NotPermitted("schemas are already registered: use force=true to switch to IMPORT mode anyway")
             : Configure(table, subject, settings => settings with { Mode = mode });
 
     private static BrokerError NotPermitted(string message) => BrokerError.Of(RegistryError.NotPermitted, message);
@@ -124,8 +124,8 @@ internal static class SchemaPlans
 
     private static BrokerError? CheckNew(
         SchemaTable table, SchemaRegistration request, SchemaSettings settings, SchemaCandidate candidate) =>
-        settings.Mode == SchemaMode.Import ? NotPermitted($"subject '{request.Subject}' is in the mode IMPORT: send the schema's id")
-        : request.Id is not null ? NotPermitted($"subject '{request.Subject}' is not in the mode IMPORT: send no id")
+        settings.Mode == SchemaMode.Import ? NotPermitted($"subject '{request.Subject}' is in IMPORT mode: specify the schema's 'id'")
+        : request.Id is not null ? NotPermitted($"subject '{request.Subject}' is not in IMPORT mode: omit 'id' from the request")
         : request.Version is { } version && version != NextVersion(table, request.Subject)
             ? BrokerError.Of(RegistryError.InvalidSchema, $"version {version} is not the next version of subject '{request.Subject}'")
         : candidate.Defect is { } defect ? BrokerError.Of(RegistryError.InvalidSchema, $"invalid schema: {defect}")

@@ -22,9 +22,11 @@ internal static class SchemaQueries
 
     public static BrokerError? CheckName(string subject) =>
         subject.StartsWith(":.", StringComparison.Ordinal)
-            ? BrokerError.Of(RegistryError.InvalidSubject, $"subject '{subject}' names a context, and contexts are not supported")
+            ? BrokerError.Of(RegistryError.InvalidSubject,
+                $"subject '{subject}' has a schema context prefix, and this registry does not support contexts")
         : SchemaSubject.IsValidName(subject) ? null
-        : BrokerError.Of(RegistryError.InvalidSubject, $"a subject has 1 to {Limits.SubjectBytesMax} bytes and no control characters");
+        : BrokerError.Of(RegistryError.InvalidSubject,
+            $"a subject name must have 1 to {Limits.SubjectBytesMax} bytes and no control characters");
 
     public static BrokerError UnknownSubject(string subject) =>
         BrokerError.Of(RegistryError.SubjectNotFound, $"Subject '{subject}' not found.");

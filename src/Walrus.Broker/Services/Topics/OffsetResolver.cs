@@ -12,7 +12,8 @@ internal sealed class OffsetResolver(TopicLookup topics, CommittedEnds ends, Par
     {
         if (partitions is [] || partitions?.Min() < 0)
         {
-            return BrokerError.Invalid("invalid request: list at least one partition and no negative one, or omit the list to select all");
+            return BrokerError.Invalid(
+                "invalid request: the partition list is empty or has a negative number; omit the list to select all partitions");
         }
 
         // Partitions may have been added through another node.

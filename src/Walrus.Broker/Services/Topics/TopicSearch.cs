@@ -13,5 +13,5 @@ internal readonly record struct TopicSearch(TopicName Name, TopicMetadata? Topic
     public BrokerError Error => IsCertain
         ? BrokerError.UnknownTopic(Name)
         : BrokerError.Unavailable(
-            $"topic {Name.Value} is not known here or may be out of date, and the metadata has no leader; retry later");
+            $"this node's metadata for topic {Name.Value} is missing or may be stale, and the cluster has no leader; retry later");
 }

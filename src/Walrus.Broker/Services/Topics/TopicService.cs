@@ -64,8 +64,8 @@ internal sealed class TopicService(IClusterView view, TopicLookup topics, Metada
         TopicSearch search = await topics.CatchUpAndFindAsync(name);
         return search.Topic is not { } topic ? search.Error
             : total <= topic.Partitions.Length || total > Limits.TopicPartitionsMax ? BrokerError.Invalid(
-                $"{ErrorTexts.InvalidPartitionCount}: topic {name} has {topic.Partitions.Length}; "
-                    + $"the new total must be higher, and at most {Limits.TopicPartitionsMax}")
+                $"{ErrorTexts.InvalidPartitionCount}: topic {name} has {topic.Partitions.Length} partitions; the new total must be higher, "
+                    + $"and at most {Limits.TopicPartitionsMax}")
             : await AddPartitionsAsync(topic, total - topic.Partitions.Length, requested: null);
     }
 

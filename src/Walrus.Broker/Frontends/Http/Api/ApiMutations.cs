@@ -132,7 +132,7 @@ internal sealed class ApiMutations(BrokerServices services, IClusterView view, A
         ReadOnlyMemory<byte>? value = Bytes(entry.Value, entry.ValueBase64);
         if (entry.Tombstone && value is not null)
         {
-            return ApiResponse.Error(400, "a tombstone cannot have a value: omit either the value or tombstone");
+            return ApiResponse.Error(400, "a tombstone cannot have a value: omit the value or the 'tombstone' field");
         }
 
         value ??= entry.Tombstone ? default(ReadOnlyMemory<byte>?) : ReadOnlyMemory<byte>.Empty;
@@ -221,6 +221,6 @@ internal sealed class ApiMutations(BrokerServices services, IClusterView view, A
         byte[] bytes = new byte[base64.Length];
         return Convert.TryFromBase64String(base64, bytes, out int length)
             ? bytes.AsMemory(0, length)
-            : throw new ApiException(400, "a field is not valid base64");
+            : throw new ApiException(400, "a key_base64 or value_base64 field is not valid base64");
     }
 }

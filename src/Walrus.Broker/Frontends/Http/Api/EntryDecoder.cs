@@ -32,7 +32,8 @@ internal sealed class EntryDecoder(SchemaTable table, SchemaAccess access)
 
         if ((frame.Id > 0 ? table.Schemas.GetValueOrDefault(frame.Id) : table.Find(frame.Guid)) is not { } stored)
         {
-            return new DecodedBytes(null, null, null, $"this node does not know schema {(frame.Id > 0 ? frame.Id : frame.Guid)}");
+            return new DecodedBytes(null, null, null,
+                $"schema {(frame.Id > 0 ? frame.Id : frame.Guid)} was not found in this node's schema registry");
         }
 
         if (!_parsed.TryGetValue(stored.Id, out Result<Schema> schema))

@@ -32,7 +32,7 @@ internal sealed class EntryFilter(string? text, EntryFields fields = EntryFields
             "key" => EntryFields.Key,
             "header" => EntryFields.Header,
             "value" => EntryFields.Value,
-            var other => throw new ApiException(400, $"in: '{other}' is not 'key', 'header' or 'value'"),
+            var other => throw new ApiException(400, $"the parameter 'in' must be 'key', 'header' or 'value', not '{other}'"),
         },
         call.Parameter("until") is not { } until ? long.MaxValue
             : ParseInteger(until) ?? throw new ApiException(400, $"until: '{until}' is not a Unix timestamp in milliseconds"));

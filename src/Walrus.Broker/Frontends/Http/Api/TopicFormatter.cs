@@ -24,7 +24,8 @@ internal sealed class TopicFormatter(ClusterMetadata state, ClusterSample sample
         {
             null or "name" => [.. matches],
             "activity" when after is null => [.. matches.OrderByDescending(ActivityOf)],
-            _ => throw new ApiException(400, "order: use 'name', or 'activity' without the parameter 'after'"),
+            _ => throw new ApiException(400,
+                "the parameter 'order' must be 'name' or 'activity', and 'activity' cannot be combined with 'after'"),
         };
         TopicMetadata[] rest = after is null ? all : [.. all.SkipWhile(topic => string.CompareOrdinal(topic.Name.Value, after) <= 0)];
         int partitionsMax = call.Number("partitions", Limits.PagePartitionsMax, 0, Limits.PagePartitionsMax);

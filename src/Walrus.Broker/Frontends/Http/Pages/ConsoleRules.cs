@@ -43,7 +43,7 @@ internal static class ConsoleRules
             (string name, string flag) = request.IsRegistry ? ("schema registry", "--schema-registry") : ("console", "--console");
             return (403,
                 $"While authentication is off, the {name} is served to this machine only. "
-                    + $"Create users and run `walrus-cli access required`, or start the node with {flag} on");
+                    + $"Create users and run `walrus-cli access required`, or start the node with `{flag} on`");
         }
 
         // Blocks DNS rebinding. IP addresses cannot be rebound, and a browser does not send the login cookie to a foreign host name.

@@ -66,7 +66,7 @@ internal static class RegistryCall
     public static Result<int?> VersionOf(string word) =>
         word == "-1" || word.Equals("latest", StringComparison.OrdinalIgnoreCase) ? (int?)null
         : int.TryParse(word, NumberStyles.None, CultureInfo.InvariantCulture, out int number) && number > 0 ? number
-        : BrokerError.Of(RegistryError.InvalidVersion, $"'{word}' is not a version: use a number from 1, or latest");
+        : BrokerError.Of(RegistryError.InvalidVersion, $"'{word}' is not a valid version: use a positive integer or 'latest'");
 
     public static Result<RegistryBody> ReadBody(this ApiCall call)
     {

@@ -65,7 +65,8 @@ internal sealed partial class RegistryHandler
                 select new SubjectVersion(subject, version)),
         ];
         return page.Sum(at => (long)table.SchemaOf(at).Content.Bytes) > Limits.FrameBytesMax
-            ? BrokerError.Of(RegistryError.TooLarge, $"the schemas exceed {Limits.FrameBytesMax} bytes: request them with offset and limit")
+            ? BrokerError.Of(RegistryError.TooLarge,
+                $"the schemas exceed {Limits.FrameBytesMax} bytes: page through them with the parameters 'offset' and 'limit'")
             : List(page.Select(at => Of(table.SchemaOf(at), at)));
     }
 

@@ -41,7 +41,9 @@ internal sealed class AclHandler(KafkaContext context, AccessService updater, Au
         Grant?[] grants = [.. request.Entries.Select(GrantOf)];
         KafkaError error = await ChangeAsync(call, _ => [.. grants.OfType<Grant>().Select(static grant => new AddGrant(grant))]);
         return new CreateAclsResponse([.. grants.Select(grant =>
-            grant is null ? (KafkaError.InvalidRequest, "The ACL is invalid.") : (error, (string?)null))]);
+            grant is null
+                ? (KafkaError.InvalidRequest, "The ACL has an invalid principal, host, resource, pattern type, operation or permission.")
+                : (error, (string?)null))]);
     }
 
     private async Task<DeleteAclsResponse> DeleteAsync(KafkaCall call, DeleteAclsRequest request)

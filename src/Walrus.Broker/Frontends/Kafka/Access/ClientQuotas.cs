@@ -26,7 +26,7 @@ internal static class ClientQuotas
     {
         if (change.Entity is not [{ Type: UserType, Name: { } name }])
         {
-            return (null, "quotas apply only to single users, not to client IDs, addresses or defaults");
+            return (null, "quotas can be set only for a named user, not for client IDs, IP addresses or default entities");
         }
 
         if (!table.Users.TryGetValue(name, out User? user))
@@ -38,7 +38,7 @@ internal static class ClientQuotas
         {
             if (key is not (Produce or Consume) || rate is not (null or (>= 1 and <= Limits.MetadataNumberMax)))
             {
-                return (null, $"the only quotas are {Produce} and {Consume}, of at least 1 byte per second");
+                return (null, $"only the quotas {Produce} and {Consume} are supported, and each must be at least 1 byte per second");
             }
 
             user = key == Produce ? user with { SentBytesMax = (long?)rate } : user with { ReceivedBytesMax = (long?)rate };

@@ -87,7 +87,7 @@ internal sealed class KafkaAuthorizer(KafkaDispatcher requests, KafkaContext con
         (object allowed, Func<IKafkaResponse, IKafkaResponse>? add) = KafkaRequestFilter.Split(call.Fields, may, ids);
         if (add is not null)
         {
-            security.Audit.Refused(call.Session, $"{call.Header.Range.Key} for some items of its request");
+            security.Audit.Refused(call.Session, $"access some of the resources in a {call.Header.Range.Key} request");
         }
 
         KafkaReply reply = await _filtered.HandleAsync(call, allowed, may);

@@ -130,12 +130,13 @@ internal sealed class ProduceHandler(KafkaContext context, ProduceService produc
         if (rejection != KafkaError.None)
         {
             KafkaError error = TransactionErrors.ForParticipant(rejection, sender.Version >= AbortableFrom, KafkaError.NotEnoughReplicas);
-            return new ProducedPartition(partition.Number.Value, error) { Reason = $"the transaction coordinator reports {rejection}" };
+            return new ProducedPartition(partition.Number.Value, error) { Reason = $"the transaction check failed with {rejection}" };
         }
 
         if (end.Fate == RoutingOutcome.OutOfOrder && followsInFlight)
         {
-            end = new RoutedAppend(RoutingOutcome.Unavailable, default, "the producer's previous batch is not stored yet");
+            end = new RoutedAppend(RoutingOutcome.Unavailable, default,
+                "the producer's previous batch is not stored yet; retry this batch after it");
         }
 
         if (end.Fate != RoutingOutcome.Acknowledged)

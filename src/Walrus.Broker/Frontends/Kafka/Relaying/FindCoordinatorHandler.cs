@@ -36,7 +36,7 @@ internal sealed class FindCoordinatorHandler(KafkaContext context, Brokers broke
             ? coordinators.LeaderOf(key)?.Node : ClientRouting.FindUnreachable(context.View, context.Time.GetUtcNow()))
             is { } id && context.View.State.FindNode(id) is { } node
             ? new FoundCoordinator(key, KafkaError.None, brokers.Of(node, client))
-            : new FoundCoordinator(key, KafkaError.CoordinatorNotAvailable, null, "the coordinator is changing");
+            : new FoundCoordinator(key, KafkaError.CoordinatorNotAvailable, null, "no coordinator is available at the moment; retry later");
 
     private FoundCoordinator Find(sbyte kind, string key, ClientOrigin client) => kind switch
     {

@@ -44,7 +44,8 @@ internal sealed class PlacementHandler(KafkaContext context) : IKafkaHandler
     {
         null => new(partition, KafkaError.UnknownTopicOrPartition),
         var open when context.View.IsLive(open.Leader.Node) => new(partition, KafkaError.ElectionNotNeeded),
-        _ => new(partition, KafkaError.EligibleLeadersNotAvailable, "Walrus fails over by itself when enough replicas are reachable"),
+        _ => new(partition, KafkaError.EligibleLeadersNotAvailable,
+            "the partition's leader is down; Walrus elects a new leader automatically when enough replicas are reachable"),
     };
 
     private PartitionOutcome Reassign(string topic, Reassignment wanted) => Find(topic, wanted.Partition) switch

@@ -21,7 +21,7 @@ internal sealed class CommandDispatcher
         {
             if (_handlers[(int)kind] is not null)
             {
-                throw new ArgumentException($"Two handlers for {kind}.", nameof(handlers));
+                throw new ArgumentException($"More than one handler is registered for the command {kind}.", nameof(handlers));
             }
 
             _handlers[(int)kind] = handler;
