@@ -115,7 +115,7 @@ internal static class RootCommands
 
         var message = result.Errors[0].Message.ReplaceLineEndings(" ").TrimEnd('.', ' ');
         var quotes = result.UnmatchedTokens.Count > 0 && result.CommandResult.Command.Name == "put"
-            ? " (put a payload with blanks in quotes)"
+            ? " (quote a payload that contains spaces)"
             : string.Empty;
         return $"{message}{quotes}: see walrus-cli{command} --help";
     }

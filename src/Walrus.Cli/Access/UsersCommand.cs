@@ -20,7 +20,7 @@ internal static class UsersCommand
     {
         var role = new Option<string?>("--role")
         {
-            Description = "admin allows every operation (default: only granted operations)",
+            Description = "The role `admin` allows every operation (default: only granted operations)",
             HelpName = "admin",
         };
         role.AcceptOnlyFromAmong("admin");
@@ -64,7 +64,7 @@ internal static class UsersCommand
         });
 
         var deleted = Name();
-        var delete = new Command("delete", "Delete a user and its allow grants, and end its access") { deleted };
+        var delete = new Command("delete", "Delete a user and its allow grants, and revoke its access") { deleted };
         runner.BindConnected(delete, async (session, result, cancellationToken) =>
         {
             await session.Client.ChangeAccessAsync(new AccessPatch { DropUsers = [result.GetRequiredValue(deleted)] }, cancellationToken);

@@ -37,7 +37,7 @@ internal sealed class BackupStore(IObjectStore objects)
     public static async Task<BackupManifest?> LoadAsync(
         IObjectStore objects, ObjectInfo file, Action<string> damaged, CancellationToken cancellationToken)
     {
-        var problem = file.Length > ManifestFile.BytesMax ? "is too large for a manifest" : "was deleted meanwhile";
+        var problem = file.Length > ManifestFile.BytesMax ? "is too large for a manifest" : "was deleted before it could be read";
         if (file.Length <= ManifestFile.BytesMax && await objects.ReadAsync(file.Key, (int)file.Length, cancellationToken) is { } bytes
             && ManifestFile.TryDecode(bytes, out problem) is { } manifest)
         {

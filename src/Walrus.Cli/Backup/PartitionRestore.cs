@@ -108,8 +108,8 @@ internal sealed class PartitionRestore(IObjectStore store, BackupTopic topic, Ba
             if (stored.Offset != batch.First)
             {
                 throw new BackupException(
-                    $"offset {batch.First} of topic '{target}' was restored as {stored.Offset}: "
-                    + "stop other producers of this topic, delete it and restore it again");
+                    $"the record with offset {batch.First} of topic '{target}' was restored at offset {stored.Offset}: stop other "
+                    + $"producers of this topic, then delete the topic and restore it again");
             }
 
             progress.Add(batch.End - Math.Max(batch.First - batch.Skipped, partition.Start), batch.Bytes.Length);

@@ -229,7 +229,7 @@ internal sealed class RestoreRunner(RetryingClient retrying, ICopyProgress progr
         var mode = access.Mode == there.Mode ? null : access.Mode;
         if (mode == "open")
         {
-            note("the backup had open access, but this cluster still requires logins; `access open` changes that");
+            note("the backup had open access, but this cluster still requires logins; run `access open` to allow anonymous clients");
             mode = null;
         }
 

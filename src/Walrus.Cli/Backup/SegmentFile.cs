@@ -69,7 +69,7 @@ internal static class SegmentFile
                 buffer = buffer.Length < count ? new byte[count] : buffer;
                 ahead = await store.ReadAsync(key, at, buffer.AsMemory(0, count), cancellationToken) == count
                     ? buffer.AsMemory(0, count)
-                    : throw Damaged("it ends too early");
+                    : throw Damaged("the file is truncated");
             }
         }
 

@@ -19,7 +19,7 @@ internal sealed class TierAdoption(RetryingClient retrying, IObjectStore store, 
     public async Task<BackupManifest> RunAsync(bool dropsUnknown, CancellationToken cancellationToken)
     {
         var owner = await TierOwner.ReadAsync(store, cancellationToken)
-            ?? throw new BackupException($"{store.Location} is not a tier: it has no object '{TierOwner.Key}'") { IsUsage = true };
+            ?? throw new BackupException($"{store.Location} is not tiered storage: it has no object '{TierOwner.Key}'") { IsUsage = true };
         var target = await retrying.RetryAsync(client => client.SaveAsync(cancellationToken), cancellationToken);
         var cluster = target.Level >= 2 ? target.ClusterId
             : throw new BackupException("tiered storage needs format level 2: raise it with `cluster level 2`; nothing was changed");
@@ -73,7 +73,7 @@ internal sealed class TierAdoption(RetryingClient retrying, IObjectStore store, 
             .OrderByDescending(static file => file.Key, StringComparer.Ordinal)
             .Select(async (file, token) => await BackupStore.LoadAsync(store, file, note, token))
             .FirstOrDefaultAsync(static manifest => manifest is not null, cancellationToken)
-        ?? throw new BackupException($"{store.Location} holds no manifest that can be read");
+        ?? throw new BackupException($"{store.Location} holds no readable manifest of the cluster's topics and settings");
 
     private async Task<Dictionary<Guid,
     AdoptionPlan[]>> PlanAsync(BackupManifest manifest, bool dropsUnknown, CancellationToken cancellationToken)
@@ -103,7 +103,7 @@ internal sealed class TierAdoption(RetryingClient retrying, IObjectStore store, 
                 + $"such as {store.NameOf($"{first.Key}")}";
             note(dropsUnknown
                 ? $"{text}: the cluster will delete them"
-                : throw new BackupException($"{text}: repair them, or give them up with --drop-unknown; nothing was changed"));
+                : throw new BackupException($"{text}: repair them, or pass --drop-unknown to delete them; nothing was changed"));
         }
 
         return plans;

@@ -105,7 +105,7 @@ internal static class BackupCommand
         {
             session.Note(
                 $"backed up {TopicsText(made.Topics.Count)} with {EntriesText(made.Entries)} to {objects.Location} in "
-                    + $"{Quantity.Duration(progress.Elapsed)}, {Quantity.Bytes(progress.Bytes)} of them new");
+                    + $"{Quantity.Duration(progress.Elapsed)}, {Quantity.Bytes(progress.Bytes)} newly copied");
         }
 
         return ExitCode.Done;

@@ -14,7 +14,7 @@ internal static class CompactCommand
     public static Command Create(CommandRunner runner)
     {
         var topic = Arguments.Topic();
-        var noWait = new Option<bool>("--no-wait") { Description = "Return as soon as the request is stored" };
+        var noWait = new Option<bool>("--no-wait") { Description = "Request compaction without waiting for it" };
         var command = new Command("compact", "Compact a topic's current records now, and wait until that is done") { topic, noWait };
         runner.BindConnected(command, async (session, result, cancellationToken) =>
         {
@@ -49,8 +49,8 @@ internal static class CompactCommand
             {
                 hasHinted = true;
                 session.Note(
-                    $"{left} of {ends.Count} partitions are not compacted yet. Records wait for min.compaction.lag.ms, and a node logs a "
-                        + "warning if a pass cannot run. Compaction continues if you stop this command");
+                    $"{left} of {ends.Count} partitions are not compacted yet. Records newer than min.compaction.lag.ms cannot be "
+                        + "compacted. If compaction cannot run, the node logs a warning. Compaction continues if you stop this command");
             }
 
             await Task.Delay(PollInterval, time, token);

@@ -67,7 +67,9 @@ internal sealed class ConsumeCommand
             if (excluded.FirstOrDefault(option => result.GetResult(option) is { Implicit: false }) is { } wrong)
             {
                 result.AddError(
-                    group is null ? $"{wrong.Name} needs --group" : $"{wrong.Name} cannot be used with --group: use `groups reset`");
+                    group is null
+                        ? $"{wrong.Name} needs --group"
+                        : $"{wrong.Name} cannot be used with --group: set the group's offsets with `groups reset`");
             }
             else if (group is not null && result.GetResult(own._contains) is not null)
             {

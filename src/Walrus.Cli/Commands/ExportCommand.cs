@@ -25,8 +25,8 @@ internal static class ExportCommand
         var quiet = new Option<bool>("--quiet", "-q") { Description = "Suppress the summary" };
         var directory = new Option<string?>("--data-dir")
         {
-            Description = "Read a stopped broker's data directory, even if corrupt. Use the topic names from `inspect` (default: "
-                + "read from the broker)",
+            Description =
+                "Read a stopped broker's data directory, even if corrupt. `inspect` lists its topic names (default: read from the broker)",
             HelpName = "DIR",
         };
         var decode = RecordOptions.Decode();

@@ -121,7 +121,7 @@ internal static class GroupsCommand
     public static async Task<ExitCode> RetryAsync(CommandSession session, string letters, CancellationToken cancellationToken)
     {
         var returned = await DeadLetter.ReturnAsync(session.Client, letters, cancellationToken);
-        session.Note($"{Quantity.Count(returned)} {(returned == 1 ? "entry" : "entries")} of '{letters}' sent back");
+        session.Note($"{Quantity.Count(returned)} {(returned == 1 ? "entry" : "entries")} of '{letters}' republished");
         session.Results.Done(letters);
         return ExitCode.Done;
     }
@@ -243,7 +243,7 @@ internal static class GroupsCommand
 
     private static Command CreateDeleteOffsets(CommandRunner runner)
     {
-        var (group, topic) = (GroupArgument(), TopicOption("The topic. No member of the group may subscribe to it"));
+        var (group, topic) = (GroupArgument(), TopicOption("The topic. The group must not be subscribed to it"));
         var partitions = Arguments.Partitions("Partitions whose offsets to delete, such as 0,2 (default: all)");
         topic.Required = true;
         var delete = new Command("delete-offsets", "Delete a Kafka group's offsets in a topic") { group, topic, partitions };
@@ -264,7 +264,7 @@ internal static class GroupsCommand
         var letters = new Option<string?>("--from") { Description = "Dead-letter topic (default: TOPIC.GROUP.dead)", HelpName = "TOPIC" };
         var retry = new Command(
             "retry",
-            "Return a native group's dead letters to the topic. Hosted consumers of other groups skip them") { topic, group, letters };
+            "Republish a native group's dead letters to the topic. Other groups' hosted consumers skip them") { topic, group, letters };
         runner.BindConnected(retry, (session, result, cancellationToken) => RetryAsync(
             session,
             result.GetValue(letters) ?? $"{result.GetRequiredValue(topic)}.{result.GetRequiredValue(group)}.dead",
@@ -278,7 +278,7 @@ internal static class GroupsCommand
         new("--topic", "-t") { Description = description, HelpName = "TOPIC" };
 
     private static Option<string?> KindOption() =>
-        new Option<string?>("--kind") { Description = "The group's kind (default: that of the existing group)", HelpName = "kafka|native" }
+        new Option<string?>("--kind") { Description = "The group's kind (default: the existing group's)", HelpName = "kafka|native" }
             .AcceptOnlyFromAmong("kafka", "native");
 
     private static GroupKind? KindOf(ParseResult result, Option<string?> kind) =>

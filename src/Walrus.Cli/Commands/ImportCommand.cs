@@ -57,7 +57,8 @@ internal static class ImportCommand
     {
         var summary = conversion is null ? await new ImportRunner(session, request).RunAsync(cancellationToken)
             : request.Resume ? throw new CliException(
-                ExitCode.Usage, "--resume works only for lines that are stored byte for byte: continue a converted import with --skip")
+                ExitCode.Usage,
+                "--resume cannot be used with options that convert the input, such as --format or --encoding: continue with --skip")
             : await new RecordImport(session, request, conversion).RunAsync(cancellationToken);
         if (session.Settings.Format == OutputFormat.Json)
         {
@@ -89,7 +90,9 @@ internal static class ImportCommand
 
         var seconds = summary.Elapsed.TotalSeconds;
         var rate = seconds > 0 && summary.Sent > 0 ? $", {Quantity.Count((long)(summary.Sent / seconds))} lines/s" : string.Empty;
-        var there = summary.Sent == summary.Lines ? string.Empty : $" ({Quantity.Count(summary.Lines - summary.Sent)} were there already)";
+        var there = summary.Sent == summary.Lines
+            ? string.Empty
+            : $" ({Quantity.Count(summary.Lines - summary.Sent)} were already in the topic)";
         return $"imported {Quantity.Lines(summary.Lines)} ({Quantity.Bytes(summary.Bytes)}) into '{request.Topic}'{there} in "
             + $"{Quantity.Duration(summary.Elapsed)}{rate}";
     }

@@ -23,7 +23,7 @@ internal static class PutCommand
         var (key, headers) = (RecordOptions.Key(), RecordOptions.Headers());
         var isNull = new Option<bool>("--null") { Description = "Append a tombstone (null value) instead of PAYLOAD" };
         var retryFor = GlobalOptions.DurationOption(
-            "--retry-for", "How long to retry with an idempotent producer, which writes no duplicates (default: no retries)");
+            "--retry-for", "How long to retry. Retries are idempotent (default: no retries)");
         var command = new Command("put", "Append an entry") { topic, payload, key, headers, isNull, retryFor };
         command.Validators.Add(result =>
         {

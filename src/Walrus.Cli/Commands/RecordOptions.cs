@@ -13,7 +13,8 @@ internal static class RecordOptions
 
     public static Option<string[]> Key() => new("--key", "-k")
     {
-        Description = "Record key, which selects the partition. With --cert, a --key that names a PEM key is the TLS key (default: none)",
+        Description =
+            "Record key, which selects the partition. With --cert, a PEM key file's path sets the TLS key instead (default: none)",
         HelpName = "KEY",
         Arity = ArgumentArity.OneOrMore,
     };

@@ -40,8 +40,11 @@ internal static class RestoreCommand
             HelpName = "TIME",
         };
         var resume = new Option<bool>("--resume") { Description = "Resume an interrupted restore" };
-        var adopt = new Option<bool>("--adopt") { Description = "Rebuild a lost cluster from TARGET, its tiered storage, without copying" };
-        var drop = new Option<bool>("--drop-unknown") { Description = "With --adopt, give up the objects that cannot be attached" };
+        var adopt = new Option<bool>("--adopt")
+        {
+            Description = "Rebuild a lost cluster from its tiered storage at TARGET, without copying data",
+        };
+        var drop = new Option<bool>("--drop-unknown") { Description = "With --adopt, delete unusable objects instead of failing" };
         var retryFor = GlobalOptions.DurationOption("--retry-for", "How long to retry while the cluster is unavailable (default: 1m)");
         var quiet = BackupCommand.Quiet();
         var json = BackupCommand.Json();
@@ -121,7 +124,9 @@ internal static class RestoreCommand
         else if (request.Adopts && !request.IsQuiet)
         {
             session.Output.Write(PartitionTable(session, restored));
-            session.Note($"adopted {objects.Location}, with the settings and consumer offsets of {BackupCommand.TimeText(backup.Time)}");
+            session.Note(
+                $"adopted {objects.Location} as this cluster's tiered storage, with the settings and consumer offsets saved at "
+                    + $"{BackupCommand.TimeText(backup.Time)}");
         }
         else if (!request.IsQuiet)
         {

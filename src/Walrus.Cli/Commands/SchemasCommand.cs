@@ -91,7 +91,7 @@ internal static class SchemasCommand
             Description = "File with USER:PASSWORD for the other registry (default: no login)",
             HelpName = "FILE",
         };
-        var import = new Command("import", "Copy another schema registry and keep its IDs. Can be repeated") { url, login };
+        var import = new Command("import", "Copy another registry's schemas, keeping their IDs. Safe to rerun") { url, login };
         runner.BindConnected(import, async (session, result, cancellationToken) =>
         {
             using var source =

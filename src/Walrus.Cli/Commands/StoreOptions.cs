@@ -16,13 +16,13 @@ internal sealed class StoreOptions
 
     private readonly Option<string?> _endpoint = new("--endpoint")
     {
-        Description = "URL of the bucket's service (default: Amazon's or Azure's)",
+        Description = "Object store endpoint URL (default: Amazon S3 or Azure)",
         HelpName = "URL",
     };
 
     private readonly Option<string?> _credentials = new("--credentials")
     {
-        Description = "File with the bucket's keys, or `default` for the credentials of the environment",
+        Description = "File with the bucket's access keys, or `default` for the environment's credentials",
         HelpName = "FILE|default",
     };
 

@@ -27,7 +27,8 @@ internal static class TopicsCommand
         var first = Arguments.Place("SEGMENT", "First segment to keep, as listed by `topics describe`", 1, int.MaxValue);
         var partition = Arguments.Number("--partition", "Partition number (default: 0)", "P", 0, Limits.TopicPartitionsMax - 1, "-p");
         var trim = new Command(
-            "trim", "Permanently delete earlier segments, including lost segments that block consumers") { trimmed, first, partition };
+            "trim",
+            "Permanently delete the segments before SEGMENT, including lost ones that block consumers") { trimmed, first, partition };
         runner.BindConnected(trim, (session, result, cancellationToken) =>
             TrimAsync(
                 session,

@@ -111,7 +111,8 @@ internal sealed class GroupOperations(CommandSession session)
             if (groups.Count > 1)
             {
                 session.Note(
-                    $"'{group}' names a native group and a Kafka group. Only the native one is changed; for the other, use --kind");
+                    $"'{group}' names a native group and a Kafka group. Only the native group is changed; pass --kind kafka to change the "
+                        + $"Kafka group");
             }
 
             return groups is [{ Kind: GroupKind.Kafka }];
@@ -138,7 +139,7 @@ internal sealed class GroupOperations(CommandSession session)
             [.. groups.SelectMany(static group => group.Offsets, static (_, offsets) => offsets.Topic).Distinct(StringComparer.Ordinal)];
         return topics.Length == 0 ? throw new CliException(ExitCode.Usage, $"group '{selection.Group}' has no offsets: pass --topic")
             : groups.Length > 1 ? throw new CliException(
-                ExitCode.Usage, $"the topics {string.Join(", ", topics)} each have a native group '{selection.Group}': name the topic")
+                ExitCode.Usage, $"the topics {string.Join(", ", topics)} each have a native group '{selection.Group}': specify the topic")
             : topics;
     }
 

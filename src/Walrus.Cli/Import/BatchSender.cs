@@ -144,12 +144,13 @@ internal sealed class BatchSender(
                     throw new CliException(
                         ExitCode.Refused,
                         $"topic '{topic}' holds another entry where line {batch.FirstLine + Present + 1} belongs (offset "
-                            + $"{from + (Present - seen)}): another program writes to it, so the missing lines cannot be determined");
+                            + $"{from + (Present - seen)}): another producer writes to the topic, so the import cannot determine which "
+                            + $"lines are missing");
                 case ReconcileOutcome.AcknowledgedMissing:
                     throw new CliException(
                         ExitCode.Refused,
                         $"topic '{topic}' ends before line {batch.FirstLine + Present + 1}, which was acknowledged: "
-                            + $"is this the same broker with the same data? remove the state file to import from the start");
+                            + $"check that this is the same broker with the same data, or remove the state file to import from the start");
             }
 
             if (hasWaited && Present == seen)

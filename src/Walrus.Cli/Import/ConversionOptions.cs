@@ -9,7 +9,7 @@ internal sealed class ConversionOptions
 {
     private readonly Option<string?> _format = new("--format")
     {
-        Description = "Input format: `lines` (one record per line, the default), `csv` (one JSON object per row), "
+        Description = "Input format: `lines` (one record per line, the default), `csv` (each row becomes a JSON object), "
             + "or `json` (the output of `export --output json`)",
         HelpName = "lines|csv|json",
     };
@@ -22,7 +22,7 @@ internal sealed class ConversionOptions
 
     private readonly Option<bool> _crlf = new("--crlf")
     {
-        Description = "End lines at CRLF and CR too, and remove a byte order mark. Every other conversion option implies this",
+        Description = "Accept CRLF and CR line endings, and remove a byte order mark. Any input conversion implies this",
     };
 
     private readonly Option<string?> _encoding = new("--encoding")
@@ -36,7 +36,8 @@ internal sealed class ConversionOptions
         Description = "With --format json, choose partitions by key instead of keeping the exported ones",
     };
 
-    private readonly Option<long?> _skip = Arguments.Number("--skip", "Skip this many records of a converted import (default: 0)", "N", 0);
+    private readonly Option<long?> _skip =
+        Arguments.Number("--skip", "Records to skip, to continue an import that converts its input (default: 0)", "N", 0);
 
     public void AddTo(Command command)
     {
@@ -63,7 +64,8 @@ internal sealed class ConversionOptions
                 throw Usage("--key-field cannot be used with --format json, whose records have their own keys"),
             { Format: not "json", Repartitions: true } => throw Usage("--repartition needs --format json"),
             { Format: "lines", KeyField: null, Encoding: null } when !result.GetValue(_crlf) =>
-                conversion.Skip == 0 ? null : throw Usage("--skip needs a conversion option: continue other imports with --resume"),
+                conversion.Skip == 0 ? null : throw Usage(
+                    "--skip needs a conversion option, such as --crlf or --encoding: continue an unconverted import with --resume"),
             _ => conversion,
         };
     }

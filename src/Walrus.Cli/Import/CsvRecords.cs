@@ -72,7 +72,8 @@ internal sealed class CsvRecords(string? keyColumn, int rowBytesMax)
             else if (text[at] == '"' && (_isQuoted || _field.Length == 0))
             {
                 _isQuoted =
-                    !_isQuoted || (next == delimiter ? false : throw line.Invalid("has text after a closing quote: double the quote"));
+                    !_isQuoted || (next == delimiter ? false : throw line.Invalid(
+                        "has text after a closing quote: write a quote inside a quoted field as two quotes"));
             }
             else if (text[at] == delimiter && !_isQuoted)
             {

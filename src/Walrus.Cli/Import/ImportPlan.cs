@@ -74,8 +74,8 @@ internal readonly record struct ImportPlan(ImportStart Start, ImportState? State
 
         if (state.Lines == 0 && !string.Equals(state.Address, address, StringComparison.Ordinal))
         {
-            return $"the state file belongs to an import to {state.Address}, not {address}, "
-                + $"and no line was imported yet that could show that both are the same cluster";
+            return $"the state file belongs to an import to {state.Address}, not {address}, and no line was imported yet, "
+                + "so the import cannot verify that both addresses are the same cluster";
         }
 
         if (source.Size < state.Bytes)

@@ -106,7 +106,7 @@ internal sealed class ImportRunner(CommandSession session, ImportRequest request
             ? throw new CliException(
                 ExitCode.Refused,
                 $"cannot resume from {_stateFile.Path}: {plan.Reason}; remove the file to import from the start, "
-                    + $"or name another one with --state-file")
+                    + $"or choose another with --state-file")
             : plan;
     }
 
@@ -231,8 +231,8 @@ internal sealed class ImportRunner(CommandSession session, ImportRequest request
             case BatchEnd.LineNotUtf8:
                 throw new CliException(
                     ExitCode.Refused,
-                    $"line {line} is not UTF-8, which the protocol demands: name the file's encoding, such as --encoding latin1, "
-                        + $"or take that line out");
+                    $"line {line} is not UTF-8, which the protocol requires: specify the file's encoding, such as --encoding latin1, or "
+                        + $"remove that line");
         }
     }
 
@@ -300,13 +300,13 @@ internal sealed class ImportRunner(CommandSession session, ImportRequest request
             : wasInterrupted ? "no line is acknowledged yet"
             : "nothing is imported";
         var hint = mayStillLand
-            ? $"; the lines sent last may still be stored, which the topic does not "
-                + $"show{(_isSaved ? ": --resume is safe only once the replicas can store again" : string.Empty)}"
+            ? "; the last lines sent are not visible in the topic yet, but may still be committed"
+                + (_isSaved ? ": --resume is safe only once the replicas accept writes again" : string.Empty)
             : _isSaved ? $"; continue with --resume{(request.StateFile is null ? string.Empty : $" --state-file {request.StateFile}")}"
             : string.Empty;
         if (wasInterrupted && exception is OperationCanceledException)
         {
-            var more = _state is null ? ", and the lines sent last may have been stored" : string.Empty;
+            var more = _state is null ? ", and the last lines sent may have been stored" : string.Empty;
             return new CliException(ExitCode.Interrupted, $"interrupted: {imported}{more}{hint}", exception);
         }
 

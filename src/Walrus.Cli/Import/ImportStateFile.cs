@@ -59,7 +59,7 @@ internal sealed class ImportStateFile(string path)
         {
             throw new CliException(
                 ExitCode.Refused,
-                $"cannot write the state file {path}: {exception.Message.ReplaceLineEndings(" ")} (choose another place with --state-file)",
+                $"cannot write the state file {path}: {exception.Message.ReplaceLineEndings(" ")} (choose another path with --state-file)",
                 exception);
         }
     }

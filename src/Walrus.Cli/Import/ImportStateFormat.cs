@@ -26,7 +26,8 @@ internal static class ImportStateFormat
         reason = state switch
         {
             null => "it is empty",
-            { Version: not ImportState.CurrentVersion } => $"its version {state.Version} is not {ImportState.CurrentVersion}",
+            { Version: not ImportState.CurrentVersion } =>
+                $"it has format version {state.Version}, but only version {ImportState.CurrentVersion} is supported",
             _ when !IsConsistent(state) => "the state file is corrupt: its line and byte counts contradict each other",
             _ => string.Empty,
         };

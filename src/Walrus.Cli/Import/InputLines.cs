@@ -33,7 +33,7 @@ internal static class InputLines
         {
             if (!System.Text.Unicode.Utf8.IsValid(line.Bytes.Span) || line is { Number: 1, Bytes.Span: [_, 0, ..] or [0, _, ..] })
             {
-                throw line.Invalid("is not UTF-8: name the file's encoding, such as --encoding windows-1252 or --encoding utf-16");
+                throw line.Invalid("is not UTF-8: specify the file's encoding, such as --encoding windows-1252 or --encoding utf-16");
             }
 
             yield return line is { Number: 1, Bytes.Span: [0xEF, 0xBB, 0xBF, ..] } ? line with { Bytes = line.Bytes[3..] } : line;
@@ -64,7 +64,8 @@ internal static class InputLines
         {
             if (step == LineStep.TooLong)
             {
-                throw new InputLine(number + 1, default).Invalid($"is longer than {lineBytesMax} bytes: see --max-frame-bytes");
+                throw new InputLine(number + 1, default).Invalid(
+                    $"is longer than {lineBytesMax} bytes: shorten it, or raise --max-frame-bytes");
             }
 
             if (step == LineStep.Line)

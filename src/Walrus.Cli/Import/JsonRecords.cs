@@ -12,7 +12,8 @@ internal static class JsonRecords
     {
         if (!root.TryGetProperty("value", out _) && !root.TryGetProperty("value_base64", out _))
         {
-            throw line.Invalid("has no field 'value': --format json reads the output of `export --output json`; for other JSON, omit it");
+            throw line.Invalid(
+                "has no field 'value': --format json reads the output of `export --output json`; for other JSON, omit --format");
         }
 
         var record = new BatchRecord(BytesOf(root, "value"))

@@ -51,7 +51,7 @@ internal sealed class RecordImport(CommandSession session, ImportRequest request
 
     private string Progress(long acknowledged) => conversion.Skip + acknowledged is > 0 and var stored
         ? $"records imported so far: {Quantity.Count(stored)}, continue with --skip {stored}"
-        : "no record is acknowledged";
+        : "no record was acknowledged by the broker";
 
     /// <summary>Returns true if the topic did not exist. Needs the create grant only in that case.</summary>
     private async Task<bool> CreateTopicAsync(CancellationToken cancellationToken)

@@ -67,7 +67,7 @@ internal sealed class RecordSender(CommandSession session, string topic, TimeSpa
         var failure = exception is OperationCanceledException
             ? (ExitCode.Interrupted, "interrupted")
             : FailureText.Describe(exception, session.Settings.Address);
-        var uncertain = MayHaveStoredMore ? "; later records may be stored too" : "";
+        var uncertain = MayHaveStoredMore ? "; some later records may also have been stored" : "";
         return failure is var (code, message) ? (code, $"{message}; {progress(Acknowledged)}{uncertain}") : null;
     }
 
@@ -143,7 +143,8 @@ internal sealed class RecordSender(CommandSession session, string topic, TimeSpa
         if (!AddsPartitions)
         {
             throw input.Line.Invalid(
-                $"is for partition {total - 1}, but topic '{topic}' has {present}: add partitions with `topics add-partitions`");
+                $"is for partition {total - 1}, but the partition count of topic '{topic}' is {present}: "
+                    + "add partitions with `topics add-partitions`");
         }
 
         if (_producer is { } producer)

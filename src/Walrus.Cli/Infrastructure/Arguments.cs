@@ -104,7 +104,7 @@ internal static class Arguments
             return number;
         }
 
-        var range = max == long.MaxValue ? $"from {min} on" : $"from {min} to {max}";
+        var range = max == long.MaxValue ? $"of at least {min}" : $"from {min} to {max}";
         result.AddError($"{name}: '{text}' is not a number {range}");
         return null;
     }

@@ -92,7 +92,7 @@ internal sealed class GlobalOptions
 
     private ServerList Usual() => _addresses.TryFind(text: null, out var servers, out var error)
         ? servers
-        : throw new CliException(ExitCode.Usage, $"invalid address in WALRUS_ADDR or saved as default: {error}");
+        : throw new CliException(ExitCode.Usage, $"invalid address in WALRUS_ADDR or in the saved address `default`: {error}");
 
     /// <summary>An option that takes a duration above zero; null when it is not given.</summary>
     public static Option<TimeSpan?> DurationOption(string name, string description, bool recursive = false) => new(name)

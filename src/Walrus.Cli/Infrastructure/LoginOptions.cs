@@ -94,7 +94,7 @@ internal sealed class LoginOptions
         : context.Environment("WALRUS_PASSWORD")
             ?? (isNeeded
                 ? context.AskSecret($"password of {user}: ")
-                    ?? throw new CliException(ExitCode.Usage, $"the password of {user} is missing: give it with --password-file")
+                    ?? throw new CliException(ExitCode.Usage, $"the password of {user} is missing: pass --password-file")
                 : null);
 
     private static Option<string?> Text(string name, string value, string description) =>

@@ -14,7 +14,7 @@ internal static class InspectCommand
         var json = OfflineOptions.Json();
         var topic = new Option<string?>("--topic", "-t")
         {
-            Description = "Show only this topic, with its segments and runs. All topics are still checked (default: all)",
+            Description = "Show only this topic, with its segments and file locations. All topics are still checked (default: all)",
             HelpName = "TOPIC",
         };
         topic.Validators.Add(result => Arguments.CheckTopic(result.Tokens[0].Value, result.AddError));

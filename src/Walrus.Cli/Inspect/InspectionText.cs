@@ -37,7 +37,7 @@ internal sealed class InspectionText(SpectreText render)
 
         foreach (var path in found.ForeignFiles)
         {
-            _ = text.Append("not the engine's: ").AppendLine(path);
+            _ = text.Append("not a Walrus file: ").AppendLine(path);
         }
 
         AppendDamages(text, found.Damages);
@@ -81,7 +81,7 @@ internal sealed class InspectionText(SpectreText render)
 
     private static string Head(StoreInspection found)
     {
-        var id = found.StoreId is { } known ? known.ToString() : "unknown, no header is readable";
+        var id = found.StoreId is { } known ? known.ToString() : "unknown, no file header is readable";
         var use = !found.IsInUse ? string.Empty
             : found.HolderProcessId is { } process ? $"; in use by process {process}: files may change while they are read"
             : "; in use: files may change while they are read";
@@ -101,10 +101,10 @@ internal sealed class InspectionText(SpectreText render)
         var cut = report.CutAt is { } place
             ? $"{Quantity.Count(report.BytesCut)} bytes of an unacknowledged torn write would be truncated at byte {place.Position} of "
                 + $"{place.Path}"
-            : "nothing would be cut";
+            : "nothing would be truncated";
         return $"opening would succeed: {how}, {report.JournalFilesScanned} journal files and {Quantity.Bytes(report.BytesScanned)} "
             + $"scanned, "
-            + $"{Quantity.Count(report.RecordsValid)} records valid, {Quantity.Count(report.EntriesInJournal)} entries in them, {cut}";
+            + $"{Quantity.Count(report.RecordsValid)} valid journal records with {Quantity.Count(report.EntriesInJournal)} entries, {cut}";
     }
 
     private void Section(StringBuilder text, string title, Table? table)

@@ -19,7 +19,8 @@ internal static class RepairCommand
         };
         var keep = new Option<RepairKeep>("--keep")
         {
-            Description = "Which side of an offset gap keeps the topic name. Other parts become separate topics (default: oldest)",
+            Description =
+                "If lost records split a topic, the part that keeps its name. Other parts become separate topics (default: oldest)",
             HelpName = "oldest|newest",
             CustomParser = result =>
             {

@@ -25,7 +25,7 @@ internal sealed class StoreExporter(CommandSession session, string topic, string
         {
             throw new CliException(
                 ExitCode.Refused,
-                $"the store in {directory} has no topic '{topic}': `walrus-cli inspect {directory}` lists those that it has");
+                $"the store in {directory} has no topic '{topic}': `walrus-cli inspect {directory}` lists its topics");
         }
 
         foreach (var part in parts.OrderBy(static part => part.Start))

@@ -8,7 +8,7 @@ internal abstract class WriteOnlyJson<T> : JsonConverter<T>
 {
     /// <inheritdoc/>
     public sealed override T Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
-        throw new NotSupportedException("These objects are only written.");
+        throw new NotSupportedException("This JSON converter supports only serialization.");
 }
 
 internal sealed class OffsetJson : WriteOnlyJson<Offset>

@@ -42,9 +42,9 @@ internal static class FailureText
         RequestTimeoutException => (ExitCode.NoConnection,
             $"{address} did not respond in time: raise --timeout, or check --addr"),
         ProtocolViolationException => (ExitCode.NoConnection,
-            $"the server at {address} does not speak Walrus's client protocol: name the broker's client port with --addr (8080 unless set, "
-                + $"not its Raft or HTTP port)"),
-        OffsetOutOfRangeException gone => (ExitCode.Refused, $"{OneLine(gone.Message)} Begin there with --from {gone.Start}"),
+            $"the server at {address} does not speak Walrus's client protocol: set --addr to the broker's client port (default: 8080), not "
+                + $"its Raft or HTTP port"),
+        OffsetOutOfRangeException gone => (ExitCode.Refused, $"{OneLine(gone.Message)} Read from the log start with --from {gone.Start}"),
         NotSupportedException => (ExitCode.Refused, OneLine(exception.Message)),
         WalrusException other => (ExitCode.NoConnection, OneLine(other.Message)),
         IOException or UnauthorizedAccessException => (ExitCode.Refused, OneLine(exception.Message)),

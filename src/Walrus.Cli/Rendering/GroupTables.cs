@@ -11,7 +11,7 @@ internal static class GroupTables
     /// <summary>Formats a consumer group as a summary line and a table with one row per partition.</summary>
     public static string Of(GroupDocument group, SpectreText render)
     {
-        var table = render.Table("partition", "position", "end", "lag", "in flight", "done above");
+        var table = render.Table("partition", "position", "end", "lag", "in flight", "consumed ahead");
         foreach (var partition in group.Partitions)
         {
             table.AddRow(

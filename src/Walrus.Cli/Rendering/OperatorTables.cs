@@ -18,7 +18,7 @@ internal static class OperatorTables
             : $"[yellow]{Quantity.Count(cluster.UnderReplicatedSegments)}[/]";
         string[] lines =
         [
-            $"[bold]cluster[/] {cluster.ClusterId.EscapeMarkup()}, as node {cluster.AnsweredBy} knows it",
+            $"[bold]cluster[/] {cluster.ClusterId.EscapeMarkup()}, as reported by node {cluster.AnsweredBy}",
             $"raft: {leader}, term {raft.Term}, voters {List(raft.Voters)}{learners}",
             $"{Quantity.Count(cluster.Topics)} topics, {Quantity.Count(cluster.Segments)} segments, under-replicated: {lacking}",
             .. LevelText.Reminder(cluster) is { } reminder ? [$"[yellow]{reminder.EscapeMarkup()}[/]"] : Array.Empty<string>(),

@@ -38,7 +38,7 @@ internal sealed class RecordDecoder(CommandSession session)
             return json;
         }
 
-        var note = $"a key or value is not decoded: schema {(frame.Id > 0 ? frame.Id : frame.Guid)}: {problem}";
+        var note = $"cannot decode a key or value with schema {(frame.Id > 0 ? frame.Id : frame.Guid)}: {problem}";
         if (_noted.Count < NotesMax && _noted.Add(note))
         {
             session.Note(note);
@@ -62,7 +62,7 @@ internal sealed class RecordDecoder(CommandSession session)
 
         try
         {
-            return _parsed[request] = await FindAsync(request, cancellationToken) is not { } source ? (null, "it is not registered")
+            return _parsed[request] = await FindAsync(request, cancellationToken) is not { } source ? (null, "the schema is not registered")
                 : SchemaParser.TryParse(source, normalizes: false, out var schema, out var problem) ? (schema, null)
                 : (null, problem);
         }

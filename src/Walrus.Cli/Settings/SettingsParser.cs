@@ -20,12 +20,12 @@ internal static class SettingsParser
         IReadOnlyCollection<string> words, [NotNullWhen(true)] out SettingsPatch? patch, [NotNullWhen(false)] out string? error)
     {
         patch = new SettingsPatch();
-        error = words.Count == 0 ? "no setting is named: " + Usage : null;
+        error = words.Count == 0 ? "specify at least one setting: " + Usage : null;
         var seen = new HashSet<string>(StringComparer.Ordinal);
         foreach (var word in words)
         {
             var (name, value) = Split(word);
-            error ??= seen.Add(name) ? Add(word, name, value, ref patch) : $"{name} is there twice";
+            error ??= seen.Add(name) ? Add(word, name, value, ref patch) : $"{name} is specified twice";
         }
 
         error ??= patch.Problem;

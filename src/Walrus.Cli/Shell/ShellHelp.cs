@@ -24,7 +24,7 @@ internal static class ShellHelp
 
         return render.Render(table)
             + "Commands are case-insensitive. A line that starts with # is a comment.\n"
-            + "Double quotes around a payload are removed; inside, \\\" \\\\ \\n \\r \\t stand for the characters.\n"
+            + "Double quotes around a payload are removed; inside them, \\\" \\\\ \\n \\r \\t are escape sequences.\n"
             + "Any other payload is kept as typed.\n"
             + "walrus-cli commands also work here, in lower case: tail logs, topics describe logs. See walrus-cli --help.\n";
     }

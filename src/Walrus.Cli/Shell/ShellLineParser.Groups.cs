@@ -20,7 +20,7 @@ internal static partial class ShellLineParser
 
         return IsGroupLine(info.Verb, words)
             ? new ShellLine(new ShellCommand(info.Verb, name, Words: words), Error: null)
-            : Invalid($"{info.Word} does not take that: {info.Usage}");
+            : Invalid($"{info.Word} has invalid arguments: {info.Usage}");
     }
 
     /// <summary>Validates the arguments after the group name.</summary>

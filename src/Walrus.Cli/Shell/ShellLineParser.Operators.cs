@@ -37,7 +37,7 @@ internal static partial class ShellLineParser
         var isForced = info.Verb == ShellVerb.Remove && further.Equals("force", StringComparison.OrdinalIgnoreCase);
         return (further.IsEmpty || isForced) && TryNumber(node, 1, Limits.MetadataNumberMax, out var number)
             ? new ShellLine(new ShellCommand(info.Verb, Node: number, IsForced: isForced), Error: null)
-            : Invalid($"{info.Word} requires a node (from 1): {info.Usage}");
+            : Invalid($"{info.Word} requires a node ID (1 or greater): {info.Usage}");
     }
 
     private static string[] Words(ReadOnlySpan<char> rest) =>

@@ -99,7 +99,7 @@ internal static partial class ShellLineParser
         var partition = rest.Trim();
         if (!TryNumber(segment, 1, int.MaxValue, out var segmentNumber) || !TryNumber(index, 0, long.MaxValue, out var indexNumber))
         {
-            return Invalid($"FETCH requires a segment (from 1) and an index (from 0): {info.Usage}");
+            return Invalid($"FETCH requires a segment number (1 or greater) and an index (0 or greater): {info.Usage}");
         }
 
         return InPartition(info, new ShellCommand(info.Verb, name, Segment: (int)segmentNumber, Index: indexNumber), partition);
@@ -115,7 +115,7 @@ internal static partial class ShellLineParser
         rest = rest.TrimStart();
         return TryNumber(TakeWord(ref rest), 1, int.MaxValue, out var first)
             ? InPartition(info, new ShellCommand(info.Verb, name, Segment: (int)first), rest.Trim())
-            : Invalid($"TRIM requires the first segment to keep (from 1): {info.Usage}");
+            : Invalid($"TRIM requires the first segment to keep (1 or greater): {info.Usage}");
     }
 
     private static ShellLine InPartition(ShellVerbInfo info, ShellCommand command, ReadOnlySpan<char> partition)

@@ -125,8 +125,8 @@ internal static class ShellVerbs
         new(ShellVerb.Groups, "GROUPS", "GROUPS <topic>", "list a topic's groups", "GROUPS logs", TakesTopic: true),
         new(ShellVerb.Forget, "FORGET", "FORGET <topic> <group>", "delete a group", "FORGET logs billing", TakesTopic: true),
         new(ShellVerb.Help, "HELP", "HELP [command]", "explain the commands, or one of them", "HELP PUT", TakesTopic: false),
-        new(ShellVerb.Exit, "EXIT", "EXIT", "leave (also QUIT or Ctrl-D)", "EXIT", TakesTopic: false),
-        new(ShellVerb.Exit, "QUIT", "QUIT", "leave (also EXIT or Ctrl-D)", "QUIT", TakesTopic: false),
+        new(ShellVerb.Exit, "EXIT", "EXIT", "exit the shell (also QUIT or Ctrl-D)", "EXIT", TakesTopic: false),
+        new(ShellVerb.Exit, "QUIT", "QUIT", "exit the shell (also EXIT or Ctrl-D)", "QUIT", TakesTopic: false),
     ];
 
     /// <summary>Finds a command by its case-insensitive keyword.</summary>

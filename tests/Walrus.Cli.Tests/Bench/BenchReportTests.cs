@@ -24,7 +24,7 @@ public sealed class BenchReportTests
         text.ShouldContain("latency of 1,000: p50 5.0");
         text.ShouldContain("FAILED: 3 operations; first error: out of luck\n");
         text.ShouldContain("NOT SENT: 7 operations");
-        text.ShouldContain("node 127.0.0.1:8081: 4.5 s of CPU, at most 50.0 MiB of anonymous memory\n");
+        text.ShouldContain("node 127.0.0.1:8081: 4.5 s of CPU, peak anonymous memory 50.0 MiB\n");
         text.ShouldContain("node 127.0.0.1:9: connection refused\n");
         text.ShouldContain("this program: 2.0 s of CPU\n");
     }

@@ -62,7 +62,7 @@ public sealed class GroupCommandTests
 
         (await Run(broker, "groups", "describe", "logs", "billing")).Out.ShouldBe("""
             group billing of topic logs, 298 behind
-            PARTITION  POSITION  END    LAG  IN FLIGHT  DONE ABOVE
+            PARTITION  POSITION  END    LAG  IN FLIGHT  CONSUMED AHEAD
             0          1,200     1,500  298  10         2
             1          7         7      0    0          0
 
@@ -169,9 +169,9 @@ public sealed class GroupCommandTests
 
     [Theory]
     [InlineData("TAKE logs", "requires a group", "TAKE <topic> <group> [count]")]
-    [InlineData("TAKE logs g 0", "does not take", "TAKE <topic> <group> [count]")]
-    [InlineData("ACK logs g", "does not take", "ACK <topic> <group> <receipt>...")]
-    [InlineData("SEEK logs g middle", "does not take", "SEEK <topic> <group> start|end|<offset> [partition]")]
+    [InlineData("TAKE logs g 0", "invalid arguments", "TAKE <topic> <group> [count]")]
+    [InlineData("ACK logs g", "invalid arguments", "ACK <topic> <group> <receipt>...")]
+    [InlineData("SEEK logs g middle", "invalid arguments", "SEEK <topic> <group> start|end|<offset> [partition]")]
     public void ShellLine_ThatMakesNoSense_SaysWhatItTakes(string line, string problem, string usage) =>
         Walrus.Cli.Shell.ShellLineParser.Parse(line).Error.ShouldMention(problem, usage);
 

@@ -35,11 +35,12 @@ public sealed class OperatorCommandTests
     {
         await using var broker = new FakeBroker { Answers = request => request == "CLUSTER" ? Cluster : null };
 
-        const string Faults = "node 3 (node-3) has no vote yet: let it catch up before you stop another node, or run `node remove 3`\n"
+        const string Faults =
+            "node 3 (node-3) is not a Raft voter yet: let it catch up before you stop another node, or run `node remove 3`\n"
             + "node 1 (node-1) has 1 corrupt replicas, which are replaced if an intact replica exists\n"
             + "2 of 1060 segments are under-replicated\n";
         (await Run(broker, "cluster", "status")).ShouldBe((4, """
-            cluster 0f3a6f0e-1111-2222-3333-444455556666, as node 2 knows it
+            cluster 0f3a6f0e-1111-2222-3333-444455556666, as reported by node 2
             raft: leader 1, term 4, voters 1, 2, learners 3
             5 topics, 1,060 segments, under-replicated: 2
             repair: 17 of 20 replicas created, 2 in progress, 1 waiting (1.0 MiB copied)

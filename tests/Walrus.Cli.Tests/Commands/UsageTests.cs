@@ -7,7 +7,7 @@ public sealed class UsageTests
     [InlineData("frobnicate", "unknown command 'frobnicate'")]
     [InlineData("put", "'TOPIC'")]
     [InlineData("put logs", "'PAYLOAD'")]
-    [InlineData("put logs hello world", "quotes")]
+    [InlineData("put logs hello world", "quote a payload")]
     [InlineData("put bad\u0001name x", "topic name")]
     [InlineData("get a\u0001 ", "topic name")]
     [InlineData("get logs --count 0", "--count: '0'", "from 1")]

@@ -32,7 +32,7 @@ public sealed class SettingsParserTests
     }
 
     [Theory]
-    [InlineData("", "no setting")]
+    [InlineData("", "at least one setting")]
     [InlineData("acks", "'acks'", "valid setting")]
     [InlineData("color=red", "'color=red'", "valid setting")]
     [InlineData("=", "'='", "valid setting")]

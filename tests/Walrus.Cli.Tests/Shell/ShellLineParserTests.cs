@@ -118,7 +118,7 @@ public sealed class ShellLineParserTests
     [InlineData("TRIM logs 0", "TRIM", "first segment")]
     [InlineData("TRIM logs 3 x", "partition", "number")]
     [InlineData("CONFIGURE", "CONFIGURE requires a topic")]
-    [InlineData("CONFIGURE logs", "no setting")]
+    [InlineData("CONFIGURE logs", "at least one setting")]
     [InlineData("CONFIGURE logs acks", "'acks'", "valid setting")]
     [InlineData("DEFAULTS x=1", "'x=1'", "valid setting")]
     [InlineData("DRAIN", "DRAIN requires a node")]

@@ -87,7 +87,7 @@ internal sealed record BenchPlan
 
         if ((long)Connections * Depth > Limits.BenchLanesMax)
         {
-            return $"--connections times --depth is at most {Limits.BenchLanesMax}";
+            return $"--connections times --depth must be at most {Limits.BenchLanesMax}";
         }
 
         if (Workload == BenchWorkload.Mixed && Connections < 2)

@@ -32,7 +32,7 @@ internal static class BenchText
             {
                 text.Append(
                     CultureInfo.InvariantCulture,
-                    $"NOT SENT: {Quantity.Count(report.Unsent)} operations were due and no connection was free: "
+                    $"NOT SENT: {Quantity.Count(report.Unsent)} scheduled operations found no free connection: "
                         + $"lower --rate or add --connections\n");
             }
         }
@@ -106,12 +106,12 @@ internal static class BenchText
 
         if (node.PeakAnonymousBytes is { } anonymous)
         {
-            parts.Add($"at most {Quantity.Bytes(anonymous)} of anonymous memory");
+            parts.Add($"peak anonymous memory {Quantity.Bytes(anonymous)}");
         }
 
         if (node.PeakResidentBytes is { } resident)
         {
-            parts.Add($"{Quantity.Bytes(resident)} resident with mapped files");
+            parts.Add($"peak resident memory {Quantity.Bytes(resident)} including mapped files");
         }
 
         if (node.Problem is { } problem)
