@@ -133,7 +133,7 @@ public sealed partial class WalrusClient
     private static SettingsPatch Checked(SettingsPatch change)
     {
         ArgumentNullException.ThrowIfNull(change);
-        string? problem = change.IsEmpty ? "no setting is named" : change.Problem;
+        string? problem = change.IsEmpty ? "The change must specify at least one setting." : change.Problem;
         return problem is null ? change : throw new ArgumentException(problem, nameof(change));
     }
 }

@@ -70,7 +70,8 @@ public sealed record ObjectStoreSettings(string Location)
         if (Credentials is null)
         {
             throw new ObjectStoreException(
-                $"{Location} needs credentials: specify a file that contains {lines}, or '{DefaultCredentials}' to use the environment's");
+                $"{Location} needs credentials: specify a file that contains {lines}, or '{DefaultCredentials}' to use the environment's "
+                    + $"credentials");
         }
 
         Dictionary<string, string> values = new(StringComparer.OrdinalIgnoreCase);

@@ -25,7 +25,7 @@ public sealed class DecoderTests
     [InlineData("{'type':'array','items':'null'}", "FEFFFFFFFFFFFFFF7F", "exceeds")]
     [InlineData("{'type':'record','name':'R','fields':[{'name':'f','type':'R'}]}", "", "exceeds")]
     [InlineData("'string'", "FEFFFFFF0F", "ends in the middle")]
-    [InlineData("'int'", "0000", "continues")]
+    [InlineData("'int'", "0000", "trailing bytes")]
     public void Avro_UnboundedOrWrongPayload_IsRejected(string schema, string payload, string problem) =>
         Parse(SchemaType.Avro, schema).Decode(payload).ShouldContain(problem);
 

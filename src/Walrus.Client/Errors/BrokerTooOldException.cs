@@ -11,8 +11,8 @@ public sealed class BrokerTooOldException : ServerErrorException
     /// <summary>Creates the exception.</summary>
     public BrokerTooOldException()
         : base(
-            "This broker supports only text values. Keys, headers, timestamps and binary values need a version above 0.1 and format level "
-                + "1 (walrus-cli cluster level 1).",
+            "This broker supports only text values. Keys, headers, timestamps and binary values need a broker version above 0.1 and "
+                + "cluster format level 1 (walrus-cli cluster level 1).",
             ServerErrorCode.UnknownCommand)
     {
     }

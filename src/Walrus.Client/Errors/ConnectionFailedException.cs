@@ -5,7 +5,9 @@ public sealed class ConnectionFailedException : WalrusException
 {
     /// <summary>Creates the exception for a failed attempt to connect to <paramref name="address"/>.</summary>
     public ConnectionFailedException(ServerAddress address, string reason, Exception? innerException = null)
-        : base($"No connection to {address}: {reason}. Is the broker running there (its --client-host and --client-port)?", innerException)
+        : base(
+            $"No connection to {address}: {reason}. Check that the broker is running, and that its --client-host and --client-port match "
+                + $"this address.", innerException)
     {
         Address = address;
         Reason = reason;

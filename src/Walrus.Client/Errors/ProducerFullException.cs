@@ -8,7 +8,7 @@ public sealed class ProducerFullException : WalrusException
 {
     /// <summary>Creates the exception from the number of buffered bytes.</summary>
     public ProducerFullException(long bytesWaiting)
-        : base($"The producer's buffer is full ({bytesWaiting} bytes). Await earlier puts before adding more.")
+        : base($"The producer's buffer is full ({bytesWaiting} bytes). Await earlier PutAsync calls before sending more entries.")
     {
     }
 

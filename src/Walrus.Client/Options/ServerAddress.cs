@@ -116,7 +116,9 @@ public readonly record struct ServerAddress
         }
 
         addresses = parsed;
-        error = parsed.Count > Limits.ClientServersMax ? $"{parsed.Count} addresses are more than {Limits.ClientServersMax}." : null;
+        error = parsed.Count > Limits.ClientServersMax
+            ? $"The list has {parsed.Count} addresses, but at most {Limits.ClientServersMax} are allowed."
+            : null;
         return error is null;
     }
 

@@ -111,7 +111,8 @@ public sealed class WalrusClientOptions
         RequirePositive(ReconnectDelayMax, nameof(ReconnectDelayMax));
         if (ReconnectDelayMax < ReconnectDelayMin)
         {
-            throw new ArgumentException($"{nameof(ReconnectDelayMax)} is below {nameof(ReconnectDelayMin)}.", nameof(ReconnectDelayMax));
+            throw new ArgumentException(
+                $"{nameof(ReconnectDelayMax)} must not be less than {nameof(ReconnectDelayMin)}.", nameof(ReconnectDelayMax));
         }
 
         RequireRange(MaxInFlight, Limits.ClientInFlightRequestsMax, nameof(MaxInFlight));

@@ -350,7 +350,7 @@ internal sealed class BrokerLink : IAsyncDisposable
     private static ObjectDisposedException Disposed() => new(nameof(WalrusClient));
 
     private static InvalidOperationException Dead(Exception cause) =>
-        new("The client's connection loop died; the inner exception is its cause.", cause);
+        new("The client is unusable, because its connection loop failed unexpectedly. See the inner exception.", cause);
 
     /// <summary>Creates the exception for a request that may already have been sent when the connection closed.</summary>
     internal static OutcomeUnknownException UnknownOutcome(ServerAddress address, PendingRequest request, Exception cause) => new(

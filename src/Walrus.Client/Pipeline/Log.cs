@@ -16,9 +16,9 @@ internal static partial class Log
     [LoggerMessage(3, LogLevel.Warning, "Connection to {Address} lost: {Reason}")]
     public static partial void ConnectionLost(ILogger logger, ServerAddress address, string reason);
 
-    [LoggerMessage(4, LogLevel.Error, "The peer at {Address} does not speak the protocol: {Reason}")]
+    [LoggerMessage(4, LogLevel.Error, "The peer at {Address} violated the Walrus client protocol: {Reason}")]
     public static partial void ProtocolViolated(ILogger logger, ServerAddress address, string reason);
 
-    [LoggerMessage(5, LogLevel.Critical, "The client's connection loop for {Address} died")]
+    [LoggerMessage(5, LogLevel.Critical, "The client's connection loop for {Address} failed with an unexpected exception")]
     public static partial void LoopDied(ILogger logger, ServerAddress address, Exception cause);
 }

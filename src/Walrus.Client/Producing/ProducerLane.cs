@@ -255,7 +255,7 @@ internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int par
         }
         else if (parts.IsOver(head.Deadline))
         {
-            string what = $"PRODUCE {topic}: not stored within {parts.Options.DeliveryTimeout}; the last attempt: {end.Cause?.Message}";
+            string what = $"PRODUCE {topic}: not stored within {parts.Options.DeliveryTimeout}; last error: {end.Cause?.Message}";
             GiveUp(
                 head,
                 new RequestTimeoutException(head.MayBeStored ? what + " It may still be stored." : what, head.MayBeStored, end.Cause));
@@ -272,7 +272,8 @@ internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int par
     private void GiveUp(ProducerBatch head, Exception cause)
     {
         Exception failure = head.MayBeStored && cause is not RequestTimeoutException
-            ? new OutcomeUnknownException($"PRODUCE {topic}: it may be stored. {cause.Message}", cause)
+            ? new OutcomeUnknownException(
+                $"PRODUCE {topic}: the request failed, but the batch may have been stored. {cause.Message}", cause)
             : cause;
         if (parts.Options.StopAtFailure)
         {
@@ -320,7 +321,7 @@ internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int par
             {
                 _ = _window.Remove(batch);
                 batch.Fail(new OutcomeUnknownException(
-                    $"PRODUCE {topic}: a batch before this one failed permanently, and this one may be stored."));
+                    $"PRODUCE {topic}: an earlier batch failed permanently. This batch may or may not have been stored."));
             }
             else
             {

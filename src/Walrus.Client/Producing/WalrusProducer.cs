@@ -134,7 +134,7 @@ public sealed class WalrusProducer : IAsyncDisposable
         if (bytes > _options.MaxFrameBytes)
         {
             throw new ArgumentException(
-                $"An entry of {entryBytes} bytes makes a request of up to {bytes}; "
+                $"An entry of {entryBytes} bytes needs a request of up to {bytes} bytes, but "
                     + $"{nameof(WalrusProducerOptions.MaxFrameBytes)} is {_options.MaxFrameBytes}.", nameof(entryBytes));
         }
     }

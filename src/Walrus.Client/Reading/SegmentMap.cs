@@ -53,7 +53,8 @@ internal sealed class SegmentMap
 
         return partition == 0
             ? new SegmentMap(state.CurrentSegment, state.LastSealedEntryOffset, state.SealedSegments, null, null)
-            : throw new NotSupportedException("This broker's STATE response reports partition 0 only, so other partitions cannot be read.");
+            : throw new NotSupportedException(
+                "This broker's STATE response reports partition 0 only, so other partitions cannot be read. Upgrade the broker.");
     }
 
     /// <summary>Returns the number of entries in a sealed segment, or null if the segment is open or unknown.</summary>
@@ -68,7 +69,8 @@ internal sealed class SegmentMap
         ReadFromKind.SegmentIndex => new SegmentPosition(from.Segment.Value, from.Number),
         ReadFromKind.Offset => AtOffset(from.Number),
         ReadFromKind.End => AtOffset(_endOffset ?? throw (_startOffset is null
-            ? new NotSupportedException("This broker's STATE response does not report the end offset, so reading cannot start at the end.")
+            ? new NotSupportedException(
+                "This broker's STATE response does not report the end offset, so reading cannot start at the end. Upgrade the broker.")
             : new ServerErrorException(ErrorTexts.EndUnavailable))),
         _ => _startOffset is { } start ? AtOffset(start) : First().Position,
     };

@@ -129,7 +129,7 @@ internal sealed class WalrusTarget : IDurableTarget
         return place.Partition < topic.Partitions.Count
             ? topic.Partitions[place.Partition].EndOffset
                 ?? throw new TargetException($"{place}: the partition's end offset is temporarily unavailable.")
-            : throw new TargetException($"There is no {place}.");
+            : throw new TargetException($"The broker has no {place}.");
     }
 
     /// <summary>Scans the partition from the last checkpoint, and uses the entry headers to find the first undelivered entry.</summary>

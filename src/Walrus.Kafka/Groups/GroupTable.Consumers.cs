@@ -45,7 +45,8 @@ public sealed partial class GroupTable
             {
                 return new(
                     KafkaError.GroupIdNotFound,
-                    $"group {entry.Name} has classic members with a custom assignor or very large subscriptions: stop them first");
+                    $"group {entry.Name} cannot be converted to the consumer protocol, because it has classic members with a custom "
+                        + $"assignor or very large subscriptions: stop them first");
             }
 
             entry.Group.Abandon(effects);

@@ -23,7 +23,8 @@ internal sealed record TierOwner(string Cluster, Guid Tier, int Epoch, bool IsAd
             && Guid.TryParse(tier, out Guid id) && state is "active" or "adopting"
             && int.TryParse(epoch, NumberStyles.None, CultureInfo.InvariantCulture, out int number)
             ? new TierOwner(cluster, id, number, state == "adopting")
-        : throw new ObjectStoreException($"{store.NameOf(Key)} is corrupt or from a newer version: restore that object, or upgrade");
+        : throw new ObjectStoreException(
+            $"{store.NameOf(Key)} is corrupt or was written by a newer version: restore that object, or upgrade Walrus");
 
     public byte[] Encode() => Encoding.ASCII.GetBytes(
         string.Create(CultureInfo.InvariantCulture, $"walrus-tier-1 {Cluster} {Tier} {Epoch} {(IsAdopting ? "adopting" : "active")}\n"));

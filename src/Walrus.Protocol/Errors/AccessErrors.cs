@@ -28,7 +28,8 @@ public static class AccessErrors
     public const string TakesTlsOnly = "this port takes TLS only: connect with TLS, walrus-cli with --ca FILE";
 
     /// <summary>A mechanism that the node does not have.</summary>
-    public static string UnknownMechanism(IEnumerable<string> offered) => $"unknown mechanism; there are {string.Join(", ", offered)}";
+    public static string UnknownMechanism(IEnumerable<string> offered) =>
+        $"unknown mechanism; the supported mechanisms are {string.Join(", ", offered)}";
 
     /// <summary>The ACCESS change is invalid.</summary>
     public static string InvalidAccess(string reason) => "invalid access: " + reason;

@@ -47,7 +47,7 @@ public static class GroupErrors
 
     /// <summary>The group name has characters that require format level 1.</summary>
     public static string NameNeedsLevel(CursorName name) =>
-        $"invalid group name {name}: until the cluster's level is raised (walrus-cli cluster level 1), names are made of [a-zA-Z0-9._-]";
+        $"invalid group name {name}: use only [a-zA-Z0-9._-], or raise the format level with `walrus-cli cluster level 1`";
 
     /// <summary>The receipt is malformed.</summary>
     public static string InvalidReceipt(string receipt) =>

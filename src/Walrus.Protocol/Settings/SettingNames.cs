@@ -37,7 +37,7 @@ public static class SettingNames
         AckMode.None => "none",
         AckMode.Leader => "leader",
         AckMode.Quorum => "quorum",
-        _ => throw new ArgumentOutOfRangeException(nameof(mode), mode, "There is no such mode."),
+        _ => throw new ArgumentOutOfRangeException(nameof(mode), mode, "Unknown acknowledgement mode."),
     };
 
     /// <summary>False when <paramref name="word"/> names no mode.</summary>

@@ -69,7 +69,9 @@ internal sealed class AvroDecoder(PayloadReader from, Utf8JsonWriter into)
     }
 
     private int ReadIndex(int count, AvroType type) =>
-        from.Zigzag() is var index && index >= 0 && index < count ? (int)index : throw new SchemaException($"{type} has no index {index}");
+        from.Zigzag() is var index && index >= 0 && index < count
+            ? (int)index
+            : throw new SchemaException($"the payload selects union branch or enum symbol {index}, which {type} does not have");
 
     private void DecodeBlocks(AvroType type)
     {

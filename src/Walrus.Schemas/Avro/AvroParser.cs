@@ -134,7 +134,7 @@ internal sealed class AvroParser(Dictionary<string, AvroType> named, AvroDefault
         string space = SpaceOf(name);
         AvroType type = new(kind) { Name = name, Aliases = [.. StringsOf(json, "aliases", name).Select(alias => Qualify(alias, space))] };
         into.WriteString("name", CheckName(type.ShortName, $"a type \"{json.Find("type")}\""));
-        Require(PrimitiveOf(name) is null, $"'{name}' is the name of a primitive type");
+        Require(PrimitiveOf(name) is null, $"'{name}' is the name of a primitive type and cannot be redefined");
         Require(name.Length <= Limits.SubjectBytesMax, $"the name of a type exceeds {Limits.SubjectBytesMax} characters");
         Require(_defined.Add(name), $"the type '{name}' is defined twice");
         named[name] = type;

@@ -28,7 +28,7 @@ internal sealed class AvroSchema : Schema
     {
         PayloadReader from = new(payload);
         new AvroDecoder(from, into).Decode(_root);
-        SchemaException.Require(from.Rest.IsEmpty, "the payload continues after the value");
+        SchemaException.Require(from.Rest.IsEmpty, "the payload has trailing bytes after the value");
     }
 
     private static AvroSchema Parse(string text, Dictionary<string, AvroType> named, bool normalizes)

@@ -32,7 +32,7 @@ internal sealed partial class JsonCompatibility
                 ProblemList found = Check(read, written, path.Then(name));
                 problems.Include(found.Count == 0 || written.Length > 0 ? found : [new SchemaProblem(
                     path.Then(name),
-                    "the reader restricts this property, and the writer allows any value for it because it lacks "
+                    "the reader restricts this property, but the writer allows any value for it, because the writer's schema lacks "
                         + "\"additionalProperties\": false")]);
             }
         }

@@ -95,7 +95,7 @@ internal sealed partial class JsonCompatibility(SchemaBudget budget)
         {
             if (kinds.HasFlag(writer.Kind) && !writer.Rules.Any(rules => rules.Literals.Contains((kinds, text))))
             {
-                problems.Add(path, $"the reader has {text}, and the writer does not");
+                problems.Add(path, $"the reader has the constraint {text}, and the writer does not");
             }
         }
 

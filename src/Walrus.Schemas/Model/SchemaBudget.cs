@@ -13,7 +13,7 @@ public sealed class SchemaBudget
     {
         if ((_steps += steps) > Limits.SchemaStepsMax)
         {
-            throw new SchemaException($"it takes more than {Limits.SchemaStepsMax} steps");
+            throw new SchemaException($"the schema is too complex: processing it takes more than {Limits.SchemaStepsMax} steps");
         }
     }
 

@@ -15,7 +15,7 @@ internal sealed class ProtobufCompatibility(ProtobufFile reader, ProtobufFile wr
     {
         if (reader.Descriptor.Package != writer.Descriptor.Package)
         {
-            string reason = $"the reader has '{reader.Descriptor.Package}', and the writer has '{writer.Descriptor.Package}'";
+            string reason = $"the reader's package is '{reader.Descriptor.Package}', but the writer's is '{writer.Descriptor.Package}'";
             return new ProblemList { { new SchemaPath(null, "package"), reason } };
         }
 
@@ -109,7 +109,8 @@ internal sealed class ProtobufCompatibility(ProtobufFile reader, ProtobufFile wr
             ];
             if (independent is [var first, var second, ..])
             {
-                _problems.Add(path.Then(read.OneofDecls[oneof.Key].Name), $"the writer can set both {first} and {second} of this oneof");
+                _problems.Add(path.Then(read.OneofDecls[oneof.Key].Name),
+                    $"the writer can set both {first} and {second}, but the reader's oneof allows only one of them");
             }
         }
     }

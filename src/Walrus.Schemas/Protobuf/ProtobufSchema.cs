@@ -31,7 +31,7 @@ internal sealed class ProtobufSchema(string text, ProtobufFile file) : Schema(te
 
     private protected override void Decode(ReadOnlyMemory<byte> payload, Utf8JsonWriter into)
     {
-        SchemaException.Require(file.Descriptor.MessageTypes.Count > 0, "the schema has no message");
+        SchemaException.Require(file.Descriptor.MessageTypes.Count > 0, "the schema defines no message type");
         PayloadReader from = new(payload);
         DescriptorProto? indexed = ReadMessageIndexes(from);
 

@@ -67,7 +67,8 @@ internal sealed class ProtobufWire
                 continue;
             }
 
-            SchemaException.Require(value.Wire == WireType.Bytes, $"field {value.Number} is encoded as another type than the schema has");
+            SchemaException.Require(value.Wire == WireType.Bytes,
+                $"field {value.Number} has a wire type that does not match its type in the schema");
             for (PayloadReader from = new(value.Bytes); !from.Rest.IsEmpty;)
             {
                 unpacked.Add(ReadValue(from, value.Number, expected));
