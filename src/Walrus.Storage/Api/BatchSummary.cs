@@ -7,7 +7,9 @@ namespace Walrus.Storage;
 /// <param name="Producer">The idempotent producer's id, epoch and sequence, or null.</param>
 public readonly record struct BatchSummary(Offset First, int Count, EntryTimestamp Time, ProducerStamp? Producer)
 {
-    /// <summary>The offset after its last entry. Exceeds the first offset plus the count when some offsets have no entry.</summary>
+    /// <summary>
+    /// The offset after the batch's last entry. Exceeds <see cref="First"/> plus <see cref="Count"/> if the batch has offset gaps.
+    /// </summary>
     public Offset Next { get; init; }
 
     /// <summary>The batch's role in transactions.</summary>

@@ -4,16 +4,16 @@ using System.Globalization;
 namespace Walrus.Storage;
 
 /// <summary>
-/// The delivery guarantee of cursors after a crash. Covers power loss only with <see cref="FsyncSchedule.SyncEach"/>. With other schedules,
-/// power loss may rewind a cursor to the last flush.
+/// The delivery guarantee of cursors (stored consumer positions) after a crash. The guarantee also holds after power loss, but only with
+/// <see cref="FsyncSchedule.SyncEach"/>. With other schedules, power loss may rewind a cursor to its last flushed position.
 /// </summary>
 public sealed record ConsistencyMode
 {
     private ConsistencyMode(int persistEvery) => PersistEvery = persistEvery;
 
     /// <summary>
-    /// The position is recorded before the entry is returned. A crash may skip entries that the reader had not finished with, but never
-    /// repeats one.
+    /// The cursor's position is persisted before the entry is returned. A crash may skip entries that the reader had not finished
+    /// processing, but never repeats an entry.
     /// </summary>
     public static ConsistencyMode AtMostOnce { get; } = new(0);
 

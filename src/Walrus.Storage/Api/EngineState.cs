@@ -6,7 +6,7 @@ public enum EngineState
     /// <summary>Accepts reads and writes.</summary>
     Open,
 
-    /// <summary>A flush or write failed: reads only, until reopened.</summary>
+    /// <summary>A write or flush failed. The engine is read-only until it is reopened.</summary>
     Failed,
 
     /// <summary>Disposed.</summary>

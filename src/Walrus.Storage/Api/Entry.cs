@@ -1,7 +1,8 @@
 namespace Walrus.Storage;
 
 /// <summary>
-/// An entry read from the log. It owns its memory, which stays valid, unless the method that returned it says that the value is borrowed.
+/// An entry (a record, in Kafka's terms) read from the log. Its memory stays valid indefinitely, unless the method that returned the entry
+/// documents that the value is borrowed from a reusable buffer.
 /// </summary>
 public sealed record Entry(Offset Offset, EntryTimestamp Timestamp, ReadOnlyMemory<byte> Value)
 {
@@ -16,6 +17,6 @@ public sealed record Entry(Offset Offset, EntryTimestamp Timestamp, ReadOnlyMemo
 }
 
 /// <summary>One header of an entry: a UTF-8 name and an optional value.</summary>
-/// <param name="Name">Not unique within an entry.</param>
-/// <param name="Value">Null is different from empty, as in Kafka.</param>
+/// <param name="Name">The header name. Several headers of an entry may have the same name.</param>
+/// <param name="Value">The header value. Null is different from empty, as in Kafka.</param>
 public readonly record struct EntryHeader(string Name, ReadOnlyMemory<byte>? Value);

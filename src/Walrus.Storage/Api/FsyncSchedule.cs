@@ -15,18 +15,18 @@ public sealed record FsyncSchedule
     public static FsyncSchedule SyncEach { get; } = new(true, null);
 
     /// <summary>
-    /// Flushes only on shutdown, on request, and before <see cref="Limits.UnflushedBytesMax"/> accumulate. An OS crash or power loss may
-    /// lose unflushed appends.
+    /// Flushes only on shutdown, on request, and before the unflushed data reaches <see cref="Limits.UnflushedBytesMax"/> bytes. An OS
+    /// crash or power loss may lose unflushed appends.
     /// </summary>
     public static FsyncSchedule NoFsync { get; } = new(false, null);
 
     /// <summary>True for <see cref="SyncEach"/>.</summary>
     public bool IsEach { get; }
 
-    /// <summary>The interval of <see cref="Every"/>, else null.</summary>
+    /// <summary>The flush interval if the schedule was created with <see cref="Every"/>, otherwise null.</summary>
     public TimeSpan? Interval { get; }
 
-    /// <summary>Flushed every <paramref name="interval"/>: a power loss loses at most about that much time of appends.</summary>
+    /// <summary>Flushes every <paramref name="interval"/>. A power loss may lose the appends of about the last interval.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The interval is not between 1 ms and 1 hour.</exception>
     public static FsyncSchedule Every(TimeSpan interval)
     {

@@ -3,7 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Walrus.Storage;
 
-/// <summary>Checks that stay on in Release: continuing after a violation could write or serve wrong data.</summary>
+/// <summary>Assertions that also run in Release builds, because continuing after a violation could write or serve wrong data.</summary>
 internal static class Invariant
 {
     /// <summary>Throws <see cref="UnreachableException"/> if <paramref name="condition"/> is false.</summary>

@@ -1,8 +1,8 @@
 namespace Walrus.Storage;
 
 /// <summary>
-/// How journal files are written and read. The bytes on disk are the same, so a store may change it at every opening;
-/// docs/internals/decisions/0001 and 0002 compare them.
+/// The I/O method for journal files. All backends write the same bytes, so a store can be reopened with a different backend. Decision
+/// records 0001 and 0002 in docs/internals/decisions compare the backends.
 /// </summary>
 public enum JournalBackend
 {
@@ -15,7 +15,9 @@ public enum JournalBackend
     /// </summary>
     MappedReads,
 
-    /// <summary>pread and pwrite. For file systems that are not to be mapped (network), and for simulated ones.</summary>
+    /// <summary>
+    /// Uses pread and pwrite. Intended for network file systems, where memory mapping is unsafe, and for simulated file systems.
+    /// </summary>
     Positioned,
 
     /// <summary>

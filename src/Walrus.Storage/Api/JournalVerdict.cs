@@ -1,6 +1,6 @@
 namespace Walrus.Storage;
 
-/// <summary>How the records of a journal file end.</summary>
+/// <summary>The result of checking a journal file's records: clean, torn or corrupt.</summary>
 public enum JournalVerdict
 {
     /// <summary>The last record is complete.</summary>

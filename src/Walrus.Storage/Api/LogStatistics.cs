@@ -1,8 +1,8 @@
 namespace Walrus.Storage;
 
 /// <summary>The size of a partition or topic, computed from the index.</summary>
-/// <param name="Entries">The readable entries. Approximate after trimming or truncating a range with offset gaps.</param>
-/// <param name="Bytes">The size on disk. A partly removed range may count in full.</param>
+/// <param name="Entries">The number of readable entries. Approximate after part of a range with offset gaps was deleted.</param>
+/// <param name="Bytes">The size on disk. A range of batches that is only partly deleted may still count in full.</param>
 public readonly record struct LogStatistics(long Entries, long Bytes)
 {
     /// <summary>Adds two statistics.</summary>

@@ -40,14 +40,15 @@ public static class NamespaceKey
     private static bool IsPlain(string key) =>
         key.Length <= PlainCharsMax
         && key.All(IsPlain)
-        && key[0] is not ('.' or '-') // Hidden, "..", or taken for an option by a command.
+        && key[0] is not ('.' or '-') // Such a name would be hidden, be "..", or look like a command-line option.
         && key[^1] != '.' // Windows strips a trailing dot.
         && !IsDeviceName(key);
 
     private static bool IsPlain(char c) => c is (>= 'a' and <= 'z') or (>= '0' and <= '9') or '.' or '_' or '-';
 
     /// <summary>
-    /// Names that Windows reserves, with or without an extension ("Naming Files, Paths, and Namespaces", Microsoft Learn).
+    /// True if Windows reserves the name for a device, with or without an extension ("Naming Files, Paths, and Namespaces", Microsoft
+    /// Learn).
     /// </summary>
     private static bool IsDeviceName(string key)
     {
@@ -56,7 +57,10 @@ public static class NamespaceKey
             || (stem.Length == 4 && stem[..3] is "com" or "lpt" && char.IsAsciiDigit(stem[3]));
     }
 
-    /// <summary>Builds a hashed name. Upper-case keys need one because macOS and Windows ignore case.</summary>
+    /// <summary>
+    /// Builds a directory name from a sanitized prefix of the key and a hash of the whole key. Keys with upper-case letters also get such a
+    /// name, because macOS and Windows ignore case.
+    /// </summary>
     private static string Altered(string key)
     {
         StringBuilder name = new();
@@ -67,7 +71,7 @@ public static class NamespaceKey
             name.Append(harmless ? lower : '_');
         }
 
-        // Hash the raw UTF-16: encoding would map all unpaired surrogates to the same character.
+        // Hash the raw UTF-16 code units. Converting to UTF-8 would map all unpaired surrogates to the same character.
         byte[] checksum = SHA256.HashData(MemoryMarshal.AsBytes(key.AsSpan()));
         return name.Append(Separator).Append(Convert.ToHexStringLower(checksum.AsSpan(0, ChecksumBytes))).ToString();
     }

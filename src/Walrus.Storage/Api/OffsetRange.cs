@@ -1,8 +1,8 @@
 namespace Walrus.Storage;
 
 /// <summary>A range of consecutive offsets of one partition.</summary>
-/// <param name="From">The first.</param>
-/// <param name="To">The one after the last.</param>
+/// <param name="From">The first offset (inclusive).</param>
+/// <param name="To">The end offset (exclusive).</param>
 public readonly record struct OffsetRange(Offset From, Offset To)
 {
     /// <summary>The number of offsets.</summary>

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Walrus.Storage;
 
-/// <summary>The compression codec for pack files.</summary>
+/// <summary>The compression codec for packs, the immutable data files into which the journal is archived.</summary>
 public enum PackCodec
 {
     /// <summary>No compression.</summary>
@@ -11,7 +11,7 @@ public enum PackCodec
     /// <summary>The default codec, zstd.</summary>
     Auto,
 
-    /// <summary>zstd: the best ratio for its time.</summary>
+    /// <summary>Zstandard, which has the best trade-off between compression ratio and speed.</summary>
     Zstd,
 
     /// <summary>LZ4: the fastest.</summary>
@@ -25,8 +25,8 @@ public enum PackCodec
 }
 
 /// <summary>
-/// Compression settings for newly written pack files. Existing packs stay readable with any setting. If packing falls behind, packs are
-/// written uncompressed to avoid slowing appends.
+/// Compression settings for new packs, the immutable data files into which the journal is archived. Existing packs stay readable with any
+/// setting. If archiving falls behind, packs are written uncompressed to avoid slowing appends.
 /// </summary>
 public sealed record PackCompression
 {
@@ -48,7 +48,10 @@ public sealed record PackCompression
     /// <summary>The codec's compression level, or null for the default.</summary>
     public int? Level { get; }
 
-    /// <summary>A codec, at its default level or another: zstd 1 to 19, lz4 0 to 12, gzip 1 to 9, brotli 0 to 11.</summary>
+    /// <summary>
+    /// Creates settings for a codec and a compression level. A null level selects the codec's default. The valid levels are 1 to 19 for
+    /// zstd, 0 to 12 for lz4, 1 to 9 for gzip and 0 to 11 for brotli.
+    /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">The codec has no such level.</exception>
     public static PackCompression Of(PackCodec codec, int? level = null) =>
         TryMake(codec, level, out PackCompression made)

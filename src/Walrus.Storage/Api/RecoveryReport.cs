@@ -6,7 +6,7 @@ namespace Walrus.Storage;
 /// </summary>
 public sealed record RecoveryReport
 {
-    /// <summary>True when the store was closed properly before.</summary>
+    /// <summary>True if the store's last shutdown was clean.</summary>
     public bool WasClean { get; init; }
 
     /// <summary>Journal files that were scanned.</summary>
@@ -18,13 +18,15 @@ public sealed record RecoveryReport
     /// <summary>The number of journal records that passed recovery's checksum, file sequence number and ordering checks.</summary>
     public long RecordsValid { get; init; }
 
-    /// <summary>Entries found in the journal (those in packs are not counted: packs are not scanned at open).</summary>
+    /// <summary>
+    /// The number of entries found in the journal. Excludes entries in archived data files, which recovery does not scan.
+    /// </summary>
     public long EntriesInJournal { get; init; }
 
-    /// <summary>Bytes truncated from a torn tail. Usually 0.</summary>
+    /// <summary>The number of bytes that recovery truncated from the end of the journal because of a torn write. Usually 0.</summary>
     public long BytesCut { get; init; }
 
-    /// <summary>The file and byte position of the truncation, or null.</summary>
+    /// <summary>The file and byte position at which recovery truncated a torn write, or null if nothing was truncated.</summary>
     public (string Path, long Position)? CutAt { get; init; }
 
     /// <summary>Why the first truncated record was invalid, or null if nothing was truncated.</summary>
@@ -36,7 +38,7 @@ public sealed record RecoveryReport
     /// <summary>The number of packs (immutable data files) that recovery deleted because no journal record references them.</summary>
     public int PacksDeleted { get; init; }
 
-    /// <summary>Files in the directory that are not the engine's; they are left alone.</summary>
+    /// <summary>Files in the store directory that do not belong to the engine. The engine does not touch them.</summary>
     public IReadOnlyList<string> ForeignFiles { get; init; } = [];
 
     /// <summary>How long opening took.</summary>

@@ -6,7 +6,9 @@ public enum ReplicaAppendOutcome
     /// <summary>All batches were appended.</summary>
     Appended,
 
-    /// <summary>Nothing was appended: the batches do not begin at this log's end, or not at the stated offset.</summary>
+    /// <summary>
+    /// Nothing was appended, because the batches' first offset differs from this log's end offset or from the expected offset.
+    /// </summary>
     WrongOffset,
 }
 
@@ -16,7 +18,9 @@ public enum ReplicaAppendOutcome
 /// <param name="Reached">The durability reached. Undefined if nothing was appended.</param>
 public readonly record struct ReplicaAppendResult(ReplicaAppendOutcome Outcome, Offset End, Durability Reached);
 
-/// <summary>The age of a range of entries, which extends to the start of the next range.</summary>
+/// <summary>
+/// The age of the entries from offset <paramref name="From"/> up to the start of the next <see cref="StoredAge"/> in a list.
+/// </summary>
 /// <param name="From">The range's first offset.</param>
 /// <param name="Age">The time since the newest entry in the range was stored.</param>
 public readonly record struct StoredAge(Offset From, TimeSpan Age);
@@ -25,8 +29,7 @@ public readonly record struct StoredAge(Offset From, TimeSpan Age);
 public readonly record struct ReplicaOrigin
 {
     /// <summary>
-    /// True when offsets that never had an entry may be skipped before the first batch and between batches. False rejects such gaps as
-    /// missing data.
+    /// True to accept offset gaps before the first batch and between batches. If false, such gaps are rejected as missing data.
     /// </summary>
     public bool MayLeaveOut { get; init; }
 
@@ -34,8 +37,8 @@ public readonly record struct ReplicaOrigin
     public bool HasInflated { get; init; }
 
     /// <summary>
-    /// The entries' ages on the source node (<see cref="PartitionLog.AgesOf"/>), in offset order, so that replicas expire together. Null
-    /// for new entries.
+    /// The entries' ages on the source node (<see cref="PartitionLog.AgesOf"/>), in offset order. They let time-based retention delete an
+    /// entry at the same time on all replicas. Null for newly produced entries.
     /// </summary>
     public IReadOnlyList<StoredAge>? Ages { get; init; }
 }

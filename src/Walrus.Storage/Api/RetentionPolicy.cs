@@ -52,7 +52,7 @@ public sealed record RetentionPolicy
         }
     }
 
-    /// <summary>Removes entries that all cursors of the partition have passed. A partition without a cursor keeps all.</summary>
+    /// <summary>True to delete entries that all cursors of the partition have read. Has no effect on a partition without cursors.</summary>
     public bool DropsConsumed { get; init; }
 
     /// <summary>True if no retention limit is set.</summary>

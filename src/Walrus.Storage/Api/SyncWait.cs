@@ -1,7 +1,8 @@
 namespace Walrus.Storage;
 
 /// <summary>
-/// Blocks on tasks that engine threads complete. Never pass the task of an async method: its continuation could deadlock.
+/// Blocks on tasks that the engine's own threads complete. Never pass the task of an async method: its continuation may need the blocked
+/// thread, which would deadlock.
 /// </summary>
 internal static class SyncWait
 {

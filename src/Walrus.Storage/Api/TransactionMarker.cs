@@ -6,7 +6,7 @@ public enum BatchKind
     /// <summary>Records outside of any transaction.</summary>
     Plain = 0,
 
-    /// <summary>Records whose producer's next marker commits or aborts them.</summary>
+    /// <summary>Records in a transaction. The producer's next transaction marker commits or aborts them.</summary>
     Transactional = 1,
 
     /// <summary>A control batch that ends a transaction.</summary>

@@ -1,9 +1,9 @@
 namespace Walrus.Storage;
 
-/// <summary>Which entries a reader sees. Batches are seen whole or not at all.</summary>
+/// <summary>Selects the entries that are visible to a reader. A batch always becomes visible atomically.</summary>
 public enum Visibility
 {
-    /// <summary>Only entries that would survive a power loss: nothing that was read can disappear.</summary>
+    /// <summary>Only flushed entries, which survive a power loss. An entry that was read cannot be lost in a crash.</summary>
     Durable,
 
     /// <summary>Everything that was appended, flushed or not.</summary>

@@ -26,7 +26,10 @@ internal sealed class BatchDecompressor(Codecs codecs)
     private const int GuessBytesMin = 64 * 1024;
     private const int GuessFactor = 4;
 
-    /// <summary>Returns the declared or estimated uncompressed batch size, and at least the compressed size.</summary>
+    /// <summary>
+    /// Returns the batch's uncompressed size as declared in the compressed data, or an estimate if none is declared. The result is never
+    /// less than the compressed size.
+    /// </summary>
     public int ClaimedBytes(ReadOnlySpan<byte> batch, in BatchHeader header) => codecs.Find(header.Compression) is { } codec
         ? Math.Max(batch.Length, BatchHeader.Bytes + EntriesRoom(batch[BatchHeader.Bytes..], codec))
         : batch.Length;
@@ -67,7 +70,10 @@ internal sealed class BatchDecompressor(Codecs codecs)
         return DecompressFault.None;
     }
 
-    /// <summary>Decompresses into uncommitted space of <paramref name="room"/> without validating entries or computing a CRC.</summary>
+    /// <summary>
+    /// Decompresses a batch into the free space of <paramref name="room"/>, without committing it to that buffer. Does not validate the
+    /// entries or compute a CRC.
+    /// </summary>
     public DecompressFault TryDecompressUnchecked(ReadOnlySpan<byte> batch, in BatchHeader header, RecordBuffer room, out Span<byte> plain)
     {
         plain = default;

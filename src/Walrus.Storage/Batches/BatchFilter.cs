@@ -4,20 +4,22 @@ using Walrus.Storage.Format;
 
 namespace Walrus.Storage;
 
-/// <summary>Decides whether a record stays in a filtered batch.</summary>
+/// <summary>Returns true to keep a record when batches are filtered, or to continue when they are scanned.</summary>
 public delegate bool EntryPredicate(in EntryView entry);
 
 /// <summary>
 /// Removes records from uncompressed batches, for log compaction. The remaining records keep their offsets, timestamps, keys, values and
 /// headers. The batches lose their producer IDs and their transactional attribute, so that small ones can be merged. The input must
-/// therefore hold no aborted or undecided records. Not thread-safe.
+/// therefore hold no records of aborted or open transactions. Not thread-safe.
 /// </summary>
 public sealed class BatchFilter : IDisposable
 {
     private readonly BatchJoiner _joiner = new();
     private byte[] _kept = [];
 
-    /// <summary>Calls <paramref name="visit"/> for each record of verified batches until it returns false.</summary>
+    /// <summary>
+    /// Calls <paramref name="visit"/> for each record until it returns false. The caller must have verified the batches' CRCs.
+    /// </summary>
     /// <returns>False if <paramref name="visit"/> stopped the scan.</returns>
     /// <exception cref="InvalidDataException">A batch is malformed or compressed.</exception>
     public static bool Scan(ReadOnlySpan<byte> batches, EntryPredicate visit)
@@ -40,7 +42,10 @@ public sealed class BatchFilter : IDisposable
         return true;
     }
 
-    /// <summary>Writes the records of verified batches that <paramref name="keeps"/> accepts to <paramref name="output"/>.</summary>
+    /// <summary>
+    /// Writes the records for which <paramref name="keeps"/> returns true to <paramref name="output"/>, as batches. The caller must have
+    /// verified the CRCs of the input.
+    /// </summary>
     /// <exception cref="InvalidDataException">A batch is malformed or compressed.</exception>
     public void Filter(ReadOnlySpan<byte> batches, EntryPredicate keeps, IBufferWriter<byte> output)
     {
@@ -73,7 +78,10 @@ public sealed class BatchFilter : IDisposable
         ? throw new InvalidDataException($"The record batch at offset {finished.Header.BaseOffset} is malformed.")
         : finished.Header.TotalBytes;
 
-    /// <summary>Consumes the first batch and returns its remaining records as a batch, which is valid until the next call.</summary>
+    /// <summary>
+    /// Removes the first batch from <paramref name="batches"/> and returns a copy with only the accepted records, or an empty span if there
+    /// are none. The copy is valid until the next call.
+    /// </summary>
     private ReadOnlySpan<byte> FilterFirst(scoped ref ReadOnlySpan<byte> batches, EntryPredicate keeps)
     {
         BatchReader reader = new(batches);

@@ -40,16 +40,18 @@ public readonly record struct IntakeRules()
     /// <summary>The maximum allowed timestamp. Ignored if <see cref="AppendTime"/> is set.</summary>
     public EntryTimestamp Newest { get; init; } = new(long.MaxValue);
 
-    /// <summary>Each entry must have a key.</summary>
+    /// <summary>True if every entry must have a key.</summary>
     public bool NeedsKeys { get; init; }
 
-    /// <summary>Accepts a transactional batch of an idempotent producer.</summary>
+    /// <summary>True to accept transactional batches. They must have a producer ID, epoch and sequence number.</summary>
     public bool AllowsTransactional { get; init; }
 
-    /// <summary>Accepts a <see cref="BatchKind.Placeholder"/>, with which a restore reproduces a log's end offset.</summary>
+    /// <summary>
+    /// True to accept a <see cref="BatchKind.Placeholder"/> batch. Restoring a backup appends one to reproduce the original log end offset.
+    /// </summary>
     public bool AllowsPlaceholder { get; init; }
 
-    /// <summary>The timestamp that all entries get, overriding the producer's; null keeps theirs.</summary>
+    /// <summary>The timestamp to assign to all entries, as with Kafka's LogAppendTime. Null keeps the producer's timestamps.</summary>
     public EntryTimestamp? AppendTime { get; init; }
 }
 
@@ -73,7 +75,10 @@ public sealed class BatchIntake : IDisposable
     /// <summary>Creates a validator.</summary>
     public BatchIntake() => _decompressor = new BatchDecompressor(_codecs);
 
-    /// <summary>Validates a batch. The result refers to <paramref name="bytes"/>, unless the header had to be rewritten.</summary>
+    /// <summary>
+    /// Validates a batch. The returned batch shares the memory of <paramref name="bytes"/>, unless a copy was needed to change the header's
+    /// timestamp.
+    /// </summary>
     public IntakeResult Take(ReadOnlyMemory<byte> bytes, in IntakeRules rules)
     {
         ReadOnlySpan<byte> span = bytes.Span;

@@ -19,8 +19,8 @@ internal sealed class BatchJoiner : IDisposable
     public bool IsEmpty => _bytes == 0;
 
     /// <summary>
-    /// Adds a batch. Returns false if it is malformed, out of order, from another leader epoch, has a producer id or attributes, or would
-    /// exceed <paramref name="bytesMax"/>.
+    /// Adds a batch to the merged batch. Returns false if the batch is malformed or out of order, has a different leader epoch, or has a
+    /// producer ID or any attribute set. Also returns false if the merged batch would exceed <paramref name="bytesMax"/>.
     /// </summary>
     public bool TryAdd(ReadOnlySpan<byte> batch, int bytesMax)
     {

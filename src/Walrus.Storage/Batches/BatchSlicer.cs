@@ -6,8 +6,8 @@ namespace Walrus.Storage.Batches;
 internal static class BatchSlicer
 {
     /// <summary>
-    /// Returns the offsets from <paramref name="from"/> to <paramref name="to"/> (exclusive) of an uncompressed batch. Returns null if the
-    /// range is empty or the batch is malformed.
+    /// Returns a new batch with the entries of an uncompressed batch from offset <paramref name="from"/> to <paramref name="to"/>
+    /// (exclusive). Returns null if that range has no entries or the batch is malformed.
     /// </summary>
     public static byte[]? TrySlice(ReadOnlySpan<byte> batch, Offset from, Offset to)
     {
@@ -44,7 +44,7 @@ internal static class BatchSlicer
                 MaxTimestamp = reader.Current.Timestamp > taken.MaxTimestamp ? reader.Current.Timestamp : taken.MaxTimestamp,
             };
 
-            // Always fits, because the offset delta can only shrink.
+            // The entry always fits into the buffer, because its offset delta can only shrink.
             _ = entry.TryWrite(ref writer, timeShift: 0, header.BaseOffset - first);
         }
 

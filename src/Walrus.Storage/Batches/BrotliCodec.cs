@@ -10,7 +10,7 @@ internal sealed class BrotliCodec : ICodec
 {
     private const int HeadBytes = sizeof(int);
 
-    /// <summary>A 256 KiB window, the size of a merged batch.</summary>
+    /// <summary>Selects a 256 KiB Brotli window, which is the size up to which small batches are merged before compression.</summary>
     private const int WindowBits = 18;
 
     /// <inheritdoc/>

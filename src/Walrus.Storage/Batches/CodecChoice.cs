@@ -2,7 +2,7 @@ using Walrus.Storage.Format;
 
 namespace Walrus.Storage.Batches;
 
-/// <summary>The resolved codec and compression level for new packs.</summary>
+/// <summary>The codec and compression level for new packs (immutable data files), with defaults resolved.</summary>
 internal readonly record struct CodecChoice(CompressionCode Code, int Level)
 {
     private const int GzipLevel = 1;

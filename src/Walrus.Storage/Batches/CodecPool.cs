@@ -4,7 +4,8 @@ using Walrus.Storage.Inspection;
 namespace Walrus.Storage.Batches;
 
 /// <summary>
-/// Pools codec contexts, which take several hundred kilobytes each. After disposal, returned contexts are disposed immediately.
+/// Pools codec contexts, which take several hundred kilobytes each. After the pool is disposed, it disposes any context that is returned to
+/// it.
 /// </summary>
 internal sealed class CodecPool<T>(Func<T> make) : IDisposable
     where T : IDisposable

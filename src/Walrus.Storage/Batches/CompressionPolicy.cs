@@ -6,7 +6,7 @@ namespace Walrus.Storage.Batches;
 /// </summary>
 internal readonly record struct PackPressure(int FullFiles, int FilesMax, long CurrentBytes, long FileBytes);
 
-/// <summary>Decides whether to compress a batch during packing.</summary>
+/// <summary>Decides whether to compress a batch while the journal is archived into data files.</summary>
 internal static class CompressionPolicy
 {
     /// <summary>
@@ -21,7 +21,7 @@ internal static class CompressionPolicy
     }
 
     /// <summary>
-    /// Whether a compressed batch is worth it: it must save a tenth, or reading it costs more than the disk space is worth.
+    /// True if compression saved at least a tenth of the size. A smaller saving does not justify decompressing the batch on every read.
     /// </summary>
     public static bool IsWorthIt(int plainBytes, int compressedBytes) =>
         compressedBytes <= plainBytes - (plainBytes / Limits.CompressionSavingMinShare);

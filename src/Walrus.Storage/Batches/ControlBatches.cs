@@ -3,12 +3,18 @@ using Walrus.Storage.Format;
 
 namespace Walrus.Storage;
 
-/// <summary>Encodes transaction markers and placeholders (docs/internals/formats/record-batch.md).</summary>
+/// <summary>
+/// Encodes Kafka control batches: transaction markers, and placeholders that only occupy an offset
+/// (docs/internals/formats/record-batch.md).
+/// </summary>
 public static class ControlBatches
 {
     private const int KeyBytes = 2 * sizeof(short);
 
-    /// <summary>Kafka's marker value is a version and a coordinator epoch. The transaction number follows them.</summary>
+    /// <summary>
+    /// The byte position of Walrus's transaction number in a marker's value. It follows Kafka's two fields, the version and the coordinator
+    /// epoch.
+    /// </summary>
     private const int NumberAt = sizeof(short) + sizeof(int);
 
     private const int ValueBytes = NumberAt + sizeof(long);
@@ -16,7 +22,7 @@ public static class ControlBatches
     /// <summary>The record's length, attributes, two deltas, key length, value length and header count take one byte each.</summary>
     private const int OverheadBytes = 7;
 
-    /// <summary>Creates a marker that can be appended.</summary>
+    /// <summary>Creates the control batch for a transaction's commit or abort marker, ready to append.</summary>
     public static ReadyBatch Marker(in TransactionMarker marker, EntryTimestamp time)
     {
         Span<byte> value = stackalloc byte[ValueBytes];
@@ -32,7 +38,10 @@ public static class ControlBatches
         return batch;
     }
 
-    /// <summary>Creates a placeholder. Kafka clients take it for a commit marker without a producer, and skip it.</summary>
+    /// <summary>
+    /// Creates a placeholder: a control batch that only occupies an offset. Kafka clients parse it as a commit marker without a producer,
+    /// and skip it.
+    /// </summary>
     public static byte[] Placeholder(Offset offset, EntryTimestamp time) => Encode(HeaderOf(offset, time), isCommit: true, []);
 
     /// <summary>Decodes a batch of <see cref="BatchKind.Marker"/>. Returns null if it is malformed.</summary>
@@ -78,6 +87,6 @@ public static class ControlBatches
         header.Seal(batch);
         return batch;
 
-        static byte Length(int bytes) => (byte)(bytes << 1); // A zigzag varint below 64.
+        static byte Length(int bytes) => (byte)(bytes << 1); // Encodes a length below 64 as a one-byte zigzag varint.
     }
 }

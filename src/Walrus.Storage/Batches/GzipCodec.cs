@@ -69,7 +69,7 @@ internal sealed class GzipCodec : ICodec
             }
         }
 
-        // GZipStream does not detect truncated input, so check the size.
+        // GZipStream does not detect truncated input, so compare the output size with the size in the gzip trailer.
         return written == BinaryPrimitives.ReadUInt32LittleEndian(compressed[^sizeof(uint)..])
             ? DecompressStatus.Done
             : DecompressStatus.Damaged;

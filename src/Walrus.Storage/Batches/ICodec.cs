@@ -21,7 +21,8 @@ internal interface ICodec
     CompressionCode Code { get; }
 
     /// <summary>
-    /// Compresses; returns the bytes written, 0 when they do not fit (<see cref="CompressionBound.For"/> always suffices).
+    /// Compresses <paramref name="plain"/> and returns the number of bytes written, or 0 if <paramref name="into"/> is too small. A buffer
+    /// of the size that <see cref="CompressionBound.For"/> returns is always large enough.
     /// </summary>
     int Compress(ReadOnlySpan<byte> plain, Span<byte> into, int level);
 

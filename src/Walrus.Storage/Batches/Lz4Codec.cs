@@ -79,7 +79,7 @@ internal sealed class Lz4Codec : ICodec
     /// <inheritdoc/>
     public long? ClaimedBytes(ReadOnlySpan<byte> compressed)
     {
-        // Magic, flags, block descriptor, content size.
+        // In an LZ4 frame, the content size follows the 4-byte magic number, the flags byte and the block descriptor byte.
         const int sizeAt = sizeof(uint) + 2;
         return compressed.Length >= sizeAt + sizeof(ulong)
             && BinaryPrimitives.ReadUInt32LittleEndian(compressed) == FrameMagic
@@ -151,8 +151,8 @@ internal sealed class Lz4Codec : ICodec
         into.IsEmpty ? -1 : window.IsEmpty ? Blocks.Decode(block, into) : Blocks.Decode(block, into, window);
 
     /// <summary>
-    /// True if an LZ4 block that failed to decode does decode into a buffer of the maximum block size. Distinguishes a too small buffer
-    /// from corrupt input.
+    /// Retries a failed LZ4 block with a buffer of the maximum block size. Returns true if the block then decodes, which means that the
+    /// first buffer was too small and the input is not corrupt.
     /// </summary>
     private static bool IsSound(ReadOnlySpan<byte> block, int room, ReadOnlySpan<byte> window)
     {

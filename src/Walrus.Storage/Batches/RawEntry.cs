@@ -12,7 +12,9 @@ internal readonly ref struct RawEntry(byte attributes, long timeDelta, long offs
 
     public long OffsetDelta => offsetDelta;
 
-    /// <summary>Takes an entry off the front of <paramref name="rest"/>; false when its length or its deltas do not parse.</summary>
+    /// <summary>
+    /// Parses and consumes the first entry of <paramref name="rest"/>. Returns false if the entry's length or deltas are malformed.
+    /// </summary>
     public static bool TryTake(scoped ref ReadOnlySpan<byte> rest, out RawEntry entry)
     {
         entry = default;

@@ -29,12 +29,15 @@ public readonly struct ReadyBatch
     public ReadOnlyMemory<byte> Bytes { get; }
 
     /// <summary>
-    /// The reference-counted memory that holds the bytes, or null if the bytes are only borrowed for the call. If it is set, an append does
-    /// not copy the bytes, and modifies the batch header in place while storing them.
+    /// The reference-counted memory that holds <see cref="Bytes"/>. If set, an append uses the bytes without copying them, and modifies the
+    /// batch header in place. If null, the bytes are valid only during the append call.
     /// </summary>
     public IBatchMemory? Memory { get; init; }
 
-    /// <summary>The number of offsets to leave unused before the batch, to restore a compacted log. Requires format level 1.</summary>
+    /// <summary>
+    /// The number of offsets to skip before this batch, which reproduces the offset gaps when a compacted log is restored. Requires storage
+    /// format level 1.
+    /// </summary>
     public long Gap { get; init; }
 
     /// <summary>The number of entries.</summary>
@@ -43,7 +46,7 @@ public readonly struct ReadyBatch
     /// <summary>The number of offsets spanned. Exceeds <see cref="Count"/> if there are gaps.</summary>
     public int Span { get; }
 
-    /// <summary>The largest time of its entries.</summary>
+    /// <summary>The maximum timestamp of the batch's entries.</summary>
     public EntryTimestamp MaxTimestamp { get; }
 
     /// <summary>The producer id, epoch and base sequence, or null for a non-idempotent producer.</summary>
@@ -58,7 +61,8 @@ public readonly struct ReadyBatch
         : null;
 
     /// <summary>
-    /// Accepts a batch that another node of the cluster has already validated. False when the bytes are not a whole batch.
+    /// Wraps a batch that was already validated, for example by another node, without checking its CRC or entries. Returns false unless
+    /// <paramref name="bytes"/> is exactly one non-empty batch.
     /// </summary>
     public static bool TryTrust(ReadOnlyMemory<byte> bytes, out ReadyBatch batch)
     {

@@ -3,22 +3,22 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage.Batches;
 
 /// <summary>
-/// A growable pooled buffer of validated record batches. Each batch has a header as in the journal, but only the header's length field is
-/// set.
+/// A growable pooled buffer of validated record batches, laid out as journal records. Each batch is preceded by a journal record header in
+/// which only the length field is set.
 /// </summary>
 internal sealed class RecordBuffer : IDisposable
 {
     private byte[] _buffer = [];
 
-    /// <summary>Bytes of records, padding included.</summary>
+    /// <summary>The number of bytes in use, including record headers and padding.</summary>
     public int Bytes { get; private set; }
 
     public ReadOnlySpan<byte> Records => _buffer.AsSpan(0, Bytes);
 
-    /// <summary>The batch of the first record, which must exist.</summary>
+    /// <summary>The first batch in the buffer, without its journal record header. The buffer must not be empty.</summary>
     public ReadOnlySpan<byte> FirstBatch => Records[RecordFrame.Bytes..RecordFrame.LengthOf(Records)];
 
-    /// <summary>Reserves space for a batch at the end of the buffer. Valid until the next call.</summary>
+    /// <summary>Returns space for a batch at the end of the buffer. The span is valid until the next call.</summary>
     public Span<byte> Reserve(int batchBytesMax)
     {
         PooledBytes.Grow(ref _buffer, Bytes + RecordFrame.PaddedBytes(RecordFrame.Bytes + batchBytesMax), keptBytes: Bytes);

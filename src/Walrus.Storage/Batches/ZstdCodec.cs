@@ -31,7 +31,7 @@ internal sealed class ZstdCodec : ICodec, IDisposable
     /// <inheritdoc/>
     public unsafe long? ClaimedBytes(ReadOnlySpan<byte> compressed)
     {
-        const ulong Unreadable = ulong.MaxValue - 1; // ZSTD_CONTENTSIZE_ERROR; above it is ZSTD_CONTENTSIZE_UNKNOWN.
+        const ulong Unreadable = ulong.MaxValue - 1; // ZSTD_CONTENTSIZE_ERROR. The only larger value is ZSTD_CONTENTSIZE_UNKNOWN.
         fixed (byte* frame = compressed)
         {
             ulong bytes = Methods.ZSTD_getFrameContentSize(frame, (nuint)compressed.Length);

@@ -7,7 +7,9 @@ internal sealed class EngineClaims
 {
     private readonly ConcurrentDictionary<string, Held> _owners = new(StringComparer.Ordinal);
 
-    /// <summary>Acquires the name until the result is disposed, or throws <see cref="AlreadyClaimedException"/>.</summary>
+    /// <summary>
+    /// Acquires the named lock until the result is disposed. Throws <see cref="AlreadyClaimedException"/> if it is already held.
+    /// </summary>
     public IDisposable Take(string name)
     {
         Held held = new(this, name);

@@ -3,7 +3,7 @@ using Walrus.Storage.Topics;
 
 namespace Walrus.Storage;
 
-/// <summary>Gauges of an engine's state, read when metrics are collected. They cost nothing in between.</summary>
+/// <summary>Observable gauges of an engine's state. They are computed only when metrics are collected.</summary>
 internal static class EngineGauges
 {
     public static void Register(Meter meter, EngineContext context)

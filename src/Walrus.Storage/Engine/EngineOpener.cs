@@ -18,8 +18,8 @@ using Walrus.Storage.Workers;
 namespace Walrus.Storage;
 
 /// <summary>
-/// Locks and recovers a store, then starts the engine. Every open starts a new journal file, whose header records where the valid data of
-/// the previous file ends, so nothing is appended after a torn write.
+/// Locks and recovers a store, then starts the engine. Every open starts a new journal file, so nothing is ever appended after a torn
+/// write. The new file's header records where the valid data of the previous file ends.
 /// </summary>
 internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<StoreIdentity> newIdentity, EngineWorkers? workers = null)
 {
@@ -117,7 +117,8 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
         ArgumentOutOfRangeException.ThrowIfGreaterThan(options.RetentionInterval, Limits.RetentionIntervalMax);
         ArgumentOutOfRangeException.ThrowIfLessThan(options.BackgroundBytesPerSecond, Limits.BackgroundBytesPerSecondMin);
 
-        // Each file must fit a checkpoint, a record of half its size, and a PackPublished record for every other file.
+        // Each journal file must have space for the metadata checkpoint, a batch of half the file size, and one "file archived"
+        // (PackPublished) record per journal file. This limits the number of journal files.
         ArgumentOutOfRangeException.ThrowIfGreaterThan(
             JournalWriter.ReserveBytes(options.JournalFilesMax, options.JournalFileBytes),
             options.JournalFileBytes / Limits.CheckpointShareOfFile / 2,
@@ -204,8 +205,9 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
         log);
 
     /// <summary>
-    /// Creates the write buffer, which is file-backed unless every append is flushed. The old file has already been recovered. It must be
-    /// deleted before <see cref="Begin"/>: after power loss, a generation number can be reused and stale records would look valid.
+    /// Creates the journal's write buffer, which is backed by a file unless every append is flushed. Deletes the old buffer file, whose
+    /// records are already recovered. This must happen before <see cref="Begin"/> starts a new journal file: after power loss, that file
+    /// can get a previously used sequence number, which would make the stale buffered records look valid.
     /// </summary>
     private JournalStage OpenStage(JournalRing ring)
     {
@@ -226,7 +228,7 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
         }
         catch (DiskFullException)
         {
-            // Open without the buffer file. Each group is then written directly to the journal.
+            // The disk is full, so open without the write buffer file. Each group commit then writes directly to the journal.
             files.Delete(_folders.Stage);
             return new JournalStage();
         }
@@ -243,7 +245,8 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
         IReadOnlyList<JournalFile> walked = outcome.Replay?.Files ?? [];
         var inChain = walked.Select(file => file.File).ToHashSet();
 
-        // Reuse the newest discarded file first. Otherwise a crash during this open could leave a gap in the generations.
+        // Of the journal files that recovery did not replay, reuse the one with the highest sequence number first. Otherwise a crash during
+        // this open could leave a gap in the files' sequence numbers.
         foreach (ScannedFile file in outcome.Scan.JournalFiles.Where(file => !inChain.Contains(file.File))
             .OrderByDescending(static file => file.Header.Generation))
         {
@@ -257,7 +260,8 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
         files.FlushDirectory(_folders.Root);
         files.FlushDirectory(_folders.Journal);
         Invariant.Holds(context.Ring.TryPrepare(beyondMax: true), "creating an extra journal file must succeed when the store opens");
-        // Recovery flushed everything that it read. Record that position for the next recovery.
+        // Recovery has flushed all records that it read. Store that position in new records, so that the next recovery can tell corruption
+        // from a torn write.
         context.Writer.FlushedTo = outcome.End;
         Generation oldest = walked.Count > 0 ? walked[0].Generation : outcome.Next;
         context.Writer.StartGeneration(context.Ring.TakePrepared()!, outcome.Next, outcome.End, oldest);
@@ -267,7 +271,7 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
             context.Ring.AddFull(file);
         }
 
-        // Delete after recovery has succeeded, and before the archiver can reuse the file numbers.
+        // Delete unreferenced files only after recovery has succeeded, but before the archiver starts and can reuse their file numbers.
         DeleteAll(_folders.Journal, outcome.GivenUp);
         DeleteAll(_folders.Packs, [.. outcome.Unpublished.Select(id => Path.Combine(_folders.Packs, PackFile.Name(id)))]);
     }
@@ -284,8 +288,8 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
         }
         catch (FileAccessException fault) when (!fault.IsTransient)
         {
-            // A directory that this user cannot read cannot be flushed either. Usually another user created the store's directory there
-            // long ago.
+            // Ignore the error: a parent directory that this user cannot read cannot be flushed either. In that case, another user has
+            // usually created the store's directory long ago, so its directory entry is already durable.
         }
     }
 

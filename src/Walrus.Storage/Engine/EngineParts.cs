@@ -46,7 +46,7 @@ internal sealed class EngineParts : IDisposable
 
     public required IDisposable DirectoryLock { get; init; }
 
-    /// <summary>Starts the threads.</summary>
+    /// <summary>Connects the components' callbacks and starts the engine's background threads.</summary>
     public void Start(DiskFaults? faults = null)
     {
         Context.Health.OnFailed = OnFailed;
@@ -59,7 +59,7 @@ internal sealed class EngineParts : IDisposable
         _archiver.Start();
         if (faults is not null)
         {
-            faults.Changed += (_, _) => _archiver.RoomLacks(); // Recheck now instead of at the next journal roll.
+            faults.Changed += (_, _) => _archiver.RoomLacks(); // Recheck the free space now, not at the next journal file switch.
         }
 
         _archiver.Notice(isStarved: false);
@@ -67,7 +67,9 @@ internal sealed class EngineParts : IDisposable
         _placeWatch = DirectoryLock is ILockedDirectory place ? DirectoryMonitor.Begin(place, Context.Health) : null;
     }
 
-    /// <summary>Closes the files; the threads have stopped, or were never started. The directory stays locked.</summary>
+    /// <summary>
+    /// Closes the engine's files, but does not unlock the store directory. The engine's threads must have stopped or never started.
+    /// </summary>
     public void Dispose()
     {
         _placeWatch?.Dispose();

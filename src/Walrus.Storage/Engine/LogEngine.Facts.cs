@@ -6,17 +6,20 @@ namespace Walrus.Storage;
 public sealed partial class LogEngine
 {
     /// <summary>
-    /// Chosen at random when the store was created, and recorded in all its files. A store made by <c>repair</c> has a different id, which
-    /// tells its owner that data may be missing.
+    /// The store's ID, which is chosen at random when the store is created and is recorded in all its files. The <c>repair</c> command
+    /// gives its output a new ID, so an application can detect that data may be missing.
     /// </summary>
     public Guid StoreId => _context.Writer.Store.Id;
 
-    /// <summary>The store's format level: every build that knows this level can read it.</summary>
+    /// <summary>
+    /// The store's format level (its on-disk format version). Every Walrus release that supports this level can read the store.
+    /// </summary>
     public FormatLevel Level => _context.Writer.Level;
 
     /// <summary>
-    /// Durably upgrades the store's format level, unless it is already at that level. Irreversible: builds without support for the level
-    /// can no longer open the store. Cancellation stops only the wait.
+    /// Durably upgrades the store's format level (its on-disk format version), unless it is already at that level. The upgrade is
+    /// irreversible: releases that do not support the level can no longer open the store. Cancellation stops only the wait, not the
+    /// upgrade.
     /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">This build does not support the level.</exception>
     /// <exception cref="StorageException">The engine has failed or is closed, or the disk is full.</exception>
@@ -27,8 +30,7 @@ public sealed partial class LogEngine
     }
 
     /// <summary>
-    /// Bytes of the largest batch that this store takes, overhead included: <see cref="Limits.BatchBytesMax"/>, or half a journal file if
-    /// that is less.
+    /// The maximum batch size in bytes, including overhead: <see cref="Limits.BatchBytesMax"/> or half a journal file, whichever is less.
     /// </summary>
     public int BatchBytesMax => Math.Min(Limits.BatchBytesMax, _context.Writer.RecordBytesMax);
 }

@@ -9,10 +9,12 @@ namespace Walrus.Storage;
 /// <content>The synchronous forms. They block only the calling thread and do not depend on its synchronisation context.</content>
 public sealed partial class LogEngine
 {
-    /// <summary>As <see cref="OpenAsync"/>, on the calling thread.</summary>
+    /// <summary>The synchronous version of <see cref="OpenAsync"/>. Runs recovery on the calling thread.</summary>
     /// <exception cref="DirectoryInUseException">Another engine has the store open.</exception>
     /// <exception cref="StoreCorruptException">Acknowledged data is corrupt; nothing was changed.</exception>
-    /// <exception cref="NotAStoreException">The directory holds something else, or another format version.</exception>
+    /// <exception cref="NotAStoreException">
+    /// The directory contains unrelated files, or a store with an unsupported format version.
+    /// </exception>
     /// <exception cref="StorageException">The directory cannot be written, or the disk is full.</exception>
     /// <exception cref="ArgumentOutOfRangeException">An option is out of range.</exception>
     public static LogEngine Open(LogOptions options)
@@ -25,7 +27,7 @@ public sealed partial class LogEngine
     /// <exception cref="ArgumentOutOfRangeException">
     /// <paramref name="partitions"/> is not from 1 to <see cref="Limits.TopicPartitionsMax"/>.
     /// </exception>
-    /// <exception cref="TooManyTopicsException">The checkpoint has no space for another topic.</exception>
+    /// <exception cref="TooManyTopicsException">The store's metadata size limit allows no further topic.</exception>
     /// <exception cref="StorageException">The engine has failed or is closed, or the disk is full.</exception>
     public Topic CreateTopic(TopicName name, int partitions = 1)
     {
@@ -37,7 +39,7 @@ public sealed partial class LogEngine
 
     /// <summary>The synchronous version of <see cref="CreateTopicAsync(TopicName, Offset, bool, CancellationToken)"/>.</summary>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="start"/> is beyond <see cref="Limits.StartOffsetMax"/>.</exception>
-    /// <exception cref="TooManyTopicsException">The checkpoint has no space for another topic.</exception>
+    /// <exception cref="TooManyTopicsException">The store's metadata size limit allows no further topic.</exception>
     /// <exception cref="StorageException">The engine has failed or is closed, or the disk is full.</exception>
     public Topic CreateTopic(TopicName name, Offset start, bool isEssential = false)
     {
@@ -64,7 +66,7 @@ public sealed partial class LogEngine
     /// <exception cref="FlushFailedException">Durability is unknown and the engine has failed.</exception>
     public void Flush() => _ = Run(JournalCommand.Flush());
 
-    /// <summary>As <see cref="DisposeAsync"/>, blocking until the directory is free.</summary>
+    /// <summary>The synchronous version of <see cref="DisposeAsync"/>. Blocks until the store directory is unlocked.</summary>
     public void Dispose() => SyncWait.For(CloseAsync());
 
     private static EngineOpener Opener(LogOptions options)

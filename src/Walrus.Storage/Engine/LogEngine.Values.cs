@@ -18,20 +18,22 @@ public sealed partial class LogEngine
     /// Sets a durable value, or removes it if <paramref name="value"/> is empty. Completes when the change is on disk, regardless of the
     /// fsync schedule. The bytes are copied before the task is returned. Consecutive calls are written in call order, even if they are not
     /// awaited, and the last call wins. If a later append to any partition survives a crash, so does this value. Cancellation stops only
-    /// the wait.
+    /// the wait, not the write.
     /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">More than <see cref="Limits.ValueBytesMax"/> bytes.</exception>
-    /// <exception cref="TooManyValuesException">The value count or checkpoint size limit is reached.</exception>
+    /// <exception cref="TooManyValuesException">The store's limit on the number of values or on metadata size is reached.</exception>
     /// <exception cref="StorageException">The engine has failed or is closed, or the disk is full.</exception>
     public ValueTask SetValueAsync(ValueName name, ReadOnlyMemory<byte> value, CancellationToken cancellationToken = default) =>
         SetValueAsync(name, value, Durability.Disk, cancellationToken);
 
     /// <summary>
-    /// Sets a value with the given durability. With <see cref="Durability.Kernel"/>, it triggers no flush and becomes durable with the next
-    /// one.
+    /// Sets a value with the given durability. With <see cref="Durability.Kernel"/>, the call does not trigger a flush, and the value
+    /// becomes durable at the next flush.
     /// </summary>
-    /// <exception cref="ArgumentOutOfRangeException">More than <see cref="Limits.ValueBytesMax"/> bytes, or no such durability.</exception>
-    /// <exception cref="TooManyValuesException">The value count or checkpoint size limit is reached.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">
+    /// The value exceeds <see cref="Limits.ValueBytesMax"/> bytes, or the durability is not a defined enum value.
+    /// </exception>
+    /// <exception cref="TooManyValuesException">The store's limit on the number of values or on metadata size is reached.</exception>
     /// <exception cref="StorageException">The engine has failed or is closed, or the disk is full.</exception>
     public async ValueTask SetValueAsync(
         ValueName name, ReadOnlyMemory<byte> value, Durability durability, CancellationToken cancellationToken = default) =>
@@ -40,8 +42,10 @@ public sealed partial class LogEngine
     /// <summary>
     /// The synchronous version of <see cref="SetValueAsync(ValueName, ReadOnlyMemory{byte}, Durability, CancellationToken)"/>.
     /// </summary>
-    /// <exception cref="ArgumentOutOfRangeException">More than <see cref="Limits.ValueBytesMax"/> bytes, or no such durability.</exception>
-    /// <exception cref="TooManyValuesException">The value count or checkpoint size limit is reached.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">
+    /// The value exceeds <see cref="Limits.ValueBytesMax"/> bytes, or the durability is not a defined enum value.
+    /// </exception>
+    /// <exception cref="TooManyValuesException">The store's limit on the number of values or on metadata size is reached.</exception>
     /// <exception cref="StorageException">The engine has failed or is closed, or the disk is full.</exception>
     public void SetValue(ValueName name, ReadOnlySpan<byte> value, Durability durability = Durability.Disk) =>
         _ = Run(NewSetValue(name, value, durability));

@@ -29,7 +29,7 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
     /// <summary>Whether the engine is open, failed or closed.</summary>
     public EngineState State => _context.Health.State;
 
-    /// <summary>The first cause of a failure; null while there is none.</summary>
+    /// <summary>The first error that made the engine fail, or null if the engine has not failed.</summary>
     public StorageException? Failure => _context.Health.Failure;
 
     /// <summary>
@@ -40,7 +40,7 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
     /// <summary>True while appends are rejected for lack of disk space. Clears automatically.</summary>
     public bool IsDiskFull => _context.Reserve.Refusal is not null;
 
-    /// <summary><see cref="IsDiskFull"/> has changed. Raised on a thread of the engine: handlers must return quickly.</summary>
+    /// <summary>Raised when <see cref="IsDiskFull"/> changes. Handlers run on an engine thread and must return quickly.</summary>
     public event EventHandler? DiskFullChanged
     {
         add => _context.Reserve.Changed += value;
@@ -48,8 +48,8 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
     }
 
     /// <summary>
-    /// True while time-based retention is suspended, because the system clock was far ahead of the newest stored entry when the store
-    /// opened and may be wrong.
+    /// True while time-based retention is suspended because the system clock may be wrong. This happens if the clock was far ahead of the
+    /// newest stored entry when the store was opened.
     /// </summary>
     public bool DoubtsClock => _context.Times.Clock.IsDoubted;
 
@@ -60,14 +60,17 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
     public IReadOnlyList<Topic> Topics => _context.Catalog.Topics;
 
     /// <summary>
-    /// All topics, unordered and without a copy, for very large stores. A topic created or deleted meanwhile may or may not be included.
+    /// Enumerates all topics in no particular order. Unlike <see cref="Topics"/>, it copies no list, which suits very large stores. A topic
+    /// that is created or deleted during the enumeration may or may not be included.
     /// </summary>
     public IEnumerable<Topic> EnumerateTopics() => _context.Catalog.Unordered;
 
     /// <summary>Opens and recovers a store, or creates it if it does not exist.</summary>
     /// <exception cref="DirectoryInUseException">Another engine has the store open.</exception>
     /// <exception cref="StoreCorruptException">Acknowledged data is corrupt; nothing was changed.</exception>
-    /// <exception cref="NotAStoreException">The directory holds something else, or another format version.</exception>
+    /// <exception cref="NotAStoreException">
+    /// The directory contains unrelated files, or a store with an unsupported format version.
+    /// </exception>
     /// <exception cref="StorageException">The directory cannot be written, or the disk is full.</exception>
     /// <exception cref="ArgumentOutOfRangeException">An option is out of range.</exception>
     public static Task<LogEngine> OpenAsync(LogOptions options, CancellationToken cancellationToken = default)
@@ -83,7 +86,7 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
     /// <exception cref="ArgumentOutOfRangeException">
     /// <paramref name="partitions"/> is not from 1 to <see cref="Limits.TopicPartitionsMax"/>.
     /// </exception>
-    /// <exception cref="TooManyTopicsException">The checkpoint has no space for another topic.</exception>
+    /// <exception cref="TooManyTopicsException">The store's metadata size limit allows no further topic.</exception>
     /// <exception cref="StorageException">The engine has failed or is closed, or the disk is full.</exception>
     public async ValueTask<Topic> CreateTopicAsync(TopicName name, int partitions = 1, CancellationToken cancellationToken = default)
     {
@@ -95,10 +98,11 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
 
     /// <summary>
     /// Durably creates a single-partition topic that starts at offset <paramref name="start"/>, or returns the existing topic unchanged.
-    /// <paramref name="isEssential"/> allows the use of reserved checkpoint space. Set it only for topics that are needed to delete others.
+    /// <paramref name="isEssential"/> lets the topic use a reserve beyond the store's normal metadata size limit. Set it only for topics
+    /// without which other topics could not be deleted, such as a cluster's Raft log.
     /// </summary>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="start"/> is beyond <see cref="Limits.StartOffsetMax"/>.</exception>
-    /// <exception cref="TooManyTopicsException">The checkpoint has no space for another topic.</exception>
+    /// <exception cref="TooManyTopicsException">The store's metadata size limit allows no further topic.</exception>
     /// <exception cref="StorageException">The engine has failed or is closed, or the disk is full.</exception>
     public async ValueTask<Topic> CreateTopicAsync(
         TopicName name, Offset start, bool isEssential = false, CancellationToken cancellationToken = default)
@@ -119,8 +123,8 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
         RunAsync(new DeleteTopicCommand(name, _context), cancellationToken);
 
     /// <summary>
-    /// Changes the topic's retention, durably regardless of the fsync schedule; it is applied at the next check
-    /// (<see cref="LogOptions.RetentionInterval"/>).
+    /// Changes the topic's retention policy. The change is durable regardless of the fsync schedule. It takes effect at the next retention
+    /// check (<see cref="LogOptions.RetentionInterval"/>).
     /// </summary>
     /// <exception cref="TopicDeletedException">The topic was deleted.</exception>
     /// <exception cref="StorageException">The engine has failed or is closed.</exception>
@@ -131,7 +135,7 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
         _ = await RunAsync(new SetRetentionCommand(topic, retention, _context), cancellationToken);
     }
 
-    /// <summary>The topic, or null.</summary>
+    /// <summary>Returns the topic with the given name, or null if it does not exist.</summary>
     public Topic? FindTopic(TopicName name) => _context.Catalog.Find(name);
 
     /// <summary>Flushes all earlier appends to disk.</summary>
@@ -140,9 +144,9 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
         _ = await RunAsync(JournalCommand.Flush(), cancellationToken);
 
     /// <summary>
-    /// Applies backpressure: completes when an append would not block. Waits while the append queue is full, the write-behind backlog
-    /// exceeds <see cref="Limits.JournalBehindTime"/>, or the journal is nearly full. Servers should await this before reading more
-    /// requests.
+    /// Applies backpressure: completes when an append would not block. Waits while the append queue is full, the journal is nearly full, or
+    /// the disk would need more than <see cref="Limits.JournalBehindTime"/> to write the pending journal data. Servers should await this
+    /// before reading more requests.
     /// </summary>
     public ValueTask WaitForRoomAsync(CancellationToken cancellationToken = default) =>
         _context.Budget.WaitForRoomAsync(cancellationToken);

@@ -11,7 +11,7 @@ public sealed partial record LogOptions
     /// (<see cref="InstanceKey"/>) and <c>WALRUS_DISABLE_IO_URING</c> (<see cref="MayUseIoUring"/>). For the last, any value except
     /// <c>0</c> and <c>false</c> disables io_uring. Blank variables count as unset. Set other options using a <c>with</c> expression.
     /// </summary>
-    /// <param name="lookup">The value of a variable; null when it is not set.</param>
+    /// <param name="lookup">Returns the value of an environment variable, or null if it is not set.</param>
     public static LogOptions FromEnvironment(Func<string, string?> lookup)
     {
         ArgumentNullException.ThrowIfNull(lookup);

@@ -7,14 +7,14 @@ namespace Walrus.Storage;
 public sealed partial record LogOptions
 {
     /// <summary>
-    /// The store's directory. Created when missing. Files in it that are not the engine's are left alone and named in
-    /// <see cref="RecoveryReport.ForeignFiles"/>.
+    /// The store's directory, which is created if it is missing. Files in it that do not belong to the engine are not touched, and are
+    /// listed in <see cref="RecoveryReport.ForeignFiles"/>.
     /// </summary>
     public required string Directory { get; init; }
 
     /// <summary>
-    /// Scopes the store: each key has its own store below <see cref="Directory"/>. Null or empty for none. Any text is a key;
-    /// <see cref="NamespaceKey"/> maps it to a directory name.
+    /// An optional tenant key. Each key gets its own store in a subdirectory of <see cref="Directory"/>. Null or empty uses that directory
+    /// itself. Any string is allowed: <see cref="NamespaceKey"/> maps it to a safe directory name.
     /// </summary>
     public string? InstanceKey { get; init; }
 
@@ -37,13 +37,14 @@ public sealed partial record LogOptions
     public int JournalFilesMax { get; init; } = Limits.JournalFilesDefault;
 
     /// <summary>
-    /// The format level for a new store, and the upgrade target for an older store. Null means the newest level. Stores are never
-    /// downgraded.
+    /// The format level (on-disk format version) for a new store, and the upgrade target for an older store. Null means the newest level.
+    /// Stores are never downgraded.
     /// </summary>
     public FormatLevel? Level { get; init; }
 
     /// <summary>
-    /// Whether opening upgrades an older store. Set to false to allow rollback until <see cref="LogEngine.RaiseLevelAsync"/> is called.
+    /// Whether opening a store upgrades its on-disk format to <see cref="Level"/>. If false, an older release can still open the store
+    /// until <see cref="LogEngine.RaiseLevelAsync"/> is called.
     /// </summary>
     public bool RaisesLevel { get; init; } = true;
 
@@ -61,7 +62,7 @@ public sealed partial record LogOptions
     /// <summary>Set to false to disable io_uring, regardless of <see cref="Backend"/>.</summary>
     public bool MayUseIoUring { get; init; } = true;
 
-    /// <summary>How often retention is checked: expired entries are removed at most about this late.</summary>
+    /// <summary>How often retention limits are checked. Expired entries may remain for up to about this long.</summary>
     public TimeSpan RetentionInterval { get; init; } = Limits.RetentionIntervalDefault;
 
     /// <summary>The I/O rate limit for merging and rewriting packs (immutable data files) in the background.</summary>
@@ -70,19 +71,22 @@ public sealed partial record LogOptions
     /// <summary>The thresholds for merging data files and for freeing their deleted ranges by hole punching. Tests lower them.</summary>
     internal Packing.Merging.MergeThresholds Merging { get; init; } = new();
 
-    /// <summary>Thresholds for retaining journal files instead of rewriting them. Tests lower them.</summary>
+    /// <summary>
+    /// The thresholds for keeping a full journal file as long-term storage instead of copying its entries to a new data file. Tests lower
+    /// them.
+    /// </summary>
     internal Packing.ArchiveThresholds Keeping { get; init; } = new();
 
     /// <summary>
-    /// The bound on unflushed bytes where the engine cannot measure the disk, as on a simulated one. Tests set a small bound.
+    /// The limit on unflushed bytes when the engine does not measure disk throughput, as on a simulated disk. Tests lower it.
     /// </summary>
     internal long UnpacedBytesMax { get; init; } = Limits.UnflushedBytesMax;
 
-    /// <summary>Injects disk faults, for an application's tests; null for the real disk.</summary>
+    /// <summary>Injects disk faults for an application's tests. Null injects none.</summary>
     public DiskFaults? Faults { get; init; }
 
-    /// <summary>The clock of timestamps, intervals and measurements.</summary>
-#pragma warning disable RS0030 // The default of an embeddable library; hosts and tests pass their own.
+    /// <summary>The clock for timestamps, timers and duration measurements.</summary>
+#pragma warning disable RS0030 // The system clock is only the library's default. Hosts and tests pass their own.
     public TimeProvider Time { get; init; } = TimeProvider.System;
 #pragma warning restore RS0030
 

@@ -1,7 +1,8 @@
 namespace Walrus.Storage;
 
 /// <summary>
-/// A scope in which one thread makes calls that share a flush: <see cref="LogEngine.BeginGroup"/>. Dispose it promptly, on the same thread.
+/// A scope in which one thread's writes share a single flush, returned by <see cref="LogEngine.BeginGroup"/>. Dispose it promptly, on the
+/// same thread.
 /// </summary>
 public ref struct WriteGroup
 {

@@ -24,7 +24,7 @@ public sealed class DiskFaults
         }
     }
 
-    /// <summary>Raised when <see cref="IsFull"/> is set.</summary>
+    /// <summary>Raised whenever <see cref="IsFull"/> is assigned.</summary>
     internal event EventHandler? Changed;
 
     /// <summary>Simulates a process crash: waits for I/O in flight, then permanently fails all further I/O.</summary>

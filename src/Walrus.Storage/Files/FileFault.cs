@@ -30,7 +30,7 @@ internal enum FileFaultKind
     /// <summary>The device failed.</summary>
     InputOutput,
 
-    /// <summary>Locked by another opener.</summary>
+    /// <summary>Another process or handle has locked the file.</summary>
     InUse,
 
     NameTooLong,

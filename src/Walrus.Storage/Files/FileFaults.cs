@@ -5,7 +5,7 @@ namespace Walrus.Storage.Files;
 /// </summary>
 internal static class FileFaults
 {
-    /// <summary>EINTR: a signal came before anything was done; the call is simply repeated.</summary>
+    /// <summary>EINTR: a signal interrupted the call before it did anything, so it can be retried.</summary>
     public const int Interrupted = 4;
 
     /// <summary>ENOTDIR.</summary>
@@ -17,20 +17,23 @@ internal static class FileFaults
     /// <summary>EINVAL.</summary>
     public const int InvalidArgument = 22;
 
-    /// <summary>ENOSYS on Linux: the kernel, or a filter before it, does not know the call.</summary>
+    /// <summary>ENOSYS on Linux: the kernel does not implement the system call, or a filter such as seccomp blocks it.</summary>
     public const int NoSuchCall = 38;
 
-    /// <summary>EOPNOTSUPP on Linux: the file system does not know the call.</summary>
+    /// <summary>EOPNOTSUPP on Linux: the file system does not support the operation.</summary>
     public const int NotSupported = 95;
 
     private const int Win32Facility = unchecked((int)0x80070000);
     private const int FacilityMask = unchecked((int)0xFFFF0000);
 
-    /// <summary>True for untranslated I/O errors, as opposed to programming errors.</summary>
+    /// <summary>
+    /// True for a .NET I/O or access error that is not yet translated to a <see cref="StorageException"/>. False for programming errors.
+    /// </summary>
     public static bool IsFault(Exception exception) => exception is (IOException or UnauthorizedAccessException) and not StorageException;
 
     /// <summary>
-    /// The typed error for a failed <paramref name="operation"/> (a verb, for "Cannot open '…'") on <paramref name="path"/>.
+    /// Translates a .NET I/O error into a storage exception. <paramref name="operation"/> is the verb for the message, such as "open" in
+    /// "Cannot open '…'".
     /// </summary>
     public static StorageException Translate(Exception exception, string operation, string path) =>
         Make(Classify(exception), operation, path, exception);
@@ -64,7 +67,10 @@ internal static class FileFaults
         };
     }
 
-    /// <summary>Classifies Linux and macOS errno values. Where they differ, the values do not conflict for file operations.</summary>
+    /// <summary>
+    /// Classifies a Linux or macOS errno value. One table serves both systems, because the numbers that differ do not collide with other
+    /// errors of file operations.
+    /// </summary>
     public static FileFault ClassifyErrno(int errno) => new(
         errno switch
         {

@@ -3,7 +3,7 @@ using Microsoft.Win32.SafeHandles;
 namespace Walrus.Storage.Files;
 
 /// <summary>
-/// Makes files and directories durable. Only an interrupted call is repeated (the kernel did nothing); every other failure is a
+/// Flushes files and directories to disk. Retries only after EINTR, when the kernel has done nothing. Every other failure throws
 /// <see cref="FlushFailedException"/>, after which the same handle must not be flushed again.
 /// </summary>
 internal static class FileFlush
@@ -17,7 +17,7 @@ internal static class FileFlush
             return;
         }
 
-        // Avoid FlushToDisk: it also writes the modification time and ignores some errors.
+        // Call fdatasync directly. .NET's FlushToDisk also flushes the modification time and ignores some errors.
         if (LibC.ErrorOf(file, LibC.FlushData) is { } errno)
         {
             throw FileFaults.FlushFailure(errno, path);
@@ -34,7 +34,8 @@ internal static class FileFlush
             return;
         }
 
-        // Without O_DIRECTORY, whose value differs between processors: flushing a plain file here does no harm.
+        // O_DIRECTORY is omitted because its value differs between CPU architectures. If the path is a regular file, flushing it is
+        // harmless.
         using SafeFileHandle handle =
             LibC.TryOpen(directory, LibC.OpenReadOnly, out int unopened) ?? throw FileFaults.FromErrno(unopened, "open", directory);
         if (!OperatingSystem.IsLinux())
@@ -43,7 +44,7 @@ internal static class FileFlush
             return;
         }
 
-        // EINVAL is "a special file which does not support synchronization" (man 2 fsync): directories of some FUSE and SMB mounts.
+        // Ignore EINVAL, which means that fsync is unsupported (man 2 fsync). Some FUSE and SMB mounts return it for directories.
         if (LibC.ErrorOf(handle, LibC.Flush) is { } errno and not FileFaults.InvalidArgument)
         {
             throw FileFaults.FlushFailure(errno, directory);

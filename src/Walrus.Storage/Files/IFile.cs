@@ -15,9 +15,7 @@ internal interface IFile : IReadOnlyFile
     /// <summary>Preallocates without zero-filling where supported. The first flush of each block is then slower.</summary>
     void Reserve(long length) => Allocate(length);
 
-    /// <summary>
-    /// Writes all of <paramref name="bytes"/>; on return the kernel has them (they survive a killed process, not a power loss).
-    /// </summary>
+    /// <summary>Writes all of <paramref name="bytes"/> to the OS page cache. They survive a process crash, but not a power loss.</summary>
     void Write(long position, ReadOnlySpan<byte> bytes);
 
     /// <summary>

@@ -16,7 +16,7 @@ internal interface IFileSystem
     /// <summary>Opens a file for reading and writing. The caller disposes it.</summary>
     IFile Open(string path, FileOpening opening);
 
-    /// <summary>Removes a file; nothing happens when it is not there. Durable only after <see cref="FlushDirectory"/>.</summary>
+    /// <summary>Deletes a file if it exists. The deletion is durable only after <see cref="FlushDirectory"/>.</summary>
     void Delete(string path);
 
     /// <summary>Renames within one directory, replacing the target in one step. Durable only after <see cref="FlushDirectory"/>.</summary>
@@ -32,12 +32,12 @@ internal interface IFileSystem
     /// </summary>
     bool WantsReadAhead(string directory) => false;
 
-    /// <summary>Bytes that an unprivileged writer may still take on the directory's volume.</summary>
+    /// <summary>Returns the free bytes that an unprivileged process can use on the directory's volume.</summary>
     long FreeBytes(string directory);
 
     /// <summary>
-    /// Takes the directory's lock file for this process, or throws <see cref="DirectoryInUseException"/> naming the holder's process id.
-    /// Released when disposed and by the kernel when the process ends, so a killed process leaves no lock behind.
+    /// Locks the store's lock file, or throws <see cref="DirectoryInUseException"/> with the holder's process ID. Disposing the result
+    /// releases the lock. The kernel also releases it when the process exits, so a crash leaves no stale lock.
     /// </summary>
     IDisposable Lock(string path);
 
@@ -49,7 +49,10 @@ internal interface IFileSystem
     /// <summary>Opens an existing journal file of <paramref name="length"/> bytes.</summary>
     Backends.IJournalFile OpenJournalFile(string path, long length);
 
-    /// <summary>Opens the write buffer file. Returns null if it would be no faster than writing to the journal.</summary>
+    /// <summary>
+    /// Opens the file that backs the journal's write buffer. Returns null if buffering there would be no faster than writing directly to
+    /// the journal.
+    /// </summary>
     Backends.IJournalFile? OpenStage(string path, long length) => OpenJournalFile(path, length);
 }
 
@@ -82,13 +85,14 @@ internal static class Leftovers
         }
         catch (StorageException)
         {
-            // The failure that led here is the one to report.
+            // Ignore the error, so that the caller reports the original failure.
         }
     }
 }
 
 /// <summary>
-/// A directory that is held open, so that its removal can be noticed; <see cref="IFileSystem.Lock"/> returns one where that can happen.
+/// A locked directory whose move or deletion can be detected. The result of <see cref="IFileSystem.Lock"/> implements this interface if the
+/// file system supports the detection.
 /// </summary>
 internal interface ILockedDirectory
 {

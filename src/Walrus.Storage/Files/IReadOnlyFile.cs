@@ -10,7 +10,10 @@ internal interface IReadOnlyFile : IDisposable
     /// <summary>Reads until <paramref name="into"/> is full or the file ends; returns the bytes read.</summary>
     int Read(long position, Span<byte> into);
 
-    /// <summary>True if the byte is in the page cache or the OS cannot report that. Avoids needless <see cref="WillNeed"/> calls.</summary>
+    /// <summary>
+    /// True if the byte at <paramref name="position"/> is in the page cache, or if the OS cannot report whether it is. Callers use this to
+    /// skip needless <see cref="WillNeed"/> calls.
+    /// </summary>
     bool IsCached(long position) => true;
 
     /// <summary>Hints that the OS should prefetch a range. Never blocks or throws.</summary>

@@ -27,7 +27,8 @@ internal static class KernelReadAhead
     /// <summary>Reads the setting for a "major:minor" device from the sysfs root <paramref name="system"/>.</summary>
     public static long? BytesOf(string device, string system)
     {
-        // A disk partition uses its parent's setting. Resolve the symlink first, because .NET normalizes ".." lexically.
+        // A disk partition uses the read-ahead setting of its parent disk. Resolve the sysfs symlink before going to the parent, because
+        // .NET removes ".." from paths without following links.
         string disk = Path.Combine(system, "dev/block", device);
         string? above = Directory.Exists(disk)
             ? Path.GetDirectoryName(Directory.ResolveLinkTarget(disk, returnFinalTarget: true)?.FullName)

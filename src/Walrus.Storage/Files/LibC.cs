@@ -5,33 +5,33 @@ using Microsoft.Win32.SafeHandles;
 namespace Walrus.Storage.Files;
 
 /// <summary>
-/// The few calls that .NET does not offer. Each returns -1 and leaves errno in <see cref="Marshal.GetLastPInvokeError"/> on failure.
-/// Never called on Windows. Lengths are off_t of 64 bits, which only 64-bit processes have for sure.
+/// The libc calls that .NET does not expose. On failure, a call returns -1 and leaves errno in <see cref="Marshal.GetLastPInvokeError"/>.
+/// Never called on Windows. Offsets and lengths assume a 64-bit off_t, which is guaranteed only in 64-bit processes.
 /// </summary>
 [UnsupportedOSPlatform("windows")]
 internal static partial class LibC
 {
-    /// <summary>flock: exclusive (man 2 flock).</summary>
+    /// <summary>LOCK_EX: makes flock take an exclusive lock.</summary>
     public const int LockExclusive = 2;
 
-    /// <summary>flock: fail with EWOULDBLOCK instead of waiting.</summary>
+    /// <summary>LOCK_NB: makes flock fail with EWOULDBLOCK instead of waiting.</summary>
     public const int LockNonBlocking = 4;
 
-    /// <summary>posix_fadvise: begin to read these bytes into the page cache.</summary>
+    /// <summary>POSIX_FADV_WILLNEED: starts reading a range into the page cache.</summary>
     public const int AdviceWillNeed = 3;
 
-    /// <summary>preadv2: RWF_NOWAIT.</summary>
+    /// <summary>RWF_NOWAIT: makes preadv2 fail instead of waiting for the disk.</summary>
     public const int ReadWithoutWaiting = 8;
 
     /// <summary>O_RDONLY with O_CLOEXEC, so that no child process keeps the descriptor.</summary>
     public static int OpenReadOnly => OperatingSystem.IsLinux() ? 0x80000 : 0x1000000;
 
-    /// <summary>fallocate: FALLOC_FL_PUNCH_HOLE with FALLOC_FL_KEEP_SIZE, which it needs.</summary>
+    /// <summary>The fallocate mode FALLOC_FL_PUNCH_HOLE, combined with FALLOC_FL_KEEP_SIZE as the kernel requires.</summary>
     public const int PunchHole = 3;
 
     /// <summary>
-    /// O_RDWR, O_DIRECT and O_CLOEXEC for Linux on this processor (O_DIRECT differs: asm/fcntl.h), or null where its value is not known
-    /// here.
+    /// The Linux open flags O_RDWR, O_DIRECT and O_CLOEXEC, or null on an unknown CPU architecture. The value of O_DIRECT depends on the
+    /// architecture (asm/fcntl.h).
     /// </summary>
     public static int? OpenDirect => RuntimeInformation.ProcessArchitecture switch
     {
@@ -55,12 +55,12 @@ internal static partial class LibC
         return null;
     }
 
-    /// <summary>Calls fallocate, retrying on EINTR.</summary>
+    /// <summary>Calls fallocate, retrying on EINTR. Returns errno, or null on success.</summary>
     [SupportedOSPlatform("linux")]
     public static int? ErrorOfReserve(SafeFileHandle file, int mode, long offset, long length) =>
         ErrorOf(file, handle => Reserve(handle, mode, offset, length));
 
-    /// <summary>Calls flock, retrying on EINTR.</summary>
+    /// <summary>Calls flock, retrying on EINTR. Returns errno, or null on success.</summary>
     public static int? ErrorOfLock(SafeFileHandle file, int operation) => ErrorOf(file, handle => Lock(handle, operation));
 
     /// <summary>Calls open(2), retrying on EINTR. On failure, returns null and sets <paramref name="errno"/>.</summary>
@@ -86,7 +86,7 @@ internal static partial class LibC
     [SupportedOSPlatform("linux")]
     public static partial int Reserve(SafeFileHandle file, int mode, long offset, long length);
 
-    /// <summary>man 2 posix_fadvise; returns the error instead of setting errno.</summary>
+    /// <summary>posix_fadvise(2). Returns the error number instead of setting errno.</summary>
     [LibraryImport("libc", EntryPoint = "posix_fadvise")]
     [SupportedOSPlatform("linux")]
     public static partial int Advise(SafeFileHandle file, long offset, long length, int advice);
@@ -105,7 +105,9 @@ internal static partial class LibC
     [SupportedOSPlatform("linux")]
     public static partial int WriteRange(SafeFileHandle file, long offset, long length, uint flags);
 
-    /// <summary>man 2 preadv2: with <see cref="ReadWithoutWaiting"/> it reads what is in the page cache, or fails with EAGAIN.</summary>
+    /// <summary>
+    /// preadv2(2). With <see cref="ReadWithoutWaiting"/>, reads only from the page cache, and fails with EAGAIN on a cache miss.
+    /// </summary>
     [LibraryImport("libc", EntryPoint = "preadv2", SetLastError = true)]
     [SupportedOSPlatform("linux")]
     public static unsafe partial nint ReadVector(SafeFileHandle file, Vector* into, int count, long offset, int flags);
@@ -124,7 +126,7 @@ internal static partial class LibC
     [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     public static partial int Open(string path, int flags);
 
-    /// <summary>ioctl FS_IOC_GETFLAGS and FS_IOC_SETFLAGS on 64-bit systems, for flags of 4 bytes (linux/fs.h).</summary>
+    /// <summary>The ioctl request FS_IOC_GETFLAGS on 64-bit systems, which reads a file's 4-byte attribute flags (linux/fs.h).</summary>
     public const uint GetFlags = 0x80086601;
 
     /// <summary>The ioctl request FS_IOC_SETFLAGS on 64-bit systems, which sets a file's attribute flags.</summary>
@@ -133,7 +135,7 @@ internal static partial class LibC
     /// <summary>FS_NOCOW_FL: disables copy-on-write. Can be set only on an empty file.</summary>
     public const int OverwrittenInPlace = 0x00800000;
 
-    /// <summary>man 2 statfs. The first field of the result is the file system type.</summary>
+    /// <summary>statfs(2). The first field of the result is the file system type.</summary>
     [LibraryImport("libc", EntryPoint = "statfs", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     [SupportedOSPlatform("linux")]
     public static unsafe partial int VolumeFacts(string path, byte* into);
@@ -141,7 +143,7 @@ internal static partial class LibC
     /// <summary>A buffer size that fits struct statfs on every platform.</summary>
     public const int VolumeFactsBytes = 512;
 
-    /// <summary>man 2 ioctl with a pointer.</summary>
+    /// <summary>ioctl(2) for requests whose argument is a pointer to an int.</summary>
     [LibraryImport("libc", EntryPoint = "ioctl", SetLastError = true)]
     [SupportedOSPlatform("linux")]
     public static partial int Control(SafeFileHandle file, nuint request, ref int flags);

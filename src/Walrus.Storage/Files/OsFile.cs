@@ -138,7 +138,7 @@ internal sealed class OsFile(SafeFileHandle handle, string path) : IFile
             return;
         }
 
-        // The kernel caps the size of each hint, so split the range. Errors are ignored.
+        // The kernel limits how much one posix_fadvise call prefetches, so split the range. Errors are ignored.
         for (long end = position + bytes; position < end; position += Limits.ReadAheadPieceBytes)
         {
             _ = LibC.Advise(handle, position, Math.Min(Limits.ReadAheadPieceBytes, end - position), LibC.AdviceWillNeed);

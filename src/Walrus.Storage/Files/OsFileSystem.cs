@@ -10,7 +10,7 @@ namespace Walrus.Storage.Files;
 /// </summary>
 internal sealed class OsFileSystem(JournalBackendInUse start, SharedUring.Create createUring) : IFileSystem
 {
-    // The lock file provides exclusion. Inspection tools must be able to open the other files.
+    // Open files with full sharing, so that inspection tools can read them. The store's lock file keeps a second engine out.
     private const FileShare Shared = FileShare.ReadWrite | FileShare.Delete;
 
     private readonly JournalFileOpener _journals = new(start, new SharedUring(createUring));
@@ -101,7 +101,10 @@ internal sealed class OsFileSystem(JournalBackendInUse start, SharedUring.Create
     public IJournalFile? OpenStage(string path, long length) =>
         _journals.OpenStage(() => OpenHandle(path, FileOpening.Existing), path, length);
 
-    /// <summary>Removes the new directory if the flush fails. Otherwise a retry would assume that it is durable.</summary>
+    /// <summary>
+    /// Flushes the parent of a newly created directory. If the flush fails, deletes the new directory, because a retry would otherwise find
+    /// it and assume that it is durable.
+    /// </summary>
     private static void FlushParentOrUndo(string made)
     {
         try
@@ -119,7 +122,7 @@ internal sealed class OsFileSystem(JournalBackendInUse start, SharedUring.Create
             }
             catch (Exception e) when (FileFaults.IsFault(e))
             {
-                // The first failure is the one to report.
+                // Ignore the cleanup error, so that the flush failure is reported.
             }
 
             throw;

@@ -67,7 +67,10 @@ internal sealed class OsLockFile : IDisposable, ILockedDirectory
     /// <inheritdoc/>
     public void Dispose() => _handle.Dispose();
 
-    /// <summary>Returns the lock file's current path from /proc, which changes on rename or deletion. Null if unavailable.</summary>
+    /// <summary>
+    /// Returns the lock file's current path from /proc, or null if it is unavailable. The path changes if the file or its directory is
+    /// moved or deleted.
+    /// </summary>
     private string? Place()
     {
         if (!OperatingSystem.IsLinux())
@@ -119,7 +122,8 @@ internal sealed class OsLockFile : IDisposable, ILockedDirectory
         }
         catch (Exception e) when (FileFaults.IsFault(e))
         {
-            // Ignore a full copy-on-write volume. The process id is used only in error messages.
+            // Ignore a full disk, which can fail even an overwrite on a copy-on-write volume. The process ID is used only in error
+            // messages.
             if (FileFaults.Translate(e, "write", path) is var fault and not DiskFullException)
             {
                 throw fault;

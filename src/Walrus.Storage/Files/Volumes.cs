@@ -22,7 +22,7 @@ internal static class Volumes
         }
         catch (ArgumentException)
         {
-            return OperatingSystem.IsWindows(); // A UNC path has no drive, and is a share.
+            return OperatingSystem.IsWindows(); // DriveInfo rejects UNC paths, which are network shares.
         }
         catch (Exception e) when (FileFaults.IsFault(e))
         {
@@ -35,8 +35,8 @@ internal static class Volumes
         TypeOf(file) is { } type && (_copying.Contains(type) || (type == Overlay && SharesBlocks(file)));
 
     /// <summary>
-    /// Probes for reflink support under overlayfs by cloning a file onto itself, which changes nothing. EINVAL means that reflinks are
-    /// supported.
+    /// True if the file system beneath overlayfs supports reflinks. Tests this by cloning the file onto itself, which changes nothing. Both
+    /// success and EINVAL mean that reflinks are supported.
     /// </summary>
     private static bool SharesBlocks(string file)
     {

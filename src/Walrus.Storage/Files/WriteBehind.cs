@@ -3,8 +3,8 @@ using System.Collections.Concurrent;
 namespace Walrus.Storage.Files;
 
 /// <summary>
-/// A thread that carries out one write while its owner fills the next buffer. The first failure is recorded, ends all writing, and is
-/// thrown to every later caller. One caller at a time.
+/// A background thread that performs one write while the caller fills the next buffer. After a write fails, no further write starts, and
+/// every later call throws that error. Supports one caller at a time.
 /// </summary>
 internal sealed class WriteBehind : IDisposable
 {

@@ -1,12 +1,15 @@
 namespace Walrus.Storage.Format;
 
 /// <summary>
-/// An append-time record: i64 from, i64 time, i64 now, i64 wall. Entries up to the next such record were appended within
-/// <see cref="Limits.StoredTimeStep"/> of its time.
+/// A journal record that stores when a partition's entries were appended, for time-based retention. It applies to all entries up to the
+/// next such record, with a precision of <see cref="Limits.StoredTimeStep"/>. Layout: i64 first offset, i64 append time, i64 current
+/// retention clock, i64 current wall clock.
 /// </summary>
 /// <param name="From">The first offset.</param>
-/// <param name="Time">The append time on the store clock. Replicas use the original's age.</param>
-/// <param name="At">The clock readings when the record was written.</param>
+/// <param name="Time">
+/// The append time on the store's retention clock. For entries copied from another replica, it is backdated by their age there.
+/// </param>
+/// <param name="At">The retention clock and the wall clock when this record was written.</param>
 internal readonly record struct AppendTimeBody(Offset From, long Time, StoreInstant At) : IRecordBody<AppendTimeBody>
 {
     public const int FixedBytes = 4 * sizeof(long);
@@ -53,7 +56,7 @@ internal readonly record struct AppendTimeRange(Offset From, long Begin, long La
 
     public int Bytes => FixedBytes;
 
-    /// <summary>An upper bound for the append times in this span.</summary>
+    /// <summary>An upper bound for the append times of the entries in this range.</summary>
     public long End => Last + (long)Limits.StoredTimeStep.TotalMilliseconds;
 
     public static AppendTimeRange Read(ref SpanReader reader) => new(reader.Offset(), reader.Int64(), reader.Int64());

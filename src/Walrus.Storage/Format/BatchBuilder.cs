@@ -21,7 +21,10 @@ internal sealed class BatchBuilder(ArrayPool<byte> pool) : IDisposable
     /// <summary>The length that encodes a null field.</summary>
     private const int NullLength = -1;
 
-    /// <summary>The cap for size estimates. Exceeds every limit, but several can be added without overflow.</summary>
+    /// <summary>
+    /// The value at which size estimates saturate. It exceeds every size limit, but is small enough that several estimates can be added
+    /// without overflow.
+    /// </summary>
     private const int BytesBeyondLimits = 1 << 28;
 
     private static readonly UTF8Encoding StrictUtf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
@@ -33,13 +36,15 @@ internal sealed class BatchBuilder(ArrayPool<byte> pool) : IDisposable
 
     public int Count { get; private set; }
 
-    /// <summary>Bytes of the record so far: frame, header and entries, without padding.</summary>
+    /// <summary>The current size of the journal record: its header, the batch header and the entries, without padding.</summary>
     public int RecordBytes => _end;
 
-    /// <summary>The encoded bytes, with headers as of the last <see cref="Finish"/>. Valid until the next method call.</summary>
+    /// <summary>
+    /// The encoded journal record. Its headers are those that the last <see cref="Finish"/> wrote. Valid until the next method call.
+    /// </summary>
     public ReadOnlySpan<byte> Record => _buffer.AsSpan(0, _end);
 
-    /// <summary>The latest time among the entries; meaningless while there are none.</summary>
+    /// <summary>The maximum timestamp of the entries. Undefined while the batch is empty.</summary>
     public EntryTimestamp MaxTimestamp { get; private set; }
 
     /// <summary>The idempotent producer, or null. Set before adding entries. Cleared by <see cref="Reset"/>.</summary>
@@ -70,7 +75,7 @@ internal sealed class BatchBuilder(ArrayPool<byte> pool) : IDisposable
 
     /// <summary>Adds an entry without key and headers; copies <paramref name="value"/>.</summary>
     /// <exception cref="EntryTooLargeException">
-    /// The batch would pass <see cref="Limits.BatchBytesMax"/> or <see cref="Limits.BatchEntriesMax"/>.
+    /// The batch would exceed <see cref="Limits.BatchBytesMax"/> or <see cref="Limits.BatchEntriesMax"/>.
     /// </exception>
     public void Add(EntryTimestamp timestamp, ReadOnlySpan<byte> value) => Add(timestamp, hasKey: false, default, value, headers: null);
 
@@ -90,6 +95,7 @@ internal sealed class BatchBuilder(ArrayPool<byte> pool) : IDisposable
     public void Add(
         EntryTimestamp timestamp, bool hasKey, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, IReadOnlyList<EntryHeader>? headers)
     {
+        // The delta may overflow. BatchReader's addition wraps around in the same way, so extreme timestamps round-trip.
         long timestampDelta = Count == 0 ? 0 : unchecked(timestamp.UnixMilliseconds - _baseTimestamp.UnixMilliseconds);
         long fields =
             BytesWithLength(hasKey ? key.Length : null) + BytesWithLength(value.Length) + (headers is null ? 1 : HeadersBytes(headers));
@@ -139,15 +145,15 @@ internal sealed class BatchBuilder(ArrayPool<byte> pool) : IDisposable
     public Mark TakeMark() => new(Count, _end, MaxTimestamp);
 
     /// <summary>
-    /// Whether entries of <paramref name="producer"/> may join the batch: entries without a producer join a batch without one, and a
-    /// producer's entries join when their sequence directly follows.
+    /// True if entries from <paramref name="producer"/> can be added to this batch. Either both must have no producer, or the producer ID
+    /// and epoch must match and the sequence numbers must be consecutive.
     /// </summary>
     public bool MayJoin(ProducerStamp? producer) =>
         Producer is { } own
             ? producer is { } next && next.Id == own.Id && next.Epoch == own.Epoch && next.First == own.First + Count
             : producer is null;
 
-    /// <summary>Forgets the entries that were added since <paramref name="mark"/> was taken.</summary>
+    /// <summary>Discards the entries that were added since <paramref name="mark"/> was taken.</summary>
     public void RollBack(in Mark mark)
     {
         Count = mark.Count;
@@ -155,7 +161,7 @@ internal sealed class BatchBuilder(ArrayPool<byte> pool) : IDisposable
         MaxTimestamp = mark.MaxTimestamp;
     }
 
-    /// <summary>Forgets the entries. Keeps the buffer, unless it grew above <see cref="Limits.BatchBufferBytesKept"/>.</summary>
+    /// <summary>Discards all entries. Keeps the buffer for reuse, unless it exceeds <see cref="Limits.BatchBufferBytesKept"/>.</summary>
     public void Reset()
     {
         Count = 0;
@@ -215,8 +221,6 @@ internal sealed class BatchBuilder(ArrayPool<byte> pool) : IDisposable
         writer.VarInt(isPresent ? bytes.Length : NullLength);
         writer.Bytes(bytes);
     }
-
-    // Timestamp deltas wrap around here and in the reader, so extreme values round-trip.
 
     /// <summary>Reserves space for an entry and writes its length, attributes and deltas.</summary>
     private SpanWriter BeginEntry(long body, long timestampDelta)

@@ -12,13 +12,15 @@ internal enum BatchFault
     /// <summary>Not record batch version 2.</summary>
     BadMagic,
 
-    /// <summary>The length is less than a header's, above <see cref="Limits.BatchBytesMax"/>, or less than the bytes given.</summary>
+    /// <summary>
+    /// The declared length is smaller than a batch header, exceeds <see cref="Limits.BatchBytesMax"/>, or is smaller than the input.
+    /// </summary>
     BadLength,
 
     /// <summary>Kafka's checksum does not match.</summary>
     BadCrc,
 
-    /// <summary>There are more entries than offsets for them, or a number is out of bounds.</summary>
+    /// <summary>The header's entry count exceeds its offset range, or the count, an offset or the length is out of range.</summary>
     BadCount,
 
     /// <summary>The entries do not parse, or do not fill the batch exactly.</summary>
@@ -29,7 +31,8 @@ internal enum BatchFault
 }
 
 /// <summary>
-/// Validates record batches without throwing. The batch CRC excludes the first 21 bytes, which <see cref="RecordFrame"/> covers.
+/// Validates Kafka record batches without throwing. The batch CRC excludes the batch's first 21 bytes. The CRC in the enclosing
+/// <see cref="RecordFrame"/> covers those.
 /// </summary>
 internal static class BatchCheck
 {
@@ -59,7 +62,7 @@ internal static class BatchCheck
         };
     }
 
-    /// <summary><see cref="Verify"/>, and then parses every entry.</summary>
+    /// <summary>Like <see cref="Verify"/>, and also parses every entry.</summary>
     public static BatchFault VerifyEntries(ReadOnlySpan<byte> batch)
     {
         BatchFault fault = Verify(batch);

@@ -49,10 +49,10 @@ internal readonly record struct BatchHeader
     /// <summary>The last offset minus the base offset. Exceeds <see cref="Count"/> - 1 if there are offset gaps.</summary>
     public int LastOffsetDelta { get; init; }
 
-    /// <summary>Offsets from the first entry to the last, those without an entry included.</summary>
+    /// <summary>The number of offsets from the first entry to the last, including offset gaps.</summary>
     public int Span => LastOffsetDelta + 1;
 
-    /// <summary>True when some of its offsets have no entry.</summary>
+    /// <summary>True if the batch has offset gaps, as after compaction.</summary>
     public bool HasHoles => Span != Count;
 
     /// <summary>The base for timestamp deltas: the first entry's timestamp.</summary>
@@ -85,7 +85,7 @@ internal readonly record struct BatchHeader
     /// <summary>True if the batch's attributes specify a compression codec.</summary>
     public bool IsCompressed => (Attributes & CompressionMask) != 0;
 
-    /// <summary>The compression of the entries; 5 and 6 are unused.</summary>
+    /// <summary>The compression codec of the entries. The values 5 and 6 are unused.</summary>
     public CompressionCode Compression => (CompressionCode)(Attributes & CompressionMask);
 
     /// <summary>The attributes that the batch has when its entries are not compressed.</summary>
@@ -94,7 +94,9 @@ internal readonly record struct BatchHeader
     /// <summary>The attributes with the LogAppendTime bit set.</summary>
     public short AppendTimeAttributes => (short)(Attributes | LogAppendTimeBit);
 
-    /// <summary>True when every entry's time is <see cref="MaxTimestamp"/>, whatever its delta says.</summary>
+    /// <summary>
+    /// True if the timestamp type is LogAppendTime: every entry's timestamp is <see cref="MaxTimestamp"/>, and deltas are ignored.
+    /// </summary>
     public bool IsLogAppendTime => (Attributes & LogAppendTimeBit) != 0;
 
     public BatchKind Kind => (Attributes & (TransactionalBit | ControlBit)) switch

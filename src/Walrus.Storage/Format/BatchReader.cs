@@ -1,8 +1,8 @@
 namespace Walrus.Storage.Format;
 
 /// <summary>
-/// Enumerates a batch's entries without allocating or throwing. Check <see cref="IsMalformed"/> afterwards. Offset gaps are allowed except
-/// at the first and last offset. Does not verify the CRC.
+/// Enumerates a batch's entries without allocating or throwing. Check <see cref="IsMalformed"/> afterwards. The batch may have offset gaps,
+/// but its first and last offsets must have entries. Does not verify the CRC.
 /// </summary>
 internal ref struct BatchReader
 {
@@ -29,7 +29,7 @@ internal ref struct BatchReader
     /// <summary>True after a parse error. Earlier entries were valid.</summary>
     public bool IsMalformed { get; private set; }
 
-    /// <summary>Goes to the next entry; false at the end or at the first fault.</summary>
+    /// <summary>Advances to the next entry. Returns false at the end of the batch or at the first malformed entry.</summary>
     public bool MoveNext()
     {
         if (IsMalformed)

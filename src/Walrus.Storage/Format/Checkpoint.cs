@@ -12,8 +12,8 @@ internal sealed record Checkpoint(
     public StoreInstant? Clock { get; init; }
 
     /// <summary>
-    /// The items in the order in which recovery needs them: a topic before its partitions, a partition's bounds before its segments and
-    /// cursors.
+    /// Returns the checkpoint's items in the order that recovery needs: a topic precedes its partitions, and a partition's offset range
+    /// precedes its segments and cursors.
     /// </summary>
     public IReadOnlyList<CheckpointItem> Items() =>
     [
@@ -47,7 +47,7 @@ internal sealed record Checkpoint(
 
         foreach (CursorMovedBody cursor in partition.Cursors)
         {
-            // Include cursors at the log start, because they hold back retention.
+            // Include even cursors that are still at the log start offset, because they keep retention from deleting unread entries.
             yield return new CheckpointItem.Cursor(partition.Id, cursor);
         }
 
@@ -61,18 +61,18 @@ internal sealed record Checkpoint(
 /// <summary>A topic in the metadata checkpoint at the start of each journal file. Its partitions have consecutive store-wide IDs.</summary>
 internal sealed record CheckpointTopic(TopicName Name, RetentionPolicy Retention, IReadOnlyList<CheckpointPartition> Partitions);
 
-/// <summary>A partition in a checkpoint.</summary>
-/// <param name="Id">Its number in the store.</param>
-/// <param name="Offsets">Its start and end.</param>
+/// <summary>A partition in the metadata checkpoint at the start of each journal file.</summary>
+/// <param name="Id">The store-wide partition ID.</param>
+/// <param name="Offsets">The log start offset and log end offset.</param>
 internal sealed record CheckpointPartition(PartitionId Id, OffsetRange Offsets)
 {
-    /// <summary>The number of the oldest segment that is left.</summary>
+    /// <summary>The number of the oldest segment that has not been deleted.</summary>
     public SegmentNumber FirstSegment { get; init; } = SegmentNumber.First;
 
     /// <summary>The base offset of the oldest segment.</summary>
     public Offset FirstBase { get; init; } = Offsets.From;
 
-    /// <summary>Ends of the sealed segments, the oldest first.</summary>
+    /// <summary>The end offsets of the sealed segments, oldest first.</summary>
     public IEnumerable<Offset> SealedEnds { get; init; } = [];
 
     public IEnumerable<CursorMovedBody> Cursors { get; init; } = [];

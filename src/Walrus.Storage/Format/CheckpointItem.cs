@@ -104,8 +104,8 @@ internal abstract record CheckpointItem(CheckpointItem.Tag Kind)
     internal sealed record Topic(TopicCreatedBody Body) : OfStore<TopicCreatedBody>(Tag.Topic, Body);
 
     /// <summary>
-    /// A partition's offsets: u32 id, i64 start, i64 end, i32 oldest segment number, i64 that segment's base offset (which may be below the
-    /// start).
+    /// A checkpoint item for a partition: u32 partition ID, i64 log start offset, i64 log end offset, i32 number of the oldest segment, i64
+    /// base offset of that segment. The base offset may be below the log start offset.
     /// </summary>
     internal sealed record Partition(PartitionId Id, Offset Start, Offset End, SegmentNumber FirstSegment, Offset FirstBase)
         : CheckpointItem(Tag.Partition)
@@ -145,12 +145,12 @@ internal abstract record CheckpointItem(CheckpointItem.Tag Kind)
     /// <summary>The store's retention clock and the system clock when the metadata checkpoint was written.</summary>
     internal sealed record Clock(StoreInstant Body) : OfStore<StoreInstant>(Tag.Clock, Body);
 
-    /// <summary>When entries of a partition were stored, in the order of offsets.</summary>
+    /// <summary>A checkpoint item that stores when one offset range of a partition was appended. These items are in offset order.</summary>
     internal sealed record Stored(PartitionId Owner, AppendTimeRange Body) : OfPartition<AppendTimeRange>(Tag.Stored, Owner, Body)
     {
         public const int TotalBytes = TagBytes + sizeof(uint) + AppendTimeRange.FixedBytes;
     }
 
-    /// <summary>A non-default retention policy. Follows its topic item.</summary>
+    /// <summary>A checkpoint item for a topic's non-default retention policy. It follows the item that defines the topic.</summary>
     internal sealed record TopicConfigured(TopicConfiguredBody Body) : OfStore<TopicConfiguredBody>(Tag.TopicConfigured, Body);
 }

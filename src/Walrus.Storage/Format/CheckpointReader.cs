@@ -23,7 +23,7 @@ internal sealed class CheckpointReader
     public CheckpointState State { get; private set; }
 
     /// <summary>
-    /// The items of all parts so far, in order; to be used when <see cref="State"/> is <see cref="CheckpointState.Complete"/>.
+    /// The checkpoint items parsed so far, in order. Use them only once <see cref="State"/> is <see cref="CheckpointState.Complete"/>.
     /// </summary>
     public IReadOnlyList<CheckpointItem> Items => _items;
 

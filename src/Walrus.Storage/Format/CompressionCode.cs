@@ -1,8 +1,8 @@
 namespace Walrus.Storage.Format;
 
 /// <summary>
-/// The lowest three bits of a batch's attributes: how its entries are compressed. 0 to 4 are Kafka's
-/// (https://kafka.apache.org/documentation/#recordbatch); Kafka uses none above, and 7 is ours.
+/// The compression codec ID, stored in the lowest three bits of a batch's attributes. Kafka defines only 0 to 4
+/// (https://kafka.apache.org/documentation/#recordbatch). 7 is a Walrus extension.
 /// </summary>
 internal enum CompressionCode
 {
@@ -11,7 +11,9 @@ internal enum CompressionCode
     /// <summary>RFC 1952.</summary>
     Gzip = 1,
 
-    /// <summary>Snappy blocks in the framing of snappy-java, or one bare block. Read, never written.</summary>
+    /// <summary>
+    /// Snappy blocks in the framing of snappy-java, or one bare block. Walrus decompresses Snappy, but never compresses with it.
+    /// </summary>
     Snappy = 2,
 
     /// <summary>The LZ4 frame format.</summary>

@@ -1,7 +1,7 @@
 namespace Walrus.Storage.Format;
 
-/// <summary>A cursor was deleted: u8 length and ASCII of its name. The partition is in the record's frame.</summary>
-/// <param name="Name">Which of the partition's cursors.</param>
+/// <summary>A journal record for a deleted cursor: u8 name length, ASCII name. The record header identifies the partition.</summary>
+/// <param name="Name">The cursor's name.</param>
 internal readonly record struct CursorDeletedBody(CursorName Name) : IRecordBody<CursorDeletedBody>
 {
     public int Bytes => sizeof(byte) + Name.Value.Length;

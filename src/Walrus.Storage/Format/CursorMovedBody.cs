@@ -1,8 +1,10 @@
 namespace Walrus.Storage.Format;
 
-/// <summary>A cursor moved: u8 length and ASCII of its name, i64 position. The partition is in the record's frame.</summary>
-/// <param name="Name">Which of the partition's cursors.</param>
-/// <param name="Position">The next offset that it will read.</param>
+/// <summary>
+/// A journal record for a cursor's new position: u8 name length, ASCII name, i64 offset. The record header identifies the partition.
+/// </summary>
+/// <param name="Name">The cursor's name.</param>
+/// <param name="Position">The next offset that the cursor will read.</param>
 internal readonly record struct CursorMovedBody(CursorName Name, Offset Position) : IRecordBody<CursorMovedBody>
 {
     public int Bytes => sizeof(byte) + Name.Value.Length + sizeof(long);

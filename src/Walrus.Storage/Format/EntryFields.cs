@@ -3,8 +3,8 @@ using System.Text;
 namespace Walrus.Storage.Format;
 
 /// <summary>
-/// The fields of an entry that begin with their length: key, value, headers. Grammar (https://kafka.apache.org/documentation/#record):
-/// <c>field = varint length (-1: null), bytes; header = field (never null, UTF-8), field</c>.
+/// Parses an entry's length-prefixed fields: key, value and headers (https://kafka.apache.org/documentation/#record). A field is a varint
+/// length (-1 for null) followed by the bytes. A header is two fields: a non-null UTF-8 name and a value.
 /// </summary>
 internal static class EntryFields
 {
@@ -31,7 +31,7 @@ internal static class EntryFields
         return true;
     }
 
-    /// <summary>Whether <paramref name="bytes"/> are exactly <paramref name="count"/> headers.</summary>
+    /// <summary>True if <paramref name="bytes"/> holds exactly <paramref name="count"/> well-formed entry headers.</summary>
     public static bool AreHeaders(ReadOnlySpan<byte> bytes, int count)
     {
         for (int i = 0; i < count; i++)
@@ -45,7 +45,7 @@ internal static class EntryFields
         return bytes.IsEmpty;
     }
 
-    /// <summary>A copy of a field that may be null.</summary>
+    /// <summary>Returns a copy of the field's bytes, or null if the field is null.</summary>
     public static ReadOnlyMemory<byte>? ToOptional(bool isPresent, ReadOnlySpan<byte> bytes) =>
         isPresent ? bytes.ToArray() : default(ReadOnlyMemory<byte>?);
 

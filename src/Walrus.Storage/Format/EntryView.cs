@@ -3,8 +3,8 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage;
 
 /// <summary>
-/// A view of one entry in a read buffer, valid only as long as that buffer. For a read result, that is until the result is disposed. The
-/// entry's layout is already validated, so no member throws.
+/// A view of one entry in a read buffer, valid only as long as that buffer. A view from a <see cref="ReadResult"/> is valid until the
+/// result is disposed. The entry's layout is already validated, so no member throws.
 /// </summary>
 public readonly ref struct EntryView
 {
@@ -37,7 +37,7 @@ public readonly ref struct EntryView
     /// <summary>The timestamp set by the producer or the engine.</summary>
     public EntryTimestamp Timestamp { get; }
 
-    /// <summary>False when it has no key, which is different from an empty one.</summary>
+    /// <summary>False if the key is null, which is different from an empty key.</summary>
     public bool HasKey { get; }
 
     /// <summary>The key's bytes; empty when there is none.</summary>
@@ -49,16 +49,19 @@ public readonly ref struct EntryView
     /// <summary>True if the value is null, which is different from an empty one.</summary>
     public bool IsTombstone { get; internal init; }
 
-    /// <summary>How many headers <see cref="ToEntry()"/> will copy.</summary>
+    /// <summary>The number of headers. Call <see cref="ToEntry()"/> to read them.</summary>
     public int HeaderCount { get; }
 
-    /// <summary>A copy that owns its memory, headers included.</summary>
+    /// <summary>Copies the entry, including its headers, into an <see cref="Entry"/> that owns its memory.</summary>
     public Entry ToEntry() => With(Value.ToArray());
 
     /// <summary>Copies the entry, allocating its value from <paramref name="values"/>.</summary>
     internal Entry ToEntry(ref ValueBlocks values) => With(values.Copy(Value));
 
-    /// <summary>Copies the key and headers. The value is a slice of the source buffer <paramref name="lender"/>.</summary>
+    /// <summary>
+    /// Creates an <see cref="Entry"/> with copies of the key and headers. The value is not copied: it is a slice of the read buffer
+    /// <paramref name="lender"/>.
+    /// </summary>
     internal Entry ToEntry(ReadOnlyMemory<byte> lender) =>
         With(lender.Span.Overlaps(Value, out int at) ? lender.Slice(at, Value.Length) : default);
 

@@ -16,10 +16,10 @@ public readonly ref struct EntryViews
         _until = until;
     }
 
-    /// <summary>For <c>foreach</c>.</summary>
+    /// <summary>Returns an enumerator over the entries.</summary>
     public Enumerator GetEnumerator() => new(_records, _from, _until);
 
-    /// <summary>Walks the entries of all batches.</summary>
+    /// <summary>Enumerates the entries of all batches in the read result.</summary>
     public ref struct Enumerator
     {
         private readonly Offset _from;
@@ -37,7 +37,7 @@ public readonly ref struct EntryViews
         /// <summary>The current entry.</summary>
         public readonly EntryView Current => _batch.Current;
 
-        /// <summary>Goes to the next entry; false at the end.</summary>
+        /// <summary>Advances to the next entry. Returns false if there are no more entries.</summary>
         public bool MoveNext()
         {
             while (true)

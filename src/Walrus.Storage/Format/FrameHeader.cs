@@ -61,16 +61,16 @@ internal enum FrameCheck
     /// </summary>
     Good,
 
-    /// <summary>Zeroes where a record would begin: nothing was written here.</summary>
+    /// <summary>The bytes where a record would begin are zero, so no record was written there.</summary>
     Empty,
 
-    /// <summary>The bytes given end before the record does.</summary>
+    /// <summary>The input ends before the record does.</summary>
     Truncated,
 
     /// <summary>The record's length is below the minimum for its type, or above the caller's limit.</summary>
     BadLength,
 
-    /// <summary>A kind that this version does not know.</summary>
+    /// <summary>The record type is unknown to this release.</summary>
     BadKind,
 
     /// <summary>
@@ -81,19 +81,19 @@ internal enum FrameCheck
     /// <summary>The frame checksum does not match.</summary>
     BadCrc,
 
-    /// <summary>A bit that must be zero is not.</summary>
+    /// <summary>A reserved bit in the record header is not zero.</summary>
     BadReserved,
 }
 
 /// <summary>
-/// A validated frame header. <paramref name="Length"/> includes the header but not padding. <paramref name="FlushedTo"/> is the durable end
-/// of the journal when the record was written.
+/// The validated header (frame) of a journal record. <paramref name="Length"/> includes the header but not padding.
+/// <paramref name="FlushedTo"/> is the position up to which the journal had been flushed when the record was written.
 /// </summary>
 internal readonly record struct FrameHeader(
     int Length, RecordKind Kind, PartitionId Partition, Generation Generation, JournalPosition FlushedTo)
 {
     public int BodyBytes => Length - RecordFrame.Bytes;
 
-    /// <summary>Bytes from this record's start to the next one's.</summary>
+    /// <summary>The record's size including padding, which is the distance to the next record.</summary>
     public int PaddedBytes => RecordFrame.PaddedBytes(Length);
 }

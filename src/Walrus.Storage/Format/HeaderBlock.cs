@@ -4,19 +4,19 @@ namespace Walrus.Storage.Format;
 
 internal enum HeaderCheck
 {
-    /// <summary>A header of this version whose checksum is right.</summary>
+    /// <summary>The header has a supported version and a valid checksum.</summary>
     Good,
 
     /// <summary>All zeros: the file is allocated but unused.</summary>
     Blank,
 
-    /// <summary>Fewer bytes than a header block.</summary>
+    /// <summary>The input is shorter than a file header.</summary>
     Truncated,
 
     /// <summary>The magic bytes do not match.</summary>
     BadMagic,
 
-    /// <summary>An intact header of a format version that this program does not know.</summary>
+    /// <summary>The header is intact, but this release does not support its format version.</summary>
     BadVersion,
 
     /// <summary>The checksum does not match.</summary>

@@ -22,7 +22,10 @@ internal readonly record struct JournalFileHeader(
 
     private static ReadOnlySpan<byte> Magic => "WALRUSJ1"u8;
 
-    /// <summary>The store's format level, stored as version = level + 1. Builds reject versions that they do not support.</summary>
+    /// <summary>
+    /// The store's format level (on-disk format version). The header's version field holds the level plus 1. A release rejects versions
+    /// that it does not support.
+    /// </summary>
     public FormatLevel Level { get; init; }
 
     /// <summary>Parses the header without throwing. The caller must check the store id and file size.</summary>

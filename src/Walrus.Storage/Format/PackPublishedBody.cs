@@ -1,8 +1,8 @@
 namespace Walrus.Storage.Format;
 
 /// <summary>
-/// A journal record that says that a journal file is now archived in a durable pack (an immutable data file): u64 pack id, u64 journal
-/// generation, i64 file size, u32 footer CRC. The size and CRC identify the exact pack file.
+/// A journal record that marks a journal file as archived in a durable pack (an immutable data file): u64 pack id, u64 journal generation,
+/// i64 file size, u32 footer CRC. The size and CRC identify the exact pack file.
 /// </summary>
 internal readonly record struct PackPublishedBody(PackId Pack, Generation Generation, long FileBytes, uint FooterCrc)
     : IRecordBody<PackPublishedBody>

@@ -1,7 +1,8 @@
 namespace Walrus.Storage.Format;
 
 /// <summary>
-/// Records a pack merge or deletion: i32 count, u64 ids, u8 has-replacement flag, then an optional <see cref="PackPublishedBody"/>.
+/// A journal record for a merge or deletion of packs (immutable data files): i32 count, the u64 ID of each removed pack, and a u8 flag. If
+/// the flag is set, a <see cref="PackPublishedBody"/> for the merged pack follows.
 /// </summary>
 internal readonly struct PacksReplacedBody : IRecordBody<PacksReplacedBody>
 {

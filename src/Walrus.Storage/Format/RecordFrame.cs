@@ -76,7 +76,8 @@ internal static class RecordFrame
     }
 
     /// <summary>
-    /// Like <see cref="TryRead"/>, but needs only the bytes that the frame CRC covers. Gives a batch's length before it is read.
+    /// Like <see cref="TryRead"/>, but needs only the bytes that the record header's CRC covers. A caller can thus get a batch's validated
+    /// length before it reads the whole batch.
     /// </summary>
     public static FrameCheck TryPeek(
         ReadOnlySpan<byte> from, Generation expected, ChecksumSeed salt, int recordBytesMax, out FrameHeader header)
@@ -99,7 +100,8 @@ internal static class RecordFrame
             return FrameCheck.BadKind;
         }
 
-        // No control record is longer: without this bound, forged frames in entries could make a search compute checksums for hours.
+        // No record other than a batch is longer than a checkpoint part. Without this limit, fake record headers inside client data could
+        // make the search for the next valid record compute checksums for hours.
         int kindMax = kind == RecordKind.Batch ? RecordBytesMax : Bytes + Limits.CheckpointPartBytesMax;
         if (length < (uint)LengthMin(kind) || length > (uint)Math.Clamp(recordBytesMax, 0, kindMax))
         {
@@ -136,10 +138,10 @@ internal static class RecordFrame
     /// <summary>Reads the length of an already validated record.</summary>
     public static int LengthOf(ReadOnlySpan<byte> record) => BinaryPrimitives.ReadInt32LittleEndian(record);
 
-    /// <summary>Writes only the length field, for in-memory records.</summary>
+    /// <summary>Writes only the length field of a record header. For records that stay in memory and need no other header fields.</summary>
     public static void WriteLength(Span<byte> record, int length) => BinaryPrimitives.WriteInt32LittleEndian(record, length);
 
-    /// <summary>Returns the length of the record prefix that the CRC protects, including the CRC field.</summary>
+    /// <summary>Returns how many leading bytes of the record are needed to verify its header CRC, including the CRC field itself.</summary>
     public static int CoveredBytesOf(ReadOnlySpan<byte> record) => Bytes + CoveredBytes(LengthOf(record) - Bytes, (RecordKind)record[4]);
 
     /// <summary>Reads the partition id without validation.</summary>

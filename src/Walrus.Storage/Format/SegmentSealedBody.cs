@@ -1,6 +1,8 @@
 namespace Walrus.Storage.Format;
 
-/// <summary>A segment seal: i32 segment number, i64 end offset (exclusive). The frame header identifies the partition.</summary>
+/// <summary>
+/// A journal record for a sealed segment: i32 segment number, i64 end offset (exclusive). The record header identifies the partition.
+/// </summary>
 internal readonly record struct SegmentSealedBody(SegmentNumber Number, Offset End) : IRecordBody<SegmentSealedBody>
 {
     public int Bytes => sizeof(int) + sizeof(long);

@@ -1,7 +1,8 @@
 namespace Walrus.Storage.Format;
 
 /// <summary>
-/// The random per-store seed of frame checksums. Prevents another store's record, or a client payload, from passing as a valid record.
+/// The random per-store seed (salt) of record header checksums. It keeps a record from another store, or bytes in a client's payload, from
+/// being accepted as a valid record.
 /// </summary>
 internal readonly record struct ChecksumSeed(uint Value)
 {

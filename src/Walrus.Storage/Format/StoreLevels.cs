@@ -1,6 +1,6 @@
 namespace Walrus.Storage.Format;
 
-/// <summary>The minimum format level of each storage feature (docs/internals/formats/journal.md).</summary>
+/// <summary>The minimum format level (on-disk format version) of each storage feature (docs/internals/formats/journal.md).</summary>
 internal static class StoreLevels
 {
     /// <summary>The format level that allows offset gaps within and between batches.</summary>

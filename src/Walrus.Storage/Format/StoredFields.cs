@@ -44,7 +44,7 @@ internal static class StoredFields
 
     public static void VarInt(this ref SpanWriter writer, long value) => writer.Advance(Format.VarInt.Write(writer.Rest, value));
 
-    /// <summary>One byte of length, then ASCII.</summary>
+    /// <summary>Writes an ASCII string with a one-byte length prefix.</summary>
     public static void Name(this ref SpanWriter writer, string value)
     {
         writer.Byte(checked((byte)value.Length));

@@ -1,7 +1,8 @@
 namespace Walrus.Storage.Format;
 
 /// <summary>
-/// A retention change: u32 first partition id, i64 maximum age in ms, i64 maximum bytes, u8 delete-consumed flag. Zero means unlimited.
+/// A journal record for a topic's new retention policy: u32 ID of the topic's first partition, i64 maximum age in ms, i64 maximum bytes, u8
+/// flag to delete consumed entries. A maximum of zero means unlimited.
 /// </summary>
 internal readonly record struct TopicConfiguredBody(PartitionId FirstPartition, RetentionPolicy Retention)
     : IRecordBody<TopicConfiguredBody>

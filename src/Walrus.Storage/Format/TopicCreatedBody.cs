@@ -1,15 +1,15 @@
 namespace Walrus.Storage.Format;
 
 /// <summary>
-/// A topic creation: u8 length and ASCII name, u32 first partition id, i32 partition count, i64 start offset. Partition ids are
-/// consecutive. In a checkpoint, the start is 0 and partition items carry the offsets.
+/// A journal record for a new topic: u8 name length, ASCII name, u32 first partition ID, i32 partition count, i64 start offset. Partition
+/// IDs are consecutive. In a metadata checkpoint, the start offset is 0, because separate items store each partition's offsets.
 /// </summary>
 internal readonly record struct TopicCreatedBody(TopicName Name, PartitionId FirstPartition, int Partitions, Offset Start = default)
     : IRecordBody<TopicCreatedBody>
 {
     public int Bytes => sizeof(byte) + Name.Value.Length + sizeof(uint) + sizeof(int) + sizeof(long);
 
-    /// <summary>The id of the topic's partition <paramref name="number"/>, from 0.</summary>
+    /// <summary>Returns the store-wide ID of the topic's partition with the zero-based <paramref name="number"/>.</summary>
     public PartitionId IdOf(int number) => new(FirstPartition.Value + (uint)number);
 
     /// <inheritdoc/>

@@ -1,6 +1,9 @@
 namespace Walrus.Storage.Format;
 
-/// <summary>A durable value update: u8 length and ASCII name, i32 length and value bytes. An empty value deletes the name.</summary>
+/// <summary>
+/// A journal record that sets one of the store's key-value pairs: u8 name length, ASCII name, i32 value length, value bytes. An empty value
+/// deletes the pair.
+/// </summary>
 internal readonly record struct ValueSetBody(ValueName Name, ReadOnlyMemory<byte> Value) : IRecordBody<ValueSetBody>
 {
     public int Bytes => sizeof(byte) + Name.Value.Length + sizeof(int) + Value.Length;

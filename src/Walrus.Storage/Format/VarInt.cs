@@ -19,7 +19,7 @@ internal static class VarInt
     private const int BitsPerByte = 7;
     private const byte More = 0x80;
 
-    /// <summary>Bytes that <see cref="Write"/> takes for <paramref name="value"/>.</summary>
+    /// <summary>Returns the encoded size of <paramref name="value"/> in bytes.</summary>
     public static int Length(long value) => (BitOperations.Log2(ZigZag(value) | 1) / BitsPerByte) + 1;
 
     /// <summary>Writes the shortest encoding to the start of <paramref name="into"/> and returns its length.</summary>

@@ -15,7 +15,7 @@ public sealed record BatchInspection
     /// <summary>The file.</summary>
     public required string Path { get; init; }
 
-    /// <summary>The byte position of the batch's frame header.</summary>
+    /// <summary>The byte position in the file of the 32-byte storage header that precedes the batch.</summary>
     public required long Position { get; init; }
 
     /// <summary>The size of the Kafka record batch, without the 32-byte storage header that precedes it.</summary>

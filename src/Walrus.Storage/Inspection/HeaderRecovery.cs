@@ -4,20 +4,23 @@ using Walrus.Storage.Recovery;
 
 namespace Walrus.Storage.Inspection;
 
-/// <summary>Reconstructs a file's generation and checksum seed from its records when its header is corrupt.</summary>
+/// <summary>
+/// Reconstructs two fields of a corrupt file header from the file's records: the generation (journal file sequence number) and the checksum
+/// seed.
+/// </summary>
 internal static class HeaderRecovery
 {
     private const int CrcAt = 12;
 
-    /// <summary>The polynomial of CRC-32C, lowest power first.</summary>
+    /// <summary>The CRC-32C polynomial in reflected (bit-reversed) form.</summary>
     private const uint Polynomial = 0x82F63B78;
 
-    /// <summary>The maximum number of candidate frames to examine.</summary>
+    /// <summary>The maximum number of possible record headers to examine when searching for the checksum seed.</summary>
     private const int CandidatesMax = 4_096;
 
     /// <summary>
-    /// Infers the generation (sequence number) of a file whose header is corrupt. Returns the highest one in any valid record, because
-    /// recycled files also contain stale records, or null if no record is valid.
+    /// Infers the generation (sequence number) of a file whose header is corrupt. Returns the highest generation in any valid record,
+    /// because a recycled file also contains stale records from lower generations. Returns null if no record is valid.
     /// </summary>
     public static Generation? FindGeneration(ByteWindow window, FileChecksumSeed salt)
     {
@@ -37,7 +40,8 @@ internal static class HeaderRecovery
     }
 
     /// <summary>
-    /// Recovers the checksum seed by inverting record CRCs until two agree. A given pair matches by chance with probability 2^-32.
+    /// Recovers the checksum seed by running each record's CRC backwards, until two records yield the same seed. A given pair matches by
+    /// chance with probability 2^-32. Returns null if no two records agree.
     /// </summary>
     public static ChecksumSeed? FindSalt(ByteWindow window, bool isJournal)
     {
@@ -62,7 +66,7 @@ internal static class HeaderRecovery
             }
 
             var start = new ChecksumSeed(Solve(bytes[..covered]));
-            ChecksumSeed salt = isJournal ? start.At((int)position) : start; // XOR with the position is its own inverse.
+            ChecksumSeed salt = isJournal ? start.At((int)position) : start; // Journal seeds are XORed with the position, so undo that.
             if (!given.Add(salt))
             {
                 return salt;
@@ -76,7 +80,7 @@ internal static class HeaderRecovery
     {
         generation = bytes.Length >= RecordFrame.Bytes ? RecordFrame.GenerationOf(bytes) : default;
 
-        // The seed is unknown, so accept frames that fail only the CRC check.
+        // The checksum seed is unknown, so accept record headers that fail only the CRC check.
         return generation.Value is > 0 and <= uint.MaxValue
             && RecordFrame.TryPeek(bytes, generation, default, RecordFrame.RecordBytesMax, out _)
                 is FrameCheck.Good or FrameCheck.BadCrc or FrameCheck.Truncated;

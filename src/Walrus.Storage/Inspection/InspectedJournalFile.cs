@@ -29,7 +29,7 @@ internal sealed class InspectedJournalFile(string path, long length, HeaderCheck
     /// <summary>The end of the file's valid data. Later bytes are stale.</summary>
     public long RecordsEnd { get; set; } = length;
 
-    /// <summary>True when a later header says that the journal ended in this file at <see cref="RecordsEnd"/>.</summary>
+    /// <summary>True if a later journal file's header confirms that this file's records end at <see cref="RecordsEnd"/>.</summary>
     public bool IsEndKnown { get; set; }
 
     public JournalScanResult? Walk { get; set; }

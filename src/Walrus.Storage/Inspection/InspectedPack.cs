@@ -3,7 +3,7 @@ using Walrus.Storage.Packs;
 
 namespace Walrus.Storage.Inspection;
 
-/// <summary>The scan state of a pack, whose file may be missing.</summary>
+/// <summary>The scan state of a pack (an immutable data file). The file itself may be missing.</summary>
 internal sealed class InspectedPack(string path, PackId id)
 {
     public string Path { get; } = path;
@@ -35,6 +35,6 @@ internal sealed class InspectedPack(string path, PackId id)
 
     public long ValidEntries { get; set; }
 
-    /// <summary>True when every batch was read.</summary>
+    /// <summary>True if the inspection read every batch in the file.</summary>
     public bool IsScanned { get; set; }
 }

@@ -26,7 +26,9 @@ internal sealed class InspectionBuilder(StoreScanner survey, TopicName? only)
             .OrderBy(pair => pair.Key.Value, StringComparer.Ordinal)
             .Select(pair => new ValueInspection(pair.Key, pair.Value))];
 
-    /// <summary>Reports lost entries and entries of unknown topics. Ignores the topic filter.</summary>
+    /// <summary>
+    /// Reports missing offset ranges, and entries whose topic is unknown. Covers all topics, even if the caller selected one.
+    /// </summary>
     public IEnumerable<StoreDamage> MissingEntries(string root)
     {
         IEnumerable<StoreDamage> missing =

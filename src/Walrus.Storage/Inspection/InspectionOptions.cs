@@ -12,6 +12,6 @@ public sealed record InspectionOptions
     /// </summary>
     public bool Verify { get; init; }
 
-    /// <summary>Shows this topic only; the checks still cover all. Null for all.</summary>
+    /// <summary>The only topic to list in the result, or null to list all topics. The integrity checks always cover all topics.</summary>
     public TopicName? Topic { get; init; }
 }

@@ -17,7 +17,7 @@ internal static class JournalFileClassifier
         HashSet<Generation> taken = [];
         List<InspectedJournalFile> walked = [];
 
-        // If two files have the same generation, prefer the one with a valid header.
+        // If two files have the same generation (sequence number), prefer the one with a valid header.
         foreach (InspectedJournalFile file in files.OrderBy(file => file.Check == HeaderCheck.Good ? 0 : 1))
         {
             file.State = StateOf(file, store, oldest, headed);

@@ -18,13 +18,16 @@ public sealed record JournalFileInspection
     /// <summary>The header validation result: <c>Good</c> or the error.</summary>
     public required string Header { get; init; }
 
-    /// <summary>The generation number, which increases at every journal roll.</summary>
+    /// <summary>The file's generation: a sequence number that increases each time the journal switches files. Null if unknown.</summary>
     public ulong? Generation { get; init; }
 
     /// <summary>The generation (sequence number) of the oldest journal file that was not yet archived when this file was started.</summary>
     public ulong? OldestLive { get; init; }
 
-    /// <summary>The end of the preceding journal file as <c>generation:byte</c>, or null.</summary>
+    /// <summary>
+    /// The position at which the preceding journal file's records end, as <c>generation:byte</c>. Null if there is no preceding file or
+    /// this file's header is invalid.
+    /// </summary>
     public string? Previous { get; init; }
 
     /// <summary>When the journal started writing to this file. A recycled file shows its latest use.</summary>
@@ -51,7 +54,9 @@ public sealed record JournalFileInspection
     /// <summary>Why the file was classified as torn or corrupt. Null for a clean file.</summary>
     public string? Evidence { get; init; }
 
-    /// <summary>The bytes from the first invalid record to the end of the last valid record after it, or 0 if none follows.</summary>
+    /// <summary>
+    /// The distance in bytes from the first invalid record to the end of the last valid record. 0 if no valid record follows.
+    /// </summary>
     public long BytesBehind { get; init; }
 }
 
@@ -64,19 +69,19 @@ public enum JournalFileState
     /// <summary>Archived and available for reuse.</summary>
     Free,
 
-    /// <summary>Its header is blank: never used, or prepared for the next use.</summary>
+    /// <summary>The file's header is all zeros. The file was never used, or is prepared for its next use.</summary>
     Blank,
 
-    /// <summary>The file was dropped from the journal. Its records were never acknowledged as durable.</summary>
+    /// <summary>Recovery dropped the file from the journal. Its records were never acknowledged as durable.</summary>
     CutOff,
 
     /// <summary>The header is corrupt, but the records belong to the active journal.</summary>
     HeaderLost,
 
-    /// <summary>The header is invalid and no active records were found.</summary>
+    /// <summary>The file's header is invalid, and the file holds no records of the active journal.</summary>
     Unreadable,
 
-    /// <summary>It belongs to another store.</summary>
+    /// <summary>The file belongs to another store.</summary>
     Foreign,
 
     /// <summary>Another journal file has the same generation (sequence number).</summary>

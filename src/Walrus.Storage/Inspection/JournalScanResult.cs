@@ -38,6 +38,8 @@ internal sealed class JournalScanResult
     /// <summary>Why the file was classified as torn or corrupt. Null for a clean file.</summary>
     public string? Evidence { get; set; }
 
-    /// <summary>Invalid ranges, reported as corruption if they are known to have been flushed.</summary>
+    /// <summary>
+    /// The invalid byte ranges that the scan found. They are reported as corruption only if they are known to have been flushed.
+    /// </summary>
     public List<FoundCorruption> Suspicions { get; } = [];
 }

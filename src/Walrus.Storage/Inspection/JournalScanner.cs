@@ -61,7 +61,8 @@ internal sealed class JournalScanner(
                 continue;
             }
 
-            // An early end is suspicious unless the next file's header confirms it or that header is lost.
+            // The end of the records is suspicious, except in three cases. A later file's header confirms the end. Or the newest file is
+            // full of records. Or the next file's header is lost, and this file ends early without a partly written record.
             bool isWhole = step == ScanStep.End
                 && (scan.Position >= window.End ? file.IsEndKnown || isLast : !file.IsEndKnown && !isLast && !scan.WasBegun);
             if (!isFailed)
@@ -141,7 +142,8 @@ internal sealed class JournalScanner(
     }
 
     /// <summary>
-    /// Advances the log end past a corrupt batch's base offset, so that the loss of a partition's last batch is reported.
+    /// Advances the partition's log end offset past a corrupt batch's base offset. Otherwise the loss of the partition's last batch would
+    /// leave no offset gap and go unreported.
     /// </summary>
     private void Reach(InspectedJournalFile file, RecordScan scan)
     {
@@ -152,7 +154,10 @@ internal sealed class JournalScanner(
         }
     }
 
-    /// <summary>Replays the records before <paramref name="end"/>. Returns false once any record has been skipped.</summary>
+    /// <summary>
+    /// Replays the file's records up to byte <paramref name="end"/>. Returns false if a corrupt record was skipped in this file, or in an
+    /// earlier file (<paramref name="isWhole"/> is false).
+    /// </summary>
     private bool Fold(InspectedJournalFile file, long end, bool isWhole)
     {
         using IFile opened = files.Open(file.Path, FileOpening.ExistingReadOnly);
@@ -173,7 +178,7 @@ internal sealed class JournalScanner(
                 ? fold.AddBatch(file, scan.Position, scan.Frame, batch)
                 : fold.Apply(scan.Frame, scan.Body);
 
-            // Do not report inconsistencies that follow from an earlier gap.
+            // After a corrupt record was skipped, later records may be inconsistent only as a consequence, so do not report them.
             if (contradiction is not null && isWhole)
             {
                 damages.Add(new FoundCorruption(file.Path, scan.Position, contradiction, scan.Frame.Partition));

@@ -1,22 +1,22 @@
 namespace Walrus.Storage;
 
-/// <summary>The status of a pack file.</summary>
+/// <summary>The status of a pack (an immutable data file).</summary>
 public enum PackState
 {
     /// <summary>The journal references the pack.</summary>
     Published,
 
-    /// <summary>No readable record references the pack. The next successful open deletes it.</summary>
+    /// <summary>No readable journal record references the pack. The engine deletes it the next time the store opens successfully.</summary>
     Unpublished,
 
     /// <summary>The journal references the pack, but the file is missing.</summary>
     Missing,
 
-    /// <summary>It belongs to another store.</summary>
+    /// <summary>The pack belongs to another store.</summary>
     Foreign,
 }
 
-/// <summary>The inspection result for a pack file.</summary>
+/// <summary>The inspection result for a pack (an immutable data file).</summary>
 public sealed record PackInspection
 {
     /// <summary>The file.</summary>
@@ -25,7 +25,7 @@ public sealed record PackInspection
     /// <summary>The pack's number.</summary>
     public required ulong Pack { get; init; }
 
-    /// <summary>The file's length; null when there is none.</summary>
+    /// <summary>The file size in bytes, or null if the file is missing.</summary>
     public long? Bytes { get; init; }
 
     /// <summary>The file size recorded in the journal.</summary>
@@ -55,7 +55,10 @@ public sealed record PackInspection
     /// <summary>The entry count according to the footer.</summary>
     public long Entries { get; init; }
 
-    /// <summary>The partition ranges in the footer, filtered by topic. Empty if the footer is corrupt.</summary>
+    /// <summary>
+    /// The offset range of each partition in this file, as listed in its footer. Limited to the selected topic, if any. Empty if the footer
+    /// is corrupt.
+    /// </summary>
     public IReadOnlyList<PackRunInspection> Runs { get; init; } = [];
 }
 
@@ -89,7 +92,9 @@ public sealed record PackRunInspection
     /// <summary>The entry count.</summary>
     public required long Entries { get; init; }
 
-    /// <summary>The minimum timestamp. For batches that were already compressed, only the first entry is considered.</summary>
+    /// <summary>
+    /// The minimum timestamp. It is approximate, because only the first entry counts for batches that arrived already compressed.
+    /// </summary>
     public required EntryTimestamp MinTimestamp { get; init; }
 
     /// <summary>The latest time among the entries.</summary>

@@ -114,7 +114,7 @@ internal sealed class PackScanner(
         {
             if (FirstNeeded(run) is not { } needed)
             {
-                continue; // Trimmed or deleted. The blocks may already be deallocated.
+                continue; // The entries are deleted, and their disk blocks may already be deallocated.
             }
 
             Offset? first = needed;
@@ -156,7 +156,10 @@ internal sealed class PackScanner(
             () => reader.RangesOf(run).Select(range => (range.Position, range.Position + range.Bytes)).ToList(),
             [(run.Position, run.End)]);
 
-    /// <summary>Returns the first offset of a partition's data in this pack file that has not been trimmed, or null.</summary>
+    /// <summary>
+    /// Returns the partition's first offset in this pack file that is not below the log start offset. Returns null if all of the
+    /// partition's entries in the file are deleted.
+    /// </summary>
     private Offset? FirstNeeded(in PackRun run)
     {
         if (fold.IsOrphan(run.Partition))
@@ -169,7 +172,10 @@ internal sealed class PackScanner(
             : null;
     }
 
-    /// <summary>Collects valid batches. Returns the next expected offset, or null after corruption.</summary>
+    /// <summary>
+    /// Scans a byte range and adds its valid batches to their partitions. Returns the offset at which the next batch should start, or null
+    /// if corruption makes that offset unknown.
+    /// </summary>
     private Offset? ScanRange(string path, RecordScan scan, long? end, Offset? first)
     {
         PartitionId partition = PartitionId.None;
@@ -177,7 +183,7 @@ internal sealed class PackScanner(
         {
             if (step == ScanStep.Record)
             {
-                // Without a footer, one scan covers the batches of several partitions.
+                // Without a footer, one scan covers several partitions, so reset the expected offset when the partition changes.
                 first = scan.Frame.Partition == partition || end is not null ? first : null;
                 partition = scan.Frame.Partition;
                 first = TakeRecord(path, scan, first);
@@ -197,14 +203,16 @@ internal sealed class PackScanner(
         return first;
     }
 
-    /// <summary>Collects a batch and returns its end offset. Returns null for an unexpected record.</summary>
+    /// <summary>
+    /// Adds the current batch to its partition and returns the batch's end offset. Returns null if the record is not a batch but should be.
+    /// </summary>
     private Offset? TakeRecord(string path, RecordScan scan, Offset? from)
     {
         FrameHeader frame = scan.Frame;
         bool isKept = path != pack.Path;
         if (isKept && frame.Kind != RecordKind.Batch)
         {
-            return from; // A journal file has other records, too.
+            return from; // A journal file also holds metadata records. Skip them.
         }
 
         if (frame.Kind != RecordKind.Batch || !BatchHeader.TryRead(scan.Body, out BatchHeader batch))
@@ -241,7 +249,8 @@ internal sealed class PackScanner(
     }
 
     /// <summary>
-    /// Queries a partition's index in this pack file. If the index is corrupt, records that and returns <paramref name="otherwise"/>.
+    /// Queries a partition's index in this pack file. If the index is corrupt, records the corruption and returns
+    /// <paramref name="otherwise"/>.
     /// </summary>
     private T QueryIndex<T>(PackRun run, Func<T> ask, T otherwise)
     {

@@ -27,10 +27,10 @@ public sealed record PartitionInspection
     /// <summary>Offset ranges that were not found in any file.</summary>
     public required IReadOnlyList<OffsetRange> Missing { get; init; }
 
-    /// <summary>The segments, the open one last.</summary>
+    /// <summary>The segments, oldest first. The last segment is open.</summary>
     public required IReadOnlyList<SegmentSpan> Segments { get; init; }
 
-    /// <summary>The cursors that ever moved, by name.</summary>
+    /// <summary>The cursors that have a stored position, ordered by name.</summary>
     public required IReadOnlyList<CursorInspection> Cursors { get; init; }
 }
 

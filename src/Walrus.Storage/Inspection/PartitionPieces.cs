@@ -2,7 +2,9 @@ using Walrus.Storage.Format;
 
 namespace Walrus.Storage.Inspection;
 
-/// <summary>Collects a partition's fragments from all files and resolves overlaps. Not thread-safe.</summary>
+/// <summary>
+/// Collects one partition's fragments (consecutive batches in one file) from all files, and resolves overlapping offsets. Not thread-safe.
+/// </summary>
 internal sealed class PartitionPieces(PartitionId id)
 {
     private readonly List<Piece> _pieces = [];
@@ -10,8 +12,8 @@ internal sealed class PartitionPieces(PartitionId id)
     public PartitionId Id { get; } = id;
 
     /// <summary>
-    /// Adds the part of a batch below <paramref name="limit"/>. Returns false if it is out of order. <paramref name="from"/> marks a
-    /// preceding offset gap as intentional.
+    /// Adds a batch, ignoring its entries at or after offset <paramref name="limit"/>. Returns false if the batch is out of order within
+    /// its file. If <paramref name="from"/> is set, the offsets from there up to the batch are an intentional gap, not lost entries.
     /// </summary>
     public bool Add(
         string path,
@@ -112,7 +114,7 @@ internal sealed class PartitionPieces(PartitionId id)
 
             Piece best = open.Aggregate(static (better, piece) => IsBetter(piece, better) ? piece : better);
 
-            // Stop where a higher-priority fragment starts.
+            // End this range where a preferred file's data for the same partition starts.
             Offset to = byFirst.Skip(upcoming).TakeWhile(
                 later => later.First < best.Next).FirstOrDefault(later => IsBetter(later, best))?.First ?? best.Next;
             takes.Add(new Take(best, at, to));
@@ -121,8 +123,9 @@ internal sealed class PartitionPieces(PartitionId id)
     }
 
     /// <summary>
-    /// Decides which of two files to read overlapping offsets from. Prefers data from newer journal files, then pack files over journal
-    /// files. Pack files that the journal does not reference always rank last.
+    /// True if overlapping offsets should be read from <paramref name="left"/> rather than <paramref name="right"/>. Data that came from a
+    /// newer journal file wins. On a tie, a pack file wins over a journal file. Pack files that the journal does not reference always rank
+    /// last.
     /// </summary>
     private static bool IsBetter(Piece left, Piece right) =>
         (left.Rank == PieceRank.Unpublished) != (right.Rank == PieceRank.Unpublished) ? right.Rank == PieceRank.Unpublished

@@ -4,8 +4,8 @@ namespace Walrus.Storage.Inspection;
 internal sealed record PartitionSequence(IReadOnlyList<Stretch> Stretches, IReadOnlyList<OffsetRange> Missing, Offset End)
 {
     /// <summary>
-    /// Reconstructs the offsets from <paramref name="start"/> to <paramref name="end"/>. <paramref name="tighten"/> may shrink a range to
-    /// batch boundaries.
+    /// Determines which offsets from <paramref name="start"/> to <paramref name="end"/> are recoverable and which are missing.
+    /// <paramref name="tighten"/>, if set, shrinks each recoverable range to batch boundaries.
     /// </summary>
     public static PartitionSequence Of(PartitionPieces? pieces, Offset start, Offset end, Func<Take, Offset, Take>? tighten = null)
     {

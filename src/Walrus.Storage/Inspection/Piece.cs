@@ -9,10 +9,10 @@ namespace Walrus.Storage.Inspection;
 /// </summary>
 internal enum PieceRank
 {
-    /// <summary>A pack that the journal references.</summary>
+    /// <summary>A pack (an immutable data file) that the journal references.</summary>
     Published,
 
-    /// <summary>In a journal file.</summary>
+    /// <summary>A journal file.</summary>
     Journal,
 
     /// <summary>A data file that no readable journal record references, so it may be incomplete or obsolete.</summary>
@@ -28,7 +28,7 @@ internal sealed record Piece(string Path, PieceRank Rank, Generation Generation,
     /// <summary>The offset after the last entry.</summary>
     public Offset Next { get; set; } = First;
 
-    /// <summary>The byte after the last batch.</summary>
+    /// <summary>The byte position at which the last batch ends.</summary>
     public long End { get; set; } = Position;
 
     /// <summary>
@@ -36,10 +36,10 @@ internal sealed record Piece(string Path, PieceRank Rank, Generation Generation,
     /// </summary>
     public List<(long From, long To)>? Ranges { get; init; }
 
-    /// <summary>The size including frame headers.</summary>
+    /// <summary>The total size of the batches, including their record headers.</summary>
     public long Bytes { get; set; }
 
-    /// <summary>Offsets from <see cref="First"/> to <see cref="Next"/> that never had an entry.</summary>
+    /// <summary>The number of offsets from <see cref="First"/> to <see cref="Next"/> that are gaps without an entry.</summary>
     public long Holes { get; set; }
 
     /// <summary>Adds a batch that starts at or after <see cref="Next"/>.</summary>

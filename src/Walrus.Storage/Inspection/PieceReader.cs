@@ -7,11 +7,14 @@ using Walrus.Storage.Topics;
 namespace Walrus.Storage.Inspection;
 
 /// <summary>
-/// A batch whose entries below <paramref name="Next"/> are valid. <paramref name="Bytes"/> is valid until the next batch is read.
+/// A batch read during inspection. Its entries at or after offset <paramref name="Next"/> must be ignored. <paramref name="Bytes"/> is
+/// valid until the next batch is read.
 /// </summary>
 internal readonly record struct FoundBatch(BatchHeader Header, ReadOnlyMemory<byte> Bytes, long Position, Offset Next);
 
-/// <summary>Reads the batches of partition fragments. Keeps the last file open until disposed.</summary>
+/// <summary>
+/// Reads the batches of a partition's fragments (consecutive batches in one file). Keeps the last file open until disposed.
+/// </summary>
 internal sealed class PieceReader(IFileSystem files, ChecksumSeed salt, BatchDecompressor decompressor, CancellationToken cancellation)
     : IDisposable
 {
@@ -24,8 +27,8 @@ internal sealed class PieceReader(IFileSystem files, ChecksumSeed salt, BatchDec
             .Select(batch => batch with { Next = Offset.Min(batch.Next, take.To) });
 
     /// <summary>
-    /// Shrinks a journal range to whole batches, so that entries from before and after a truncation are never mixed. Pack batches may be
-    /// split, as may the batch at the log <paramref name="start"/>.
+    /// Shrinks an offset range in a journal file to whole batches, so that entries from before and after a log truncation are never mixed.
+    /// A range may still split a batch in a pack file, or the batch that contains the log start offset <paramref name="start"/>.
     /// </summary>
     public Take Tighten(Take take, Offset start)
     {

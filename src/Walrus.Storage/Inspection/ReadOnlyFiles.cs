@@ -54,7 +54,7 @@ internal sealed class ReadOnlyFiles(IFileSystem inner) : IFileSystem
     /// <inheritdoc/>
     public void FlushDirectory(string directory)
     {
-        // Nothing was changed.
+        // Inspection never changes a directory, so there is nothing to flush.
     }
 
     /// <inheritdoc/>
@@ -98,7 +98,7 @@ internal sealed class ReadOnlyFiles(IFileSystem inner) : IFileSystem
 
         public void Flush()
         {
-            // Nothing was written.
+            // Writes go only to memory, so there is nothing to flush.
         }
 
         public void Dispose() => file.Dispose();

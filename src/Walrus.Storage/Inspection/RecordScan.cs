@@ -7,13 +7,13 @@ namespace Walrus.Storage.Inspection;
 
 internal enum ScanStep
 {
-    /// <summary>A record whose checksums are right.</summary>
+    /// <summary>The scan found a record with valid checksums.</summary>
     Record,
 
-    /// <summary>Invalid bytes that the scan can skip.</summary>
+    /// <summary>The scan found invalid bytes, and can continue after them.</summary>
     Damage,
 
-    /// <summary>No valid record from here on.</summary>
+    /// <summary>The rest of the input has no valid record.</summary>
     End,
 }
 
@@ -25,13 +25,13 @@ internal sealed class RecordScan(ByteWindow window, long from, Generation genera
 {
     private readonly RecordReader _reader = new(window, generation, salt, entries);
 
-    /// <summary>The byte position of the current result.</summary>
+    /// <summary>The byte position of the current record or invalid range.</summary>
     public long Position { get; private set; } = from;
 
     /// <summary>The byte position at which the scan continues.</summary>
     public long Next { get; private set; } = from;
 
-    /// <summary>The current frame header. After corruption, valid only if <see cref="IsFrameGood"/>.</summary>
+    /// <summary>The current record's header. If the record is corrupt, valid only if <see cref="IsFrameGood"/> is true.</summary>
     public FrameHeader Frame { get; private set; }
 
     /// <summary>True if the frame header is valid but the body is corrupt.</summary>
@@ -54,7 +54,7 @@ internal sealed class RecordScan(ByteWindow window, long from, Generation genera
     /// <summary>The record body. Valid until the next step.</summary>
     public ReadOnlySpan<byte> Body => window.From(Position, Frame.Length)[RecordFrame.Bytes..Frame.Length];
 
-    /// <summary>False when bytes between the present record and the next are not zero, as they should be.</summary>
+    /// <summary>True if the padding between the current record and the next is all zeros, as it should be.</summary>
     public bool IsPaddingZero
     {
         get

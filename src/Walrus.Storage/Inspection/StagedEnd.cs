@@ -4,7 +4,10 @@ using Walrus.Storage.Recovery;
 
 namespace Walrus.Storage.Inspection;
 
-/// <summary>Includes records that a crashed process left only in the write buffer file (<see cref="StagedTail"/>).</summary>
+/// <summary>
+/// Lets an inspection see the records that a crashed process wrote to the write buffer file but not yet to the journal
+/// (<see cref="StagedTail"/>).
+/// </summary>
 internal static class StagedEnd
 {
     /// <summary>Overlays the buffered records on the newest journal file, in memory.</summary>
@@ -30,7 +33,7 @@ internal static class StagedEnd
             }
             else if (tail.TryTake((int)position, (int)window.End, generation, salt, out FoundRecord staged))
             {
-                file.Write(position, staged.Bytes[..staged.Frame.PaddedBytes]); // Into memory only, for later reads.
+                file.Write(position, staged.Bytes[..staged.Frame.PaddedBytes]); // Changes only the in-memory overlay that later reads see.
                 position += staged.Frame.PaddedBytes;
             }
             else

@@ -9,7 +9,7 @@ public sealed record StoreDamage(string Path, long Position, string Reason)
     /// <summary>The affected topic, if known.</summary>
     public TopicName? Topic { get; init; }
 
-    /// <summary>The partition within the topic, from 0.</summary>
+    /// <summary>The zero-based number of the affected partition, if known.</summary>
     public int? Partition { get; init; }
 
     /// <summary>The first affected offset, if known.</summary>

@@ -9,7 +9,7 @@ public sealed record StoreInspection
     /// <summary>The store id, or null if no file header is readable.</summary>
     public Guid? StoreId { get; init; }
 
-    /// <summary>An engine has the store open: files change while they are read.</summary>
+    /// <summary>True if an engine had the store open, so its files may have changed during the inspection.</summary>
     public bool IsInUse { get; init; }
 
     /// <summary>The id of the process that has the store open, if known.</summary>
@@ -36,7 +36,7 @@ public sealed record StoreInspection
     /// <summary>Everything that is corrupt or missing; empty for an intact store.</summary>
     public required IReadOnlyList<StoreDamage> Damages { get; init; }
 
-    /// <summary>Files that are not the engine's.</summary>
+    /// <summary>Files in the store directory that do not belong to the engine.</summary>
     public required IReadOnlyList<string> ForeignFiles { get; init; }
 
     /// <summary>True if the inspection found no corruption.</summary>

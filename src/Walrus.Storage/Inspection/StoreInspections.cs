@@ -11,8 +11,8 @@ namespace Walrus.Storage;
 public static class StoreInspections
 {
     /// <summary>
-    /// Reads the journal, and all packs if <see cref="InspectionOptions.Verify"/> is set. Blocks until done. Corruption is reported in the
-    /// result, not thrown.
+    /// Inspects the store. Reads the journal, and also every batch in the archived data files if <see cref="InspectionOptions.Verify"/> is
+    /// set. Blocks until done. Corruption is reported in the result, not thrown.
     /// </summary>
     /// <exception cref="NotAStoreException">There is no store, or one of a later format version.</exception>
     /// <exception cref="StorageException">The directory cannot be read.</exception>
@@ -20,12 +20,13 @@ public static class StoreInspections
     {
         ArgumentNullException.ThrowIfNull(options);
         SharedStoreLock use = SharedStoreLock.Take(new StoreFolders(Path.GetFullPath(options.Directory)).Lock);
-        use.Dispose(); // Only a probe: do not keep an engine from opening the store meanwhile.
+        use.Dispose(); // The lock only detects a running engine. Holding it would keep an engine from opening the store.
         return new StoreInspector(SystemFiles(), options).Run(use.IsInUse, use.HolderProcessId, cancellationToken);
     }
 
     /// <summary>
-    /// Enumerates all valid batches: packs first, then the journal. Skips corrupt data. A batch stored in both is returned twice.
+    /// Enumerates all valid batches, first those in packs (immutable data files) and then those in the journal. Skips corrupt data. A batch
+    /// that is stored in both places is returned twice.
     /// </summary>
     /// <exception cref="StorageException">See <see cref="Inspect"/>.</exception>
     public static IEnumerable<BatchInspection> Batches(InspectionOptions options, CancellationToken cancellationToken = default)

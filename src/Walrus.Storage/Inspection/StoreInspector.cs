@@ -84,7 +84,10 @@ internal sealed class StoreInspector(IFileSystem files, InspectionOptions option
         }
     }
 
-    /// <summary>The size of the store's own journal files: it decides how large a checkpoint may be.</summary>
+    /// <summary>
+    /// Returns the journal file size for the recovery dry run: that of the store's largest journal file, but at least the default. This
+    /// size determines the limit for the metadata checkpoint.
+    /// </summary>
     private static long FileBytes(StoreScanner survey)
     {
         long largest =

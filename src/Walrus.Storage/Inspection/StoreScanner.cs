@@ -20,7 +20,10 @@ internal sealed class StoreScanner(IFileSystem files, StoreFolders folders, Canc
     /// <summary>The store identity, or null if unknown. The id is empty if only the checksum seed was recovered.</summary>
     public StoreIdentity? Identity { get; private set; }
 
-    /// <summary>The store's files, overlaid with records from the write buffer.</summary>
+    /// <summary>
+    /// A read-only view of the store's files. The newest journal file appears to include any records that are only in the write buffer
+    /// file.
+    /// </summary>
     public ReadOnlyFiles Files { get; } = new(files);
 
     public IReadOnlyList<InspectedJournalFile> Journals => _journals;
@@ -40,12 +43,12 @@ internal sealed class StoreScanner(IFileSystem files, StoreFolders folders, Canc
             Offset = damage.Offset,
         };
 
-    /// <summary>Files that are not the engine's.</summary>
+    /// <summary>Files in the store directory that do not belong to the engine.</summary>
     public IReadOnlyList<string> Foreign => _foreign;
 
     /// <summary>
-    /// Scans the store. <paramref name="deep"/> verifies every pack batch. <paramref name="keepsTorn"/> includes valid records after a torn
-    /// write.
+    /// Scans the store. If <paramref name="deep"/> is true, also verifies every batch in the archived data files. If
+    /// <paramref name="keepsTorn"/> is true, includes valid records that follow a torn write.
     /// </summary>
     /// <exception cref="NotAStoreException">There is no store, or one of a later version.</exception>
     public static StoreScanner Run(IFileSystem files, StoreFolders folders, bool deep, bool keepsTorn, CancellationToken cancellation)

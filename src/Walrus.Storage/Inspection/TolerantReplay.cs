@@ -36,14 +36,17 @@ internal sealed class TolerantReplay
     public Offset LimitOf(PartitionId id, Generation source) =>
         _ends.GetValueOrDefault(id)?.Where(limit => limit.Since > source).Min(limit => (Offset?)limit.End) ?? new Offset(long.MaxValue);
 
-    /// <summary>Records a corrupt position. Offset gaps that span it may be lost entries.</summary>
+    /// <summary>
+    /// Records that the journal is corrupt at this position. An offset gap between batches before and after it may be lost entries.
+    /// </summary>
     public void Damaged(JournalPosition at) => _damagedAt = at;
 
     /// <summary>Resets checkpoint parsing for the next journal file.</summary>
     public void BeginGeneration() => _checkpoint = new CheckpointReader();
 
     /// <summary>
-    /// Applies a control record, first advancing the log end to any offset that it implies. Returns an error description or null.
+    /// Applies a metadata record. If the record mentions an offset beyond the partition's known log end, first advances the log end to that
+    /// offset. Returns a description of any inconsistency, or null on success.
     /// </summary>
     public string? Apply(in FrameHeader frame, ReadOnlySpan<byte> body)
     {
@@ -71,19 +74,20 @@ internal sealed class TolerantReplay
         return Store.Apply(frame, body);
     }
 
-    /// <summary>Adds a valid journal batch. Returns an error description or null.</summary>
+    /// <summary>Adds a valid journal batch to its partition. Returns a description of any inconsistency, or null on success.</summary>
     public string? AddBatch(InspectedJournalFile file, long position, in FrameHeader frame, in BatchHeader batch)
     {
         string? contradiction = null;
         if (Store.Find(frame.Partition) is { } partition && batch.BaseOffset < partition.End)
         {
-            // Assume that a truncate record was lost. The later batch wins.
+            // The batch overlaps earlier offsets. Assume that the log was truncated and that the truncation record is lost, so keep this
+            // batch.
             contradiction = $"the batch at offset {batch.BaseOffset} overlaps an earlier batch";
             Truncate(frame, batch.BaseOffset);
             partition.CutTo(Offset.Max(batch.BaseOffset, partition.Start));
         }
 
-        // If there was no corruption since the partition's last batch, the offset gap is intentional.
+        // An offset gap before this batch is intentional, unless corruption was found since the partition's previous batch.
         bool isHole = _damagedAt <= _seen.GetValueOrDefault(frame.Partition, _restoredAt);
         Offset? from = isHole ? Store.Find(frame.Partition)?.End : null;
         _seen[frame.Partition] = new JournalPosition(frame.Generation, (int)position);
@@ -111,7 +115,7 @@ internal sealed class TolerantReplay
         if (Store.Topics.FirstOrDefault(topic => topic.Name == name) is { Partitions: > 0 } old
             && old.FirstPartition != created.FirstPartition)
         {
-            // The name is being reused, so the old topic's delete record was lost.
+            // A topic with this name already exists, so the record of its deletion must have been lost. Apply that deletion now.
             _ = Store.Apply(new TopicDeletedBody(old.Name, old.FirstPartition));
         }
 
@@ -150,7 +154,8 @@ internal sealed class TolerantReplay
         _seen.Clear();
         _restoredAt = new JournalPosition(frame.Generation, 0);
 
-        // A complete checkpoint replaces all earlier state and gives each partition's valid end.
+        // A complete checkpoint replaces all earlier state. Batches found earlier are valid only up to the log end offsets in the
+        // checkpoint.
         Store = restored;
         _unknownFrom = restored.NextPartition;
         foreach (PartitionPieces pieces in _pieces.Values)

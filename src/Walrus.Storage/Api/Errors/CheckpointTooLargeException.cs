@@ -1,8 +1,9 @@
 namespace Walrus.Storage;
 
 /// <summary>
-/// The store's checkpoint, which names every topic, cursor, sealed segment and pack, outgrows its share of a journal file of the configured
-/// size. Open the store with larger journal files (<see cref="LogOptions.JournalFileBytes"/>).
+/// The store's metadata checkpoint is too large for the configured journal file size. The checkpoint lists every topic, cursor, sealed
+/// segment and data file, and may use only a fraction of each journal file. Open the store with a larger
+/// <see cref="LogOptions.JournalFileBytes"/>.
 /// </summary>
 public sealed class CheckpointTooLargeException(long bytes, long max)
     : StorageException(

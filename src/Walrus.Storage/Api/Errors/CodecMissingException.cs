@@ -15,13 +15,13 @@ public sealed class CodecMissingException(string library, string package, string
     /// <summary>The missing library, such as <c>libzstd</c>.</summary>
     public string Library { get; } = library;
 
-    /// <summary>The Debian and Ubuntu package that provides it.</summary>
+    /// <summary>The Debian and Ubuntu package that provides the missing library.</summary>
     public string Package { get; } = package;
 
     /// <summary>The path of the data file that contains the compressed batch.</summary>
     public string Path { get; } = path;
 
-    /// <summary>Where the record of the batch begins, in bytes from the start of the file.</summary>
+    /// <summary>The byte position of the compressed batch in the file.</summary>
     public long Position { get; } = position;
 
     /// <summary>The topic.</summary>

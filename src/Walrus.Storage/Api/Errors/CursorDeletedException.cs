@@ -1,6 +1,8 @@
 namespace Walrus.Storage;
 
-/// <summary>The cursor was deleted. Getting a cursor of that name from its partition creates a new one at the start.</summary>
+/// <summary>
+/// The cursor was deleted. Requesting a cursor with the same name from the partition creates a new cursor at the log start offset.
+/// </summary>
 public sealed class CursorDeletedException(TopicName topic, CursorName cursor)
     : StorageException($"Cursor '{cursor}' of topic '{topic}' was deleted.")
 {

@@ -3,17 +3,17 @@ namespace Walrus.Storage;
 /// <summary>The reason that a truncation was rejected.</summary>
 public enum CutRefusal
 {
-    /// <summary>The new end is below the partition's start: those entries are already trimmed.</summary>
+    /// <summary>The requested end offset is below the log start offset, so the entries there are already deleted.</summary>
     BelowStart,
 
-    /// <summary>The new end is inside a sealed segment, whose end never changes.</summary>
+    /// <summary>The requested end offset is inside a sealed segment, whose end never changes.</summary>
     SealedSegment,
 
-    /// <summary>The offset before the new end has no entry; a partition always ends with an entry.</summary>
+    /// <summary>The truncated log would end in an offset gap. A partition's last offset must have an entry.</summary>
     Hole,
 }
 
-/// <summary>A partition cannot be truncated at that offset. Nothing was changed.</summary>
+/// <summary>A partition cannot be truncated to the requested offset. Nothing was changed.</summary>
 public sealed class CutRefusedException(TopicName topic, Offset end, CutRefusal reason, Offset endMin)
     : StorageException($"Topic '{topic}' cannot be truncated to offset {end}: {Why(reason, endMin)}.")
 {

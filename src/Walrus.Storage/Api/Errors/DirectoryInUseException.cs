@@ -10,7 +10,7 @@ public sealed class DirectoryInUseException(string path, int? holderProcessId)
     /// <summary>The lock file.</summary>
     public string Path { get; } = path;
 
-    /// <summary>The process that holds the directory, when its lock file could be read.</summary>
+    /// <summary>The ID of the process that has the directory open, or null if the lock file could not be read.</summary>
     public int? HolderProcessId { get; } = holderProcessId;
 
     /// <inheritdoc/>

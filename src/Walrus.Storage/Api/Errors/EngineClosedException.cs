@@ -1,5 +1,7 @@
 namespace Walrus.Storage;
 
-/// <summary>The engine was disposed while or before the call ran. What was being appended may or may not be in the log.</summary>
+/// <summary>
+/// The engine was disposed before or during the call. If the call was an append, its entries may or may not be in the log.
+/// </summary>
 public sealed class EngineClosedException()
     : StorageException("The engine is closed. Open the store again.");

@@ -1,7 +1,7 @@
 namespace Walrus.Storage;
 
 /// <summary>
-/// The operating system refused a file operation: a permission, a missing directory, an I/O error, no file descriptor left.
+/// A file operation failed, for example because of a missing permission, a missing directory, an I/O error or too many open files.
 /// </summary>
 public sealed class FileAccessException(string operation, string path, string reason, bool isTransient = false, Exception? inner = null)
     : StorageException($"Cannot {operation} '{path}': {reason}", inner)

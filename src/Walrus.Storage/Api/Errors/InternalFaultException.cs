@@ -1,8 +1,8 @@
 namespace Walrus.Storage;
 
 /// <summary>
-/// An invariant of the engine was violated, and it has stopped writing. This is a defect: report it with the inner exception. Reopening
-/// runs recovery.
+/// An internal invariant was violated, so the engine has stopped writing. This is a bug in Walrus: report it with the inner exception.
+/// Reopening the engine runs recovery.
 /// </summary>
 public sealed class InternalFaultException(Exception inner)
     : StorageException($"The engine stopped on an internal fault: {inner?.Message}", inner);

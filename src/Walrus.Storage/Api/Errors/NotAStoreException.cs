@@ -1,7 +1,8 @@
 namespace Walrus.Storage;
 
 /// <summary>
-/// The directory holds other files and no store, or a store of another format version: opening it would mix or destroy data.
+/// The directory contains unrelated files and no store, or a store with an unsupported format version. Opening it could mix up or destroy
+/// data.
 /// </summary>
 public sealed class NotAStoreException(string directory, string reason)
     : StorageException($"'{directory}' cannot be opened as a Walrus store: {reason}")

@@ -1,8 +1,8 @@
 namespace Walrus.Storage;
 
 /// <summary>
-/// A tailing read is outside the log's offset range. Single reads return <see cref="ReadOutcome.OutOfRange"/> instead. Resume at
-/// <see cref="Start"/> if skipping entries is acceptable.
+/// An offset is outside the log's offset range. Thrown by <see cref="PartitionLog.TailAsync"/>, whereas single reads return
+/// <see cref="ReadOutcome.OutOfRange"/>. Resume at <see cref="Start"/> if skipping entries is acceptable.
 /// </summary>
 public sealed class OffsetOutOfRangeException(TopicName topic, Offset offset, Offset start, Offset end)
     : StorageException($"Topic '{topic}': offset {offset} is outside the readable range, {start} to {end}.")

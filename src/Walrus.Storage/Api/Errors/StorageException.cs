@@ -1,8 +1,8 @@
 namespace Walrus.Storage;
 
 /// <summary>
-/// Base class of the engine's faults; the message says what went wrong, where, and what to do. Expected outcomes (end of the log, offset
-/// out of range) are results, not exceptions.
+/// The base class of storage engine errors. The message gives the problem, its location and the fix. Expected outcomes of a read, such as
+/// reaching the end of the log or an out-of-range offset, are returned as results instead.
 /// </summary>
 public abstract class StorageException : IOException
 {
@@ -12,7 +12,7 @@ public abstract class StorageException : IOException
     }
 
     /// <summary>
-    /// True when the same call may succeed later without reopening the engine, once the cause (a full disk, say) is gone.
+    /// True if the same call may succeed later, without reopening the engine, once the cause (such as a full disk) is resolved.
     /// </summary>
     public virtual bool IsTransient => false;
 }

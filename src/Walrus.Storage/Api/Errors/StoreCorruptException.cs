@@ -32,7 +32,9 @@ public sealed class StoreCorruptException : StorageException
     /// <summary>The problem description, without the file, position and topic.</summary>
     internal string Reason { get; }
 
-    /// <summary>Returns a copy with the topic name and offset, which pack readers do not know.</summary>
+    /// <summary>
+    /// Returns a copy of this exception with the topic name and offset added. The code that reads data files has neither.
+    /// </summary>
     internal StoreCorruptException Of(TopicName topic, Offset offset) => new(Path, Position, Reason, topic, Offset ?? offset);
 
     private static string Describe(string path, long position, string reason, TopicName? topic, Offset? offset)

@@ -1,8 +1,8 @@
 namespace Walrus.Storage;
 
 /// <summary>
-/// The store's directory was deleted, moved or replaced while the engine had it open, so further writes would be lost. Put it back, or
-/// begin a new one, and start again.
+/// The store's directory was deleted, moved or replaced while the engine had it open, so further writes would be lost. Restore the
+/// directory or create a new store, and then reopen the engine.
 /// </summary>
 public sealed class StoreGoneException(string path)
     : StorageException(

@@ -1,8 +1,8 @@
 namespace Walrus.Storage;
 
 /// <summary>
-/// The value was not set because <see cref="Limits.ValuesMax"/> or the checkpoint size limit is reached. Remove values, or use larger
-/// journal files.
+/// A key-value pair was not stored, because the store has reached <see cref="Limits.ValuesMax"/> pairs or the size limit of its metadata
+/// checkpoint. Remove values, or use larger journal files.
 /// </summary>
 public sealed class TooManyValuesException(ValueName name)
     : StorageException(

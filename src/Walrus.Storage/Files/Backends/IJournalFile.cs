@@ -1,7 +1,8 @@
 namespace Walrus.Storage.Files.Backends;
 
 /// <summary>
-/// A preallocated, fixed-length journal file with one writer and concurrent readers. Readers may see bytes change and must validate them.
+/// A preallocated, fixed-length journal file with one writer and concurrent readers. A read can overlap a write to the same bytes, so
+/// readers must validate the data.
 /// </summary>
 internal interface IJournalFile : IDisposable
 {
@@ -10,17 +11,18 @@ internal interface IJournalFile : IDisposable
 
     string Path { get; }
 
-    /// <summary>Bytes in the file; fixed.</summary>
+    /// <summary>The file's length in bytes, which never changes.</summary>
     long Length { get; }
 
     /// <summary>The address of the writable memory map, valid until disposal. Zero if writes must use <see cref="Write"/>.</summary>
     nint Memory => 0;
 
-    /// <summary>Writes all of <paramref name="bytes"/>; on return the kernel has them: killing the process loses nothing.</summary>
+    /// <summary>Writes all of <paramref name="bytes"/> to the OS page cache, so they survive a process crash.</summary>
     void Write(long position, ReadOnlySpan<byte> bytes);
 
     /// <summary>
-    /// True if this file supports explicit writeback. Otherwise <see cref="BeginWriting"/> and <see cref="AwaitWriting"/> do nothing.
+    /// True if the caller can start and await writeback of dirty pages (sync_file_range). If false, <see cref="BeginWriting"/> and
+    /// <see cref="AwaitWriting"/> do nothing.
     /// </summary>
     bool CanWriteBehind => false;
 
@@ -34,12 +36,11 @@ internal interface IJournalFile : IDisposable
     {
     }
 
-    /// <summary>Reads exactly <paramref name="into"/>.Length bytes. Safe beside <see cref="Write"/>.</summary>
+    /// <summary>Fills <paramref name="into"/> completely. May run concurrently with <see cref="Write"/>.</summary>
     void Read(long position, Span<byte> into);
 
     /// <summary>
-    /// Makes durable all that was written before the call. Throws <see cref="FlushFailedException"/>, after which the file may not be
-    /// flushed again.
+    /// Makes all earlier writes durable. On failure, throws <see cref="FlushFailedException"/>, and the file must not be flushed again.
     /// </summary>
     void Flush();
 

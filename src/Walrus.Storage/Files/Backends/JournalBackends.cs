@@ -9,8 +9,9 @@ internal static class JournalBackends
     private const int NoMappings = 19;
 
     /// <summary>
-    /// Returns the default backend. Linux uses pwrite, because rewriting a flushed page through a map costs 2 to 7 µs. io_uring is not a
-    /// default: its kernel thread switch costs more than the system call that it saves.
+    /// Returns the default journal I/O backend. On Linux it writes with pwrite instead of mmap, because writing to an already flushed page
+    /// through a map costs 2 to 7 µs. io_uring is never the default: its switch to a kernel thread costs more than the system call that it
+    /// saves.
     /// </summary>
     public static JournalBackend For(FsyncSchedule schedule, bool isLinux) =>
         schedule.IsEach || isLinux ? JournalBackend.MappedReads : JournalBackend.Mapped;
@@ -26,7 +27,8 @@ internal static class JournalBackends
                 : chosen.Replace(JournalBackend.MappedReads, isLinux ? "io_uring was turned off" : "io_uring requires Linux");
         }
 
-        // Not reported unless a backend was requested: on these systems this is the normal choice.
+        // Outside Linux, MappedReads falls back to pread and pwrite. That is the normal choice there, so report it as a fallback only if
+        // the caller requested a specific backend.
         return chosen.Backend == JournalBackend.MappedReads && !isLinux
             ? wanted is null
                 ? new JournalBackendInUse(JournalBackend.Positioned)

@@ -3,7 +3,9 @@ using Walrus.Storage.Files.Uring;
 
 namespace Walrus.Storage.Files.Backends;
 
-/// <summary>Opens journal files with the selected backend. A fallback applies to all later files. Thread-safe.</summary>
+/// <summary>
+/// Opens journal files with the selected I/O backend. If one file needs a fallback backend, all later files use it too. Thread-safe.
+/// </summary>
 internal sealed class JournalFileOpener(JournalBackendInUse start, SharedUring uring)
 {
     private readonly Lock _gate = new();
@@ -15,7 +17,7 @@ internal sealed class JournalFileOpener(JournalBackendInUse start, SharedUring u
     public JournalBackendInUse InUse => _inUse;
 
     /// <summary>
-    /// Opens an existing file of <paramref name="length"/> bytes; <paramref name="openHandle"/> gives a handle for reading and writing.
+    /// Opens an existing journal file of <paramref name="length"/> bytes. <paramref name="openHandle"/> must return a read-write handle.
     /// </summary>
     /// <exception cref="StoreCorruptException">The file has the wrong length.</exception>
     /// <exception cref="FileAccessException">It cannot be opened.</exception>

@@ -19,7 +19,7 @@ internal static class JournalRange
         }
     }
 
-    /// <summary>Throws <see cref="StoreCorruptException"/> unless the file has the length that it was made with.</summary>
+    /// <summary>Throws <see cref="StoreCorruptException"/> unless the file still has the length with which it was created.</summary>
     public static void CheckLength(string path, long actual, long expected)
     {
         if (actual != expected)

@@ -9,7 +9,9 @@ namespace Walrus.Storage.Files.Backends;
 /// </summary>
 internal sealed unsafe class MappedJournalFile : IJournalFile
 {
-    /// <summary>Reads of this size or more use pread, whose overhead is then negligible.</summary>
+    /// <summary>
+    /// Reads of this size or more use pread instead of the memory map, because the system call's overhead is then negligible.
+    /// </summary>
     private const int MappedReadBytesMax = 64 * 1024;
 
     private readonly SafeFileHandle _handle;
@@ -19,7 +21,8 @@ internal sealed unsafe class MappedJournalFile : IJournalFile
     private readonly long _offset;
     private readonly OsFile? _writes;
 
-    // A separate handle for sync_file_range. Linux reports a writeback error once per open file, and the flush must still receive it.
+    // A separate handle for sync_file_range. Linux reports a writeback error only once per open file, so on the main handle sync_file_range
+    // could consume an error that the next flush must report.
     private readonly SafeFileHandle? _pages;
     private volatile bool _isOwn;
 
@@ -96,7 +99,7 @@ internal sealed unsafe class MappedJournalFile : IJournalFile
         JournalRange.Check(position, bytes.Length, Length);
         if (_writes is not null)
         {
-            // A write at position 0 is a new header: from here on, this process wrote the file's records.
+            // A write at position 0 is a new file header, so this process writes all records that follow. They can be read through the map.
             _isOwn |= position == 0;
             _writes.Write(position, bytes);
             return;
@@ -112,7 +115,8 @@ internal sealed unsafe class MappedJournalFile : IJournalFile
         JournalRange.Check(position, into.Length, Length);
         if (_writes is not null && (!_isOwn || into.Length >= MappedReadBytesMax))
         {
-            // Older data may be on a bad sector. pread returns an error there, whereas mapped access would crash the process.
+            // Data from an earlier process may be on a bad sector. pread then returns an error, whereas mapped access would crash with
+            // SIGBUS.
             if (_writes.Read(position, into) < into.Length)
             {
                 throw new StoreCorruptException(Path, position, $"unexpected end of file; it had {Length} bytes when opened");
@@ -166,7 +170,7 @@ internal sealed unsafe class MappedJournalFile : IJournalFile
         }
         catch (Exception e) when (FileFaults.IsFault(e))
         {
-            return null; // Write-behind is optional.
+            return null; // Without this handle, only the optional early writeback is disabled.
         }
     }
 

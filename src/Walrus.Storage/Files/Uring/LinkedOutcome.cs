@@ -33,14 +33,14 @@ internal readonly record struct LinkedOutcome(LinkedEnd Kind, int Written, int E
     /// <summary>EINTR, EAGAIN and ECANCELED mean that the operation did not run.</summary>
     private static bool NeverRan(int errno) => errno is FileFaults.Interrupted or TryAgain or Canceled;
 
-    /// <summary>The io_uring write is unsupported, but pwrite may work.</summary>
+    /// <summary>True if the error means that the io_uring write is unsupported. pwrite may still work.</summary>
     private static bool IsRefused(int errno) => errno is FileFaults.InvalidArgument or FileFaults.NotSupported or FileFaults.NoSuchCall;
 }
 
 /// <summary>How a linked write and flush ended.</summary>
 internal enum LinkedEnd
 {
-    /// <summary>All is written and durable.</summary>
+    /// <summary>All bytes were written and flushed.</summary>
     Durable,
 
     /// <summary>The caller must write the remaining bytes and flush with ordinary system calls.</summary>

@@ -5,8 +5,8 @@ using Microsoft.Win32.SafeHandles;
 namespace Walrus.Storage.Files.Uring;
 
 /// <summary>
-/// io_uring's system calls (man 7 io_uring) through the C library's syscall(2): their numbers are the same on all processors that .NET runs
-/// on. Each returns -1 and leaves errno in <see cref="Marshal.GetLastPInvokeError"/> on failure. 64-bit processes only.
+/// The io_uring system calls (man 7 io_uring), invoked through libc's syscall(2). Their numbers are the same on all CPU architectures that
+/// .NET supports. On failure, a call returns -1 and leaves errno in <see cref="Marshal.GetLastPInvokeError"/>. Requires a 64-bit process.
 /// </summary>
 [SupportedOSPlatform("linux")]
 internal static unsafe partial class UringCalls
@@ -17,7 +17,9 @@ internal static unsafe partial class UringCalls
     /// <summary>mmap: MAP_SHARED and MAP_POPULATE.</summary>
     public const int SharedPopulated = 0x8001;
 
-    /// <summary>IORING_OFF_SQ_RING: the mmap offset of both rings, given IORING_FEAT_SINGLE_MMAP.</summary>
+    /// <summary>
+    /// IORING_OFF_SQ_RING: the mmap offset of the submission ring. With IORING_FEAT_SINGLE_MMAP, it also maps the completion ring.
+    /// </summary>
     public const long RingsOffset = 0;
 
     /// <summary>IORING_OFF_SQES: the mmap offset of the submission entries.</summary>
@@ -33,25 +35,28 @@ internal static unsafe partial class UringCalls
     /// <summary>io_uring_register: IORING_REGISTER_BUFFERS.</summary>
     private const int RegisterBuffers = 0;
 
-    /// <summary>man 2 io_uring_setup. Returns a descriptor with close-on-exec.</summary>
+    /// <summary>io_uring_setup(2). Returns the ring's file descriptor, which has close-on-exec set.</summary>
     public static int Setup(uint entries, UringParameters* parameters) =>
         (int)Call(SetupNumber, (nint)entries, (nint)parameters, 0, 0, 0, 0);
 
-    /// <summary>man 2 io_uring_enter: submits, then waits. Returns how many were submitted; -1 only when none was.</summary>
+    /// <summary>
+    /// io_uring_enter(2). Submits entries, then waits for completions. Returns the number of entries submitted. Returns -1 only if none was
+    /// submitted.
+    /// </summary>
     public static int Enter(SafeFileHandle ring, uint submit, uint wait) =>
         (int)Call(EnterNumber, ring.DangerousGetHandle(), (nint)submit, (nint)wait, GetEvents, 0, 0);
 
     /// <summary>
-    /// man 2 io_uring_register: one buffer, which then has the index 0. The kernel keeps its pages until the ring is closed.
+    /// io_uring_register(2). Registers one fixed buffer at index 0. The kernel pins the buffer's pages until the ring is closed.
     /// </summary>
     public static int RegisterBuffer(SafeFileHandle ring, LibC.Vector* buffer) =>
         (int)Call(RegisterNumber, ring.DangerousGetHandle(), RegisterBuffers, (nint)buffer, 1, 0, 0);
 
-    /// <summary>man 2 mmap. Returns -1 on failure.</summary>
+    /// <summary>mmap(2). Returns -1 on failure.</summary>
     [LibraryImport("libc", EntryPoint = "mmap", SetLastError = true)]
     public static partial nint Map(nint address, nuint bytes, int protection, int flags, SafeFileHandle file, long offset);
 
-    /// <summary>man 2 munmap.</summary>
+    /// <summary>munmap(2).</summary>
     [LibraryImport("libc", EntryPoint = "munmap", SetLastError = true)]
     public static partial int Unmap(nint address, nuint bytes);
 

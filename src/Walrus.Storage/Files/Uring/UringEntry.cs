@@ -20,7 +20,7 @@ internal struct UringEntry
     /// <summary>IORING_OP_FSYNC.</summary>
     public const byte Fsync = 3;
 
-    /// <summary>IORING_OP_WRITE_FIXED: from a registered buffer.</summary>
+    /// <summary>IORING_OP_WRITE_FIXED: writes from a registered buffer.</summary>
     public const byte WriteFixed = 5;
 
     /// <summary>IORING_OP_WRITE (Linux 5.6): writes from an unregistered buffer.</summary>

@@ -6,7 +6,10 @@ namespace Walrus.Storage.Files.Uring;
 [StructLayout(LayoutKind.Explicit, Size = 120)]
 internal struct UringParameters
 {
-    /// <summary>IORING_FEAT_SINGLE_MMAP (5.4), IORING_FEAT_NODROP and IORING_FEAT_SUBMIT_STABLE (5.5): what this code relies on.</summary>
+    /// <summary>
+    /// The io_uring features that this code requires: IORING_FEAT_SINGLE_MMAP (Linux 5.4), and IORING_FEAT_NODROP and
+    /// IORING_FEAT_SUBMIT_STABLE (Linux 5.5).
+    /// </summary>
     public const uint FeaturesNeeded = 1 | 2 | 4;
 
     [FieldOffset(0)] public uint SubmissionEntries;

@@ -6,7 +6,7 @@ namespace Walrus.Storage.Files.Uring;
 
 /// <summary>
 /// An io_uring that runs two linked operations synchronously, so its completion queue cannot overflow. Not thread-safe. Does not use
-/// IORING_SETUP_SINGLE_ISSUER, because different threads commit.
+/// IORING_SETUP_SINGLE_ISSUER, because journal writes are submitted from different threads.
 /// </summary>
 [SupportedOSPlatform("linux")]
 internal sealed unsafe class UringRing : IDisposable
@@ -90,7 +90,9 @@ internal sealed unsafe class UringRing : IDisposable
         return UringCalls.RegisterBuffer(_ring, &registered) == 0;
     }
 
-    /// <summary>Submits two linked operations and waits for them. A null result means not submitted.</summary>
+    /// <summary>
+    /// Submits two linked operations, waits for them and returns their results. A null result means that the operation was not submitted.
+    /// </summary>
     /// <exception cref="IOException">The outcome is unknown and the ring is unusable.</exception>
     public (int? First, int? Second) RunLinked(UringEntry first, UringEntry second)
     {
@@ -104,7 +106,8 @@ internal sealed unsafe class UringRing : IDisposable
         Put(tail + 1, second);
         Volatile.Write(ref Field(_layout.SubmissionTail), tail + 2);
 
-        // Ignore the result: the queue head shows what was submitted, and Collect retries an interrupted wait.
+        // Ignore the return value: the submission queue's head shows how many entries the kernel consumed, and Collect retries an
+        // interrupted wait.
         _ = UringCalls.Enter(_ring, submit: EntriesAtOnce, wait: EntriesAtOnce);
         uint taken = Volatile.Read(ref Field(_layout.SubmissionHead)) - tail;
         Volatile.Write(ref Field(_layout.SubmissionTail), tail + taken);
