@@ -2,7 +2,9 @@ using System.Threading.Tasks.Sources;
 
 namespace Walrus.Storage.Journal;
 
-/// <summary>A pooled completion source for one append. Await it only once. Continuations never run on the commit thread.</summary>
+/// <summary>
+/// A pooled completion source for one append. Its task must be awaited only once. Continuations never run on the commit thread.
+/// </summary>
 internal sealed class AppendRequest : IValueTaskSource<AppendResult>, IAwakened
 {
     private const int Fresh = 0;

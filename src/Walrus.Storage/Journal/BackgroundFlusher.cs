@@ -3,8 +3,8 @@ using Walrus.Storage.Workers;
 namespace Walrus.Storage.Journal;
 
 /// <summary>
-/// Flushes the journal on a timer, and whenever half of the unflushed-bytes limit is used. Has a dedicated thread because it blocks on the
-/// disk.
+/// Flushes the journal on a timer, and whenever the unflushed bytes reach half of their limit. Runs on a dedicated thread, because a flush
+/// blocks on the disk.
 /// </summary>
 internal sealed class BackgroundFlusher : IDisposable
 {
@@ -87,7 +87,8 @@ internal sealed class BackgroundFlusher : IDisposable
     {
         try
         {
-            // Write a flush marker only after flushing entries. Otherwise each marker would trigger another flush.
+            // Record the new flushed position (a flush marker) only if this flush covers entries. Otherwise each marker would itself
+            // trigger another flush and another marker.
             bool coversEntries = _flusher.UnflushedBytes > 0;
             _flusher.Flush();
             if (coversEntries)

@@ -2,7 +2,7 @@ namespace Walrus.Storage.Journal;
 
 /// <summary>
 /// An adaptive group commit delay, like PostgreSQL's commit_delay. Gives writers that were just acknowledged time to join the next flush.
-/// Ends when writers stop arriving, or after the duration of the previous commit.
+/// The delay ends when writers stop arriving, and lasts no longer than the previous commit took.
 /// </summary>
 internal sealed class CommitDelay
 {
@@ -31,7 +31,8 @@ internal sealed class CommitDelay
             return false;
         }
 
-        // Wait for half of the load, so that one half is flushed while the other half prepares its next appends.
+        // The load is the previous group's bytes plus the queued bytes. Wait until half of it is queued, so that half of the writers
+        // prepare their next appends while the other half's appends are flushed.
         _target = (stagedBytes + groupBytes) / 2;
         _seen = stagedBytes;
         _timeout = groupTime;
@@ -40,7 +41,9 @@ internal sealed class CommitDelay
         return true;
     }
 
-    /// <summary>True to keep waiting. If no writers arrived, the delay is skipped for the next groups.</summary>
+    /// <summary>
+    /// Returns true if the commit delay should continue. If a delay ends without any new writer, the next group commits are not delayed.
+    /// </summary>
     public bool ShouldWait(long stagedBytes, TimeSpan waited)
     {
         if (stagedBytes >= _target)

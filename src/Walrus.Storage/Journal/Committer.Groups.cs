@@ -66,7 +66,10 @@ internal sealed partial class Committer
         }
     }
 
-    /// <summary>Writes urgent work, then queued work up to the group size limit. Returns true if a flush is required.</summary>
+    /// <summary>
+    /// Writes one group commit to the journal: first the urgent work (which frees journal space), then other queued work up to the group
+    /// size limit. Returns true if a flush is required.
+    /// </summary>
     private bool WriteGroup()
     {
         _health.ThrowIfFailed();
@@ -101,7 +104,8 @@ internal sealed partial class Committer
     }
 
     /// <summary>
-    /// Fails queued writes when the disk is full. Trims and deletes are still written, to space reserved in the journal file, so that
+    /// Handles the queued work when the journal is full. If the disk is full too, fails that work and returns true. Otherwise returns
+    /// false, and the work keeps waiting. Trims and deletes are not failed but written to the journal file's reserved space, so that
     /// blocked appends cannot prevent freeing space.
     /// </summary>
     private bool TryFailStarved(ref bool needsFlush)

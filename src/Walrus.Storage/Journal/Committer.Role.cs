@@ -1,6 +1,9 @@
 namespace Walrus.Storage.Journal;
 
-/// <content>The journal write lock, which the code calls the role. Callers can take it to write without queueing.</content>
+/// <content>
+/// The journal write lock, called the "role" in identifiers. A caller that takes this lock can write to the journal without going through
+/// the commit queue.
+/// </content>
 internal sealed partial class Committer
 {
     private static readonly TimeSpan LockTimeout = TimeSpan.FromMilliseconds(5);
@@ -17,10 +20,12 @@ internal sealed partial class Committer
     public bool MayWrite => !_isStopped && _health.Failure is null;
 
     /// <summary>
-    /// Takes the journal write lock for a direct write; release it with <see cref="ReturnRole"/>. Fails if work is queued (to preserve
-    /// order), a group is running, or the engine has stopped.
+    /// Takes the journal write lock for a write that bypasses the commit queue. Release the lock with <see cref="ReturnRole"/>. Returns
+    /// false if work is queued (to preserve the order of writes), a group commit is running, or the engine has stopped.
     /// </summary>
-    /// <remarks>Waits briefly for the lock, because one caller that falls back to the queue forces all others onto it.</remarks>
+    /// <remarks>
+    /// Waits briefly for the lock, because once one caller falls back to the queue, all other callers must queue behind it.
+    /// </remarks>
     public bool TryTakeRole()
     {
         if (_hasQueued || _isGroupRunning || !_role.TryEnter(LockTimeout))

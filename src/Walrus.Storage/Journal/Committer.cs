@@ -3,10 +3,14 @@ using Walrus.Storage.Workers;
 namespace Walrus.Storage.Journal;
 
 /// <summary>
-/// The journal's single writer. Writes all queued work, flushes once and completes it (group commit). Under load, a dedicated thread holds
-/// the journal write lock, which the code calls the role. When idle, a caller may commit inline to avoid a thread switch.
+/// The journal's single writer. Performs group commits: writes all queued work, flushes once, and then completes that work. Under load, a
+/// dedicated thread holds the journal write lock (the "role" in identifiers). When the committer is idle, a caller may run the commit on
+/// its own thread to avoid a thread switch.
 /// </summary>
-/// <remarks>While the journal is full, only urgent work proceeds, using reserved space. A failed write fails the engine.</remarks>
+/// <remarks>
+/// While the journal is full, only work that frees journal space proceeds, and it uses the space reserved at the end of the file. A failed
+/// write puts the engine in the failed state.
+/// </remarks>
 internal sealed partial class Committer : IDisposable
 {
     private readonly JournalWriter _writer;
@@ -45,11 +49,12 @@ internal sealed partial class Committer : IDisposable
         _worker = workers.Create("walrus-commit", Round);
     }
 
-    /// <summary>Limits the queued bytes.</summary>
+    /// <summary>Limits the number of bytes in the commit queue.</summary>
     public StagingBudget Budget { get; }
 
     /// <summary>
-    /// Called under the journal write lock after each group commit, with true if writes are waiting for journal space. Must not block.
+    /// A callback that runs under the journal write lock after each group commit. Its argument is true if writes are waiting for journal
+    /// space. Must not block.
     /// </summary>
     public Action<bool>? AfterGroup { get; set; }
 
@@ -59,15 +64,18 @@ internal sealed partial class Committer : IDisposable
     /// <summary>True while work is blocked on journal space.</summary>
     public bool IsStarved => _isStarved;
 
-    /// <summary>True if appends should wait for the next journal file. False if they would fail anyway.</summary>
+    /// <summary>
+    /// True if the active journal file is nearly full, so appends should wait for the next file. False if the appends would fail anyway,
+    /// because the disk is full or the engine has stopped or failed.
+    /// </summary>
     public bool IsJournalNearlyFull => _writer.IsJournalNearlyFull(Budget.Bytes) && !IsOutOfSpace && MayWrite;
 
-    /// <summary>The sequence number of the flush that callers are waiting for, or null.</summary>
+    /// <summary>The sequence number of the flush that callers are waiting for, or null if there is no such flush.</summary>
     public int? AwaitedFlush => (_isFlushQueued || _isFlushTaken) && !_isStarved ? _flushes : null;
 
     /// <summary>
-    /// The number of ordering barriers submitted so far. An append must not join a batch that was queued before a barrier
-    /// (<see cref="StagedWork.IsBarrier"/>).
+    /// The number of ordering barriers submitted so far. A barrier is work that later appends must not overtake, such as a truncation
+    /// (<see cref="StagedWork.IsBarrier"/>). An append must therefore not join a batch that was queued before a barrier.
     /// </summary>
     public int Barriers => Volatile.Read(ref _barriers);
 
@@ -80,8 +88,8 @@ internal sealed partial class Committer : IDisposable
     public void Start() => _worker.Start();
 
     /// <summary>
-    /// Queues work in journal order without waking the committer. Urgent work goes first. After <see cref="Stop"/>, the work fails
-    /// immediately.
+    /// Adds work to the commit queue without waking the committer. Work is written in queue order, except that urgent work goes first.
+    /// After <see cref="Stop"/>, the work fails immediately.
     /// </summary>
     public void Add(StagedWork work, bool isUrgent = false)
     {
@@ -111,7 +119,7 @@ internal sealed partial class Committer : IDisposable
         {
             try
             {
-                // After the commit thread exits, only the closing thread may write.
+                // Once the commit thread has exited, only the thread that closes the engine may write to the journal.
                 if (!_isStopped)
                 {
                     RunGroup();
@@ -122,7 +130,7 @@ internal sealed partial class Committer : IDisposable
                 _role.Exit();
             }
 
-            // During shutdown, wake the commit thread so that it sees the empty queue.
+            // During shutdown, wake the commit thread even if no work is left, so that it sees the empty queue and exits.
             if (!HasWork() && !_stopping)
             {
                 return;
@@ -171,7 +179,7 @@ internal sealed partial class Committer : IDisposable
         _worker.Wake();
     }
 
-    /// <summary>Finishes what is queued and ends the thread.</summary>
+    /// <summary>Finishes the queued work and waits for the commit thread to exit.</summary>
     public void Stop()
     {
         _stopping = true;
@@ -181,7 +189,9 @@ internal sealed partial class Committer : IDisposable
 
     public void Dispose() => _worker.Dispose();
 
-    /// <summary>Commits groups until idle or blocked. Returns false when the thread should exit.</summary>
+    /// <summary>
+    /// Runs group commits until the queue is empty or the journal is full. Returns false when the commit thread should exit.
+    /// </summary>
     private bool Round()
     {
         lock (_role)

@@ -3,8 +3,8 @@ using System.Collections.Immutable;
 namespace Walrus.Storage.Journal;
 
 /// <summary>
-/// Tracks journal files with unflushed data, oldest first. Thread-safe. Flushes are serialized and never retried, because the kernel
-/// reports a writeback error only once.
+/// Tracks journal files with unflushed data, oldest first. Thread-safe. Only one flush runs at a time. A failed flush is never retried: the
+/// kernel reports a writeback error only once, so a retry could wrongly succeed.
 /// </summary>
 internal sealed class DirtyFiles
 {
@@ -23,7 +23,7 @@ internal sealed class DirtyFiles
         ImmutableList<JournalFile> files = Volatile.Read(ref _files);
         for (int i = 0; i < files.Count - 1; i++)
         {
-            // This file is full, so it never needs another flush.
+            // Every file but the last is full and gets no more writes, so it leaves the list after this flush.
             Flush(files[i]);
             _ = ImmutableInterlocked.Update(ref _files, static (all, full) => all.Remove(full), files[i]);
         }

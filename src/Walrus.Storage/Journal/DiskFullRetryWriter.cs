@@ -4,8 +4,8 @@ using Walrus.Storage.Files.Backends;
 namespace Walrus.Storage.Journal;
 
 /// <summary>
-/// Retries journal writes that fail with ENOSPC on a copy-on-write file system. Such a write cannot be dropped, because later records
-/// depend on it. New appends are rejected meanwhile.
+/// Retries journal writes that fail with ENOSPC on a copy-on-write file system. Such a write cannot be dropped, because later journal
+/// records depend on it. New appends are rejected until the write succeeds.
 /// </summary>
 internal sealed class DiskFullRetryWriter
 {

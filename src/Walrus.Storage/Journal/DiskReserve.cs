@@ -3,8 +3,8 @@ using Walrus.Storage.Files;
 namespace Walrus.Storage.Journal;
 
 /// <summary>
-/// Rejects appends when free disk space falls below a reserve, so that packing, opening, trimming and deletion still work.
-/// <paramref name="toCome"/> returns the space needed by journal files not yet created. Thread-safe.
+/// Rejects appends when the free disk space falls below a reserve, so that archiving the journal, opening the store and deleting data still
+/// work. <paramref name="toCome"/> returns the space needed by journal files that are not yet created. Thread-safe.
 /// </summary>
 internal sealed class DiskReserve(IFileSystem files, string directory, long bytes, Func<long> toCome)
 {

@@ -1,17 +1,18 @@
 namespace Walrus.Storage.Journal;
 
 /// <summary>
-/// Estimates the bytes that the disk writes in <see cref="Limits.JournalBehindTime"/>. Single writer, concurrent readers.
+/// Estimates disk throughput, expressed as the bytes that the disk can write in <see cref="Limits.JournalBehindTime"/>. Single writer,
+/// concurrent readers.
 /// </summary>
 /// <remarks>
-/// Each sample gives a lower bound (bytes / elapsed time) and an upper bound (bytes / wait time). The estimate changes only if it is
-/// outside these bounds, so idle periods do not affect it.
+/// Each sample gives a lower bound for the throughput (bytes / elapsed time) and an upper bound (bytes / time spent waiting for the disk).
+/// The estimate changes only if it is outside these bounds, so idle periods do not affect it.
 /// </remarks>
 internal sealed class DiskThroughputEstimator
 {
     /// <summary>
-    /// The length of one throughput sample, as a multiple of the currently estimated write-behind window. Longer samples smooth out bursty
-    /// I/O completions.
+    /// A throughput sample ends after this many times the estimated bytes, or this many times <see cref="Limits.JournalBehindTime"/>,
+    /// whichever comes first. Longer samples smooth out bursty I/O completions.
     /// </summary>
     private const int StretchFactor = 4;
 
@@ -27,7 +28,7 @@ internal sealed class DiskThroughputEstimator
     private TimeSpan _stretchBegan;
 
     /// <summary>
-    /// The estimated bytes that the disk writes in the target backlog time (<see cref="Limits.JournalBehindTime"/>). Ranges from
+    /// The estimated number of bytes that the disk can write in <see cref="Limits.JournalBehindTime"/>. Ranges from
     /// <see cref="Limits.JournalBehindBytesMin"/> to <see cref="Limits.StagedBytesMax"/>.
     /// </summary>
     public int Bytes => Volatile.Read(ref _bytes);

@@ -1,6 +1,9 @@
 namespace Walrus.Storage.Journal;
 
-/// <summary>Serializes and coalesces flushes. All waiting threads share the next flush, so none waits for more than two.</summary>
+/// <summary>
+/// Lets only one flush run at a time. All threads that arrive during a flush share the next one, so no thread waits for more than two
+/// flushes.
+/// </summary>
 internal sealed class FlushCoalescer
 {
     private readonly object _gate = new();
@@ -33,7 +36,10 @@ internal sealed class FlushCoalescer
         }
     }
 
-    /// <summary>Completes a flush. After a failure, <see cref="TryBegin"/> returns true to each waiter in turn.</summary>
+    /// <summary>
+    /// Ends the caller's flush and wakes the waiting threads. If the flush failed, it covers none of them, so <see cref="TryBegin"/>
+    /// returns true to each in turn.
+    /// </summary>
     public void End(bool hasSucceeded)
     {
         lock (_gate)
@@ -49,7 +55,7 @@ internal sealed class FlushCoalescer
         }
     }
 
-    /// <summary>Waits for the end of the flush that runs now, if there is one.</summary>
+    /// <summary>Waits until the running flush, if any, has ended.</summary>
     public void AwaitRunning()
     {
         lock (_gate)

@@ -1,11 +1,13 @@
 namespace Walrus.Storage.Journal;
 
-/// <summary>A partition log that is told after each journal fsync up to which offset its entries are durable.</summary>
+/// <summary>
+/// The flusher's view of a partition log. Each journal fsync advances the offset up to which the log's entries are durable.
+/// </summary>
 internal abstract class FlushedLog
 {
     private bool _isTouched;
 
-    /// <summary>True if the log is on the flusher's dirty list. Written under the flusher's lock.</summary>
+    /// <summary>True if the log is on the flusher's list of logs with unflushed entries. Written under the flusher's lock.</summary>
     public bool IsTouched
     {
         get => Volatile.Read(ref _isTouched);

@@ -35,12 +35,15 @@ internal sealed class Flusher(JournalWriter writer, EngineHealth health, Storage
     /// </summary>
     public Action? OnDue { get; set; }
 
-    /// <summary>Bytes appended and not durable: <see cref="UnflushedBytes"/>, and those of a running flush.</summary>
+    /// <summary>
+    /// The bytes that are appended but not yet durable: <see cref="UnflushedBytes"/> plus the bytes of the running flush.
+    /// </summary>
     private long VolatileBytes => Volatile.Read(ref _appendedBytes) - Volatile.Read(ref _durableBytes);
 
     /// <summary>
-    /// Adds a log to the dirty list after its end offset was published. The lock-free check is safe: the flusher clears the flag before
-    /// reading the offset, and both sides use a full fence.
+    /// Adds a log to the list of logs with unflushed entries. Call after publishing the log's new end offset. Checking
+    /// <see cref="FlushedLog.IsTouched"/> without the lock is safe: a flush clears that flag before it reads the end offset, and both
+    /// threads use a full memory fence.
     /// </summary>
     public void Touch(FlushedLog index)
     {
@@ -92,7 +95,10 @@ internal sealed class Flusher(JournalWriter writer, EngineHealth health, Storage
         writer.Current.WritesBehind?.CountWait(time.GetElapsedTime(since));
     }
 
-    /// <summary>Flushes while holding the journal write lock. Large flushes update the disk throughput estimate.</summary>
+    /// <summary>
+    /// Flushes the journal for a caller that holds the journal write lock. The duration of a large flush updates the disk throughput
+    /// estimate.
+    /// </summary>
     public void FlushGroup()
     {
         WritebackPacer? paced = VolatileBytes >= Limits.JournalBehindBytesMin ? writer.Current.WritesBehind : null;
@@ -117,7 +123,7 @@ internal sealed class Flusher(JournalWriter writer, EngineHealth health, Storage
             health.ThrowIfFailed();
             CaptureEnds();
 
-            // Read after capturing the end offsets, so that this position covers them.
+            // Read the journal's end after the partitions' end offsets, so that it includes all entries below those offsets.
             JournalPosition target = writer.End;
             long started = time.GetTimestamp();
             long bytes = UnflushedBytes;
@@ -207,7 +213,7 @@ internal sealed class Flusher(JournalWriter writer, EngineHealth health, Storage
                 index.IsTouched = false;
             }
 
-            // Pairs with Touch: if a writer saw the flag set, its end offset is visible below.
+            // If a writer skipped Touch because IsTouched was still set, this fence ensures that CaptureEnd sees its new end offset.
             Interlocked.MemoryBarrier();
             foreach (FlushedLog index in _publishing)
             {

@@ -72,7 +72,9 @@ internal abstract class JournalCommand<T> : StagedWork
     }
 }
 
-/// <summary>A command defined by a write delegate, which returns false while the journal is full.</summary>
+/// <summary>
+/// A journal command whose records are written by a delegate. The delegate returns false if the journal is full, and is then retried.
+/// </summary>
 internal sealed class JournalCommand(Func<JournalWriter, bool> write, bool isAwaited = true) : JournalCommand<bool>
 {
     /// <inheritdoc/>
@@ -84,7 +86,7 @@ internal sealed class JournalCommand(Func<JournalWriter, bool> write, bool isAwa
     /// <inheritdoc/>
     protected override bool Outcome => true;
 
-    /// <summary>A barrier that completes when all earlier work is durable.</summary>
+    /// <summary>Creates a command that writes nothing and completes when all work queued before it is durable.</summary>
     public static JournalCommand Flush() => new(static _ => true);
 
     /// <summary>

@@ -3,7 +3,10 @@ using Walrus.Storage.Format;
 
 namespace Walrus.Storage.Journal;
 
-/// <summary>One use (a generation) of a journal file; a recycled file gets a new instance. Single writer, concurrent readers.</summary>
+/// <summary>
+/// A journal file during one use, which its generation (sequence number) identifies. A recycled file gets a new instance. Single writer,
+/// concurrent readers.
+/// </summary>
 /// <remarks>
 /// Bytes below <see cref="Written"/> are in the file. Bytes from there to <see cref="End"/> are in the write buffer
 /// (<see cref="JournalStage"/>).
@@ -45,8 +48,8 @@ internal sealed class JournalFile(
     }
 
     /// <summary>
-    /// Sets the file's end position when no records are buffered. Once other threads can see the file, the caller must hold the lock for
-    /// copying buffered records to it.
+    /// Sets the file's end position. No records may be buffered. Once other threads can see the file, the caller must hold
+    /// <see cref="_drainGate"/>.
     /// </summary>
     public void EndAt(int position)
     {
@@ -130,7 +133,7 @@ internal sealed class JournalFile(
     }
 
     /// <summary>Reads bytes below <see cref="End"/> from the file or the write buffer.</summary>
-    /// <exception cref="ObjectDisposedException">The engine was closed, or the file removed from the ring.</exception>
+    /// <exception cref="ObjectDisposedException">The engine was closed, or the file was archived and closed.</exception>
     public void Read(int position, Span<byte> into)
     {
         while (true)

@@ -9,8 +9,8 @@ namespace Walrus.Storage.Journal;
 internal static class JournalFileName
 {
     /// <summary>
-    /// The suffix of journal files that are being created, and of the preallocated file that lets the store open on a full disk. That file
-    /// shares the suffix so that earlier releases, which do not know it, delete it when they open the store.
+    /// The suffix of journal files that are still being created. The preallocated spare file, which lets the store open on a full disk, has
+    /// the same suffix. Earlier releases have no spare file, and the suffix makes them delete it when they open the store.
     /// </summary>
     public const string UnfinishedSuffix = ".new";
 

@@ -7,12 +7,12 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage.Journal;
 
 /// <summary>
-/// Manages the recycled journal files: active, prepared, full and free. The committer takes prepared files and adds full ones. All other
-/// changes must come from one thread at a time.
+/// Manages the journal files, which are reused in a cycle: prepared, active, full, free. The committer takes prepared files and adds full
+/// ones. All other changes must come from one thread at a time.
 /// </summary>
 /// <remarks>
-/// A file's header is durably zeroed before the file is reused. Otherwise power loss could leave an old header above new records, which
-/// would look like corruption.
+/// A file's header is durably zeroed before the file is reused. Otherwise power loss could leave an old header followed by new records,
+/// which would look like corruption.
 /// </remarks>
 internal sealed class JournalRing(
     IFileSystem files, string directory, long fileBytes, int filesMax, IReadOnlyList<IJournalFile> found, int nextNumber) : IDisposable
@@ -25,7 +25,8 @@ internal sealed class JournalRing(
     private int _nextSlot = nextNumber;
 
     /// <summary>
-    /// The most journal files that can exist, including the extra file that is created if all are full when the store opens.
+    /// The maximum number of journal files that can exist. Includes one extra file, which is created if all files are full when the store
+    /// opens.
     /// </summary>
     public int FilesEverMax { get; } = Math.Max(filesMax, found.Count + 1);
 
@@ -68,8 +69,8 @@ internal sealed class JournalRing(
     public void AddFree(IJournalFile file) => _free.Enqueue(file);
 
     /// <summary>
-    /// Recycles the oldest full file, or deletes it if there are too many files. The deletion need not be durable, because the data is
-    /// archived.
+    /// Recycles the oldest full journal file, or deletes it if there are more files than configured. The deletion need not be durable,
+    /// because the file's data is already archived.
     /// </summary>
     public void Release(JournalFile file)
     {
@@ -93,10 +94,10 @@ internal sealed class JournalRing(
     }
 
     /// <summary>
-    /// Prepares the next file by recycling or creating one. Returns false if all files are in use. <paramref name="beyondMax"/> allows an
-    /// extra file, which opening a full journal needs.
+    /// Prepares the next journal file by recycling a free file or creating a new one. Returns false if all files are in use.
+    /// <paramref name="beyondMax"/> allows one file more than configured, which is needed to open a store whose journal is full.
     /// </summary>
-    /// <exception cref="StorageException">The disk is full or failed; the ring is as before.</exception>
+    /// <exception cref="StorageException">The disk is full or has failed. No file was prepared.</exception>
     public bool TryPrepare(bool beyondMax = false)
     {
         if (IsNextReady)
@@ -148,7 +149,7 @@ internal sealed class JournalRing(
         }
     }
 
-    /// <summary>Closes all files; the records stay.</summary>
+    /// <summary>Closes all journal files without deleting them.</summary>
     public void Dispose()
     {
         foreach (IJournalFile file in _all)
@@ -184,7 +185,10 @@ internal sealed class JournalRing(
         return file.Length;
     }
 
-    /// <summary>Creates a journal file. First deletes <paramref name="old"/>, whose size differs from the configured size.</summary>
+    /// <summary>
+    /// Creates a journal file. If <paramref name="old"/> is given, deletes it first: it is a free file that cannot be recycled because it
+    /// does not have the configured size.
+    /// </summary>
     private IJournalFile Replace(IJournalFile? old, bool mayTakeSpare)
     {
         if (old is not null)
@@ -211,7 +215,9 @@ internal sealed class JournalRing(
         }
     }
 
-    /// <summary>Takes the spare file and zero-fills it if required. Returns null if there is none.</summary>
+    /// <summary>
+    /// Takes the preallocated spare journal file, zero-fills it if required, and returns its path. Returns null if there is no spare file.
+    /// </summary>
     private string? TakeSpare()
     {
         string? spare = _spare;
@@ -258,7 +264,7 @@ internal sealed class JournalRing(
         }
         catch (StorageException)
         {
-            // Otherwise each retry would leak a file.
+            // Delete the partly created file. Otherwise each retry would leave one more behind.
             files.DeleteLeftover(unfinished);
             throw;
         }

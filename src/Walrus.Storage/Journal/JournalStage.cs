@@ -3,13 +3,15 @@ using Walrus.Storage.Files.Backends;
 namespace Walrus.Storage.Journal;
 
 /// <summary>
-/// The journal's circular write buffer, called the stage. <see cref="JournalFile.Drain"/> copies it to the journal file in bulk.
+/// The journal's circular write buffer, called the "stage" in identifiers. <see cref="JournalFile.Drain"/> copies its contents to the
+/// journal file in bulk.
 /// </summary>
 /// <remarks>
 /// <para>The buffer can be backed by a mapped file, so that its records survive a process crash. That file is never flushed, because the
-/// first write to a page after a flush costs 2 to 6.5 µs (Linux 6.18, ext4). Recovery copies missing records from it. Checksums bind each
-/// record to its generation and position, so stale data is rejected.</para>
-/// <para>Records never wrap. They extend into an overflow area, which is also copied to the start of the buffer.</para>
+/// first write to a page after a flush costs 2 to 6.5 µs (Linux 6.18, ext4). Recovery copies the records that the journal lacks from that
+/// file. A record is valid only at its own position in its own journal file, so stale data is rejected.</para>
+/// <para>A record is never split at the end of the buffer. It continues into an overflow area, whose bytes are also copied to the start of
+/// the buffer.</para>
 /// </remarks>
 internal sealed unsafe class JournalStage : IDisposable
 {
@@ -31,7 +33,7 @@ internal sealed unsafe class JournalStage : IDisposable
             return;
         }
 
-        // Not cleared: nothing is read here that was not written first, and padding is cleared as it is written.
+        // The array need not be zeroed: every byte is written before it is read, including record padding.
         _memory = GC.AllocateUninitializedArray<byte>((int)FileBytes, pinned: true);
         _bytes = (byte*)System.Runtime.InteropServices.Marshal.UnsafeAddrOfPinnedArrayElement(_memory, 0);
     }
@@ -48,7 +50,9 @@ internal sealed unsafe class JournalStage : IDisposable
     /// </summary>
     public Span<byte> Place(int position, int bytes) => new(_bytes + Index(position), bytes);
 
-    /// <summary>Completes a record. In a file-backed buffer, it then survives a process crash.</summary>
+    /// <summary>
+    /// Call after writing a record into the buffer. If the buffer is file-backed, the record survives a process crash from then on.
+    /// </summary>
     public void Keep(int position, int bytes)
     {
         int at = Index(position);
@@ -62,7 +66,8 @@ internal sealed unsafe class JournalStage : IDisposable
     }
 
     /// <summary>
-    /// Writes a range, <paramref name="offset"/> bytes after <paramref name="position"/>, to the backing file if that file is not mapped.
+    /// Writes <paramref name="bytes"/> buffered bytes to the buffer's backing file, starting <paramref name="offset"/> bytes after journal
+    /// position <paramref name="position"/>. Does nothing if there is no backing file or it is memory-mapped.
     /// </summary>
     public void KeepBehind(int position, int offset, int bytes)
     {

@@ -10,8 +10,9 @@ namespace Walrus.Storage.Journal;
 /// <see cref="End"/>.
 /// </summary>
 /// <remarks>
-/// Each file starts with a metadata checkpoint, so older files can be recycled once archived. The end of each file is reserved for records
-/// that free space. Small records are buffered in <see cref="JournalStage"/> to save system calls.
+/// Each file starts with a checkpoint (a snapshot of the store's metadata), so older files can be recycled once they are archived. The end
+/// of each file is reserved for records that free space, such as deletions. Small records are buffered in <see cref="JournalStage"/> to
+/// save system calls.
 /// </remarks>
 internal sealed class JournalWriter(
     StoreIdentity identity,
@@ -55,7 +56,7 @@ internal sealed class JournalWriter(
     public Generation OldestReplayable =>
         Volatile.Read(ref _walk) is var walk && FlushedTo.Generation >= walk.Began ? walk.Oldest : walk.OldestBefore;
 
-    /// <summary>The store's format level. Changed by <see cref="TryRaise"/>.</summary>
+    /// <summary>The store's format level (its on-disk format version). <see cref="TryRaise"/> upgrades it.</summary>
     public FormatLevel Level
     {
         get => new(Volatile.Read(ref _level));
@@ -85,13 +86,17 @@ internal sealed class JournalWriter(
         (RecordFrame.PaddedBytes(RecordFrame.Bytes + PackPublishedBody.FixedBytes) * (filesMax + 2))
         + RecordFrame.PaddedBytes(RecordFrame.Bytes) + FreeingReserveBytes(fileBytes);
 
-    /// <summary>Enables write-behind. False when every append is flushed.</summary>
+    /// <summary>
+    /// True to start writeback of appended data in the background, ahead of the next flush. False when every append is flushed.
+    /// </summary>
     public bool WritesBehind { get; init; }
 
-    /// <summary>The unflushed size at which appends wait. Adapts to disk throughput if that is measured.</summary>
+    /// <summary>
+    /// The number of unflushed bytes above which appends wait for a flush. Adapts to the disk throughput if that is measured.
+    /// </summary>
     public long UnflushedBytesMax => Current.WritesBehind?.UnflushedBytesMax ?? UnpacedBytesMax;
 
-    /// <summary>The unflushed limit if disk throughput is not measured.</summary>
+    /// <summary>The value of <see cref="UnflushedBytesMax"/> when disk throughput is not measured.</summary>
     public long UnpacedBytesMax { get; init; } = Limits.UnflushedBytesMax;
 
     /// <summary>The append queue size at which backpressure starts. Adapts to disk throughput to limit flush latency.</summary>
@@ -101,8 +106,8 @@ internal sealed class JournalWriter(
     public bool IsDiskLate => _behind.IsDiskLate;
 
     /// <summary>
-    /// Protects the acknowledged entries of a batch that is still being filled against a process crash. Null if the write buffer or the
-    /// format level does not support that.
+    /// The buffer that lets the acknowledged entries of an unfinished batch survive a process crash. Null if the write buffer is not
+    /// file-backed, or the store's format version is too old.
     /// </summary>
     public OpenBatchBuffer? Note => stage.IsKept && Level >= StoreLevels.OpenBatches ? _note : null;
 
@@ -176,7 +181,8 @@ internal sealed class JournalWriter(
     {
         Current.WritesBehind?.AwaitWindow(_next);
 
-        // Keep one record of slack. Recovery needs a partly drained record intact in the buffer.
+        // Leave one maximum-size record of the buffer unused. If a record is only partly copied to the journal file, its start must not be
+        // overwritten, because recovery needs the whole record from the buffer.
         if (_next + RecordFrame.PaddedBytes(recordBytes) - Current.Written > Limits.JournalStageBytes - Limits.JournalStagedRecordBytesMax)
         {
             Current.Publish(_next);
@@ -242,7 +248,10 @@ internal sealed class JournalWriter(
         ArrayPool<byte>.Shared.Return(buffer);
     }
 
-    /// <summary>Records the flushed position if space permits. Recovery uses it to distinguish corruption from a torn write.</summary>
+    /// <summary>
+    /// Appends a record that states how far the journal has been flushed, if it fits in the active file. Recovery uses this position to
+    /// distinguish corruption from a torn write.
+    /// </summary>
     public void AppendFlushMark(RecordKind kind = RecordKind.FlushMark)
     {
         if (!Fits(RecordFrame.Bytes, kind == RecordKind.Closed ? JournalReserve.Publishing : JournalReserve.None))
@@ -284,7 +293,9 @@ internal sealed class JournalWriter(
         Volatile.Write(ref _current, next);
     }
 
-    /// <summary>Rolls to the next file at <paramref name="level"/>. Returns false if no file is ready.</summary>
+    /// <summary>
+    /// Switches to the next journal file, which gets the format version <paramref name="level"/>. Returns false if no empty file is ready.
+    /// </summary>
     private bool TryBeginNextFile(FormatLevel level)
     {
         if (ring.TakePrepared() is not { } next)
@@ -337,13 +348,17 @@ internal sealed class JournalWriter(
     }
 
     /// <summary>
-    /// Three journal file sequence numbers: the newest file, the oldest file that recovery needs according to the newest header, and the
-    /// oldest file that it needs according to the preceding header.
+    /// Tracks which journal files recovery would replay, by sequence number. <paramref name="Began"/> is the newest file.
+    /// <paramref name="Oldest"/> is the oldest file needed according to the newest file's header, and <paramref name="OldestBefore"/>
+    /// according to the preceding file's header.
     /// </summary>
     private sealed record Walk(Generation Began, Generation Oldest, Generation OldestBefore);
 }
 
-/// <summary>The part of a journal file's reserved space that a record may use. The reserve prevents deadlock on a full disk.</summary>
+/// <summary>
+/// Selects how much of the space reserved at the end of each journal file a record may use. The reserved space lets the store record
+/// deletions on a full disk, which would otherwise deadlock.
+/// </summary>
 internal enum JournalReserve
 {
     /// <summary>Ordinary records, which may not use the space set aside at the end of each journal file.</summary>

@@ -5,13 +5,13 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage.Journal;
 
 /// <summary>
-/// Protects an open batch's acknowledged entries against a process crash. An append-only copy is stored in the write buffer
-/// (docs/internals/formats/journal.md):
+/// Lets the acknowledged entries of an open batch (one that later appends can still join) survive a process crash. Keeps an append-only
+/// copy of the batch in the journal's file-backed write buffer (docs/internals/formats/journal.md):
 /// <code>
 /// | space for the final record | extent | extent | record with the first entry | later entries |
 /// </code>
-/// Each extent holds a length and a CRC. They are written alternately, so one always covers all acknowledged entries. Requires the
-/// journal write lock.
+/// Each extent field holds the length and CRC of the copy. The two fields are updated alternately, so that one of them always covers all
+/// acknowledged entries. Requires the journal write lock.
 /// </summary>
 internal sealed class OpenBatchBuffer(JournalStage stage)
 {

@@ -6,7 +6,7 @@ namespace Walrus.Storage.Journal;
 /// </summary>
 internal abstract class StagedWork
 {
-    /// <summary>True when <see cref="Complete"/> may come only after a flush.</summary>
+    /// <summary>True if the journal must be flushed before <see cref="Complete"/> is called.</summary>
     public abstract bool NeedsFlush { get; }
 
     /// <summary>True if the work frees disk space, so it is attempted even when the disk is full.</summary>
@@ -22,7 +22,8 @@ internal abstract class StagedWork
     public virtual int StagedBytes => 0;
 
     /// <summary>
-    /// Writes the records under the journal write lock. Returns false, having written nothing, to be retried when there is space.
+    /// Writes this work item's records under the journal write lock. Returns false, without writing anything, if the journal is full. The
+    /// committer then retries when there is space.
     /// </summary>
     public abstract bool TryWrite(JournalWriter writer);
 
@@ -34,6 +35,6 @@ internal abstract class StagedWork
     /// <summary>Reports success at the given durability. Must not throw.</summary>
     public abstract void Complete(Durability reached);
 
-    /// <summary>The work will not be done, or (after a failed flush) its outcome is unknown. Must not throw.</summary>
+    /// <summary>Reports failure: the work will not be done or, after a failed flush, its outcome is unknown. Must not throw.</summary>
     public abstract void Fail(StorageException cause);
 }

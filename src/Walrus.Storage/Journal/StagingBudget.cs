@@ -6,8 +6,8 @@ namespace Walrus.Storage.Journal;
 /// Limits the bytes queued for the committer. <see cref="Take"/> blocks at the hard limit. Async callers should first await
 /// <see cref="WaitForRoomAsync"/>.
 /// </summary>
-/// <param name="queueBytesMax">The current soft limit.</param>
-/// <param name="isRingShort">True while appends should wait for the next journal file.</param>
+/// <param name="queueBytesMax">Returns the soft limit: the queue size above which <see cref="WaitForRoomAsync"/> waits.</param>
+/// <param name="isRingShort">Returns true while appends should wait for the next journal file.</param>
 internal sealed class StagingBudget(Func<long> queueBytesMax, Func<bool> isRingShort)
 {
     private readonly ChangeSignal _room = new();
@@ -23,7 +23,8 @@ internal sealed class StagingBudget(Func<long> queueBytesMax, Func<bool> isRingS
     {
         while (!TryTake(bytes))
         {
-            // Recheck after subscribing to avoid a lost wake-up. Subscribe only when full, because it allocates.
+            // Check again after subscribing to the signal, to avoid a lost wake-up. Subscribing allocates, so do it only when the queue is
+            // full.
             if (!Fits(Bytes, bytes) && _room.Next() is var returned && !Fits(Bytes, bytes))
             {
                 SyncWait.For(returned);
@@ -33,7 +34,7 @@ internal sealed class StagingBudget(Func<long> queueBytesMax, Func<bool> isRingS
 
     public void Return(int bytes) => Interlocked.Add(ref _bytes, -bytes);
 
-    /// <summary>Wakes the waiters after bytes were returned.</summary>
+    /// <summary>Wakes the callers that wait for commit queue capacity. Call after <see cref="Return"/>.</summary>
     public void SignalRoom()
     {
         if (Bytes <= Limits.StagedBytesMax)
@@ -68,8 +69,8 @@ internal sealed class StagingBudget(Func<long> queueBytesMax, Func<bool> isRingS
         Bytes is var staged && Fits(staged, bytes) && Interlocked.CompareExchange(ref _bytes, staged + bytes, staged) == staged;
 
     /// <summary>
-    /// Admits waiters one at a time, in order. The first waiter proceeds after the next commit without rechecking, so new callers cannot
-    /// starve it.
+    /// Waits for commit queue capacity and journal space, in first-come order. The first waiter does not check the queue size again after
+    /// the next commit, so that new callers cannot starve it.
     /// </summary>
     private async ValueTask WaitInLineAsync(CancellationToken cancellationToken)
     {

@@ -3,8 +3,9 @@ using Walrus.Storage.Workers;
 namespace Walrus.Storage.Journal;
 
 /// <summary>
-/// Paces write-behind, so that an fsync has little left to write. Pool threads start writeback in chunks. The committer waits when it is a
-/// full window ahead of the disk. Pool threads never wait, because that would stall Raft and client requests.
+/// Writes journal data to the disk in the background, so that an fsync has little left to write. Thread pool threads start the writeback in
+/// chunks. The committer waits when it is more than <see cref="WindowBytes"/> ahead of the disk. The pool threads never wait, because that
+/// would stall Raft and client requests.
 /// </summary>
 internal sealed class WritebackPacer(TimeProvider time) : PoolJob
 {
@@ -19,8 +20,8 @@ internal sealed class WritebackPacer(TimeProvider time) : PoolJob
     private static readonly TimeSpan NoticeableWait = TimeSpan.FromMilliseconds(1);
 
     /// <summary>
-    /// The flush latency up to which a disk counts as fast. Only fast disks get a lower unflushed-bytes limit. A caller may wait for three
-    /// flushes after a burst.
+    /// A disk counts as fast once a flush has completed within this time. Only on a fast disk is <see cref="UnflushedBytesMax"/> lowered to
+    /// reduce latency. The threshold allows for a caller having to wait for three flushes after a burst of appends.
     /// </summary>
     private static readonly TimeSpan QuickFlush = TimeSpan.FromMilliseconds(10);
 
@@ -41,11 +42,12 @@ internal sealed class WritebackPacer(TimeProvider time) : PoolJob
     /// <summary>The append queue size at which backpressure starts.</summary>
     public int QueueBytes => _pace.Bytes;
 
-    /// <summary>The writeback backlog at which appends wait.</summary>
+    /// <summary>The number of bytes not yet written back to the disk above which appends wait.</summary>
     public int WindowBytes => Math.Min(_pace.Bytes, Limits.JournalBehindBytesMax);
 
     /// <summary>
-    /// The unflushed size at which appends wait. Not reduced on disks where every flush is slow, because that would only lower throughput.
+    /// The number of unflushed bytes above which appends wait for a flush. The limit stays at its maximum on disks where every flush is
+    /// slow, because a lower limit would only reduce throughput there.
     /// </summary>
     public long UnflushedBytesMax =>
         _canFlushQuickly ? Math.Clamp(2L * _pace.Bytes, Limits.UnflushedBytesMin, Limits.UnflushedBytesMax) : Limits.UnflushedBytesMax;
@@ -95,7 +97,7 @@ internal sealed class WritebackPacer(TimeProvider time) : PoolJob
             int piece = PieceBytes;
             if (Volatile.Read(ref _begun) - _awaited < 2 * piece)
             {
-                // The background job is lagging. Start writeback here to keep the disk busy.
+                // The background job has fallen behind. Start the writeback on this thread to keep the disk busy.
                 _file!.Publish(end);
                 _file.DrainPages();
             }
@@ -109,7 +111,8 @@ internal sealed class WritebackPacer(TimeProvider time) : PoolJob
     }
 
     /// <summary>
-    /// Includes flush waits in the throughput estimate, which would otherwise measure the disk cache. Requires the journal write lock.
+    /// Adds the time spent waiting for a flush to the throughput estimate. Without it, the estimate would reflect only the speed of the
+    /// disk's write cache. Requires the journal write lock.
     /// </summary>
     public void CountWait(TimeSpan waited) => _pace.Observe(bytes: 0, waited, time.GetElapsedTime(_started));
 
@@ -125,7 +128,7 @@ internal sealed class WritebackPacer(TimeProvider time) : PoolJob
         }
         catch (ObjectDisposedException)
         {
-            // The file was archived or the engine closed. It has already been flushed.
+            // The journal file was archived or the engine was closed. In both cases the file has already been flushed.
         }
     }
 }

@@ -1,6 +1,9 @@
 namespace Walrus.Storage.Packing;
 
-/// <summary>Statistics of a full journal file. <paramref name="Stretches"/> counts contiguous single-partition extents.</summary>
+/// <summary>
+/// Statistics of a full journal file. <paramref name="Stretches"/> is the number of contiguous byte ranges that each hold batches of only
+/// one partition.
+/// </summary>
 internal readonly record struct JournalFileStats(long FileBytes, long LiveBytes, int Batches, int Stretches, int Partitions)
 {
     /// <summary>
@@ -33,8 +36,8 @@ internal sealed record ArchiveThresholds(int StretchBytesMin = Limits.KeptStretc
 }
 
 /// <summary>
-/// Decides whether to retain a full journal file or rewrite it as a pack. Retaining avoids write amplification. Rewriting speeds up reads
-/// of small, interleaved batches.
+/// Decides whether to keep a full journal file as long-term storage, or to rewrite it as a pack (an immutable file sorted by partition).
+/// Keeping the file avoids write amplification. Rewriting speeds up reads of small, interleaved batches.
 /// </summary>
 internal static class ArchivePolicy
 {

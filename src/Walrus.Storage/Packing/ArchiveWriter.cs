@@ -4,7 +4,10 @@ using Walrus.Storage.Topics;
 
 namespace Walrus.Storage.Packing;
 
-/// <summary>Archives full journal files by retaining or rewriting them, as <see cref="ArchivePolicy"/> decides.</summary>
+/// <summary>
+/// Archives full journal files. Each file is either kept as long-term storage or rewritten sorted by partition, as
+/// <see cref="ArchivePolicy"/> decides.
+/// </summary>
 internal sealed class ArchiveWriter(
     EngineContext context, Packer packer, JournalFileRetainer keeper, ArchiveThresholds bounds, bool compresses)
 {
@@ -65,7 +68,10 @@ internal sealed class ArchiveWriter(
             new EngineEvent.PackPublished((long)pack.Body.Pack.Value, (long)pack.Body.Generation.Value, pack.Body.FileBytes));
     }
 
-    /// <summary>Retains or recycles an archived journal file. <paramref name="pack"/> is null if the file had no live entries.</summary>
+    /// <summary>
+    /// Takes an archived journal file out of the journal: keeps it as long-term storage, or recycles it. <paramref name="pack"/> is the
+    /// file's archive, or null if all of its entries were deleted.
+    /// </summary>
     public void Retire(JournalFile full, WrittenPack? pack)
     {
         if (pack is not null)

@@ -11,8 +11,8 @@ internal sealed class FlushPriority(Func<int?> awaitedFlush, Func<TimeSpan, bool
     private long? _resumedAt;
 
     /// <summary>
-    /// Creates the instance for a background worker. If every append is flushed, the worker never pauses for a flush, because one is then
-    /// almost always pending.
+    /// Creates a <see cref="FlushPriority"/> that pauses <paramref name="worker"/> while callers wait for a journal flush. If the engine
+    /// flushes every append, the worker never pauses, because a flush is then almost always pending.
     /// </summary>
     public static FlushPriority Over(EngineWorker worker, EngineContext context) =>
         new(() => context.FlushesEach ? null : context.Committer.AwaitedFlush, worker.Pause, context.Time);

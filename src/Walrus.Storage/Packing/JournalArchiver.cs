@@ -5,7 +5,8 @@ using Walrus.Storage.Workers;
 namespace Walrus.Storage.Packing;
 
 /// <summary>
-/// A background worker that prepares the next journal file and archives full ones. On a full disk, it fails blocked writes and retries.
+/// A background worker that prepares the next journal file and archives full ones. If the disk is full, the worker fails the writes that
+/// wait for journal space, and retries its own work later.
 /// </summary>
 internal sealed class JournalArchiver : IDisposable
 {
@@ -33,8 +34,8 @@ internal sealed class JournalArchiver : IDisposable
     private JournalRing Ring => _context.Ring;
 
     /// <summary>
-    /// True if the next journal file should be prepared now. When full files are kept as long-term storage instead of being recycled, this
-    /// happens before archiving, because a fast writer would otherwise stall.
+    /// True if the next journal file should be prepared now. If the last full file was kept as long-term storage instead of being recycled,
+    /// the next file is prepared before archiving starts, because a fast writer would otherwise stall.
     /// </summary>
     private bool IsNextDue =>
         _context.Writer.IsNextWanted || _context.Committer.IsStarved || (_keptLast && Ring.FullCount > 0 && !Ring.IsLateWithNext);
@@ -46,7 +47,7 @@ internal sealed class JournalArchiver : IDisposable
         _worker.Wake(); // Creates the spare journal file.
     }
 
-    /// <summary>Called after each commit. Wakes the archiver if there may be work.</summary>
+    /// <summary>Called after each group commit. Wakes the archiver if a journal file may need to be prepared or archived.</summary>
     public void Notice(bool isStarved)
     {
         if (isStarved || Ring.FullCount > 0 || (_context.Writer.IsNextWanted && !Ring.IsNextReady))
@@ -126,7 +127,7 @@ internal sealed class JournalArchiver : IDisposable
             StorageException? noRoom = PrepareNext();
             if (full is not null)
             {
-                // Pack even if preparing a file failed, because packing may free one.
+                // Archive the full file even if the next file could not be prepared, because archiving may free a file for reuse.
                 Pack(full);
                 CheckFreeSpace();
                 continue;
@@ -134,7 +135,7 @@ internal sealed class JournalArchiver : IDisposable
 
             if (Ring.FullCount > 0)
             {
-                continue; // A file filled up concurrently.
+                continue; // Another journal file became full in the meantime.
             }
 
             if (noRoom is not null)
@@ -202,7 +203,7 @@ internal sealed class JournalArchiver : IDisposable
     {
         if (_context.Committer.IsJournalNearlyFull || _context.Committer.IsStarved)
         {
-            _ = PrepareNext(); // Any error is handled by the retry after this pack.
+            _ = PrepareNext(); // Ignore errors: the call is repeated once the current file is archived.
         }
 
         _flushes.YieldToFlush();
@@ -255,8 +256,8 @@ internal sealed class JournalArchiver : IDisposable
         }
         else
         {
-            // No live entries remain, but the checkpoint and any truncation must be durable before the file is reused. Queue the flush so
-            // that it follows a commit in progress.
+            // All entries in the file were deleted, so there is nothing to archive. The newer metadata checkpoint and any truncation must
+            // still be durable before the file is reused. Queue the flush, so that it runs after any commit in progress.
             JournalCommand flush = JournalCommand.Flush();
             _context.Committer.EnqueueUrgent(flush);
             _ = SyncWait.For(flush.Done);

@@ -8,7 +8,7 @@ namespace Walrus.Storage.Packing;
 
 /// <summary>
 /// Turns a full journal file into long-term storage without copying its data, by writing a separate index file (an index-only pack). The
-/// change commits when the journal records that index. After a crash before then, the file is still part of the journal.
+/// change takes effect when the journal records that index. If the process crashes earlier, the file remains part of the journal.
 /// </summary>
 internal sealed class JournalFileRetainer(IFileSystem files, StoreCatalog catalog, PackSet packSet, Flusher flusher, RecentReads reads)
 {
@@ -31,8 +31,8 @@ internal sealed class JournalFileRetainer(IFileSystem files, StoreCatalog catalo
     }
 
     /// <summary>
-    /// Keeps recent files in the page cache while there are readers, and evicts the rest. Reusing pages is cheaper than allocating new
-    /// ones.
+    /// Leaves the most recently archived journal files in the page cache if any partition was read recently, and evicts the others.
+    /// Evicting speeds up later writes, because reusing the freed pages is cheaper than allocating new ones.
     /// </summary>
     private void KeepCached(JournalFile file)
     {

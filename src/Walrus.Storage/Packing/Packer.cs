@@ -12,8 +12,9 @@ namespace Walrus.Storage.Packing;
 internal sealed class Packer(PackEncoding encoding, StoreCatalog catalog, PackSet packSet, StorageMeter meter)
 {
     /// <summary>
-    /// Durably writes and opens an unpublished pack. Opening first ensures that no failure after publication can cause a duplicate pack.
-    /// <paramref name="rest"/> is called after each chunk and may block.
+    /// Durably writes a pack (an immutable data file) and opens it. The caller must then record it in the journal. Opening comes first
+    /// because a failure after the pack is recorded could cause a duplicate pack. <paramref name="rest"/> is called after each chunk is
+    /// written, and may block.
     /// </summary>
     /// <exception cref="StorageException">The disk is full or failed, or the journal file is corrupt. Nothing is left behind.</exception>
     public WrittenPack Write(JournalFile file, (PartitionLog Log, JournalRun Run)[] runs, Action rest)
@@ -60,7 +61,7 @@ internal sealed class Packer(PackEncoding encoding, StoreCatalog catalog, PackSe
                 ReadOnlySpan<byte> batch = record[RecordFrame.Bytes..];
                 if (slot.IsCut && BatchCheck.VerifyHeader(batch, out BatchHeader header) == BatchFault.None)
                 {
-                    // Drop the truncated entries, whose offsets the next batch reuses.
+                    // The batch was partly truncated. Drop the removed entries, because the next batch reuses their offsets.
                     batch = encoding.Before(batch, header, slot.Next, new BatchLocation(source.File.Path, slot.Position, log.Topic));
                 }
 

@@ -30,7 +30,8 @@ internal sealed class PackBatchWriter(PackWriter writer, PackEncoding encoding) 
     /// </summary>
     public void Add(ReadOnlySpan<byte> batch, bool isChecked = false)
     {
-        // Verify the CRC before merging replaces it. PackWriter reports a corrupt batch.
+        // Verify the batch's CRC now, because merging batches computes a new CRC that would hide corruption. A corrupt batch is passed
+        // unmerged to PackWriter, which reports it.
         bool isIntact = isChecked
             ? BatchHeader.TryRead(batch, out BatchHeader header)
             : BatchCheck.VerifyHeader(batch, out header) == BatchFault.None;
@@ -83,7 +84,7 @@ internal sealed class PackBatchWriter(PackWriter writer, PackEncoding encoding) 
     {
         ReadOnlySpan<byte> stored = batch;
 
-        // Readers decode control batches without decompressing them.
+        // Never compress control batches, because readers decode them without decompressing.
         if (_compresses && BatchHeader.TryRead(batch, out BatchHeader header)
             && header is { IsCompressed: false, Kind: BatchKind.Plain or BatchKind.Transactional })
         {

@@ -7,7 +7,7 @@ internal readonly ref struct PackBatches(ReadOnlySpan<byte> records, int batches
 {
     private readonly ReadOnlySpan<byte> _records = records;
 
-    /// <summary>Bytes of the caller's buffer, from its start, that hold records.</summary>
+    /// <summary>The number of bytes at the start of the caller's buffer that hold records.</summary>
     public int BytesUsed => _records.Length;
 
     public int Batches => batches;

@@ -7,8 +7,8 @@ namespace Walrus.Storage.Packs;
 internal static class PackDecompression
 {
     /// <summary>
-    /// True if a requested batch must be decompressed. With <paramref name="mayBeCompressed"/>, only Brotli batches and partly requested
-    /// batches must be.
+    /// True if any requested batch must be decompressed. If <paramref name="mayBeCompressed"/> is true, the caller accepts compressed
+    /// batches, except for Brotli batches and batches that are only partly in the requested offset range.
     /// </summary>
     public static bool IsNeeded(in PackBatches read, Offset from, Offset until, bool mayBeCompressed)
     {
@@ -70,7 +70,8 @@ internal static class PackDecompression
     }
 
     /// <summary>
-    /// Returns the uncompressed batch, using the empty buffer <paramref name="room"/> if necessary. Throws if the data is corrupt.
+    /// Returns the batch in uncompressed form. A compressed batch is decompressed into <paramref name="room"/>, which must be empty. Throws
+    /// if the data is corrupt.
     /// </summary>
     public static ReadOnlySpan<byte> Plain(
         BatchDecompressor decompressor, ReadOnlySpan<byte> batch, BatchHeader header, RecordBuffer room, BatchLocation at)

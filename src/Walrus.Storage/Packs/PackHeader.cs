@@ -3,9 +3,10 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage.Packs;
 
 /// <summary>
-/// A pack's header (docs/internals/formats/pack.md). Little-endian: <c>0 magic "WALRUSP1", 8 u32 version, 12 store id (16 bytes), 28 u32
-/// salt, 32 u64 pack id, 40 u64 source generation, 48 u32 journal file, 4092 u32 CRC-32C</c>. Only index-only packs (version 2) have the
-/// journal file field. Every frame in the pack carries the source generation.
+/// The header of a pack, an immutable data file (docs/internals/formats/pack.md). Little-endian fields, by byte offset: <c>0 magic
+/// "WALRUSP1", 8 u32 version, 12 store id (16 bytes), 28 u32 salt, 32 u64 pack id, 40 u64 source generation, 48 u32 journal file, 4092 u32
+/// CRC-32C</c>. The source generation is the sequence number of the newest journal file that the pack archives, and every frame in the pack
+/// repeats it. The journal file field exists only in version 2, used by packs that only index a journal file.
 /// </summary>
 internal readonly record struct PackHeader(StoreIdentity Store, PackId Id, Generation Source)
 {

@@ -3,9 +3,9 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage.Packs;
 
 /// <summary>
-/// A sparse index entry, written about every <see cref="Limits.PackIndexStrideBytes"/>: <c>i64 base offset, i64 position, i64 max
-/// timestamp</c>. For a retained journal file, it describes one extent: <c>i64 base offset, u32 position, u32 length, i64 max
-/// timestamp</c>.
+/// An item of a partition's sparse index in a pack file, written about every <see cref="Limits.PackIndexStrideBytes"/> bytes: <c>i64 base
+/// offset, i64 position, i64 max timestamp</c>. If the batches stay in a journal file, each item describes one contiguous byte range
+/// instead: <c>i64 base offset, u32 position, u32 length, i64 max timestamp</c>.
 /// </summary>
 internal readonly record struct PackIndexItem(Offset Base, long Position, EntryTimestamp MaxTimestamp)
 {

@@ -122,8 +122,8 @@ internal sealed class PackReader : IDisposable
     }
 
     /// <summary>
-    /// Returns the offset from which to scan a partition's batches for a timestamp at or after <paramref name="time"/>, or their end offset
-    /// if there is none. Timestamps need not be ordered.
+    /// Returns the offset at which to start scanning a partition's batches for the first timestamp at or after <paramref name="time"/>.
+    /// Returns the end offset of those batches if there is no such timestamp. Timestamps need not be ordered.
     /// </summary>
     public Offset SeekTime(in PackRun run, EntryTimestamp time)
     {
@@ -190,8 +190,9 @@ internal sealed class PackReader : IDisposable
         _kept?.RangesOf(run, RowOf(run)) ?? [(run.Position, run.Bytes)];
 
     /// <summary>
-    /// Reads and verifies as many whole records as fit. Stops before a corrupt record, or throws if it is the first. If no record fits,
-    /// sets <see cref="PackBatches.BytesNeeded"/>. May overwrite all of <paramref name="into"/>.
+    /// Reads and verifies as many of one partition's records as fit in <paramref name="into"/>, and may overwrite all of that buffer. Stops
+    /// before a corrupt record, or throws if the first record is corrupt. If no record fits, the result gives the required size in
+    /// <see cref="PackBatches.BytesNeeded"/>.
     /// </summary>
     public PackBatches ReadBatches(in PackRun run, long position, Span<byte> into)
     {

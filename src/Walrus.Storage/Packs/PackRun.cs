@@ -2,9 +2,12 @@ using Walrus.Storage.Format;
 
 namespace Walrus.Storage.Packs;
 
-/// <summary>A run: one partition's batches in a pack. Stored as a 96-byte footer row (docs/internals/formats/pack.md).</summary>
+/// <summary>
+/// Describes one partition's batches in a pack (an immutable data file), together called a run. Stored as a 96-byte row in the file's
+/// footer (docs/internals/formats/pack.md).
+/// </summary>
 /// <param name="Partition">The partition id, by which rows are sorted.</param>
-/// <param name="First">The first offset, including any leading gap.</param>
+/// <param name="First">The first offset covered, including any offset gap before the first batch.</param>
 /// <param name="Next">The end offset (exclusive).</param>
 /// <param name="Position">The position of the first frame.</param>
 /// <param name="Bytes">The size, including frame headers and padding.</param>
@@ -45,7 +48,7 @@ internal readonly record struct PackRun(
     /// <summary>The file position after this partition's last batch.</summary>
     public long End => Position + Bytes + Between;
 
-    /// <summary>Offsets from <see cref="First"/> to <see cref="Next"/> that have no entry.</summary>
+    /// <summary>The number of offsets from <see cref="First"/> to <see cref="Next"/> that have no entry.</summary>
     public long Holes => Next - First - Entries;
 
     /// <summary>The size in bytes of the sparse index over this partition's batches.</summary>

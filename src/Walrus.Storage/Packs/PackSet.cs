@@ -65,7 +65,8 @@ internal sealed class PackSet(IFileSystem files, string directory, StoreIdentity
     public void Add(PackReader pack) => ImmutableInterlocked.Update(ref _packs, all => all.Add(pack));
 
     /// <summary>
-    /// Unregisters packs, so that they cannot be merged again, then deletes their files. Concurrent readers retry with the current layout.
+    /// Unregisters packs (immutable data files), so that they cannot be merged again, and then deletes them. A concurrent read of a deleted
+    /// file is retried with the partition's current list of files.
     /// </summary>
     public void Discard(IReadOnlyCollection<PackReader> packs)
     {
@@ -78,8 +79,9 @@ internal sealed class PackSet(IFileSystem files, string directory, StoreIdentity
     }
 
     /// <summary>
-    /// Deletes a data file, ignoring storage errors. If it only indexes a journal file, that file is durably deleted first. Otherwise
-    /// recovery could reuse a journal file whose blocks were freed by hole punching.
+    /// Deletes a pack (an immutable data file), ignoring storage errors. If the pack only indexes a journal file, the journal file is
+    /// durably deleted first. Otherwise recovery could find the journal file without its index and reuse it, although hole punching has
+    /// freed its blocks.
     /// </summary>
     private void DeleteOrLeave(PackReader pack)
     {

@@ -3,15 +3,15 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage.Packs;
 
 /// <summary>
-/// The last 32 bytes of a pack, from which a reader finds the footer. Little-endian: <c>0 i64 footer position, 8 i32 footer bytes, 12 u32
-/// footer CRC-32C, 16 u32 zero, 20 u32 CRC-32C of the 20 bytes before, 24 magic "WALRUSPE"</c>.
+/// The last 32 bytes of a pack, from which a reader finds the footer. Little-endian fields, by byte offset: <c>0 i64 footer position, 8 i32
+/// footer bytes, 12 u32 footer CRC-32C, 16 u32 zero, 20 u32 CRC-32C of the 20 bytes before, 24 magic "WALRUSPE"</c>.
 /// </summary>
-/// <param name="FooterPosition">Bytes from the file's start.</param>
-/// <param name="FooterBytes">The footer ends where the trailer begins.</param>
-/// <param name="FooterCrc">Over the whole footer.</param>
+/// <param name="FooterPosition">The footer's byte position in the file.</param>
+/// <param name="FooterBytes">The footer's size. The footer ends where the trailer begins.</param>
+/// <param name="FooterCrc">The CRC-32C of the whole footer.</param>
 internal readonly record struct PackTrailer(long FooterPosition, int FooterBytes, uint FooterCrc)
 {
-    /// <summary>Bytes of the trailer.</summary>
+    /// <summary>The size of the trailer in bytes.</summary>
     public const int Bytes = 32;
 
     private const int CoveredBytes = 20;

@@ -34,10 +34,13 @@ internal sealed class PackWriter : IDisposable
     /// </summary>
     public Offset? RunFirst { get; set; }
 
-    /// <summary>Bytes that were added so far.</summary>
+    /// <summary>The file position of the next byte to be added.</summary>
     public long Position => _output.Position;
 
-    /// <summary>Validates every entry and adds the batch, so that corrupt data never gets a valid frame.</summary>
+    /// <summary>
+    /// Validates every entry and then adds the batch to the file. Validating first ensures that corrupt data is never stored under a valid
+    /// frame checksum.
+    /// </summary>
     /// <exception cref="StoreCorruptException">The batch is corrupt.</exception>
     /// <exception cref="InvalidOperationException">The batch is out of order, or the pack is finished.</exception>
     public void Add(PartitionId partition, ReadOnlySpan<byte> batch) => Add(partition, batch, batch);

@@ -15,7 +15,7 @@ internal sealed class RetainedFileReader(IReadOnlyFile pack, IReadOnlyFile kept,
 
     public IReadOnlyFile File => kept;
 
-    /// <summary>Verifies that the journal file has the store id and generation that the pack expects.</summary>
+    /// <summary>Verifies that the journal file has the store ID and sequence number that its index file (the pack) expects.</summary>
     public static void CheckHeader(IReadOnlyFile kept, in PackHeader pack)
     {
         Span<byte> block = stackalloc byte[JournalFileHeader.Bytes];
@@ -173,7 +173,8 @@ internal sealed class RetainedFileReader(IReadOnlyFile pack, IReadOnlyFile kept,
     }
 
     /// <summary>
-    /// Picks a position for probing the page cache. Extent boundaries are unreliable, because other partitions share those pages.
+    /// Returns the middle of the longest of the given byte ranges, as the position at which to test whether a partition's data is in the
+    /// page cache. The ends of a range are unsuitable, because those pages also hold other partitions' data.
     /// </summary>
     private static long MiddleOfLongest(ReadOnlySpan<PackIndexItem> stretches, long from, long to)
     {

@@ -46,7 +46,7 @@ internal sealed class DirectoryScan(IFileSystem files, StoreFolders folders) : I
         }
     }
 
-    /// <summary>Opens free journal files for reuse.</summary>
+    /// <summary>Opens the already archived journal files, which the scan left closed, so that they can be reused.</summary>
     public void OpenIdle()
     {
         for (int i = 0; i < JournalFiles.Count; i++)
@@ -108,7 +108,7 @@ internal sealed class DirectoryScan(IFileSystem files, StoreFolders folders) : I
             }
         }
 
-        // Files older than the oldest live generation are archived and need not be opened.
+        // The newest header names the oldest journal file that recovery needs. Older files are already archived and need not be opened.
         Generation oldest = found.Where(file => file.Check == HeaderCheck.Good).Select(file => file.Header)
             .OrderBy(header => header.Generation.Value).LastOrDefault().OldestLive;
         foreach (ScannedFile file in found)

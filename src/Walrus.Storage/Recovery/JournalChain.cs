@@ -6,10 +6,13 @@ namespace Walrus.Storage.Recovery;
 /// <summary>A journal file and its parsed header.</summary>
 internal readonly record struct ScannedFile(IJournalFile File, HeaderCheck Check, JournalFileHeader Header);
 
-/// <summary>A file in the journal and the upper limit of its valid data.</summary>
+/// <summary>A journal file to replay. <paramref name="EndMax"/> is the byte position at which its valid data ends at the latest.</summary>
 internal readonly record struct ChainLink(ScannedFile Scanned, int EndMax);
 
-/// <summary>Orders the journal files by following each header's link to its predecessor. Unlinked files are free or abandoned.</summary>
+/// <summary>
+/// Orders the journal files by following each file header's link to the preceding file. Files that the links do not reach are free or
+/// abandoned.
+/// </summary>
 internal static class JournalChain
 {
     /// <summary>

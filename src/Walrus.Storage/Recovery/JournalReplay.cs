@@ -46,7 +46,7 @@ internal sealed class JournalReplay(IReadOnlyList<ChainLink> chain, StoreIdentit
         _checkpoint = new CheckpointReader();
         _begun = null;
 
-        // The partition indexes must reference this instance, because archiving matches files by identity.
+        // The partition indexes must all reference this one instance, because archiving finds a file's batches by reference equality.
         var file = new JournalFile(scanned.File, generation, end);
         _files.Add(file);
         using var window = new JournalWindow(scanned.File, end);
@@ -91,12 +91,16 @@ internal sealed class JournalReplay(IReadOnlyList<ChainLink> chain, StoreIdentit
     /// </summary>
     private bool IsClosedBefore(int position) => _lastKind == RecordKind.Closed && position > JournalFileHeader.Bytes;
 
-    /// <summary>Describes an invalid record. A batch that extends past the valid end counts as truncated.</summary>
+    /// <summary>
+    /// Returns why a record is invalid. A record that extends past the end of the file's valid data is reported as truncated.
+    /// </summary>
     private static string ReasonOf(in FoundRecord record) =>
         record.Frame.Length > record.Bytes.Length ? $"no valid record ({FrameCheck.Truncated})" : record.Reason;
 
     /// <summary>
-    /// Applies a verified record. An inconsistency cannot be a torn write, so it throws <see cref="StoreCorruptException"/>.
+    /// Applies a record whose checksum is valid. Returns null on success, or the reason if the file's metadata checkpoint is incomplete or
+    /// invalid. Throws <see cref="StoreCorruptException"/> if a later record contradicts the recovered state, because a torn write cannot
+    /// cause that.
     /// </summary>
     private string? Apply(JournalFile file, int position, in FrameHeader frame, ReadOnlySpan<byte> body, bool isFirst)
     {
@@ -214,12 +218,12 @@ internal sealed class JournalReplay(IReadOnlyList<ChainLink> chain, StoreIdentit
     private readonly record struct Failure(int Position, string Reason, bool WasBegun);
 }
 
-/// <summary>The result of replay.</summary>
+/// <summary>The result of replaying the journal.</summary>
 /// <param name="Store">The recovered state.</param>
 /// <param name="Files">The replayed files, oldest first.</param>
-/// <param name="End">The valid end, which the next generation's header records.</param>
-/// <param name="BytesCut">The size of the torn tail.</param>
-/// <param name="CutAt">The start of the torn tail.</param>
+/// <param name="End">The end of the valid data. The header of the next journal file records it.</param>
+/// <param name="BytesCut">The size of the torn write that was discarded from the journal's end.</param>
+/// <param name="CutAt">Where the torn write starts, or null if there is none.</param>
 internal sealed record ReplayResult(
     RecoveredStore Store, IReadOnlyList<JournalFile> Files, JournalPosition End, long BytesCut, (string Path, long Position)? CutAt)
 {
@@ -231,7 +235,7 @@ internal sealed record ReplayResult(
 
     public bool WasClean { get; init; }
 
-    /// <summary>The highest flushed position in any record. Later data may not be durable.</summary>
+    /// <summary>The position up to which the replayed records prove that the journal was flushed. Later data may not be durable.</summary>
     public JournalPosition FlushedTo { get; init; }
 
     /// <summary>Why the record at <see cref="CutAt"/> was invalid, or null.</summary>

@@ -85,7 +85,9 @@ internal readonly ref struct FoundRecord(ReadOnlySpan<byte> bytes, FrameCheck ch
     /// <summary>The parsed frame header. Valid only if <see cref="Check"/> reports success.</summary>
     public FrameHeader Frame { get; } = frame;
 
-    /// <summary>The result of validating the batch, which the frame CRC covers only partly.</summary>
+    /// <summary>
+    /// The result of validating the record's batch. The batch needs its own check, because the frame CRC covers only part of it.
+    /// </summary>
     public BatchFault Fault { get; } = check != FrameCheck.Good || frame.Kind != RecordKind.Batch ? BatchFault.None
         : frame.Length > bytes.Length ? BatchFault.Truncated
         : entries?.Verify(bytes[RecordFrame.Bytes..frame.Length]) ?? BatchCheck.Verify(bytes[RecordFrame.Bytes..frame.Length]);

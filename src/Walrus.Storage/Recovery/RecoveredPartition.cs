@@ -18,13 +18,13 @@ internal sealed class RecoveredPartition(PartitionId id, TopicName topic, int nu
 
     public Offset End { get; set; }
 
-    /// <summary>The number of the oldest segment that is left.</summary>
+    /// <summary>The number of the oldest segment that has not been deleted.</summary>
     public SegmentNumber FirstSegment { get; set; } = SegmentNumber.First;
 
     /// <summary>The base offset of the oldest segment.</summary>
     public Offset FirstBase { get; set; }
 
-    /// <summary>Ends of the sealed segments that are left, the oldest first.</summary>
+    /// <summary>The end offsets of the sealed segments that have not been deleted, oldest first.</summary>
     public List<Offset> SealedEnds { get; } = [];
 
     public Dictionary<CursorName, Offset> Cursors { get; } = [];
@@ -32,7 +32,7 @@ internal sealed class RecoveredPartition(PartitionId id, TopicName topic, int nu
     /// <summary>The partition's batches in unarchived journal files.</summary>
     public List<JournalRun> Runs { get; } = [];
 
-    /// <summary>The recorded append times.</summary>
+    /// <summary>The times at which the partition's offset ranges were appended, used for time-based retention.</summary>
     public AppendTimeIndex Times { get; set; } = AppendTimeIndex.None;
 
     /// <summary>The sequence number of the journal file whose records last updated the append times in <see cref="Times"/>.</summary>
@@ -73,7 +73,10 @@ internal sealed class RecoveredPartition(PartitionId id, TopicName topic, int nu
         }
     }
 
-    /// <summary>Advances the log start and drops empty segments. Like all overloads, returns an error description or null.</summary>
+    /// <summary>
+    /// Advances the log start offset and drops the sealed segments below it. Returns an error description, or null on success, as do all
+    /// overloads.
+    /// </summary>
     public string? Apply(in TrimmedBody trimmed)
     {
         if (trimmed.Start < Start || trimmed.Start > End)

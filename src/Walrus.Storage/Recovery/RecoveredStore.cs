@@ -200,7 +200,10 @@ internal sealed class RecoveredStore
         return null;
     }
 
-    /// <summary>Applies clock readings. If the store clock moved back, clamps all append times to it.</summary>
+    /// <summary>
+    /// Replays a recorded reading of the store's retention clock and the system clock. If the retention clock was set back, lowers all
+    /// later append times to its new value. Always returns null (success).
+    /// </summary>
     public string? Apply(StoreInstant now)
     {
         if (Clock is { } before && now.Store < before.Store)

@@ -53,7 +53,10 @@ internal sealed class StoreRecovery(IFileSystem files, StoreFolders folders, Fun
         };
     }
 
-    /// <summary>Starts a new store after checking that no data exists. Zeroed headers alone could also be corruption.</summary>
+    /// <summary>
+    /// Initializes a new store when no journal file has a valid header. First checks that no data exists, because corruption could also
+    /// have zeroed the headers.
+    /// </summary>
     private RecoveryOutcome BeginEmpty(DirectoryScan scan)
     {
         foreach (ScannedFile file in scan.JournalFiles)
@@ -79,7 +82,8 @@ internal sealed class StoreRecovery(IFileSystem files, StoreFolders folders, Fun
     /// </summary>
     internal static Generation CheckSuspects(IReadOnlyList<ScannedFile> files, Generation next, ChecksumSeed salt)
     {
-        // Use the highest generation found. Interrupted opens may have overwritten earlier ones.
+        // Go past the highest sequence number in any record, not just to the first unused one. An interrupted attempt to open the store may
+        // have overwritten the records with lower numbers.
         ScannedFile[] suspects = [.. files.Where(file => file.Check != HeaderCheck.Good)];
         ulong newest = suspects.Select(file => SuspectFile.FindNewest(file, next, salt).Value).DefaultIfEmpty().Max();
         for (; next.Value <= newest; next = next.Next)
@@ -150,7 +154,7 @@ internal sealed record RecoveryOutcome(StoreIdentity Identity, ReplayResult? Rep
     /// <summary>The stored format level, or null for a new store.</summary>
     public FormatLevel? Level { get; init; }
 
-    /// <summary>When the newest journal file was begun, by the machine's clock; null for a new store.</summary>
+    /// <summary>The system time at which the newest journal file was started, or null for a new store.</summary>
     public EntryTimestamp? Begun { get; init; }
 
     /// <summary>

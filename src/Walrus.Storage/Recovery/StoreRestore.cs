@@ -78,8 +78,8 @@ internal sealed class StoreRestore(RecoveredStore store, StoreFolders folders, E
     }
 
     /// <summary>
-    /// Assembles a partition from its offset ranges in pack and journal files, from newest to oldest.
-    /// A range's first offset is the valid end of all older ranges, which accounts for truncations.
+    /// Assembles a partition from its offset ranges in pack and journal files, from newest to oldest. Older ranges are valid only below the
+    /// first offset of a newer range, because any overlap means that the log was truncated.
     /// <code>
     ///   oldest   [0 ......... 30)                 valid up to 20
     ///            [30 .. 40)                       fully truncated

@@ -2,7 +2,10 @@ using Walrus.Storage.Format;
 
 namespace Walrus.Storage.Recovery;
 
-/// <summary>Examines a journal file with an invalid header, to distinguish a crash during a journal roll from corruption.</summary>
+/// <summary>
+/// Examines a journal file with an invalid header, to determine whether the header is corrupt or a crash interrupted the start of that
+/// file.
+/// </summary>
 internal static class SuspectFile
 {
     private const int BegunBytes = 512;
@@ -23,7 +26,8 @@ internal static class SuspectFile
     /// </summary>
     public static Generation FindNewest(in ScannedFile suspect, Generation first, ChecksumSeed salt)
     {
-        // Read only the bytes that a frame CRC can cover. False candidates are common, and larger reads would keep refilling the buffer.
+        // Read no more per candidate position than a frame CRC can cover. Many candidates are not records, and larger reads would keep
+        // refilling the buffer.
         const int Covered = RecordFrame.Bytes + Limits.CheckpointPartBytesMax;
         using var window = new JournalWindow(suspect.File, (int)suspect.File.Length);
         Generation newest = default;
@@ -51,11 +55,12 @@ internal static class SuspectFile
         Span<byte> frame = begun[..RecordFrame.Bytes];
         if (!RecordFrame.Names(frame, Generation.First))
         {
-            // A torn first write may end before the generation field. The remaining bytes are then zero.
+            // A torn write of the first record may have ended before its generation (sequence number) field. The file counts as unused only
+            // if the bytes from that field on are zero.
             return begun[RecordFrame.GenerationAt..].IndexOfAnyExcept((byte)0) >= 0;
         }
 
-        // In the first generation, any record after the checkpoint means that the store was used.
+        // This is the store's first journal file. Any record after its initial metadata checkpoint means that the store was used.
         int end = JournalFileHeader.Bytes + RecordFrame.PaddedBytes(Math.Max(RecordFrame.LengthOf(frame), RecordFrame.Bytes));
         if (end + frame.Length > suspect.File.Length)
         {

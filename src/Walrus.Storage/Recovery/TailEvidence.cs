@@ -2,8 +2,10 @@ using Walrus.Storage.Format;
 
 namespace Walrus.Storage.Recovery;
 
-/// <summary>Evidence from valid records after an invalid one, used to distinguish a torn write from corruption.</summary>
-/// <param name="FlushedTo">The highest flushed position that they record.</param>
+/// <summary>
+/// The result of searching for valid journal records after an invalid one. Used to distinguish a torn write from corruption.
+/// </summary>
+/// <param name="FlushedTo">The position up to which the records found prove that the journal was flushed.</param>
 /// <param name="TraceEnd">The end of the last valid record, or the search start if there is none.</param>
 internal readonly record struct TailEvidence(JournalPosition FlushedTo, int TraceEnd)
 {

@@ -6,8 +6,9 @@ namespace Walrus.Storage.Recovery;
 internal static class TailPolicy
 {
     /// <summary>
-    /// An invalid record before the flushed position is corruption. Otherwise it is a torn write if any partial or later record exists
-    /// (<paramref name="hasTrace"/>).
+    /// Classifies an invalid record at <paramref name="failure"/>. It is corruption if the journal was flushed beyond that position.
+    /// Otherwise it is a torn write if a partial or later record exists (<paramref name="hasTrace"/>), and else the clean end of the
+    /// journal.
     /// </summary>
     public static JournalVerdict Judge(JournalPosition failure, JournalPosition flushedTo, bool hasTrace) =>
         flushedTo > failure ? JournalVerdict.Corrupt

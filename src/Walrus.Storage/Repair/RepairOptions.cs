@@ -1,7 +1,8 @@
 namespace Walrus.Storage;
 
 /// <summary>
-/// Which part of a partition keeps the topic's name when entries are missing in its middle. The other parts get topics of their own.
+/// Selects which offset range of a partition keeps the topic name if entries are lost in the middle of the partition. The other ranges
+/// become new topics.
 /// </summary>
 public enum RepairKeep
 {

@@ -4,8 +4,8 @@ using Walrus.Storage.Inspection;
 namespace Walrus.Storage.Repair;
 
 /// <summary>
-/// The contents of the repaired store. <paramref name="Topics"/> is ordered by partition id. <paramref name="Takes"/> gives each
-/// partition's source ranges.
+/// The planned contents of the repaired store. <paramref name="Topics"/> is ordered by partition ID. <paramref name="Takes"/> lists, for
+/// each partition, the offset ranges to copy from the corrupt store.
 /// </summary>
 internal sealed record RepairPlan(
     IReadOnlyList<CheckpointTopic> Topics,

@@ -54,7 +54,8 @@ internal sealed class RepairPlanner(TolerantReplay state, RepairKeep keep, Func<
             Offset to = Offset.Min(Offset.Max(position, offsets.From), offsets.To);
             cursors.Add(new CursorMovedBody(name, to));
 
-            // A cursor below the old log start was already effectively at the start.
+            // Do not report a cursor as moved just because it was below the old log start offset: it would have read from that offset
+            // anyway.
             if (to != Offset.Max(position, old.Start))
             {
                 moved.Add(new MovedCursor(name, position, to));

@@ -1,6 +1,6 @@
 namespace Walrus.Storage;
 
-/// <summary>The salvaged and lost data of a repair.</summary>
+/// <summary>Reports which data a repair salvaged and which was lost.</summary>
 public sealed record RepairReport
 {
     /// <summary>The corrupt store.</summary>
@@ -54,7 +54,9 @@ public sealed record RepairedPartition
     /// <summary>The ranges that could not be recovered.</summary>
     public required IReadOnlyList<OffsetRange> Lost { get; init; }
 
-    /// <summary>Cursors that were moved into the salvaged range.</summary>
+    /// <summary>
+    /// The cursors (stored consumer positions) that were moved because they were outside the offset range in <see cref="Kept"/>.
+    /// </summary>
     public required IReadOnlyList<MovedCursor> CursorsMoved { get; init; }
 }
 

@@ -9,7 +9,8 @@ internal sealed class SalvageNames(IEnumerable<TopicName> taken)
     private readonly HashSet<TopicName> _taken = [.. taken];
 
     /// <summary>
-    /// Names a range that starts at <paramref name="from"/>. Pass <paramref name="partition"/> only for multi-partition topics.
+    /// Generates a topic name for salvaged entries that start at offset <paramref name="from"/>. Pass <paramref name="partition"/> only if
+    /// the original topic has several partitions.
     /// </summary>
     public TopicName For(TopicName topic, int? partition, Offset from)
     {
@@ -27,7 +28,7 @@ internal sealed class SalvageNames(IEnumerable<TopicName> taken)
         {
             string end = attempt == 1 ? suffix : string.Create(CultureInfo.InvariantCulture, $"{suffix}-{attempt}");
 
-            // Shorten the stem, because the suffix makes the name unique.
+            // If the name is too long, shorten the stem and keep the suffix, which makes the name unique.
             var name = new TopicName(stem[..Math.Min(stem.Length, Limits.NameCharsMax - end.Length)] + end);
             if (_taken.Add(name))
             {

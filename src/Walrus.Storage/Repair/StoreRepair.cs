@@ -82,7 +82,10 @@ internal sealed class StoreRepair(IFileSystem files, RepairOptions options, Func
         }
     }
 
-    /// <summary>Returns the source's format level, so that the same build can read the repaired store.</summary>
+    /// <summary>
+    /// Returns the corrupt store's on-disk format version. The repaired store keeps that version, so that the same release can still read
+    /// it.
+    /// </summary>
     private static FormatLevel LevelOf(StoreScanner survey) =>
         survey.Journals.Where(file => file.Check == HeaderCheck.Good).Select(file => file.Header.Level)
             .DefaultIfEmpty(FormatLevel.Newest).Max();

@@ -8,8 +8,8 @@ using Walrus.Storage.Recovery;
 namespace Walrus.Storage.Repair;
 
 /// <summary>
-/// Writes a new store as packs plus one cleanly closed journal file. The journal is renamed into place last, so incomplete output cannot be
-/// opened.
+/// Writes a new store as packs (immutable data files) plus one cleanly closed journal file. The journal file gets its final name last, so
+/// an incomplete store cannot be opened.
 /// </summary>
 internal sealed class StoreWriter(
     IFileSystem files, StoreFolders folders, StoreIdentity identity, FormatLevel level, BatchDecompressor decompressor) : IDisposable
@@ -36,7 +36,8 @@ internal sealed class StoreWriter(
     }
 
     /// <summary>
-    /// Adds a batch, removing entries already added or at or after <paramref name="to"/>. Call in partition and offset order.
+    /// Adds a batch, leaving out entries that were already added and entries at or after offset <paramref name="to"/>. Call in partition
+    /// and offset order.
     /// </summary>
     public void Add(PartitionId partition, ReadOnlySpan<byte> batch, Offset to)
     {
@@ -86,7 +87,7 @@ internal sealed class StoreWriter(
         Bytes += batch.Length;
     }
 
-    /// <summary>Completes packs and journal. On return everything is on the disk.</summary>
+    /// <summary>Finishes the last data file and writes the journal file. The new store is durable on return.</summary>
     public void Finish(RepairPlan plan, long journalFileBytes, EntryTimestamp now)
     {
         EndPack();

@@ -30,7 +30,10 @@ internal sealed class EngineEvents(TimeProvider time)
         }
     }
 
-    /// <summary>Sets the initial events of every subscription. Call before the engine is returned from Open.</summary>
+    /// <summary>
+    /// Sets the events about opening the store, which every subscriber receives first. Call before the opened engine is returned to its
+    /// caller.
+    /// </summary>
     public void OpenedWith(RecoveryReport report)
     {
         EngineEvent.Opened opened = new(report) { Time = time.GetUtcNow() };
@@ -39,7 +42,7 @@ internal sealed class EngineEvents(TimeProvider time)
             : [opened];
     }
 
-    /// <summary>The engine is closed: all watches end after one last event.</summary>
+    /// <summary>Raises the final event, which reports that the engine is closed, and ends all subscriptions.</summary>
     public void End()
     {
         lock (_gate)
@@ -67,7 +70,7 @@ internal sealed class EngineEvents(TimeProvider time)
 
             while (await watch.Reader.WaitToReadAsync(cancellationToken) && watch.Reader.TryRead(out EngineEvent? next))
             {
-                // The dropped events precede the event just read.
+                // Report dropped events first, because they are older than the event just read.
                 if (Interlocked.Exchange(ref dropped, 0) is var missed and > 0)
                 {
                     yield return new EngineEvent.EventsDropped(missed) { Time = next.Time };

@@ -3,14 +3,15 @@ using System.Diagnostics.Metrics;
 namespace Walrus.Storage;
 
 /// <summary>
-/// The engine's measurements, as <see cref="System.Diagnostics.Metrics"/> instruments of a meter named <see cref="Name"/>. One meter per
-/// engine: its tag <see cref="StorageActivities.DirectoryTag"/> tells the engines of one process apart, and costs nothing per measurement.
+/// The engine's metrics, published as <see cref="System.Diagnostics.Metrics"/> instruments of a meter named <see cref="Name"/>. Each engine
+/// has its own meter. The tag <see cref="StorageActivities.DirectoryTag"/>, which identifies the engine, is set on the meter, so it costs
+/// nothing per measurement.
 /// </summary>
 internal sealed class StorageMeter : IDisposable
 {
     public const string Name = "Walrus.Storage";
 
-    /// <summary>The version of the names and units of instruments and spans.</summary>
+    /// <summary>The version of the telemetry schema: the names and units of the instruments and spans.</summary>
     public const string Version = "1.0.0";
 
     private readonly Meter _meter;
@@ -82,7 +83,9 @@ internal sealed class StorageMeter : IDisposable
 
     public void Flushed(TimeSpan duration) => _flushes.Record(duration.TotalSeconds);
 
-    /// <summary>A pack was written: the bytes of its file, and of its entries without compression.</summary>
+    /// <summary>
+    /// Records that a pack (an immutable data file) was written, with its file size and the uncompressed size of its entries.
+    /// </summary>
     public void Packed(long bytes, long plainBytes)
     {
         _packBytes.Add(bytes);

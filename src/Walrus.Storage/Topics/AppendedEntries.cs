@@ -12,7 +12,7 @@ internal readonly ref struct AppendedEntries
     /// <summary>Distinguishes an empty key from no key.</summary>
     public bool HasKey { get; init; }
 
-    /// <summary>The entries of a batch, which has at least one; empty for a single value.</summary>
+    /// <summary>The entries of a batch append (at least one). Empty if a single value is appended.</summary>
     public ReadOnlySpan<NewEntry> Batch { get; init; }
 
     public int Count => Math.Max(Batch.Length, 1);

@@ -43,8 +43,8 @@ public sealed class BatchReadResult : IDisposable
     public void Dispose() => _read.Dispose();
 
     /// <summary>
-    /// Moves batches to the start of the buffer, up to <paramref name="bytesMax"/>, and returns their size. Re-encodes batches that are
-    /// partly out of range.
+    /// Strips the frame headers and moves up to <paramref name="bytesMax"/> bytes of batches to the start of the buffer. Returns their
+    /// total size. Re-encodes batches that are partly outside the offset range of the read.
     /// </summary>
     private static int Gather(Span<byte> records, Offset from, int bytesMax, ref Offset next)
     {

@@ -18,8 +18,8 @@ internal static class CheckpointSize
     public static int OfCursor(CursorName name) => ItemBytes + name.Value.Length;
 
     /// <summary>
-    /// Returns the maximum checkpoint bytes of a key-value pair. Adds a sixth for unused space, because values are not split across
-    /// checkpoint records.
+    /// Returns the maximum bytes that a key-value pair adds to the metadata checkpoint. Includes an extra sixth, because a value is never
+    /// split across checkpoint records and can therefore leave part of a record unused.
     /// </summary>
     public static int OfValue(ValueName name, int valueBytes)
     {

@@ -27,8 +27,8 @@ internal sealed class DeleteTopicCommand(TopicName name, EngineContext context) 
             return false;
         }
 
-        // Mark before the flush, so that no append follows the delete record. Mark before removing the name, so that a caller that cannot
-        // find the topic cannot use it either.
+        // Mark the partitions as deleted before the flush, so that no append can follow the delete record. Do so before removing the
+        // topic's name, so that a caller that no longer finds the topic cannot use it either.
         foreach (PartitionLog log in topic.Partitions)
         {
             log.Index.MarkDeleted();

@@ -5,8 +5,8 @@ using Walrus.Storage.Topics.Times;
 namespace Walrus.Storage.Topics;
 
 /// <summary>
-/// The synchronous fast path for appends that need no flush. If the committer is idle, the caller writes to the journal buffer itself. All
-/// other cases use the queue.
+/// The synchronous fast path for appends that need no flush. If the committer is idle, the caller writes to the journal's write buffer
+/// itself. Otherwise the append goes through the commit queue.
 /// </summary>
 /// <remarks>
 /// Consecutive single entries for one partition share an open batch, which <see cref="OpenBatchBuffer"/> protects against a process crash.
@@ -32,7 +32,7 @@ internal sealed class DirectAppend(
     /// <summary>
     /// Appends entries of at most <paramref name="bytesMax"/> bytes. Returns false, without appending, if the caller must use the queue.
     /// </summary>
-    /// <exception cref="StorageException">The write failed, and with it the engine.</exception>
+    /// <exception cref="StorageException">The write failed, which puts the engine in the failed state.</exception>
     public bool TryAppend(PartitionIndex index, EntryTimestamp now, in AppendedEntries entries, int bytesMax, out AppendResult result)
     {
         result = default;
@@ -59,7 +59,8 @@ internal sealed class DirectAppend(
                 builder.Reset();
             }
 
-            // A caller's custom MemoryManager may throw here. That must not fail the engine.
+            // Encoding reads the caller's memory, and a custom MemoryManager may throw. Encode before Write, where an exception would put
+            // the engine in the failed state.
             BatchBuilder.Mark before = builder.TakeMark();
             entries.AddTo(builder, now);
             result = new AppendResult(index.Next + before.Count, entries.Count, Durability.Kernel);
@@ -89,8 +90,8 @@ internal sealed class DirectAppend(
     }
 
     /// <summary>
-    /// True if the entry may share a record batch with neighbouring appends. Empty entries never do: they could fit in the record padding,
-    /// and recovery could then mistake a stale version of the batch for the complete one.
+    /// True if the entry may share a record batch with neighbouring appends. An empty entry may not. It could fit in the journal record's
+    /// padding, and recovery could then mistake an earlier version of the batch for the complete one.
     /// </summary>
     private bool MayShare(PartitionIndex index, in AppendedEntries entries, int bytesMax) =>
         ReferenceEquals(index, _index)

@@ -77,6 +77,8 @@ internal sealed class EngineContext
     /// </summary>
     public bool WritesAtOnce => !FlushesEach && !Writer.IsDiskLate && !Flusher.IsOverdue;
 
-    /// <summary>Cursors read only durable entries if every append is flushed.</summary>
+    /// <summary>
+    /// Which entries cursors can read: only flushed entries if every append is flushed, and otherwise all written entries.
+    /// </summary>
     public Visibility CursorVisibility => FlushesEach ? Visibility.Durable : Visibility.Written;
 }

@@ -12,7 +12,7 @@ internal sealed class EntryCache
 
     private readonly Batch?[] _batches = new Batch?[Limits.EntryCacheBatches];
 
-    /// <summary>Insertion count per set, for FIFO replacement.</summary>
+    /// <summary>The number of insertions into each cache set, which determines the slot to replace next (FIFO).</summary>
     private readonly int[] _kept = new int[Limits.EntryCacheBatches / Ways];
 
     /// <summary>Returns the cached entry at or after the offset, unless the partition was truncated since it was cached.</summary>
@@ -36,7 +36,7 @@ internal sealed class EntryCache
         return null;
     }
 
-    /// <summary>Caches a whole batch or a suffix of it.</summary>
+    /// <summary>Caches the decoded entries of one batch: either all of them, or those from some offset to the batch's end.</summary>
     public void Keep(PartitionId partition, TruncationHistory cuts, Entry[] entries)
     {
         int set = SetOf(partition);

@@ -4,9 +4,14 @@ using Walrus.Storage.Journal;
 
 namespace Walrus.Storage.Topics;
 
-/// <summary>Indexes one partition's batches in one journal file. Single writer, lock-free readers. Never empty once published.</summary>
+/// <summary>
+/// Indexes one partition's batches in one journal file. Single writer, lock-free readers. Holds at least one batch by the time readers can
+/// see it.
+/// </summary>
 /// <param name="file">The journal file.</param>
-/// <param name="first">The previous log end offset. A leading offset gap belongs to this run.</param>
+/// <param name="first">
+/// The log end offset before the first batch was added. Any offset gap before that batch counts as part of this file.
+/// </param>
 /// <param name="countExpected">A capacity hint.</param>
 internal sealed class JournalRun(JournalFile file, Offset first, int countExpected = 0)
 {
@@ -108,16 +113,16 @@ internal sealed class JournalRun(JournalFile file, Offset first, int countExpect
 
 /// <summary>The location of a batch in a journal file.</summary>
 /// <param name="Base">The base offset.</param>
-/// <param name="Span">The number of valid offsets, including gaps.</param>
+/// <param name="Span">The number of offsets that the batch covers, including gaps but not truncated offsets.</param>
 /// <param name="Position">The record's byte position.</param>
 /// <param name="RecordBytes">The record size, including the frame header but not padding.</param>
 /// <param name="MaxTimestamp">The maximum timestamp.</param>
-[StructLayout(LayoutKind.Auto)] // Lets the flag use padding space. There is one slot per batch in the journal.
+[StructLayout(LayoutKind.Auto)] // Lets IsCut fill padding bytes. Size matters: every batch in the journal has a slot.
 internal readonly record struct BatchSlot(Offset Base, int Span, int Position, int RecordBytes, EntryTimestamp MaxTimestamp)
 {
     /// <summary>True if the batch was partly truncated. Entries from <see cref="Next"/> on must not be read.</summary>
     public bool IsCut { get; init; }
 
-    /// <summary>The offset after its last entry.</summary>
+    /// <summary>The offset after the batch's last entry.</summary>
     public Offset Next => Base + Span;
 }

@@ -7,8 +7,8 @@ using Walrus.Storage.Topics.Times;
 namespace Walrus.Storage.Topics;
 
 /// <summary>
-/// A partition's in-memory index and offsets. The committer updates it and the flusher advances the durable end. Reads are lock-free,
-/// except that <see cref="End"/> first closes any open <see cref="DirectAppend"/> batch.
+/// A partition's in-memory index and offsets. The committer updates the index, and the flusher advances <see cref="DurableEnd"/>. Reads are
+/// lock-free, except that reading <see cref="End"/> first finishes any batch that <see cref="DirectAppend"/> is still filling.
 /// </summary>
 internal sealed class PartitionIndex(PartitionId partition, Offset start, Offset end, PartitionLayout found) : FlushedLog
 {
@@ -144,8 +144,8 @@ internal sealed class PartitionIndex(PartitionId partition, Offset start, Offset
     public void SetBack(long now) => ImmutableInterlocked.Update(ref _times, static (present, latest) => present.NotAfter(latest), now);
 
     /// <summary>
-    /// Makes written batches visible. <see cref="ChangeSignal.Raise"/> issues a full fence between storing the end offset and reading
-    /// <see cref="FlushedLog.IsTouched"/>. Requires the journal write lock.
+    /// Makes the written batches visible to readers. Requires the journal write lock. The flusher needs a full memory fence between this
+    /// store of the end offset and the next read of <see cref="FlushedLog.IsTouched"/>, and <see cref="ChangeSignal.Raise"/> provides it.
     /// </summary>
     public void Publish()
     {
@@ -187,9 +187,9 @@ internal sealed class PartitionIndex(PartitionId partition, Offset start, Offset
     }
 
     /// <summary>
-    /// Applies a truncation that was written to the journal. Lowers the end offsets before replacing the file layout, which
-    /// <see cref="View"/> relies on. Immediately removes the index of any journal file left without batches, or archiving could drop that
-    /// index while it is being appended to. Requires the journal write lock.
+    /// Applies a truncation that was written to the journal. Requires the journal write lock. Lowers the end offsets before replacing
+    /// <see cref="Layout"/>, because <see cref="View"/> relies on that order. If a journal file is left without any of the partition's
+    /// entries, its batch index is removed at once. Otherwise archiving could drop that index while new batches are being added to it.
     /// </summary>
     public void CutTo(Offset end)
     {

@@ -77,7 +77,8 @@ internal sealed record PartitionLayout(ImmutableArray<PackedRun> Packed, Immutab
     /// </summary>
     public OffsetRange? AliveIn(PackReader pack, in PackRun run, Offset start)
     {
-        // Trimming removes a prefix and truncation a suffix, so any live range starts at this offset.
+        // Trimming removes only the oldest entries and truncation only the newest, so any remaining entries in the file start at this
+        // offset.
         Offset first = Offset.Max(run.First, start);
         return FindPacked(first) is { } found && ReferenceEquals(found.Pack, pack) ? new OffsetRange(first, found.Next) : null;
     }
@@ -107,7 +108,10 @@ internal sealed class PackedRun(PackReader pack, int row, Offset? cutTo = null)
     /// <summary>The end offset (exclusive). May be inside a batch after truncation.</summary>
     public Offset Next { get; } = cutTo is { } end ? Offset.Min(end, pack.RunAt(row).Next) : pack.RunAt(row).Next;
 
-    /// <summary>Where the last read ended. Stored here so that readers do not keep a replaced pack alive.</summary>
+    /// <summary>
+    /// Where the last read of this range ended. Stored here instead of in each reader, so that readers do not keep a replaced pack file's
+    /// objects in memory.
+    /// </summary>
     public PackReadPosition? LastPlace
     {
         get => Volatile.Read(ref _lastPlace);

@@ -1,6 +1,6 @@
 namespace Walrus.Storage;
 
-/// <content>Further ways to append.</content>
+/// <content>Append overloads for keyed entries, idempotent producers and synchronous batches.</content>
 public sealed partial class PartitionLog
 {
     /// <summary>
@@ -26,8 +26,9 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>
-    /// Appends entries with an idempotent producer's id, epoch and sequence (KIP-98). They share a stored batch only with the same
-    /// producer's directly preceding sequence numbers. The caller must detect duplicates.
+    /// Appends entries with an idempotent producer's ID, epoch and sequence number (KIP-98). The entries are stored in one batch with
+    /// earlier entries only if those come from the same producer and have the directly preceding sequence numbers. The caller must detect
+    /// duplicates.
     /// </summary>
     /// <exception cref="ArgumentException">The batch is empty.</exception>
     /// <exception cref="EntryTooLargeException">A size limit is exceeded. Nothing was written.</exception>
@@ -41,8 +42,9 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>
-    /// Appends entries as one batch, all or nothing, and blocks: up to <see cref="Limits.BatchEntriesMax"/> entries and
-    /// <see cref="Limits.BatchBytesMax"/> bytes, and half a journal file. Otherwise behaves like <see cref="Append(ReadOnlySpan{byte})"/>.
+    /// Appends entries atomically as one batch, and blocks. The batch is limited to <see cref="Limits.BatchEntriesMax"/> entries, to
+    /// <see cref="Limits.BatchBytesMax"/> bytes and to half a journal file. Otherwise behaves like
+    /// <see cref="Append(ReadOnlySpan{byte})"/>.
     /// </summary>
     /// <exception cref="ArgumentException">The batch is empty.</exception>
     /// <exception cref="EntryTooLargeException">A size limit is exceeded. Nothing was written.</exception>

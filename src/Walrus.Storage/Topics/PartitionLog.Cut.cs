@@ -6,12 +6,14 @@ namespace Walrus.Storage;
 public sealed partial class PartitionLog
 {
     /// <summary>
-    /// Truncates the partition, removing all entries at or after <paramref name="end"/>, which may be inside a batch. Durable on completion
-    /// with any fsync schedule. An append issued after this call starts at the new end, even if this call was not awaited.
+    /// Truncates the partition, removing all entries at or after <paramref name="end"/>, which may be inside a batch. The truncation is
+    /// durable on completion, regardless of the fsync schedule. An append issued after this call starts at the new end, even if this call
+    /// was not awaited.
     /// </summary>
     /// <remarks>
-    /// Cursors past the new end are rewound atomically. Tailing reads past it throw <see cref="OffsetOutOfRangeException"/>.
-    /// <see cref="WaitForAsync"/> keeps waiting. Cancellation stops only the wait.
+    /// Cursors past the new end are rewound atomically. A tailing read that is already past the new end throws
+    /// <see cref="OffsetOutOfRangeException"/>. <see cref="WaitForAsync"/> keeps waiting. Cancellation stops the wait, but not the
+    /// truncation.
     /// </remarks>
     /// <exception cref="CutRefusedException">
     /// <paramref name="end"/> is below the start, in a sealed segment, or directly after an offset without an entry. Nothing was changed.

@@ -13,21 +13,21 @@ public sealed partial class PartitionLog
     /// before the task is returned. A crash before completion may leave only the first batches. Cancellation stops only the wait.
     /// </summary>
     /// <remarks>
-    /// Compression and offset gaps require format level 1. The input may fill at most half a journal file, counting 40 extra bytes per
-    /// batch. Journal files must therefore be at least twice the size of <see cref="Limits.PackJoinedBytesMax"/> and of the source's
-    /// largest append.
+    /// Compression and offset gaps require the store's format level (on-disk format version) to be at least 1. The input may fill at most
+    /// half a journal file, counting 40 extra bytes per batch. Journal files must therefore be at least twice the size of
+    /// <see cref="Limits.PackJoinedBytesMax"/> and of the source's largest append.
     /// </remarks>
     /// <exception cref="BatchRefusedException">A batch is invalid. Nothing was written.</exception>
     /// <exception cref="EntryTooLargeException">The batches exceed the size limit. Nothing was written.</exception>
     /// <exception cref="DiskFullException">Nothing was written. Free disk space and retry.</exception>
-    /// <exception cref="FlushFailedException">The batches may or may not be there after reopening.</exception>
+    /// <exception cref="FlushFailedException">The batches may or may not exist after the store is reopened.</exception>
     /// <exception cref="StorageException">The topic was deleted, or the engine has failed or is closed.</exception>
     public ValueTask<ReplicaAppendResult> AppendReplicaAsync(
         Offset expected, ReadOnlySpan<byte> recordBatches, CancellationToken cancellationToken = default) =>
         AppendReplicaAsync(expected, recordBatches, default, cancellationToken);
 
     /// <summary>
-    /// Appends replicated batches with metadata from the source node. See
+    /// Appends replicated batches together with metadata from the source node, such as the entries' ages. Otherwise behaves like
     /// <see cref="AppendReplicaAsync(Offset, ReadOnlySpan{byte}, CancellationToken)"/>.
     /// </summary>
     /// <exception cref="BatchRefusedException">A batch is invalid. Nothing was written.</exception>
@@ -59,8 +59,8 @@ public sealed partial class PartitionLog
     public BatchReadResult ReadBatches(Offset from, int bytesMax, Visibility visibility) => new(Read(from, bytesMax, visibility), bytesMax);
 
     /// <summary>
-    /// As <see cref="ReadBatches"/>, but batches compressed with one of Kafka's codecs stay compressed, unless only part of one is
-    /// returned.
+    /// Like <see cref="ReadBatches"/>, but returns batches that are compressed with one of Kafka's codecs without decompressing them. A
+    /// batch that is returned only in part is still decompressed.
     /// </summary>
     /// <exception cref="StoreCorruptException">The stored data is corrupt. Corrupt data is never skipped.</exception>
     /// <exception cref="TopicDeletedException">The topic was deleted.</exception>
@@ -77,7 +77,7 @@ public sealed partial class PartitionLog
     /// </summary>
     /// <exception cref="EntryTooLargeException">The batch exceeds the size limit. Nothing was written.</exception>
     /// <exception cref="DiskFullException">Nothing was written. Free disk space and retry.</exception>
-    /// <exception cref="FlushFailedException">The batch may or may not be there after reopening.</exception>
+    /// <exception cref="FlushFailedException">The batch may or may not exist after the store is reopened.</exception>
     /// <exception cref="StorageException">The topic was deleted, or the engine has failed or is closed.</exception>
     public ValueTask<AppendResult> AppendAsync(in ReadyBatch batch)
     {

@@ -39,8 +39,9 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>
-    /// As <see cref="TailAsync"/>, whole batches of about <paramref name="bytesMax"/> bytes at a time and nothing allocated per entry. Each
-    /// result is valid until the enumeration advances, which disposes it; use <see cref="ReadResult.ToEntries"/> to keep entries longer.
+    /// Like <see cref="TailAsync"/>, but streams whole batches, about <paramref name="bytesMax"/> bytes at a time, and allocates nothing
+    /// per entry. Advancing the enumeration disposes the previous result. Use <see cref="ReadResult.ToEntries"/> to keep its entries
+    /// longer.
     /// </summary>
     /// <exception cref="OffsetOutOfRangeException">The offset is out of range.</exception>
     /// <exception cref="StorageException">Entries could not be read, or the engine has failed or was closed.</exception>

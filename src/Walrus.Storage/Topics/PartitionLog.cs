@@ -27,10 +27,10 @@ public sealed partial class PartitionLog
             index, topic, context.Writer.Store.Salt, context.EntryCache, context.Decompressor, context.ReadAhead, context.Reads);
     }
 
-    /// <summary>The topic that this is a partition of.</summary>
+    /// <summary>The name of the partition's topic.</summary>
     public TopicName Topic { get; }
 
-    /// <summary>Which partition of its topic, from 0.</summary>
+    /// <summary>The zero-based number of this partition within its topic.</summary>
     public int Number { get; }
 
     /// <summary>The first offset that can be read.</summary>
@@ -43,12 +43,13 @@ public sealed partial class PartitionLog
     public Offset DurableEnd => Index.DurableEnd;
 
     /// <summary>
-    /// Whether appends may use the reserved free disk space (a little more than the size of all journal files). Intended for small records
-    /// without which no space could be freed, such as a cluster's metadata. Not persisted; false after each opening.
+    /// Whether this partition's appends may use the free disk space that the store reserves for emergencies (a little more than the size of
+    /// all journal files). Intended for small records that must be written before space can be freed, such as a cluster's metadata. Not
+    /// persisted: it is false whenever the store is opened.
     /// </summary>
     public bool UsesDiskReserve { get; set; }
 
-    /// <summary>The segments in order; the last is the open one. A snapshot.</summary>
+    /// <summary>A snapshot of the partition's segments in offset order. The last segment is the open one.</summary>
     public IReadOnlyList<SegmentSpan> Segments => Chain.Segments;
 
     internal PartitionId Id => Index.Partition;
@@ -65,7 +66,7 @@ public sealed partial class PartitionLog
     /// </summary>
     /// <exception cref="EntryTooLargeException">A size limit is exceeded. Nothing was written.</exception>
     /// <exception cref="DiskFullException">Nothing was written. Free disk space and retry.</exception>
-    /// <exception cref="FlushFailedException">The entry may or may not be there after reopening.</exception>
+    /// <exception cref="FlushFailedException">The entry may or may not exist after the store is reopened.</exception>
     /// <exception cref="StorageException">The engine has failed or is closed.</exception>
     public ValueTask<AppendResult> AppendAsync(ReadOnlySpan<byte> value, CancellationToken cancellationToken = default)
     {
@@ -75,8 +76,8 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>
-    /// Appends entries as one batch, all or nothing: up to <see cref="Limits.BatchEntriesMax"/> entries and
-    /// <see cref="Limits.BatchBytesMax"/> bytes, and half a journal file. Otherwise behaves like
+    /// Appends entries atomically as one batch. The batch is limited to <see cref="Limits.BatchEntriesMax"/> entries, to
+    /// <see cref="Limits.BatchBytesMax"/> bytes and to half a journal file. Otherwise behaves like
     /// <see cref="AppendAsync(ReadOnlySpan{byte}, CancellationToken)"/>.
     /// </summary>
     /// <exception cref="ArgumentException">The batch is empty.</exception>
@@ -88,8 +89,8 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>
-    /// Appends one entry and blocks until it is as durable as the fsync schedule requires. A lone caller flushes on its own thread, which
-    /// is the fastest way for one writer; many concurrent writers should use the asynchronous form.
+    /// Appends one entry and blocks until it is as durable as the fsync schedule requires. This is the fastest choice for a single writer,
+    /// because the flush then runs on the caller's thread. With many concurrent writers, use the asynchronous version.
     /// </summary>
     public AppendResult Append(ReadOnlySpan<byte> value)
     {
@@ -98,8 +99,8 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>
-    /// Reads from an offset: whole batches up to about <paramref name="bytesMax"/> bytes, at least one entry when one is visible. Stateless
-    /// and without locks; may read the disk. The caller disposes the result.
+    /// Reads whole batches from an offset, up to about <paramref name="bytesMax"/> bytes. Returns at least one entry if any is visible.
+    /// Moves no cursor and takes no locks, but may read the disk. The caller must dispose the result.
     /// </summary>
     /// <exception cref="StoreCorruptException">The stored data is corrupt. Corrupt data is never skipped.</exception>
     /// <exception cref="TopicDeletedException">The topic was deleted.</exception>
@@ -109,7 +110,7 @@ public sealed partial class PartitionLog
         return _reader.Read(from, bytesMax, visibility);
     }
 
-    /// <summary>The entry at an offset; null when none is visible there.</summary>
+    /// <summary>Returns the entry at exactly the given offset, or null if no entry is visible there.</summary>
     /// <exception cref="StoreCorruptException">The stored data is corrupt.</exception>
     /// <exception cref="TopicDeletedException">The topic was deleted.</exception>
     public Entry? ReadEntry(Offset at, Visibility visibility) => ReadNext(at, visibility) is { } found && found.Offset == at ? found : null;
@@ -133,8 +134,9 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>
-    /// Returns the first offset appended less than <paramref name="age"/> ago, or the log end. May be early by a second plus a sixteenth of
-    /// the age, but never late. Uses entry timestamps only for data without recorded append times. Returns the log start while time-based
+    /// Returns the first offset that was appended less than <paramref name="age"/> ago, or the log end offset if there is none. The result
+    /// may include entries that are older by up to one second plus a sixteenth of the age, but it never skips a newer entry. Uses the
+    /// store's recorded append times, and entry timestamps only where those are missing. Returns the log start offset while time-based
     /// retention is suspended after a clock jump.
     /// </summary>
     /// <exception cref="StoreCorruptException">A batch that had to be read is corrupt.</exception>
@@ -160,7 +162,8 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>
-    /// Returns the highest start offset that retains at least <paramref name="bytes"/> of stored data. May retain about 64 KiB more.
+    /// Returns the highest log start offset that would still keep at least <paramref name="bytes"/> of stored data, for size-based
+    /// retention. The result may keep about 64 KiB more.
     /// </summary>
     /// <exception cref="TopicDeletedException">The topic was deleted.</exception>
     public Offset FindWithin(long bytes)
@@ -170,8 +173,8 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>
-    /// Returns the ages of the entries from <paramref name="from"/> to <paramref name="end"/>, for <see cref="ReplicaOrigin.Ages"/>. The
-    /// first range may start before <paramref name="from"/>.
+    /// Returns how long ago the entries from offset <paramref name="from"/> to <paramref name="end"/> were appended, as one age per offset
+    /// range. A replica receives the result in <see cref="ReplicaOrigin.Ages"/>. The first range may start before <paramref name="from"/>.
     /// </summary>
     /// <exception cref="TopicDeletedException">The topic was deleted.</exception>
     public IReadOnlyList<StoredAge> AgesOf(Offset from, Offset end)
@@ -213,9 +216,9 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>Completes when <paramref name="offset"/> is visible. Does not poll, and keeps waiting across truncations.</summary>
-    /// <exception cref="EngineClosedException">The engine was disposed meanwhile.</exception>
-    /// <exception cref="EngineFailedException">The engine has failed: the end will not move any more.</exception>
-    /// <exception cref="TopicDeletedException">The topic was deleted, before or meanwhile.</exception>
+    /// <exception cref="EngineClosedException">The engine was disposed during the wait.</exception>
+    /// <exception cref="EngineFailedException">The engine has failed, so no more entries will be appended.</exception>
+    /// <exception cref="TopicDeletedException">The topic was deleted before or during the wait.</exception>
     public async ValueTask WaitForAsync(Offset offset, Visibility visibility, CancellationToken cancellationToken = default)
     {
         ThrowIfDeleted();
@@ -236,7 +239,7 @@ public sealed partial class PartitionLog
 
         ThrowIfDeleted();
 
-        // Check after subscribing, so that a later failure faults the task.
+        // Check for an engine failure only after subscribing to the signal. A failure after this check then faults the awaited task.
         _context.Health.ThrowIfFailed();
         await next.WaitAsync(cancellationToken);
     }

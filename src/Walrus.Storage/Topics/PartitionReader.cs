@@ -109,7 +109,7 @@ internal sealed partial class PartitionReader(
             last++;
             if (slots[last - 1].IsCut)
             {
-                // Stop at a truncated batch, because the next batch reuses its removed offsets.
+                // Stop after a partly truncated batch. Its bytes still hold the removed entries, whose offsets the next batch reuses.
                 break;
             }
         }
@@ -131,7 +131,7 @@ internal sealed partial class PartitionReader(
 
         if (intact > first)
         {
-            // Return the intact part before the failed batch; the next read fails at it.
+            // Return the valid batches. If an invalid batch follows them, the next read starts at that batch and handles the error.
             Offset next = Offset.Min(slots[intact - 1].Next, end);
             PackBatches batches = new(buffer.AsSpan(0, at), intact - first, next: 0, bytesNeeded: 0);
             if (!PackDecompression.IsNeeded(batches, from, next, mayBeCompressed))
@@ -147,7 +147,8 @@ internal sealed partial class PartitionReader(
 
         ArrayPool<byte>.Shared.Return(buffer);
 
-        // Read the data before the layout. On ARM, reordered loads could make a recycled file look corrupt.
+        // The data reads must complete before checking whether the file is still in use. On ARM, reordered loads could otherwise make a
+        // recycled journal file look corrupt.
         Interlocked.MemoryBarrier();
         return index.Layout.FindRun(run.File) is null
             ? null
@@ -155,7 +156,7 @@ internal sealed partial class PartitionReader(
                 run.File.File.Path, slots[first].Position, "a batch does not match its checksum", topic, slots[first].Base);
     }
 
-    /// <summary>Returns the leading contiguous batches, limited to a size that stays in the CPU cache.</summary>
+    /// <summary>Returns the first batches that are adjacent in the journal file, up to a total size that fits in the CPU cache.</summary>
     private static ReadOnlySpan<BatchSlot> Stretch(ReadOnlySpan<BatchSlot> slots)
     {
         int start = slots[0].Position;
@@ -173,7 +174,9 @@ internal sealed partial class PartitionReader(
     private static int BytesOf(ReadOnlySpan<BatchSlot> stretch) =>
         stretch.IsEmpty ? 0 : stretch[^1].Position + RecordFrame.PaddedBytes(stretch[^1].RecordBytes) - stretch[0].Position;
 
-    /// <summary>Copies contiguous batches and returns the number of leading valid ones.</summary>
+    /// <summary>
+    /// Copies adjacent batches from a journal file and verifies them. Returns the number of valid batches before the first invalid one.
+    /// </summary>
     private int CopyChecked(JournalFile file, ReadOnlySpan<BatchSlot> stretch, Span<byte> into)
     {
         if (!TryCopy(file, stretch[0].Position, into))
@@ -292,7 +295,9 @@ internal sealed partial class PartitionReader(
         ahead.Note(packed, position, nextPosition, following);
     }
 
-    /// <summary>Estimates the stored size that decompresses to <paramref name="bytesMax"/>.</summary>
+    /// <summary>
+    /// Estimates how many stored, possibly compressed, bytes must be read to get <paramref name="bytesMax"/> uncompressed bytes.
+    /// </summary>
     private static long StoredBytes(in PackRun run, int bytesMax) =>
         Math.Min(run.PlainBytes == run.Bytes ? bytesMax : (long)(bytesMax * ((double)run.Bytes / run.PlainBytes)), run.Bytes);
 
@@ -303,7 +308,8 @@ internal sealed partial class PartitionReader(
     {
         Interlocked.MemoryBarrier();
 
-        // Also check the log start: a trim advances it before the layout, and holes may be punched from then on.
+        // Also check the log start offset. A trim advances that offset before it updates the layout, and the trimmed data's disk blocks may
+        // be freed in between.
         return packed.Next > index.Start && index.Layout.Packed.Contains(packed);
     }
 

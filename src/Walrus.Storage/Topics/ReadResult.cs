@@ -6,10 +6,10 @@ namespace Walrus.Storage;
 /// <summary>The status of a read.</summary>
 public enum ReadOutcome
 {
-    /// <summary>At least one entry.</summary>
+    /// <summary>At least one entry was read.</summary>
     Entries,
 
-    /// <summary>Nothing is visible at the offset yet.</summary>
+    /// <summary>No entry is visible at the requested offset yet.</summary>
     EndOfLog,
 
     /// <summary>
@@ -53,7 +53,7 @@ public sealed class ReadResult : IDisposable
     /// <summary>The entries in order. Their memory is valid until <see cref="Dispose"/>.</summary>
     public EntryViews Entries => new(_buffer.AsSpan(0, _bytes), From, Next);
 
-    /// <summary>Copies of the entries, which own their memory. To be called before <see cref="Dispose"/>.</summary>
+    /// <summary>Returns copies of the entries, which stay valid after this result is disposed. Call before <see cref="Dispose"/>.</summary>
     public Entry[] ToEntries() => FirstEntries(int.MaxValue);
 
     /// <summary>Copies at most <paramref name="countMax"/> entries.</summary>

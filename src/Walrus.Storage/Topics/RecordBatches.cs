@@ -6,10 +6,12 @@ using Walrus.Storage.Topics.Replicas;
 namespace Walrus.Storage;
 
 /// <summary>
-/// Operates on record batches outside this store, as <see cref="PartitionLog.ReadBatches"/> of another node returned them. Malformed bytes
-/// yield a result, never an exception.
+/// Operations on Kafka record batches in memory, such as those that <see cref="PartitionLog.ReadBatches"/> returned on another node.
+/// Methods that do not require validated input report malformed bytes in their result and never throw.
 /// </summary>
-/// <remarks>A batch's checksum excludes its first 21 bytes, including offset and length: those rely on the transport's integrity.</remarks>
+/// <remarks>
+/// A batch's checksum excludes its first 21 bytes, which include the base offset and length. The transport must protect those bytes.
+/// </remarks>
 public static class RecordBatches
 {
     /// <summary>Validates one or more batches with ascending offsets. Does not decompress them.</summary>
@@ -58,9 +60,9 @@ public static class RecordBatches
     }
 
     /// <summary>
-    /// Returns the leading validated <paramref name="batches"/> that end at or before <paramref name="until"/>. If the first batch extends
-    /// beyond that offset, returns a new batch with only its entries before <paramref name="until"/>. The result is empty if there are no
-    /// such entries.
+    /// Returns the prefix of the validated <paramref name="batches"/> that consists of whole batches ending at or before offset
+    /// <paramref name="until"/>. If the first batch extends beyond that offset, returns a new batch with only its entries before
+    /// <paramref name="until"/>. The result is empty if there are no such entries.
     /// </summary>
     public static ReadOnlyMemory<byte> Until(ReadOnlyMemory<byte> batches, Offset until)
     {
@@ -144,8 +146,8 @@ public static class RecordBatches
         Entries(Whole(batches.Span, out int count), count, from, until, batches);
 
     /// <summary>
-    /// Returns an uncompressed copy of the leading validated batches, and stops after the one that reaches <paramref name="bytesMax"/>.
-    /// Returns null if a batch cannot be decompressed.
+    /// Decompresses validated batches into a new buffer, and stops once the output has reached <paramref name="bytesMax"/> bytes. Returns
+    /// null if a batch cannot be decompressed.
     /// </summary>
     public static ReadOnlyMemory<byte>? TryDecompress(ReadOnlySpan<byte> batches, int bytesMax)
     {
@@ -174,7 +176,9 @@ public static class RecordBatches
         return result.WrittenMemory;
     }
 
-    /// <summary>The offset after the last of <paramref name="batches"/>, which must be valid. Zero if there are none.</summary>
+    /// <summary>
+    /// Returns the offset after the last batch in <paramref name="batches"/>, or zero if there are no batches. The batches must be valid.
+    /// </summary>
     public static Offset NextOf(ReadOnlySpan<byte> batches)
     {
         Offset next = default;

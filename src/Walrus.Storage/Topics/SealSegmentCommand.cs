@@ -3,7 +3,10 @@ using Walrus.Storage.Journal;
 
 namespace Walrus.Storage.Topics;
 
-/// <summary>Seals the open segment. Reads the end offset at write time, so the seal is ordered exactly with concurrent appends.</summary>
+/// <summary>
+/// Seals the open segment. The end offset is read when the seal record is written, so the segment contains exactly the appends that precede
+/// that record in the journal.
+/// </summary>
 internal sealed class SealSegmentCommand(PartitionLog log, SegmentNumber expected, EngineContext context) : JournalCommand<SegmentSpan>
 {
     private Offset _end;

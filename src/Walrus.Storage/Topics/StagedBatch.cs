@@ -22,8 +22,8 @@ internal sealed class StagedBatch(EngineContext context) : QueuedAppend(context)
     public override int StagedBytes => BudgetBytes;
 
     /// <summary>
-    /// The number of ordering barriers in the commit queue's history when this batch was opened. Appends may not join the batch after a
-    /// further barrier.
+    /// The value of <see cref="Committer.Barriers"/> when this batch was opened. Once that count changes, appends may no longer join the
+    /// batch, because they would overtake other queued work, such as a truncation.
     /// </summary>
     public int Barriers { get; private set; }
 

@@ -71,7 +71,7 @@ internal sealed class Staging(PartitionLog log, EngineContext context)
 
     private long StartMeasuring() => context.Meter.WantsDurations ? context.Time.GetTimestamp() : 0;
 
-    /// <summary>Writes the entries at once where that is possible, else queues them.</summary>
+    /// <summary>Writes the entries to the journal on the calling thread if possible. Otherwise adds them to the commit queue.</summary>
     private ValueTask<AppendResult> Append(in AppendedEntries entries, int bytes, ProducerStamp? producer, bool blocks)
     {
         long started = StartMeasuring();
@@ -89,7 +89,9 @@ internal sealed class Staging(PartitionLog log, EngineContext context)
         return Queue(entries, bytes, producer, blocks);
     }
 
-    /// <summary>Encodes the entries, of at most <paramref name="bytes"/>, into a batch that waits for the committer.</summary>
+    /// <summary>
+    /// Encodes the entries into a batch in the commit queue. <paramref name="bytes"/> is an upper bound for their encoded size.
+    /// </summary>
     private ValueTask<AppendResult> Queue(in AppendedEntries entries, int bytes, ProducerStamp? producer, bool blocks)
     {
         context.Budget.Take(bytes);

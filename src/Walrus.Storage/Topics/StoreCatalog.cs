@@ -17,13 +17,14 @@ internal sealed class StoreCatalog(long journalFileBytes, int reserveBytes = 0)
     private readonly long _checkpointBytesMax =
         Math.Min(journalFileBytes / Limits.CheckpointShareOfFile, BytesWithPacksMax(journalFileBytes, reserveBytes));
 
-    // A higher limit, so that topics and cursors cannot use up the space that packs need.
+    // Data files (packs) count against this higher checkpoint size limit, so that topics and cursors cannot use up the space needed to list
+    // those files.
     private readonly long _checkpointBytesWithPacksMax = BytesWithPacksMax(journalFileBytes, reserveBytes);
     private long _checkpointBytes;
     private volatile ImmutableList<PackPublishedBody> _packs = [];
     private ulong _nextPack = 1;
 
-    /// <summary>The retention clock, or null if unused.</summary>
+    /// <summary>The clock for time-based retention. Each metadata checkpoint stores its reading, unless this is null.</summary>
     public StoreClock? Clock { get; init; }
 
     public StoredValues Values { get; } = new();
@@ -56,10 +57,13 @@ internal sealed class StoreCatalog(long journalFileBytes, int reserveBytes = 0)
         _nextPack = nextPack.Value;
     }
 
-    /// <summary>All partitions, those of deleted topics included until their deletion is durable.</summary>
+    /// <summary>All partitions. Includes those of a deleted topic until the deletion is durable.</summary>
     public IEnumerable<PartitionLog> Partitions => _partitions.Values;
 
-    /// <summary>The partition, or null when its topic's deletion is durable: only then may its disk space be freed.</summary>
+    /// <summary>
+    /// Returns the partition, or null if it does not exist. A deleted topic's partitions are found until the deletion is durable, because
+    /// their disk space must not be freed earlier.
+    /// </summary>
     public PartitionLog? FindPartition(PartitionId id) => _partitions.GetValueOrDefault(id);
 
     public void Add(Topic topic)
@@ -160,8 +164,9 @@ internal sealed class StoreCatalog(long journalFileBytes, int reserveBytes = 0)
     }
 
     /// <summary>
-    /// Returns the maximum checkpoint size: what remains of a journal file after its header, the largest possible record and its reserved
-    /// space. The reserved space exceeds an eighth of the file only if a journal with many files is reopened with a much smaller file size.
+    /// Returns the maximum checkpoint size: a journal file's size minus its header, the largest possible record and its reserved space. At
+    /// least an eighth of the file counts as reserved. The actual reserve is larger only if a journal with many files is reopened with a
+    /// much smaller file size.
     /// </summary>
     private static long BytesWithPacksMax(long fileBytes, int reserveBytes) =>
         Math.Max(0, (fileBytes / 2) - Math.Max(fileBytes / 8, reserveBytes) - JournalFileHeader.Bytes - AppendTimeRecorder.RecordBytes);

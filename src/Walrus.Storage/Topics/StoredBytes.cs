@@ -6,7 +6,8 @@ namespace Walrus.Storage.Topics;
 internal static class StoredBytes
 {
     /// <summary>
-    /// Returns the highest start offset that retains at least <paramref name="bytesMax"/>, rounded down to an index boundary.
+    /// Returns the highest log start offset that would still keep at least <paramref name="bytesMax"/> bytes of the partition, rounded down
+    /// to an indexed offset.
     /// </summary>
     public static Offset FirstWithin(PartitionIndex index, long bytesMax)
     {
@@ -45,7 +46,7 @@ internal static class StoredBytes
             }
         }
 
-        // Use the end of the counted data, so that concurrent appends are retained.
+        // Return the end of the data counted above, not the current log end, so that entries appended in the meantime are kept.
         return Offset.Max(at, index.Start);
     }
 

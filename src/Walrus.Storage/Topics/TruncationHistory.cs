@@ -19,14 +19,18 @@ internal sealed class TruncationHistory(ImmutableArray<(long Number, Offset End)
         ImmutableArray<(long Number, Offset End)> cuts = kept.RemoveAll(cut => cut.End >= end).Add((number, end));
         if (cuts.Length > CutsKept)
         {
-            // Merging the two oldest truncations is conservative: at worst, a tailing reader fails unnecessarily.
+            // Limit the history by merging the two oldest truncations into one with the lower offset. This is safe: at worst, a tailing
+            // reader fails unnecessarily.
             cuts = cuts.RemoveAt(0).SetItem(0, (cuts[1].Number, cuts[0].End));
         }
 
         return new TruncationHistory(cuts);
     }
 
-    /// <summary>Returns the lowest truncation offset after the first <paramref name="count"/> truncations, or null.</summary>
+    /// <summary>
+    /// Returns the lowest offset to which the log was truncated since <see cref="Count"/> was <paramref name="count"/>, or null if it was
+    /// not truncated since.
+    /// </summary>
     public Offset? LowestSince(long count)
     {
         foreach ((long number, Offset end) in kept)

@@ -14,8 +14,8 @@ internal abstract class EngineWorker : IDisposable
     public abstract void Start();
 
     /// <summary>
-    /// Schedules an iteration that sees all earlier writes. Never throws. <paramref name="isAwaited"/> indicates that the caller will block
-    /// on the result.
+    /// Schedules an iteration of the worker, which will see all changes made before this call. Never throws. <paramref name="isAwaited"/>
+    /// is true if the caller will block until that iteration has done its work.
     /// </summary>
     public abstract void Wake(bool isAwaited = false);
 

@@ -1,6 +1,6 @@
 namespace Walrus.Storage.Workers;
 
-/// <summary>A thread for each worker.</summary>
+/// <summary>Runs each background worker on a dedicated thread.</summary>
 internal sealed class ThreadWorkers : EngineWorkers
 {
     public override EngineWorker Create(string name, Func<bool> round) => new ThreadWorker(name, round);

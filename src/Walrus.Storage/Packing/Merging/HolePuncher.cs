@@ -29,7 +29,7 @@ internal sealed class HolePuncher(IFileSystem files, MergeThresholds bounds)
         long punched = 0;
         foreach (PackRun run in due)
         {
-            // Smaller extents are reclaimed when the file is rewritten.
+            // Skip small byte ranges. Their space is reclaimed when the file is rewritten.
             foreach ((long position, long bytes) in pack.RangesOf(run).Where(range => range.Bytes >= bounds.HoleBytesMin))
             {
                 if (!file.PunchHole(position, bytes))

@@ -52,8 +52,8 @@ internal static class MergePlan
         (bytes - packs.Sum(pack => pack.LongRunBytes)) * Limits.PackShortRunShare >= bytes;
 
     /// <summary>
-    /// Finds the longest mergeable sequence from <paramref name="first"/>. No pack may be larger than all others combined, which limits
-    /// write amplification.
+    /// Returns the count and undeleted size of the longest sequence of packs, starting at index <paramref name="first"/>, that can be
+    /// merged. No pack in the sequence may be larger than all the others combined, which limits write amplification.
     /// </summary>
     private static (int Count, long Bytes) LongestFrom(IReadOnlyList<PackStats> packs, int first, long bytesMax)
     {

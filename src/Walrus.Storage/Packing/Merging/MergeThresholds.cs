@@ -1,6 +1,9 @@
 namespace Walrus.Storage.Packing.Merging;
 
-/// <summary>Pack maintenance thresholds: the minimum packs per merge, and the minimum deleted bytes for a rewrite or hole punch.</summary>
+/// <summary>
+/// Thresholds for maintaining packs (immutable data files). <paramref name="PacksMin"/> is the minimum number of files per merge.
+/// <paramref name="HoleBytesMin"/> is the minimum size of deleted data that justifies a rewrite or hole punching.
+/// </summary>
 internal sealed record MergeThresholds(int PacksMin = Limits.PacksMergedMin, long HoleBytesMin = Limits.PackHoleBytesMin)
 {
     /// <summary>The number of packs (immutable data files) above which they are merged even if their data is not fragmented.</summary>

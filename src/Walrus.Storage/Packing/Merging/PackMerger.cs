@@ -23,7 +23,8 @@ internal sealed class PackMerger(PackEncoding encoding, StoreCatalog catalog, Pa
         PackReader? merged = null;
         if (alive.Length > 0)
         {
-            // Reserve no metadata space for the merged file, because it replaces at least one listed file.
+            // The merged file needs no space reserved in the metadata checkpoint, because it replaces at least one file that is listed
+            // there.
             PackId id = catalog.TakePack();
             (published, merged) = packSet.Write(id, old[^1].Source, target => WriteFile(target, id, old, alive, throttle));
         }
@@ -37,7 +38,8 @@ internal sealed class PackMerger(PackEncoding encoding, StoreCatalog catalog, Pa
         }
         catch (StorageException fault) when (fault.IsTransient && merged is not null)
         {
-            // The record was not written, so discard the output. After other errors the outcome is unknown, and recovery decides.
+            // The merge was not recorded in the journal, so delete the merged file. After any other error the record may have been written,
+            // so the file stays and recovery keeps or deletes it.
             packSet.Discard([merged]);
             throw;
         }
@@ -82,7 +84,8 @@ internal sealed class PackMerger(PackEncoding encoding, StoreCatalog catalog, Pa
 
     private void Copy(PartitionLog log, IReadOnlyList<PackReader> old, PackBatchWriter feed, Action<long> throttle, ref byte[] buffer)
     {
-        // Use one layout snapshot for all packs. A concurrent truncation is applied when the merged pack replaces them.
+        // Read the partition's file layout once and use it for all input files. A truncation during the merge is applied later, when the
+        // merged file replaces the input files in the layout.
         Offset start = log.Start;
         PartitionLayout layout = log.Index.Layout;
         bool isBegun = false;

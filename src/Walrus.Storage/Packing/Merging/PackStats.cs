@@ -3,13 +3,18 @@ using Walrus.Storage.Packs;
 
 namespace Walrus.Storage.Packing.Merging;
 
-/// <summary>Pack statistics for merge planning. <paramref name="DeadBytes"/> counts trimmed, truncated and deleted data.</summary>
+/// <summary>
+/// Statistics of a pack (an immutable data file), for planning merges. <paramref name="DeadBytes"/> is the size of its data that was
+/// removed by retention, truncation or topic deletion.
+/// </summary>
 internal readonly record struct PackStats(PackId Id, long Bytes, long DeadBytes)
 {
     /// <summary>True if the pack had a read error. It is excluded from merges.</summary>
     public bool IsSetAside { get; init; }
 
-    /// <summary>The bytes of partitions whose contiguous data in this file is already too large to benefit from merging files.</summary>
+    /// <summary>
+    /// The total size of the partitions in this file whose data is already so large and contiguous that merging files would not help.
+    /// </summary>
     public long LongRunBytes { get; init; }
 
     /// <summary>The bytes of this data file that are not deleted, and that merging it with other files would have to copy.</summary>
@@ -22,7 +27,10 @@ internal readonly record struct PackStats(PackId Id, long Bytes, long DeadBytes)
         Count(pack, aliveIn, static (_, run, alive) =>
             Math.Min((long)(run.Bytes * (1 - ((double)alive.Count / (run.Next - run.First)))), run.Bytes - 1));
 
-    /// <summary>Computes a lower bound for reclaimable bytes from the indexes. An overestimate would cause endless rewrites.</summary>
+    /// <summary>
+    /// Computes a pack file's statistics from its indexes, which requires I/O. The count of deleted bytes is a lower bound, because an
+    /// overestimate would cause the file to be rewritten endlessly.
+    /// </summary>
     /// <exception cref="StorageException">An index cannot be read or is corrupt.</exception>
     public static PackStats ExactlyOf(PackReader pack, Func<PackReader, PackRun, OffsetRange?> aliveIn) =>
         Count(pack, aliveIn, static (from, run, alive) =>

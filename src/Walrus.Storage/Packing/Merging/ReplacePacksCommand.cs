@@ -23,7 +23,7 @@ internal sealed class ReplacePacksCommand(PacksReplacedBody body, StoreCatalog c
 
         catalog.Replace(body);
 
-        // Release the old files' metadata space, except for one file's share if a merged file replaces them.
+        // The old files no longer take up space in the metadata checkpoint. A merged file takes over the space of one of them.
         catalog.ReleaseCheckpointSpace((body.Replaced.Count - (body.By is null ? 0 : 1)) * CheckpointSize.OfPack);
         return true;
     }

@@ -6,7 +6,7 @@ internal readonly record struct RetentionInputs(Offset Start, Offset DurableEnd)
     /// <summary>The first unexpired offset, or null if there is no age limit.</summary>
     public Offset? FirstYoung { get; init; }
 
-    /// <summary>The start offset that meets the size limit, or null if there is none.</summary>
+    /// <summary>The log start offset that satisfies the retention size limit, or null if there is no size limit.</summary>
     public Offset? FirstWithinBytes { get; init; }
 
     /// <summary>The slowest cursor's position, or null if consumption does not affect retention.</summary>

@@ -99,7 +99,8 @@ internal sealed class StoreMaintenance : IDisposable
         }
         catch (OperationCanceledException)
         {
-            // Aborted by shutdown, or because archiving needs the disk space. The next pack wakes the worker.
+            // The pass was aborted by shutdown, or because archiving needs the disk space. Archiving the next journal file wakes this
+            // worker again.
         }
         catch (StorageException fault) when (!IsFinal(fault))
         {
@@ -167,7 +168,7 @@ internal sealed class StoreMaintenance : IDisposable
 
     private void Punch()
     {
-        // Never punch holes in a retained journal file that recovery may still replay.
+        // Skip any journal file that is kept as long-term storage but that recovery may still replay. Hole punching would corrupt it.
         foreach (PackReader pack in _context.Packs.Packs.Where(pack => !pack.IsKept || pack.Source < _context.Writer.OldestReplayable))
         {
             Rest(_puncher.Punch(pack, StartOf) / BytesPunchedPerByteMoved);
@@ -290,7 +291,9 @@ internal sealed class StoreMaintenance : IDisposable
         }
     }
 
-    /// <summary>Sleeps in proportion to the last pass, to keep maintenance near a tenth of a core.</summary>
+    /// <summary>
+    /// Sleeps in proportion to the duration of the last maintenance pass, so that maintenance uses about a tenth of a CPU core.
+    /// </summary>
     private void RestFrom(TimeSpan worked)
     {
         TimeSpan rest = worked * RestShare;
@@ -310,7 +313,10 @@ internal sealed class StoreMaintenance : IDisposable
         }
     }
 
-    /// <summary>True if the engine has failed or closed. A failed flush of a merge's output is not fatal.</summary>
+    /// <summary>
+    /// True if the engine has failed or is closed, so maintenance must stop. Other errors, including a failed flush of a merged file, do
+    /// not stop maintenance.
+    /// </summary>
     private bool IsFinal(StorageException fault) =>
         fault is EngineFailedException or EngineClosedException || _context.Health.Failure is not null;
 

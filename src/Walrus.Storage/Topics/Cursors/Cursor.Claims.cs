@@ -2,7 +2,9 @@ using Walrus.Storage.Topics.Cursors;
 
 namespace Walrus.Storage;
 
-/// <content>Entry delivery: after persisting the position (at most once) or before (at least once).</content>
+/// <content>
+/// Delivers entries to readers. At-most-once mode persists the cursor's position before delivery, and at-least-once mode after it.
+/// </content>
 #pragma warning disable CA1001 // The semaphore's wait handle is never used, so it needs no disposal.
 public sealed partial class Cursor
 #pragma warning restore CA1001
@@ -123,10 +125,12 @@ public sealed partial class Cursor
         }
     }
 
-    /// <summary>Reads entries and advances the cursor. Returns null if there are none or the caller must wait.</summary>
+    /// <summary>
+    /// Reads entries and advances the cursor. Returns null if there are no entries, or if <paramref name="mustWait"/> is set.
+    /// </summary>
     /// <param name="read">The read strategy.</param>
     /// <param name="move">The position write to await, in at-most-once mode or if <paramref name="mustWait"/> is set.</param>
-    /// <param name="mustWait">True if an at-least-once reader must wait for a checkpoint and retry.</param>
+    /// <param name="mustWait">True if an at-least-once reader must wait until the position is persisted, and then retry.</param>
     private T? Claim<TRead, T>(TRead read, out ValueTask<AppendResult> move, out bool mustWait)
         where TRead : struct, ICursorRead<T>
         where T : class

@@ -25,10 +25,12 @@ public sealed partial class Cursor
     /// <summary>The last position written to the journal. Requires the journal write lock.</summary>
     internal Offset Recorded { get; set; }
 
-    /// <summary>The truncation count, used to discard reads that raced with a truncation. Guarded by the lock.</summary>
+    /// <summary>
+    /// The number of log truncations so far, used to discard reads that raced with a truncation. Guarded by <see cref="_gate"/>.
+    /// </summary>
     private long _cuts;
 
-    /// <summary>The position, clamped to the log start. Requires the lock.</summary>
+    /// <summary>The cursor's position, or the log start offset if that is higher. The caller must hold <see cref="_gate"/>.</summary>
     private Offset At => Offset.Max(_position, _log.Start);
 
     /// <summary>Queues the final position at shutdown. The caller must wake the committer.</summary>
@@ -88,7 +90,8 @@ public sealed partial class Cursor
     }
 
     /// <summary>
-    /// Rolls back a failed update. At-least-once reads are not rolled back, because their entries were already delivered.
+    /// Returns the cursor to its last written position after a position update failed. In at-least-once mode only a seek is undone, because
+    /// entries that were read have already been delivered.
     /// </summary>
     internal void AbandonMove(CursorMoveCommand move)
     {
@@ -103,7 +106,9 @@ public sealed partial class Cursor
         }
     }
 
-    /// <summary>Queues a position update without a waiter. Requires the lock.</summary>
+    /// <summary>
+    /// Queues a journal write of the cursor's position that no caller waits for. The caller must hold <see cref="_gate"/>.
+    /// </summary>
     private void Stage(Offset to)
     {
         if (OpenMove(to, out CursorMoveCommand move))
@@ -112,13 +117,16 @@ public sealed partial class Cursor
         }
     }
 
-    /// <summary>Queues a position update and returns its task. Requires the lock.</summary>
+    /// <summary>
+    /// Queues a journal write of the cursor's position, and returns a task that completes with that write. The caller must hold
+    /// <see cref="_gate"/>.
+    /// </summary>
     private ValueTask<AppendResult> StageAndWait(Offset to, bool isSeek)
     {
         bool isNew = OpenMove(to, out CursorMoveCommand move);
         move.IsSeek |= isSeek;
 
-        // Register the waiter first, because a closed engine fails the update inside Add.
+        // Register the waiter before calling Add, because Add fails the update immediately if the engine is closed.
         ValueTask<AppendResult> task = move.Join();
         if (isNew)
         {

@@ -54,7 +54,7 @@ public sealed partial class Cursor
     /// <summary>Marks the cursor as deleted. Called under the journal write lock after the delete record is written.</summary>
     internal void MarkDeleted() => _isDeleted = true;
 
-    /// <summary>Returns the next visible entry without advancing, or null.</summary>
+    /// <summary>Returns the next visible entry without advancing the cursor, or null if there is none.</summary>
     /// <exception cref="StorageException">The entry could not be read.</exception>
     public Entry? Peek()
     {
@@ -62,9 +62,11 @@ public sealed partial class Cursor
         return _log.ReadNext(Position, _visibility);
     }
 
-    /// <summary>Returns the next visible entry, or null. Advances the cursor if <paramref name="checkpoint"/> is true.</summary>
+    /// <summary>
+    /// Returns the next visible entry, or null if there is none. Advances the cursor if <paramref name="checkpoint"/> is true.
+    /// </summary>
     /// <remarks>
-    /// Under <see cref="ConsistencyMode.AtMostOnce"/>, the entry is claimed before the task is returned, and the task completes once the
+    /// Under <see cref="ConsistencyMode.AtMostOnce"/>, the cursor advances before the task is returned, and the task completes once the new
     /// position is persisted according to the fsync schedule. Consecutive calls receive entries in order and share a flush. Cancellation
     /// stops only the wait: the cursor has already advanced.
     /// </remarks>
@@ -77,7 +79,7 @@ public sealed partial class Cursor
             : new ValueTask<Entry?>(Peek());
     }
 
-    /// <summary>As <see cref="ReadNextAsync"/>, blocking: the fastest form for one reader.</summary>
+    /// <summary>The synchronous version of <see cref="ReadNextAsync"/>. It is the fastest choice for a single reader.</summary>
     /// <exception cref="StorageException">The position update failed, or the entry could not be read.</exception>
     public Entry? ReadNext(bool checkpoint = true) =>
         checkpoint ? Take<EntryRead, Entry>(new EntryRead(_log, _visibility)) : Peek();
@@ -130,7 +132,7 @@ public sealed partial class Cursor
         {
             cancellationToken.ThrowIfCancellationRequested();
             long cuts = _log.Index.Layout.Cuts.Count;
-#pragma warning disable CA2016, MA0040 // Cancelling here would lose the claimed entry. The wait is one flush at most.
+#pragma warning disable CA2016, MA0040 // Cancelling would lose the entry that the cursor has passed. The wait is one flush at most.
             Entry? next = await ReadNextAsync(checkpoint: true, CancellationToken.None);
 #pragma warning restore CA2016, MA0040
             if (next is not null)
@@ -148,7 +150,7 @@ public sealed partial class Cursor
     /// Seeks to <paramref name="to"/>, which must be between the log start and the visible end, inclusive. Persists the position according
     /// to the fsync schedule. Pass <see cref="Position"/> to commit the current position.
     /// </summary>
-    /// <exception cref="ArgumentOutOfRangeException"><paramref name="to"/> is out of range; a cursor is never ahead of its log.</exception>
+    /// <exception cref="ArgumentOutOfRangeException"><paramref name="to"/> is below the log start or beyond the visible end.</exception>
     /// <exception cref="StorageException">The position update failed.</exception>
     public async ValueTask MoveAsync(Offset to, CancellationToken cancellationToken = default)
     {

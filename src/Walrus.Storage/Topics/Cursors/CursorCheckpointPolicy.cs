@@ -4,8 +4,8 @@ namespace Walrus.Storage.Topics.Cursors;
 internal static class CursorCheckpointPolicy
 {
     /// <summary>
-    /// Returns the exclusive offset up to which entries may be delivered. Returns <paramref name="at"/> if the reader must wait for a
-    /// checkpoint.
+    /// Returns the exclusive offset up to which entries may be delivered. Returns <paramref name="at"/> if the reader must wait until a
+    /// newer cursor position is persisted.
     /// </summary>
     public static Offset Until(Offset at, Offset confirmed, int persistEvery)
     {

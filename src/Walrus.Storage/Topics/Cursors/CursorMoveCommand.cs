@@ -38,13 +38,13 @@ internal sealed class CursorMoveCommand(Cursor cursor, AppendRequest.Pool reques
             return true;
         }
 
-        // While the journal is full, this update stays open so that new callers share its outcome.
+        // If the journal is full, later cursor moves can still join this update while it waits, and they share its outcome.
         if (!writer.TryReserve(RecordFrame.Bytes + new CursorMovedBody(cursor.Name, Target).Bytes))
         {
             return false;
         }
 
-        // Close before reading Target: a caller that raced with a truncation can still set it past the log end.
+        // Stop further changes to Target before checking it. Until then, a reader that raced with a truncation can set it past the log end.
         cursor.CloseMove(this);
         if (Target > cursor.LogEnd)
         {

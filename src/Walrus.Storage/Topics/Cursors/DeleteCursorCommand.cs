@@ -27,7 +27,8 @@ internal sealed class DeleteCursorCommand(PartitionLog log, CursorName name, Eng
 
         if (TryAppend(writer, RecordKind.CursorDeleted, log.Id, new CursorDeletedBody(name)))
         {
-            // Mark the object before freeing the name: no move of the old cursor may follow once a new cursor has that name.
+            // Mark the cursor as deleted before freeing its name. Otherwise a position update of the old cursor could be written after a
+            // new cursor has taken that name.
             cursor.MarkDeleted();
             log.ForgetCursor(name);
         }

@@ -28,7 +28,7 @@ internal readonly struct EntryRead(PartitionLog log, Visibility visibility) : IC
     }
 }
 
-/// <summary>Reads entries up to a budget of bytes.</summary>
+/// <summary>Reads as many entries as fit in a byte limit.</summary>
 internal readonly struct BatchRead(PartitionLog log, Visibility visibility, int bytesMax) : ICursorRead<ReadResult>
 {
     public ReadResult? Read(Offset at, Offset until)

@@ -48,7 +48,10 @@ internal sealed class PackReadAhead(bool isWanted)
         }
     }
 
-    /// <summary>Returns the reader's slot, or the least recently used slot.</summary>
+    /// <summary>
+    /// Returns the index of the tracked reader whose last read ended at file position <paramref name="from"/>. If there is none, returns
+    /// the index of the least recently used slot.
+    /// </summary>
     private static int Find(ReadOnlySpan<Stream> set, PackedRun run, long from)
     {
         int oldest = 0;

@@ -5,7 +5,8 @@ using Walrus.Storage.Topics.Times;
 namespace Walrus.Storage.Topics.Replicas;
 
 /// <summary>
-/// Appends validated replica batches unchanged, all to one journal file. Writes nothing unless they continue at the log end.
+/// Appends validated batches from another replica unchanged, all to one journal file. Writes nothing unless the batches continue exactly at
+/// the log end offset.
 /// </summary>
 internal sealed class ReplicaAppendCommand(EngineContext context) : PooledAppend<ReplicaAppendResult>(context)
 {
@@ -80,7 +81,7 @@ internal sealed class ReplicaAppendCommand(EngineContext context) : PooledAppend
     {
         if (BudgetBytes + (ages.Count * AppendTimeRecorder.RecordBytes) > writer.RecordBytesMax)
         {
-            ages = [ages[^1] with { From = _expected }]; // Too many ranges. Use the newest age for all entries.
+            ages = [ages[^1] with { From = _expected }]; // Too many ages to fit in the journal. Use the youngest for all entries.
         }
 
         bool hasRoom = writer.TryReserve(BudgetBytes + (ages.Count * AppendTimeRecorder.RecordBytes));

@@ -19,12 +19,13 @@ internal sealed class AppendTimeIndex
     public static AppendTimeIndex Of(IEnumerable<AppendTimeRange> spans) => new([.. spans]);
 
     /// <summary>
-    /// Adds a range that starts at <paramref name="from"/> and <paramref name="time"/>, and merges older ranges of similar age.
+    /// Returns a copy of this index in which the entries from offset <paramref name="from"/> on were appended at <paramref name="time"/>.
+    /// Merges older ranges of similar age.
     /// </summary>
     /// <remarks>
-    /// For a range copied from another log (<paramref name="copiedAge"/> is set), the earliest append time is unknown, so the range is
-    /// assumed to be as wide as possible. Otherwise each compaction pass would merge the oldest range into the next one again, and its
-    /// entries would never expire.
+    /// For entries copied from another log (<paramref name="copiedAge"/> is set), only the latest append time is known, so their time span
+    /// is assumed to be as long as possible. Otherwise each compaction pass, which copies the log, would merge the oldest range into the
+    /// next newer one, and the oldest entries would never expire.
     /// </remarks>
     public AppendTimeIndex With(Offset from, long time, long? copiedAge = null)
     {

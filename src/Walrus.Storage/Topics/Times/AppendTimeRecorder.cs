@@ -38,7 +38,8 @@ internal sealed class AppendTimeRecorder(StoreClock clock)
     /// <summary>Records the original age of replicated entries starting at <paramref name="from"/>. The space must be reserved.</summary>
     public void Mark(JournalWriter writer, PartitionIndex index, Offset from, TimeSpan age)
     {
-        // The age refers to the range's end. Without adding one time step, each copy would make the entries look that much younger.
+        // The source measured the age from an upper bound that is one StoredTimeStep after its recorded time. Add that step back, or the
+        // entries would appear one step younger each time they are copied.
         long ageMs = (long)(age + Limits.StoredTimeStep).TotalMilliseconds;
         Write(writer, index, from, clock.Now - ageMs, copiedAge: ageMs);
         index.TimedAt = null; // The next local append needs its own time record.

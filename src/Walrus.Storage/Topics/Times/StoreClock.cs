@@ -3,8 +3,9 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage.Topics.Times;
 
 /// <summary>
-/// The clock for time-based retention. Advances monotonically while the store is open, and by the wall-clock difference across restarts. A
-/// gap of more than a day suspends time-based retention for an hour, so that a wrong system clock can be corrected.
+/// The clock for time-based retention. It advances monotonically while the store is open. When the store is reopened, it advances by the
+/// system time that has passed. If that is more than a day, time-based retention is suspended for an hour, so that an operator can correct
+/// a wrong system clock.
 /// </summary>
 internal sealed class StoreClock
 {
@@ -43,14 +44,17 @@ internal sealed class StoreClock
     /// <summary>The system time at open plus the elapsed time. Ignores clock adjustments.</summary>
     public EntryTimestamp Wall => new(_openedWall + Elapsed);
 
-    /// <summary>True while retention by age is suspended: the clock may be wrong, and a warning was logged.</summary>
+    /// <summary>
+    /// True while time-based retention is suspended because the system clock had jumped ahead when the store opened, and may be wrong. A
+    /// warning was logged.
+    /// </summary>
     public bool IsDoubted => _isDoubted;
 
     private long Elapsed => (long)_time.GetElapsedTime(_opened).TotalMilliseconds;
 
     /// <summary>
-    /// Ends the retention suspension when it expires. If the system clock was set back meanwhile, rewinds the store clock and returns its
-    /// new time.
+    /// Resumes time-based retention once its suspension after a clock jump has expired. If the system clock was set back during the
+    /// suspension, sets this clock back too and returns its new time. Otherwise returns null.
     /// </summary>
     public long? Settle()
     {

@@ -34,7 +34,8 @@ internal sealed class SetValueCommand(ValueName name, ReadOnlyMemory<byte> value
 
         int more = (value.IsEmpty ? 0 : CheckpointSize.OfValue(name, value.Length)) - before;
 
-        // An existing value may grow into reserved space, so that its owner can keep updating its state.
+        // An existing value gets a higher checkpoint size limit than a new one, so that it can still be updated when the store's metadata
+        // has reached its normal limit.
         if ((!value.IsEmpty && !values.HasPlaceFor(name))
             || (more > 0 && !catalog.TryReserveCheckpointSpace(more, isEssential: before > 0)))
         {
