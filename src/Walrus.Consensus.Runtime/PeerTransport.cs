@@ -8,8 +8,9 @@ namespace Walrus.Consensus.Runtime;
 /// bulk data, so that they do not delay heartbeats. Losses are reported to the host, which retransmits.
 /// </summary>
 /// <remarks>
-/// Startup order: <see cref="RegisterWith"/>, create the network, start the host, <see cref="Join"/>, start the network. Earlier messages
-/// are dropped. A message for a node's former member ID (<see cref="RaftMember"/>) reaches the node, whose Raft core drops it.
+/// Startup order: <see cref="RegisterWith"/>, create the network, start the host, <see cref="Join"/>, start the network. Messages are
+/// dropped until <see cref="Join"/> is called. A message addressed to a member ID that a node had before its disk was replaced
+/// (<see cref="RaftMember"/>) still reaches that node, and its Raft core drops the message.
 /// </remarks>
 public sealed class PeerTransport : IRaftTransport, IPeerMessageHandler, IPeerObserver
 {

@@ -45,12 +45,15 @@ public sealed class RaftHost : IAsyncDisposable
     /// <summary>The latest status of this Raft node.</summary>
     public RaftStatus Status => _parts.Status;
 
-    /// <summary>Completes when the host has stopped: with null when it was disposed, with the cause when it failed. Never faults.</summary>
+    /// <summary>
+    /// Completes when the host has stopped. The result is the exception that stopped it, or null if it was disposed. The task never faults.
+    /// </summary>
     public Task<Exception?> Stopped => _loop;
 
     /// <summary>
     /// Starts a node from the Raft state in <paramref name="engine"/>. The state machine must be in its initial state and is restored from
-    /// the latest snapshot. A journal file must fit an entry of <see cref="Limits.ProposalBytesMax"/> and a snapshot chunk.
+    /// the latest snapshot. The engine's journal files must be large enough for an entry of <see cref="Limits.ProposalBytesMax"/> bytes and
+    /// for a snapshot chunk.
     /// </summary>
     /// <exception cref="RaftIdentityException">The store belongs to another node.</exception>
     /// <exception cref="AlreadyClaimedException">Another host is using this engine.</exception>
@@ -96,14 +99,14 @@ public sealed class RaftHost : IAsyncDisposable
         AskAsync(new ProposeRequest(command), cancellationToken);
 
     /// <summary>
-    /// Changes the membership by one node and waits until the change is committed; otherwise as <see cref="ProposeAsync"/>.
+    /// Changes the membership by one node and waits until the change is committed. Otherwise behaves like <see cref="ProposeAsync"/>.
     /// </summary>
     public ValueTask<RaftResult> ChangeMembershipAsync(MembershipChange change, CancellationToken cancellationToken = default) =>
         AskAsync(new MembershipRequest(change), cancellationToken);
 
     /// <summary>
-    /// A linearizable read barrier (thesis 6.4). On success, the local state machine contains every write acknowledged before this call.
-    /// Leader only. Writes nothing to the log.
+    /// A linearizable read barrier (ReadIndex, Raft thesis 6.4). On success, the local state machine contains every write acknowledged
+    /// before this call. Works only on the leader. Writes nothing to the log.
     /// </summary>
     public ValueTask<RaftResult> ReadIndexAsync(CancellationToken cancellationToken = default) =>
         AskAsync(new ReadBarrierRequest(), cancellationToken);
@@ -121,7 +124,8 @@ public sealed class RaftHost : IAsyncDisposable
         AskAsync(new TransferRequest(to), cancellationToken);
 
     /// <summary>
-    /// Queues an inbound message without blocking. The core validates it. Returns false if the queue is full or the host has stopped.
+    /// Queues an inbound message without blocking. The Raft core validates the message later. Returns false if the queue is full or the
+    /// host has stopped.
     /// </summary>
     public bool Receive(Message message)
     {

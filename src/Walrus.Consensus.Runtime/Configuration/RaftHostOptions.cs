@@ -16,7 +16,8 @@ public sealed record RaftHostOptions
     public RaftStart Start { get; init; } = RaftStart.Resume;
 
     /// <summary>
-    /// The initial voters, identical on each of them. Used only with <see cref="RaftStart.Found"/>, until the first entry is appended.
+    /// The cluster's initial voters. Each of them must be started with the same set. Used only with <see cref="RaftStart.Found"/>, and only
+    /// until the first log entry is appended.
     /// </summary>
     public MemberSet InitialMembers { get; init; } = MemberSet.Empty;
 

@@ -2,7 +2,8 @@ namespace Walrus.Consensus.Runtime;
 
 /// <summary>
 /// Maps node IDs to Raft member IDs. A node keeps its ID when its disk is replaced, but Raft must treat it as a new member. A member ID
-/// therefore combines the node ID with a store generation (decisions 0006 and 0011). For generation 0, the two IDs are equal.
+/// therefore combines the node ID with the store generation, which counts the node's disk replacements (docs/internals/decisions, 0006 and
+/// 0011). For generation 0, the two IDs are equal.
 /// </summary>
 public static class RaftMember
 {

@@ -10,7 +10,7 @@ internal sealed class ForwardService(IResultCodec codec) : IPeerRequestHandler
     private readonly InFlightLimiter _room = new(Limits.ForwardsHandledMax, Limits.ForwardBytesHandledMax);
     private RaftHost? _host;
 
-    /// <summary>The request was not executed because its version is unknown.</summary>
+    /// <summary>The error code for a forwarded request that was not executed because it is malformed or has an unknown version.</summary>
     public static PeerErrorCode Unreadable { get; } = new(PeerErrorCode.ServicesFrom);
 
     public void Join(RaftHost host) => Volatile.Write(ref _host, host);
@@ -44,7 +44,7 @@ internal sealed class ForwardService(IResultCodec codec) : IPeerRequestHandler
         {
             return isRead
                 ? Reply(await host.ReadIndexAsync(cancellationToken))
-                // Copied, because the link reuses its buffer.
+                // Copy the command, because the peer connection reuses its receive buffer.
                 : Reply(await host.ProposeAsync(command.ToArray(), cancellationToken), hasAnswer: true);
         }
         finally

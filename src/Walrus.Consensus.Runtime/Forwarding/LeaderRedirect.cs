@@ -1,6 +1,6 @@
 namespace Walrus.Consensus.Runtime;
 
-/// <summary>The action after a forwarding attempt.</summary>
+/// <summary>What to do after an attempt to forward a request to the Raft leader.</summary>
 internal enum RedirectStep
 {
     /// <summary>Return this attempt's result to the caller.</summary>

@@ -3,8 +3,8 @@ using System.Collections.Immutable;
 namespace Walrus.Consensus.Runtime;
 
 /// <summary>
-/// The Raft event loop. Feeds inputs to the core and processes one <see cref="Ready"/> at a time; inputs that arrive meanwhile are batched
-/// into the next. Stops when the inbox closes or on the first failure.
+/// The Raft event loop. Feeds inputs to the Raft core and processes one batch of its output (<see cref="Ready"/>) at a time. Inputs that
+/// arrive meanwhile go into the next batch. Stops when the inbox closes or on the first failure.
 /// </summary>
 internal sealed class HostLoop(HostContext parts, RaftNode core, Action roleChanged)
 {

@@ -63,7 +63,7 @@ internal sealed class Inbox
     /// <summary>Tells the Raft event loop that messages to <paramref name="node"/> were lost.</summary>
     public void AddUnreachable(NodeId node)
     {
-        // The set is capped at the member limit. The Raft core ignores any non-members in it.
+        // Limit the set to the maximum number of Raft members. It may contain nodes that are not members, which the Raft core ignores.
         _ = ImmutableInterlocked.Update(ref _unreachable, nodes => nodes.Count < Limits.MembersMax ? nodes.Add(node) : nodes);
         Wake();
     }

@@ -33,7 +33,10 @@ internal sealed class PendingRequests(HostContext parts, RaftNode core)
         }
     }
 
-    /// <summary>Completes the proposals up to the applied entry, as done or as replaced by another leader's entry.</summary>
+    /// <summary>
+    /// Completes the proposals up to the index of the entry that was just applied. The proposal for that entry succeeds. The others were
+    /// overwritten by another leader, and complete as <see cref="RaftOutcome.Replaced"/>.
+    /// </summary>
     public void Applied(LogPosition committed, object? response)
     {
         foreach ((HostRequest proposal, LogPosition position) in _proposals.TakeThrough(committed.Index))

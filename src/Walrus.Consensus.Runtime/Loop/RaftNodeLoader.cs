@@ -9,7 +9,7 @@ namespace Walrus.Consensus.Runtime;
 internal static class RaftNodeLoader
 {
     /// <summary>Restores the state machine from the latest snapshot and creates the node.</summary>
-    /// <exception cref="StorageException">A read failed for a possibly transient reason, which does not count as state loss.</exception>
+    /// <exception cref="StorageException">A read failed. The error may be transient, so the Raft state is not marked as lost.</exception>
     public static async ValueTask<RaftNode> OpenAsync(HostContext parts)
     {
         RaftNode core;

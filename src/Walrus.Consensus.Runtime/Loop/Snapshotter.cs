@@ -11,7 +11,7 @@ internal sealed class Snapshotter(HostContext parts, RaftNode core)
     private LogIndex _lastTried = parts.Store.Snapshot?.Position.Index ?? LogIndex.Zero;
     private Task<IWrittenSnapshot>? _writing;
 
-    /// <summary>Activates a snapshot whose write has finished, and starts a new snapshot if one is due.</summary>
+    /// <summary>Makes a snapshot the current one once its background write has finished, and starts a new snapshot if one is due.</summary>
     public async ValueTask TendAsync()
     {
         if (_writing is { IsCompleted: true } written)
@@ -62,7 +62,7 @@ internal sealed class Snapshotter(HostContext parts, RaftNode core)
         MemberSet members = core.MembersAt(applied.Index);
         if (members.Voters.IsEmpty)
         {
-            return; // No members are known yet: such a snapshot could not be sent.
+            return; // The membership is not known yet, and a snapshot without voters could not be sent to a follower.
         }
 
         ReadOnlyMemory<byte> bytes = parts.Machine.TakeSnapshot();

@@ -23,8 +23,8 @@ public interface IStateMachine
     void TakeSnapshot(IBufferWriter<byte> into);
 
     /// <summary>
-    /// Replaces the state by that of <paramref name="snapshot"/>, taken when <paramref name="position"/> had been applied. The bytes have
-    /// passed their checksum and are valid during the call only.
+    /// Replaces the whole state with <paramref name="snapshot"/>, which includes all commands up to <paramref name="position"/>. The
+    /// snapshot's checksum has been verified. Its bytes are valid only during the call.
     /// </summary>
     void Restore(LogPosition position, ReadOnlyMemory<byte> snapshot);
 }

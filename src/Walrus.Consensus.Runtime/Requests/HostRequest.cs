@@ -3,7 +3,7 @@ namespace Walrus.Consensus.Runtime;
 /// <summary>A request to the event loop. Completed exactly once: by the loop, or by the caller if the loop has stopped.</summary>
 internal abstract record HostRequest
 {
-    // Continuations are callers' code and must not run in the loop.
+    // Run continuations asynchronously, because they are callers' code and must not run on the Raft event loop.
     private readonly TaskCompletionSource<RaftResult> _response = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public Task<RaftResult> Answered => _response.Task;

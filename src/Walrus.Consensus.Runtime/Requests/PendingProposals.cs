@@ -1,12 +1,12 @@
 namespace Walrus.Consensus.Runtime;
 
 /// <summary>
-/// Tracks each appended proposal until an entry is applied at its index. If that entry has the proposal's term, the proposal committed.
-/// Otherwise it never will (paper, section 5.4). The caller limits the number of proposals.
+/// Tracks each appended proposal until an entry is applied at its index. If that entry has the proposal's term, the proposal was committed.
+/// Otherwise it never will be (Raft paper, section 5.4). The caller limits the number of proposals.
 /// </summary>
 /// <remarks>
-/// Proposals of different terms can share an index: a re-elected leader may reuse it while a third node still holds the older entry and
-/// could be elected.
+/// Proposals of different terms can wait at the same index. A re-elected leader may append a new proposal there, while another node still
+/// holds the older proposal and could commit it after being elected.
 /// </remarks>
 internal sealed class PendingProposals<T>
 {
@@ -25,7 +25,10 @@ internal sealed class PendingProposals<T>
         }
     }
 
-    /// <summary>Sets a deadline, in ticks, on proposals that have none. The next leader may still commit them.</summary>
+    /// <summary>
+    /// Gives a deadline, in ticks, to each proposal that has none, after this node has lost leadership. The proposals do not fail at once,
+    /// because the next leader may still commit them.
+    /// </summary>
     public void LeadershipLost(long deadline) =>
         _waiting = new(
             _waiting.UnorderedItems.Select(item => (item.Element with { Deadline = item.Element.Deadline ?? deadline }, item.Priority)));

@@ -6,9 +6,12 @@ namespace Walrus.Consensus.Runtime;
 
 internal sealed partial class EngineStore
 {
-    /// <summary>Opens this node's Raft state, or creates it if the start mode allows. Inconsistent state is marked as lost.</summary>
+    /// <summary>
+    /// Opens this node's Raft state, or creates it if the start mode allows. Inconsistent state is marked as lost, which bars the node from
+    /// voting.
+    /// </summary>
     /// <exception cref="RaftIdentityException">The state belongs to another node.</exception>
-    /// <exception cref="AlreadyClaimedException">Another host has it open.</exception>
+    /// <exception cref="AlreadyClaimedException">Another Raft host has this state open.</exception>
     /// <exception cref="StorageException">The store cannot be read or written.</exception>
     public static async ValueTask<EngineStore> OpenAsync(LogEngine engine, RaftHostOptions options, CancellationToken cancellationToken)
     {

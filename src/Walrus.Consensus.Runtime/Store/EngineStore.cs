@@ -167,7 +167,7 @@ internal sealed partial class EngineStore : IRaftStore
         await DropAsync(old);
         if (_receiving is { } overtaken && overtaken.Snapshot.Position.Index <= topic.Snapshot.Position.Index)
         {
-            _receiving = null; // Log replication overtook the snapshot being received.
+            _receiving = null; // The local snapshot is at least as new, so discard the one being received from the leader.
             await DropAsync(overtaken);
         }
 
@@ -192,8 +192,8 @@ internal sealed partial class EngineStore : IRaftStore
     }
 
     /// <summary>
-    /// Truncates conflicting entries and writes all batches but the last. Each is awaited, so that no batch can take the offsets of a
-    /// rejected one. Returns the number of entries written.
+    /// Truncates conflicting log entries, then writes the new entries in batches, except for the last batch. Returns the number of entries
+    /// written. Each batch is awaited, because if one is rejected, the next batch would otherwise be stored at its offsets.
     /// </summary>
     private async ValueTask<int> WriteAllButLastBatchAsync(IReadOnlyList<LogEntry> entries)
     {

@@ -1,8 +1,8 @@
 namespace Walrus.Consensus.Runtime;
 
 /// <summary>
-/// The storage key of a Raft entry: index (8 bytes), term (8) and kind (1), little-endian. The index repeats the offset, to detect
-/// misplaced entries.
+/// The storage key of a Raft entry: index (8 bytes), term (8) and kind (1), little-endian. The index must equal the entry's offset in the
+/// topic, and is stored to detect an entry at a wrong offset.
 /// </summary>
 internal static class EntryKey
 {

@@ -17,14 +17,14 @@ internal interface IRaftStore : ILogReader, IDisposable
     /// <summary>The initial members if this node bootstrapped the cluster; otherwise empty.</summary>
     MemberSet Founders { get; }
 
-    /// <summary>Bytes of the largest entry that can be written here.</summary>
+    /// <summary>The maximum size, in bytes, of an entry that this store can write.</summary>
     int EntryBytesMax { get; }
 
     /// <summary>Reads and verifies the current snapshot.</summary>
     /// <exception cref="RestoredStateException">The checksum does not match.</exception>
     ReadOnlyMemory<byte> ReadWholeSnapshot();
 
-    /// <summary>Resets inconsistent state, and durably records why this node may no longer vote.</summary>
+    /// <summary>Replaces inconsistent Raft state with an empty log, and durably records why this node may no longer vote.</summary>
     ValueTask LoseAsync(string because);
 
     /// <summary>

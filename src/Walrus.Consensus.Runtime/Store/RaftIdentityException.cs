@@ -1,7 +1,7 @@
 namespace Walrus.Consensus.Runtime;
 
 /// <summary>
-/// The store belongs to another node than the one that is to be started, and the options do not allow taking it over. Nothing was changed.
+/// The store belongs to a different node than the one being started, and the options do not allow taking it over. Nothing was changed.
 /// </summary>
 public sealed class RaftIdentityException(NodeId found, NodeId wanted)
     : Exception(
@@ -11,6 +11,6 @@ public sealed class RaftIdentityException(NodeId found, NodeId wanted)
     /// <summary>The node that the store belongs to.</summary>
     public NodeId Found { get; } = found;
 
-    /// <summary>The node that was to be started.</summary>
+    /// <summary>The node that was being started.</summary>
     public NodeId Wanted { get; } = wanted;
 }

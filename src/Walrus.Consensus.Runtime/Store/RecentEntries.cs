@@ -68,7 +68,7 @@ internal sealed class RecentEntries(long bytesMax)
             _entries.RemoveAt(_entries.Count - 1);
         }
 
-        // After a gap, caused by a snapshot install, the cached entries are obsolete.
+        // Clear the cache if the new entries do not directly follow the cached ones, as after installing a snapshot.
         if (_entries.Count == _from || _entries[^1].Index.Next != first)
         {
             Clear();

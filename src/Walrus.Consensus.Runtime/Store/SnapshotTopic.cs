@@ -62,7 +62,8 @@ internal sealed class SnapshotTopic(PartitionLog partition, long number, Snapsho
     }
 
     /// <summary>
-    /// Reads at <paramref name="position"/> and returns the byte count. The read is short at the end, or if the topic was deleted.
+    /// Reads snapshot bytes from <paramref name="position"/> and returns how many were read. Reads fewer than requested at the end of the
+    /// snapshot, or if its topic was deleted.
     /// </summary>
     public int Read(long position, Span<byte> into)
     {

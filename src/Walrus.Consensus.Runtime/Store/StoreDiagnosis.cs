@@ -23,8 +23,9 @@ internal enum StoreVerdict
 }
 
 /// <summary>
-/// Validates persisted Raft state at startup. Missing data could be a forgotten vote or acknowledgement, so only a complete or brand-new
-/// store may vote. <paramref name="Loss"/> describes the problem for <see cref="StoreVerdict.Lost"/>.
+/// The result of validating the persisted Raft state at startup. A node may vote only if its state is complete or brand-new, because
+/// missing data could include a vote or an acknowledged entry. If the verdict is <see cref="StoreVerdict.Lost"/>, <paramref name="Loss"/>
+/// describes the problem.
 /// </summary>
 internal readonly record struct StoreDiagnosis(StoreVerdict Verdict, string? Loss = null)
 {

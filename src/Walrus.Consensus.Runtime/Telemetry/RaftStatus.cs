@@ -25,7 +25,10 @@ public sealed record RaftStatus(
     ImmutableArray<FollowerStatus> Followers,
     string? Loss)
 {
-    /// <summary>True while this node leads, as far as it knows; only a confirmed read or proposal proves it.</summary>
+    /// <summary>
+    /// True if this node has the leader role. Another leader may already have been elected: only a successful read barrier or proposal
+    /// proves leadership.
+    /// </summary>
     public bool IsLeader => Role == Role.Leader;
 }
 

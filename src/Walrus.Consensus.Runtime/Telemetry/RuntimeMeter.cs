@@ -7,7 +7,7 @@ internal sealed class RuntimeMeter : IDisposable
 {
     public const string Name = "Walrus.Consensus";
 
-    /// <summary>The version of the names and units of instruments.</summary>
+    /// <summary>The version of the metrics schema: the names and units of the instruments.</summary>
     public const string Version = "1.0.0";
 
     private readonly Meter _meter;
