@@ -41,7 +41,7 @@ public static partial class Limits
     /// <summary>How long the shell caches topic names.</summary>
     public static readonly TimeSpan ShellTopicsAgeMax = TimeSpan.FromSeconds(5);
 
-    /// <summary>Connect timeout of <c>walrus-cli</c>.</summary>
+    /// <summary>How long <c>walrus-cli</c> tries to connect to one of several addresses before it tries the next.</summary>
     public static readonly TimeSpan CliConnectTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>Interval at which <c>node remove</c> polls drain progress.</summary>
