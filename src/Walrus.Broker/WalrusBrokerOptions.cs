@@ -73,8 +73,8 @@ public sealed record WalrusBrokerOptions
     public bool SchemaRegistry { get; init; }
 
     /// <summary>
-    /// The object store for topics with <c>remote.storage.enable=true</c>, which all nodes must share. The caller disposes it. Null uses
-    /// the subdirectory <c>tier</c> of the data directory, which takes uploads only while the cluster has one node.
+    /// The object store for topics with <c>remote.storage.enable=true</c>. All nodes must share it, and the caller disposes it. If null,
+    /// the subdirectory <c>tier</c> of the data directory is used, and segments are uploaded only while the cluster has a single node.
     /// </summary>
     public IObjectStore? ObjectStore { get; init; }
 

@@ -4,6 +4,6 @@ internal enum LogFormat
 {
     Text,
 
-    /// <summary>One JSON object per line, for collectors.</summary>
+    /// <summary>One JSON object per line, for log collectors.</summary>
     Json,
 }

@@ -107,7 +107,7 @@ internal sealed record NodeOptions
     /// <summary>Whether plaintext peer connections are accepted, and used as a fallback, although TLS is configured.</summary>
     public bool PeerTlsTakesPlain { get; init; }
 
-    /// <summary>The administrator to whom <see cref="AdminPassword"/> belongs.</summary>
+    /// <summary>The name of the administrator whose password is <see cref="AdminPassword"/>.</summary>
     public string AdminUser { get; init; } = "admin";
 
     /// <summary>
@@ -131,7 +131,9 @@ internal sealed record NodeOptions
     /// <summary>Configures the background checksum verification of sealed replicas.</summary>
     public ScrubOptions Scrub { get; init; } = ScrubOptions.Default;
 
-    /// <summary>The object store of tiered storage, which the caller owns. Null disables uploads and reads of objects.</summary>
+    /// <summary>
+    /// Configures tiered storage. The caller owns its object store. Null disables uploads to the object store and reads from it.
+    /// </summary>
     public TierOptions? Tier { get; init; }
 
     /// <summary>When appends become durable.</summary>

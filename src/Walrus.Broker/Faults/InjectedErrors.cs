@@ -9,7 +9,10 @@ internal sealed class InjectedErrors
     private readonly Lock _gate = new();
     private readonly List<(ClientRequest Request, string Topic, KafkaError Error)> _coming = [];
 
-    /// <summary>Queues an error for the next request of this type and topic. A commit has a transactional ID instead.</summary>
+    /// <summary>
+    /// Queues an error for the next request of this type and topic. For a transaction commit, <paramref name="topic"/> is the transactional
+    /// ID.
+    /// </summary>
     public void Add(ClientRequest request, string topic, KafkaError error)
     {
         lock (_gate)

@@ -29,7 +29,7 @@ internal sealed class LinkSwitch
 
     public void Isolate(int node) => Change(() => _alone.Add(node));
 
-    /// <summary>Reverses <see cref="Isolate"/>. Links that were cut individually stay cut.</summary>
+    /// <summary>Reverses <see cref="Isolate"/>. Links that a test has disconnected individually stay disconnected.</summary>
     public void Rejoin(int node) => Change(() => _alone.Remove(node));
 
     /// <summary>Wraps a node's connection factory, so that connections over a cut link fail.</summary>
@@ -40,7 +40,8 @@ internal sealed class LinkSwitch
     private bool IsCut(int from, int to) => _alone.Contains(from) || _alone.Contains(to) || _cut.Contains(Pair(from, to));
 
     /// <summary>
-    /// Maps a node's earlier peer port to its current one. Otherwise nodes that restart together could not find each other.
+    /// Maps a node's earlier peer port to its current one. A test node gets a new port at each start, so nodes that restart together could
+    /// otherwise not find each other.
     /// </summary>
     private EndPoint Redirect(EndPoint endpoint)
     {

@@ -132,7 +132,7 @@ internal sealed partial class ClientConnectionHandler(
     private static IDuplexPipe PipesOf(ConnectionContext connection, in SecuredTransport secured) =>
         secured.Stream is null ? connection.Transport : secured.Pipes;
 
-    /// <summary>Serves a Kafka client over the pipes, or directly over the socket if there are none.</summary>
+    /// <summary>Serves a Kafka client over <paramref name="pipes"/>, or directly over the socket if that is null.</summary>
     private async Task ServeKafkaAsync(ConnectionContext connection, IDuplexPipe? pipes, ClientSession session, CancellationToken stopping)
     {
         Stream? socket = pipes is null ? ((SocketConnection)connection).Stream : null;
@@ -154,7 +154,9 @@ internal sealed partial class ClientConnectionHandler(
         return protocol;
     }
 
-    /// <summary>Runs a connection loop under the frame idle timeout, and stops it at shutdown.</summary>
+    /// <summary>
+    /// Runs a connection's loop. Closes the connection if it stalls in the middle of a frame, and stops the loop at shutdown.
+    /// </summary>
     private async Task WatchAsync(IFrameIdleTarget target, Func<Task> run, Action stop, CancellationToken stopping)
     {
         idleWatch.Add(target);

@@ -1,6 +1,8 @@
 namespace Walrus.Broker.Memory;
 
-/// <summary>A semaphore that counts bytes and serves waiters in order. It allocates nothing itself. Thread-safe.</summary>
+/// <summary>
+/// A semaphore that counts bytes and serves waiters in order. It only does the accounting; callers allocate the memory. Thread-safe.
+/// </summary>
 internal sealed class ByteBudget(long capacity)
 {
     /// <summary>
@@ -90,7 +92,7 @@ internal sealed class ByteBudget(long capacity)
             }
         }
 
-        Add(0); // A smaller request behind it may fit.
+        Add(0); // Re-examine the queue: a smaller request behind the cancelled one may fit now.
     }
 
     private sealed record Waiter(long Min, long Max, TaskCompletionSource<MemoryLease> Granted);

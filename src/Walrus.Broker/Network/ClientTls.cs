@@ -9,7 +9,10 @@ namespace Walrus.Broker.Network;
 /// <summary>TLS for the client and HTTP listeners. One port can serve both TLS and plaintext connections.</summary>
 internal sealed partial class ClientTls : IDisposable
 {
-    /// <summary>The subject of a CA created by <c>walrus-cli certs</c>, which signs for one cluster only.</summary>
+    /// <summary>
+    /// The subject of a CA created by <c>walrus-cli certs</c>. Such a CA signs for one cluster only, so all its certificates can be
+    /// trusted. Any other CA causes a warning unless <c>--client-cert-rules</c> is set.
+    /// </summary>
     private const string DedicatedAuthority = "CN=Walrus authority";
 
     private readonly NodeCertificates? _certificates;

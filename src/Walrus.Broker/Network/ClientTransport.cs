@@ -11,7 +11,8 @@ namespace Walrus.Broker.Network;
 internal sealed class ClientEndPoint(IPEndPoint at) : IPEndPoint(at.Address, at.Port);
 
 /// <summary>
-/// A Kestrel transport that does not read from an accepted socket until asked to, so that Kafka connections can bypass pipes.
+/// A Kestrel transport that does not start reading from an accepted socket by itself. Kafka connections can therefore use the socket
+/// directly, without System.IO.Pipelines.
 /// </summary>
 internal sealed class ClientTransport(IOptions<SocketTransportOptions> options)
     : IConnectionListenerFactory, IConnectionListenerFactorySelector

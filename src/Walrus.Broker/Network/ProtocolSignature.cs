@@ -25,7 +25,7 @@ internal static class ProtocolSignature
     private const byte TlsMajorVersion = 3;
     private const byte ClientHello = 1;
 
-    /// <summary>The highest first byte of a Kafka request: lengths below 32 MiB.</summary>
+    /// <summary>The highest value of a Kafka request's first byte, which is the high byte of a length below 32 MiB.</summary>
     private const byte KafkaLengthMax = 1;
 
     /// <summary>Returns the protocol, or Unknown if more bytes are needed.</summary>
@@ -45,7 +45,7 @@ internal static class ProtocolSignature
         }
 
         return first[0] > KafkaLengthMax ? ClientProtocol.Text
-            // An empty native frame, which gets an immediate error.
+            // Four zero bytes are an empty native frame. Detect it without waiting for more bytes, so that it gets its error at once.
             : first.Length >= sizeof(int) && first[..sizeof(int)].IndexOfAnyExcept((byte)0) < 0 ? ClientProtocol.Text
             : first.Length <= sizeof(int) ? ClientProtocol.Unknown
             : first[sizeof(int)] == 0 ? ClientProtocol.Kafka

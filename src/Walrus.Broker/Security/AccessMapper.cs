@@ -63,7 +63,7 @@ internal static class AccessMapper
 
         foreach (string name in patch.DropUsers ?? [])
         {
-            // A user of certificates or tokens may be known only from its grants.
+            // A user who logs in with a certificate or token may have grants but no entry in the user table.
             bool isKnown = table.Users.ContainsKey(name) || (name != Grant.Any && table.Grants.Any(grant => grant.User == name));
             problem ??= isKnown ? null : $"user {name} does not exist";
             changes.AddRange(AccessChanges.DeleteUser(table, name, level));
@@ -130,7 +130,7 @@ internal static class AccessMapper
         };
         if (patch.Credentials is { } credentials)
         {
-            // Reversed, so that the first one in the list becomes the newest.
+            // Each added credential becomes the newest, so add them in reverse to make the first in the list the newest.
             user = credentials.Reverse().Aggregate(user with { Credentials = [] }, (present, next) => present.With(
                 new ScramCredential(
                     ScramMechanisms.Find(next.Mechanism), next.Iterations, [.. next.Salt], [.. next.StoredKey], [.. next.ServerKey])));

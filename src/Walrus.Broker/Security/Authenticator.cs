@@ -126,7 +126,7 @@ internal sealed class Authenticator(Func<ClusterMetadata> state, JwtValidator? t
 
     private ValueTask<bool> AdmitAsync(ClientSession session, string mechanism, string user, LoginTerms terms)
     {
-        // As in Kafka, the first SASL login replaces the identity of a certificate. Later ones can only renew it.
+        // As in Kafka, the first SASL login replaces the user from a client certificate. Re-authentication must keep the same user.
         if (session is { User: { } current, Terms.Subject: null } && current != user)
         {
             return RejectAsync(session, mechanism, $"re-authentication cannot change the user from {current} to {user}");

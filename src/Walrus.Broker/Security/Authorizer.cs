@@ -77,7 +77,9 @@ internal sealed class Authorizer(Func<AccessTable> newest, bool recovers, AuditL
     public bool May(ClientSession session, Operation operation, ResourceKind resource, string name) =>
         MayAll(session) || session.May(Table, operation, resource, name);
 
-    /// <summary>Audits a denial and returns its error. <paramref name="action"/> completes "may not".</summary>
+    /// <summary>
+    /// Audits a denial and returns its error. <paramref name="action"/> is the phrase that follows "may not" in the message.
+    /// </summary>
     public BrokerError Deny(ClientSession session, string action)
     {
         audit.Refused(session, action);

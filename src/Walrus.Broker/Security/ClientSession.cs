@@ -38,7 +38,9 @@ internal sealed class ClientSession(string host, bool isSecure, bool isLocal = f
     /// <summary>True when the client is on this machine.</summary>
     public bool IsLocal => isLocal;
 
-    /// <summary>The user of the last login, even if that has ended; null for an anonymous client. See <see cref="NeedsLogin"/>.</summary>
+    /// <summary>
+    /// The user of the most recent login, even if that login has expired (see <see cref="NeedsLogin"/>). Null for an anonymous client.
+    /// </summary>
     public string? User => _identity?.User;
 
     /// <summary>The conditions under which the last login stays valid, such as its expiry time.</summary>
@@ -85,7 +87,7 @@ internal sealed class ClientSession(string host, bool isSecure, bool isLocal = f
             _table = table;
         }
 
-        // Most requests repeat the previous one with the same string instance, which saves hashing the name.
+        // Fast path that avoids hashing the name: most requests need the same decision as the previous one, with the same string object.
         if (ReferenceEquals(name, _last.Name) && operation == _last.Operation && resource == _last.Resource)
         {
             return _last.IsAllowed;

@@ -3,8 +3,8 @@ using System.Diagnostics.CodeAnalysis;
 namespace Walrus.Broker.Security;
 
 /// <summary>
-/// A queue that serves its keys round-robin. Within a key, the newest item is served first. A backlog under one key therefore delays a new
-/// item by only one turn, whichever key the item has. Not thread-safe.
+/// A queue that serves its keys round-robin, and each key's items newest first. A new item therefore does not wait for a whole backlog,
+/// whether that backlog is under another key or its own. Not thread-safe.
 /// </summary>
 internal sealed class FairQueue<TKey, TItem>
     where TKey : notnull

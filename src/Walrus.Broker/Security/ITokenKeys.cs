@@ -3,7 +3,7 @@ using Microsoft.IdentityModel.Tokens;
 namespace Walrus.Broker.Security;
 
 /// <summary>The signing keys of a token issuer.</summary>
-/// <param name="Keys">Empty until they have been loaded once.</param>
+/// <param name="Keys">The keys. Empty until the first successful load.</param>
 /// <param name="Issuer">The issuer's name in its discovery document; null for keys from a file.</param>
 internal sealed record TokenKeySet(IReadOnlyList<SecurityKey> Keys, string? Issuer = null);
 

@@ -5,8 +5,8 @@ using Microsoft.IdentityModel.Protocols.OpenIdConnect;
 namespace Walrus.Broker.Security;
 
 /// <summary>
-/// Fetches signing keys by OpenID Connect discovery. Callers that need a reload share the next fetch and wait for it. Forged tokens
-/// can therefore neither flood the issuer nor cause a token with a new key to be rejected.
+/// Fetches token signing keys by OpenID Connect discovery. Fetches are rate-limited, so forged tokens cannot flood the issuer. All callers
+/// that need a reload wait for the next fetch, so the rate limit never causes a token with a new key to be rejected.
 /// </summary>
 internal sealed partial class IssuerKeys(Uri issuer, TimeProvider time, ILogger<IssuerKeys> log) : ITokenKeys
 {

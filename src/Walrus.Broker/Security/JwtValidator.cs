@@ -9,7 +9,9 @@ namespace Walrus.Broker.Security;
 /// <param name="Ends">The expiry time, including the allowed clock skew.</param>
 internal readonly record struct ValidatedToken(string User, DateTimeOffset Ends);
 
-/// <summary>Validates JSON Web Tokens. The keys are reloaded before a token is rejected for its signature.</summary>
+/// <summary>
+/// Validates JSON Web Tokens. If a signature does not verify, the issuer's keys are reloaded before the token is rejected.
+/// </summary>
 internal sealed class JwtValidator(TokenOptions options, ITokenKeys keys)
 {
     private readonly JsonWebTokenHandler _handler = new() { MapInboundClaims = false };

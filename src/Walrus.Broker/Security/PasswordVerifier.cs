@@ -21,7 +21,9 @@ internal sealed class PasswordVerifier(Func<ScramCredential, string, bool> match
     /// </summary>
     private readonly ConditionalWeakTable<ScramCredential, byte[]> _verified = [];
 
-    /// <summary>Stands in for an unknown user, whose check must cost as much as a wrong password.</summary>
+    /// <summary>
+    /// A dummy credential that is checked for unknown users, so that rejecting them takes as long as rejecting a wrong password.
+    /// </summary>
     private readonly ScramCredential _decoy = ScramCredential.OfStretched(
         ScramMechanism.Sha256, [], RandomNumberGenerator.GetBytes(ScramCredential.SaltBytes), Limits.PasswordIterationsDefault);
 

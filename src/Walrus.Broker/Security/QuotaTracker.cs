@@ -35,7 +35,8 @@ internal sealed class QuotaTracker(Func<AccessTable> access, TimeProvider time)
         ByteRateQuota rate = _rates.GetOrAdd((user, kind), static _ => new ByteRateQuota());
         lock (rate)
         {
-            return rate.Take(bytes, quota, time.GetElapsedTime(_began) + TimeSpan.FromSeconds(1)); // The first second's burst is available.
+            // The clock is advanced by one second, so that a full one-second burst is available right after startup.
+            return rate.Take(bytes, quota, time.GetElapsedTime(_began) + TimeSpan.FromSeconds(1));
         }
     }
 
@@ -44,7 +45,7 @@ internal sealed class QuotaTracker(Func<AccessTable> access, TimeProvider time)
     {
         while (Record(session, kind, 0) is var throttle && throttle > TimeSpan.Zero && !cancellationToken.IsCancellationRequested)
         {
-            // Short steps notice a quota that was removed. A timer rounds down, so less than a millisecond would spin.
+            // Wait in short steps, to notice if the quota is removed. Add 1 ms because timers round down, and a zero delay would spin.
             TimeSpan step = throttle < Limits.RateWaitMax ? throttle + TimeSpan.FromMilliseconds(1) : Limits.RateWaitMax;
             await Task.Delay(step, time, cancellationToken)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);

@@ -14,7 +14,9 @@ namespace Walrus.Broker.Security;
 internal readonly record struct RequestRight(
     Operation Operation, ResourceKind Resource, string Words, Operation GroupOperation = Operation.None)
 {
-    /// <summary>Whether the request may name no topic. Its response then omits the topics that the client may not describe.</summary>
+    /// <summary>
+    /// Whether the request may omit the topic name. The response then includes only the topics that the client may describe.
+    /// </summary>
     public bool IsTopicOptional { get; init; }
 
     public static IReadOnlyDictionary<RequestKind, RequestRight> All { get; } = new Dictionary<RequestKind, RequestRight>

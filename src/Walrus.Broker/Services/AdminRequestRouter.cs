@@ -9,8 +9,8 @@ using Walrus.Protocol;
 namespace Walrus.Broker.Services;
 
 /// <summary>
-/// Passes an authorized <see cref="AdminRequest"/> to its service and encodes the result as JSON, which the native protocol and the HTTP
-/// API both return. The authorizer only filters lists.
+/// Passes an already authorized <see cref="AdminRequest"/> to its service and encodes the result as JSON, which the native protocol and the
+/// HTTP API both return. <paramref name="authorizer"/> is used only to remove forbidden items from lists.
 /// </summary>
 internal sealed class AdminRequestRouter(BrokerServices services, Authorizer authorizer)
 {

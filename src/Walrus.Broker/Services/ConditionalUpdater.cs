@@ -21,7 +21,8 @@ internal sealed class ConditionalUpdater(
         TaskCompletionSource done = new(TaskCreationOptions.RunContinuationsAsynchronously);
         try
         {
-            await Interlocked.Exchange(ref _previous, done.Task); // In parallel, n updates would take n² proposals.
+            // Run updates one at a time. Concurrent updates would conflict and retry, so n of them would take about n² proposals.
+            await Interlocked.Exchange(ref _previous, done.Task);
             while (!timeout.IsCancellationRequested && await catchUp(timeout.Token))
             {
                 Result<MetadataCommand?> planned = plan(view.State);

@@ -5,7 +5,9 @@ using Walrus.Kafka;
 
 namespace Walrus.Broker.Services;
 
-/// <summary>The topic, produce and fetch services. They need no real node, so the cluster simulator runs them too.</summary>
+/// <summary>
+/// The topic, produce and fetch services. They do not depend on <c>ClusterNode</c>, so the cluster simulator runs them too.
+/// </summary>
 internal sealed class LogServices
 {
     private readonly InjectedErrors? _injected;

@@ -59,10 +59,10 @@ internal sealed class ConnectionProbe
 
     public void BytesSent(long bytes) => _sent.Add(bytes);
 
-    /// <summary>A frame of length 0 or above the limit.</summary>
+    /// <summary>Counts a frame that is empty or exceeds the size limit.</summary>
     public void InvalidFrame() => _protocolErrors.Add(1, new KeyValuePair<string, object?>("kind", "frame_length"));
 
-    /// <summary>A connection was closed in the middle of a frame.</summary>
+    /// <summary>Counts a connection that was closed because it stalled in the middle of a frame.</summary>
     public void IdleFrame() => _protocolErrors.Add(1, new KeyValuePair<string, object?>("kind", "idle_frame"));
 
     /// <summary>Counts native responses with the same command and outcome.</summary>

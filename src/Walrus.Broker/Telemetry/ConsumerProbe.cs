@@ -7,8 +7,9 @@ using Walrus.Kafka.Groups;
 namespace Walrus.Broker.Telemetry;
 
 /// <summary>
-/// Exports topic end offsets, consumer lag and transaction age. Each node reports only what it leads or coordinates, so the values can be
-/// combined across nodes. Lag needs remote offsets: a collector that does not await <see cref="RefreshAsync"/> gets cached values.
+/// Exports topic end offsets, consumer lag and transaction age. Each node reports only the partitions that it leads and the groups and
+/// transactions that it coordinates, so the values can be combined across nodes. Computing lag requires queries to other nodes, so the
+/// exported lag is the value cached by the last <see cref="RefreshAsync"/>.
 /// </summary>
 internal sealed class ConsumerProbe
 {

@@ -101,7 +101,7 @@ internal sealed class PrometheusText
     {
         if (!_described.Add(name))
         {
-            return; // The same name from two meters: the format allows one description only.
+            return; // Two meters use this metric name, and the format allows only one HELP and TYPE line per name.
         }
 
         if (!string.IsNullOrEmpty(help))

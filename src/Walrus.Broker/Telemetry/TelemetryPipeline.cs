@@ -34,14 +34,14 @@ internal sealed class TelemetryPipeline : IDisposable
     private readonly ExportFailures? _failures;
 
     /// <summary>
-    /// Starts collecting metrics. <paramref name="nodeId"/> is the default service instance ID. <paramref name="otlp"/> logs export
-    /// failures; null disables OTLP.
+    /// Starts collecting metrics. <paramref name="nodeId"/> is the default service instance ID. <paramref name="otlp"/> is the logger for
+    /// OTLP export failures; null disables OTLP export.
     /// </summary>
     public TelemetryPipeline(PrometheusExporter exporter, string nodeId, ILogger? otlp)
     {
         MeterProviderBuilder builder = Sdk.CreateMeterProviderBuilder()
             .ConfigureServices(static services => services.AddSingleton<IConfiguration>(Environment()))
-            // OTEL_SERVICE_NAME and OTEL_RESOURCE_ATTRIBUTES win.
+            // OTEL_SERVICE_NAME and OTEL_RESOURCE_ATTRIBUTES override these defaults.
             .ConfigureResource(resource =>
                 resource.AddService("walrus", serviceVersion: NodeVersion.Text, serviceInstanceId: nodeId).AddEnvironmentVariableDetector())
             .AddMeter(StorageMeter, NodeMeter, RepairMeter, ScrubMeter, RaftMeter, "System.Runtime")

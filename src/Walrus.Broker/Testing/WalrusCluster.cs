@@ -50,8 +50,8 @@ public sealed class WalrusCluster : IAsyncDisposable
 
     /// <summary>Starts a cluster whose nodes share <paramref name="options"/>.</summary>
     /// <param name="options">
-    /// The options that identify one broker must stay unset. A <see cref="WalrusBrokerOptions.HttpPort"/> other than 0 is that of node 1,
-    /// and the other nodes use the following ports.
+    /// The options for all nodes. Those that apply to a single broker, such as the data directory and the client port, must stay unset. If
+    /// <see cref="WalrusBrokerOptions.HttpPort"/> is not 0, node 1 uses that port and the other nodes use the following ports.
     /// </param>
     /// <param name="nodes">The number of nodes, from 1 to 7.</param>
     /// <param name="cancellationToken">Cancels the start.</param>

@@ -60,7 +60,7 @@ internal sealed class ConsoleEndpoints(
         TopicName topic = default;
         bool hasRecords = path is ["topics", var name, "entries"] && TopicName.TryParse(name, out topic);
         int limit = hasRecords && !isGet ? services.Value.MessageSizes.Of(topic) : options.FrameBytesMax;
-        // Records are in base64.
+        // The JSON body carries records in base64, which makes them a third larger.
         int bytesMax = security.Value.Authorizer.RequestBytesMax(session, (int)(limit * 4L / 3) + Limits.FrameBytesMin);
         long expected = Math.Min(context.Request.ContentLength ?? bytesMax, bytesMax);
         FlowControl flow = security.Value.Flow;

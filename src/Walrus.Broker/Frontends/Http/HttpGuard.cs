@@ -41,7 +41,8 @@ internal sealed class HttpGuard(ClusterNodeHandle cluster, NodeOptions options, 
             IsLocal = IsLocal(context.Connection),
             IsFree = cluster.Part?.View.State.Access.Mode != AccessMode.Required || options.RecoversAccess,
 
-            // Registry clients send DELETE without a content type. Browsers never send a cross-site DELETE without asking first.
+            // Registry clients send DELETE without a content type, so DELETE is exempt from the content type check. This is safe because
+            // browsers send a cross-site DELETE only after a CORS preflight.
             IsChange = IsChange(context.Request) && !(isRegistry && HttpMethods.IsDelete(context.Request.Method)),
             IsApi = isApi,
             IsRegistry = isRegistry,

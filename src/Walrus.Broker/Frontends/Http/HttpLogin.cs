@@ -7,13 +7,13 @@ using Walrus.Security;
 
 namespace Walrus.Broker.Frontends.Http;
 
-/// <summary>Extracts the credentials of an HTTP request. They are accepted only over TLS or the loopback.</summary>
+/// <summary>Authenticates HTTP requests. Credentials are accepted only over TLS or a loopback connection.</summary>
 internal sealed class HttpLogin(SecurityContext security, SubjectRules? certificateRules, TimeProvider time)
 {
     private const string Basic = "Basic ";
     private const string CookieName = "walrus";
 
-    /// <summary>Whether the request may describe the cluster. If not, sets the response status.</summary>
+    /// <summary>Whether the client has the Describe permission on the cluster. If not, sets the response status to 401 or 403.</summary>
     public async ValueTask<bool> MayDescribeAsync(HttpContext context)
     {
         ClientSession session = await SessionOfAsync(context);
@@ -50,7 +50,7 @@ internal sealed class HttpLogin(SecurityContext security, SubjectRules? certific
         }
         else if (table.Mode == AccessMode.Required && context.Connection.ClientCertificate is { } certificate)
         {
-            // While access is open, a scraper that presents a certificate stays anonymous and needs no grant.
+            // A certificate is used only when logins are required. Otherwise a metrics scraper that presents one would need a grant.
             security.Authenticator.LogIn(session, certificate, certificateRules);
         }
 
@@ -60,7 +60,8 @@ internal sealed class HttpLogin(SecurityContext security, SubjectRules? certific
     /// <summary>Logs a user in to the console and sets the cookie. False for a wrong name or password.</summary>
     public async ValueTask<bool> TryEnterAsync(HttpContext context, string user, string password)
     {
-        // Read the signing key before the login. If the password changes meanwhile, the old one must not get a valid cookie.
+        // Read the cookie signing key before checking the password. If the password changes during the check, the cookie is then signed
+        // with the old key and is invalid.
         ImmutableArray<byte>? keyBefore = KeyOf(security.Authorizer.Table, user);
         if (!await security.Authenticator.LogInAsync(Anonymous(context), "the console", user, password) || keyBefore is not { } key)
         {
@@ -72,7 +73,9 @@ internal sealed class HttpLogin(SecurityContext security, SubjectRules? certific
         return true;
     }
 
-    /// <summary>For a streaming response: returns a check that turns true once the request's login or password is invalid.</summary>
+    /// <summary>
+    /// Returns a function that a streaming response polls. It returns true once the login has ended or the user's password has changed.
+    /// </summary>
     public Func<bool> WatchForEnd(ClientSession session)
     {
         if (session.User is not { } user)

@@ -15,7 +15,9 @@ namespace Walrus.Broker.Frontends.Http;
 internal sealed class RegistryEndpoints(
     HttpGuard guard, Lazy<SecurityContext> security, Lazy<HttpLogin> login, Lazy<BrokerServices> services, NodeOptions options)
 {
-    /// <summary>Some clients escape each quotation mark of a schema with six bytes.</summary>
+    /// <summary>
+    /// The request size limit. It exceeds the schema size limit because some clients encode each quotation mark as <c>\u0022</c>.
+    /// </summary>
     private const int BodyBytesMax = 4 * Limits.SchemaBytesMax;
 
     /// <summary>Handles a request. Returns false if the path does not belong to the registry.</summary>

@@ -45,7 +45,7 @@ internal sealed class ControlledShutdown(IClusterView view, Func<Task> handOver,
         _ => null,
     };
 
-    /// <summary>Tracks from a response whether its connection belongs to a group member.</summary>
+    /// <summary>Called for each response. Records whether a group member currently uses this connection to reach its coordinator.</summary>
     public void Answered(ClientSession session, ApiKey key, IKafkaResponse? response)
     {
         if (key is ApiKey.SyncGroup or ApiKey.Heartbeat or ApiKey.LeaveGroup)
@@ -62,7 +62,7 @@ internal sealed class ControlledShutdown(IClusterView view, Func<Task> handOver,
         _hasBegun = true;
         for (long began = time.GetTimestamp(); !_connections.IsEmpty && HasOthers;)
         {
-            // The transfer is repeated because the other nodes keep assigning segments to a live node.
+            // Leadership is transferred repeatedly, because the other nodes keep assigning new segments to this node while it is alive.
             await handOver();
             if (!HasMembers || time.GetElapsedTime(began) >= MembersWaitMax)
             {

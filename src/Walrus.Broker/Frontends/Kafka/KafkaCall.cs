@@ -33,7 +33,9 @@ internal readonly record struct KafkaCall(
     /// <summary>The connection's unacknowledged batches. Null for a request without a connection.</summary>
     public InFlightBatches? InFlightBatches { get; init; }
 
-    /// <summary>The connection's state for the librdkafka epoch workaround. Null for a request without a connection.</summary>
+    /// <summary>
+    /// The connection's state for working around a librdkafka race in OffsetForLeaderEpoch. Null for a request without a connection.
+    /// </summary>
     public EpochRequestGuard? EpochRequestGuard { get; init; }
 
     /// <summary>The connection's fetch session. Null for a request without a connection.</summary>
@@ -42,7 +44,7 @@ internal readonly record struct KafkaCall(
     /// <summary>True if another node forwarded the request. Such a request is not forwarded again.</summary>
     public bool IsRelayed { get; init; }
 
-    /// <summary>The client's login, also for a relayed request. Null if it has none.</summary>
+    /// <summary>The authenticated user, including for a request that another node has forwarded. Null for an anonymous client.</summary>
     public GroupPrincipal? Principal => Session.User is { } user ? new GroupPrincipal(user, Session.Terms.Subject, Session.Host) : null;
 
     /// <summary>Copies the request out of the connection's buffer, which the next request overwrites.</summary>
@@ -68,12 +70,15 @@ internal sealed record ClientOrigin(EndPoint? Remote, IPEndPoint? Local)
     /// <summary>The client host in Kafka's format, such as <c>/10.0.0.1</c>.</summary>
     public string HostText { get; init; } = Remote is IPEndPoint ip ? $"/{ip.Address}" : "/unknown";
 
-    /// <summary>Identifies the connection to a <see cref="Walrus.Kafka.Transactions.ConnectionFence"/>. Empty for exempt clients.</summary>
+    /// <summary>
+    /// The connection ID with which the transaction coordinator detects delayed requests from an earlier connection (see
+    /// <see cref="Walrus.Kafka.Transactions.ConnectionFence"/>). Empty disables that check for this client.
+    /// </summary>
     public Guid Connection { get; set; }
 
     /// <summary>
-    /// Assigns a new <c>Connection</c> ID, so that the connection fence treats later requests as coming from a new connection. Called after
-    /// a request whose forwarded copy may still be in flight.
+    /// Assigns a new <c>Connection</c> ID after a forwarded request got no response. If that request reaches the transaction coordinator
+    /// late, it then counts as a delayed request from an earlier connection.
     /// </summary>
     public void RenewConnection() => Connection = Connection == Guid.Empty ? Guid.Empty : Guid.NewGuid();
 }

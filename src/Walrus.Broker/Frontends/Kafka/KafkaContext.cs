@@ -15,7 +15,9 @@ internal sealed record KafkaContext(
 
     public TopicConfigs Configs => new(View.State.Configuration.TopicDefaults, Options.BatchBytesMax);
 
-    /// <summary>Finds a topic by name or ID. This node catches up before it reports a topic or partition as unknown.</summary>
+    /// <summary>
+    /// Finds a topic by name or ID. Before it reports a topic or partition as unknown, this node catches up with the metadata leader.
+    /// </summary>
     /// <param name="reference">The name or ID.</param>
     /// <param name="whenUncertain">The API's retriable error, returned when this node cannot catch up.</param>
     /// <param name="partitions">The partitions that the request names. The caller rejects those that do not exist.</param>

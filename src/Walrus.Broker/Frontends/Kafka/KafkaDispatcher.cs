@@ -15,7 +15,9 @@ internal sealed class KafkaDispatcher
     private readonly Dictionary<ApiKey, IKafkaHandler> _handlers = [];
     private readonly IClusterView _view;
 
-    /// <summary><paramref name="before"/> lists the APIs that are handled before dispatch and need no handler.</summary>
+    /// <summary>
+    /// Registers the handlers. <paramref name="before"/> lists the APIs that the caller handles itself, which need no handler.
+    /// </summary>
     /// <exception cref="ArgumentException">An advertised API has no handler, or more than one.</exception>
     public KafkaDispatcher(IEnumerable<IKafkaHandler> handlers, IReadOnlyList<ApiKey> before, IClusterView view)
     {
@@ -52,7 +54,8 @@ internal sealed class KafkaDispatcher
     {
         call.EpochRequestGuard?.Software = request.Software;
 
-        // kafkajs names no software. It is exempt from the connection fence, because it does not retry EndTxn.
+        // kafkajs sends no client software name. It does not retry EndTxn, so it is exempt from ConnectionFence, which rejects the first
+        // transactional request on a new connection with a retriable error.
         call.Client.Connection = request.Software is null ? Guid.Empty : Guid.NewGuid();
         FormatLevel level = _view.State.Level;
         return new KafkaReply(new ApiVersionsResponse(KafkaError.None, ApiVersionTable.All)

@@ -262,8 +262,9 @@ internal sealed partial class ClusterNode : IAsyncDisposable
     }
 
     /// <summary>
-    /// Verifies that a standalone node has not lost metadata, as a repaired store can. With no peer to restore it, the node would reuse the
-    /// IDs of topics and segments whose records still exist. Must run before reconciliation starts.
+    /// Verifies that a standalone node has not lost metadata, which can happen when a corrupt store is repaired. With no peer to restore
+    /// the metadata from, the node would reuse the IDs of topics and segments whose records still exist. Must run before the metadata is
+    /// applied to the local replicas.
     /// </summary>
     /// <exception cref="NodeStartException">Metadata was lost.</exception>
     private async Task CheckMetadataLossAsync(CancellationToken cancellationToken)
@@ -284,7 +285,10 @@ internal sealed partial class ClusterNode : IAsyncDisposable
         }
     }
 
-    /// <summary>Waits for a fatal condition. A storage failure counts, because an idle node would otherwise keep its leadership.</summary>
+    /// <summary>
+    /// Waits until the node stops or fails, and returns the cause (null for a normal stop). A storage failure is fatal immediately, because
+    /// an idle node would otherwise remain a leader although it cannot write.
+    /// </summary>
     private async Task<Exception?> EndAsync()
     {
         Task<StorageException> store = _parts.Engine.Failed;

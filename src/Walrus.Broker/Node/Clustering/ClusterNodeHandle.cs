@@ -32,7 +32,7 @@ internal sealed class ClusterNodeHandle
         }
     }
 
-    /// <summary>Makes consumers' long polls return early, repeatedly, until the token is cancelled.</summary>
+    /// <summary>At shutdown, ends the long polls of native consumers and disables new ones. Runs until the token is cancelled.</summary>
     public Task EndWaitsAsync(CancellationToken cancellationToken) =>
         _part?.Data.Groups.EndWaitsAsync(cancellationToken) ?? Task.CompletedTask;
 

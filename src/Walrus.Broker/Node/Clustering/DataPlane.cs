@@ -76,7 +76,7 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
     /// <summary>Queries the high watermarks of partitions.</summary>
     public CommittedEnds Ends { get; }
 
-    /// <summary>Queries the statistics of segments that are about to be sealed.</summary>
+    /// <summary>Queries a segment's replicas for its size, record count and arrival times, just before the segment is sealed.</summary>
     public SegmentContents Contents { get; }
 
     /// <summary>Routes requests for a topic's shared cursor (the read position of GET) to the node that coordinates it.</summary>

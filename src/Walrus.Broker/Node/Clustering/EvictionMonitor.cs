@@ -7,8 +7,8 @@ using Walrus.Peers;
 namespace Walrus.Broker.Node.Clustering;
 
 /// <summary>
-/// Detects that this node was removed, or that another process uses its ID. The node must then stop. Handshake rejections count too,
-/// because an evicted node no longer receives metadata updates.
+/// Detects that this node was removed from the cluster, or that another process uses its ID. The node must then stop. Besides the metadata,
+/// it watches for rejected peer handshakes, because an evicted node no longer receives metadata updates.
 /// </summary>
 internal sealed class EvictionMonitor(NodeIncarnation own) : IPeerObserver
 {

@@ -13,7 +13,10 @@ namespace Walrus.Broker.Node.Clustering;
 /// </summary>
 internal static class IdentityResolver
 {
-    /// <summary>Returns the start plan after durably saving this incarnation's node record. A joining node is registered by then.</summary>
+    /// <summary>
+    /// Determines the node's identity, saves it durably and returns the start plan. A new node that joins a cluster is also registered with
+    /// that cluster before this method returns.
+    /// </summary>
     /// <exception cref="NodeStartException">The store belongs to another node or cluster, or no member accepts this node.</exception>
     public static async Task<StartPlan> EnterAsync(NodeDependencies parts, NodeRecordStore store, CancellationToken cancellationToken)
     {
@@ -106,7 +109,8 @@ internal static class IdentityResolver
     }
 
     /// <summary>
-    /// Creates the loop that rediscovers peers while there is no leader. It does not log, because the first discovery already has.
+    /// Creates the loop that rediscovers peers while there is no Raft leader. Its logging is disabled, because the discovery at startup has
+    /// already logged the same problems.
     /// </summary>
     public static MemberSearch Search(NodeDependencies parts, StartPlan plan, PeerNetwork network, Func<bool> hasLeader) => new(
         Client(parts with { Logging = NullLoggerFactory.Instance }, plan),

@@ -67,7 +67,7 @@ internal sealed class NameResolvingLoggerFactory(ILoggerFactory inner) : ILogger
             KeyValuePair<string, object?>[]? named = null;
             for (int i = 0; i < fields.Count; i++)
             {
-                // A Raft member ID encodes both the node ID and the store number.
+                // A logged NodeId may be a Raft member ID, which also encodes a disk replacement count. Extract the node ID.
                 if (state.FindName(fields[i].Value is NodeId member ? RaftMember.NodeOf(member) : fields[i].Value) is { } name)
                 {
                     named ??= [.. fields];

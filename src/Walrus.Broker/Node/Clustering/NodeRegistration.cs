@@ -14,8 +14,8 @@ internal sealed partial class NodeRegistration(
     private static readonly TopicName FirstTopic = new("logs");
 
     /// <summary>
-    /// Completes when the node is active, waiting indefinitely for a leader. <paramref name="becomeMember"/> persists the membership. A
-    /// removed node waits until <see cref="EvictionMonitor"/> causes cancellation.
+    /// Completes when the node is active, waiting indefinitely for a metadata leader. <paramref name="becomeMember"/> durably marks the
+    /// node as a full member. If the node was removed from the cluster, the call waits until <see cref="EvictionMonitor"/> cancels it.
     /// </summary>
     /// <exception cref="NodeStartException">The cluster rejects the node.</exception>
     /// <exception cref="Storage.StorageException">The store cannot be written.</exception>
@@ -45,7 +45,7 @@ internal sealed partial class NodeRegistration(
 
         if (record.StoreNumber > 0)
         {
-            // A node with a replaced disk must learn which replicas it lost before it gets new ones.
+            // After a disk replacement, the node must determine which replicas it has lost before it is assigned new ones.
             await settled.WaitAsync(cancellationToken);
         }
 
@@ -137,7 +137,7 @@ internal sealed partial class NodeRegistration(
 
             if (outcome.Result is { Refusal: MetadataError.NodeRemoved } removed && removed.Node.Node == view.Own.Node)
             {
-                // The others may need this node's vote for a majority, so it keeps running until it is evicted.
+                // This node was removed, but the others may still need its Raft vote for a majority. Keep running until it is evicted.
                 LogRemoved(view.Own.Node);
                 await Task.Delay(Timeout.InfiniteTimeSpan, parts.Time, cancellationToken);
             }

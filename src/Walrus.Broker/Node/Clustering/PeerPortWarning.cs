@@ -8,7 +8,7 @@ namespace Walrus.Broker.Node.Clustering;
 /// <summary>Warns while clients must log in but the peer port still accepts unauthenticated nodes.</summary>
 internal sealed partial class PeerPortWarning(IClusterView view, NodeOptions options, ILogger<PeerPortWarning> log)
 {
-    /// <summary>The warning with its fix, or null if there is none.</summary>
+    /// <summary>The text of the warning, including how to fix the problem. Null if the warning does not apply.</summary>
     public string? Current => Describe(view.State, requiresTls: options.PeerTls is not null && !options.PeerTlsTakesPlain);
 
     public static string? Describe(ClusterMetadata state, bool requiresTls)

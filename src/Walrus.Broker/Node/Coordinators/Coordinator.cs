@@ -5,14 +5,15 @@ using Walrus.Kafka.Coordination;
 namespace Walrus.Broker.Node.Coordinators;
 
 /// <summary>
-/// Applies a request to a coordinator's table. Returns the response, or null if a later state change will complete it.
-/// <paramref name="asker"/> identifies the pending request.
+/// Applies a request to a coordinator's in-memory state. Returns the response, or null if the request must wait for a later state change.
+/// <paramref name="asker"/> identifies the request when that change produces its response.
 /// </summary>
 internal delegate IKafkaResponse? CoordinatorDecision<in TTable>(TTable table, TimeSpan now, CoordinatorEffects effects, object asker);
 
 /// <summary>
-/// Runs a group or transaction table for one partition of its internal topic. It persists the table's changes, and releases a response
-/// only after all earlier changes are committed. If an append fails, the coordinator stops and its successor reloads the log.
+/// The group or transaction coordinator for one partition of an internal topic. It keeps its state in a <typeparamref name="TTable"/> and
+/// appends each change to the partition. A response is sent only after all earlier changes are committed. If an append fails, the
+/// coordinator stops and its successor reloads the log.
 /// </summary>
 internal abstract class Coordinator<TTable> : ICoordinator<CoordinatorLog<TTable>>
     where TTable : class, ICoordinatorTable
@@ -29,8 +30,8 @@ internal abstract class Coordinator<TTable> : ICoordinator<CoordinatorLog<TTable
     private bool _isOver;
 
     /// <summary>
-    /// Starts from the loaded <paramref name="log"/>, whose snapshot must already be committed in <paramref name="segment"/>. The
-    /// timeouts start with the first <see cref="Update"/>.
+    /// Starts from the state in <paramref name="log"/>. A snapshot of that state must already be committed in <paramref name="segment"/>.
+    /// The expiry timer starts with the first <see cref="Update"/>.
     /// </summary>
     protected Coordinator(OwnedSegment segment, CoordinatorLog<TTable> log, TimeProvider time)
     {
@@ -147,12 +148,14 @@ internal abstract class Coordinator<TTable> : ICoordinator<CoordinatorLog<TTable
         _timer.Dispose();
     }
 
-    /// <summary>Called under the lock for each new record. <paramref name="stored"/> ends when its outcome is known.</summary>
+    /// <summary>
+    /// Called under the lock for each appended record. <paramref name="stored"/> completes when the append has succeeded or failed.
+    /// </summary>
     protected virtual void OnAppended(ICoordinatorRecord record, Task stored)
     {
     }
 
-    /// <summary>Called once, under the lock.</summary>
+    /// <summary>Called once, under the lock, when the coordinator stops.</summary>
     protected abstract void OnStopping(TTable table, TimeSpan now);
 
     private void Stop()

@@ -7,7 +7,7 @@ namespace Walrus.Broker.Node.Coordinators;
 /// <inheritdoc cref="CommittedEnds.IsLedAsync"/>
 internal delegate ValueTask<bool> LeadershipCheck(PartitionId partition, CancellationToken cancellationToken);
 
-/// <summary>Locates and confirms the coordinators of group IDs or of transactional IDs.</summary>
+/// <summary>Finds the coordinator of a key (a group ID or a transactional ID), and verifies that this node still has that role.</summary>
 internal interface ICoordinatorHost
 {
     /// <summary>The node that coordinates a key; null while no reachable node does.</summary>
@@ -20,8 +20,9 @@ internal interface ICoordinatorHost
     bool IsServing(string key);
 
     /// <summary>
-    /// Confirms that this node has every change to the keys that was acknowledged before the call. A coordinator that is cut off or paused
-    /// may have been replaced without knowing it. Returns the error for the client if that cannot be ruled out.
+    /// Verifies that this node is still the coordinator of the keys, and so has every change that was acknowledged before the call. An
+    /// isolated or paused coordinator may have been replaced without noticing. Returns <c>None</c> on success, and otherwise the error for
+    /// the client.
     /// </summary>
     Task<KafkaError> ConfirmAsync(IReadOnlyList<string> keys, CancellationToken stopWaiting);
 }
@@ -78,8 +79,9 @@ internal abstract class CoordinatorHost<TTable, TCoordinator> : ICoordinatorHost
     }
 
     /// <summary>
-    /// Returns this node's coordinators after confirming that none has been replaced. Returns null if one is unavailable, or if a partition
-    /// of the topic has no leader: clients merge the lists of all nodes, and would not notice missing entries.
+    /// Returns this node's coordinators after verifying that none has been replaced. Returns null if one of them is unavailable, or if any
+    /// partition of the topic has no leader. A list request must then fail, because clients merge the lists of all nodes and would not
+    /// notice missing entries.
     /// </summary>
     public async Task<TCoordinator[]?> ConfirmAllAsync(CancellationToken stopWaiting)
     {
@@ -101,7 +103,10 @@ internal abstract class CoordinatorHost<TTable, TCoordinator> : ICoordinatorHost
             ? Find(new PartitionNumber(partition))
             : null;
 
-    /// <summary>Runs a request on the key's coordinator. Rejects it if that is not this node, or stops being this node.</summary>
+    /// <summary>
+    /// Runs a request on the key's local coordinator. Returns an error response if this node is not the coordinator, or loses that role
+    /// before the request completes.
+    /// </summary>
     /// <param name="key">The group ID or transactional ID.</param>
     /// <param name="decide">Applies the request.</param>
     /// <param name="refuse">Creates the response for an error.</param>

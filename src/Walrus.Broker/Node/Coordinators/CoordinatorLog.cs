@@ -29,7 +29,7 @@ internal sealed class CoordinatorLog<TTable>(bool isWhole, Func<TTable> newTable
 
         if (entry.Segment != segment)
         {
-            return true; // A stale coordinator wrote this record.
+            return true; // Skip the record: a coordinator that had already been replaced wrote it.
         }
 
         switch (entry.Kind)

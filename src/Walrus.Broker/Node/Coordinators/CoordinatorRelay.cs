@@ -9,7 +9,9 @@ namespace Walrus.Broker.Node.Coordinators;
 /// </summary>
 internal sealed class CoordinatorRelay(IClusterView view, INodeRpcClient calls) : IPeerRequestHandler
 {
-    /// <summary>Below format level 2, the origin is only the client's host.</summary>
+    /// <summary>
+    /// The message type used below format level 2, in which the <see cref="RelayOrigin"/> contains only the client's host.
+    /// </summary>
     private static readonly MessageKind HostKind = new(3);
 
     private static readonly MessageKind OriginKind = new(5);
@@ -51,7 +53,7 @@ internal sealed class CoordinatorRelay(IClusterView view, INodeRpcClient calls) 
 
     public async ValueTask<PeerReply> HandleAsync(PeerMessage request, CancellationToken cancellationToken)
     {
-        // Copied, because a JoinGroup can wait for minutes.
+        // Copy the payload out of the peer connection's buffer, because a JoinGroup can wait for minutes.
         ReadOnlyMemory<byte> frame = request.Payload.ToArray();
         return Volatile.Read(ref _target) is not { } target ? PeerReply.Refuse(NotReady, "The node is still starting.")
             : RelayOrigin.Take(ref frame, request.Kind == HostKind) is { } origin

@@ -1,6 +1,8 @@
 namespace Walrus.Broker.Node.Coordinators;
 
-/// <summary>Executes Kafka requests for coordinators. The Kafka front end implements it. The methods return the response body.</summary>
+/// <summary>
+/// Executes encoded Kafka group and transaction requests, and returns the encoded response body. The Kafka front end implements it.
+/// </summary>
 internal interface IRelayTarget
 {
     /// <summary>Executes a request that this node originates, at whichever node has its coordinator.</summary>

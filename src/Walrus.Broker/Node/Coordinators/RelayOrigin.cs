@@ -5,10 +5,10 @@ using Walrus.Kafka.Groups;
 
 namespace Walrus.Broker.Node.Coordinators;
 
-/// <summary>What a coordinator must know about the client of a forwarded request.</summary>
+/// <summary>The client details that accompany a request when it is forwarded to its coordinator.</summary>
 /// <param name="Host">The client's host in Kafka's format.</param>
 /// <param name="Connection">See <see cref="Walrus.Kafka.Transactions.ConnectionFence"/>.</param>
-/// <param name="Principal">The login, which limits what a subscription pattern matches.</param>
+/// <param name="Principal">The authenticated user. A subscription pattern matches only the topics that this user may access.</param>
 internal sealed record RelayOrigin(string Host, Guid Connection = default, GroupPrincipal? Principal = null)
 {
     /// <summary>Removes the origin from the start of a payload. Returns null if it is malformed.</summary>

@@ -11,8 +11,8 @@ namespace Walrus.Broker.Node.Identity;
 internal sealed record StartPlan(NodeRecord Record, ImmutableArray<PeerAddress> Ask)
 {
     /// <summary>
-    /// True if the node would bootstrap a cluster, but must first check that the initial peers have none. It could be a former member that
-    /// lost its data.
+    /// True if this node is configured to bootstrap a cluster, but must first check that the initial peers do not already have one. This
+    /// node could be a former member that lost its data.
     /// </summary>
     public bool MayBeKnown { get; init; }
 

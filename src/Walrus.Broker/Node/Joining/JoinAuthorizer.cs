@@ -47,7 +47,7 @@ internal sealed class JoinAuthorizer(byte[] key)
 
     private JoinAuthorization LogIn(AccessTable access, JoinRegistration registration, JoinLogin login)
     {
-        // The server nonce is derived from the registration, so a recorded login cannot register any other node, store or address.
+        // The SCRAM server nonce is derived from the registration, so a replayed login cannot register any other node, store or address.
         byte[] signed = [.. JsonSerializer.SerializeToUtf8Bytes(registration, JoinJson.Default.JoinRegistration), .. login.First];
         string nonce = Convert.ToHexString(HMACSHA256.HashData(key, signed));
         ScramServer server = new(login.Mechanism, access.FindCredential, nonce, SHA256.HashData(key));

@@ -82,7 +82,7 @@ internal sealed partial class JoinClient(
             await Task.WhenAll(members.Select(member => AskAsync(member, lookup, cancellationToken)));
         foreach ((PeerAddress member, (JoinResponse? response, PeerIdentity? identity, string problem)) in members.Zip(answers))
         {
-            // A node without a cluster uses a random cluster ID in its handshake, so the handshake alone proves nothing.
+            // Skip a peer that has no cluster yet before comparing cluster IDs, because its handshake carries a random one.
             if (response is null or { IsWaiting: true } || identity is null)
             {
                 LogProblemOnce(member, problem, isWaiting: response is not null);

@@ -8,10 +8,14 @@ internal sealed record JoinRequest
     /// <summary>The node to register. Null for a discovery request.</summary>
     public JoinRegistration? Register { get; init; }
 
-    /// <summary>An administrator's login. A member ignores it while access is open, or if the node has a certificate.</summary>
+    /// <summary>
+    /// An administrator's SCRAM login. Ignored if the cluster does not require logins, or if the joining node has a TLS certificate.
+    /// </summary>
     public JoinLogin? Login { get; init; }
 
-    /// <summary>The signature of <see cref="MemberLabel"/> with the cluster secret. Lets a member look up the other members.</summary>
+    /// <summary>
+    /// <see cref="MemberLabel"/>, signed with the cluster secret. Proves that the sender is a member and may list the other members.
+    /// </summary>
     public byte[]? MemberToken { get; init; }
 
     public static ReadOnlySpan<byte> MemberLabel => "members"u8;

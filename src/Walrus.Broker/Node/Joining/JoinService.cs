@@ -52,7 +52,8 @@ internal sealed partial class JoinService(
             }
         }
 
-        // Read after the registration was applied: a secret that is created later lists the new node as one that must confirm it.
+        // Read the cluster secret only after the registration was applied. The new node then either gets the secret in this response, or,
+        // if the secret is created later, is among the nodes that must confirm it.
         ClusterMetadata state = view.State;
         response = response with
         {
@@ -90,7 +91,8 @@ internal sealed partial class JoinService(
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
-            // Stale metadata may still show open access or an old password. The first node registers itself only after it has set both.
+            // Catch up before authorizing, because stale metadata could allow anonymous access or an old password. An empty node list means
+            // that the first node is still bootstrapping: it registers itself only after setting the password and the access mode.
             if (!await catchUp(either.Token) || view.State.Nodes.IsEmpty)
             {
                 return Refuse(response, Starting, mayPass: true);
@@ -112,7 +114,7 @@ internal sealed partial class JoinService(
         }
         catch (OperationCanceledException) when (timeout.IsCancellationRequested)
         {
-            // This also applies if most voters have lost their disks: no empty node may replace them.
+            // The join is also rejected if most voters have lost their disks, because empty nodes must not form a new majority.
             string problem = "has no leader because a majority of its voters is unreachable; start them before joining";
             return Refuse(response, $"cluster {view.State.Cluster} {problem}", mayPass: true);
         }

@@ -4,8 +4,8 @@ using Walrus.Peers;
 namespace Walrus.Broker.Node.Joining;
 
 /// <summary>
-/// Responds to join requests while this node has no cluster. The first initial peer bootstraps only after all others respond this way, so
-/// that a node that lost its data cannot start a second cluster.
+/// Responds to join requests with "waiting" while this node has no cluster. The first initial peer bootstraps a cluster only after all
+/// other initial peers have responded this way, so a node that lost its data cannot start a second cluster.
 /// </summary>
 /// <param name="founds">Whether this node intends to bootstrap.</param>
 internal sealed class WaitingService(bool founds) : IPeerRequestHandler

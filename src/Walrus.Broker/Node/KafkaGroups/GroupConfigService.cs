@@ -8,7 +8,7 @@ using GroupTable = Walrus.Kafka.Groups.GroupTable;
 
 namespace Walrus.Broker.Node.KafkaGroups;
 
-/// <summary>Changes a group's configs. Without changes, it only reads them.</summary>
+/// <summary>A request to change a group's configs. If <c>Changes</c> is empty, the request only reads them.</summary>
 internal sealed record GroupConfigRequest(
     string Group, IReadOnlyList<ConfigChange> Changes, bool ReplacesAll = false, bool ValidateOnly = false)
 {
@@ -49,7 +49,7 @@ internal sealed record GroupConfigResult(KafkaError Error, string? Reason = null
     }
 }
 
-/// <summary>Takes requests for group configs to the coordinator, because admin clients send them to any node.</summary>
+/// <summary>Forwards group config requests to the group's coordinator, because admin clients send them to any node.</summary>
 internal sealed class GroupConfigService(
     IClusterView view, INodeRpcClient calls, CoordinatorHost<GroupTable, GroupCoordinator> groups, TimeProvider time) : IPeerRequestHandler
 {

@@ -13,7 +13,7 @@ namespace Walrus.Broker.Node.KafkaGroups;
 /// the segment's epoch), because the members may have been unable to reach the failed coordinator. Thread-safe.
 /// </summary>
 /// <param name="view">The metadata.</param>
-/// <param name="calls">Reaches the previous coordinator.</param>
+/// <param name="calls">Sends requests to the previous coordinator's node.</param>
 /// <param name="refresh">Makes a coordinator that has not seen the rollover yet publish its sessions.</param>
 internal sealed class SessionTransfer(IClusterView view, INodeRpcClient calls, Action<PartitionNumber> refresh) : IPeerRequestHandler
 {
@@ -33,7 +33,7 @@ internal sealed class SessionTransfer(IClusterView view, INodeRpcClient calls, A
     /// </summary>
     public async Task<MemberSession[]> FetchAsync(OwnedSegment next)
     {
-        // A segment can roll over again before its coordinator has loaded.
+        // Search backwards through the earlier segments, because a segment can roll over before its coordinator has even started.
         PartitionMetadata? chain = view.State.FindPartition(next.Partition);
         for (int number = next.Number.Value - 1; chain?.Find(new SegmentNumber(number)) is { } earlier; number--)
         {

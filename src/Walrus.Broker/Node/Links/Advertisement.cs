@@ -27,7 +27,10 @@ internal sealed record Advertisement(PeerAddress Peer, string ClientHost, int Cl
 
     public AdvertisedListeners Listeners => new([.. Named.Values.OrderBy(static listener => listener.Name, StringComparer.Ordinal)]);
 
-    /// <summary>Combines the options with the bound ports. A wildcard address that no flag replaces becomes the machine's name.</summary>
+    /// <summary>
+    /// Derives the advertised addresses from the options and the bound ports. If a listener is bound to a wildcard address and no other
+    /// host is configured, the machine's name is advertised.
+    /// </summary>
     public static Advertisement Of(NodeOptions options, int peerPort, int clientPort, IEnumerable<int> listenerPorts, string machine)
     {
         string? peer = options.RaftAdvertisedHost ?? UnlessWildcard(options.Raft.Host);

@@ -68,7 +68,7 @@ internal sealed class NodeLinks : INodeLinks, IAsyncDisposable
     /// <inheritdoc/>
     public IAsyncDisposable Wait(NodeId node, PeerAddress advertised, IPeerRequestHandler service)
     {
-        // The handshake needs a cluster ID, so use a random one.
+        // The peer handshake requires a cluster ID, but this node has no cluster yet, so it uses a random ID.
         PeerIdentity outsider = new(new ClusterId(Guid.NewGuid()), node, new Incarnation(1), advertised);
         PeerServices services = new PeerServices().OnGuestRequest(ClusterChannels.Joining, JoinClient.Kind, service);
         PeerNetwork waiting =

@@ -50,7 +50,7 @@ internal static class GroupMembers
     public static IEnumerable<long> NodesOf(IEnumerable<NodeId> members) =>
         members.Select(static member => RaftMember.NodeOf(member).Value);
 
-    /// <summary>Returns the last log index of each node, as its leader knows it.</summary>
+    /// <summary>Returns each node's Raft match index (its last replicated log index), as tracked by the leader.</summary>
     public static Dictionary<long, long> MatchedOf(RaftStatus leader)
     {
         // After a disk replacement, a node can briefly be a member with both its old and its new store. The new store wins.

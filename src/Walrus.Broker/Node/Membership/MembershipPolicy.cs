@@ -6,9 +6,9 @@ using Walrus.Consensus.Runtime;
 namespace Walrus.Broker.Node.Membership;
 
 /// <summary>
-/// Derives Raft membership changes from the node metadata, one at a time. Every node is a member, and at most
-/// <see cref="Limits.ClusterVotersMax"/> vote. After a disk replacement, the node's old member ID is removed before its new one is added. A
-/// removed node votes until the quorum no longer needs it, then stays a learner until it exits.
+/// Derives Raft membership changes from the node metadata, one at a time. Every node is a Raft member, and at most
+/// <see cref="Limits.ClusterVotersMax"/> of them are voters. After a disk replacement, the node's old member ID is removed before its new
+/// one is added. A removed node stays a voter until the quorum no longer needs it, and then a learner until it exits.
 /// </summary>
 internal static class MembershipPolicy
 {
@@ -54,8 +54,8 @@ internal static class MembershipPolicy
             return null;
         }
 
-        // Keep the vote unless the other voters have a live majority, even if this node is unreachable. Its outage may be brief, and
-        // removing it could lose the quorum permanently.
+        // A removed node stays a voter until a majority of the other voters is reachable, even if the node itself is unreachable. Its
+        // outage may be brief, and demoting it now could lose the quorum permanently.
         bool isVoter = members.IsVoter(member);
         int others = members.Voters.Count(voter => voter != member);
         int live = members.Voters.Count(voter => voter != member && isLive(RaftMember.NodeOf(voter)));

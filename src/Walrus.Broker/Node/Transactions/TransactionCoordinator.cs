@@ -20,7 +20,7 @@ internal sealed class TransactionCoordinator : Coordinator<TransactionTable>
     private readonly MarkerWriter _writeMarkers;
     private readonly CancellationTokenSource _stop = new();
 
-    /// <summary>The marker writes by transactional ID. Guarded by the coordinator's lock.</summary>
+    /// <summary>The transaction marker writes in progress, by transactional ID. Guarded by the coordinator's lock.</summary>
     private readonly Dictionary<string, Task<bool>> _ending = new(StringComparer.Ordinal);
 
     /// <inheritdoc cref="Coordinator{TTable}(OwnedSegment, CoordinatorLog{TTable}, TimeProvider)"/>
@@ -32,7 +32,8 @@ internal sealed class TransactionCoordinator : Coordinator<TransactionTable>
     }
 
     /// <summary>
-    /// Completes with true when no decided transaction of this ID lacks a marker, or with false if the coordinator stops.
+    /// Waits until all commit or abort markers that are pending for this transactional ID are written. Returns false if the coordinator
+    /// stops first.
     /// </summary>
     public Task<bool> WhenEnded(string id) =>
         Read((_, _) => _ending.GetValueOrDefault(id) ?? Task.FromResult(true)) ?? Task.FromResult(false);
@@ -55,7 +56,7 @@ internal sealed class TransactionCoordinator : Coordinator<TransactionTable>
         await stored.Quietly();
         if (IsBroken)
         {
-            return false; // The decision may not be committed.
+            return false; // The commit or abort decision may not have been stored, so no markers may be written.
         }
 
         try

@@ -13,7 +13,7 @@ internal delegate TransactionResult TransactionDecision(TransactionTable table, 
 internal sealed class TransactionHost(CoordinatorDependencies parts, LeadershipCheck isLed, MarkerWriter writeMarkers)
     : CoordinatorHost<TransactionTable, TransactionCoordinator>(TransactionTopic.Name, parts, isLed)
 {
-    /// <summary>The transactions on this node that are open or lack markers.</summary>
+    /// <summary>The transactions that this node coordinates and that are open or whose markers are not all written yet.</summary>
     public TransactionState[] Unfinished =>
         [.. Serving.SelectMany(static coordinator => coordinator.Read(static (table, _) => table.Unfinished.ToArray()) ?? [])];
 
@@ -41,7 +41,7 @@ internal sealed class TransactionHost(CoordinatorDependencies parts, LeadershipC
                 stopWaiting);
             if (result.IsFinalError)
             {
-                // A replaced coordinator has stale state, and its error would be fatal to the producer.
+                // This error is fatal to the producer. Return it only if this node is still the coordinator, so its state is not stale.
                 return await ConfirmAsync([id], stopWaiting) == KafkaError.None && Find(id) == coordinator
                     ? result
                     : new TransactionResult(KafkaError.NotCoordinator);

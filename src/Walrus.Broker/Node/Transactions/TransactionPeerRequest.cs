@@ -60,9 +60,9 @@ internal abstract record TransactionPeerRequest
 }
 
 /// <summary>
-/// Asks for the number of a producer's ongoing transaction. Sent before a participant (a partition or a group) stores the producer's
-/// records or offsets. With <paramref name="Adds"/> (transaction version 2), the coordinator adds the participant to the transaction.
-/// Otherwise the participant must already belong to it.
+/// Requests the number of a producer's ongoing transaction; a transactional ID numbers its transactions from 1. Sent before a participant
+/// (a partition or a group) stores the producer's records or offsets. With <paramref name="Adds"/> (transaction version 2), the coordinator
+/// adds the participant to the transaction. Otherwise the participant must already belong to it.
 /// </summary>
 internal sealed record JoinTransaction(string Id, ProducerIdentity Producer, Participant Participant, bool Adds, Guid Connection = default)
     : TransactionPeerRequest;
@@ -71,6 +71,7 @@ internal sealed record JoinTransaction(string Id, ProducerIdentity Producer, Par
 internal sealed record GroupMarker(TransactionEnded Marker) : TransactionPeerRequest;
 
 /// <summary>
-/// Asks the confirmed coordinator of a partition for the number of a producer's unfinished transaction. The answer is 0 if there is none.
+/// Queries the coordinator of one partition of the transaction topic for a producer's unfinished transaction. The response contains the
+/// transaction's number, or 0 if there is none.
 /// </summary>
 internal sealed record FindUnfinished(int Partition, long Producer) : TransactionPeerRequest;

@@ -44,8 +44,9 @@ internal sealed class AccessService(
         });
 
     /// <summary>
-    /// Whether the changes remove the last administrator password. Only an administrator that has logged in without a password may do
-    /// that. The rule is checked before proposing, because replicas of every release must apply a committed command identically.
+    /// Whether the changes must be rejected because they remove the last administrator password. Only an administrator who has logged in
+    /// without a password may do that. The check runs before the Raft proposal instead of in the state machine, because nodes of every
+    /// release must apply a committed command identically.
     /// </summary>
     private static bool LocksOut(ClientSession? session, AccessTable before, ImmutableArray<AccessChange> changes)
     {

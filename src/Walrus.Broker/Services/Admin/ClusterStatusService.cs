@@ -47,7 +47,9 @@ internal sealed class ClusterStatusService(
     {
         ClusterMetadata state = view.State;
         ReplicationHealth health = new(state, view.IsLive, reports);
-        int members = state.Nodes.Values.Count(static node => node.Status == NodeStatus.Alive); // Caps the expected replica count.
+
+        // A segment is not expected to have more replicas than there are active nodes.
+        int members = state.Nodes.Values.Count(static node => node.Status == NodeStatus.Alive);
         Dictionary<NodeId, long> led = [];
         Dictionary<NodeId, long> held = [];
         foreach ((PartitionId id, TopicMetadata topic, PartitionMetadata partition) in state.Partitions())

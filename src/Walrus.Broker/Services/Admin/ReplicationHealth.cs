@@ -4,7 +4,8 @@ using Walrus.Protocol;
 namespace Walrus.Broker.Services;
 
 /// <summary>
-/// Counts under-replicated segments. A replica is healthy only if its node is active, has sent a report and does not list it as missing.
+/// Counts under-replicated segments. A replica counts as healthy only if its node is active and reachable, and the node's repair report
+/// does not list the replica as missing. A node without a report has no healthy replicas.
 /// </summary>
 internal sealed class ReplicationHealth
 {

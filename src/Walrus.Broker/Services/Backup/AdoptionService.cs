@@ -6,8 +6,9 @@ using Walrus.Protocol;
 namespace Walrus.Broker.Services;
 
 /// <summary>
-/// Creates the topics of a lost cluster and attaches their objects. Every step is idempotent, and is accepted only while this node's
-/// object store is being adopted by this cluster. <paramref name="ownership"/> is null on a node without an object store.
+/// Recovers a lost cluster from tiered storage ("adoption"): recreates its topics and attaches the segments in its object store. Every step
+/// is idempotent, and is accepted only while this cluster is taking over that object store. <paramref name="ownership"/> is null on a node
+/// without an object store.
 /// </summary>
 internal sealed class AdoptionService(IClusterView view, LogServices log, TierOwnership? ownership)
 {

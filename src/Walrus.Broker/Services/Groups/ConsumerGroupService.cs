@@ -6,7 +6,7 @@ using Walrus.Protocol;
 
 namespace Walrus.Broker.Services;
 
-/// <summary>Lists, describes, resets and deletes consumer groups of both kinds.</summary>
+/// <summary>Lists, describes, resets and deletes Kafka and native consumer groups.</summary>
 internal sealed class ConsumerGroupService(
     LogServices log, OffsetResolver offsets, GroupAdminService native, KafkaGroupClient kafka, IClusterView view)
 {
@@ -14,8 +14,8 @@ internal sealed class ConsumerGroupService(
     private const int ConcurrentRequests = 16;
 
     /// <summary>
-    /// Lists the groups, or those that read <paramref name="only"/>. Topics that fail <paramref name="shows"/> are left out, with their
-    /// native groups.
+    /// Lists all groups, or only those that read the topic <paramref name="only"/> if it is set. Topics for which <paramref name="shows"/>
+    /// returns false are left out, together with their native groups.
     /// </summary>
     public async ValueTask<Result<GroupSummaryDocument[]>> ListAsync(TopicName? only, Func<TopicName, bool> shows)
     {
@@ -34,7 +34,9 @@ internal sealed class ConsumerGroupService(
         return ofTopics.Map(found => ofKafka.Value.Concat(found).OrderBy(static group => group.Group, StringComparer.Ordinal).ToArray());
     }
 
-    /// <summary>Describes every group of this name. The filters are those of <see cref="ListAsync"/>.</summary>
+    /// <summary>
+    /// Describes the Kafka group and all native groups with this name. The filter parameters work as in <see cref="ListAsync"/>.
+    /// </summary>
     public async ValueTask<Result<GroupDetailsDocument>> DescribeAsync(string group, TopicName? only, Func<TopicName, bool> shows)
     {
         Result<TopicMetadata[]> topics = await SelectTopicsAsync(only, shows);
@@ -138,7 +140,7 @@ internal sealed class ConsumerGroupService(
         return only is { } name && topics is { Error: null, Value: [] } ? BrokerError.UnknownTopic(name) : topics;
     }
 
-    /// <summary>Returns a topic's native groups, or nothing if the topic was deleted during the request.</summary>
+    /// <summary>Returns a topic's native groups, or an empty array if the topic was deleted during the request.</summary>
     private async Task<Result<GroupSummaryDocument[]>> ListNativeAsync(TopicMetadata topic)
     {
         Result<GroupSummaryDocument[]> groups = (await native.ListAsync(topic.Name)).Map(found =>

@@ -90,8 +90,8 @@ internal sealed class DeliveryService(
     }
 
     /// <summary>
-    /// Long-polls until the client disconnects, because later deliveries would be lost (TAKE) or delayed (RECEIVE). A short grace period
-    /// lets a client that half-closes its connection still receive the available records.
+    /// Long-polls for records, and stops if the client disconnects, because records delivered after that would be lost (TAKE) or delayed
+    /// (RECEIVE). A short grace period lets a client that half-closes its connection still receive the available records.
     /// </summary>
     private async ValueTask<GroupRpcResponse> WaitAsync(RequestKind kind, TopicId topic, GroupRequest group, CancellationToken left)
     {

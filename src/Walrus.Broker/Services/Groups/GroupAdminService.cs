@@ -107,7 +107,7 @@ internal sealed class GroupAdminService(TopicLookup topics, ConsumerGroups group
             return BrokerError.Invalid(GroupErrors.SeekRequiresPartition);
         }
 
-        // Resolve all target offsets before moving any, because Unavailable promises that nothing has changed.
+        // Resolve all target offsets before moving the group, because an Unavailable error guarantees that nothing has changed.
         int first = group.Partition ?? 0;
         Offset[] positions = new Offset[group.Partition is null ? partitions : 1];
         for (int index = 0; index < positions.Length; index++)

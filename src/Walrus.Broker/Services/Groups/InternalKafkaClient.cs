@@ -40,7 +40,7 @@ internal sealed class InternalKafkaClient(IClusterView view, CoordinatorRelay re
             NodeId[] before = Coordinators(topic);
             IEnumerable<T>?[] parts = await Task.WhenAll(before.Distinct().Select(list));
 
-            // A coordinator that moved between two responses may be missing from both.
+            // Retry if a coordinator moved during the queries, because its items may be missing from both nodes' responses.
             return !parts.Contains(null) && before.SequenceEqual(Coordinators(topic))
                 ? (KafkaError.None, [.. parts.SelectMany(static part => part!).Distinct()])
                 : (KafkaError.CoordinatorNotAvailable, null);

@@ -9,7 +9,9 @@ namespace Walrus.Broker.Services;
 /// <summary>An in-process admin client for Kafka groups.</summary>
 internal sealed class KafkaGroupClient(IClusterView view, InternalKafkaClient client)
 {
-    /// <summary>False until the first Kafka group is created. Catch up with the metadata leader before relying on that.</summary>
+    /// <summary>
+    /// Whether the internal topic for Kafka groups exists. False is reliable only after catching up with the metadata leader.
+    /// </summary>
     public bool HasGroups => view.State.FindTopic(GroupTopic.Name) is not null;
 
     /// <summary>Returns the names of the groups of all coordinators.</summary>
@@ -62,7 +64,9 @@ internal sealed class KafkaGroupClient(IClusterView view, InternalKafkaClient cl
         topics?.SelectMany(static topic => topic.Partitions, static (_, partition) => partition.Error)
             .FirstOrDefault(static error => error != KafkaError.None) ?? KafkaError.NotCoordinator;
 
-    /// <summary>A coordinator that fails may already have stored the change, so a timeout has an unknown outcome.</summary>
+    /// <summary>
+    /// Runs a change with retries. A timeout is reported as an unknown outcome, because the coordinator may have stored the change.
+    /// </summary>
     private async ValueTask<BrokerError?> ChangeAsync(string group, Func<Task<KafkaError>> attempt) =>
         (await RetryAsync<string>(group, async () => (await attempt(), group))).Error is var error
         && error?.Code == BrokerErrorCode.Unavailable

@@ -15,7 +15,8 @@ internal sealed class TransactionAdminService(IClusterView view, TopicLookup top
         [nameof(TransactionPhase.Ongoing), nameof(TransactionPhase.PrepareCommit), nameof(TransactionPhase.PrepareAbort)];
 
     /// <summary>
-    /// Describes the selected transactional IDs that pass <paramref name="showsId"/>, with the topics that pass the other filter.
+    /// Describes the transactional IDs that the request selects. IDs for which <paramref name="showsId"/> returns false are left out, as
+    /// are topics for which <paramref name="showsTopic"/> returns false.
     /// </summary>
     public async ValueTask<Result<TransactionListDocument>> ListAsync(
         TransactionListRequest request, Func<string, bool> showsId, Func<TopicName, bool> showsTopic)

@@ -7,12 +7,14 @@ using Walrus.Storage;
 
 namespace Walrus.Broker.Services;
 
-/// <summary>Reads committed records by offset or timestamp. Only Kafka consumers get markers and aborted records.</summary>
+/// <summary>
+/// Reads committed records by offset or timestamp. Transaction markers and aborted records are filtered out, except for Kafka consumers.
+/// </summary>
 internal sealed class FetchService(IClusterView view, ITopicResolver resolver, IDataPlane data, MetadataLease lease, TimeProvider time)
 {
     /// <summary>
-    /// The error for a read that stops at an open transaction. In a sealed segment, the reply EMPTY would make the client skip to the next
-    /// segment.
+    /// The error for a native read that stops at an open transaction. The response EMPTY cannot be used, because in a sealed segment it
+    /// would make the client skip to the next segment.
     /// </summary>
     private static readonly BrokerError OpenTransaction = new(BrokerErrorCode.Unavailable, ErrorTexts.OpenTransaction);
 
@@ -43,12 +45,12 @@ internal sealed class FetchService(IClusterView view, ITopicResolver resolver, I
             return null;
         }
 
-        // The confirmed segment may have been sealed since.
+        // If the segment has rolled over since the leader responded, use the new segment's base offset instead.
         ConfirmedPartition confirmed = segment == last.Number
             ? new ConfirmedPartition(chain, Offset.Max(committed, last.Base), Offset.Max(logEnd, last.Base))
             : new ConfirmedPartition(chain, last.Base, last.Base);
 
-        // Without transactions, the last stable offset follows the high watermark into the new segment.
+        // If the cluster has no transactions, the last stable offset equals the high watermark, so it needs the same adjustment.
         stable = stable == committed && !view.State.HasTransactions() ? confirmed.HighWatermark : stable;
         confirmed = confirmed with { StableEnd = stable < chain.Start ? chain.Start : stable };
 
@@ -102,8 +104,8 @@ internal sealed class FetchService(IClusterView view, ITopicResolver resolver, I
         _committed.ReadAsync(partition, from, bytesMax, cancellationToken);
 
     /// <summary>
-    /// Reads batches for a Kafka consumer. If <paramref name="stableBelow"/> is set, it is the high watermark, and the read stops at the
-    /// first open transaction.
+    /// Reads batches for a Kafka consumer. For a read_committed consumer, pass the high watermark as <paramref name="stableBelow"/>; the
+    /// read then stops at the first open transaction.
     /// </summary>
     public ValueTask<PartitionRead> ReadBatchesAsync(
         PartitionId partition, Offset from, int bytesMax, bool areStored, Offset? stableBelow, CancellationToken cancellationToken) =>
@@ -112,9 +114,9 @@ internal sealed class FetchService(IClusterView view, ITopicResolver resolver, I
             : _reader.ReadBatchesAsync(partition, from, bytesMax, areStored, cancellationToken);
 
     /// <summary>
-    /// Reads batches from one segment. If the segment number is 0, the position's index is a partition offset. <c>Read</c> is null at the
-    /// end. If only markers and aborted records remain and <paramref name="skipsHidden"/> is set, returns a placeholder batch that moves
-    /// the client past them.
+    /// Reads batches from one segment for the native READ command. If the segment number is 0, the position's index is a partition offset.
+    /// <c>Read</c> is null if there are no more records. If only transaction markers and aborted records remain and
+    /// <paramref name="skipsHidden"/> is set, returns a placeholder batch that moves the client past them.
     /// </summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<Result<(Offset Base, PartitionRead? Read)>> ReadBatchesAsync(SegmentPosition at, int bytesMax, bool skipsHidden)
@@ -162,13 +164,15 @@ internal sealed class FetchService(IClusterView view, ITopicResolver resolver, I
 
         if (!await _reader.MayServeAsync(partition.Topic))
         {
-            return BrokerError.Unavailable(PartitionReader.StaleMetadata); // The cache below would bypass the reader's check.
+            // Check for stale metadata here, because a cache hit below would skip the reader's own check.
+            return BrokerError.Unavailable(PartitionReader.StaleMetadata);
         }
 
         EntryRead read = await _entries.FindAsync(partition, segment, from, CancellationToken.None);
         if (read.Fate == PartitionReadStatus.AtEnd && from < segment.SealedEnd)
         {
-            // Released clients fail on EMPTY before the end of a sealed segment, so its last offset gets an empty record.
+            // No readable record follows in this sealed segment. Released clients fail if they get EMPTY before a sealed segment's end, so
+            // return an empty record at its last offset, unless an open transaction stopped the read.
             return read.IsUndecided || read.Next != segment.SealedEnd
                 ? OpenTransaction
                 : (segment.Base, new Entry(read.Next + -1, default, default));

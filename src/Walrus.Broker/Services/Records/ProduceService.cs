@@ -14,7 +14,9 @@ namespace Walrus.Broker.Services;
 internal sealed class ProduceService(
     IClusterView view, TopicLookup topics, ITopicResolver resolver, PartitionRouter router, MetadataUpdater metadata, TimeProvider time)
 {
-    /// <summary>The largest number of offsets that a native APPEND may skip.</summary>
+    /// <summary>
+    /// The largest gap that a native APPEND may leave in the offsets. The client passes the gap in the batch's base offset field.
+    /// </summary>
     private const long MaxGap = 1L << 40;
 
     private static readonly TimeSpan CutOffCheckInterval = TimeSpan.FromMilliseconds(500);
@@ -83,10 +85,11 @@ internal sealed class ProduceService(
         long gap = batch.Length >= sizeof(long) ? BinaryPrimitives.ReadInt64BigEndian(batch.Span) : 0;
         if (gap is > 0 and <= MaxGap && view.State.Level >= FormatLevel.Two)
         {
-            batch = (byte[])[.. new byte[sizeof(long)], .. batch.Span[sizeof(long)..]]; // Validation requires base offset 0.
+            // Clear the base offset field, which holds the gap, because validation requires it to be 0.
+            batch = (byte[])[.. new byte[sizeof(long)], .. batch.Span[sizeof(long)..]];
         }
 
-        // The front end has enforced the frame size limit.
+        // No default size limit is passed, because the front end has already enforced the frame size limit.
         BatchValidation validation = Validate(topic, batch, int.MaxValue, isFromKafka: false);
         if (validation.Reason is { } reason)
         {

@@ -13,8 +13,9 @@ namespace Walrus.Broker.Services;
 internal readonly record struct TransactionalAppend(RoutedAppend Append, KafkaError Rejection = KafkaError.None);
 
 /// <summary>
-/// Appends transactional batches. A leader accepts a transaction's first batch only with the transaction's number, which this class then
-/// gets from the coordinator (KIP-890). Batches that arrive meanwhile keep their order. Thread-safe.
+/// Appends transactional batches. A partition leader rejects a transaction's first batch until the coordinator has verified the transaction
+/// (KIP-890). This class then gets the transaction's number from the coordinator and retries with it. Batches that arrive in the meantime
+/// keep their order. Thread-safe.
 /// </summary>
 internal sealed class TransactionalAppender(ProduceService produce, Func<JoinTransaction, Task<TransactionResult>> join)
 {
@@ -22,7 +23,8 @@ internal sealed class TransactionalAppender(ProduceService produce, Func<JoinTra
     private readonly Dictionary<JoinTransaction, Verification> _verifying = [];
 
     /// <summary>
-    /// Like <see cref="ProduceService.AppendUnlessCutOffAsync"/>. For <paramref name="adds"/>, see <see cref="JoinTransaction"/>.
+    /// Appends a transactional batch through <see cref="ProduceService.AppendUnlessCutOffAsync"/>. With <paramref name="adds"/>, the
+    /// coordinator adds the partition to the transaction if necessary (see <see cref="JoinTransaction"/>).
     /// </summary>
     public async Task<TransactionalAppend> AppendAsync(string transactionalId, PartitionId partition, BatchAppend append, bool adds)
     {
@@ -31,7 +33,7 @@ internal sealed class TransactionalAppender(ProduceService produce, Func<JoinTra
             transactionalId, new ProducerIdentity(stamp.Id.Value, stamp.Epoch.Value),
             new Participant(partition.Topic, partition.Number.Value), adds);
 
-        // The connection reuses its buffer before it is known whether a second attempt is needed.
+        // Copy the batch for a possible second attempt, because the connection reuses its buffer before the first attempt completes.
         byte[] copy = ArrayPool<byte>.Shared.Rent(append.Batch.Bytes.Length);
         append.Batch.Bytes.CopyTo(copy);
         _ = ReadyBatch.TryTrust(copy.AsMemory(0, append.Batch.Bytes.Length), out ReadyBatch kept);

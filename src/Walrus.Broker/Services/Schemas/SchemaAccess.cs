@@ -6,13 +6,16 @@ using Walrus.Security;
 namespace Walrus.Broker.Services;
 
 /// <summary>
-/// Maps a client's grants on topics to subjects. A subject without its suffix <c>-key</c> or <c>-value</c> counts as a topic.
+/// Authorizes access to schema subjects using the client's grants on topics. A subject's topic is its name without the suffix <c>-key</c>
+/// or <c>-value</c>.
 /// </summary>
 internal sealed class SchemaAccess(Authorizer authorizer, ClientSession session)
 {
     public bool Shows(string subject) => authorizer.ShowsTopic(session, TopicOf(subject));
 
-    /// <summary>Whether a subject that the client may describe uses the schema, directly or through references.</summary>
+    /// <summary>
+    /// Whether the client may see a schema. It may if it can describe a subject that uses the schema, directly or through references.
+    /// </summary>
     public bool Shows(SchemaTable table, int id)
     {
         HashSet<int> seen = [id];
@@ -46,7 +49,10 @@ internal sealed class SchemaAccess(Authorizer authorizer, ClientSession session)
 
     public BrokerError? AuthorizeRead(SchemaTable table, int id) => Shows(table, id) ? null : authorizer.Deny(session, $"read schema {id}");
 
-    /// <summary>Authorizes reading a version. A deserializer must be able to follow the references of its schema.</summary>
+    /// <summary>
+    /// Authorizes reading a subject's version, and returns null if allowed. A version that a visible schema references is allowed too,
+    /// because deserializers must follow references.
+    /// </summary>
     public BrokerError? AuthorizeRead(SchemaTable table, SubjectVersion at) =>
         Shows(at.Subject) || table.ReferrersOf(at).Any(id => Shows(table, id))
             ? null : authorizer.Deny(session, $"read subject {at.Subject}");

@@ -58,7 +58,7 @@ internal sealed class SchemaAdmin(SchemaService schemas, SchemaAccess access)
                 ? plan with { Changes = plan.Changes.Add(new ReserveSchemaIds(request.NextId.Value)) } : plan);
     }
 
-    /// <summary>Clients of the native protocol classify an error by its first words.</summary>
+    /// <summary>Prefixes a registry error with "invalid request", because native clients classify an error by its first words.</summary>
     private static BrokerError? ForNative(BrokerError? error) =>
         error?.RegistryCode is null ? error : BrokerError.Invalid($"invalid request: {error.Message}");
 

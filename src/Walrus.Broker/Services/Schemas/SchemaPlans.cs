@@ -25,7 +25,9 @@ internal static class SchemaPlans
 {
     private const int NumberMax = int.MaxValue - 1;
 
-    /// <summary>Registers a schema. If a version already has it, nothing is changed or checked.</summary>
+    /// <summary>
+    /// Registers a schema. If the subject already has a version with this schema, returns that version without a compatibility check.
+    /// </summary>
     public static Result<SchemaPlan<RegisteredSchema>> Register(SchemaTable table, SchemaRegistration request)
     {
         SchemaSettings settings = table.EffectiveSettings(request.Subject);
@@ -66,7 +68,7 @@ internal static class SchemaPlans
                         $"version {request.Version} of subject '{request.Subject}' has schema ID {existingId} in this registry, not {id}")
                 : Add(table, request, schema);
 
-            // A repeated import carries over a soft deletion, but never reverts one.
+            // The version was imported before. Apply its soft deletion if the import has one, but never undo an existing deletion.
             Result<SchemaPlan<RegisteredSchema>> Merge(SubjectVersion same) => new SchemaPlan<RegisteredSchema>(
                 new(same, schema),
                 request.IsDeleted ? [new DeleteSchemaVersions(same.Subject, same.Version, same.Version, IsPermanent: false)] : []);
@@ -100,7 +102,9 @@ internal static class SchemaPlans
             _ => Delete(table, name, [at.Version], isPermanent),
         });
 
-    /// <summary>Changes the settings of a subject, or the defaults. Returns the previous ones.</summary>
+    /// <summary>
+    /// Changes a subject's settings, or the defaults if <paramref name="subject"/> is null. The plan's result is the previous settings.
+    /// </summary>
     public static Result<SchemaPlan<SchemaSettings>> Configure(
         SchemaTable table, string? subject, Func<SchemaSettings, SchemaSettings> change)
     {
@@ -110,7 +114,10 @@ internal static class SchemaPlans
             : new SchemaPlan<SchemaSettings>(before, change(before) == before ? [] : [new SetSchemaSettings(subject, change(before))]);
     }
 
-    /// <summary>Sets a mode. Import mode needs <paramref name="forces"/> unless no versions exist, because IDs could collide.</summary>
+    /// <summary>
+    /// Sets the mode of a subject or of the registry. If schemas are already registered, switching to IMPORT requires
+    /// <paramref name="forces"/>, because imported IDs could collide with theirs.
+    /// </summary>
     public static Result<SchemaPlan<SchemaSettings>> SetMode(SchemaTable table, string? subject, SchemaMode mode, bool forces) =>
         mode == SchemaMode.Import && !forces && table.EffectiveSettings(subject).Mode != mode
             && (subject is null ? table.Subjects.Values : [table.Subject(subject)])
@@ -147,7 +154,8 @@ internal static class SchemaPlans
     /// <summary>Deletes the given versions of a subject. Deleting the last version also deletes the subject's settings.</summary>
     private static Result<SchemaPlan<int[]>> Delete(SchemaTable table, string name, int[] versions, bool isPermanent)
     {
-        // A soft-deleted schema stays readable, so it still needs its references to exist.
+        // A referenced version cannot be deleted. For a permanent deletion, references from soft-deleted schemas count too, because those
+        // schemas stay readable.
         BrokerError? error = table.CheckWritable(name) ?? (
             from version in versions
             from id in table.ReferrersOf(new SubjectVersion(name, version)).Order()

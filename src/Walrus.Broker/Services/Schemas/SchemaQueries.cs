@@ -8,11 +8,11 @@ namespace Walrus.Broker.Services;
 /// <summary>Looks up versions and effective settings in the schema registry's table.</summary>
 internal static class SchemaQueries
 {
-    /// <summary>Returns the word of the REST API for a type, level or mode, such as <c>FULL_TRANSITIVE</c>.</summary>
+    /// <summary>Returns the REST API's name for a schema type, compatibility level or mode, such as <c>FULL_TRANSITIVE</c>.</summary>
     public static string WordOf<T>(T value)
         where T : struct, Enum => JsonNamingPolicy.SnakeCaseUpper.ConvertName(value.ToString());
 
-    /// <summary>Parses a type, level or mode. Null stays null.</summary>
+    /// <summary>Parses a schema type, compatibility level or mode. Returns a null value for null input.</summary>
     public static Result<T?> Parse<T>(string? word, RegistryError otherwise)
         where T : struct, Enum =>
         Enum.GetValues<T>().Cast<T?>().FirstOrDefault(value => WordOf(value!.Value).Equals(word, StringComparison.OrdinalIgnoreCase))
@@ -72,7 +72,7 @@ internal static class SchemaQueries
             ? schema
             : BrokerError.Of(RegistryError.InvalidSchema, $"invalid {WordOf(content.Type)} schema: {problem}");
 
-        // The parser rejects a chain of references that reaches the cutoff.
+        // Stop following references beyond the depth limit. The parser then rejects the schema.
         SchemaSource SourceOf(SchemaContent of, int depth) => new(of.Type, of.Text, depth > Limits.SchemaDepthMax ? [] :
         [
             .. from reference in of.References

@@ -12,7 +12,7 @@ internal sealed class SchemaService(IClusterView view, MetadataUpdater metadata,
 {
     private readonly ConditionalUpdater _updater = new(view, metadata, catchUp, MetadataError.SchemasChanged);
 
-    /// <summary>This node's table, which can lag.</summary>
+    /// <summary>This node's copy of the schema registry, which may be stale.</summary>
     public SchemaTable Local => view.State.Schemas;
 
     /// <summary>Returns a table with all changes that were acknowledged before the call.</summary>
@@ -28,7 +28,7 @@ internal sealed class SchemaService(IClusterView view, MetadataUpdater metadata,
         }
         catch (OperationCanceledException)
         {
-            // Reported below.
+            // A timeout returns the error below.
         }
 
         return BrokerError.Unavailable("this node cannot reach the metadata leader; retry, or use another node");
@@ -49,7 +49,7 @@ internal sealed class SchemaService(IClusterView view, MetadataUpdater metadata,
     /// <summary>Commits a plan. <paramref name="plan"/> runs again whenever the table has changed meanwhile.</summary>
     public async ValueTask<Result<T>> UpdateAsync<T>(Func<SchemaTable, Result<SchemaPlan<T>>> plan)
     {
-        // Most registrations repeat an existing version. Those must not queue behind changes.
+        // Plan once outside the update queue. Most registrations repeat an existing version, and should not wait behind real changes.
         Result<SchemaTable> read = await ReadAsync();
         Result<SchemaPlan<T>> planned = read.Then(plan);
         if (planned.Error is null && !planned.Value.Changes.IsEmpty)

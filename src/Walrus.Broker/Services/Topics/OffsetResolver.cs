@@ -4,10 +4,12 @@ using Walrus.Protocol;
 
 namespace Walrus.Broker.Services;
 
-/// <summary>Resolves a <see cref="LogPosition"/> to offsets. A partition ends at its last stable offset.</summary>
+/// <summary>
+/// Resolves a <see cref="LogPosition"/> to an offset in each partition. The end of a partition is its last stable offset.
+/// </summary>
 internal sealed class OffsetResolver(TopicLookup topics, CommittedEnds ends, PartitionReader reader)
 {
-    /// <summary>Finds a topic, and validates and sorts a list of its partitions. Null selects all.</summary>
+    /// <summary>Finds a topic, and validates and sorts the requested partition numbers. A null list selects all partitions.</summary>
     public async ValueTask<Result<(TopicMetadata Topic, int[] Partitions)>> SelectAsync(TopicName name, IReadOnlyList<int>? partitions)
     {
         if (partitions is [] || partitions?.Min() < 0)
@@ -28,7 +30,9 @@ internal sealed class OffsetResolver(TopicLookup topics, CommittedEnds ends, Par
             : (topic.Value, (partitions?.Distinct().Order() ?? Enumerable.Range(0, topic.Value.Partitions.Length)).ToArray());
     }
 
-    /// <summary>Returns the offsets, clamped to each partition's range. Fails unless all of them can be resolved.</summary>
+    /// <summary>
+    /// Resolves a position to one offset per partition, clamped to that partition's range. Fails if any partition cannot be resolved.
+    /// </summary>
     public async ValueTask<Result<(TopicMetadata Topic, PartitionOffsetDocument[] Offsets)>> ResolveAsync(
         TopicName name, LogPosition position, IReadOnlyList<int>? partitions)
     {
@@ -45,7 +49,7 @@ internal sealed class OffsetResolver(TopicLookup topics, CommittedEnds ends, Par
 
     private async Task<PartitionOffsetDocument?> ResolveAsync(TopicMetadata topic, int number, LogPosition position)
     {
-        // The end is read first, so that a record that arrives during a search by time is not skipped.
+        // Read the end offset before searching by timestamp, so that a record that arrives during the search is not skipped.
         if (await ends.FindStableAsync(topic.PartitionId(number), CancellationToken.None) is not { } committed)
         {
             return null;

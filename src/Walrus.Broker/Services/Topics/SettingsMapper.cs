@@ -32,14 +32,16 @@ internal static class SettingsMapper
         Partitioner = own.Kept.Find(ExtraTopicSettings.PartitionerName),
     };
 
-    /// <summary>Returns the Kafka settings that a topic sets and the settings documents have no field for, or null.</summary>
+    /// <summary>
+    /// Returns the topic's Kafka config overrides that have no dedicated field in the settings documents. Null if there are none.
+    /// </summary>
     public static SortedDictionary<string, string>? ConfigsOf(TopicConfiguration own) =>
         own.Kept.Names.Where(static name => TopicConfig.All.ContainsKey(name) && !HasClusterDefault(name))
             .ToDictionary(static name => name, name => own.Kept.Find(name)!, StringComparer.Ordinal) is { Count: > 0 } configs
             ? new(configs, StringComparer.Ordinal)
             : null;
 
-    /// <summary>Whether a Kafka setting is another name for one of the settings that the cluster has a default for.</summary>
+    /// <summary>Whether a Kafka topic config corresponds to a native Walrus setting, whose default is configured per cluster.</summary>
     public static bool HasClusterDefault(string name) =>
         name is TopicConfig.RetentionMs or TopicConfig.RetentionBytes or TopicConfig.SegmentBytes;
 

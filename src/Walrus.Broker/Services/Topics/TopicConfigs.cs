@@ -10,7 +10,7 @@ internal readonly record struct ConfigOutcome(TopicConfiguration? Configuration,
     public static ConfigOutcome Refuse(KafkaError error, string reason) => new(null, error, reason);
 }
 
-/// <summary>Translates between Kafka's topic settings and <see cref="TopicConfiguration"/>. Pure.</summary>
+/// <summary>Translates between Kafka's topic settings and <see cref="TopicConfiguration"/>, without side effects.</summary>
 /// <param name="defaults">The cluster's defaults.</param>
 /// <param name="messageBytesMax">This node's default for <c>max.message.bytes</c>.</param>
 internal sealed class TopicConfigs(TopicSettings defaults, int messageBytesMax = Limits.FrameBytesDefault)
@@ -103,7 +103,7 @@ internal sealed class TopicConfigs(TopicSettings defaults, int messageBytesMax =
 
         if (LimitOf(config) is not RetentionLimits.None and var limit)
         {
-            // A value outside the metadata's range is also stored as text, so that DescribeConfigs returns what was set.
+            // If the retention limit cannot represent the value exactly, also store the text, so that DescribeConfigs returns what was set.
             RetentionBounds? bounds = BoundsOf(value);
             own = own.WithRetention(limit, bounds, defaults.Retention);
             value = bounds is null || Text(bounds, limit) == value ? null : value;

@@ -14,7 +14,7 @@ internal sealed record TopicDefinition(TopicName Name, int Partitions)
     /// <summary>The start offset of each partition of a restored topic.</summary>
     public ImmutableArray<Offset>? Starts { get; init; }
 
-    /// <summary>The UUID of an adopted topic, or null for a new one.</summary>
+    /// <summary>The original UUID of a topic that is recovered from tiered storage. Null for a new topic.</summary>
     public TopicUuid? Uuid { get; init; }
 
     /// <inheritdoc cref="CreateTopic.FirstSegments"/>

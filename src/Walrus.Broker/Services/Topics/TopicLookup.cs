@@ -133,7 +133,8 @@ internal sealed class TopicLookup(IClusterView view, Func<CancellationToken, Val
     }
 
     /// <summary>
-    /// Caches lookups for one metadata version. Walking the metadata's two trees for every append causes CPU cache misses.
+    /// Caches topic lookups by name for one metadata version. Without it, every append would search two sorted trees (name to ID, and ID to
+    /// topic), which causes CPU cache misses.
     /// </summary>
     private sealed record FoundTopics(ImmutableSortedDictionary<TopicId, TopicMetadata> Of)
     {

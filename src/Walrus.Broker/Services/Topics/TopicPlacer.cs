@@ -13,8 +13,9 @@ internal sealed class TopicPlacer(IClusterView view, TimeProvider time)
     private readonly HashSet<ImmutableArray<SegmentAssignment>> _pending = [];
 
     /// <summary>
-    /// Reserves a placement, which the caller must release with <see cref="End"/>. <paramref name="copies"/> overrides the default
-    /// replication factor. Returns null if too few nodes are reachable for <see cref="Limits.PlacementWaitMax"/>.
+    /// Chooses replicas for new partitions, and counts them as pending until the caller calls <see cref="End"/>. <paramref name="copies"/>
+    /// overrides the default replication factor. Returns null if there are still too few reachable nodes after
+    /// <see cref="Limits.PlacementWaitMax"/>.
     /// </summary>
     public async ValueTask<ImmutableArray<SegmentAssignment>?> BeginAsync(int partitions, int? copies = null)
     {

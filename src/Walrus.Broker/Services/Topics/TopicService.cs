@@ -22,7 +22,9 @@ internal sealed class TopicService(IClusterView view, TopicLookup topics, Metada
         : view.State.Topics.Values.Where(static topic => !topic.IsInternal)
             .OrderBy(static topic => topic.Name.Value, StringComparer.Ordinal).ToArray();
 
-    /// <summary>Returns a topic's metadata and end offsets. They are null if the leader is unavailable.</summary>
+    /// <summary>
+    /// Returns a topic's metadata and each partition's end offsets. A partition's entry is null if its leader is unavailable.
+    /// </summary>
     public async ValueTask<Result<(TopicMetadata Topic, PartitionEnd?[] Ends)>> DescribeAsync(TopicName name)
     {
         TopicSearch search = await topics.FindAsync(name);

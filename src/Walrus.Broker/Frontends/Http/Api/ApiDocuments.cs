@@ -57,7 +57,7 @@ internal sealed record ApiTopic
     /// <summary>Records produced per second. Null until two samples exist.</summary>
     public required double? Rate { get; init; }
 
-    /// <summary>The number of consumer groups that the client may describe.</summary>
+    /// <summary>The number of the topic's consumer groups, counting only those that the client may describe.</summary>
     public required int Groups { get; init; }
 
     public required IReadOnlyList<ApiPartition> Partitions { get; init; }
@@ -130,7 +130,7 @@ internal sealed record NewTopicDocument(string Name, int Partitions = 1);
 /// <summary>A seek request. <c>Place</c> is <c>start</c>, <c>end</c> or an offset. A null partition means all partitions.</summary>
 internal sealed record SeekDocument(string Place, int? Partition = null);
 
-/// <summary>Creates a user, or changes its password if <c>IsNew</c> is false.</summary>
+/// <summary>A request to create a user or, if <c>IsNew</c> is false, to change the user's password.</summary>
 internal sealed record PasswordDocument(string Name, string Password, bool IsNew = true, bool? IsAdministrator = null);
 
 /// <summary>A request to start or stop draining a node.</summary>

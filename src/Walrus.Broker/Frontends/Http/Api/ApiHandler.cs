@@ -10,7 +10,8 @@ using Walrus.Security;
 namespace Walrus.Broker.Frontends.Http.Api;
 
 /// <summary>
-/// Routes the requests under <c>/api/v1/</c>. Overviews use this node's metadata, so they remain available during an outage.
+/// Routes the requests under <c>/api/v1/</c>. The overview routes read this node's local metadata, so they keep working while the cluster
+/// has no majority.
 /// </summary>
 internal sealed class ApiHandler(
     ClusterNode runtime, SecurityContext security, BrokerServices services, ClusterMonitor monitor, NodeOptions options, TimeProvider time)
@@ -62,7 +63,7 @@ internal sealed class ApiHandler(
                 EntryDecoder decoder = new(services.Schemas.Local, new SchemaAccess(security.Authorizer, call.Session));
                 return ApiResponse.Of(await _entries.ReadAsync(call, source, decoder), ApiJson.Plain.ApiEntries);
             case ["groups"]:
-                Check(call, RequestKind.Topics); // Needs only a login: the list is filtered.
+                Check(call, RequestKind.Topics); // Requires only a login. The list omits groups that the client may not see.
                 return ApiResponse.Of(ListGroups(call, await monitor.GetSampleAsync()), ApiJson.Plain.ApiGroups);
             case ["groups", var group]:
                 TopicName only = call.Parameter("topic") is { } named ? Named(named) : default;

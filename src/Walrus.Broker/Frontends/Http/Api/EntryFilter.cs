@@ -48,7 +48,9 @@ internal sealed class EntryFilter(string? text, EntryFields fields = EntryFields
 
     private bool Contains(ReadOnlyMemory<byte>? bytes) => bytes.GetValueOrDefault().Span.IndexOf(_sought) >= 0;
 
-    /// <summary>Kafka's serializers write integers as 4 or 8 big-endian bytes.</summary>
+    /// <summary>
+    /// Whether the key equals the search text as a 4-byte or 8-byte big-endian integer, which is how Kafka's serializers write integers.
+    /// </summary>
     private bool IsInteger(ReadOnlySpan<byte> key) =>
         (key.Length == sizeof(int) && BinaryPrimitives.ReadInt32BigEndian(key) == _integer)
         || (key.Length == sizeof(long) && BinaryPrimitives.ReadInt64BigEndian(key) == _integer);

@@ -9,7 +9,9 @@ namespace Walrus.Broker.Frontends.Http.Api;
 /// </summary>
 internal sealed class LiveStream(ApiHandler api, Func<bool> hasLoginEnded, TimeProvider time)
 {
-    /// <summary>The number of idle polls before a keep-alive comment, which stops proxies from closing the stream.</summary>
+    /// <summary>
+    /// The number of polls without a change after which an SSE comment line is sent, so that proxies do not close the idle stream.
+    /// </summary>
     private const int SilentTurnsMax = 15;
 
     /// <summary>Writes until the client leaves, its login ends or the node stops.</summary>

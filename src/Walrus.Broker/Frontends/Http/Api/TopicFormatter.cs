@@ -34,7 +34,9 @@ internal sealed class TopicFormatter(ClusterMetadata state, ClusterSample sample
         return new ApiTopics(page, all.Length, rest.Length > page.Length && page.Length > 0 ? page[^1].Name : null);
     }
 
-    /// <summary>One topic with its settings. <paramref name="messageBytesMax"/> is this node's default for that setting.</summary>
+    /// <summary>
+    /// Describes one topic with its settings. <paramref name="messageBytesMax"/> is this node's default for <c>max.message.bytes</c>.
+    /// </summary>
     public ApiTopic One(TopicMetadata topic, int messageBytesMax) => Of(topic, int.MaxValue) with
     {
         Settings = SettingsMapper.Of(state.SettingsOf(topic)),
@@ -77,7 +79,8 @@ internal sealed class TopicFormatter(ClusterMetadata state, ClusterSample sample
     };
 
     /// <summary>
-    /// Returns the partition's record count. The count is an estimate if retention has deleted part of the compacted segment.
+    /// Returns the partition's record count. A compacted segment has gaps in its offsets, so the count is only an estimate if retention has
+    /// deleted part of that segment.
     /// </summary>
     private long RecordsOf(PartitionId id, PartitionMetadata partition) => partition.CompactedEnd is { } end && end > partition.Start
         ? Math.Min(partition.First.SealedEntries, end - partition.Start) + Math.Max(0, sample.EndOf(id) - end)

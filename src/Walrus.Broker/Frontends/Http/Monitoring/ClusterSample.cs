@@ -6,7 +6,8 @@ using Walrus.Cluster;
 namespace Walrus.Broker.Frontends.Http.Monitoring;
 
 /// <summary>
-/// A consumer group's committed offset, the high watermark, and the unacknowledged and in-flight record counts for one partition.
+/// A consumer group's progress in one partition. <c>Position</c> is the committed offset and <c>End</c> is the high watermark. <c>Lag</c>
+/// counts the unacknowledged records.
 /// </summary>
 internal readonly record struct PartitionLag(int Partition, long Position, long End, long Lag, int InFlight);
 
@@ -105,7 +106,7 @@ internal sealed class ClusterSample
             {
                 PartitionId partition = new(new TopicId(ends[index]), new PartitionNumber((int)ends[index + 1]));
                 Offset end = new(Math.Max(0, ends[index + 2]));
-                // A deposed leader may still report an older offset.
+                // If two nodes report the partition, use the higher offset. The lower one comes from a former leader.
                 told[partition] = told.TryGetValue(partition, out Offset other) ? Offset.Max(end, other) : end;
             }
         }
@@ -123,7 +124,10 @@ internal sealed class ClusterSample
         return new ClusterSample(at, state, nodes, known, before);
     }
 
-    /// <summary>Removes trailing markers and aborted records from the lags. Call before the sample is shared.</summary>
+    /// <summary>
+    /// Subtracts the transaction markers and aborted records at the group's position from each lag, because consumers never receive them.
+    /// Modifies the sample, so call it before the sample is shared.
+    /// </summary>
     public async Task DiscountHiddenAsync(CommittedReader reader)
     {
         GroupSample[] groups = await Task.WhenAll(Groups.Select(async group => new GroupSample(

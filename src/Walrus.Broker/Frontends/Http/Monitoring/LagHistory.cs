@@ -37,7 +37,8 @@ internal sealed class LagHistory
         ];
 
     /// <summary>
-    /// Estimates a group's time lag: how long ago the topic ended at the group's current position. Null if that predates the history.
+    /// Estimates a group's lag as a duration: the time since the topic's end offsets were where the group is now. Returns null if that was
+    /// before the oldest sample.
     /// </summary>
     public TimeSpan? BehindOf(GroupSample group, ClusterSample now)
     {

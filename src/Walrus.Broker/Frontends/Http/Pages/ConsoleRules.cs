@@ -46,7 +46,8 @@ internal static class ConsoleRules
                     + $"Create users and run `walrus-cli access required`, or start the node with `{flag} on`");
         }
 
-        // Blocks DNS rebinding. IP addresses cannot be rebound, and a browser does not send the login cookie to a foreign host name.
+        // Blocks DNS rebinding by accepting only this node's host names, and IP addresses, which cannot be rebound. The check is not needed
+        // when logins are required, because a browser does not send the login cookie to another host name.
         if (request.IsFree && !IsOwn(request.Host, names))
         {
             return (421,
@@ -61,7 +62,9 @@ internal static class ConsoleRules
         return request.IsChange && !IsJson(request) ? (415, "Requests that change state need Content-Type: application/json") : null;
     }
 
-    /// <summary>A form on another site cannot send any of these types.</summary>
+    /// <summary>
+    /// Whether the content type is allowed for a request that changes state. An HTML form on another site cannot send any of these types.
+    /// </summary>
     private static bool IsJson(in ConsoleRequest request) => request.ContentType?.Split(';')[0].Trim().ToLowerInvariant() switch
     {
         "application/json" => true,

@@ -8,7 +8,7 @@ using Walrus.Cluster;
 
 namespace Walrus.Broker.Frontends.Http.Registry;
 
-/// <summary>The fields of all request bodies of the REST API.</summary>
+/// <summary>The body of any schema registry request. Each route uses only some of the fields.</summary>
 internal sealed class RegistryBody
 {
     public string? Schema { get; set; }
@@ -33,7 +33,7 @@ internal sealed class RegistryBody
     public Dictionary<string, JsonElement>? Others { get; set; }
 }
 
-/// <summary>A reference in a request. Version -1 is the latest.</summary>
+/// <summary>A reference to another schema, as sent in a request. Version -1 means the latest version.</summary>
 internal sealed record RegistryReference(string? Name, string? Subject, int Version);
 
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web)]
@@ -62,7 +62,7 @@ internal static class RegistryCall
         items.Skip(call.Number("offset", 0, 0, int.MaxValue))
             .Take(call.Number("limit", -1, -1, int.MaxValue) is >= 0 and var limit ? limit : int.MaxValue);
 
-    /// <summary>Parses a version number. Null is the latest.</summary>
+    /// <summary>Parses a version number. The value is null for the latest version.</summary>
     public static Result<int?> VersionOf(string word) =>
         word == "-1" || word.Equals("latest", StringComparison.OrdinalIgnoreCase) ? (int?)null
         : int.TryParse(word, NumberStyles.None, CultureInfo.InvariantCulture, out int number) && number > 0 ? number
@@ -79,7 +79,7 @@ internal static class RegistryCall
         bool IsSet(string name) => body.Others is { } others && others.TryGetValue(name, out JsonElement value) && !IsEmpty(value);
     }
 
-    /// <summary>Returns the body's schema, whose references the client must be allowed to read.</summary>
+    /// <summary>Returns the schema in a request body. Fails if the client may not read one of the schemas that it references.</summary>
     public static Result<SchemaContent> ContentIn(this RegistryBody body, SchemaTable table, SchemaAccess access)
     {
         Result<SchemaType?> type =

@@ -35,7 +35,10 @@ internal static class RegistryDocuments
 
     public static JsonNode Of(SubjectVersion at) => new JsonObject { ["subject"] = at.Subject, ["version"] = at.Version };
 
-    /// <summary>Describes a schema, and its version if given. <paramref name="text"/> replaces the stored text.</summary>
+    /// <summary>
+    /// Encodes a schema, with its subject and version if <paramref name="at"/> is set. If <paramref name="text"/> is set, it is returned
+    /// instead of the stored schema text.
+    /// </summary>
     public static JsonNode Of(StoredSchema schema, SubjectVersion? at, string? text = null)
     {
         JsonNode document = at is { } version ? Of(version) : new JsonObject();
@@ -56,7 +59,10 @@ internal static class RegistryDocuments
         return document;
     }
 
-    /// <summary>Describes a configuration. The API names the level differently in GET and PUT.</summary>
+    /// <summary>
+    /// Encodes compatibility settings. <paramref name="levelField"/> is the JSON name of the compatibility level, which differs between the
+    /// responses to GET and PUT.
+    /// </summary>
     public static JsonNode Of(SchemaSettings settings, string levelField)
     {
         JsonObject document = [];

@@ -22,7 +22,9 @@ internal sealed partial class RegistryHandler
             ? table.Parse(schema.Content).Map(parsed => Of(schema, at, parsed.Serialize()))
             : Of(schema, at);
 
-    /// <summary>Authorizes before it reports a missing version, so that the response does not reveal hidden subjects.</summary>
+    /// <summary>
+    /// Finds a version of a subject. Authorization comes first, so that the error does not reveal whether a forbidden subject exists.
+    /// </summary>
     private Result<SubjectVersion> FindVersion(SchemaTable table, string subject, string word) =>
         RegistryCall.VersionOf(word).Then(version => _access.AuthorizeRead(table, new SubjectVersion(subject, version ?? 0))
             ?? table.FindVersion(subject, version, IncludesDeleted));

@@ -32,7 +32,7 @@ internal sealed partial class RegistryHandler
         _ => UnknownRoute(),
     };
 
-    /// <summary>Removes settings, and returns those that were in effect.</summary>
+    /// <summary>Plans the removal of settings. The plan's result is the settings that were in effect before the removal.</summary>
     private static Result<SchemaPlan<SchemaSettings>> Unset(
         SchemaTable table, string? subject, Func<SchemaSettings, SchemaSettings> change) =>
         SchemaPlans.Configure(table, subject, change).Then<SchemaPlan<SchemaSettings>>(plan => subject is not null && plan.Changes.IsEmpty
@@ -61,7 +61,8 @@ internal sealed partial class RegistryHandler
         return read.Error ?? _access.Authorize(Operation.Describe, subject, "configure")
             ?? (await UpdateAsync(table => Plan(table, read.Value))).Map(_ => Of(read.Value, "compatibility"));
 
-        // After its first registration, KafkaJS sets the level that is already in effect. A producer's grant suffices for that.
+        // After its first registration, KafkaJS sets the compatibility level to the value that is already in effect. Such a request needs
+        // only the Write permission, which a producer has.
         Result<SchemaPlan<SchemaSettings>> Plan(SchemaTable table, SchemaSettings given) =>
             (given == new SchemaSettings(table.EffectiveSettings(subject).Level, null, null) && _access.May(Operation.Write, subject)
                 ? null : MayConfigure(subject))

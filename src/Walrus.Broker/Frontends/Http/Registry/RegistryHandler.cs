@@ -156,7 +156,7 @@ internal sealed partial class RegistryHandler(SchemaService schemas, SecurityCon
             return version.Error ?? BrokerError.Of(RegistryError.VersionNotFound, $"Version {word} not found.");
         }
 
-        // A subject without versions has no latest one, and accepts any schema.
+        // If the subject has no versions, "latest" is not an error, and any valid schema is compatible.
         SubjectVersion? only = word is null || at.Error is not null ? null : at.Value;
         return ReadCandidate(table, subject)
             .Map(candidate => candidate.Defect is { } defect ? [defect] : candidate.FindProblems(only))

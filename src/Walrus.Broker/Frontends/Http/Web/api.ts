@@ -97,7 +97,7 @@ export interface Bytes {
     text: string | null;
     base64: string | null;
     bytes: number;
-    /** Present if the bytes name a schema. */
+    /** The decoded form. Present only if the bytes carry a schema ID or GUID. */
     decoded?: { schema_id: number | null; type: string | null; json: string | null; problem: string | null };
 }
 export interface Entry {
@@ -185,7 +185,7 @@ export interface Subjects {
     subjects: Subject[];
 }
 export interface FoundSchema {
-    /** The text is base64. */
+    /** The schema's `text` is base64-encoded. */
     schema: { type: string; text: string; references: { name: string; subject: string; version: number; id: number }[] } | null;
 }
 export interface User {

@@ -208,7 +208,7 @@ function follow(): void {
                   (index, document) => {
                       documents[index] = document;
                       if ("error" in (document as object)) {
-                          // Events carry no HTTP status, so check whether the login has ended. The stream itself reports a lost connection.
+                          // An error event has no HTTP status, so check for an expired login. The stream reports lost connections itself.
                           ask<Session>("session").then(
                               now => (now.needs_login ? begin() : undefined),
                               () => undefined,

@@ -7,7 +7,7 @@ const concurrentRequests = 4;
 
 export type Row = Entry & { partition: number };
 
-/** What the message list shows. `from` is `newest`, `start`, an offset, or `t` and a Unix time in milliseconds. */
+/** The filters of the message list. `from` is `newest`, `start`, an offset, or `t` followed by a Unix time in milliseconds. */
 export interface Query {
     topic: string;
     /** Null selects all partitions. */
@@ -19,7 +19,7 @@ export interface Query {
     until: number | null;
 }
 
-/** The progress in one partition. `next` is null before its first response. */
+/** The read position in one partition. `next` is null until the first response for that partition. */
 interface Cursor {
     partition: number;
     start: number;
@@ -99,7 +99,7 @@ export class Browser {
         });
     }
 
-    /** Reads new records. One partition is long-polled. Of several, only those are read whose end in `topic` has moved. */
+    /** Reads new records. A single partition is long-polled. With several, reads only those that `topic` shows to have new records. */
     async poll(topic: Topic | null, signal: AbortSignal): Promise<void> {
         this.#track(topic?.partition_count ?? 0);
         const isSingle = this.#cursors.length === 1;
@@ -123,7 +123,7 @@ export class Browser {
         return rows;
     }
 
-    /** Each partition's share of a page. */
+    /** The number of records to read from each partition for one page. */
     get #share(): number {
         return Math.max(10, Math.ceil((this.query.from === "newest" ? pageSize / 2 : pageSize) / this.#cursors.length));
     }
@@ -176,7 +176,7 @@ export class Browser {
             this.#lowest.clear();
         }
 
-        // Newer records that no longer fit are read again by the next page.
+        // The newest records were dropped to fit the list. Rewind their partitions, so that the next page reads them again.
         for (const row of areNewer ? [] : rows.slice(keptMax)) {
             const cursor = this.#cursors.find(one => one.partition === row.partition)!;
             cursor.next = Math.min(cursor.next!, row.offset);

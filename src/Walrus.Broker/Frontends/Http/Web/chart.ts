@@ -13,7 +13,7 @@ const top = 10;
 
 /** A time series chart with a grid. The lines use the CSS classes line-0, line-1 and so on. */
 export function chart(label: string, times: number[], lines: Line[]): Piece {
-    const width = innerWidth < 700 ? 370 : 1120; // Keeps the labels at the page's font size.
+    const width = innerWidth < 700 ? 370 : 1120; // Close to the displayed width, so that labels are not scaled much.
     const first = times[0] ?? 0;
     const last = times.at(-1) ?? 1;
     const most = Math.max(1, ...lines.flatMap(line => line.values.map(value => value ?? 0)));

@@ -60,7 +60,7 @@ function previewForm(frame: Frame, group: Group, request: object, preview: Offse
     );
 }
 
-/** A confirmation dialog for a request that deletes something of a group. */
+/** A confirmation dialog for deleting a consumer group or its offsets in one topic. */
 export const deleteForm = (frame: Frame, title: string, send: () => Promise<unknown>): Piece =>
     form(
         title,

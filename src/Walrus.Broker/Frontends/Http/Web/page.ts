@@ -92,7 +92,7 @@ export const incomplete = (items: string): Piece =>
 export const field = (name: string, input: Piece, hint?: string): Piece =>
     h("label", { class: "field" }, h("span", null, name), input, hint ? h("small", null, hint) : null);
 
-/** A drop-down list of labelled values, followed by values that are their own labels. */
+/** A drop-down list of the `labelled` options, followed by the `plain` options, whose value is also their label. */
 export const select = (props: Record<string, unknown>, labelled: Record<string, string>, plain: string[] = []): Piece =>
     h(
         "select",

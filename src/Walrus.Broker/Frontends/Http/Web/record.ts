@@ -4,7 +4,7 @@ import { h, type Piece } from "./dom.js";
 import { count, hex, json, number } from "./format.js";
 import { schemaLink } from "./schemas.js";
 
-/** The longest field that the detail view shows. */
+/** The detail view truncates keys, values and headers to this many bytes. */
 export const shownBytes = 1_000_000;
 const colouredChars = 200_000;
 

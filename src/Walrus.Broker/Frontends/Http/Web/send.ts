@@ -7,15 +7,15 @@ import { partitionerOf } from "./settings.js";
 type Sent = (topic: string) => void;
 type Header = Entry["headers"][number];
 
-/** A stored record that the form starts from. Its fields must not be truncated. */
+/** An existing record that prefills the form. Its fields must not be truncated. */
 export interface Original {
     entry: Entry;
     partition: number;
 }
 
 /**
- * The dialog that produces a record. Form controls cannot hold binary data, null or every kind of line break, so the fields of an original
- * that the user leaves unchanged are sent from the original's bytes.
+ * The dialog that produces a record. Form controls cannot hold binary data, null or every kind of line break, so when a record is resent,
+ * each field that the user leaves unchanged is sent with its original bytes.
  */
 export function sendForm(frame: Frame, topic: string, known: Topic | null, original: Original | null, onSent: Sent): Piece {
     const entry = original?.entry;
@@ -77,14 +77,14 @@ export function sendForm(frame: Frame, topic: string, known: Topic | null, origi
 
 export const preview = (value: Bytes): string => value.decoded?.json ?? value.text ?? `${count(value.bytes, "byte")} of binary data`;
 
-/** The request fields for stored bytes. Null has none. */
+/** Encodes bytes as the request field `name` (text) or `name_base64`. Returns no field for null. */
 const exact = (name: string, value: Bytes | null): Record<string, string | null> =>
     value === null ? {} : value.text !== null ? { [name]: value.text } : { [`${name}_base64`]: value.base64 };
 
 const lineOf = (header: Header): string =>
     `${header.name}: ${header.value === null ? "null" : preview(header.value)}`.replace(/[\r\n]/gu, "↵");
 
-/** A line that still shows one of the original headers stands for that header. */
+/** Parses one header per line. An unedited line keeps the exact bytes of its original header. */
 function parseHeaders(text: string, originals: Header[]): object[] {
     const unused = [...originals];
     return text

@@ -53,13 +53,13 @@ function parse(name: string, text: string): string | number {
     return name in labels && /^\d+$/u.test(plain) ? Number(plain) : plain;
 }
 
-/** The settings that Walrus defines, and then those with Kafka's names. */
+/** Returns two lists: the topic's native Walrus settings and its Kafka configs. */
 function settingsOf(topic: Topic): [Setting[], Setting[]] {
     return [
         Object.entries(labels).map(([name, label]) => ({
             name,
             label,
-            value: String(topic.settings?.[name] ?? "crc32c"), // Only the partitioner is omitted when it has its default.
+            value: String(topic.settings?.[name] ?? "crc32c"), // Only the partitioner can be missing, if it is the default.
             isOwn: topic.own_settings?.[name] != null,
             choices: choices[name],
         })),

@@ -15,6 +15,6 @@ export const table = <T>(rows: readonly T[], keyOf: (row: T) => string | number,
         ),
     );
 
-/** A card that scrolls sideways. It takes the focus, so that the keyboard can scroll it. */
+/** A card that scrolls sideways. It is focusable, so that it can be scrolled with the keyboard. */
 export const scrolling = (label: string, content: Piece): Piece =>
     h("div", { class: "card table", tabindex: "0", role: "group", "aria-label": label }, content);

@@ -8,7 +8,9 @@ using Walrus.Security;
 
 namespace Walrus.Broker.Frontends.Kafka.Access;
 
-/// <summary>The ACL, SCRAM credential and quota APIs. They use the same table as the other front ends.</summary>
+/// <summary>
+/// Handles the ACL, SCRAM credential and quota APIs. They use the same users and grants as the native protocol and the HTTP API.
+/// </summary>
 internal sealed class AclHandler(KafkaContext context, AccessService updater, AuditLog audit)
 {
     private const string UserKind = "User:";

@@ -3,7 +3,7 @@ using Walrus.Security;
 
 namespace Walrus.Broker.Frontends.Kafka.Access;
 
-/// <summary>Maps Kafka's client quotas to the byte rates of users, which are the only quotas.</summary>
+/// <summary>Maps Kafka's client quotas to Walrus quotas. Walrus supports only per-user produce and fetch byte rates.</summary>
 internal static class ClientQuotas
 {
     private const string UserType = "user";

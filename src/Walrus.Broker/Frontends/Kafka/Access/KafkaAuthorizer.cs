@@ -49,7 +49,7 @@ internal sealed class KafkaAuthorizer(KafkaDispatcher requests, KafkaContext con
 
         if (session.NeedsLogin(table))
         {
-            // Kafka has no error code for this, and also closes the connection.
+            // Kafka has no error code for a request without a login. Close the connection, as Kafka does.
             security.Audit.NotLoggedIn(session, call.Header.Range.Key.ToString());
             return new ValueTask<KafkaReply>(new KafkaReply(null) { EndsConnection = true });
         }
@@ -93,7 +93,8 @@ internal sealed class KafkaAuthorizer(KafkaDispatcher requests, KafkaContext con
         KafkaReply reply = await _filtered.HandleAsync(call, allowed, may);
         return reply.Answer is { } response
             ? reply with { Answer = KafkaRequestFilter.Show(add?.Invoke(response) ?? response, call.Fields, may) }
-            : reply with { EndsConnection = reply.EndsConnection || add is not null }; // The only way to report an error for acks=0.
+            // With acks=0 there is no response, so closing the connection is the only way to report a denied topic.
+            : reply with { EndsConnection = reply.EndsConnection || add is not null };
     }
 
     /// <summary>The response to a request that is rejected as a whole; null when its items are authorized one by one.</summary>
@@ -117,7 +118,7 @@ internal sealed class KafkaAuthorizer(KafkaDispatcher requests, KafkaContext con
         OffsetDeleteRequest delete when !may.Group(Operation.Delete, delete.Group) =>
             new OffsetDeleteResponse(KafkaError.GroupAuthorizationFailed, []),
 
-        // Before version 2, only the partitions can carry the group's error.
+        // Before OffsetFetch version 2, the response has no group-level error code, so each partition carries the error.
         OffsetFetchRequest { Groups: [var query] } when version < 2 && !may.Group(Operation.Describe, query.Group) =>
             new OffsetFetchResponse(
                 [new(query.Group, KafkaError.GroupAuthorizationFailed, KafkaRequestFilter.NoOffsets(query.Topics ?? [], KafkaError.None))]),

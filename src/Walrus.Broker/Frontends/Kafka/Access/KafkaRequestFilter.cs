@@ -18,7 +18,10 @@ internal static class KafkaRequestFilter
     /// <summary>Removes the forbidden items from a request.</summary>
     /// <param name="request">The decoded request.</param>
     /// <param name="may">The client's rights.</param>
-    /// <param name="ids">The request's topic IDs. An unresolved one is removed too: a handler might resolve it a moment later.</param>
+    /// <param name="ids">
+    /// The names of the topics that the request identifies by ID. A topic with an unresolved ID is removed too, because the handler might
+    /// resolve the ID a moment later and serve the topic without authorization.
+    /// </param>
     public static FilteredRequest Split(object request, KafkaRights may, TopicIds ids) =>
         SplitRecords(request, may, ids) ?? SplitTopics(request, may, ids) ?? SplitGroups(request, may)
         ?? SplitTransactions(request, may) ?? new(request, null);
@@ -48,7 +51,7 @@ internal static class KafkaRequestFilter
         _ => response,
     };
 
-    /// <summary>A result for each partition of <paramref name="topics"/>.</summary>
+    /// <summary>Builds an error result for each partition of <paramref name="topics"/>.</summary>
     public static TopicItems<TOut>[] Errors<TIn, TOut>(IEnumerable<TopicItems<TIn>> topics, Func<TIn, TOut> errorOf) =>
         [.. topics.Select(topic => new TopicItems<TOut>(topic.Topic, [.. topic.Partitions.Select(errorOf)]))];
 
@@ -60,7 +63,7 @@ internal static class KafkaRequestFilter
                 Topics = [.. response.Topics, .. Errors(denied, static item => new ProducedPartition(item.Partition, TopicDenied))],
             }),
         FetchRequest fetch when Divide(fetch.Topics, topic => ids.Allows(may, Operation.Read, topic.Topic)) is var (rest, denied) =>
-            // A session cannot report denied topics again in later responses, so such a client must send full requests.
+            // Incremental Fetch responses could not keep reporting the denied topics, so this client gets no fetch session.
             Filtered<FetchResponse>(fetch.WithoutSession() with { Topics = rest }, response => response with
             {
                 Topics = [.. response.Topics, .. denied.Select(topic => new FetchedTopic(
@@ -163,8 +166,8 @@ internal static class KafkaRequestFilter
             : null;
 
     /// <summary>
-    /// Removes unauthorized topics from an OffsetFetch response. If the request names such a topic, the response gets errors for it, built
-    /// from the request alone.
+    /// Removes unauthorized topics from an OffsetFetch response. Those that the request names explicitly get TOPIC_AUTHORIZATION_FAILED.
+    /// These errors are built from the request, so they reveal nothing about the stored offsets.
     /// </summary>
     private static OffsetFetchResponse ShowOffsets(OffsetFetchResponse response, OffsetFetchRequest request, KafkaRights may)
     {

@@ -3,7 +3,7 @@ using Walrus.Security;
 
 namespace Walrus.Broker.Frontends.Kafka.Access;
 
-/// <summary>All changes of an AlterUserScramCredentials request to one user. They succeed or fail together.</summary>
+/// <summary>The credential changes for one user in an AlterUserScramCredentials request. They succeed or fail together.</summary>
 internal sealed record ScramAlteration(string Name, ScramMechanism[] Deletions, ScramCredential[] Upsertions)
 {
     /// <summary>Groups a request by user. The result does not reference the connection's buffer.</summary>

@@ -3,12 +3,15 @@ using Walrus.Security;
 
 namespace Walrus.Broker.Frontends.Kafka.Access;
 
-/// <summary>The names of the topics that a request identifies by ID. Grants refer to names.</summary>
+/// <summary>Maps the topic IDs in a request to topic names, because ACLs refer to topics by name.</summary>
 /// <param name="Names">Null when the request has no IDs.</param>
 /// <param name="Unresolved">The error for an ID that is not in <paramref name="Names"/>.</param>
 internal readonly record struct TopicIds(IReadOnlyDictionary<Guid, string>? Names, KafkaError Unresolved)
 {
-    /// <summary>Resolves a request's IDs. Waits only when one is unknown on this node, and at most once.</summary>
+    /// <summary>
+    /// Resolves a request's topic IDs to names. If an ID is unknown on this node, first catches up with the metadata leader, at most once
+    /// per request.
+    /// </summary>
     public static async ValueTask<TopicIds> ResolveAsync(object request, KafkaContext context)
     {
         (IEnumerable<TopicReference> topics, KafkaError whenUncertain) = request switch

@@ -103,7 +103,7 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
         }
     }
 
-    /// <summary>Returns the next request, or null at the end. A disconnect cancels the client's pending requests.</summary>
+    /// <summary>Returns the next request, or null when there are no more. A disconnect cancels the client's pending requests.</summary>
     private async ValueTask<ReadOnlyMemory<byte>?> ReadAsync()
     {
         try
@@ -146,7 +146,8 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
             return false;
         }
 
-        // Produce keeps its memory lease until acknowledged. Other requests release theirs now: a JoinGroup may wait for other requests.
+        // A Produce request keeps its reserved memory until it is acknowledged. Other requests release theirs now, because a JoinGroup may
+        // wait for other members' requests, which need memory too.
         bool isProduce = header.Range.Key == ApiKey.Produce;
         MemoryLease? lease = _requests.TakeLease();
         if (!isProduce)
@@ -179,13 +180,14 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
         };
         Task<KafkaReply> reply = HandleAsync(call, lease);
         Pending pending = new(header, reply, startedAt, isBare);
-        // Waiting for the send limits a connection to one buffered Fetch response.
+        // A Fetch counts as finished only once its response is sent, so a connection buffers at most one Fetch response.
         Task ended = header.Range.Key == ApiKey.Fetch ? pending.Sent.Task : reply;
         _begun = _begun.IsCompleted ? ended : Task.WhenAll(_begun, ended);
         await _pending.Writer.WriteAsync(pending);
         if (header.Range.Key is ApiKey.SaslHandshake or ApiKey.SaslAuthenticate)
         {
-            // A login step decides the size limit of the next request. Requests pipelined behind a failed step are not executed.
+            // Wait for the SASL response before reading on: the login state determines the size limit of the next request, and requests
+            // that were pipelined behind a failed login must not run.
             await pending.Sent.Task;
             return !_hurry.IsCancellationRequested;
         }
@@ -279,7 +281,7 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
                     || !_pending.Reader.TryPeek(out Pending? next)
                     || !next.Reply.IsCompleted)
                 {
-                    await SendAsync(); // Otherwise the response is coalesced with the next one.
+                    await SendAsync(); // If no condition above holds, the response is sent together with the next one.
                 }
             }
 

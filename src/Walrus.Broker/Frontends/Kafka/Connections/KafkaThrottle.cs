@@ -43,7 +43,8 @@ internal sealed class KafkaThrottle(KafkaAuthorizer requests, QuotaTracker quota
         await quotas.WaitAsync(call.Session, QuotaKind.Fetch, either.Token);
         if (quotas.Record(call.Session, QuotaKind.Fetch, 0) is { TotalMilliseconds: >= 1 } throttle)
         {
-            call.FetchSession?.Close(); // The client may assume that this request's changes to its session were applied.
+            // This request's changes to the fetch session are not applied, although the client may assume so. Close the session.
+            call.FetchSession?.Close();
             return new KafkaReply(new FetchResponse(KafkaError.None, [], fetch.IsReadCommitted) { HeldBack = throttle });
         }
 

@@ -4,7 +4,7 @@ namespace Walrus.Broker.Frontends.Kafka.Fetching;
 
 /// <summary>Handles Fetch, with long polling and fetch sessions (KIP-227). Batches come from a local or a remote replica.</summary>
 /// <param name="context">The node's services.</param>
-/// <param name="keptPartitionsMax">How many partitions all connections together may keep between their requests.</param>
+/// <param name="keptPartitionsMax">The maximum total number of partitions in this node's fetch sessions.</param>
 internal sealed class FetchHandler(KafkaContext context, int keptPartitionsMax = 500_000) : IKafkaHandler
 {
     private readonly SessionQuota _quota = new(keptPartitionsMax);
@@ -47,7 +47,7 @@ internal sealed class FetchHandler(KafkaContext context, int keptPartitionsMax =
         }
     }
 
-    /// <summary>A positive ID if the request opens a session, or else 0.</summary>
+    /// <summary>Returns a new fetch session ID if the request opens a session, and otherwise 0.</summary>
     private int NextId(FetchRequest request) =>
         request.SessionEpoch == 0 ? (int)(Interlocked.Increment(ref _sessions) % int.MaxValue) + 1 : 0;
 }

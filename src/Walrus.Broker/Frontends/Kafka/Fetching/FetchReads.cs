@@ -16,13 +16,15 @@ internal sealed class FetchReads(KafkaContext context, FetchSession session, Kaf
     /// <summary>The first Fetch version that supports zstd.</summary>
     private const short ZstdFrom = 10;
 
-    /// <summary>A read this close to the high watermark comes from memory, so it runs on the request's thread.</summary>
+    /// <summary>
+    /// A read that starts within this many records of the high watermark is served from memory, so it runs on the request's thread.
+    /// </summary>
     private const int TailRecordsMax = 64;
 
     /// <summary>Limits the pool threads that one request can block on the disk.</summary>
     private const int BacklogReadsMax = 4;
 
-    /// <summary>A read that takes longer delays neither the response nor other reads.</summary>
+    /// <summary>A read that takes longer than this counts as slow. The response and the other reads then stop waiting for it.</summary>
     private static readonly TimeSpan SlowAfter = TimeSpan.FromMilliseconds(50);
 
     private readonly FetchRequest _request = (FetchRequest)call.Fields;
@@ -35,16 +37,18 @@ internal sealed class FetchReads(KafkaContext context, FetchSession session, Kaf
     private bool _isCounting;
     private bool _isFull;
 
-    /// <summary>The bytes of records in all partitions.</summary>
+    /// <summary>The total size of the records that this request has found so far, across all partitions.</summary>
     public long FoundBytes { get; private set; }
 
-    /// <summary>True if the request has its minimum bytes, or waiting cannot make its response larger.</summary>
+    /// <summary>True if the request has found <c>fetch.min.bytes</c>, or the response is already full.</summary>
     public bool IsEnough => FoundBytes >= _request.BytesMin || _isFull;
 
-    /// <summary>True if a read is in flight that is not the retry of a failed one.</summary>
+    /// <summary>True if at least one read in flight is a first attempt, as opposed to a retry after a failure.</summary>
     public bool HasFirstAttempt { get; private set; }
 
-    /// <summary>The time until all reads in flight count as slow. A slow read no longer delays the response.</summary>
+    /// <summary>
+    /// How much longer the response waits for the reads in flight: until the newest one has run for <see cref="SlowAfter"/>.
+    /// </summary>
     public TimeSpan Grace { get; private set; }
 
     private long ResponseBytesMax => Math.Min(_request.BytesMax, KafkaLimits.FetchBytesMax);
@@ -63,7 +67,8 @@ internal sealed class FetchReads(KafkaContext context, FetchSession session, Kaf
             {
                 if (_lease is null && call.Responses is { } budget)
                 {
-                    // The first batch is returned whatever its size. Pooled buffers are up to twice as large as their content.
+                    // Reserve at least one maximum-size batch, because the first batch is returned regardless of the limits. Reserve at
+                    // most twice the response limit, because a pooled buffer can be twice as large as its content.
                     TopicMetadata? topic = context.FindLocally(partition.Topic);
                     int batchBytes = topic?.Configuration.Kept.MessageBytesMax ?? context.Options.BatchBytesMax;
                     _lease = await budget.AcquireAsync(batchBytes, 2L * KafkaLimits.FetchBytesMax, call.Left);
@@ -142,7 +147,7 @@ internal sealed class FetchReads(KafkaContext context, FetchSession session, Kaf
         return (records, [.. aborted.Where(one => one.First < end).Select(static one => (one.Producer.Value, one.First.Value))]);
     }
 
-    /// <summary>Reduces the reservation to the buffers that the response holds.</summary>
+    /// <summary>Resizes the memory reservation to the size of the buffers that the response holds.</summary>
     public void EndRequest()
     {
         long bytes = _sent.Sum(static read => SizeOf(read.Result!.Value));
@@ -165,7 +170,7 @@ internal sealed class FetchReads(KafkaContext context, FetchSession session, Kaf
         partition.Read = null;
     }
 
-    /// <summary>The offset at which the partition must be read now, if any.</summary>
+    /// <summary>Returns the offset at which to start the partition's next read, or null if no read should start now.</summary>
     private static Offset? NextOffset(SessionPartition partition, long earlierBytes)
     {
         if (partition is not { Rejection: null, Read: null, Tail: not null }
@@ -236,13 +241,18 @@ internal sealed class FetchReads(KafkaContext context, FetchSession session, Kaf
         }
     }
 
-    /// <summary>The time until the partition's read in flight counts as slow. A retry counts as slow at once.</summary>
+    /// <summary>
+    /// Returns the time left until the partition's current read counts as slow. Zero if there is no such read or it is a retry.
+    /// </summary>
     private TimeSpan GraceOf(SessionPartition partition) =>
         partition is { Read: { Result: null } read, HasFailed: false }
             ? SlowAfter - context.Time.GetElapsedTime(read.StartedAt)
             : TimeSpan.Zero;
 
-    /// <summary>A failover can truncate the log, so an earlier request's read is valid only if the last segment is the same.</summary>
+    /// <summary>
+    /// Whether this request can use a read that an earlier request started. The partition's last segment must be unchanged, because a
+    /// failover can truncate the log.
+    /// </summary>
     private bool IsReusable(PendingRead read, SessionPartition partition) =>
         read.From.Value == partition.Request.Offset
         && context.View.State.FindPartition(partition.Id!.Value)?.Last.Number == read.Chain.Last.Number;

@@ -10,13 +10,18 @@ namespace Walrus.Broker.Frontends.Kafka.Fetching;
 /// </summary>
 internal sealed class FetchRun(KafkaContext context, FetchSession session, KafkaCall call) : IDisposable
 {
-    /// <summary>How long an empty response with an unavailable partition is delayed. The Java consumer retries without a backoff.</summary>
+    /// <summary>
+    /// The longest wait before an empty response that reports an unavailable partition. The response is not sent at once, because the Java
+    /// consumer retries without a backoff.
+    /// </summary>
     private static readonly TimeSpan UnavailableWaitMax = TimeSpan.FromMilliseconds(250);
 
     /// <summary>How long a response with records waits for the I/O of other partitions.</summary>
     private static readonly TimeSpan StragglersWaitMax = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>A long poll wakes up this often to check the <see cref="MetadataLease"/>.</summary>
+    /// <summary>
+    /// A long poll wakes up this often to check that this node's metadata is still recent enough (<see cref="MetadataLease"/>).
+    /// </summary>
     private static readonly TimeSpan WaitSliceMax = TimeSpan.FromSeconds(1);
 
     private readonly FetchRequest _request = (FetchRequest)call.Fields;
@@ -77,7 +82,7 @@ internal sealed class FetchRun(KafkaContext context, FetchSession session, Kafka
         _isDue |= left <= TimeSpan.Zero || call.StopWaiting.IsCancellationRequested;
         if (!_isDue)
         {
-            // When a read becomes slow, others may start.
+            // Wake up when the current reads start to count as slow, because reads of further partitions can then start.
             return _reads.ReleaseWhileWaiting() ? TimeSpan.Zero : _reads.Grace > TimeSpan.Zero && _reads.Grace < left ? _reads.Grace : left;
         }
 
@@ -88,13 +93,15 @@ internal sealed class FetchRun(KafkaContext context, FetchSession session, Kafka
 
         if (!hasError && _reads.FoundBytes == 0)
         {
-            // There is nothing else to deliver, and every lookup, confirmation and read has its own timeout.
+            // There are no records or errors to return yet, so keep waiting for the operations in flight. The wait is bounded, because
+            // every topic lookup, leader query and read has its own timeout.
             return _reads.Grace > TimeSpan.Zero ? _reads.Grace : hasUnconfirmed || _reads.HasFirstAttempt ? WaitSliceMax : null;
         }
 
         if (_catchUp is { IsCompleted: false } && context.View.State.Nodes.Count == 1)
         {
-            return WaitSliceMax; // On a single node, the metadata catch-up needs no peer. Wait for it to get the exact error.
+            // A topic lookup is pending. On a single node it cannot hang on a peer, so wait for it and return the exact error.
+            return WaitSliceMax;
         }
 
         TimeSpan grace = StragglersWaitMax - context.Time.GetElapsedTime(_readyAt ??= context.Time.GetTimestamp());
@@ -117,7 +124,7 @@ internal sealed class FetchRun(KafkaContext context, FetchSession session, Kafka
         if (topic is not null && context.Services.Fetch.TakeInjectedError(topic) is { } injected)
         {
             partition.Reject(injected.KafkaCode ?? KafkaError.NotLeader);
-            partition.HasFailed = false; // The response must not wait, because a test expects this error.
+            partition.HasFailed = false; // Return an injected error at once, without the delay for unavailable partitions.
             return null;
         }
 
@@ -175,7 +182,8 @@ internal sealed class FetchRun(KafkaContext context, FetchSession session, Kafka
             return rejection with { LastStable = rejection.HighWatermark };
         }
 
-        // Only the leader always knows the last stable offset. Elsewhere the value can be too high, but no record depends on it.
+        // Only the leader always knows the last stable offset. On other nodes the reported value can be too high, which is harmless: it
+        // does not determine which records are returned.
         PartitionTail tail = partition.Tail!.Value;
         Offset? stable = context.Services.Fetch.FindLocalStableEnd(partition.Id!.Value, tail.Chain) ?? partition.ConfirmedStableEnd;
         return new FetchedPartition(partition.Request.Partition, KafkaError.None)
@@ -188,7 +196,10 @@ internal sealed class FetchRun(KafkaContext context, FetchSession session, Kafka
         };
     }
 
-    /// <summary>A full response has every requested partition. One that is requested twice gets its records once.</summary>
+    /// <summary>
+    /// Builds one topic of a full (non-incremental) response, with every requested partition in request order. If the request lists a
+    /// partition twice, only the first occurrence gets the records.
+    /// </summary>
     private FetchedTopic InRequestOrder(FetchTopic topic)
     {
         FetchedPartition[] partitions = new FetchedPartition[topic.Partitions.Count];

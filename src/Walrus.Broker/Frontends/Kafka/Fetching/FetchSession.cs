@@ -6,15 +6,15 @@ using Walrus.Kafka;
 namespace Walrus.Broker.Frontends.Kafka.Fetching;
 
 /// <summary>
-/// The partitions that one connection fetches. They stay registered across requests with one <c>PartitionWatch</c>, which reports changes
-/// to them. This also applies to a client that sends only full Fetch requests. A request examines only the <see cref="Active"/> partitions.
-/// Not thread-safe.
+/// The partitions that one connection fetches. They stay registered across requests with a <c>PartitionWatch</c>, which reports the ones
+/// that have changed, so a request examines only the <see cref="Active"/> partitions. The server keeps this state even for a client that
+/// does not use KIP-227 sessions. Not thread-safe.
 /// </summary>
 internal sealed class FetchSession(KafkaContext context, SessionQuota quota) : IDisposable
 {
     /// <summary>
-    /// How long the session keeps a partition that the client omits, including any I/O in flight. Clients omit a partition while they have
-    /// its records buffered.
+    /// How long the session keeps a partition's state and pending I/O after the client stops requesting the partition. Clients leave a
+    /// partition out of their requests while they still have its records buffered.
     /// </summary>
     private static readonly TimeSpan OmittedMin = TimeSpan.FromSeconds(10);
 
@@ -32,7 +32,7 @@ internal sealed class FetchSession(KafkaContext context, SessionQuota quota) : I
     private bool _isReadCommitted;
     private bool _isSorted;
 
-    /// <summary>The ID that the client knows, or 0 if it uses no session.</summary>
+    /// <summary>The fetch session ID that was sent to the client, or 0 if the client does not use fetch sessions.</summary>
     public int Id { get; private set; }
 
     public PartitionWatch Watch { get; } = context.Services.Fetch.Watch();
@@ -66,7 +66,7 @@ internal sealed class FetchSession(KafkaContext context, SessionQuota quota) : I
         return KafkaError.None;
     }
 
-    /// <summary>Applies an incremental request. After an error, nothing has changed.</summary>
+    /// <summary>Applies an incremental Fetch request. If an error is returned, the session is unchanged.</summary>
     public KafkaError Continue(FetchRequest request)
     {
         KafkaError error = request.Session != Id ? KafkaError.FetchSessionNotFound
@@ -91,7 +91,7 @@ internal sealed class FetchSession(KafkaContext context, SessionQuota quota) : I
         return error;
     }
 
-    /// <summary>A topic's partitions by number, including omitted ones.</summary>
+    /// <summary>A topic's partitions by number, including those that the client no longer requests.</summary>
     public IReadOnlyDictionary<int, SessionPartition> PartitionsOf(TopicReference topic) => _topics.GetValueOrDefault(topic) ?? [];
 
     /// <summary>
@@ -127,7 +127,10 @@ internal sealed class FetchSession(KafkaContext context, SessionQuota quota) : I
         }
     }
 
-    /// <summary>Activates the partitions that have changed. Activates all partitions if their high watermarks may be too stale.</summary>
+    /// <summary>
+    /// Adds the partitions that have changed to <see cref="Active"/>. If this node's metadata may be stale, adds all partitions and
+    /// requires their leaders to confirm the high watermarks again.
+    /// </summary>
     public void Refresh()
     {
         foreach (PartitionId id in Watch.TakeChanged())
@@ -189,7 +192,9 @@ internal sealed class FetchSession(KafkaContext context, SessionQuota quota) : I
         }
     }
 
-    /// <summary>Counts the partitions towards the node's limit. Returns false if the session must be closed.</summary>
+    /// <summary>
+    /// Counts this session's partitions against the node-wide limit. Returns false if they exceed it; the session must then be closed.
+    /// </summary>
     public bool TryReserve()
     {
         bool fits = quota.TryAdd(_count - _reserved);

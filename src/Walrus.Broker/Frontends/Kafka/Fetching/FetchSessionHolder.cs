@@ -34,8 +34,8 @@ internal sealed class FetchSessionHolder
     }
 
     /// <summary>
-    /// Closes the session if the grants or the login have changed. An incremental Fetch does not name the topics that it reads, so the
-    /// client must then send a full Fetch, which is authorized.
+    /// Closes the session if the grants or the login have changed. This forces the client to send a full Fetch, whose topics are authorized
+    /// again. An incremental Fetch cannot be authorized, because it does not list all the topics that it reads.
     /// </summary>
     public void CloseUnlessAuthorizedBy(AccessTable table, string? user, string? subject)
     {

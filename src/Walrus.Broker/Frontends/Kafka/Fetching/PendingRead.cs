@@ -4,8 +4,8 @@ using Walrus.Cluster;
 namespace Walrus.Broker.Frontends.Kafka.Fetching;
 
 /// <summary>
-/// A read of one partition, and the owner of its buffer. A slow read outlives its request, so that it delays no other partition and the
-/// connection's next request can use its result.
+/// An asynchronous read of one partition, which owns the resulting buffer. A Fetch response does not wait for a slow read. The read
+/// continues, and the connection's next Fetch can use its result.
 /// </summary>
 /// <param name="task">The read.</param>
 /// <param name="from">The first offset.</param>
@@ -35,10 +35,10 @@ internal sealed class PendingRead(Task<PartitionRead> task, Offset from, Partiti
     /// <summary>True from <see cref="Park"/> until <see cref="TryResume"/>.</summary>
     public bool IsParked { get; private set; }
 
-    /// <summary>The result, once <see cref="TryFinish"/> has seen it.</summary>
+    /// <summary>The result of the read. Null until <see cref="TryFinish"/> has returned true.</summary>
     public PartitionRead? Result { get; private set; }
 
-    /// <summary>Sets <see cref="Result"/> and returns true, once, when the read has finished.</summary>
+    /// <summary>Sets <see cref="Result"/> if the read has finished. Returns true only for the call that sets it.</summary>
     public bool TryFinish()
     {
         bool isNew = Result is null && task.IsCompleted;
@@ -46,7 +46,10 @@ internal sealed class PendingRead(Task<PartitionRead> task, Offset from, Partiti
         return isNew;
     }
 
-    /// <summary>Ends the request's ownership of an unfinished read.</summary>
+    /// <summary>
+    /// Keeps an unfinished read for the connection's next request. Its result is discarded if no request takes it within
+    /// <see cref="ParkedMax"/>.
+    /// </summary>
     public void Park(ByteBudget? budget, TimeProvider time)
     {
         lock (_gate)

@@ -6,9 +6,9 @@ using Walrus.Kafka;
 namespace Walrus.Broker.Frontends.Kafka.Fetching;
 
 /// <summary>
-/// One partition of a <see cref="FetchSession"/>. The partition's leader confirms the high watermark once, so that the consumer never sees
-/// a lower value here than it saw on another node. After that, responses use the high watermark from the session's watch. A fetch offset is
-/// rejected only after the leader has confirmed the log end offset. Not thread-safe.
+/// One partition of a <see cref="FetchSession"/>. Before it is first served, its leader is queried for the high watermark ("confirmation"),
+/// so that the consumer never sees a lower value than it saw on another node. Later responses use the locally tracked high watermark. A
+/// fetch offset is rejected only after the leader has confirmed the log end offset. Not thread-safe.
 /// </summary>
 internal sealed class SessionPartition(TopicReference topic)
 {
@@ -24,10 +24,10 @@ internal sealed class SessionPartition(TopicReference topic)
 
     public TopicReference Topic => topic;
 
-    /// <summary>The client's position and limit.</summary>
+    /// <summary>The partition's entry in the Fetch request, with the fetch offset and the byte limit.</summary>
     public FetchPartition Request { get; private set; }
 
-    /// <summary>Null while the partition is unknown.</summary>
+    /// <summary>The partition's internal ID. Null while the partition is missing from this node's metadata.</summary>
     public PartitionId? Id { get; private set; }
 
     /// <summary>The partition's rank in the session. Partitions with a lower value are served first.</summary>
@@ -42,19 +42,23 @@ internal sealed class SessionPartition(TopicReference topic)
     /// <summary>True from a failed or overdue lookup, confirmation or read until one succeeds. Responses do not wait for retries.</summary>
     public bool HasFailed { get; set; }
 
-    /// <summary>The metadata catch-up that decides whether an unknown partition exists.</summary>
+    /// <summary>
+    /// A pending metadata refresh, started because the partition is unknown on this node. Its result is false if the refresh failed.
+    /// </summary>
     public Task<bool>? Lookup { get; set; }
 
-    /// <summary>The offsets to serve. Null until the position is known to be valid.</summary>
+    /// <summary>The partition's segments and high watermark. Null until the fetch offset has been validated.</summary>
     public PartitionTail? Tail { get; private set; }
 
-    /// <summary>The current request's error or diverging epoch.</summary>
+    /// <summary>The partition's response if the current request gets an error or a diverging epoch for it. Otherwise null.</summary>
     public FetchedPartition? Rejection { get; set; }
 
-    /// <summary>The read in flight, or the finished one that the current request holds.</summary>
+    /// <summary>The partition's read that is in flight, or a finished read whose records the current request holds.</summary>
     public PendingRead? Read { get; set; }
 
-    /// <summary>The bytes that the current request has found, and the offset that follows them.</summary>
+    /// <summary>
+    /// The size of the records that the current request has found in this partition, and the offset after the last of them.
+    /// </summary>
     public (long Bytes, Offset Next) Found { get; set; }
 
     /// <summary>
@@ -63,13 +67,16 @@ internal sealed class SessionPartition(TopicReference topic)
     /// </summary>
     public (Offset Offset, Offset HighWatermark)? Undecided { get; set; }
 
-    /// <summary>The offset up to which the partition has records for this consumer. Requires <see cref="Tail"/>.</summary>
+    /// <summary>
+    /// The end (exclusive) of the records that this consumer may read: the high watermark, or the start of an open transaction for a
+    /// read_committed consumer. <see cref="Tail"/> must be set.
+    /// </summary>
     public Offset ReadableEnd => Undecided is var (offset, seen) && seen == Tail!.Value.HighWatermark ? offset : Tail!.Value.HighWatermark;
 
     /// <summary>The last stable offset that the leader has confirmed, unless the high watermark has advanced since.</summary>
     public Offset? ConfirmedStableEnd => _confirmedEnds.HighWatermark == Tail?.HighWatermark ? _confirmedEnds.StableEnd : null;
 
-    /// <summary>The partition's last response. It has no records once the request has ended.</summary>
+    /// <summary>This partition's part of the last response. Its records are removed when the request ends.</summary>
     public FetchedPartition? Response { get; set; }
 
     /// <summary>Applies a request's fields. Returns true if the partition must be examined.</summary>
@@ -77,7 +84,7 @@ internal sealed class SessionPartition(TopicReference topic)
     {
         bool isChanged = !IsRequested || fetch != Request;
 
-        // The consumer may have read from another node in the meantime.
+        // A consumer that left the partition out or has a new leader epoch may have read from another node since its last request here.
         bool mayHaveMoved = !IsRequested || fetch.LeaderEpoch != Request.LeaderEpoch;
         _isConfirmed &= !mayHaveMoved;
         _isConfirmingTooOld |= mayHaveMoved;
@@ -87,7 +94,7 @@ internal sealed class SessionPartition(TopicReference topic)
         return isChanged;
     }
 
-    /// <summary>Forgets the state of the previous topic with this name.</summary>
+    /// <summary>Sets the partition's ID and clears all state, which may belong to a deleted topic with the same name.</summary>
     public void Rebind(PartitionId? id)
     {
         Read?.Release();
@@ -175,7 +182,9 @@ internal sealed class SessionPartition(TopicReference topic)
             new(fetch.Partition, code) { HighWatermark = known.HighWatermark.Value, LogStart = chain.Start.Value };
     }
 
-    /// <summary>Applies a finished confirmation. Returns false if it rejects the request.</summary>
+    /// <summary>
+    /// Applies the leader's response to the offset query, if it has arrived. Returns false if that sets <see cref="Rejection"/>.
+    /// </summary>
     private bool TakeConfirmation()
     {
         if (_confirming is not { IsCompleted: true } finished)

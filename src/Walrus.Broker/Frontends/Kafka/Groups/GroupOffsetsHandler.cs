@@ -11,7 +11,7 @@ namespace Walrus.Broker.Frontends.Kafka.Groups;
 /// <summary>Handles OffsetCommit, TxnOffsetCommit, OffsetFetch and OffsetDelete.</summary>
 internal sealed class GroupOffsetsHandler(KafkaContext context, GroupHost groups) : IKafkaHandler
 {
-    // The first TxnOffsetCommit version with TRANSACTION_ABORTABLE, and the first that implicitly adds the group to the transaction.
+    // TxnOffsetCommit version 4 supports TRANSACTION_ABORTABLE. Version 5 implicitly adds the group to the transaction.
     private const short AbortableFrom = 4;
     private const short AddsFrom = 5;
 
@@ -201,7 +201,9 @@ internal sealed class GroupOffsetsHandler(KafkaContext context, GroupHost groups
     /// <summary>The valid offsets of a commit, and the validation result of every partition.</summary>
     private sealed record ValidatedCommit(List<KeyValuePair<PositionKey, GroupPosition>> Positions, List<TopicItems<PartitionError>> Errors)
     {
-        /// <summary>Applies the coordinator's result to the valid partitions.</summary>
+        /// <summary>
+        /// Returns each partition's result: its validation error if it has one, and otherwise the coordinator's <paramref name="error"/>.
+        /// </summary>
         public List<TopicItems<PartitionError>> Results(KafkaError error) => error == KafkaError.None ? Errors :
         [
             .. Errors.Select(topic => new TopicItems<PartitionError>(

@@ -4,14 +4,15 @@ namespace Walrus.Broker.Frontends.Kafka.Records;
 
 /// <summary>
 /// Works around a race in librdkafka, for one connection. A Fetch in flight can deliver records of the next epoch before the response to
-/// OffsetForLeaderEpoch arrives. librdkafka then assumes a truncation and reads those records again. It stops fetching while it
-/// validates, so rejecting the first request makes it retry from its real position. Thread-safe.
+/// OffsetForLeaderEpoch arrives. librdkafka then assumes a truncation and reads those records again. To prevent that, the first
+/// OffsetForLeaderEpoch request is rejected. librdkafka starts no Fetch until its retry succeeds, so the retry uses its real position.
+/// Thread-safe.
 /// </summary>
 internal sealed class EpochRequestGuard
 {
     /// <summary>
-    /// The maximum number of partitions for which a rejection is remembered. Entries are left over when a consumer retries on another
-    /// connection.
+    /// The maximum number of partitions for which a rejection is remembered. A limit is needed because an entry is left over if the
+    /// consumer retries on another connection.
     /// </summary>
     private const int PartitionsMax = 10_000;
 
@@ -24,7 +25,10 @@ internal sealed class EpochRequestGuard
     /// <summary>The client software name from ApiVersions, if any.</summary>
     public string? Software { get; set; }
 
-    /// <summary>Whether the client needs the workaround. Bindings can change the software name, so the version counts too.</summary>
+    /// <summary>
+    /// Whether the client is librdkafka. Language bindings can replace the client software name, so the OffsetForLeaderEpoch request
+    /// version is checked too.
+    /// </summary>
     public bool IsLibrdkafka(short requestVersion) => Software is { } name
         && (requestVersion == LibrdkafkaVersion
             || name.Contains("rdkafka", StringComparison.Ordinal)

@@ -4,16 +4,18 @@ using Walrus.Storage;
 namespace Walrus.Broker.Frontends.Kafka.Records;
 
 /// <summary>
-/// Tracks the last unacknowledged batch per partition on one connection. A leader can receive the following batch first. That must not
-/// produce OUT_OF_ORDER_SEQUENCE_NUMBER, because librdkafka would bump its epoch for all partitions and its retries would be stored twice.
-/// Thread-safe.
+/// Tracks the last unacknowledged batch per partition on one connection, to detect when the producer's next batch overtakes it on the way
+/// to the leader. That next batch must get a retriable error. After OUT_OF_ORDER_SEQUENCE_NUMBER, librdkafka would bump its producer epoch
+/// for all partitions, and its retries would be stored twice. Thread-safe.
 /// </summary>
 internal sealed class InFlightBatches
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<PartitionId, ProducerStamp> _next = [];
 
-    /// <summary>Records a batch. Returns true if it directly follows a batch that is in flight or has failed.</summary>
+    /// <summary>
+    /// Starts tracking a batch. Returns true if its sequence number directly follows a batch that is still in flight or has failed.
+    /// </summary>
     public bool Add(PartitionId partition, in ProducerStamp stamp, int count)
     {
         lock (_gate)

@@ -131,7 +131,8 @@ internal sealed class ListOffsetsHandler(KafkaContext context) : IKafkaHandler
             return new EpochEnd(query.Partition, KafkaError.None);
         }
 
-        // Only consumers send their current epoch. A concurrent Fetch can have passed the epoch's end only if later records exist.
+        // Checks whether a concurrent Fetch could have read past the end of the epoch (see EpochRequestGuard). That requires a consumer,
+        // which is the only client that sends its current epoch, and records after the epoch's end.
         bool mayBeOvertaken = query.CurrentEpoch >= 0 && end < confirmed.HighWatermark;
         bool isFenced = mayBeOvertaken
             && call.EpochRequestGuard is { } guard

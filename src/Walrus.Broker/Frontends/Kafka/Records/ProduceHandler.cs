@@ -120,7 +120,8 @@ internal sealed class ProduceHandler(KafkaContext context, ProduceService produc
         bool followsInFlight = stamp is not null && open?.Add(partition, stamp.Value, count) == true;
         append = append with { TakesUnknownProducers = !followsInFlight, IsFromKafka = true };
 
-        // A cut-off leader could still acknowledge acks=1, but the majority would discard those records.
+        // Reject the batch if this node is isolated from the majority. As a leader it could still acknowledge with acks=1, but the majority
+        // would later discard those records.
         (RoutedAppend end, KafkaError rejection) = context.View.IsCutOffFrom(chain)
             ? new TransactionalAppend(new RoutedAppend(RoutingOutcome.Unavailable, default, Reachability.CutOffReason))
             : append.Batch.Kind == BatchKind.Transactional
@@ -141,7 +142,8 @@ internal sealed class ProduceHandler(KafkaContext context, ProduceService produc
 
         if (end.Fate != RoutingOutcome.Acknowledged)
         {
-            // NOT_LEADER_OR_FOLLOWER makes clients refresh their metadata. librdkafka also takes it to mean "not stored".
+            // An isolated node returns NOT_LEADER_OR_FOLLOWER, so that clients refresh their metadata and switch nodes. librdkafka assumes
+            // that such a batch was not stored, so the code must not be used when the outcome is unknown.
             bool redirects = end.Fate == RoutingOutcome.Unavailable && produce.IsCutOffFrom(partition);
             return new ProducedPartition(
                 partition.Number.Value, redirects ? KafkaError.NotLeader : ErrorOf(end.Fate)) { Reason = end.Reason };
@@ -174,7 +176,7 @@ internal sealed class ProduceHandler(KafkaContext context, ProduceService produc
         RoutingOutcome.OutOfOrder => KafkaError.OutOfOrderSequence,
         RoutingOutcome.Fenced => KafkaError.InvalidProducerEpoch,
         RoutingOutcome.TooManyProducers => KafkaError.NotEnoughReplicas,
-        // The producer's previous batch is still in flight to another leader.
+        // Retriable: the leader does not know the producer yet, because its previous batch is still in flight to another leader.
         RoutingOutcome.UnknownProducer => KafkaError.NotEnoughReplicas,
         _ => KafkaError.StorageError,
     };

@@ -32,7 +32,10 @@ internal static class CoordinatorErrors
         _ => throw new InvalidOperationException($"{request.GetType().Name} is not a coordinator request."),
     };
 
-    /// <summary>Rejects a request that needs a higher format level, with an error that makes clients fail at once.</summary>
+    /// <summary>
+    /// Returns an error response if the request needs a higher cluster format level, and otherwise null. The error codes are non-retriable,
+    /// so clients fail at once.
+    /// </summary>
     public static IKafkaResponse? RejectBelowLevel(object request, ClusterMetadata state) =>
         state.Level >= FormatLevel.Two ? null : request switch
     {
@@ -46,8 +49,8 @@ internal static class CoordinatorErrors
     };
 
     /// <summary>
-    /// OffsetFetch always fails with COORDINATOR_LOAD_IN_PROGRESS, and the retry is relayed. librdkafka does not retry after
-    /// NOT_COORDINATOR, and leaves the partitions unread.
+    /// The OffsetFetch result for a group whose coordinator is unavailable. The error is always COORDINATOR_LOAD_IN_PROGRESS, because after
+    /// NOT_COORDINATOR librdkafka does not retry and leaves the partitions unread. This node forwards the retry to the coordinator.
     /// </summary>
     public static GroupPositions Unavailable(GroupPositionsQuery query) => new(
         query.Group,

@@ -43,7 +43,7 @@ internal sealed class FindCoordinatorHandler(KafkaContext context, Brokers broke
         FindCoordinatorRequest.Group => Locate(context.Data.KafkaGroups, key, client),
         FindCoordinatorRequest.Transaction when HasTransactionLevel => Locate(context.Data.Transactions.Coordinators, key, client),
 
-        // Returns this node, whose InitProducerId then rejects the transactional ID.
+        // The cluster's format level has no transactions. Name this node as the coordinator, so that InitProducerId returns the error.
         FindCoordinatorRequest.Transaction =>
             new FoundCoordinator(key, KafkaError.None, brokers.Of(context.View.State.FindNode(context.View.Own.Node)!, client)),
         _ => new FoundCoordinator(key, KafkaError.InvalidRequest, null, "unsupported coordinator key type"),

@@ -7,7 +7,8 @@ using Walrus.Security;
 namespace Walrus.Broker.Frontends.Kafka.Relaying;
 
 /// <summary>
-/// Dispatches coordinator requests that do not come from a local client. The node that received them has authorized them.
+/// Dispatches group and transaction requests that another node has forwarded or that the broker itself has issued. They are not authorized
+/// again: the node that received the client's request has already done that.
 /// </summary>
 internal sealed class RelayTarget(KafkaDispatcher dispatcher) : IRelayTarget
 {

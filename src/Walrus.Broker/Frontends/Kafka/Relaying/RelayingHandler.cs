@@ -81,8 +81,8 @@ internal sealed class RelayingHandler(IKafkaHandler here, ICoordinatorHost coord
     }
 
     /// <summary>
-    /// Routes a request to its coordinator. If the coordinator does not respond, this node may have replaced it, so the request is
-    /// tried locally.
+    /// Sends a request to its coordinator. If there is no response, this node may have become the coordinator in the meantime, so the
+    /// request is then tried locally.
     /// </summary>
     private async ValueTask<KafkaReply> RouteAsync(NodeId coordinator, KafkaCall call, TimeSpan timeout, bool mayRelay)
     {
@@ -93,11 +93,13 @@ internal sealed class RelayingHandler(IKafkaHandler here, ICoordinatorHost coord
             return reply;
         }
 
-        call.Client.RenewConnection(); // The forwarded copy may still arrive.
+        call.Client.RenewConnection(); // The unanswered request may still reach the coordinator late.
         return await ConfirmAndHandleAsync(call, mayRelay: false);
     }
 
-    /// <summary>Routes one coordinator's part of a split request, encoded with the client's header.</summary>
+    /// <summary>
+    /// Sends one coordinator its part of a request that spans several coordinators. The part reuses the client's request header.
+    /// </summary>
     private async ValueTask<TAnswer> RoutePartAsync<TAnswer>(
         NodeId coordinator, KafkaCall call, IKafkaRequest request, ReadItem<TAnswer> read)
     {

@@ -6,8 +6,8 @@ namespace Walrus.Broker.Frontends.Kafka.Topics;
 internal static class ClientRouting
 {
     /// <summary>
-    /// How long an isolated node redirects clients to one peer before it tries the next. It cannot tell a dead peer from one that only
-    /// clients can reach.
+    /// How long an isolated node redirects clients to one peer before it switches to the next. It rotates because it cannot tell whether an
+    /// unreachable peer is down or still reachable for clients.
     /// </summary>
     private const int RotationSeconds = 3;
 
@@ -19,7 +19,8 @@ internal static class ClientRouting
             return FindUnreachable(view, now);
         }
 
-        // If only the link to the leader is down, no failover follows, but another replica can forward.
+        // If the leader is unreachable from this node, report another live replica, which can forward requests. There may be no failover to
+        // wait for, because the other nodes may still reach the leader.
         (SegmentMetadata last, NodeId own) = (partition.Last, view.Own.Node);
         return view.IsLive(last.Leader.Node)
             ? last.Leader.Node

@@ -47,7 +47,8 @@ internal sealed class MetadataHandler(KafkaContext context, Brokers brokers, Top
         List<MetadataTopic> topics = [];
         if (request.Topics is null)
         {
-            // The response has no top-level error, and clients need it to leave a cut-off node, so a stale list is still returned.
+            // If this node cannot catch up, return its stale topic list anyway. Metadata responses have no top-level error code, and
+            // clients need a response to move away from an isolated node.
             _ = await context.Topics.TryCatchUpAsync();
             topics.AddRange(context.View.State.Topics.Values.Where(topic => !topic.IsInternal).Select(topic => Describe(topic, rights)));
         }

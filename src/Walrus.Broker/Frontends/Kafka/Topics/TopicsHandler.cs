@@ -7,7 +7,7 @@ namespace Walrus.Broker.Frontends.Kafka.Topics;
 /// <summary>Handles CreateTopics, DeleteTopics and CreatePartitions. Any node accepts them, not only the controller.</summary>
 internal sealed class TopicsHandler(KafkaContext context, TopicCreation creation) : IKafkaHandler
 {
-    // Kafka has the same limit per request.
+    // One CreateTopics request must create fewer partitions than this, as in Kafka.
     private const int PartitionsAtOnceMax = 10_000;
 
     /// <inheritdoc/>

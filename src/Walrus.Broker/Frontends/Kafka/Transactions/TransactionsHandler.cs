@@ -35,8 +35,9 @@ internal sealed class TransactionsHandler(KafkaContext context) : IKafkaHandler
             return new KafkaReply(new InitProducerIdResponse(KafkaError.None, id.Value.Value, 0));
         }
 
-        // After COORDINATOR_NOT_AVAILABLE, the Java client would look up a transaction coordinator, but this producer has none.
-        // Clients retry on an open connection, so closing it makes them try a node that may reach the majority.
+        // Return COORDINATOR_LOAD_IN_PROGRESS. After COORDINATOR_NOT_AVAILABLE, the Java client would look up a transaction coordinator,
+        // which a non-transactional producer does not have. Also close the connection, so that the client retries on another node, which
+        // may be able to reach the majority.
         return new KafkaReply(new InitProducerIdResponse(KafkaError.CoordinatorLoading)) { EndsConnection = true };
     }
 
@@ -97,7 +98,7 @@ internal sealed class TransactionsHandler(KafkaContext context) : IKafkaHandler
             result = await AttemptAsync(unused.Value);
         }
 
-        // PRODUCER_FENCED came with KIP-588.
+        // Request versions from before KIP-588 do not support PRODUCER_FENCED and get INVALID_PRODUCER_EPOCH instead.
         bool knowsFenced = call.Header.Version >= (call.Fields is InitProducerIdRequest ? 4 : 2);
         return result.Error == KafkaError.ProducerFenced && !knowsFenced ? new TransactionResult(KafkaError.InvalidProducerEpoch) : result;
 

@@ -39,7 +39,8 @@ internal sealed class CommandDispatcher
         if (request.Kind is RequestKind.Append or RequestKind.Read or RequestKind.Save or RequestKind.Restore
             && _level() == FormatLevel.First)
         {
-            return new ValueTask<Reply>(Reply.Error(ErrorTexts.UnknownCommand)); // Level 0 nodes cannot accept forwarded record batches.
+            // At format level 0, nodes cannot forward record batches to each other, so these commands are unavailable.
+            return new ValueTask<Reply>(Reply.Error(ErrorTexts.UnknownCommand));
         }
 
         if (request.Group is { } group && GroupAdminService.CheckName(group.Group, _level()) is { } invalid)

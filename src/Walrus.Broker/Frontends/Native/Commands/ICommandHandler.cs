@@ -9,8 +9,9 @@ internal interface ICommandHandler
     IEnumerable<RequestKind> Kinds { get; }
 
     /// <summary>
-    /// Starts a request. Before returning, the handler fixes the request's order and copies any payload that it still needs. Expected
-    /// failures become <c>ERR</c> responses; only bugs throw. <paramref name="left"/> signals that the client disconnected.
+    /// Starts a request. Before this method returns, the request must be queued in its final order, and any payload that is needed later
+    /// must be copied. Expected failures become <c>ERR</c> responses; only bugs throw. <paramref name="left"/> is cancelled when the client
+    /// disconnects.
     /// </summary>
     ValueTask<Reply> HandleAsync(ClientSession session, in Request request, CancellationToken left);
 }

@@ -15,7 +15,7 @@ internal readonly struct Reply
     private readonly Form _form;
     private readonly ReadOnlyMemory<byte> _bytes;
     private readonly object? _more; // The error message, the delivered records, or the owner of the buffer.
-    private readonly long _number; // The next index, the segment's base offset, or the size of the delivered records.
+    private readonly long _number; // FETCH: the next record's index. READ: the segment's base offset. TAKE, RECEIVE: the size in bytes.
 
     private Reply(Form form, ReadOnlyMemory<byte> bytes = default, object? more = null, long number = 0)
     {

@@ -12,8 +12,8 @@ internal sealed class ClientConnection : IFrameIdleTarget
     private readonly ReplyWriter _writer;
 
     /// <summary>
-    /// The caller completes the pipes. <paramref name="left"/> is cancelled when the client disconnects. <paramref name="onHalfFrame"/> is
-    /// called before each wait for the rest of a frame.
+    /// The caller must complete the pipes of <paramref name="transport"/>. <paramref name="left"/> is cancelled when the client
+    /// disconnects. <paramref name="onHalfFrame"/> is called before each wait for the rest of a frame.
     /// </summary>
     public ClientConnection(
         IDuplexPipe transport, ConnectionServices services, ClientSession session, CancellationToken left, Action? onHalfFrame = null)

@@ -20,11 +20,13 @@ internal sealed class ReplyWriter(PipeWriter output, RequestWindow window, Conne
     private bool _isBroken;
     private long _flushingSince = IFrameIdleTarget.NotInFrame;
 
-    // Consecutive responses with the same command and outcome are counted together, which saves a tagged metric lookup for each.
+    // Consecutive responses with the same command and outcome are added to the request metric in one call, which saves tag lookups.
     private (RequestKind Kind, ReplyOutcome Outcome) _alike;
     private int _uncounted;
 
-    /// <summary>When the current flush began, or <see cref="IFrameIdleTarget.NotInFrame"/>.</summary>
+    /// <summary>
+    /// The timestamp at which the current flush began, or <see cref="IFrameIdleTarget.NotInFrame"/> if none is in progress.
+    /// </summary>
     public long FlushingSince => Volatile.Read(ref _flushingSince);
 
     /// <summary>The first unexpected exception from a handler. The connection must close, because a response is missing.</summary>
@@ -46,8 +48,8 @@ internal sealed class ReplyWriter(PipeWriter output, RequestWindow window, Conne
             {
                 if (!pending.Reply.IsCompleted && HasUnsent)
                 {
-                    // Flush the earlier responses instead of holding them for this one. Yield first: requests that shared a journal flush
-                    // complete one after another on this thread, and their responses should be sent together.
+                    // This response is not ready, so flush the earlier ones. Yield first: appends that share an fsync complete one after
+                    // another on this thread, so this response may be ready in a moment and can be sent with them.
                     await Task.Yield();
                     await (pending.Reply.IsCompleted ? default : FlushAsync());
                 }
@@ -107,7 +109,9 @@ internal sealed class ReplyWriter(PipeWriter output, RequestWindow window, Conne
         return reply.Bytes;
     }
 
-    /// <summary>Stops writing. Responses are matched by order, so none may follow a missing one.</summary>
+    /// <summary>
+    /// Stops writing after a handler's exception. Clients match responses to requests by order, so no response may follow a missing one.
+    /// </summary>
     private void Break(Exception defect)
     {
         _isBroken = true;

@@ -128,7 +128,7 @@ internal sealed class RequestReader(
             window.Add(isLongPoll && lease is not null ? _flow.ReleaseIfIdleAsync(reply, lease) : reply, cost, startedAt, lease);
             if (request.Kind is RequestKind.Take or RequestKind.Receive)
             {
-                window.Added.Raise(); // Start sending now: the next request may occupy this thread with a large read.
+                window.Added.Raise(); // Wake the write loop now, because the next request may block this thread with a large read.
             }
         }
 
@@ -152,7 +152,7 @@ internal sealed class RequestReader(
 
     private int LimitOfNextFrame(in ReadOnlySequence<byte> buffer)
     {
-        // After a rejected frame the buffer starts with bytes that are still to be dropped, not with a length.
+        // After an oversized frame was rejected, the buffer starts with the rest of that frame, not with a length prefix.
         bool isSmall = _frames.RefusedLength == 0
             && BinaryPrimitives.TryReadUInt32LittleEndian(buffer.FirstSpan, out uint length) && length <= services.FrameBytesMax;
         return services.Commands.RequestBytesMax(

@@ -75,7 +75,7 @@ internal sealed class RequestWindow(WindowLimits limits)
             int reserved = cost.BringsEntries ? _entryBytesExpected : Limits.ReplyBytesMin;
             if (reply.IsCompletedSuccessfully)
             {
-                // Reserve the actual size. A pooled ValueTask can be consumed only once, so the result is wrapped again.
+                // The response is ready, so reserve its actual size. A pooled ValueTask can be read only once, so it is replaced.
                 Reply known = reply.Result;
                 reply = new ValueTask<Reply>(known);
                 reserved = known.Bytes;
@@ -107,7 +107,7 @@ internal sealed class RequestWindow(WindowLimits limits)
             _cursorReads -= pending.RequestCost.Effect == Effect.CursorRead ? 1 : 0;
             if (pending.RequestCost.BringsEntries)
             {
-                // The estimate at most halves, so that one small response cannot admit many large ones.
+                // Shrink the size estimate by at most half. Otherwise one small response would let many large reads start at once.
                 _entryBytesExpected = Math.Max(Math.Max(replyBytes, _entryBytesExpected / 2), Limits.ReplyBytesMin);
             }
 
