@@ -6,7 +6,10 @@ public static class KafkaLimits
     /// <summary>The maximum total number of array elements in one request.</summary>
     public const int RequestItemsMax = 200_000;
 
-    /// <summary>The maximum request size in bytes. Protocol detection could not distinguish a larger length from a native frame.</summary>
+    /// <summary>
+    /// The maximum request size in bytes. It is limited by protocol detection, which could mistake a larger length prefix for the start of
+    /// a native-protocol frame.
+    /// </summary>
     public const int RequestBytesMax = 32 * 1024 * 1024;
 
     /// <summary>The maximum size of a committed offset's metadata string: Kafka's <c>offset.metadata.max.bytes</c>.</summary>
@@ -19,7 +22,8 @@ public static class KafkaLimits
     public const int GroupMembersMax = 1_000;
 
     /// <summary>
-    /// The maximum size of one member's subscription or assignment, in bytes. 20,000 topics with the longest names take 5 MB.
+    /// The maximum size of one member's subscription or assignment, in bytes. For comparison, a subscription to 20,000 topics with names of
+    /// the maximum length takes 5 MB.
     /// </summary>
     public const int MemberBytesMax = 16 * 1024 * 1024;
 
@@ -29,7 +33,10 @@ public static class KafkaLimits
     /// <summary>The maximum bytes of members or offsets in one group log record, which must fit in one batch.</summary>
     internal const int GroupRecordBytesMax = 8 * 1024 * 1024;
 
-    /// <summary>The maximum bytes of members in one snapshot. A snapshot that filled its segment would cause endless rollovers.</summary>
+    /// <summary>
+    /// The maximum bytes of member data in a snapshot of the group log. Each segment starts with a snapshot, so a snapshot that filled the
+    /// segment would cause endless rollovers.
+    /// </summary>
     internal const long SnapshotMemberBytesMax = Limits.CursorSegmentBytesMax / 2;
 
     /// <summary>The maximum number of groups per coordinator, including empty groups.</summary>
@@ -38,17 +45,21 @@ public static class KafkaLimits
     /// <summary>The number of offsets per group log record when a commit or snapshot is split.</summary>
     public const int PositionsInRecordMax = 1_000;
 
-    /// <summary>The maximum size of a member's subscription in a group of KIP-848, whose members are stored one by one.</summary>
+    /// <summary>The maximum size of a member's subscription in a KIP-848 group, in bytes. Each member must fit in one log record.</summary>
     public const int SubscriptionBytesMax = 6 * 1024 * 1024;
 
     /// <summary>Kafka's <c>group.consumer.session.timeout.ms</c>.</summary>
     public static readonly TimeSpan ConsumerSessionTimeout = TimeSpan.FromSeconds(45);
 
-    /// <summary>Kafka's <c>group.consumer.heartbeat.interval.ms</c>, which is 5 s there. A heartbeat without news stores nothing.</summary>
+    /// <summary>
+    /// The default of <c>group.consumer.heartbeat.interval.ms</c>. It is shorter than Kafka's 5 s, which is cheap because a heartbeat that
+    /// changes nothing writes no log record.
+    /// </summary>
     public static readonly TimeSpan ConsumerHeartbeatInterval = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// The minimum time between two target assignments, and the heartbeat interval of a member that waits for partitions.
+    /// The minimum time between two computations of a group's target assignment. It is also the heartbeat interval of a member whose
+    /// assignment is changing.
     /// </summary>
     public static readonly TimeSpan AssignmentInterval = TimeSpan.FromMilliseconds(100);
 
@@ -61,7 +72,7 @@ public static class KafkaLimits
     /// <summary>Above this number of transactional IDs, a coordinator expires the one that has been idle longest.</summary>
     public const int TransactionalIdsPerCoordinatorMax = 50_000;
 
-    /// <summary>The same limit for the total length of a coordinator's transactional IDs.</summary>
+    /// <summary>When a coordinator's transactional IDs have more characters than this in total, it expires the longest-idle ones.</summary>
     internal const int TransactionalIdCharsMax = 4 * 1024 * 1024;
 
     /// <summary>How long an idle transactional ID is kept: Kafka's <c>transactional.id.expiration.ms</c>.</summary>

@@ -3,7 +3,7 @@ namespace Walrus.Kafka.Coordination;
 /// <summary>A record of a coordinator's log.</summary>
 public interface ICoordinatorRecord
 {
-    /// <summary>Returns the stored form.</summary>
+    /// <summary>Serializes the record for the log.</summary>
     byte[] Encode();
 }
 
@@ -16,7 +16,7 @@ public interface ICoordinatorTable
     /// <summary>Applies a stored record. Returns false if it is malformed, or has an unknown type or version.</summary>
     bool TryApply(ReadOnlyMemory<byte> record, TimeSpan now);
 
-    /// <summary>Returns the records that replace the log so far.</summary>
+    /// <summary>Returns records that reproduce the current state, so that they can replace all earlier log records.</summary>
     IEnumerable<ICoordinatorRecord> Snapshot();
 
     /// <summary>Processes the timeouts that are due.</summary>

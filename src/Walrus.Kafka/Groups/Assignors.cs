@@ -1,10 +1,10 @@
 namespace Walrus.Kafka.Groups;
 
 /// <summary>
-/// A member as an assignor sees it. Members with equal subscriptions should share the <paramref name="Topics"/> instance.
+/// One member's input to an assignor. Members with equal subscriptions should share the <paramref name="Topics"/> instance.
 /// </summary>
 /// <param name="Topics">The subscribed topics.</param>
-/// <param name="Current">The previous target. No two members have the same partition.</param>
+/// <param name="Current">The member's previous target assignment. No two members have the same partition.</param>
 internal readonly record struct AssignorMember(IReadOnlyList<CatalogTopic> Topics, IEnumerable<PositionKey> Current);
 
 /// <summary>
@@ -15,7 +15,9 @@ internal static class Assignors
     public const string Uniform = "uniform";
     public const string Range = "range";
 
-    /// <summary>Gives each subscriber a contiguous range of each topic. Equal topics with equal subscribers are co-partitioned.</summary>
+    /// <summary>
+    /// Gives each subscriber a contiguous range of each topic. Topics with the same partition count and subscribers are co-partitioned.
+    /// </summary>
     public static List<PositionKey>[] AssignRanges(IReadOnlyList<AssignorMember> members)
     {
         List<PositionKey>[] result = [.. members.Select(static _ => new List<PositionKey>())];
@@ -38,8 +40,8 @@ internal static class Assignors
     }
 
     /// <summary>
-    /// Keeps partitions where they are, and gives free ones to the subscriber with the fewest. Then moves a partition while its holder has
-    /// at least two more than another subscriber.
+    /// Keeps each partition with its current member, and gives unassigned partitions to the subscriber with the fewest. Then moves a
+    /// partition whenever its owner has at least two more partitions than another subscriber of its topic.
     /// </summary>
     public static List<PositionKey>[] AssignUniformly(IReadOnlyList<AssignorMember> members)
     {
@@ -52,7 +54,7 @@ internal static class Assignors
             pool.Keep(holders, counts);
         }
 
-        // Every move lowers the sum of the squared counts, so this ends.
+        // The loop terminates, because every move between members lowers the sum of their squared partition counts.
         for (bool hasMoved = true; hasMoved;)
         {
             hasMoved = pools.Aggregate(false, (moved, pool) => pool.Balance(counts) || moved);
@@ -67,7 +69,9 @@ internal static class Assignors
         return result;
     }
 
-    /// <summary>Groups the topics by their subscribers, so that the usual group with one subscription has one pool.</summary>
+    /// <summary>
+    /// Groups the topics into pools by their set of subscribers. Usually all members subscribe alike, which gives one pool.
+    /// </summary>
     private static IEnumerable<Pool> PoolsOf(IReadOnlyList<AssignorMember> members)
     {
         IGrouping<IReadOnlyList<CatalogTopic>,
@@ -108,7 +112,9 @@ internal static class Assignors
             }
         }
 
-        /// <summary>Returns whether any partition has moved.</summary>
+        /// <summary>
+        /// Assigns the pool's unassigned partitions, and evens out the members' counts. Returns true if anything changed.
+        /// </summary>
         public bool Balance(int[] counts)
         {
             SortedSet<(int Count, int Member)> all = [.. subscribers.Select(member => (counts[member], member))];

@@ -117,7 +117,7 @@ internal sealed partial class ClassicGroup
     private void JoinAgain(
         GroupMember member, JoinGroupRequest request, GroupClient client, object asker, TimeSpan now, CoordinatorEffects effects)
     {
-        bool isReplaced = request.MemberId.Length == 0; // A restarted static member, which fences its previous instance.
+        bool isReplaced = request.MemberId.Length == 0; // A restarted static member has no ID. It fences its previous instance.
         string formerId = member.Id;
         if (isReplaced)
         {
@@ -173,7 +173,7 @@ internal sealed partial class ClassicGroup
     {
         member.SessionTimeout = request.SessionTimeout;
         member.RebalanceTimeout = request.RebalanceTimeout;
-        // Copied, because the request's buffer is reused.
+        // Copy the metadata, because it is a slice of the request's buffer, which is reused.
         member.Protocols = [.. request.Protocols.Select(static own => own with { Metadata = own.Metadata.ToArray() })];
         member.Joining = asker;
         member.SilentUntil = now + request.SessionTimeout;
@@ -208,7 +208,8 @@ internal sealed partial class ClassicGroup
     private static TimeSpan Earlier(TimeSpan one, TimeSpan other) => one < other ? one : other;
 
     /// <summary>
-    /// The group's rebalance timeout. It has a minimum, because zero would make the timer spin while waiting for a static member.
+    /// Returns the longest rebalance timeout of any member. The result has a lower bound, because a timeout of zero would fire in a busy
+    /// loop while the group waits for a static member.
     /// </summary>
     private TimeSpan LongestRebalance() =>
         _members.Values.Select(member => member.RebalanceTimeout).Append(KafkaLimits.RebalanceTimeoutMin).Max();
@@ -235,7 +236,7 @@ internal sealed partial class ClassicGroup
 
         if (_members.Count > 0 && _members.Values.All(member => member.Joining is null))
         {
-            _phaseEnds = now + LongestRebalance(); // Only static members are left, and none is back yet.
+            _phaseEnds = now + LongestRebalance(); // Only static members remain, and none has rejoined yet, so keep waiting.
             return;
         }
 
@@ -325,7 +326,9 @@ internal sealed partial class ClassicGroup
         Members = member.Id == _leader ? AllJoined() : [],
     };
 
-    /// <summary>Builds the response for a restarted static leader, which must not compute a new assignment.</summary>
+    /// <summary>
+    /// Builds the JoinGroup response for a group leader that is a restarted static member. It must not compute a new assignment.
+    /// </summary>
     private StaticLeaderJoinResponse ReturnedLeader(GroupMember member, string formerId) =>
         new(JoinedOf(member) with { SkipsAssignment = true }, JoinedOf(member) with { Leader = formerId, Members = [] });
 

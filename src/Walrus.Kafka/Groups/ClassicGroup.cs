@@ -29,13 +29,13 @@ internal sealed partial class ClassicGroup(string name, TimeSpan firstDelay, Fun
     // Pending member IDs that were issued with MEMBER_ID_REQUIRED, and their expiry times.
     private readonly Dictionary<string, TimeSpan> _expected = [];
 
-    // The members of the record that preceded Stored. The log still ends with that record if a log rollover has rejected Stored.
+    // The members in the log record before Stored. If appending Stored failed because the log rolled over, the log still has these members.
     private IReadOnlyList<StoredMember> _storedBefore = [];
 
     // The deadline of the current rebalance phase.
     private TimeSpan _phaseEnds;
 
-    // The limit up to which new members can extend the initial rebalance delay.
+    // The latest time to which joining members can extend the initial rebalance delay. Null outside that delay.
     private TimeSpan? _firstBalanceEndsLatest;
     private string? _leader;
 
@@ -53,7 +53,10 @@ internal sealed partial class ClassicGroup(string name, TimeSpan firstDelay, Fun
     /// <inheritdoc/>
     public bool HasMembers => _members.Count > 0;
 
-    /// <summary>The last completed generation. A rebalance in progress is never stored, because it would load as stable.</summary>
+    /// <summary>
+    /// The log record of the last completed generation. A rebalance in progress is never stored, because a coordinator that loads the
+    /// record treats the group as stable.
+    /// </summary>
     public GroupStored Stored { get; private set; } = new(name, "", 0, null, null, []);
 
     public IReadOnlyCollection<GroupMember> Members => _members.Values;
@@ -156,12 +159,15 @@ internal sealed partial class ClassicGroup(string name, TimeSpan firstDelay, Fun
         }
 
         KafkaError error = Heartbeat(reference, now);
-        return error == KafkaError.RebalanceInProgress ? KafkaError.None // Members commit before they rejoin.
+        return error == KafkaError.RebalanceInProgress ? KafkaError.None // Members may commit before they rejoin.
             : error == KafkaError.None && Phase == GroupPhase.CompletingRebalance ? KafkaError.RebalanceInProgress
             : error;
     }
 
-    /// <summary>Checks the member for which a producer commits offsets. Producers that predate KIP-447 name no member.</summary>
+    /// <summary>
+    /// Validates the group member named in a TxnOffsetCommit. A request without a member passes, because producers that predate KIP-447
+    /// send none.
+    /// </summary>
     public KafkaError CommitInTransaction(in MemberReference reference) =>
         reference is { MemberId: "", InstanceId: null, Generation: < 0 } ? KafkaError.None
         : Find(reference, out _) is var error and not KafkaError.None ? error
@@ -227,7 +233,10 @@ internal sealed partial class ClassicGroup(string name, TimeSpan firstDelay, Fun
         }
     }
 
-    /// <summary>Makes the members repeat their pending requests, because the group changes its protocol.</summary>
+    /// <summary>
+    /// Fails the pending JoinGroup and SyncGroup requests with REBALANCE_IN_PROGRESS, so that the members rejoin. Called when the group is
+    /// converted to the KIP-848 protocol.
+    /// </summary>
     public void Abandon(CoordinatorEffects effects)
     {
         foreach (GroupMember member in _members.Values)
@@ -237,7 +246,9 @@ internal sealed partial class ClassicGroup(string name, TimeSpan firstDelay, Fun
         }
     }
 
-    /// <summary>Finds a request's member. Returns UNKNOWN_MEMBER_ID, or FENCED_INSTANCE_ID for a replaced static member.</summary>
+    /// <summary>
+    /// Finds a request's member. Returns UNKNOWN_MEMBER_ID if there is none, or FENCED_INSTANCE_ID for a replaced static member.
+    /// </summary>
     private KafkaError Find(in MemberReference reference, out GroupMember? member)
     {
         member = _members.GetValueOrDefault(reference.MemberId);

@@ -10,7 +10,7 @@ internal sealed partial class ConsumerGroup
     private TimeSpan? _targetAt;
     private bool _isTargetStale;
 
-    /// <summary>The assignor that most members name.</summary>
+    /// <summary>The server-side assignor that most members request. Without a majority, it is <c>uniform</c>.</summary>
     public string Assignor => Members.Sum(static member => member.Assignor switch { Assignors.Range => 1, null => 0, _ => -1 }) > 0
         ? Assignors.Range
         : Assignors.Uniform;
@@ -56,8 +56,8 @@ internal sealed partial class ConsumerGroup
     }
 
     /// <summary>
-    /// Recomputes the target assignment if its input has changed. After a failover, the computation starts from the members' assigned
-    /// partitions.
+    /// Recomputes the target assignment if the members, subscriptions or topics have changed. The target is not stored, so after a
+    /// coordinator failover the computation starts from the members' assigned partitions.
     /// </summary>
     private void RefreshTarget(TimeSpan now)
     {
@@ -130,7 +130,8 @@ internal sealed partial class ConsumerGroup
             Revoking = member.Revoking.Count == 0 ? member.Revoking : ConsumerMember.NoPartitions,
         };
 
-        // The partitions of a deleted topic need no revocation, because no other member can get them.
+        // Whether the member may still be consuming the partition. Unless the member reported its partitions, assume that it is. The
+        // exception is a deleted topic, whose partitions need no revocation because no other member can get them.
         bool MayOwn(PositionKey key) => report.Owned?.Contains(key) ?? _catalog.Find(key.Topic) is not null;
     }
 }

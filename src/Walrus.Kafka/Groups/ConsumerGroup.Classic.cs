@@ -3,8 +3,8 @@ using Walrus.Kafka.Coordination;
 namespace Walrus.Kafka.Groups;
 
 /// <content>
-/// Classic members during a migration. JoinGroup acts as their heartbeat with owned partitions, SyncGroup returns the assignment, and
-/// Heartbeat tells them to rejoin when it must change.
+/// Serves classic-protocol members of a KIP-848 group during a migration. Their JoinGroup acts as a ConsumerGroupHeartbeat that reports the
+/// owned partitions. SyncGroup returns the assignment, and Heartbeat makes them rejoin when the assignment must change.
 /// </content>
 internal sealed partial class ConsumerGroup
 {
@@ -18,7 +18,8 @@ internal sealed partial class ConsumerGroup
         Members.All(static member => member.Revoking.Count == 0) && Members.DistinctBy(static member => member.Epoch).Count() == 1;
 
     /// <summary>
-    /// Returns the record that converts a classic group, or null if its members are not plain consumers or are too large.
+    /// Returns the log record that converts a classic group to a KIP-848 group. Returns null if the members are not consumers, use a custom
+    /// assignor with its own data, or do not fit in one record.
     /// </summary>
     public static ConsumerGroupChanged? Convert(string name, ClassicGroup classic, TopicCatalog catalog)
     {
@@ -44,7 +45,7 @@ internal sealed partial class ConsumerGroup
             });
         }
 
-        // A cooperative member may still own what the last assignment took from it.
+        // A member with a cooperative assignor may still own partitions that its last assignment removed. Mark those as being revoked.
         ConsumerMember[] converted = [.. members.Select(member =>
             member with { Revoking = Take(ConsumerProtocol.ReadSubscription(member.Classic!.Protocols[0].Metadata)!.Value.Owned) })];
         return converted.Sum(static member => member.Bytes()) > KafkaLimits.GroupRecordBytesMax
@@ -78,7 +79,7 @@ internal sealed partial class ConsumerGroup
             AssignmentOf(member)))]);
     }
 
-    /// <summary>Describes the group for tools that know only DescribeGroups.</summary>
+    /// <summary>Describes this KIP-848 group in the classic format, for tools that support only DescribeGroups.</summary>
     public DescribedGroup DescribeAsClassic(int rights) => new(
         KafkaError.None,
         name,
@@ -150,7 +151,7 @@ internal sealed partial class ConsumerGroup
             return error;
         }
 
-        // An eager member pauses all its partitions to rejoin, so a new epoch alone is no reason.
+        // A new group epoch alone does not force a rejoin, because a member with an eager assignor pauses all its partitions to rejoin.
         RefreshTarget(now);
         ConsumerMember member = slot!.State;
         bool mustRejoin = member.Revoking.Count > 0
@@ -163,7 +164,7 @@ internal sealed partial class ConsumerGroup
     /// <inheritdoc/>
     public KafkaError Leave(in LeavingMember leaving, TimeSpan now, CoordinatorEffects effects)
     {
-        // An administrator names a static member by its instance ID alone.
+        // An admin client can remove a static member by its instance ID alone, with an empty member ID.
         KafkaError error = Find(new MemberReference(leaving.MemberId, leaving.InstanceId, 0), out Slot? slot);
         if (slot is null || (error == KafkaError.FencedInstanceId && leaving.MemberId.Length > 0))
         {

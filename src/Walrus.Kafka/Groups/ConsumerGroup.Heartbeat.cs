@@ -3,10 +3,10 @@ using static Walrus.Kafka.ConsumerGroupHeartbeatRequest;
 
 namespace Walrus.Kafka.Groups;
 
-/// <content>ConsumerGroupHeartbeat.</content>
+/// <content>The handling of ConsumerGroupHeartbeat requests.</content>
 internal sealed partial class ConsumerGroup
 {
-    /// <summary>Handles a validated request.</summary>
+    /// <summary>Handles a ConsumerGroupHeartbeat that has passed <see cref="GroupTable.Validate"/>.</summary>
     public ConsumerGroupHeartbeatResponse Heartbeat(
         ConsumerGroupHeartbeatRequest request, GroupClient client, GroupPrincipal? principal, TimeSpan now, CoordinatorEffects effects)
     {
@@ -33,7 +33,8 @@ internal sealed partial class ConsumerGroup
         slot = Update(slot, member, new Report(request.Epoch, owned), now, effects);
         IReadOnlyDictionary<PositionKey, int> assigned = slot.State.Assigned;
 
-        // A client repeats all fields after a lost response.
+        // The response omits the assignment if the client already has it. A request with a rebalance timeout always gets the assignment,
+        // because a client resends all its fields after a lost response.
         bool isKnown = assigned == member.Assigned && request.Epoch == member.Epoch && request.Epoch != JoinEpoch
             && request.RebalanceTimeout is null && owned?.SetEquals(assigned.Keys) != false;
         bool isWaiting = _isTargetStale || slot.State.Revoking.Count > 0 || assigned.Count != slot.Target!.Count;
@@ -58,7 +59,7 @@ internal sealed partial class ConsumerGroup
                 : KafkaError.None;
         }
 
-        // The previous epoch means that the response with the new one was lost.
+        // The member's previous epoch is also accepted, because the response that carried the new epoch may have been lost.
         return error != KafkaError.None ? error
             : slot!.State is { Classic: not null } ? KafkaError.UnknownMemberId
             : request.Epoch < JoinEpoch || request.Epoch == slot.State.Epoch ? KafkaError.None

@@ -3,9 +3,9 @@ using Walrus.Kafka.Coordination;
 namespace Walrus.Kafka.Groups;
 
 /// <summary>
-/// The state machine of one group of KIP-848, where the coordinator computes the assignment
-/// (docs/internals/decisions/0034-consumer-groups.md).
-/// Every change of a member is one record, so no partition has two holders after any prefix of the log.
+/// The state machine of one KIP-848 group, in which the coordinator computes the assignment
+/// (docs/internals/decisions/0034-consumer-groups.md). Each change to a member is stored as one log record. Replaying any prefix of the log
+/// therefore never gives a partition to two members.
 /// </summary>
 internal sealed partial class ConsumerGroup(string name, Func<TopicCatalog> topics, Func<Guid> newId) : IGroupMembership
 {
@@ -14,12 +14,14 @@ internal sealed partial class ConsumerGroup(string name, Func<TopicCatalog> topi
     private readonly Dictionary<string, Slot> _members = new(StringComparer.Ordinal);
     private readonly HashSet<PositionKey> _held = [];
 
-    /// <summary>The IDs of removed members. The log still has these members if a log rollover has rejected their removal.</summary>
+    /// <summary>
+    /// The IDs of recently removed members. If appending a removal failed because the log rolled over, the log still has that member.
+    /// </summary>
     private readonly Queue<string> _removed = [];
 
     public GroupSettings Settings { get; set; }
 
-    /// <summary>Rises whenever the target assignment changes.</summary>
+    /// <summary>The group epoch, which increases whenever the target assignment changes.</summary>
     public int Epoch { get; private set; }
 
     /// <inheritdoc/>
@@ -108,7 +110,7 @@ internal sealed partial class ConsumerGroup(string name, Func<TopicCatalog> topi
             (member.Assigned.TryGetValue(key, out int since) || member.Revoking.TryGetValue(key, out since)) && since <= epoch;
     }
 
-    /// <summary>Checks the member of an OffsetFetch. An older epoch passes, because the read changes nothing.</summary>
+    /// <summary>Validates the member named in an OffsetFetch. An older member epoch is accepted, because the request only reads.</summary>
     public KafkaError CheckFetch(in MemberReference reference) =>
         Find(reference, out Slot? slot) is var error and not KafkaError.None ? error
         : reference.Generation > slot!.State.Epoch ? KafkaError.StaleMemberEpoch
@@ -134,7 +136,8 @@ internal sealed partial class ConsumerGroup(string name, Func<TopicCatalog> topi
     private void Renew(Slot slot, TimeSpan now) => slot.SilentUntil = now + SessionTimeoutOf(slot.State);
 
     /// <summary>
-    /// Returns the error if a new or changed subscription exceeds a limit. <paramref name="replaced"/> is the previous state.
+    /// Returns an error if the member's subscription or the group would exceed a size limit. <paramref name="replaced"/> is the member's
+    /// previous state, or null for a new member.
     /// </summary>
     private KafkaError CheckLimits(ConsumerMember member, ConsumerMember? replaced) =>
         member.Subscription == replaced?.Subscription && member.Classic == replaced.Classic ? KafkaError.None
@@ -145,8 +148,8 @@ internal sealed partial class ConsumerGroup(string name, Func<TopicCatalog> topi
         : KafkaError.None;
 
     /// <summary>
-    /// Adds or updates a member, moves it towards its target, and stores it if anything has changed. <paramref name="slot"/> has another
-    /// member ID if a static member is replaced.
+    /// Adds or updates a member, reconciles it with its target assignment, and emits a log record if its state has changed.
+    /// <paramref name="slot"/> is the existing entry, if any. Its member ID differs when a static member replaces its previous instance.
     /// </summary>
     private Slot Update(Slot? slot, ConsumerMember member, Report report, TimeSpan now, CoordinatorEffects effects)
     {
@@ -211,7 +214,7 @@ internal sealed partial class ConsumerGroup(string name, Func<TopicCatalog> topi
         }
     }
 
-    /// <summary>The epoch and partitions that a member says it has. <c>Owned</c> is null if it has not named them.</summary>
+    /// <summary>The epoch and the owned partitions in a member's request. <c>Owned</c> is null if the request omits them.</summary>
     private readonly record struct Report(int Epoch, HashSet<PositionKey>? Owned);
 
     /// <summary>A member's stored state, together with the state that exists only in memory.</summary>
@@ -219,12 +222,12 @@ internal sealed partial class ConsumerGroup(string name, Func<TopicCatalog> topi
     {
         public ConsumerMember State { get; set; } = state;
 
-        /// <summary>Null until the first target assignment that includes the member.</summary>
+        /// <summary>The member's target assignment. Null until one has been computed for the member.</summary>
         public HashSet<PositionKey>? Target { get; set; }
 
         /// <summary>
-        /// True while the member's pattern is ignored. As in Kafka, a new member first gets the topics that it names, and then those that
-        /// its pattern matches.
+        /// True while the member's subscription regex is ignored. As in Kafka, a new member is first assigned the topics that it lists by
+        /// name. The topics that match its regex follow in the next target assignment.
         /// </summary>
         public bool DefersPattern { get; set; }
 
@@ -241,15 +244,15 @@ internal sealed partial class ConsumerGroup(string name, Func<TopicCatalog> topi
     }
 }
 
-/// <summary>How a commit names its member.</summary>
+/// <summary>The kind of request that commits offsets, which determines how its member is validated.</summary>
 public enum CommitKind
 {
-    /// <summary>OffsetCommit from version 9.</summary>
+    /// <summary>OffsetCommit version 9 or later, which can carry a KIP-848 member epoch.</summary>
     WithEpoch,
 
-    /// <summary>An earlier OffsetCommit, which only classic members may send.</summary>
+    /// <summary>OffsetCommit before version 9, which carries a generation ID. Only classic members may send it.</summary>
     WithGeneration,
 
-    /// <summary>TxnOffsetCommit.</summary>
+    /// <summary>TxnOffsetCommit, which a transactional producer sends on behalf of a member.</summary>
     Transactional,
 }

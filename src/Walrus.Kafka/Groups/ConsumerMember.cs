@@ -3,8 +3,8 @@ using System.Collections.ObjectModel;
 namespace Walrus.Kafka.Groups;
 
 /// <summary>
-/// A member's subscription. The topics are sorted and distinct. <c>Principal</c> is set only if the subscription has a pattern and the
-/// member has authenticated.
+/// A member's subscription. The topics are sorted and distinct. <c>Principal</c> limits the regex in <c>Pattern</c> to the topics that the
+/// user may describe. It is set only if there is a pattern and the member has authenticated.
 /// </summary>
 public sealed record Subscription(IReadOnlyList<string> Topics, string? Pattern = null, GroupPrincipal? Principal = null)
 {
@@ -19,21 +19,26 @@ public sealed record Subscription(IReadOnlyList<string> Topics, string? Pattern 
         [.. topics.Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)];
 }
 
-/// <summary>The JoinGroup fields of a classic member in a group of KIP-848.</summary>
+/// <summary>The JoinGroup fields of a classic-protocol member in a KIP-848 group.</summary>
 public sealed record ClassicDetails(TimeSpan SessionTimeout, IReadOnlyList<GroupProtocol> Protocols);
 
-/// <summary>The stored state of a member in a group of KIP-848.</summary>
+/// <summary>The stored state of a member of a KIP-848 group.</summary>
 public sealed record ConsumerMember(string Id, string? InstanceId, GroupClient Client)
 {
     internal static readonly IReadOnlyDictionary<PositionKey, int> NoPartitions = ReadOnlyDictionary<PositionKey, int>.Empty;
 
-    /// <summary>The <c>client.rack</c>, which is only reported.</summary>
+    /// <summary>The member's <c>client.rack</c>. It is shown in group descriptions, but does not affect the assignment.</summary>
     public string? Rack { get; init; }
 
-    /// <summary>The member epoch: the last group epoch for whose target assignment the member had no partitions left to revoke.</summary>
+    /// <summary>
+    /// The member epoch. It advances to the group epoch once the member has revoked all partitions outside its target assignment.
+    /// </summary>
     public int Epoch { get; init; }
 
-    /// <summary>The epoch in the request that raised <see cref="Epoch"/>. The member still sends it if the response was lost.</summary>
+    /// <summary>
+    /// The epoch that the member sent in the heartbeat that last raised <see cref="Epoch"/>. If the response to that heartbeat was lost,
+    /// the member sends this epoch again.
+    /// </summary>
     public int PreviousEpoch { get; init; }
 
     /// <summary>True for a static member that has left and may return.</summary>

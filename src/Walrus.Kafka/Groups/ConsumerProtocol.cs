@@ -40,7 +40,10 @@ public static class ConsumerProtocol
         return from.IsBroken ? null : (topics, owned);
     }
 
-    /// <summary>False if a custom assignor, such as that of Kafka Streams, has added data that a broker cannot produce.</summary>
+    /// <summary>
+    /// Whether an assignment holds only partitions, so that a server-side assignor can take over. False if a custom assignor, such as that
+    /// of Kafka Streams, has added user data.
+    /// </summary>
     internal static bool IsPlainAssignment(string? protocol, ReadOnlyMemory<byte> assignment)
     {
         KafkaReader from = new(assignment, version: 0, isFlexible: false);
@@ -53,7 +56,7 @@ public static class ConsumerProtocol
     internal static byte[] WriteAssignment(IReadOnlyList<AssignedTopic> topics) =>
         Write(topics, static (to, topic) => TopicPartitions.Write(to, new TopicPartitions(topic.Name, topic.Partitions)));
 
-    /// <summary>Writes version 0, with empty user data.</summary>
+    /// <summary>Encodes a subscription or an assignment in version 0 of the consumer protocol, with empty user data.</summary>
     private static byte[] Write<T>(IReadOnlyList<T> items, WriteItem<T> write)
     {
         ArrayBufferWriter<byte> bytes = new();

@@ -42,14 +42,20 @@ public sealed record PositionsForgotten(string Group, IReadOnlyList<PositionKey>
 /// <summary>Records the deletion of a group.</summary>
 public sealed record GroupForgotten(string Group) : GroupRecord(Group);
 
-/// <summary>Records offsets that count only if the producer's transaction with this number commits.</summary>
+/// <summary>
+/// Records the offsets of a TxnOffsetCommit. They take effect only if the transaction commits. <c>Number</c> identifies the transaction
+/// among those of the producer.
+/// </summary>
 public sealed record PositionsStaged(
     string Group, long Producer, long Number, IReadOnlyList<KeyValuePair<PositionKey, GroupPosition>> Positions) : GroupRecord(Group);
 
-/// <summary>Records a transaction marker.</summary>
+/// <summary>Records a transaction marker, which commits or discards the transaction's pending offsets in this group.</summary>
 public sealed record TransactionEnded(string Group, long Producer, long Number, bool IsCommit) : GroupRecord(Group);
 
-/// <summary>Removes and then stores members of a group of KIP-848. It also converts a classic group.</summary>
+/// <summary>
+/// Records a change to a KIP-848 group: first removes the members in <c>Removed</c>, then adds or updates those in <c>Members</c>. Applied
+/// to a classic group, it converts that group to KIP-848.
+/// </summary>
 public sealed record ConsumerGroupChanged(string Group, int Epoch, IReadOnlyList<string> Removed, IReadOnlyList<ConsumerMember> Members)
     : GroupRecord(Group);
 

@@ -5,7 +5,7 @@ namespace Walrus.Kafka.Groups;
 /// <summary>Keeps records within the size that the group log accepts.</summary>
 internal static class GroupRecordSizes
 {
-    /// <summary>An upper bound for the numbers and length prefixes of one member or one offset.</summary>
+    /// <summary>An upper bound for the encoded size of the numeric fields and length prefixes of one member or one offset.</summary>
     private const int FixedBytes = 40;
 
     /// <summary>An upper bound for the encoded size of the members.</summary>
@@ -19,7 +19,7 @@ internal static class GroupRecordSizes
             .Sum(static text => BytesOf(text) + sizeof(int))
         + (member.Classic?.Protocols.Sum(static protocol => FixedBytes + BytesOf(protocol.Name) + protocol.Metadata.Length) ?? 0);
 
-    /// <summary>About the encoded size of a member.</summary>
+    /// <summary>The approximate encoded size of a member, including its partitions.</summary>
     public static long Bytes(this ConsumerMember member) =>
         member.SubscriptionBytes() + (16L * (member.Assigned.Count + member.Revoking.Count));
 
@@ -30,7 +30,9 @@ internal static class GroupRecordSizes
     public static GroupStored Within(this GroupStored group, long bytesMax) =>
         group.MemberBytes() <= bytesMax ? group : group with { Protocol = null, Leader = null, Members = [] };
 
-    /// <summary>Splits a commit only if it is too large for one record, so that all other commits are atomic.</summary>
+    /// <summary>
+    /// Splits the offsets of a commit into one list per log record. A commit that fits in one record is not split, so it stays atomic.
+    /// </summary>
     public static IEnumerable<IReadOnlyList<KeyValuePair<PositionKey, GroupPosition>>> Split(
         this IReadOnlyList<KeyValuePair<PositionKey, GroupPosition>> positions) =>
         positions.Sum(static position => FixedBytes + BytesOf(position.Value.Metadata)) <= KafkaLimits.GroupRecordBytesMax

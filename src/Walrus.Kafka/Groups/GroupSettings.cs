@@ -2,18 +2,18 @@ using System.Globalization;
 
 namespace Walrus.Kafka.Groups;
 
-/// <summary>The configs of a group of KIP-848. 0 means the default.</summary>
+/// <summary>The configs of a KIP-848 group. A value of 0 selects the default.</summary>
 public readonly record struct GroupSettings(int SessionTimeoutMs, int HeartbeatIntervalMs)
 {
     private const string SessionName = "consumer.session.timeout.ms";
     private const string HeartbeatName = "consumer.heartbeat.interval.ms";
     private const int HeartbeatMsMin = 100;
 
-    /// <summary>How long a member may send no heartbeat.</summary>
+    /// <summary>The time without a heartbeat after which a member is removed.</summary>
     public TimeSpan SessionTimeout =>
         SessionTimeoutMs == 0 ? KafkaLimits.ConsumerSessionTimeout : TimeSpan.FromMilliseconds(SessionTimeoutMs);
 
-    /// <summary>The time between the heartbeats of a member that has its partitions.</summary>
+    /// <summary>The heartbeat interval of a member whose assignment is not changing.</summary>
     public TimeSpan HeartbeatInterval =>
         HeartbeatIntervalMs == 0 ? KafkaLimits.ConsumerHeartbeatInterval : TimeSpan.FromMilliseconds(HeartbeatIntervalMs);
 

@@ -3,10 +3,13 @@ using static Walrus.Kafka.ConsumerGroupHeartbeatRequest;
 
 namespace Walrus.Kafka.Groups;
 
-/// <content>The requests of KIP-848, and the migration between the two protocols.</content>
+/// <content>The handlers of KIP-848 requests, and the migration of groups between the classic and the KIP-848 protocol.</content>
 public sealed partial class GroupTable
 {
-    /// <summary>Returns the error response if a request is invalid in any state. It can be slow, and needs no table.</summary>
+    /// <summary>
+    /// Makes the checks that need no group state. Returns the error response, or null if the request is valid. It can be slow, because it
+    /// compiles the subscription regex.
+    /// </summary>
     public static ConsumerGroupHeartbeatResponse? Validate(ConsumerGroupHeartbeatRequest request, short version)
     {
         string? problem = request switch
@@ -59,11 +62,13 @@ public sealed partial class GroupTable
         return response;
     }
 
-    /// <summary>Handles ConsumerGroupDescribe. Tools continue with DescribeGroups after GROUP_ID_NOT_FOUND.</summary>
+    /// <summary>
+    /// Handles ConsumerGroupDescribe. A classic or unknown group gets GROUP_ID_NOT_FOUND, after which tools fall back to DescribeGroups.
+    /// </summary>
     public DescribedConsumerGroup DescribeConsumers(string group, TimeSpan now) =>
         _groups.GetValueOrDefault(group)?.Consumer?.Describe(now) ?? new DescribedConsumerGroup(KafkaError.GroupIdNotFound, group);
 
-    /// <summary>Checks the member that an OffsetFetch names. Only KIP-848 groups make this check.</summary>
+    /// <summary>Validates the member named in an OffsetFetch. Always succeeds unless the group uses the KIP-848 protocol.</summary>
     public KafkaError CheckFetch(string group, MemberReference? member) =>
         member is { } named ? _groups.GetValueOrDefault(group)?.Consumer?.CheckFetch(named) ?? KafkaError.None : KafkaError.None;
 

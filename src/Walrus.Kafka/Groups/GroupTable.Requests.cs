@@ -205,7 +205,10 @@ public sealed partial class GroupTable
             ? new ListedGroup(entry.Name, ConsumerProtocol.Type, consumers.State) { IsClassic = false }
             : new ListedGroup(entry.Name, entry.Group.ProtocolType, entry.Group.Phase.ToString()));
 
-    /// <summary>Only a commit without a generation may create a group.</summary>
+    /// <summary>
+    /// Returns an error if the group does not exist and this offset commit may not create it. Only a standalone consumer, which sends
+    /// generation -1, can create a group by committing.
+    /// </summary>
     private KafkaError RejectUnknownGroup(string group, in MemberReference member) =>
         _groups.ContainsKey(group) ? KafkaError.None
         : member.Generation >= 0 ? KafkaError.IllegalGeneration

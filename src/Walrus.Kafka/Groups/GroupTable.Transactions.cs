@@ -6,7 +6,8 @@ namespace Walrus.Kafka.Groups;
 public sealed partial class GroupTable
 {
     /// <summary>
-    /// Handles TxnOffsetCommit for a transaction that its coordinator has confirmed. The error applies to all partitions.
+    /// Handles TxnOffsetCommit, after the transaction coordinator has confirmed that the group is part of the transaction. The returned
+    /// error applies to all partitions.
     /// </summary>
     public KafkaError Stage(PositionsStaged offsets, in MemberReference member, TimeSpan now, CoordinatorEffects effects)
     {
@@ -31,7 +32,8 @@ public sealed partial class GroupTable
     }
 
     /// <summary>
-    /// Applies a transaction marker. It always stores a record, whose commit proves that this is the current coordinator.
+    /// Applies a transaction marker. It emits a log record even if no offsets are pending, because only a successful append proves that
+    /// this node is still the group's coordinator.
     /// </summary>
     public void End(TransactionEnded marker, TimeSpan now, CoordinatorEffects effects)
     {
@@ -39,11 +41,13 @@ public sealed partial class GroupTable
         effects.Records.Add(marker);
     }
 
-    /// <summary>Returns the partitions for which an open transaction has staged offsets.</summary>
+    /// <summary>Returns the partitions that have pending offset commits in an open transaction.</summary>
     public IReadOnlySet<PositionKey> UnstableOf(string group) =>
         (_groups.GetValueOrDefault(group)?.Transactions?.PendingKeys ?? []).ToHashSet();
 
-    /// <summary>Returns abort markers for the transactions that have outlived every timeout.</summary>
+    /// <summary>
+    /// Returns abort markers for the transactions whose offsets have been pending for longer than the maximum transaction timeout.
+    /// </summary>
     public IEnumerable<TransactionEnded> FindOverdue(TimeSpan now) =>
         from entry in _groups.Values
         from pending in entry.Transactions?.PendingSince(now - Limits.TransactionAbandonedAfter) ?? []

@@ -13,7 +13,7 @@ public sealed partial class GroupTable(TimeSpan firstDelay, Func<Guid> newId) : 
     private readonly Dictionary<string, Entry> _groups = new(StringComparer.Ordinal);
     private readonly PriorityQueue<Entry, TimeSpan> _due = new();
 
-    /// <summary>Returns the current topics, for the groups of KIP-848.</summary>
+    /// <summary>Returns the cluster's current topics, from which KIP-848 groups compute their assignments.</summary>
     public Func<TopicCatalog> Topics { get; init; } = static () => TopicCatalog.Empty;
 
     /// <summary>The number of groups.</summary>
@@ -119,7 +119,8 @@ public sealed partial class GroupTable(TimeSpan firstDelay, Func<Guid> newId) : 
         Snapshot().Concat(_groups.Values.SelectMany(static entry => entry.Transactions?.Records(entry.Name) ?? []));
 
     /// <summary>
-    /// Returns the state and offsets of all groups, for monitoring. Unlike <see cref="Snapshot"/>, it omits no members to limit the size.
+    /// Returns the state and offsets of all groups, for monitoring. It includes all members, whereas <see cref="Snapshot"/> drops members
+    /// to stay within its size limit.
     /// </summary>
     public IEnumerable<GroupRecord> Records()
     {
@@ -162,7 +163,7 @@ public sealed partial class GroupTable(TimeSpan firstDelay, Func<Guid> newId) : 
         }
     }
 
-    /// <summary>Restarts the sessions of one group, whose heartbeats the coordinator had to reject.</summary>
+    /// <summary>Restarts one group's session timeouts, because its heartbeats had to be rejected during a quorum outage.</summary>
     public void Resume(string group, TimeSpan now) => _groups.GetValueOrDefault(group)?.Members.Resume(now);
 
     /// <summary>
@@ -231,7 +232,8 @@ public sealed partial class GroupTable(TimeSpan firstDelay, Func<Guid> newId) : 
             entry.Due = TimeSpan.MaxValue;
         }
 
-        // Cancelled timers would keep deleted groups in memory for days.
+        // A cancelled timer stays queued until its deadline, and would keep its deleted group in memory for days. Rebuild the queue when
+        // most of its timers are stale.
         if (_due.Count > 2 * _groups.Count)
         {
             _due.Clear();
@@ -270,10 +272,10 @@ public sealed partial class GroupTable(TimeSpan firstDelay, Func<Guid> newId) : 
     {
         public string Name => name;
 
-        /// <summary>Empty while <see cref="Consumer"/> is set.</summary>
+        /// <summary>The state of a classic-protocol group. It has no members while <see cref="Consumer"/> is set.</summary>
         public ClassicGroup Group { get; set; } = group;
 
-        /// <summary>Set if the group uses the protocol of KIP-848.</summary>
+        /// <summary>The state of a KIP-848 group. Null if the group uses the classic protocol.</summary>
         public ConsumerGroup? Consumer { get; set; }
 
         public IGroupMembership Members => Consumer ?? (IGroupMembership)Group;
@@ -282,7 +284,7 @@ public sealed partial class GroupTable(TimeSpan firstDelay, Func<Guid> newId) : 
 
         public Dictionary<PositionKey, GroupPosition> Positions { get; } = [];
 
-        /// <summary>Null until a transaction involves the group.</summary>
+        /// <summary>The group's transactional offset commits. Null until a transaction involves the group.</summary>
         public GroupTransactions? Transactions { get; set; }
 
         /// <summary>The time at which an empty group expires.</summary>

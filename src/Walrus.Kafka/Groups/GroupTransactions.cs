@@ -1,9 +1,13 @@
 namespace Walrus.Kafka.Groups;
 
-/// <summary>The offsets that open transactions have staged in one group (KIP-447), and each producer's last ended transaction.</summary>
+/// <summary>
+/// Tracks one group's pending offset commits in open transactions (KIP-447), and the last transaction that each producer has ended.
+/// </summary>
 internal sealed class GroupTransactions
 {
-    /// <summary>Above this many producers, those that are idle for longer than any transaction can last are forgotten.</summary>
+    /// <summary>
+    /// When more producers than this are tracked, those that have been idle for longer than the maximum transaction timeout are removed.
+    /// </summary>
     private const int IdleProducersMax = 1_024;
 
     private readonly Dictionary<long, Pending> _pending = [];
@@ -16,7 +20,7 @@ internal sealed class GroupTransactions
 
     public IEnumerable<PositionKey> PendingKeys => _pending.Values.SelectMany(static pending => pending.Positions.Keys).Distinct();
 
-    /// <summary>Returns the transactions that have staged nothing since <paramref name="time"/>.</summary>
+    /// <summary>Returns the open transactions whose last TxnOffsetCommit was at or before <paramref name="time"/>.</summary>
     public IEnumerable<(long Producer, long Number)> PendingSince(TimeSpan time) =>
         _pending.Where(pair => pair.Value.At <= time).Select(static pair => (pair.Key, pair.Value.Number));
 
@@ -34,7 +38,10 @@ internal sealed class GroupTransactions
         }
     }
 
-    /// <summary>Ends a transaction and returns the offsets that it commits. A later transaction of the producer stays open.</summary>
+    /// <summary>
+    /// Applies a transaction marker. Returns the offsets that become committed, which are none for an abort. A marker does not affect a
+    /// later transaction of the same producer.
+    /// </summary>
     public IReadOnlyCollection<KeyValuePair<PositionKey, GroupPosition>> End(TransactionEnded record, TimeSpan now)
     {
         _ended[record.Producer] = (Math.Max(record.Number, _ended.GetValueOrDefault(record.Producer).Number), now);
@@ -54,7 +61,7 @@ internal sealed class GroupTransactions
             : [];
     }
 
-    /// <summary>Drops a staged offset that a later commit or deletion supersedes.</summary>
+    /// <summary>Drops a partition's pending transactional offsets, because a later plain commit or deletion overrides them.</summary>
     public void Supersede(PositionKey key)
     {
         foreach (Pending pending in _pending.Values)

@@ -2,10 +2,12 @@ using Walrus.Kafka.Coordination;
 
 namespace Walrus.Kafka.Groups;
 
-/// <summary>The members of a group, under either rebalance protocol. Both serve the requests of classic members.</summary>
+/// <summary>
+/// A group's membership under the classic or the KIP-848 protocol. Both implementations handle the classic requests declared here.
+/// </summary>
 internal interface IGroupMembership
 {
-    /// <summary>Pending member IDs do not count.</summary>
+    /// <summary>Whether the group has members. A client that got MEMBER_ID_REQUIRED and has not rejoined yet does not count.</summary>
     bool HasMembers { get; }
 
     /// <summary>The next time at which <see cref="Advance"/> must run, or null if no timeout is pending.</summary>

@@ -1,8 +1,8 @@
 namespace Walrus.Kafka.Groups;
 
 /// <summary>
-/// The JoinGroup response for a restarted static leader. Version 9 tells it to skip the assignment (KIP-814). Earlier versions treat it as
-/// a follower.
+/// The JoinGroup response for a group leader that is a restarted static member, and must not compute a new assignment. From version 9, the
+/// response sets <c>skip_assignment</c> (KIP-814). In earlier versions, it addresses the member as a follower.
 /// </summary>
 internal sealed record StaticLeaderJoinResponse(JoinGroupResponse Skipping, JoinGroupResponse Following) : IKafkaResponse
 {

@@ -5,7 +5,10 @@ namespace Walrus.Kafka.Groups;
 /// <summary>A topic that consumers can subscribe to.</summary>
 public sealed record CatalogTopic(TopicId Id, Guid Uuid, string Name, int Partitions);
 
-/// <summary>The login of a member, which decides what its regular expression may match.</summary>
+/// <summary>
+/// The authenticated identity of a member. Its subscription regex matches only the topics that this identity may describe. <c>Subject</c>
+/// is the subject of the client certificate, if any.
+/// </summary>
 public sealed record GroupPrincipal(string User, string? Subject, string Host)
 {
     /// <summary>Decodes a principal, or null.</summary>
@@ -24,7 +27,7 @@ public sealed record GroupPrincipal(string User, string? Subject, string Host)
     }
 }
 
-/// <summary>An immutable view of the cluster's topics. A new instance means that topics, partition counts or grants have changed.</summary>
+/// <summary>An immutable snapshot of the cluster's topics. It is replaced whenever topics, partition counts or ACLs change.</summary>
 public sealed class TopicCatalog(IReadOnlyList<CatalogTopic> topics, Func<GroupPrincipal, string, bool> mayDescribe)
 {
     private readonly Dictionary<string, CatalogTopic> _byName = topics.ToDictionary(static topic => topic.Name, StringComparer.Ordinal);
@@ -41,7 +44,9 @@ public sealed class TopicCatalog(IReadOnlyList<CatalogTopic> topics, Func<GroupP
     internal IEnumerable<CatalogTopic> Match(Regex pattern, GroupPrincipal? principal) =>
         topics.Where(topic => pattern.IsMatch(topic.Name) && (principal is null || mayDescribe(principal, topic.Name)));
 
-    /// <summary>Converts an assignment to partition keys. Like the other conversions, it omits the partitions of unknown topics.</summary>
+    /// <summary>
+    /// Converts an assignment to partition keys. Omits the partitions of unknown topics, as do all conversions in this class.
+    /// </summary>
     internal HashSet<PositionKey> KeysOf(IEnumerable<AssignedTopic> assignment) =>
         [.. assignment.SelectMany(topic => KeysOf(_byUuid[topic.Id].FirstOrDefault(), topic.Partitions))];
 

@@ -1,6 +1,6 @@
 namespace Walrus.Kafka;
 
-/// <summary>The AddPartitionsToTxn request (API key 24), in the versions that clients send.</summary>
+/// <summary>The AddPartitionsToTxn request (API key 24). Only the client versions are supported, not the broker-to-broker ones.</summary>
 public sealed record AddPartitionsToTxnRequest(string TransactionalId, ProducerIdentity Producer, IReadOnlyList<TopicPartitions> Topics)
     : ITransactionRequest
 {
@@ -12,7 +12,7 @@ public sealed record AddPartitionsToTxnRequest(string TransactionalId, ProducerI
         return request;
     }
 
-    /// <summary>Creates the response from each topic's and partition's error.</summary>
+    /// <summary>Creates the response. <paramref name="errorOf"/> returns the error code for a topic and partition.</summary>
     public PartitionErrorsResponse Respond(Func<string, int, KafkaError> errorOf) => new(
     [
         .. Topics.Select(topic => new TopicItems<PartitionError>(

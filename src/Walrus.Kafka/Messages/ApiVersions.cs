@@ -27,7 +27,7 @@ public sealed record ApiVersionsResponse(KafkaError Error, IReadOnlyList<ApiRang
     /// <summary>The features that this build supports.</summary>
     public IReadOnlyList<KafkaFeature> Features { get; init; } = [];
 
-    /// <summary>Increases whenever the level of a feature does.</summary>
+    /// <summary>The epoch of the finalized features, which increases whenever a feature's level is raised.</summary>
     public long FeaturesEpoch { get; init; }
 
     /// <inheritdoc/>
@@ -51,7 +51,8 @@ public sealed record ApiVersionsResponse(KafkaError Error, IReadOnlyList<ApiRang
             return;
         }
 
-        // Clients reject a supported range that starts at 0 before version 4, and a finalized level of 0 in any version.
+        // Clients reject a feature level of 0 as the supported minimum before version 4, and as a finalized level in any version. The
+        // minimum is therefore sent as 1 before version 4, and features at level 0 are left out of the finalized list.
         to.Tags(3);
         to.Tagged(0, Features, static (at, features) => at.Structs(features, static (inner, feature) =>
         {

@@ -1,6 +1,6 @@
 namespace Walrus.Kafka;
 
-/// <summary>One part of a quota's subject, such as type <c>user</c>. A null name is the default for that type.</summary>
+/// <summary>One component of a quota entity, such as the user <c>alice</c>. A null name means the default entity of that type.</summary>
 public readonly record struct QuotaEntity(string Type, string? Name)
 {
     internal static void Write(KafkaWriter to, QuotaEntity entity)
@@ -10,10 +10,10 @@ public readonly record struct QuotaEntity(string Type, string? Name)
     }
 }
 
-/// <summary>A quota, such as <c>producer_byte_rate</c>. In a change, a null value removes it.</summary>
+/// <summary>A quota, such as <c>producer_byte_rate</c>. In AlterClientQuotas, a null value removes the quota.</summary>
 public readonly record struct QuotaValue(string Key, double? Value);
 
-/// <summary>The quotas of one subject.</summary>
+/// <summary>The quotas of one entity.</summary>
 public sealed record QuotaEntry(IReadOnlyList<QuotaEntity> Entity, IReadOnlyList<QuotaValue> Values);
 
 /// <summary>A filter on one entity type. <c>Match</c> is 0 for a name, 1 for the default and 2 for any name.</summary>
@@ -23,7 +23,9 @@ public readonly record struct QuotaFilter(string Type, sbyte Match, string? Name
     public bool Accepts(string name) => Match == 2 || (Match == 0 && Name == name);
 }
 
-/// <summary>The DescribeClientQuotas request (API key 48). A strict filter must name every entity type of a subject.</summary>
+/// <summary>
+/// The DescribeClientQuotas request (API key 48). With <c>IsStrict</c>, an entity matches only if the filters cover all its components.
+/// </summary>
 public sealed record DescribeClientQuotasRequest(IReadOnlyList<QuotaFilter> Filters, bool IsStrict)
 {
     /// <summary>Decodes the request body.</summary>
@@ -77,7 +79,7 @@ public sealed record AlterClientQuotasRequest(IReadOnlyList<QuotaEntry> Entries,
     }
 }
 
-/// <summary>The result for one subject of an AlterClientQuotas request.</summary>
+/// <summary>The result for one entity of an AlterClientQuotas request.</summary>
 public sealed record AlteredQuota(IReadOnlyList<QuotaEntity> Entity, KafkaError Error, string? Reason = null);
 
 /// <summary>The AlterClientQuotas response.</summary>

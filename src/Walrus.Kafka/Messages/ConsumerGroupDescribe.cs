@@ -37,7 +37,7 @@ public sealed record DescribedConsumer(
 /// <summary>A group in a ConsumerGroupDescribe response.</summary>
 public sealed record DescribedConsumerGroup(KafkaError Error, string Group)
 {
-    /// <summary>Empty, Assigning, Reconciling or Stable.</summary>
+    /// <summary>The group state: Empty, Assigning, Reconciling or Stable.</summary>
     public string State { get; init; } = "";
 
     /// <summary>The epoch of the group and of its target assignment.</summary>

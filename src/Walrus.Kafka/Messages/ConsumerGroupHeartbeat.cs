@@ -1,6 +1,6 @@
 namespace Walrus.Kafka;
 
-/// <summary>Partitions of a topic that is named by its ID. Only ConsumerGroupDescribe also has the name.</summary>
+/// <summary>A topic ID with a list of partitions. <c>Name</c> is sent only in ConsumerGroupDescribe responses.</summary>
 public sealed record AssignedTopic(Guid Id, IReadOnlyList<int> Partitions, string Name = "");
 
 /// <summary>The ConsumerGroupHeartbeat request (API key 68). A null field has not changed since the member's last request.</summary>
@@ -27,7 +27,7 @@ public sealed record ConsumerGroupHeartbeatRequest(string Group, string MemberId
     /// <summary>The subscribed topics.</summary>
     public IReadOnlyList<string>? Topics { get; init; }
 
-    /// <summary>The subscribed regular expression. An empty one removes it.</summary>
+    /// <summary>The subscription regex. An empty string removes the member's current regex.</summary>
     public string? Pattern { get; init; }
 
     /// <summary>The preferred assignor.</summary>
@@ -67,7 +67,7 @@ public sealed record ConsumerGroupHeartbeatResponse(KafkaError Error, string? Re
     /// <summary>The time until the next heartbeat.</summary>
     public TimeSpan Interval { get; init; }
 
-    /// <summary>The partitions that the member may consume. Null if it knows them.</summary>
+    /// <summary>The partitions that the member may consume. Null if the member already has this assignment.</summary>
     public IReadOnlyList<AssignedTopic>? Assignment { get; init; }
 
     /// <inheritdoc/>

@@ -9,7 +9,7 @@ public enum ConfigResource : sbyte
     /// <summary>A broker, by ID. An empty name means all brokers.</summary>
     Broker = 4,
 
-    /// <summary>A client metrics subscription (KIP-714), of which there are none.</summary>
+    /// <summary>A client metrics subscription (KIP-714). Walrus has no resources of this type.</summary>
     ClientMetrics = 16,
 
     /// <summary>A consumer group, by ID.</summary>
@@ -31,7 +31,7 @@ public enum ConfigSource : sbyte
     /// <summary>The default value.</summary>
     Default = 5,
 
-    /// <summary>Set for the group.</summary>
+    /// <summary>A per-group override.</summary>
     Group = 8,
 }
 

@@ -37,7 +37,7 @@ public sealed record DescribeProducersResponse(IReadOnlyList<TopicItems<Partitio
                 inner.Int32(producer.Producer.Epoch);
                 inner.Int32(producer.LastSequence);
                 inner.Int64(producer.LastTime);
-                inner.Int32(-1); // Transaction numbers replace the coordinator epoch.
+                inner.Int32(-1); // The coordinator epoch. Walrus has none: it numbers each producer's transactions instead.
                 inner.Int64(producer.TransactionStart);
             });
         });

@@ -1,6 +1,6 @@
 namespace Walrus.Kafka;
 
-/// <summary>The DescribeQuorum request (API key 55). It can only name the metadata partition.</summary>
+/// <summary>The DescribeQuorum request (API key 55). Its topic list is ignored, because the metadata quorum is the only one.</summary>
 public sealed record DescribeQuorumRequest
 {
     /// <summary>Decodes the request body.</summary>
@@ -21,7 +21,7 @@ public sealed record DescribeQuorumResponse(KafkaError Error, int Leader = -1, i
     /// <summary>The members that vote.</summary>
     public IReadOnlyList<QuorumReplica> Voters { get; init; } = [];
 
-    /// <summary>The other members.</summary>
+    /// <summary>The members that replicate the metadata log without voting.</summary>
     public IReadOnlyList<QuorumReplica> Observers { get; init; } = [];
 
     /// <inheritdoc/>
@@ -47,7 +47,7 @@ public sealed record DescribeQuorumResponse(KafkaError Error, int Leader = -1, i
         to.Int64(replica.LogEnd);
         if (to.Version >= 1)
         {
-            to.Int64(-1); // Followers do not fetch.
+            to.Int64(-1); // The last fetch timestamp. Walrus's Raft leader pushes entries, so followers never fetch.
             to.Int64(replica.CaughtUpAt);
         }
     }

@@ -1,6 +1,6 @@
 namespace Walrus.Kafka;
 
-/// <summary>The first partition of a page.</summary>
+/// <summary>A pagination cursor: the topic and partition at which a page of results starts.</summary>
 public sealed record PartitionCursor(string Topic, int Partition);
 
 /// <summary>The DescribeTopicPartitions request (API key 75). An empty list means all topics.</summary>
@@ -23,7 +23,7 @@ public sealed record DescribeTopicPartitionsRequest(IReadOnlyList<string> Topics
         return request;
     }
 
-    /// <summary>Returns the Metadata request that has this request's result.</summary>
+    /// <summary>Returns the Metadata request that fetches the data for this request.</summary>
     public MetadataRequest ToMetadata() => new(
         Topics.Count == 0
             ? null : [.. Topics.Distinct(StringComparer.Ordinal).Where(IsDue).Select(static name => new TopicReference(Guid.Empty, name))],
@@ -31,7 +31,7 @@ public sealed record DescribeTopicPartitionsRequest(IReadOnlyList<string> Topics
         WantsClusterRights: false,
         WantsTopicRights: true);
 
-    /// <summary>Cuts this request's page out of the Metadata response.</summary>
+    /// <summary>Builds the requested page of results from the response to <see cref="ToMetadata"/>.</summary>
     public DescribeTopicPartitionsResponse PageOf(MetadataResponse metadata)
     {
         List<MetadataTopic> page = [];
@@ -94,7 +94,7 @@ public sealed record DescribeTopicPartitionsResponse(IReadOnlyList<MetadataTopic
         to.Int32(partition.Leader);
         to.Int32(partition.LeaderEpoch);
 
-        // The two empty lists are the eligible leader replicas of KIP-966.
+        // The two empty lists are the eligible leader replicas (ELR) and the last known ELR of KIP-966, which Walrus does not have.
         foreach (IReadOnlyList<int> nodes in (IReadOnlyList<int>[])[partition.Replicas, partition.InSync, [], [], partition.Offline])
         {
             to.Values(nodes, static (at, node) => at.Int32(node));

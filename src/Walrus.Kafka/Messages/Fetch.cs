@@ -29,10 +29,13 @@ public sealed record FetchRequest(
     /// <summary>True from version 13, which identifies topics by ID.</summary>
     public bool UsesTopicIds { get; init; }
 
-    /// <summary>True if the request names only the changes to its session's partitions.</summary>
+    /// <summary>True for an incremental fetch, which lists only the partitions that changed since the session's last request.</summary>
     public bool IsIncremental => Session != 0 && SessionEpoch > 0;
 
-    /// <summary>A request that neither opens nor continues a session. An incremental one gets a session ID that is never valid.</summary>
+    /// <summary>
+    /// Returns a copy of this request that cannot open or continue a fetch session. An incremental request gets an invalid session ID, so
+    /// that it fails with FETCH_SESSION_ID_NOT_FOUND.
+    /// </summary>
     public FetchRequest WithoutSession() => IsIncremental ? this with { Session = -1 } : this with { SessionEpoch = -1 };
 
     /// <summary>Decodes the request body.</summary>

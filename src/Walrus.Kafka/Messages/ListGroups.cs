@@ -17,7 +17,7 @@ public sealed record ListGroupsRequest(IReadOnlyList<string> States, IReadOnlyLi
 /// <summary>A group in a ListGroups response.</summary>
 public readonly record struct ListedGroup(string Group, string ProtocolType, string State)
 {
-    /// <summary>False for a group of KIP-848.</summary>
+    /// <summary>True for a classic-protocol group, false for a KIP-848 group.</summary>
     public bool IsClassic { get; init; } = true;
 
     /// <summary>Kafka's name of the group type.</summary>

@@ -3,7 +3,7 @@ namespace Walrus.Kafka;
 /// <summary>The ListTransactions request (API key 66). An empty filter matches all transactional IDs.</summary>
 /// <param name="States">The states to list.</param>
 /// <param name="Producers">The producer IDs to list.</param>
-/// <param name="LongerThanMs">Lists only transactions that started longer ago. Negative for no filter.</param>
+/// <param name="LongerThanMs">Lists only transactions that started more than this many milliseconds ago. Negative for no filter.</param>
 /// <param name="Pattern">A regular expression for the whole transactional ID.</param>
 public sealed record ListTransactionsRequest(
     IReadOnlyList<string> States, IReadOnlyList<long> Producers, long LongerThanMs = -1, string? Pattern = null) : IKafkaRequest

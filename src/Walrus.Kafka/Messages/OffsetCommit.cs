@@ -5,7 +5,7 @@ namespace Walrus.Kafka;
 /// </summary>
 public readonly record struct CommittedPosition(int Partition, long Offset, int LeaderEpoch, string? Metadata)
 {
-    /// <summary>In an OffsetFetch response: why this partition has no offset.</summary>
+    /// <summary>The partition's error code. Used only in OffsetFetch responses.</summary>
     public KafkaError Error { get; init; }
 }
 

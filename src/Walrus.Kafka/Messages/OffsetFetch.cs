@@ -3,7 +3,7 @@ namespace Walrus.Kafka;
 /// <summary>A group in an OffsetFetch request. A null topic list requests all its offsets.</summary>
 public sealed record GroupPositionsQuery(string Group, IReadOnlyList<TopicPartitions>? Topics)
 {
-    /// <summary>The member of a group of KIP-848 that asks.</summary>
+    /// <summary>The KIP-848 member that sent the request. Null if the request names no member.</summary>
     public MemberReference? Member { get; init; }
 }
 
@@ -90,7 +90,8 @@ public sealed record OffsetFetchResponse(IReadOnlyList<GroupPositions> Groups) :
         }
         else
         {
-            // Version 1 has no group error. Without an error on each partition, -1 would mean "nothing committed".
+            // Version 1 has no group-level error field, so each partition carries the error. Otherwise the client would take the offset -1
+            // to mean that nothing is committed.
             WriteTopics(to, Groups[0].Topics, to.Version < 2 ? Groups[0].Error : KafkaError.None);
             if (to.Version >= 2)
             {

@@ -11,7 +11,7 @@ public readonly record struct PartitionOutcome(int Partition, KafkaError Error, 
     }
 }
 
-/// <summary>The ElectLeaders request (API key 43). Null means all partitions.</summary>
+/// <summary>The ElectLeaders request (API key 43). A null topic list selects all partitions.</summary>
 public sealed record ElectLeadersRequest(IReadOnlyList<TopicPartitions>? Topics)
 {
     /// <summary>Decodes the request body.</summary>

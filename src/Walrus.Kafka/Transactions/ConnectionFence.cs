@@ -1,16 +1,23 @@
 namespace Walrus.Kafka.Transactions;
 
 /// <summary>
-/// With transaction version 1, consecutive transactions share an epoch, so a delayed request could enter the producer's next transaction
-/// (KAFKA-17754). To prevent that, the first request on a new connection is rejected with a retriable error. A live client repeats the
-/// request on that connection. A client abandons a connection when a request times out, so a delayed request is not repeated there.
+/// Keeps a delayed request out of a producer's next transaction (KAFKA-17754). With transaction version 1, consecutive transactions share a
+/// producer epoch, so the epoch cannot reveal such a request. Instead, the first request on a different connection is rejected with a
+/// retriable error. A client that is waiting for the response retries on that connection, and the retry is accepted. A delayed request is
+/// never retried on its connection, because the client closed that connection when the request timed out.
 /// </summary>
 /// <param name="Current">The connection of the last accepted request.</param>
 /// <param name="Candidate">The connection of the last rejected request.</param>
-/// <param name="TrustsNext">True while no request of this epoch has been accepted, so that none can be a late copy.</param>
+/// <param name="TrustsNext">
+/// Whether to accept the next request on any connection. True until the producer epoch's first request, which cannot be a delayed
+/// duplicate.
+/// </param>
 public readonly record struct ConnectionFence(Guid Current, Guid Candidate = default, bool TrustsNext = false)
 {
-    /// <summary>Checks a request and returns the next state. <see cref="Guid.Empty"/> stands for a client that does not retry.</summary>
+    /// <summary>
+    /// Returns whether a request on this connection is accepted, and the fence's next state. <see cref="Guid.Empty"/> is always accepted:
+    /// pass it for a client that would not retry after a rejection.
+    /// </summary>
     public (ConnectionFence Next, bool IsAccepted) Check(Guid connection) =>
         connection == Guid.Empty || connection == Current || connection == Candidate || TrustsNext
             ? (new ConnectionFence(connection), true)

@@ -28,7 +28,9 @@ public enum TransactionPhase
 /// <summary>A partition or a consumer group that takes part in a transaction. <c>Group</c> is null for a partition.</summary>
 public readonly record struct Participant(TopicId Topic, int Partition, string? Group = null)
 {
-    /// <summary>The empty set. It is sorted, so that markers are sent in a reproducible order.</summary>
+    /// <summary>
+    /// The empty set, from which participant sets are built. It is a sorted set, so that markers are sent in a reproducible order.
+    /// </summary>
     public static ImmutableSortedSet<Participant> None { get; } = ImmutableSortedSet.Create<Participant>(Comparer<Participant>.Create(
         static (left, right) => string.CompareOrdinal(left.Group, right.Group) is var order and not 0
             ? order
@@ -63,22 +65,24 @@ public abstract record TransactionRecord(string Id) : ICoordinatorRecord
 /// <summary>The whole state of a transactional ID. <c>Producer</c> is the ID and epoch that requests must have.</summary>
 public sealed record TransactionState(string Id, ProducerIdentity Producer, TimeSpan Timeout) : TransactionRecord(Id)
 {
-    /// <summary>The ID and epoch that the same producer instance had before the last change. Its retries still carry them.</summary>
+    /// <summary>
+    /// The producer ID and epoch before the last epoch bump. A retried request from the same producer instance still carries them.
+    /// </summary>
     public ProducerIdentity Previous { get; init; } = ProducerIdentity.None;
 
-    /// <summary>The ID and epoch in the markers of the decided transaction.</summary>
+    /// <summary>The producer ID and epoch to write in the transaction's commit or abort markers.</summary>
     public ProducerIdentity Marker { get; init; } = ProducerIdentity.None;
 
     /// <summary>The state of the last transaction.</summary>
     public TransactionPhase Phase { get; init; }
 
-    /// <summary>The number of the last transaction, from 1.</summary>
+    /// <summary>The serial number of this transactional ID's latest transaction. The first transaction is number 1.</summary>
     public long Number { get; init; }
 
     /// <summary>The start of the last transaction in Unix milliseconds, or -1.</summary>
     public long StartTime { get; init; } = -1;
 
-    /// <summary>Empty once the transaction is complete.</summary>
+    /// <summary>The partitions and groups in the transaction. Empty once the transaction is complete.</summary>
     public ImmutableSortedSet<Participant> Participants { get; init; } = Participant.None;
 
     /// <summary>True while the markers are being written.</summary>
@@ -87,7 +91,7 @@ public sealed record TransactionState(string Id, ProducerIdentity Producer, Time
     /// <summary>True from the start of a transaction until all its markers are committed.</summary>
     public bool IsUnfinished => Phase == TransactionPhase.Ongoing || IsEnding;
 
-    /// <summary>The outcome of the last transaction, or null if it is not decided.</summary>
+    /// <summary>True if the last transaction's outcome is commit, false if it is abort, and null if it is not decided.</summary>
     public bool? IsCommitted => Phase switch
     {
         TransactionPhase.PrepareCommit or TransactionPhase.CompleteCommit => true,

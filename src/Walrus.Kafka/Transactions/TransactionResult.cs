@@ -1,15 +1,17 @@
 namespace Walrus.Kafka.Transactions;
 
-/// <summary>The coordinator's decision on a request. Nodes also send it to each other.</summary>
+/// <summary>The transaction coordinator's result for a request. It is also the response to a request from another node.</summary>
 public sealed record TransactionResult(KafkaError Error) : IKafkaResponse
 {
-    /// <summary>Nothing was done. Repeat the request with an unused producer ID.</summary>
+    /// <summary>
+    /// The request had no effect, because it needs a new producer ID. The caller must allocate one and repeat the call with it.
+    /// </summary>
     public static TransactionResult NeedsProducerId { get; } = new(KafkaError.CoordinatorNotAvailable);
 
     /// <summary>The ID and epoch that the producer must use next.</summary>
     public ProducerIdentity Producer { get; init; } = ProducerIdentity.None;
 
-    /// <summary>The transaction's number.</summary>
+    /// <summary>The transaction's serial number. See <see cref="TransactionState.Number"/>.</summary>
     public long Number { get; init; }
 
     /// <summary>True for an error after which clients do not retry.</summary>

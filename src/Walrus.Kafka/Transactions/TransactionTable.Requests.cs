@@ -2,17 +2,21 @@ using Walrus.Kafka.Coordination;
 
 namespace Walrus.Kafka.Transactions;
 
-/// <summary>The circumstances of a request to the transaction coordinator.</summary>
+/// <summary>The context of a request to the transaction coordinator.</summary>
 /// <param name="Now">The monotonic time.</param>
 /// <param name="Effects">Receives the records to store.</param>
-/// <param name="Connection">See <see cref="ConnectionFence.Check"/>.</param>
+/// <param name="Connection">Identifies the client's connection, for <see cref="ConnectionFence.Check"/>.</param>
 /// <param name="UnusedId">A new producer ID, for a request repeated after <see cref="TransactionResult.NeedsProducerId"/>.</param>
 public readonly record struct TransactionCall(TimeSpan Now, CoordinatorEffects Effects, Guid Connection = default, long? UnusedId = null);
 
-/// <content>The handlers of requests. CONCURRENT_TRANSACTIONS means that the request must wait for the markers.</content>
+/// <content>
+/// The request handlers. They return CONCURRENT_TRANSACTIONS if the request must wait until the previous transaction's markers are written.
+/// </content>
 public sealed partial class TransactionTable
 {
-    /// <summary>No producer gets this epoch, so that a marker can always have a higher epoch than the producer.</summary>
+    /// <summary>
+    /// The epoch that is never given to a producer. It is reserved so that a marker can fence any producer with a higher epoch.
+    /// </summary>
     private const short ExhaustedEpoch = short.MaxValue;
 
     private static readonly TransactionResult Concurrent = new(KafkaError.ConcurrentTransactions);
@@ -102,7 +106,10 @@ public sealed partial class TransactionTable
         static bool IsGroup(Participant participant) => participant.Group is not null;
     }
 
-    /// <summary>Checks that a participant is part of the producer's ongoing transaction, before it stores records or offsets.</summary>
+    /// <summary>
+    /// Checks that a partition or group is part of the producer's ongoing transaction. Called before the partition or group stores the
+    /// transaction's records or offsets.
+    /// </summary>
     public TransactionResult Verify(string id, ProducerIdentity producer, Participant participant, in TransactionCall call)
     {
         if (Check(id, producer, out Entry entry) is { } error)
@@ -124,7 +131,7 @@ public sealed partial class TransactionTable
         return isAccepted ? Success(entry.State) : RepeatOnThisConnection;
     }
 
-    /// <summary>Handles EndTxn. On success the outcome is decided, but its markers may still be missing.</summary>
+    /// <summary>Handles EndTxn. Success means that the outcome is decided. The markers may not have been written yet.</summary>
     public TransactionResult End(EndTxnRequest request, in TransactionCall call)
     {
         if (request.BumpsEpoch && Find(request.TransactionalId) is { IsCommitted: not null } ended && request.Producer == ended.Previous
@@ -156,7 +163,8 @@ public sealed partial class TransactionTable
             return isAccepted ? Decide(decided, call) : RepeatOnThisConnection;
         }
 
-        // A producer may abort without a transaction, because it cannot know whether its failed Produce has started one.
+        // A producer may abort even if no transaction is open, because it cannot know whether its failed Produce request started a
+        // transaction.
         return state.IsEnding ? Concurrent
             : !isOngoing && request.IsCommit ? InvalidState
             : Successor(state.Producer, call) is not { } next ? TransactionResult.NeedsProducerId
@@ -181,7 +189,10 @@ public sealed partial class TransactionTable
         return Success(decided);
     }
 
-    /// <summary>Handles an EndTxn with the previous epoch: a retry, or the first request after a timeout.</summary>
+    /// <summary>
+    /// Handles an EndTxn that carries the producer's previous epoch. Either it is a retry, or the transaction has timed out and the
+    /// coordinator has bumped the epoch.
+    /// </summary>
     private TransactionResult RepeatEnd(TransactionState state, EndTxnRequest request, in TransactionCall call) =>
         state.IsCommitted != request.IsCommit ? (request.IsCommit ? Fenced : InvalidState)
         : state.Producer.Epoch != ExhaustedEpoch ? Success(state)

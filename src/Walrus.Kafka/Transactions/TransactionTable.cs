@@ -6,11 +6,14 @@ namespace Walrus.Kafka.Transactions;
 /// The state machine of one transaction coordinator. When a record with <see cref="TransactionState.IsEnding"/> is committed, the caller
 /// writes its markers and then calls <see cref="Complete"/>.
 /// </summary>
-/// <param name="wallClock">Returns Unix milliseconds, for transaction start times. The next coordinator resumes timeouts from them.</param>
+/// <param name="wallClock">
+/// Returns the time in Unix milliseconds. Transaction start times are stored with it, so that timeouts survive a coordinator change.
+/// </param>
 public sealed partial class TransactionTable(Func<long> wallClock) : ICoordinatorTable
 {
     /// <summary>
-    /// The delay before a transaction's completion is stored. The next transaction's first record usually supersedes the completion.
+    /// The delay before the CompleteCommit or CompleteAbort state is written to the log. The producer usually starts its next transaction
+    /// sooner, which makes that write unnecessary.
     /// </summary>
     private static readonly TimeSpan CompletionDelay = TimeSpan.FromSeconds(1);
 
@@ -59,7 +62,10 @@ public sealed partial class TransactionTable(Func<long> wallClock) : ICoordinato
     {
     }
 
-    /// <summary>Aborts the transactions that have timed out, stores completions and expires idle IDs.</summary>
+    /// <summary>
+    /// Aborts the transactions that have timed out, writes the delayed records of completed transactions, and expires idle transactional
+    /// IDs.
+    /// </summary>
     public void Advance(TimeSpan now, CoordinatorEffects effects)
     {
         while (_timers.Min is { } entry && entry.Due <= now)
@@ -176,10 +182,15 @@ public sealed partial class TransactionTable(Func<long> wallClock) : ICoordinato
         /// <summary>The deadline, while the entry has a timer.</summary>
         public TimeSpan Due { get; set; }
 
-        /// <summary>Guards EndTxn. Not stored, so a new coordinator rejects the first request once.</summary>
+        /// <summary>
+        /// Rejects delayed EndTxn requests. The fence is not persisted, so a new coordinator rejects the first EndTxn and accepts its
+        /// retry.
+        /// </summary>
         public ConnectionFence EndFence { get; set; }
 
-        /// <summary>Guards TxnOffsetCommit, which arrives on the connection to the group coordinator.</summary>
+        /// <summary>
+        /// Rejects delayed TxnOffsetCommit requests. They need their own fence, because they use the connection to the group coordinator.
+        /// </summary>
         public ConnectionFence OffsetsFence { get; set; }
     }
 }

@@ -147,7 +147,7 @@ public enum ApiKey : short
     /// <summary>Joins, stays in or leaves a group (KIP-848).</summary>
     ConsumerGroupHeartbeat = 68,
 
-    /// <summary>Describes groups of KIP-848.</summary>
+    /// <summary>Describes KIP-848 groups.</summary>
     ConsumerGroupDescribe = 69,
 
     /// <summary>Lists the resources that have configs.</summary>

@@ -18,7 +18,8 @@ public readonly record struct ApiRange(ApiKey Key, short Reported, short Min, sh
 }
 
 /// <summary>
-/// The supported API versions. The minimums match Kafka 4. The maximums cover Kafka 2.8 for clients that do not negotiate versions.
+/// The supported API versions. The minimums match Kafka 4. The maximums are at least those of Kafka 2.8, for clients that use fixed
+/// versions instead of negotiating them.
 /// </summary>
 public static class ApiVersionTable
 {
@@ -26,7 +27,7 @@ public static class ApiVersionTable
 
     private static readonly ApiRange[] Ranges =
     [
-        // librdkafka before 2.3 compresses only when version 0 is reported.
+        // Produce is advertised from version 0, because librdkafka before 2.3 otherwise disables compression.
         new(ApiKey.Produce, 0, 3, 12, 9),
         new(ApiKey.Fetch, 4, 4, 16, 12),
         new(ApiKey.ListOffsets, 1, 1, 8, 6),

@@ -120,7 +120,7 @@ public enum KafkaError : short
     /// <summary>The producer was fenced by a newer epoch.</summary>
     InvalidProducerEpoch = 47,
 
-    /// <summary>The request does not fit the transaction's state.</summary>
+    /// <summary>The request is not valid in the transaction's current state.</summary>
     InvalidTxnState = 48,
 
     /// <summary>The producer ID does not belong to the transactional ID.</summary>
@@ -132,7 +132,10 @@ public enum KafkaError : short
     /// <summary>The previous transaction is still ending. Clients retry.</summary>
     ConcurrentTransactions = 51,
 
-    /// <summary>The transactional ID is not authorized. Also returned below format level 2.</summary>
+    /// <summary>
+    /// The client is not authorized for the transactional ID. Also returned if the cluster's format level is below 2, which transactions
+    /// require.
+    /// </summary>
     TransactionalIdAuthorizationFailed = 53,
 
     /// <summary>Authorization is disabled.</summary>
@@ -168,13 +171,13 @@ public enum KafkaError : short
     /// <summary>The request's epoch is not the next one of its fetch session.</summary>
     InvalidFetchSessionEpoch = 71,
 
-    /// <summary>The client knows an older leader epoch than the present one.</summary>
+    /// <summary>The request's leader epoch is older than the partition's current one.</summary>
     FencedLeaderEpoch = 74,
 
-    /// <summary>The client knows a newer leader epoch than this node.</summary>
+    /// <summary>The request's leader epoch is newer than the one that this node has.</summary>
     UnknownLeaderEpoch = 75,
 
-    /// <summary>The client's version of the request cannot carry this compression.</summary>
+    /// <summary>The request's API version does not support the batch's compression type.</summary>
     UnsupportedCompression = 76,
 
     /// <summary>The replica has not caught up yet. Clients retry.</summary>
@@ -192,7 +195,7 @@ public enum KafkaError : short
     /// <summary>No replica can become the leader.</summary>
     EligibleLeadersNotAvailable = 83,
 
-    /// <summary>The partition has a leader.</summary>
+    /// <summary>No election is needed, because the partition has a leader.</summary>
     ElectionNotNeeded = 84,
 
     /// <summary>There is no reassignment to cancel.</summary>
@@ -204,7 +207,7 @@ public enum KafkaError : short
     /// <summary>A record failed validation.</summary>
     InvalidRecord = 87,
 
-    /// <summary>An open transaction has offsets for the partition. Clients retry.</summary>
+    /// <summary>An open transaction has a pending offset commit for the partition. Clients retry.</summary>
     UnstableOffsetCommit = 88,
 
     /// <summary>A newer producer has the same transactional ID, or the transaction has timed out.</summary>
@@ -219,7 +222,7 @@ public enum KafkaError : short
     /// <summary>A fetch session mixes topic names and topic IDs.</summary>
     FetchSessionTopicIdError = 106,
 
-    /// <summary>The member must give up its partitions and rejoin.</summary>
+    /// <summary>The member epoch is fenced. The member must release its partitions and rejoin.</summary>
     FencedMemberEpoch = 110,
 
     /// <summary>Another running member has this instance ID.</summary>
@@ -228,7 +231,7 @@ public enum KafkaError : short
     /// <summary>The broker has no assignor of this name.</summary>
     UnsupportedAssignor = 112,
 
-    /// <summary>The member must retry with the epoch of its next heartbeat.</summary>
+    /// <summary>The member epoch is stale. The member must retry with the epoch from its next heartbeat response.</summary>
     StaleMemberEpoch = 113,
 
     /// <summary>The producer must abort its transaction, and can then continue.</summary>

@@ -2,7 +2,10 @@ using System.Text.RegularExpressions;
 
 namespace Walrus.Kafka;
 
-/// <summary>Compiles the patterns that clients send. Kafka matches whole names with RE2/J, so matching never backtracks.</summary>
+/// <summary>
+/// Compiles the regular expressions that clients send. As with Kafka's RE2/J, a pattern must match the whole name, and matching never
+/// backtracks.
+/// </summary>
 public static class KafkaRegex
 {
     /// <summary>The maximum length of a pattern.</summary>
@@ -10,7 +13,7 @@ public static class KafkaRegex
 
     private const RegexOptions Options = RegexOptions.NonBacktracking | RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture;
 
-    /// <summary>Returns null and the reason if the pattern is invalid or unsupported.</summary>
+    /// <summary>Compiles a pattern. Returns null and sets <paramref name="error"/> if the pattern is invalid or unsupported.</summary>
     public static Regex? TryCompile(string pattern, out string? error)
     {
         error = pattern.Length > LengthMax ? $"the pattern is longer than {LengthMax} characters"
@@ -19,7 +22,7 @@ public static class KafkaRegex
             : null;
         try
         {
-            // Parsed alone first, so that unbalanced parentheses cannot escape the anchors.
+            // Validate the pattern on its own first. Otherwise unbalanced parentheses, as in "a)|(b", could escape the anchors added below.
             _ = error is null ? new Regex(pattern, RegexOptions.ExplicitCapture, Regex.InfiniteMatchTimeout) : null;
             return error is null ? new Regex($@"\A(?:{pattern})\z", Options, Regex.InfiniteMatchTimeout) : null;
         }

@@ -87,7 +87,8 @@ public readonly ref struct KafkaWriter(IBufferWriter<byte> into, short version, 
     }
 
     /// <summary>
-    /// Writes a length-prefixed byte field. An <see cref="ResponseBuffer"/> may reference the memory instead of copying it.
+    /// Writes a length-prefixed byte field. A <see cref="ResponseBuffer"/> may reference the memory instead of copying it, so the memory
+    /// must stay valid until the response has been sent.
     /// </summary>
     public void Lent(ReadOnlyMemory<byte> value)
     {

@@ -8,7 +8,7 @@ namespace Walrus.Kafka;
 /// </summary>
 public sealed class ResponseBuffer : IBufferWriter<byte>
 {
-    /// <summary>Smaller payloads are cheaper to copy than to reference.</summary>
+    /// <summary>The smallest payload that is referenced instead of copied. Smaller payloads are cheaper to copy.</summary>
     private const int BorrowedBytesMin = 4 * 1024;
 
     private const int KeptBytesMax = 64 * 1024;
