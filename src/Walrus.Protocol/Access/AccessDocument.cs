@@ -2,16 +2,16 @@ using System.Text.Json.Serialization;
 
 namespace Walrus.Protocol;
 
-/// <summary>The ACCESS response.</summary>
-/// <param name="Mode"><c>open</c>, or <c>required</c>: only clients that log in are served.</param>
-/// <param name="Users">Sorted by name.</param>
-/// <param name="Grants">Sorted by resource.</param>
+/// <summary>The response to ACCESS: the access mode, the users and the grants (ACLs).</summary>
+/// <param name="Mode"><c>open</c> admits anonymous clients. <c>required</c> makes clients log in.</param>
+/// <param name="Users">The users, sorted by name.</param>
+/// <param name="Grants">The ACL entries, sorted by resource.</param>
 public sealed record AccessDocument(string Mode, IReadOnlyList<UserDocument> Users, IReadOnlyList<GrantDocument> Grants);
 
 /// <summary>A user in the response to ACCESS.</summary>
 /// <param name="Name">The name.</param>
 /// <param name="IsAdministrator">Whether the user may perform every operation.</param>
-/// <param name="Mechanisms">The user's SCRAM mechanisms; none for a user of certificates or tokens.</param>
+/// <param name="Mechanisms">The user's SCRAM mechanisms. Empty if the user logs in only with a certificate or token.</param>
 /// <param name="SentBytesMax">The send quota in bytes per second per node; null if unlimited.</param>
 /// <param name="ReceivedBytesMax">The receive quota in bytes per second per node; null if unlimited.</param>
 public sealed record UserDocument(
@@ -28,7 +28,9 @@ public sealed record UserDocument(
 public sealed record GrantDocument(
     string User, string Operation, string Resource, string Name, bool IsPrefix = false, string Host = "*", bool IsDenied = false);
 
-/// <summary>The argument of an ACCESS that changes something; applied atomically. Omitted fields stay unchanged.</summary>
+/// <summary>
+/// The argument of an ACCESS request that changes users or grants. It is applied atomically, and omitted fields change nothing.
+/// </summary>
 public sealed record AccessPatch
 {
     /// <summary>The new access mode: <c>open</c> admits anonymous clients, and <c>required</c> makes clients log in.</summary>
@@ -37,10 +39,10 @@ public sealed record AccessPatch
     /// <summary>Users to create or update.</summary>
     public IReadOnlyList<UserPatch>? Users { get; init; }
 
-    /// <summary>Users to delete, with their allow grants. An unknown name is an error.</summary>
+    /// <summary>Users to delete, together with the grants that allow them access. An unknown name is an error.</summary>
     public IReadOnlyList<string>? DropUsers { get; init; }
 
-    /// <summary>Like <see cref="DropUsers"/>, but the names need not be known. A backup lists its deleted users here.</summary>
+    /// <summary>Like <see cref="DropUsers"/>, but an unknown name is not an error. A backup lists its deleted users here.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? RevokedUsers { get; init; }
 
@@ -77,6 +79,6 @@ public sealed record UserPatch(string Name)
 /// <param name="Mechanism"><c>SCRAM-SHA-256</c> or <c>SCRAM-SHA-512</c>.</param>
 /// <param name="Iterations">Rounds of PBKDF2.</param>
 /// <param name="Salt">Random bytes.</param>
-/// <param name="StoredKey">What a client's proof is checked with.</param>
-/// <param name="ServerKey">What the server proves itself with.</param>
+/// <param name="StoredKey">The key with which the server verifies the client's proof.</param>
+/// <param name="ServerKey">The key with which the server authenticates itself to the client.</param>
 public sealed record CredentialDocument(string Mechanism, int Iterations, byte[] Salt, byte[] StoredKey, byte[] ServerKey);

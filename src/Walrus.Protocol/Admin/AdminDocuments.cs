@@ -6,7 +6,7 @@ namespace Walrus.Protocol;
 [JsonConverter(typeof(JsonStringEnumConverter<GroupKind>))]
 public enum GroupKind
 {
-    /// <summary>A group of TAKE or RECEIVE consumers. It belongs to one topic.</summary>
+    /// <summary>A native-protocol group, whose consumers use TAKE or RECEIVE. It belongs to one topic.</summary>
     [JsonStringEnumMemberName("native")]
     Native,
 
@@ -58,7 +58,7 @@ public sealed record GroupMemberDocument(string MemberId, string? InstanceId, st
 /// <param name="Partition">The partition number.</param>
 /// <param name="Offset">The committed offset, or null if there is none.</param>
 /// <param name="End">The high watermark, or null while the partition has no leader.</param>
-/// <param name="Lag">The number of unconsumed offsets, or null if either of the two is null.</param>
+/// <param name="Lag">The number of unconsumed offsets, or null if the committed offset or the high watermark is null.</param>
 /// <param name="MemberId">The member that the partition is assigned to, or null.</param>
 public sealed record GroupOffsetDocument(string Topic, int Partition, long? Offset, long? End, long? Lag, string? MemberId);
 

@@ -3,7 +3,10 @@ using System.Text.Json.Serialization;
 
 namespace Walrus.Protocol;
 
-/// <summary>Rejects unknown fields: a misspelt <c>dry_run</c> or <c>partitions</c> must not widen a change.</summary>
+/// <summary>
+/// The JSON serializer for admin requests. It rejects unknown fields, because ignoring a misspelt <c>dry_run</c> or <c>partitions</c> would
+/// change more than the user intended.
+/// </summary>
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,

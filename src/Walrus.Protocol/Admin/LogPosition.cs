@@ -20,7 +20,10 @@ public enum LogPositionKind
     Time,
 }
 
-/// <summary>A position in a partition. As text: <c>start</c>, <c>end</c>, <c>42</c>, <c>-10</c> or <c>@1767225600000</c>.</summary>
+/// <summary>
+/// A position in a partition. Its text form is <c>start</c>, <c>end</c>, an offset (<c>42</c>), a distance from the end (<c>-10</c>) or a
+/// Unix time in milliseconds (<c>@1767225600000</c>).
+/// </summary>
 /// <param name="Kind">How the position is resolved.</param>
 /// <param name="Value">The distance from the end, the offset or the timestamp. Never negative.</param>
 [JsonConverter(typeof(LogPositionConverter))]

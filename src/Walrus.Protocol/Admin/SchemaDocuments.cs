@@ -9,7 +9,10 @@ public sealed record SubjectListRequest(string? Subject = null) : AdminRequest;
 /// <param name="Guid">The GUID, which is used if there is no ID.</param>
 public sealed record SchemaRequest(int? Id = null, Guid? Guid = null) : AdminRequest;
 
-/// <summary><c>IMPORT-SCHEMA</c>: adds a version with a given ID, regardless of mode and compatibility. Idempotent.</summary>
+/// <summary>
+/// <c>IMPORT-SCHEMA</c>: adds a version to a subject with a given schema ID, ignoring the subject's mode and compatibility level. The
+/// request is idempotent.
+/// </summary>
 /// <param name="Subject">The subject.</param>
 /// <param name="Version">The version and its schema's ID.</param>
 /// <param name="Schema">The schema.</param>
@@ -18,13 +21,13 @@ public sealed record ImportSchemaRequest(string Subject, SubjectVersionDocument 
 /// <summary><c>IMPORT-SCHEMA-SETTINGS</c>: sets the given settings, and leaves the others unchanged.</summary>
 /// <param name="Settings">The settings.</param>
 /// <param name="Subject">The subject, or null for the defaults.</param>
-/// <param name="NextId">If set, smaller IDs are never assigned.</param>
+/// <param name="NextId">If set, the registry never assigns a schema ID below this value.</param>
 public sealed record ImportSchemaSettingsRequest(SchemaSettingsDocument Settings, string? Subject = null, int? NextId = null)
     : AdminRequest;
 
 /// <summary>The response to <see cref="SubjectListRequest"/>.</summary>
 /// <param name="NextId">The ID of the next new schema.</param>
-/// <param name="Defaults">The defaults that were set.</param>
+/// <param name="Defaults">The registry-wide settings that were set explicitly.</param>
 /// <param name="Subjects">The subjects that the client may describe, in ordinal order.</param>
 public sealed record SubjectListDocument(int NextId, SchemaSettingsDocument Defaults, IReadOnlyList<SubjectDocument> Subjects);
 
@@ -42,7 +45,7 @@ public sealed record SubjectDocument(
 /// <param name="Deleted">Whether it is soft-deleted.</param>
 public sealed record SubjectVersionDocument(int Version, int Id, bool Deleted = false);
 
-/// <summary>Registry settings, with the words of the REST API. Null means not set.</summary>
+/// <summary>Schema registry settings, with the same values as in the REST API. Null means not set.</summary>
 /// <param name="Compatibility">A level such as <c>BACKWARD</c>.</param>
 /// <param name="Mode">A mode such as <c>READONLY</c>.</param>
 /// <param name="Normalize">Whether all schemas are normalized.</param>
@@ -54,7 +57,7 @@ public sealed record FoundSchemaDocument(SchemaDocument? Schema);
 
 /// <summary>A schema.</summary>
 /// <param name="Type"><c>AVRO</c>, <c>PROTOBUF</c> or <c>JSON</c>.</param>
-/// <param name="Text">The UTF-8 text. In JSON it is base64, so that escaping cannot grow it beyond a frame.</param>
+/// <param name="Text">The UTF-8 text. It is base64 in JSON, because string escaping could make it exceed the frame size limit.</param>
 /// <param name="References">The direct references.</param>
 /// <param name="Guid">The GUID. An import without one derives it from the content.</param>
 public sealed record SchemaDocument(

@@ -2,10 +2,12 @@ using System.Text.Json.Serialization;
 
 namespace Walrus.Protocol;
 
-/// <summary>The metadata of a backup or tier. The format is permanent: fields may be added but never change meaning.</summary>
+/// <summary>
+/// The metadata of a backup, or of a cluster's tiered storage. Manifests are stored, so fields may be added but never change meaning.
+/// </summary>
 /// <param name="Version">The format version.</param>
 /// <param name="Time">The backup includes all entries and offsets acknowledged before this time.</param>
-/// <param name="Cluster">The cluster metadata from SAVE.</param>
+/// <param name="Cluster">The cluster metadata, as returned by the SAVE command.</param>
 /// <param name="Positions">The consumer offsets.</param>
 /// <param name="Topics">The topics and their segment files.</param>
 internal sealed record BackupManifest(
@@ -34,7 +36,7 @@ internal sealed record BackupManifest(
 /// <summary>A topic's metadata and partitions in a backup.</summary>
 internal sealed record BackupTopic(SavedTopicDocument Saved, IReadOnlyList<BackupPartition> Partitions)
 {
-    /// <summary>The approximate entry count, which includes offset gaps.</summary>
+    /// <summary>The approximate number of records. Unused offsets, such as gaps left by compaction, are counted too.</summary>
     [JsonIgnore]
     public long Entries => Partitions.Sum(partition => partition.End - partition.Start);
 
@@ -47,7 +49,7 @@ internal sealed record BackupTopic(SavedTopicDocument Saved, IReadOnlyList<Backu
 internal sealed record BackupPartition(int Partition, long Start, long End, IReadOnlyList<BackupRun> Runs)
 {
     /// <summary>
-    /// The first offset from <see cref="Start"/> to <see cref="End"/> that no file covers; null when the partition is whole.
+    /// The first offset from <see cref="Start"/> to <see cref="End"/> that no file covers. Null if the files cover the whole range.
     /// </summary>
     [JsonIgnore]
     public long? FirstMissing =>
@@ -56,7 +58,7 @@ internal sealed record BackupPartition(int Partition, long Start, long End, IRea
             : null;
 }
 
-/// <summary>One portable segment file: its segment number, leader epoch, offset range (end exclusive) and size.</summary>
+/// <summary>One segment file of a backup: its segment number, leader epoch, offset range (end exclusive) and size.</summary>
 internal sealed record BackupRun(int Segment, long Epoch, long First, long End, long Bytes)
 {
     public PortableSegment Of(Guid topic, int partition) =>

@@ -7,7 +7,7 @@ namespace Walrus.Protocol;
 /// <summary>Encodes a manifest as JSON, a line break and a checksum (docs/internals/formats/backup.md).</summary>
 internal static class ManifestFile
 {
-    /// <summary>Enough for some ten million consumer offsets or segment files.</summary>
+    /// <summary>The maximum size of a manifest file. It is enough for about ten million consumer offsets or segment files.</summary>
     public const int BytesMax = 1024 * 1024 * 1024;
 
     private const int ChecksumChars = 9; // The line break and eight digits.

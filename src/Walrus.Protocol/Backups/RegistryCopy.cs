@@ -7,7 +7,9 @@ namespace Walrus.Protocol;
 /// <param name="Schemas">The schemas of all versions, by ID.</param>
 internal sealed record RegistryCopy(SubjectListDocument Subjects, IReadOnlyDictionary<int, SchemaDocument> Schemas)
 {
-    /// <summary>Whether there is nothing to restore. Such a backup also restores into a cluster without a registry.</summary>
+    /// <summary>
+    /// True if the registry was never used. The backup can then also be restored into a cluster without a schema registry.
+    /// </summary>
     [JsonIgnore]
     public bool IsUnused => Subjects is { NextId: 1, Subjects.Count: 0 } && Subjects.Defaults == new SchemaSettingsDocument();
 }

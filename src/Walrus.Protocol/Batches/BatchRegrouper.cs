@@ -3,17 +3,20 @@ using System.Buffers.Binary;
 
 namespace Walrus.Protocol;
 
-/// <summary>A batch for APPEND, with the offsets that its records must get and the number of unused offsets before them.</summary>
+/// <summary>
+/// A record batch for an APPEND request. Its records must get the offsets from <c>First</c> to <c>End</c> (exclusive). <c>Skipped</c> is
+/// the number of offsets to leave unused before the batch.
+/// </summary>
 internal readonly record struct RegroupedBatch(byte[] Bytes, long First, long End, long Skipped);
 
 /// <summary>
-/// Regroups stored records into batches that, appended in order, reproduce their offsets. Keys, values and headers are copied as bytes,
-/// and each record keeps its timestamp and timestamp type.
+/// Regroups the records of a backup into new batches. Appending the batches in order gives each record its original offset. Keys, values
+/// and headers are copied as bytes, and each record keeps its timestamp and timestamp type.
 /// </summary>
 /// <param name="next">The log end offset of the target partition. Earlier records are skipped.</param>
 /// <param name="end">Records from this offset on are skipped.</param>
 /// <param name="producer">The idempotent producer and the first batch's sequence.</param>
-/// <param name="batchBytes">The preferred batch size. A large record, or a run of records with gaps, exceeds it.</param>
+/// <param name="batchBytes">The preferred batch size. A batch exceeds it for a large record, or if offset gaps prevent a split.</param>
 internal sealed class BatchRegrouper(long next, long end, ProducerStamp producer, int batchBytes)
 {
     private readonly ArrayBufferWriter<byte> _records = new();
@@ -37,12 +40,13 @@ internal sealed class BatchRegrouper(long next, long end, ProducerStamp producer
     public bool NeedsPlaceholder { get; set; }
 
     /// <summary>
-    /// Whether a batch may follow an offset gap, which requires format level 2. Otherwise each gap must lie inside a batch.
+    /// Whether offsets may be left unused between batches, which requires cluster format level 2. If false, every offset gap must be inside
+    /// a batch.
     /// </summary>
     public bool MaySkip { get; init; }
 
     /// <summary>Adds the records of one uncompressed batch that <see cref="RecordBatchReader"/> accepts.</summary>
-    /// <returns>False if the batch follows an offset gap that no batch can span.</returns>
+    /// <returns>False if there is an offset gap before a record, and the gap cannot be placed inside a batch.</returns>
     public bool TryAdd(ReadOnlySpan<byte> batch)
     {
         _ = PortableBatch.TryMeasure(batch, out PortableBatch header);
@@ -55,7 +59,8 @@ internal sealed class BatchRegrouper(long next, long end, ProducerStamp producer
             return true;
         }
 
-        // A batch with gaps may be impossible to split, so it must not grow by being joined to others.
+        // Without MaySkip, a batch cannot be split at an offset gap. An input batch with gaps therefore starts a new output batch, because
+        // merging it with earlier records could make the result too large.
         bool prefersNewBatch = !MaySkip && header.End - header.Base > header.Count;
         for (ReadOnlySpan<byte> rest = batch[RecordBatchWriter.HeaderBytes..]; !rest.IsEmpty;)
         {

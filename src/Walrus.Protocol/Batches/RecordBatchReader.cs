@@ -14,7 +14,10 @@ public static class RecordBatchReader
     /// </summary>
     public static IReadOnlyList<BatchRecord>? TryRead(ReadOnlyMemory<byte> batches) => TryRead(batches, out _);
 
-    /// <summary>Also returns the offset after the last record, including the records of control batches.</summary>
+    /// <summary>
+    /// Parses batches like the other overload, and also returns the next offset to read. <paramref name="next"/> is the offset after the
+    /// last record, including the records of control batches.
+    /// </summary>
     public static IReadOnlyList<BatchRecord>? TryRead(ReadOnlyMemory<byte> batches, out Offset next)
     {
         List<BatchRecord> records = [];

@@ -9,10 +9,10 @@ public static class RecordBatchWriter
     /// <summary>The size of the record batch header, in bytes.</summary>
     internal const int HeaderBytes = 61;
 
-    /// <summary>Bytes that the batch's length does not count: the offset, and the length itself.</summary>
+    /// <summary>The bytes that the batch's length field excludes: the base offset and the length field itself.</summary>
     internal const int UncountedBytes = sizeof(long) + sizeof(int);
 
-    /// <summary>The position of the checksum.</summary>
+    /// <summary>The byte position of the CRC in the batch header.</summary>
     internal const int ChecksumAt = 17;
 
     /// <summary>The position of the first byte that the checksum covers.</summary>
@@ -36,11 +36,11 @@ public static class RecordBatchWriter
     public static int OverheadBytes => HeaderBytes;
 
     /// <summary>Encodes the records as one batch, in order.</summary>
-    /// <param name="records">1 to <see cref="Limits.BatchEntriesMax"/>.</param>
+    /// <param name="records">1 to <see cref="Limits.BatchEntriesMax"/> records.</param>
     /// <param name="producer">
-    /// The producer and the first entry's sequence number; null for a batch whose retries are not recognised.
+    /// The idempotent producer and the first record's sequence number. If null, the broker does not deduplicate retries.
     /// </param>
-    /// <exception cref="ArgumentException">There are none or too many, or a header's name has a lone surrogate.</exception>
+    /// <exception cref="ArgumentException">There are no records or too many, or a header's name has a lone surrogate.</exception>
     public static byte[] Write(IReadOnlyList<BatchRecord> records, ProducerStamp? producer = null)
     {
         ArgumentNullException.ThrowIfNull(records);
@@ -68,7 +68,7 @@ public static class RecordBatchWriter
         return batch;
     }
 
-    /// <summary>Completes a batch whose attributes and records are already written.</summary>
+    /// <summary>Fills in the header and the CRC of a batch whose attributes and records are already written.</summary>
     internal static void WriteHeader(Span<byte> batch, int count, int lastOffsetDelta, long first, long last, ProducerStamp? producer)
     {
         BinaryPrimitives.WriteInt32BigEndian(batch[8..], batch.Length - UncountedBytes);
@@ -86,7 +86,7 @@ public static class RecordBatchWriter
     private static int WriteRecord(Span<byte> into, in BatchRecord record, long timeDelta, int offsetDelta)
     {
         int at = VarInt.Write(into, BodyBytes(record, timeDelta, offsetDelta));
-        at++; // Attributes, of which Kafka defines none.
+        at++; // Skip the record's attributes byte, which Kafka does not use.
         at += VarInt.Write(into[at..], timeDelta);
         at += VarInt.Write(into[at..], offsetDelta);
         at += WriteField(into[at..], record.Key);

@@ -8,13 +8,13 @@ namespace Walrus.Protocol;
 /// </summary>
 internal static class VarInt
 {
-    /// <summary>The longest encoding.</summary>
+    /// <summary>The maximum length of an encoded number, in bytes.</summary>
     public const int BytesMax = 10;
 
     private const int BitsPerByte = 7;
     private const byte More = 0x80;
 
-    /// <summary>Bytes that <see cref="Write"/> writes.</summary>
+    /// <summary>Returns the encoded length of the value, in bytes.</summary>
     public static int Length(long value) => (BitOperations.Log2(ZigZag(value) | 1) / BitsPerByte) + 1;
 
     /// <summary>Writes the shortest encoding, and returns its length.</summary>
@@ -31,7 +31,7 @@ internal static class VarInt
         return at;
     }
 
-    /// <summary>False when the bytes end inside the number, or it has more than 64 bits; then nothing is consumed.</summary>
+    /// <summary>Decodes one number. Returns false, and consumes nothing, if the number is truncated or has more than 64 bits.</summary>
     public static bool TryRead(ReadOnlySpan<byte> from, out long value, out int consumed)
     {
         ulong bits = 0;

@@ -2,7 +2,10 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace Walrus.Protocol;
 
-/// <summary>The commands whose only argument is a JSON object. Each one responds with a JSON object, which is empty for a change.</summary>
+/// <summary>
+/// The administrative commands whose only argument is a JSON object. Each responds with a JSON object, which is empty if the command has no
+/// result.
+/// </summary>
 public static class AdminCommands
 {
     private static readonly (RequestKind Kind, string Word, Type Argument)[] All =
@@ -24,7 +27,7 @@ public static class AdminCommands
         (RequestKind.ImportSchemaSettings, "IMPORT-SCHEMA-SETTINGS", typeof(ImportSchemaSettingsRequest)),
     ];
 
-    /// <summary>The kinds of these commands.</summary>
+    /// <summary>The request kinds of all these administrative commands.</summary>
     public static IEnumerable<RequestKind> Kinds => All.Select(static command => command.Kind);
 
     /// <summary>Returns the command that takes this argument.</summary>

@@ -1,8 +1,8 @@
 namespace Walrus.Protocol;
 
 /// <summary>
-/// The commands of the native protocol. REGISTER, PUT, GET, FETCH, STATE and METRICS come from the original Walrus. The others are
-/// extensions that it does not support.
+/// The commands of the native protocol. REGISTER, PUT, GET, FETCH, STATE and METRICS come from the original Walrus implementation. The
+/// other commands are extensions, which the original does not support.
 /// </summary>
 public enum RequestKind
 {
@@ -19,7 +19,8 @@ public enum RequestKind
     Get,
 
     /// <summary>
-    /// <c>FETCH topic segment index [partition [id]]</c>: reads one record by position. The original Walrus lacks the last two arguments.
+    /// <c>FETCH topic segment index [partition [id]]</c>: reads the record at an index within a segment. The optional partition and topic
+    /// ID are extensions to the original Walrus protocol.
     /// </summary>
     Fetch,
 
@@ -76,7 +77,7 @@ public enum RequestKind
     /// <summary><c>RECEIVE topic group visibility [max [wait]]</c>: consumes records for a group, at least once.</summary>
     Receive,
 
-    /// <summary><c>ACK topic group receipt...</c>: acknowledges received records.</summary>
+    /// <summary><c>ACK topic group receipt...</c>: acknowledges records, identified by the receipt tokens that RECEIVE returned.</summary>
     Ack,
 
     /// <summary><c>RELEASE topic group receipt...</c>: returns received records for immediate redelivery.</summary>

@@ -3,7 +3,7 @@ namespace Walrus.Protocol;
 /// <summary>Maps request kinds to their keywords.</summary>
 public static class RequestKinds
 {
-    /// <summary>The word that the request begins with.</summary>
+    /// <summary>Returns the command's keyword, which is the first token of the request.</summary>
     public static string WordOf(RequestKind kind) => kind switch
     {
         RequestKind.Register => "REGISTER",

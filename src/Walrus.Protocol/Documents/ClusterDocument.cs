@@ -32,7 +32,9 @@ public sealed record ClusterDocument
     /// <summary>The active format level, which every member must support. Null from a broker without format levels.</summary>
     public int? Level { get; init; }
 
-    /// <summary>Risks that do not affect availability, each with its fix. Null, and absent from the JSON, if there are none.</summary>
+    /// <summary>
+    /// Warnings about risks that do not affect availability, each with its fix. Null, and absent from the JSON, if there are none.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Warnings { get; init; }
 
@@ -48,12 +50,12 @@ public sealed record ClusterDocument
 /// <param name="PendingSegments">The number of sealed segments that wait for their upload.</param>
 /// <param name="PendingBytes">The size of the waiting segments.</param>
 /// <param name="PendingMs">The age of the oldest waiting segment, in milliseconds.</param>
-/// <param name="Problems">What fails on the responding node, each with its fix if there is one.</param>
+/// <param name="Problems">The tiered storage errors on the responding node, each with its fix if there is one.</param>
 public sealed record ClusterTierDocument(
     string? Location, long Objects, long Bytes, long PendingSegments, long PendingBytes, long PendingMs, IReadOnlyList<string> Problems);
 
 /// <summary>The Raft group that agrees on metadata.</summary>
-/// <param name="Leader">Null while none is known.</param>
+/// <param name="Leader">The leader's node ID, or null while no leader is known.</param>
 /// <param name="Term">The Raft term.</param>
 /// <param name="Voters">The node IDs of the voters, in ascending order.</param>
 /// <param name="Learners">The node IDs of the learners, in ascending order.</param>

@@ -9,7 +9,7 @@ public sealed record ClusterNodeDocument
     /// <summary>The node name.</summary>
     public required string Name { get; init; }
 
-    /// <summary><c>joining</c>, <c>alive</c>, <c>draining</c> or <c>removed</c>: what the cluster has agreed on.</summary>
+    /// <summary>The node's status in the cluster metadata: <c>joining</c>, <c>alive</c>, <c>draining</c> or <c>removed</c>.</summary>
     public required string Status { get; init; }
 
     /// <summary>The node's incarnation number, which increases each time the node starts.</summary>
@@ -36,7 +36,7 @@ public sealed record ClusterNodeDocument
     /// <summary>The number of corrupt replicas on the node. Null if not reported.</summary>
     public long? Damaged { get; init; }
 
-    /// <summary>In Raft: <c>voter</c>, <c>learner</c> or <c>none</c>.</summary>
+    /// <summary>The node's role in the metadata Raft group: <c>voter</c>, <c>learner</c> or <c>none</c>.</summary>
     public required string RaftRole { get; init; }
 
     /// <summary>The highest format level that the node supports. Null while it is unreachable.</summary>

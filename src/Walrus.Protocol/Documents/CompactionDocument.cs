@@ -6,11 +6,11 @@ namespace Walrus.Protocol;
 /// <param name="CleanEnd">Each key occurs at most once below this offset.</param>
 public sealed record CompactionDocument(long CleanEnd)
 {
-    /// <summary>The node that is running a pass, or null.</summary>
+    /// <summary>The node that is compacting the partition, or null if no pass is running.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? RunningOn { get; init; }
 
-    /// <summary>The latest completed pass, or null.</summary>
+    /// <summary>The latest completed compaction pass, or null if there is none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public CompactionPassDocument? LastPass { get; init; }
 }

@@ -17,17 +17,17 @@ public sealed record DescriptionDocument
     /// <summary>The settings that override the cluster defaults.</summary>
     public required OwnSettingsDocument OwnSettings { get; init; }
 
-    /// <summary>The Kafka settings that the topic sets and <see cref="Settings"/> has no field for. Null if there are none.</summary>
+    /// <summary>The topic's Kafka configs that have no field in <see cref="Settings"/>. Null if there are none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, string>? Configs { get; init; }
 
-    /// <summary>Its partitions, in order, from 0.</summary>
+    /// <summary>The topic's partitions, in ascending order.</summary>
     public required IReadOnlyList<DescribedPartitionDocument> Partitions { get; init; }
 }
 
-/// <summary>One partition.</summary>
-/// <param name="Partition">The zero-based number.</param>
-/// <param name="Segments">Its segments, ascending; the last one takes entries.</param>
+/// <summary>A partition in the DESCRIBE response.</summary>
+/// <param name="Partition">The partition number.</param>
+/// <param name="Segments">The partition's segments, in ascending order. New records are appended to the last one.</param>
 public sealed record DescribedPartitionDocument(int Partition, IReadOnlyList<DescribedSegmentDocument> Segments)
 {
     /// <summary>The log start offset. Null from older brokers.</summary>
@@ -47,7 +47,7 @@ public sealed record DescribedPartitionDocument(int Partition, IReadOnlyList<Des
     public CompactionDocument? Compaction { get; init; }
 }
 
-/// <summary>One segment.</summary>
+/// <summary>A segment in the DESCRIBE response.</summary>
 public sealed record DescribedSegmentDocument
 {
     /// <summary>The segment number, starting at 1.</summary>
@@ -56,13 +56,13 @@ public sealed record DescribedSegmentDocument
     /// <summary><c>open</c>, <c>sealing</c> or <c>sealed</c>.</summary>
     public required string Status { get; init; }
 
-    /// <summary>The offset of its first entry.</summary>
+    /// <summary>The offset of the segment's first entry.</summary>
     public required long Base { get; init; }
 
     /// <summary>The number of entries. May be null until the segment is sealed.</summary>
     public required long? Count { get; init; }
 
-    /// <summary>The node that leads or led it.</summary>
+    /// <summary>The ID of the segment's leader, or of its last leader if the segment is sealed.</summary>
     public required long Leader { get; init; }
 
     /// <summary>The ids of the replica nodes, ascending. Empty if the segment is only in the object store.</summary>

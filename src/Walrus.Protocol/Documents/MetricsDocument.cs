@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace Walrus.Protocol;
 
-/// <summary>The response to METRICS: the fields that clients read. Keys of maps are node ids.</summary>
+/// <summary>The fields of the METRICS response that clients read. The dictionaries are keyed by node ID.</summary>
 public sealed record MetricsDocument
 {
     /// <summary>The id of the responding node.</summary>
@@ -37,13 +37,13 @@ public sealed record MetricsDocument
 /// <summary>A position in the Raft log.</summary>
 public sealed record LogPositionDocument(long Index);
 
-/// <summary>The wrapper that METRICS puts around the membership.</summary>
+/// <summary>The JSON object that encloses the Raft membership in the METRICS response.</summary>
 /// <param name="Membership">The membership itself.</param>
 public sealed record MembershipConfigDocument(MembershipDocument Membership);
 
 /// <summary>Voters and members of the cluster.</summary>
-/// <param name="Configs">Lists of voters: one, or two during a joint change.</param>
-/// <param name="Nodes">Every member, learners too.</param>
+/// <param name="Configs">The sets of voter IDs. There is one set, or two during a joint-consensus membership change.</param>
+/// <param name="Nodes">All members by node ID, including learners.</param>
 public sealed record MembershipDocument(IReadOnlyList<IReadOnlyList<long>> Configs, IReadOnlyDictionary<long, MemberDocument> Nodes);
 
 /// <summary>A Raft member in the METRICS response. It is currently an empty JSON object; later versions may add fields.</summary>

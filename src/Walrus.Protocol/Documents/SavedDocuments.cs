@@ -23,32 +23,32 @@ public sealed record SavedTopicDocument(string Name, long Id, Guid Uuid, int Par
 
 /// <summary>Consumer offsets for a backup. SAVE with a shard number returns them, and RESTORE accepts them.</summary>
 /// <param name="Cursors">Named read positions, including the one that GET uses.</param>
-/// <param name="Groups">Consumer groups, an item for each partition.</param>
-/// <param name="KafkaGroups">Positions that Kafka's clients have committed.</param>
+/// <param name="Groups">The offsets of native consumer groups, with one item per group and partition.</param>
+/// <param name="KafkaGroups">The committed offsets of Kafka consumer groups.</param>
 public sealed record PositionsDocument(
     IReadOnlyList<SavedCursorDocument> Cursors, IReadOnlyList<SavedGroupDocument> Groups, IReadOnlyList<SavedCommitDocument> KafkaGroups);
 
 /// <summary>The offset of a cursor (a named read position) in a backup.</summary>
 /// <param name="Topic">The topic's name.</param>
 /// <param name="Id">The topic ID, which distinguishes topics that have had the same name. RESTORE ignores it.</param>
-/// <param name="Partition">The zero-based number.</param>
+/// <param name="Partition">The partition number.</param>
 /// <param name="Cursor">The cursor's name.</param>
 /// <param name="Position">The next offset to deliver.</param>
 public sealed record SavedCursorDocument(string Topic, long Id, int Partition, string Cursor, long Position);
 
-/// <summary>A consumer group's saved progress in one partition.</summary>
+/// <summary>A native consumer group's progress in one partition, in a backup.</summary>
 /// <param name="Topic">The topic's name.</param>
-/// <param name="Id">As in <see cref="SavedCursorDocument"/>.</param>
-/// <param name="Partition">The zero-based number.</param>
+/// <param name="Id">The topic ID, as in <see cref="SavedCursorDocument"/>.</param>
+/// <param name="Partition">The partition number.</param>
 /// <param name="Group">The group's name.</param>
 /// <param name="Position">All entries below this offset are consumed.</param>
 /// <param name="Done">Consumed ranges above the position, as pairs of start and exclusive end.</param>
 public sealed record SavedGroupDocument(string Topic, long Id, int Partition, string Group, long Position, IReadOnlyList<long> Done);
 
-/// <summary>A position that a Kafka client has committed.</summary>
+/// <summary>A Kafka consumer group's committed offset in one partition, in a backup.</summary>
 /// <param name="Topic">The topic's name.</param>
-/// <param name="Id">As in <see cref="SavedCursorDocument"/>.</param>
-/// <param name="Partition">The zero-based number.</param>
+/// <param name="Id">The topic ID, as in <see cref="SavedCursorDocument"/>.</param>
+/// <param name="Partition">The partition number.</param>
 /// <param name="Group">The group's name.</param>
 /// <param name="Position">The next offset that the group reads.</param>
 /// <param name="Metadata">The metadata string that the client committed with the offset.</param>
@@ -69,8 +69,8 @@ public sealed record RestorePatch
 }
 
 /// <summary>Creates a topic with given start offsets, or configures an existing topic. Creation fails if the name is in use.</summary>
-/// <param name="Name">Its name.</param>
+/// <param name="Name">The topic's name.</param>
 /// <param name="Starts">The first offset of each partition; empty for an existing topic.</param>
-/// <param name="Settings">As <see cref="SavedTopicDocument.Settings"/>.</param>
-/// <param name="Kept">As <see cref="SavedTopicDocument.Kept"/>.</param>
+/// <param name="Settings">The topic's overrides of the cluster defaults.</param>
+/// <param name="Kept">Kafka topic configs, one <c>name=value</c> per line.</param>
 public sealed record RestoredTopicDocument(string Name, IReadOnlyList<long> Starts, OwnSettingsDocument Settings, string Kept);

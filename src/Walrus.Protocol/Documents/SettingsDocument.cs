@@ -8,7 +8,7 @@ namespace Walrus.Protocol;
 /// <param name="SegmentEntries">The entry count at which a segment is rolled over.</param>
 /// <param name="SegmentBytes">The size at which a segment is rolled over.</param>
 /// <param name="RetentionAge">Milliseconds for which entries are kept; 0 is unlimited.</param>
-/// <param name="RetentionBytes">Bytes of a partition that are kept; 0 for all.</param>
+/// <param name="RetentionBytes">The retention size per partition, in bytes; 0 is unlimited.</param>
 public sealed record SettingsDocument(
     int ReplicationFactor, string Acks, long SegmentEntries, long SegmentBytes, long RetentionAge, long RetentionBytes)
 {
@@ -17,13 +17,13 @@ public sealed record SettingsDocument(
     public string? Partitioner { get; init; }
 }
 
-/// <summary>A topic's own settings; null where it follows the cluster's default.</summary>
+/// <summary>A topic's overrides of the cluster defaults. A null value means that the topic uses the default.</summary>
 /// <param name="ReplicationFactor">Replicas of each new segment.</param>
 /// <param name="Acks"><c>none</c>, <c>leader</c> or <c>quorum</c>.</param>
 /// <param name="SegmentEntries">The entry count at which a segment is rolled over.</param>
 /// <param name="SegmentBytes">The size at which a segment is rolled over.</param>
 /// <param name="RetentionAge">Milliseconds for which entries are kept; 0 is unlimited.</param>
-/// <param name="RetentionBytes">Bytes of a partition that are kept; 0 for all.</param>
+/// <param name="RetentionBytes">The retention size per partition, in bytes; 0 is unlimited.</param>
 public sealed record OwnSettingsDocument(
     int? ReplicationFactor, string? Acks, long? SegmentEntries, long? SegmentBytes, long? RetentionAge, long? RetentionBytes)
 {

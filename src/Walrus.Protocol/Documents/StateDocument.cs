@@ -4,7 +4,7 @@ namespace Walrus.Protocol;
 
 /// <summary>
 /// The response to STATE. The first five fields describe partition 0, and their names and types never change. Readers skip unknown fields.
-/// The dictionaries are keyed by segment number. They are written in enumeration order, so pass sorted ones.
+/// The dictionaries are keyed by segment number. Pass sorted dictionaries, because they are serialized in enumeration order.
 /// </summary>
 public sealed record StateDocument
 {
@@ -14,13 +14,13 @@ public sealed record StateDocument
     /// <summary>The node that leads the open segment.</summary>
     public required long LeaderNode { get; init; }
 
-    /// <summary>How many entries the sealed segments hold together: the offset at which the open segment begins.</summary>
+    /// <summary>The offset at which the open segment begins, which is the total entry count of the sealed segments.</summary>
     public required long LastSealedEntryOffset { get; init; }
 
     /// <summary>Segment number to entry count, for each sealed segment.</summary>
     public required IReadOnlyDictionary<int, long> SealedSegments { get; init; }
 
-    /// <summary>Segment number to the node that leads or led it, the open segment included.</summary>
+    /// <summary>The leader's node ID for each segment number, including the open segment.</summary>
     public required IReadOnlyDictionary<int, long> SegmentLeaders { get; init; }
 
     /// <summary>Every partition, in order from 0. Null from brokers that report only partition 0.</summary>

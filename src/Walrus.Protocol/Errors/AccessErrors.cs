@@ -9,7 +9,7 @@ public static class AccessErrors
     /// <summary>The AUTH message is not a single base64 token.</summary>
     public const string AuthRequiresBase64 = "AUTH requires one message in base64";
 
-    /// <summary>A message longer than <see cref="Limits.LoginBytesMax"/>.</summary>
+    /// <summary>The AUTH message is longer than <see cref="Limits.LoginBytesMax"/>.</summary>
     public const string LoginTooLong = "the message of the login is too long";
 
     /// <summary>The prefix of all errors for clients that must log in first.</summary>
@@ -27,7 +27,7 @@ public static class AccessErrors
     /// <summary>A plaintext client connected to a TLS-only port.</summary>
     public const string TakesTlsOnly = "this port takes TLS only: connect with TLS, walrus-cli with --ca FILE";
 
-    /// <summary>A mechanism that the node does not have.</summary>
+    /// <summary>The node does not offer the requested SASL mechanism.</summary>
     public static string UnknownMechanism(IEnumerable<string> offered) =>
         $"unknown mechanism; the supported mechanisms are {string.Join(", ", offered)}";
 

@@ -6,7 +6,7 @@ public static class BatchTexts
     /// <summary>The error for an APPEND request that lacks its partition or batch argument.</summary>
     public const string AppendRequiresAll = "APPEND requires a partition and a batch";
 
-    /// <summary>APPEND whose partition is neither a number nor <c>-</c>.</summary>
+    /// <summary>The APPEND partition is neither a number nor <c>-</c>.</summary>
     public const string AppendRequiresPartition = "APPEND requires a numeric partition, or -";
 
     /// <summary>The error for a READ request with missing arguments.</summary>

@@ -17,7 +17,7 @@ public static class ErrorTexts
     /// <summary>The error for a frame of length 0. It is also the prefix of the <see cref="FrameTooLong"/> message.</summary>
     public const string InvalidFrameLength = "invalid frame length";
 
-    /// <summary>REGISTER with a partition count that is not a number from 1 to <see cref="Limits.TopicPartitionsMax"/>.</summary>
+    /// <summary>The REGISTER partition count is not a number from 1 to <see cref="Limits.TopicPartitionsMax"/>.</summary>
     public const string InvalidPartitionCount = "invalid partition count";
 
     /// <summary>The error for a PUT request with no space after the topic. With that space, an empty payload is valid.</summary>
@@ -32,40 +32,42 @@ public static class ErrorTexts
     /// <summary>The error for a FETCH request without the index argument.</summary>
     public const string FetchRequiresIndex = "FETCH requires an index";
 
-    /// <summary>FETCH whose segment is not a decimal number from 0 to 2^31-1.</summary>
+    /// <summary>The FETCH segment is not a decimal number from 0 to 2^31-1.</summary>
     public const string FetchRequiresNumericSegment = "FETCH requires a numeric segment";
 
-    /// <summary>FETCH whose index is not a decimal number from 0 to 2^63-1.</summary>
+    /// <summary>The FETCH index is not a decimal number from 0 to 2^63-1.</summary>
     public const string FetchRequiresNumericIndex = "FETCH requires a numeric index";
 
-    /// <summary>FETCH whose partition is not a decimal number from 0 to 2^31-1.</summary>
+    /// <summary>The FETCH partition is not a decimal number from 0 to 2^31-1.</summary>
     public const string FetchRequiresNumericPartition = "FETCH requires a numeric partition";
 
-    /// <summary>FETCH whose topic id is not a decimal number from 1 to <see cref="Limits.MetadataNumberMax"/>.</summary>
+    /// <summary>The FETCH topic ID is not a decimal number from 1 to <see cref="Limits.MetadataNumberMax"/>.</summary>
     public const string FetchRequiresNumericTopicId = "FETCH requires a numeric topic id";
 
     /// <summary>The error for a TRIM request without the segment argument.</summary>
     public const string TrimRequiresSegment = "TRIM requires a segment";
 
-    /// <summary>TRIM whose segment is not a decimal number from 0 to 2^31-1.</summary>
+    /// <summary>The TRIM segment is not a decimal number from 0 to 2^31-1.</summary>
     public const string TrimRequiresNumericSegment = "TRIM requires a numeric segment";
 
-    /// <summary>TRIM whose partition is not a decimal number from 0 to 2^31-1.</summary>
+    /// <summary>The TRIM partition is not a decimal number from 0 to 2^31-1.</summary>
     public const string TrimRequiresNumericPartition = "TRIM requires a numeric partition";
 
     /// <summary>The error for a TRIM request whose position is beyond the end of the log.</summary>
     public const string TrimBeyondEnd = "there is no such entry yet, so nothing was trimmed";
 
-    /// <summary>LEVEL without a decimal number from 0 to 65535.</summary>
+    /// <summary>The LEVEL argument is missing, or is not a decimal number from 0 to 65535.</summary>
     public const string LevelRequiresNumber = "LEVEL requires a number";
 
-    /// <summary>The node has reached its limit of connections. It closes this one without having run any of its requests.</summary>
+    /// <summary>The node has reached its connection limit. It closes the new connection without executing any of its requests.</summary>
     public const string TooManyConnections = "too many connections";
 
     /// <summary>A read of a sealed segment has reached a record of a transaction that is still open.</summary>
     public const string OpenTransaction = "unavailable: the next record belongs to an open transaction";
 
-    /// <summary>The request needs a partition's end while its leader is gone: nothing was done, and a later retry may succeed.</summary>
+    /// <summary>
+    /// The partition's end offset is unknown, because its leader is unavailable. The request had no effect, and a retry may succeed.
+    /// </summary>
     public const string EndUnavailable = "unavailable: nobody can tell at the moment where the partition ends";
 
     /// <summary>The leading words of the error with which CREATE-TOPIC rejects an existing topic.</summary>
@@ -96,7 +98,7 @@ public static class ErrorTexts
     /// <summary>The settings are malformed, unknown or out of range.</summary>
     public static string InvalidSettings(string reason) => "invalid settings: " + reason;
 
-    /// <summary>No node of this id is or was a member.</summary>
+    /// <summary>The cluster has never had a node with this ID.</summary>
     public static string UnknownNode(NodeId node) => $"unknown node {node}";
 
     /// <summary>Text follows the command's last argument.</summary>
@@ -125,13 +127,13 @@ public static class ErrorTexts
         return string.Concat("invalid topic name ", Encoding.UTF8.GetString(name[..end]), "...");
     }
 
-    /// <summary>No topic of this name was registered.</summary>
+    /// <summary>The topic does not exist.</summary>
     public static string UnknownTopic(TopicName topic) => string.Concat("unknown topic ", topic.Value);
 
     /// <summary>The error for a FETCH or TRIM request that names a partition that the topic does not have.</summary>
     public static string UnknownPartition(TopicName topic, int partition) => $"unknown partition {partition} of topic {topic.Value}";
 
-    /// <summary>FETCH or TRIM of a segment that the partition does not have: 0, or beyond the current one.</summary>
+    /// <summary>The FETCH or TRIM segment does not exist: its number is 0, or above that of the open segment.</summary>
     public static string UnknownSegment(TopicName topic, SegmentNumber segment) => $"unknown segment {segment} of topic {topic.Value}";
 
     /// <summary>The request had no effect, because the leader is unreachable or not elected. A retry may succeed.</summary>

@@ -3,30 +3,33 @@ namespace Walrus.Protocol;
 /// <summary>The stable error messages of consumer group requests.</summary>
 public static class GroupErrors
 {
-    /// <summary>A count of entries that is not a number from 1 to <see cref="Limits.GroupEntriesMax"/>.</summary>
+    /// <summary>The <c>max</c> argument of TAKE or RECEIVE is not a number from 1 to <see cref="Limits.GroupEntriesMax"/>.</summary>
     public const string InvalidEntryCount = "invalid entry count";
 
-    /// <summary>A time to wait that is not a number of milliseconds from 0 to <see cref="Limits.GroupWaitMax"/>.</summary>
+    /// <summary>The <c>wait</c> argument is not a number of milliseconds from 0 to <see cref="Limits.GroupWaitMax"/>.</summary>
     public const string InvalidWait = "invalid wait time";
 
     /// <summary>
-    /// A time that is not a number of milliseconds from <see cref="Limits.GroupVisibilityMin"/> to <see cref="Limits.GroupVisibilityMax"/>.
+    /// The visibility timeout is not a number of milliseconds from <see cref="Limits.GroupVisibilityMin"/> to
+    /// <see cref="Limits.GroupVisibilityMax"/>.
     /// </summary>
     public const string InvalidVisibility = "invalid visibility time";
 
-    /// <summary>The request has more than <see cref="Limits.GroupReceiptsMax"/> receipts, or is too long.</summary>
+    /// <summary>
+    /// The request is too long, or has more than <see cref="Limits.GroupReceiptsMax"/> receipts (tokens that identify deliveries).
+    /// </summary>
     public const string TooManyReceipts = "too many receipts";
 
-    /// <summary>SEEK to something other than <c>start</c>, <c>end</c> or an offset.</summary>
+    /// <summary>The SEEK target is not <c>start</c>, <c>end</c> or an offset.</summary>
     public const string InvalidPlace = "invalid place: start, end or an offset";
 
-    /// <summary>SEEK with a partition that is not a number.</summary>
+    /// <summary>The SEEK partition is not a number.</summary>
     public const string SeekRequiresNumericPartition = "SEEK requires a numeric partition";
 
     /// <summary>SEEK to an offset needs a partition, because the topic has several.</summary>
     public const string SeekRequiresPartition = "SEEK to an offset requires a partition";
 
-    /// <summary>The leading words of the error for a change that needs a Kafka group without members.</summary>
+    /// <summary>The prefix of the error for a change that is rejected because the Kafka group still has members.</summary>
     public const string NotEmpty = "group is not empty";
 
     /// <summary>The group argument is missing.</summary>
@@ -35,7 +38,7 @@ public static class GroupErrors
     /// <summary>The visibility timeout is missing.</summary>
     public static string RequiresVisibility(RequestKind kind) => $"{RequestKinds.WordOf(kind)} requires a visibility time";
 
-    /// <summary>The receipt argument is missing.</summary>
+    /// <summary>ACK, RELEASE or EXTEND has no receipt argument. A receipt is the token that RECEIVE returns with each entry.</summary>
     public static string RequiresReceipt(RequestKind kind) => $"{RequestKinds.WordOf(kind)} requires a receipt";
 
     /// <summary>SEEK has no target position.</summary>
@@ -45,11 +48,11 @@ public static class GroupErrors
     public static string InvalidGroupName(string name) =>
         name.Length <= Limits.NameCharsMax ? $"invalid group name {name}" : $"invalid group name {name[..Limits.NameCharsMax]}...";
 
-    /// <summary>The group name has characters that require format level 1.</summary>
+    /// <summary>The group name has characters that are allowed only from cluster format level 1.</summary>
     public static string NameNeedsLevel(CursorName name) =>
         $"invalid group name {name}: use only [a-zA-Z0-9._-], or raise the format level with `walrus-cli cluster level 1`";
 
-    /// <summary>The receipt is malformed.</summary>
+    /// <summary>A receipt (the token that RECEIVE returns with each entry) is malformed.</summary>
     public static string InvalidReceipt(string receipt) =>
         receipt.Length <= Limits.ReceiptCharsMax ? $"invalid receipt {receipt}" : $"invalid receipt {receipt[..Limits.ReceiptCharsMax]}...";
 

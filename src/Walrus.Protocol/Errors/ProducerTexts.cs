@@ -31,7 +31,8 @@ public static class ProducerTexts
     private const string UnavailableStart = "unavailable";
 
     /// <summary>
-    /// The batch has neither the <paramref name="expected"/> sequence number nor that of a recent batch. Nothing was stored.
+    /// The batch's sequence number is not the <paramref name="expected"/> one, and the batch is not a retry of a recent batch. Nothing was
+    /// stored.
     /// </summary>
     public static string OutOfOrder(int expected) => OutOfOrderStart + expected.ToString(CultureInfo.InvariantCulture);
 
@@ -44,7 +45,7 @@ public static class ProducerTexts
     /// <summary>Parses the epoch from a <see cref="Fenced"/> error.</summary>
     public static bool TryReadFenced(string error, out int epoch) => TryRead(error, FencedStart, out epoch);
 
-    /// <summary>Whether an error is that of a producer that is not known (<see cref="UnknownProducer"/>).</summary>
+    /// <summary>Whether the error is the <see cref="UnknownProducer"/> error.</summary>
     public static bool IsUnknownProducer(string error)
     {
         ArgumentNullException.ThrowIfNull(error);

@@ -14,6 +14,6 @@ public static class SavingErrors
     /// <summary>The RESTORE argument is invalid.</summary>
     public static string Invalid(string reason) => InvalidStart + reason;
 
-    /// <summary>RESTORE of a topic whose name is taken.</summary>
+    /// <summary>RESTORE cannot create the topic, because a topic of that name exists.</summary>
     public static string TopicIsThere(TopicName topic) => $"topic {topic} is there already";
 }

@@ -66,7 +66,7 @@ public enum ServerErrorCode
     /// <summary>The partition is at its limit of active producers. Only version 0.1 returns this error.</summary>
     TooManyProducers = 20,
 
-    /// <summary>The topic to create exists.</summary>
+    /// <summary>The topic cannot be created, because it already exists.</summary>
     TopicAlreadyExists,
 
     /// <summary>The Kafka group has members, so its offsets cannot be changed.</summary>

@@ -8,8 +8,9 @@ public static class ServerErrors
     {
         ArgumentNullException.ThrowIfNull(message);
 
-        // The order matters. Free text follows a colon, so those errors are matched first, by the whole text before the colon.
-        // A denial starts with a user name, so it is matched before the prefixes. Topic and group names contain no spaces.
+        // The order of the cases matters. Errors with free text after a colon come first, and are matched by the whole part before the
+        // colon. Authorization errors come before the prefix checks, because they start with a user name, which could look like a prefix. A
+        // topic or group name cannot cause a false match, because it contains no spaces.
         return message.Split(": ", 2)[0] switch
         {
             "outcome unknown" when ProducerTexts.IsUnknownProducer(message) => ServerErrorCode.UnknownProducer,
@@ -27,7 +28,9 @@ public static class ServerErrors
         };
     }
 
-    /// <summary>True if the error denies reading this topic. False if it denies another operation, such as describing it.</summary>
+    /// <summary>
+    /// True only if the error denies reading this topic. A denial of another operation, such as describing it, returns false.
+    /// </summary>
     public static bool IsReadDenied(string message, TopicName topic) =>
         Classify(message) == ServerErrorCode.AccessDenied && message.EndsWith($" may not read topic {topic}", StringComparison.Ordinal);
 

@@ -43,7 +43,7 @@ public sealed class FrameBuffer : IBufferWriter<byte>, IDisposable
         _frameStart = start;
     }
 
-    /// <summary>Fills in the header that <see cref="BeginFrame"/> left room for.</summary>
+    /// <summary>Completes the open frame by writing its length into the header that <see cref="BeginFrame"/> reserved.</summary>
     /// <exception cref="InvalidOperationException">No frame is open, or its body is empty.</exception>
     public void EndFrame()
     {
@@ -92,7 +92,7 @@ public sealed class FrameBuffer : IBufferWriter<byte>, IDisposable
         return _bytes.AsSpan(WrittenBytes);
     }
 
-    /// <summary>Returns the memory; a second call does nothing. The buffer is not used afterwards.</summary>
+    /// <summary>Returns the memory to the pool. A second call does nothing. Do not use the buffer afterwards.</summary>
     public void Dispose()
     {
         byte[] bytes = _bytes;

@@ -9,7 +9,7 @@ public enum FrameReadStatus
     /// <summary>No complete frame is buffered. Call again with more bytes.</summary>
     NeedMore,
 
-    /// <summary>One whole frame; its body is never empty.</summary>
+    /// <summary>A complete frame was read. Its body is never empty.</summary>
     Frame,
 
     /// <summary>The declared length is 0 or above the limit. Respond with an error and keep reading: the reader skips the body.</summary>
@@ -32,8 +32,8 @@ public sealed class FrameReader
     private long _bytesToDrop;
     private bool _isFatal;
 
-    /// <summary>A reader at the beginning of a stream.</summary>
-    /// <param name="frameBytesMax">The longest body taken, inclusive, in bytes: 1 to <see cref="Limits.DroppedFrameBytesMax"/>.</param>
+    /// <summary>Creates a reader for a new stream.</summary>
+    /// <param name="frameBytesMax">The maximum body length in bytes, from 1 to <see cref="Limits.DroppedFrameBytesMax"/>.</param>
     public FrameReader(int frameBytesMax)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(frameBytesMax, 1);
@@ -41,11 +41,11 @@ public sealed class FrameReader
         _frameBytesMax = frameBytesMax;
     }
 
-    /// <summary>True if the last read ended inside a frame. The idle timeout then applies.</summary>
+    /// <summary>True if the last read ended inside a frame. The broker applies its idle timeout only in this state.</summary>
     public bool IsMidFrame { get; private set; }
 
     /// <summary>
-    /// After <see cref="FrameReadStatus.InvalidLength"/> and <see cref="FrameReadStatus.Fatal"/>: the length that the frame announced.
+    /// The declared length of the rejected frame, after <see cref="FrameReadStatus.InvalidLength"/> or <see cref="FrameReadStatus.Fatal"/>.
     /// </summary>
     public uint RefusedLength { get; private set; }
 

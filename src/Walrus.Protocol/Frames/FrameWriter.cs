@@ -4,12 +4,12 @@ using System.Buffers.Binary;
 namespace Walrus.Protocol;
 
 /// <summary>
-/// Writes frames whose length is known beforehand: <c>[u32 little-endian: length][length bytes]</c>. Where it is not, use
+/// Writes frames whose length is known in advance: <c>[u32 little-endian: length][length bytes]</c>. For a frame of unknown length, use
 /// <see cref="FrameBuffer"/>. See also <see cref="FrameReader"/>.
 /// </summary>
 public static class FrameWriter
 {
-    /// <summary>Bytes of a frame before its body.</summary>
+    /// <summary>The size of the frame header, in bytes.</summary>
     public const int HeaderBytes = sizeof(uint);
 
     /// <summary>Writes one frame with <paramref name="body"/>. An empty body is not a valid frame and is rejected.</summary>
@@ -32,7 +32,9 @@ public static class FrameWriter
         output.Advance(HeaderBytes);
     }
 
-    /// <summary>Writes the header to the front of <paramref name="destination"/>, which has room for it.</summary>
+    /// <summary>
+    /// Writes the header at the start of <paramref name="destination"/>, which must have at least <see cref="HeaderBytes"/> bytes.
+    /// </summary>
     /// <exception cref="ArgumentException">The length is below 1.</exception>
     public static void WriteHeader(Span<byte> destination, int bodyBytes)
     {

@@ -4,7 +4,7 @@ using System.Text.Unicode;
 
 namespace Walrus.Protocol;
 
-/// <summary>UTF-8 validation (RFC 3629: no overlong forms, no surrogates) of a body whose characters may be split between pieces.</summary>
+/// <summary>Validates UTF-8 (RFC 3629: no overlong forms or surrogates) in a frame body. A character may span buffer segments.</summary>
 internal static class Utf8Validation
 {
     private const int RuneBytesMax = 4;

@@ -15,7 +15,7 @@ public static class DeliveredEntries
     private const byte Space = (byte)' ';
     private const int Words = 5;
 
-    /// <summary>Bytes that <see cref="Write"/> writes.</summary>
+    /// <summary>Returns the number of bytes that <see cref="Write"/> writes for these entries.</summary>
     public static int Measure(IReadOnlyList<DeliveredEntry> entries)
     {
         ArgumentNullException.ThrowIfNull(entries);

@@ -1,9 +1,11 @@
 namespace Walrus.Protocol;
 
 /// <summary>An entry in a TAKE or RECEIVE response.</summary>
-/// <param name="Partition">The zero-based number.</param>
-/// <param name="Offset">In the partition, from 0.</param>
-/// <param name="Count">The delivery count under the current coordinator, starting at 1.</param>
+/// <param name="Partition">The partition number.</param>
+/// <param name="Offset">The entry's offset in the partition.</param>
+/// <param name="Count">
+/// How often the entry has been delivered, starting at 1. The count restarts when the group's coordinator changes.
+/// </param>
 /// <param name="Receipt">The token to pass to ACK, RELEASE or EXTEND; <see cref="NoReceipt"/> for an entry of TAKE.</param>
 /// <param name="Payload">The entry's bytes.</param>
 public readonly record struct DeliveredEntry(int Partition, long Offset, int Count, string Receipt, ReadOnlyMemory<byte> Payload)

@@ -3,7 +3,7 @@ namespace Walrus.Protocol;
 /// <summary>The target of a SEEK.</summary>
 public enum SeekPlace
 {
-    /// <summary>At <see cref="GroupRequest.Offset"/>.</summary>
+    /// <summary>The offset in <see cref="GroupRequest.Offset"/>.</summary>
     Offset = 0,
 
     /// <summary>The log start offset.</summary>

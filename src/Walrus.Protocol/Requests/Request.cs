@@ -28,23 +28,26 @@ public readonly struct Request
     public long Index { get; init; }
 
     /// <summary>
-    /// The partition, not yet checked against the topic. APPEND also accepts <see cref="AnyPartition"/>. For SAVE, the offset shard, or
-    /// <see cref="AnyPartition"/> for cluster metadata.
+    /// The partition number, not yet checked against the topic. APPEND also accepts <see cref="AnyPartition"/>. For SAVE, it is instead the
+    /// number of a shard of the consumer offsets, or <see cref="AnyPartition"/> to request the cluster metadata.
     /// </summary>
     public int Partition { get; init; }
 
     /// <summary>READ: the approximate maximum response size in bytes.</summary>
     public int BytesMax { get; init; }
 
-    /// <summary>READ: whether the client accepts a placeholder for the transaction markers and aborted records before the end.</summary>
+    /// <summary>
+    /// For READ, whether the <c>SKIP</c> option is set. If only transaction markers and aborted records remain in the open segment, the
+    /// broker then returns a control batch that lets the client advance past them.
+    /// </summary>
     public bool SkipsHidden { get; init; }
 
     /// <summary>FETCH, READ: the expected topic id, or <see cref="TopicId.None"/> if omitted.</summary>
     public TopicId TopicId { get; init; }
 
     /// <summary>
-    /// PUT: everything after the second space, byte for byte; may be empty. Valid UTF-8, as the whole frame is. APPEND: the batch, not yet
-    /// validated.
+    /// For PUT, the record value: everything after the second space, which is valid UTF-8 and may be empty. For PRODUCE, the concatenated
+    /// entries. For APPEND, the record batch, not yet validated.
     /// </summary>
     public ReadOnlySequence<byte> Payload { get; init; }
 

@@ -6,7 +6,7 @@ namespace Walrus.Protocol;
 
 public static partial class RequestParser
 {
-    // Enough for the topic, the group, numeric arguments and the maximum number of receipts.
+    // The maximum size of a group command's arguments: the topic, the group, the numbers and the longest list of receipt tokens.
     private const int GroupBytesMax = 1_024 + (Limits.GroupReceiptsMax * (Limits.ReceiptCharsMax + 1));
 
     /// <summary>Parses the space-separated arguments of a group command.</summary>

@@ -65,7 +65,7 @@ public static partial class RequestParser
             reader.Advance(length);
             if (reader.TryPeek(out byte next) && (next & 0xC0) == 0x80)
             {
-                return null; // The middle of a character.
+                return null; // The entry would end inside a UTF-8 character.
             }
         }
 

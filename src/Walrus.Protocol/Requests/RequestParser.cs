@@ -3,13 +3,13 @@ using System.Buffers;
 namespace Walrus.Protocol;
 
 /// <summary>
-/// Parses a frame's body into a <see cref="Request"/>: a word, one space, arguments separated by one space each; a payload is everything
-/// after the second space. White space at the end of a command without payload does not count. Missing arguments are reported before
+/// Parses a frame's body into a <see cref="Request"/>. A request is a keyword and its arguments, separated by single spaces. A payload is
+/// the rest of the frame, byte for byte. Commands without a payload ignore trailing white space. Missing arguments are reported before
 /// invalid names or numbers. See also <see cref="RequestWriter"/>.
 /// </summary>
 public static partial class RequestParser
 {
-    // The longest valid command before a payload is a 335-byte FETCH, so the parser needs only this prefix of the body.
+    // The parser tokenizes only this many leading bytes of a body. That covers the longest command without a payload, a 335-byte FETCH.
     private const int HeadBytesMax = 512;
 
     private const byte Space = (byte)' ';
@@ -55,7 +55,7 @@ public static partial class RequestParser
             return Request.Refused(ErrorTexts.UnknownCommand);
         }
 
-        // Only a payload may extend beyond the parsed prefix.
+        // The body is longer than the tokenized prefix. That is valid only for a command with a payload or another long argument.
         bool isCut = body.Length > head.Length;
         if (kind == RequestKind.Level)
         {
@@ -269,7 +269,10 @@ public static partial class RequestParser
     /// <summary>Whether only spaces remain.</summary>
     private static bool IsBlank(ReadOnlySpan<byte> rest) => !rest.ContainsAnyExcept(Space);
 
-    /// <summary>Decimal digits only (no sign, no blank), at most <paramref name="max"/>; leading zeros are allowed.</summary>
+    /// <summary>
+    /// Parses an unsigned decimal number. Leading zeros are allowed. Returns false if the text is empty, has any non-digit, or exceeds
+    /// <paramref name="max"/>.
+    /// </summary>
     internal static bool TryNumber(ReadOnlySpan<byte> digits, long max, out long number)
     {
         number = 0;

@@ -10,13 +10,14 @@ public static partial class RequestWriter
     public static int AppendOverheadBytesMax(TopicName topic) =>
         FrameWriter.HeaderBytes + CommandWords.Append.Length + (3 * Blank.Length) + NameBytes(topic) + NumberBytesMax;
 
-    /// <summary><c>APPEND topic partition batch</c></summary>
-    /// <param name="output">Where the frame goes.</param>
+    /// <summary>Writes an <c>APPEND topic partition batch</c> request.</summary>
+    /// <param name="output">Receives the frame.</param>
     /// <param name="topic">The topic.</param>
     /// <param name="partition">
-    /// From 0, or <see cref="Request.AnyPartition"/>: then the broker selects by the first entry's key, or round-robin without a key.
+    /// The partition number, or <see cref="Request.AnyPartition"/> to let the broker choose. The broker hashes the first record's key, or
+    /// uses round-robin if there is no key.
     /// </param>
-    /// <param name="batch">As <see cref="RecordBatchWriter"/> writes it.</param>
+    /// <param name="batch">A record batch from <see cref="RecordBatchWriter"/>.</param>
     public static void WriteAppend(IBufferWriter<byte> output, TopicName topic, int partition, ReadOnlySpan<byte> batch)
     {
         ArgumentNullException.ThrowIfNull(output);
@@ -30,12 +31,15 @@ public static partial class RequestWriter
         output.Advance(FrameWriter.HeaderBytes + bodyBytes);
     }
 
-    /// <summary><c>READ topic partition segment index bytes [id]</c></summary>
+    /// <summary>Writes a <c>READ topic partition segment index bytes [id]</c> request, which reads record batches.</summary>
     public static void WriteRead(
         IBufferWriter<byte> output, TopicName topic, int partition, SegmentNumber segment, long index, int bytesMax, TopicId id) =>
         WriteRead(output, topic, partition, segment, index, bytesMax, id, skipsHidden: false);
 
-    /// <summary><c>READ topic partition segment index bytes [id [SKIP]]</c>. See <see cref="Request.SkipsHidden"/>.</summary>
+    /// <summary>
+    /// Writes a <c>READ topic partition segment index bytes [id [SKIP]]</c> request. For <c>SKIP</c>, see
+    /// <see cref="Request.SkipsHidden"/>.
+    /// </summary>
     public static void WriteRead(
         IBufferWriter<byte> output, TopicName topic, int partition, SegmentNumber segment, long index, int bytesMax, TopicId id,
         bool skipsHidden)

@@ -7,7 +7,7 @@ namespace Walrus.Protocol;
 public static partial class RequestWriter
 {
     /// <summary>Writes a consumer group request.</summary>
-    /// <exception cref="ArgumentOutOfRangeException">Another kind.</exception>
+    /// <exception cref="ArgumentOutOfRangeException"><paramref name="kind"/> is not a consumer group command.</exception>
     public static void WriteGroup(IBufferWriter<byte> output, RequestKind kind, TopicName topic, GroupRequest group)
     {
         ArgumentNullException.ThrowIfNull(group);

@@ -9,17 +9,22 @@ public static partial class RequestWriter
     /// <summary>Writes a <c>CLUSTER</c> request, which queries the cluster status.</summary>
     public static void WriteCluster(IBufferWriter<byte> output) => FrameWriter.Write(output, CommandWords.Cluster);
 
-    /// <summary><c>DESCRIBE topic</c></summary>
+    /// <summary>Writes a <c>DESCRIBE topic</c> request.</summary>
     public static void WriteDescribe(IBufferWriter<byte> output, TopicName topic) => Write(output, CommandWords.Describe, topic, []);
 
-    /// <summary><c>DELETE topic</c></summary>
+    /// <summary>Writes a <c>DELETE topic</c> request.</summary>
     public static void WriteDelete(IBufferWriter<byte> output, TopicName topic) => Write(output, CommandWords.Delete, topic, []);
 
-    /// <summary><c>TRIM topic segment</c>, and the partition only when it is not 0.</summary>
+    /// <summary>
+    /// Writes a <c>TRIM topic segment [partition]</c> request, which deletes the records before a segment. Partition 0 is omitted.
+    /// </summary>
     public static void WriteTrim(IBufferWriter<byte> output, TopicName topic, SegmentNumber segment, int partition) =>
         WriteTrim(output, topic, segment, partition, index: 0);
 
-    /// <summary><c>TRIM topic segment partition index</c>. Trailing zeros are omitted.</summary>
+    /// <summary>
+    /// Writes a <c>TRIM topic segment [partition [index]]</c> request, which deletes the records before an index within a segment. Trailing
+    /// optional arguments are omitted if they are 0.
+    /// </summary>
     public static void WriteTrim(IBufferWriter<byte> output, TopicName topic, SegmentNumber segment, int partition, long index)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(index);
@@ -41,25 +46,28 @@ public static partial class RequestWriter
         Write(output, CommandWords.Trim, topic, numbers[..length]);
     }
 
-    /// <summary><c>CONFIGURE topic json</c>, the JSON as <see cref="SettingsPatchJson"/> writes it.</summary>
+    /// <summary>Writes a <c>CONFIGURE topic json</c> request. Create the JSON with <see cref="SettingsPatchJson"/>.</summary>
     public static void WriteConfigure(IBufferWriter<byte> output, TopicName topic, ReadOnlySpan<byte> json) =>
         Write(output, CommandWords.Configure, topic, json);
 
     /// <summary>Writes a <c>DEFAULTS</c> request, which queries the default topic settings.</summary>
     public static void WriteDefaults(IBufferWriter<byte> output) => FrameWriter.Write(output, CommandWords.Defaults);
 
-    /// <summary><c>DEFAULTS json</c>, the JSON as <see cref="SettingsPatchJson"/> writes it.</summary>
+    /// <summary>
+    /// Writes a <c>DEFAULTS json</c> request, which changes the default topic settings. Create the JSON with
+    /// <see cref="SettingsPatchJson"/>.
+    /// </summary>
     public static void WriteSetDefaults(IBufferWriter<byte> output, ReadOnlySpan<byte> json) =>
         WriteWords(output, CommandWords.Defaults, json, []);
 
-    /// <summary><c>REMOVE node [force]</c></summary>
+    /// <summary>Writes a <c>REMOVE node [force]</c> request, which removes a node from the cluster.</summary>
     public static void WriteRemove(IBufferWriter<byte> output, NodeId node, bool isForced) =>
         WriteNode(output, CommandWords.Remove, node, isForced ? CommandWords.Force : []);
 
-    /// <summary><c>DRAIN node</c></summary>
+    /// <summary>Writes a <c>DRAIN node</c> request, which moves leadership and replicas off a node.</summary>
     public static void WriteDrain(IBufferWriter<byte> output, NodeId node) => WriteNode(output, CommandWords.Drain, node, []);
 
-    /// <summary><c>UNDRAIN node</c></summary>
+    /// <summary>Writes an <c>UNDRAIN node</c> request, which stops draining a node.</summary>
     public static void WriteUndrain(IBufferWriter<byte> output, NodeId node) => WriteNode(output, CommandWords.Undrain, node, []);
 
     /// <summary>Writes a <c>LEVEL level</c> request, which raises the cluster's format level.</summary>
@@ -99,7 +107,7 @@ public static partial class RequestWriter
         WriteWords(output, CommandWords.Save, Format(number, digits), []);
     }
 
-    /// <summary><c>RESTORE json</c></summary>
+    /// <summary>Writes a <c>RESTORE json</c> request, which restores a topic definition or consumer offsets.</summary>
     public static void WriteRestore(IBufferWriter<byte> output, RestorePatch patch) =>
         WriteWords(output, CommandWords.Restore, JsonSerializer.SerializeToUtf8Bytes(patch, ProtocolJson.Default.RestorePatch), []);
 

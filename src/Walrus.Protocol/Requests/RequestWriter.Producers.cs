@@ -22,12 +22,12 @@ public static partial class RequestWriter
         + Blank.Length
         + ((4L + entries) * ItemBytesMax); // partition, producer, epoch, sequence, and the lengths
 
-    /// <summary><c>PRODUCE topic partition producer epoch sequence lengths payload</c></summary>
-    /// <param name="output">Where the frame goes.</param>
+    /// <summary>Writes a <c>PRODUCE topic partition producer epoch sequence lengths payload</c> request.</summary>
+    /// <param name="output">Receives the frame.</param>
     /// <param name="topic">The topic.</param>
     /// <param name="partition">The partition, from 0.</param>
     /// <param name="producer">The producer, and the sequence number of the first entry.</param>
-    /// <param name="entries">The entries, each UTF-8; 1 to <see cref="Limits.ProducerBatchEntriesMax"/>.</param>
+    /// <param name="entries">1 to <see cref="Limits.ProducerBatchEntriesMax"/> entries, each valid UTF-8.</param>
     public static void WriteProduce(
         IBufferWriter<byte> output, TopicName topic, int partition, ProducerStamp producer, IReadOnlyList<ReadOnlyMemory<byte>> entries)
     {

@@ -12,8 +12,8 @@ public static partial class RequestWriter
     private static ReadOnlySpan<byte> Blank => " "u8;
 
     /// <summary>
-    /// Writes a <c>REGISTER topic [partitions]</c> request. A partition count of 1 is omitted, because every broker supports the short
-    /// form.
+    /// Writes a <c>REGISTER topic [partitions]</c> request. A partition count of 1 is omitted, because the original Walrus broker does not
+    /// support that argument.
     /// </summary>
     public static void WriteRegister(IBufferWriter<byte> output, TopicName topic, int partitions)
     {
@@ -31,15 +31,15 @@ public static partial class RequestWriter
         + Blank.Length
         + payloadBytes;
 
-    /// <summary><c>PUT topic payload</c>; the payload must be UTF-8, which the broker checks.</summary>
+    /// <summary>Writes a <c>PUT topic payload</c> request. The broker rejects a payload that is not valid UTF-8.</summary>
     public static void WritePut(IBufferWriter<byte> output, TopicName topic, ReadOnlySpan<byte> payload) =>
         payload.CopyTo(BeginPut(output, topic, payload.Length));
 
-    /// <summary><c>PUT topic payload</c> from text, encoded straight into the output.</summary>
-    /// <param name="output">Where the frame goes.</param>
+    /// <summary>Writes a <c>PUT topic payload</c> request, and encodes the text directly into the output.</summary>
+    /// <param name="output">Receives the frame.</param>
     /// <param name="topic">The topic.</param>
-    /// <param name="payload">Text without lone surrogates, which would be replaced.</param>
-    /// <param name="payloadBytes">What <see cref="Encoding.GetByteCount(string)"/> of UTF-8 says for it.</param>
+    /// <param name="payload">The text. A lone surrogate is encoded as the replacement character.</param>
+    /// <param name="payloadBytes">The payload's length in UTF-8, from <see cref="Encoding.GetByteCount(string)"/>.</param>
     public static void WritePut(IBufferWriter<byte> output, TopicName topic, string payload, int payloadBytes) =>
         Encoding.UTF8.GetBytes(payload, BeginPut(output, topic, payloadBytes));
 
@@ -56,7 +56,7 @@ public static partial class RequestWriter
         return rest;
     }
 
-    /// <summary><c>GET topic</c></summary>
+    /// <summary>Writes a <c>GET topic</c> request, which consumes the next record.</summary>
     public static void WriteGet(IBufferWriter<byte> output, TopicName topic) => Write(output, CommandWords.Get, topic, []);
 
     /// <summary>
@@ -85,7 +85,7 @@ public static partial class RequestWriter
         Write(output, CommandWords.Fetch, topic, numbers[..length]);
     }
 
-    /// <summary><c>STATE topic</c></summary>
+    /// <summary>Writes a <c>STATE topic</c> request, which queries a topic's segments and their leaders.</summary>
     public static void WriteState(IBufferWriter<byte> output, TopicName topic) => Write(output, CommandWords.State, topic, []);
 
     /// <summary>Writes a <c>METRICS</c> request, which queries the node's Raft state.</summary>

@@ -13,7 +13,7 @@ public sealed class TopicNameCache
 
     private readonly TopicName[] _names;
 
-    /// <summary>A cache for the names of one connection.</summary>
+    /// <summary>Creates a cache that is sized for the topics of one connection.</summary>
     public TopicNameCache()
         : this(PlacesByDefault)
     {
@@ -26,7 +26,10 @@ public sealed class TopicNameCache
         _names = new TopicName[places];
     }
 
-    /// <summary>Returns false if the bytes are not a valid topic name. Internal names are valid.</summary>
+    /// <summary>
+    /// Returns the cached name for the UTF-8 bytes, or parses and caches it. Returns false if the bytes are not a valid topic name. The
+    /// names of internal topics are valid.
+    /// </summary>
     public bool TryGet(ReadOnlySpan<byte> bytes, out TopicName name)
     {
         ref TopicName place = ref _names[PlaceOf(bytes)];
@@ -47,7 +50,7 @@ public sealed class TopicNameCache
 
     internal static bool TryParse(ReadOnlySpan<byte> bytes, out TopicName name)
     {
-        // Checked before a string is made: a hostile name may be as long as a frame.
+        // Check the length before allocating a string, because a malicious name can be as long as a frame.
         if (bytes.Length > Limits.NameCharsMax || !Utf8.IsValid(bytes))
         {
             name = default;

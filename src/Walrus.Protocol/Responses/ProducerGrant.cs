@@ -4,10 +4,10 @@ using System.Text;
 
 namespace Walrus.Protocol;
 
-/// <summary>The response to PRODUCER, after <c>OK </c>: a unique id, and the epoch to begin with.</summary>
+/// <summary>The response to PRODUCER, after <c>OK </c>: a unique producer ID and its initial epoch.</summary>
 public readonly record struct ProducerGrant(ProducerId Id, ProducerEpoch Epoch)
 {
-    // Two numbers of 19 and 5 digits and a blank.
+    // An upper bound for the payload's length: a 19-digit ID, a space and a 5-digit epoch.
     private const int BytesMax = 32;
 
     /// <summary>Formats the response, without the <c>OK </c> prefix.</summary>

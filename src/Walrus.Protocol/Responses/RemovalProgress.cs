@@ -6,19 +6,19 @@ namespace Walrus.Protocol;
 
 /// <summary>The REMOVE response: <c>removed</c> or <c>draining N</c>.</summary>
 /// <param name="IsRemoved">Whether the node has left the cluster.</param>
-/// <param name="Left">The leaderships and replicas that remain on the node.</param>
+/// <param name="Left">The number of segment leaderships and replicas that remain on the node.</param>
 public readonly record struct RemovalProgress(bool IsRemoved, long Left)
 {
     private const string RemovedWord = "removed";
     private const string DrainingWord = "draining ";
 
-    // The longest: the word and 19 digits.
+    // An upper bound for the payload's length: "draining " and 19 digits.
     private const int BytesMax = 32;
 
-    /// <summary>The node is gone.</summary>
+    /// <summary>The result for a node that has been removed.</summary>
     public static RemovalProgress Removed => new(IsRemoved: true, Left: 0);
 
-    /// <summary>The node is draining.</summary>
+    /// <summary>Creates the result for a node that is still draining.</summary>
     public static RemovalProgress Draining(long left) => new(IsRemoved: false, left);
 
     /// <summary>Formats the response, without the <c>OK </c> prefix.</summary>

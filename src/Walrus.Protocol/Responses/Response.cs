@@ -31,6 +31,6 @@ public readonly struct Response
     /// <summary>FETCH: the index to fetch next in the same segment.</summary>
     public long Next { get; init; }
 
-    /// <summary>The text after <c>ERR </c>; makes a string on each call.</summary>
+    /// <summary>The error text after <c>ERR </c>, or empty if the response is not an error. Each call allocates a string.</summary>
     public string ErrorMessage => Kind == ResponseKind.Error ? Encoding.UTF8.GetString(Payload) : string.Empty;
 }

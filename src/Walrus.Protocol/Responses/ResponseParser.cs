@@ -3,12 +3,12 @@ using System.Buffers;
 namespace Walrus.Protocol;
 
 /// <summary>
-/// Parses responses without copying, and never throws on malformed input. It needs the request kind, because <c>OK 5 a</c> means different
-/// things for GET and FETCH.
+/// Parses responses without copying, and never throws on malformed input. The parser needs the request kind, because responses are
+/// ambiguous: <c>OK 5 a</c> is the payload "5 a" for GET, but the next index 5 and the payload "a" for FETCH.
 /// </summary>
 public static class ResponseParser
 {
-    // OK, a blank, 19 digits and a blank come to 23 bytes; EMPTY and ERR are shorter.
+    // The number of leading bytes to examine. The longest prefix has 23 bytes: "OK ", a 19-digit index and a space.
     private const int HeadBytesMax = 32;
 
     /// <summary>Parses the body of the response to a request of kind <paramref name="asked"/>.</summary>
@@ -61,7 +61,7 @@ public static class ResponseParser
             return new Response { Kind = ResponseKind.Ok };
         }
 
-        // The original Walrus's README allows "OK [payload]" for every success.
+        // Also accept a payload after OK, because the original Walrus documents "OK [payload]" for every successful response.
         return head.StartsWith(ResponseWords.OkAndBlank)
             ? new Response { Kind = ResponseKind.Ok, Payload = body.Slice(ResponseWords.OkAndBlank.Length) }
             : default;

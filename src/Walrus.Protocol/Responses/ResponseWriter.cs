@@ -14,12 +14,12 @@ public static class ResponseWriter
     /// <summary>Writes <c>OK</c>, the response to a request without a result.</summary>
     public static void WriteOk(IBufferWriter<byte> output) => FrameWriter.Write(output, ResponseWords.Ok);
 
-    /// <summary><c>OK payload</c>: the response to GET. An empty entry is <c>OK </c>, with the blank.</summary>
+    /// <summary>Writes <c>OK payload</c>, the response to GET. The space after <c>OK</c> is written even if the payload is empty.</summary>
     public static void WriteEntry(IBufferWriter<byte> output, ReadOnlySpan<byte> payload) =>
         Write(output, ResponseWords.OkAndBlank, [], payload);
 
-    /// <summary><c>OK next payload</c>: the response to FETCH.</summary>
-    /// <param name="output">Where the frame goes.</param>
+    /// <summary>Writes <c>OK next payload</c>, the response to FETCH.</summary>
+    /// <param name="output">Receives the frame.</param>
     /// <param name="next">The index to fetch next in the same segment.</param>
     /// <param name="payload">The entry's bytes.</param>
     public static void WriteFetched(IBufferWriter<byte> output, long next, ReadOnlySpan<byte> payload)
@@ -31,7 +31,7 @@ public static class ResponseWriter
         Write(output, ResponseWords.OkAndBlank, number[..digits], payload);
     }
 
-    /// <summary><c>OK</c> and the entries: the response to TAKE and RECEIVE.</summary>
+    /// <summary>Writes the response to TAKE or RECEIVE: <c>OK</c>, followed by the entries.</summary>
     public static void WriteDelivered(IBufferWriter<byte> output, IReadOnlyList<DeliveredEntry> entries)
     {
         // Write the frame contiguously: a pipe sends each buffer segment separately, and each send wakes the receiver.
@@ -46,9 +46,9 @@ public static class ResponseWriter
     /// <summary>Writes <c>EMPTY</c>, the response to GET or FETCH when no record is available.</summary>
     public static void WriteEmpty(IBufferWriter<byte> output) => FrameWriter.Write(output, ResponseWords.Empty);
 
-    /// <summary><c>ERR message</c>.</summary>
-    /// <param name="output">Where the frame goes.</param>
-    /// <param name="message">Without the <c>ERR </c>; see <see cref="ErrorTexts"/>.</param>
+    /// <summary>Writes an <c>ERR message</c> response.</summary>
+    /// <param name="output">Receives the frame.</param>
+    /// <param name="message">The error text, without the <c>ERR </c> prefix. See <see cref="ErrorTexts"/>.</param>
     public static void WriteError(IBufferWriter<byte> output, string message)
     {
         ArgumentNullException.ThrowIfNull(output);
@@ -60,7 +60,7 @@ public static class ResponseWriter
         output.Advance(FrameWriter.HeaderBytes + bodyBytes);
     }
 
-    /// <summary>A JSON object as it is, without <c>OK </c> before it.</summary>
+    /// <summary>Writes a response that is a bare JSON object, without an <c>OK </c> prefix.</summary>
     public static void WriteJson(IBufferWriter<byte> output, ReadOnlySpan<byte> json) => FrameWriter.Write(output, json);
 
     /// <summary>The response to STATE.</summary>

@@ -1,6 +1,6 @@
 namespace Walrus.Protocol;
 
-/// <summary>When an append is acknowledged. The numbers are those of the cluster's metadata.</summary>
+/// <summary>When an append is acknowledged. The numeric values match those stored in the cluster metadata.</summary>
 public enum AckMode
 {
     /// <summary>Acknowledge once the leader accepts the entry. A leader failure can lose it.</summary>

@@ -11,12 +11,12 @@ public readonly record struct SettingChange<T>
         Value = value;
     }
 
-    /// <summary>False when the setting stays as it is.</summary>
+    /// <summary>True if the change sets or resets the setting. False if it leaves the setting unchanged.</summary>
     public bool IsGiven { get; }
 
     /// <summary>The new value, or null to reset the setting to its default. Meaningful only if <see cref="IsGiven"/> is true.</summary>
     public T? Value { get; }
 
-    /// <summary>The setting after the change, given that it was <paramref name="own"/> before.</summary>
+    /// <summary>Applies the change to the current value <paramref name="own"/>, and returns the result. Null means the default.</summary>
     public T? Over(T? own) => IsGiven ? Value : own;
 }

@@ -28,7 +28,7 @@ public static class SettingNames
     public static IReadOnlyList<string> All { get; } =
         [ReplicationFactor, Acks, SegmentEntries, SegmentBytes, RetentionAge, RetentionBytes, Partitioner];
 
-    /// <summary>Whether the name has the form of a Kafka topic setting. Only the broker knows whether that setting exists.</summary>
+    /// <summary>Whether the name has the form of a Kafka topic config. The broker checks whether such a config exists.</summary>
     public static bool IsKafkaName(string name) => name is "preallocate" || name?.Contains('.', StringComparison.Ordinal) == true;
 
     /// <summary>Returns the mode's name on the wire.</summary>
@@ -40,7 +40,7 @@ public static class SettingNames
         _ => throw new ArgumentOutOfRangeException(nameof(mode), mode, "Unknown acknowledgement mode."),
     };
 
-    /// <summary>False when <paramref name="word"/> names no mode.</summary>
+    /// <summary>Parses the wire name of an acks mode. Returns false if the name is unknown.</summary>
     public static bool TryParse(string word, out AckMode mode)
     {
         mode = word switch

@@ -4,7 +4,7 @@ using System.Text.Json.Serialization;
 namespace Walrus.Protocol;
 
 /// <summary>
-/// A change of a topic's settings, or of the cluster's defaults: what is not given stays as it is. As JSON:
+/// A change to a topic's settings or to the cluster defaults. Settings that the patch omits stay unchanged. For the JSON form, see
 /// <see cref="SettingsPatchJson"/>.
 /// </summary>
 [JsonConverter(typeof(SettingsPatchConverter))]
@@ -35,7 +35,10 @@ public sealed record SettingsPatch
     /// <summary>The hash function that maps keys to partitions. Needs format level 2.</summary>
     public SettingChange<Partitioner> Partitioner { get; init; }
 
-    /// <summary>Settings by their Kafka names, such as <c>retention.ms</c>, or null. A null value restores the default.</summary>
+    /// <summary>
+    /// The settings that are given by their Kafka names, such as <c>retention.ms</c>. Null if there are none. A null value in the
+    /// dictionary resets that setting to its default.
+    /// </summary>
     public ImmutableSortedDictionary<string, string?>? Configs { get; init; }
 
     /// <summary>Validates the change without applying it.</summary>
@@ -44,7 +47,7 @@ public sealed record SettingsPatch
     /// <summary>True if the patch changes no setting.</summary>
     public bool IsEmpty => this == new SettingsPatch { IsDryRun = IsDryRun };
 
-    /// <summary>A message that says which value is out of range; null when none is.</summary>
+    /// <summary>The error message for the first value that is out of range, or null if all values are in range.</summary>
     public string? Problem =>
         Outside(SettingNames.ReplicationFactor, ReplicationFactor.Value, 1, Limits.ReplicationFactorMax)
         ?? Outside(SettingNames.SegmentEntries, SegmentEntries.Value, 1, Limits.MetadataNumberMax)

@@ -7,15 +7,15 @@ using System.Text.Json.Serialization;
 namespace Walrus.Protocol;
 
 /// <summary>
-/// A <see cref="SettingsPatch"/> as a JSON object: a field for each setting that changes, null for one that follows the default again.
-/// Strict: unknown fields are rejected.
+/// Converts a <see cref="SettingsPatch"/> to and from JSON. The object has one field for each changed setting, and null resets a setting to
+/// its default. Unknown fields are rejected.
 /// </summary>
 public static class SettingsPatchJson
 {
     private const string NoObject = "not a JSON object of settings";
     private const string DryRun = "dry_run";
 
-    /// <summary>The JSON of <paramref name="patch"/>.</summary>
+    /// <summary>Serializes the patch as UTF-8 JSON.</summary>
     public static byte[] Write(SettingsPatch patch)
     {
         ArgumentNullException.ThrowIfNull(patch);
@@ -75,13 +75,13 @@ public static class SettingsPatchJson
         }
         catch (Exception fault) when (fault is JsonException or InvalidOperationException)
         {
-            error = NoObject; // InvalidOperationException indicates an escaped lone surrogate.
+            error = NoObject; // The JSON reader throws InvalidOperationException for an escaped lone surrogate.
         }
 
         return error is null;
     }
 
-    /// <summary>Returns an error message, or null on success.</summary>
+    /// <summary>Parses and validates the JSON object. Returns an error message, or null on success.</summary>
     private static string? Read(in ReadOnlySequence<byte> json, out SettingsPatch patch)
     {
         patch = new SettingsPatch();
@@ -115,7 +115,10 @@ public static class SettingsPatchJson
         return patch.IsEmpty ? "no setting is named" : patch.Problem;
     }
 
-    /// <summary>Returns null for an unknown setting or a value of the wrong type.</summary>
+    /// <summary>
+    /// Returns the patch with one more setting, read from the current JSON value. Returns null for an unknown setting or a value of the
+    /// wrong type.
+    /// </summary>
     private static SettingsPatch? With(SettingsPatch patch, string name, ref Utf8JsonReader reader)
     {
         if (name == DryRun && reader.TokenType is JsonTokenType.True or JsonTokenType.False)
